@@ -35,6 +35,6 @@ export default {
   testTimeout: 60_000,
   // Modules loaded by finished test files stay in memory.
   workerIdleMemoryLimit: '1GB',
-  // Many suites wait for timers and disks, so on two cores two workers take two thirds as long as one.
+  // Many suites wait for timers and disks, so even on two cores, a second worker cuts the run time by a third.
   maxWorkers: Math.max(2, availableParallelism() - 1)
 }

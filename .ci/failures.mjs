@@ -1,4 +1,4 @@
-// Prints the failures in a JSON report of jest, each with the first lines of its message.
+// Prints the failures from a jest JSON report, each with the first lines of its message.
 import { existsSync, readFileSync } from 'node:fs'
 import { relative } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'

@@ -133,7 +133,7 @@ function withMap(id) {
   return { code: readFileSync(id, 'utf8'), map: JSON.parse(readFileSync(`${id}.map`, 'utf8')) }
 }
 
-/** Copies the binaries that LevelDB loads at run time. It has one for each platform that Node supports. */
+/** Copies the binaries that LevelDB loads at run time. There is one binary for each platform that Node supports. */
 function copyBinaries() {
   const level = dirname(resolveFrom(resolveFrom(compiled('broker/log/package.json'), 'level'), 'classic-level'))
   cpSync(join(level, 'prebuilds'), join(staging, 'prebuilds'), {

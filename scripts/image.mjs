@@ -20,7 +20,8 @@ rmSync(stage, { recursive: true, force: true })
 mkdirSync(stage, { recursive: true })
 run('npm', ['pack', '--silent', '--pack-destination', stage], root)
 const [tarball] = readdirSync(stage)
-// The published package leaves out DuckDB, but nothing can be installed in a container with a read-only file system.
+// The published package omits DuckDB. The image must include it, because nothing can be installed later in a container
+// with a read-only file system.
 const engine = '@duckdb/node-api'
 const { dependencies } = JSON.parse(readFileSync(join(root, 'packages/services/sql/package.json'), 'utf8'))
 writeFileSync(

@@ -106,7 +106,7 @@ const jest = [
   '--max-semi-space-size=64',
   '--initial-old-space-size=600',
   '--single-threaded-gc',
-  // V8's own cache never matches the modules of another test file, but it keeps them in memory.
+  // V8's compilation cache never gets a hit across test files, but it still keeps their modules in memory.
   '--no-compilation-cache',
   '--disable-warning=ExperimentalWarning',
   'node_modules/jest/bin/jest.js',

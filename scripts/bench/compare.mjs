@@ -13,8 +13,8 @@ import { createTopic } from './topics.mjs'
 /** For each load, the builds run in this order, so that drift in machine speed affects both builds equally. */
 const TURNS = [0, 1, 1, 0]
 /**
- * How long a pair of measurements takes, expressed as a multiple of the length of one turn. This includes the warm-ups
- * and the time to start six brokers.
+ * How long a pair of measurements takes, expressed as a multiple of `turnSeconds`. This includes the warm-ups and the
+ * time to start six brokers.
  */
 const TURNS_OF_PAIR = 60
 

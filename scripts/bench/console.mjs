@@ -42,8 +42,8 @@ export async function runConsole() {
 
 /**
  * Produces 20,000 records per second. Phases with and without a scan alternate, so that drift in machine speed affects
- * both equally. A second phase without a scan serves as the control. The difference between its result and 100%
- * indicates the noise.
+ * both equally. A second phase without a scan serves as the control. Its ratio to the first would ideally be 100%, so
+ * any deviation indicates the noise level.
  */
 async function besideScan(cluster, connection, url) {
   const recordBytes = await fill(
@@ -135,7 +135,9 @@ async function createManyTopics(connection) {
   }
 }
 
-/** Opens the topic list in a tab with an empty cache. The page's clock measures the time since navigation. */
+/**
+ * Opens the topic list in a tab with an empty cache. Times are measured inside the page, from the start of navigation.
+ */
 async function topicList(url) {
   const browser = await launchChromium()
   try {

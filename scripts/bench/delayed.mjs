@@ -80,8 +80,8 @@ async function newQueue(cluster) {
 }
 
 /**
- * Creates a group with one member that waits for each record. The `during` function returns the latency of each record
- * in milliseconds.
+ * Creates a group with one member that receives records one at a time. The `during` function returns the latency of
+ * each record in milliseconds.
  */
 async function promptQueue(cluster, producer) {
   const { session, topicId } = await newQueue(cluster)

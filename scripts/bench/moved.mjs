@@ -2,9 +2,10 @@
 export const PAIRS_MIN = 5
 
 /**
- * Decides whether a metric changed, based on the ratios of alternating pairs. Two conditions must hold. First, nearly
- * all pairs must agree on the direction: one of nine may disagree, two of thirteen, and so on. Second, the median must
- * differ from 1 by more than the interquartile range. Noise alone makes 1 to 4% of metrics meet both conditions.
+ * Decides whether a metric changed, given one ratio for each pair of alternating runs. Two conditions must hold. First,
+ * nearly all pairs must agree on the direction: one of nine may disagree, two of thirteen, and so on. Second, the
+ * median must differ from 1 by more than the interquartile range. Noise alone makes 1 to 4% of metrics meet both
+ * conditions.
  */
 export function hasMoved(ratios) {
   if (ratios.length < PAIRS_MIN) return false

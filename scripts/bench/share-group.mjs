@@ -69,7 +69,7 @@ export async function openShareSession(port, { groupId, topicId, partitions, max
   return {
     /** Resolves with the number of records that the fetch acquired. */
     fetch: (maxWaitMs = 100) => fetch(epoch++, maxWaitMs),
-    /** Acknowledges the last records as accepted. */
+    /** Accepts the records from the last fetch and closes the session. */
     close: () => fetch(FINAL_EPOCH, 0).finally(connection.close)
   }
 }

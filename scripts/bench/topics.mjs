@@ -61,7 +61,10 @@ export function deleteTopic({ ports }, { topicId, name }) {
 export const leadersOf = ({ byLeader }) =>
   Array.from(byLeader).flatMap(([port, partitions]) => partitions.map((partition) => ({ port, partition })))
 
-/** Returns whether every leader is serving its partitions. A broker may be the last to learn that it is the leader. */
+/**
+ * Returns whether every leader is serving its partitions. A new leader may learn of its role later than the other
+ * brokers do.
+ */
 async function allLead(name, byLeader) {
   const responses = await Promise.all(
     Array.from(byLeader, ([port, partitions]) =>

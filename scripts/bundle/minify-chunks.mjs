@@ -3,7 +3,7 @@ import { minifySync, parseSync } from 'rolldown/utils'
 
 /** A line ends at the first suitable position after this many characters. */
 const LINE_LENGTH = 400
-/** The lists in a syntax tree in which a line break before any item is harmless. */
+/** In these syntax tree lists, it is safe to insert a line break before any item. */
 const breakableLists = new Set(['body', 'cases', 'declarations', 'elements', 'properties'])
 
 /**

@@ -1,4 +1,7 @@
-/** Modules that libraries always load, but only for features that Gregor does not use, and the code that replaces them. */
+/**
+ * Libraries always load these modules, but need them only for features that Gregor does not use. Each entry has a path
+ * pattern and the replacement code.
+ */
 const replacements = [
   // Gregor has its own PKCS12 reader, which needs only the RC2 cipher of node-forge.
   [/\/node-forge\/lib\/(?!(?:index|baseN|forge|rc2|util)\.js$)|\/jks-js\/lib\/keystore\/PKCS12Parser\.js$/, ''],
@@ -12,7 +15,7 @@ const replacements = [
   [/\/grpc-js\/build\/src\/load-balancer-(?:outlier-detection|weighted-round-robin)\.js$/, 'exports.setup = () => {}']
 ]
 
-/** A plugin that makes the package smaller and the start of a broker faster. */
+/** A plugin that makes the package smaller and broker startup faster. */
 export const omitUnusedModules = {
   name: 'omit-unused-modules',
   load: (id) => replacements.find(([pattern]) => pattern.test(id))?.[1] ?? null

@@ -1,4 +1,4 @@
-// Takes the screenshot for docs/start/sql-tutorial.md, with the query of that page over two minutes of made-up views.
+// Takes the screenshot for docs/start/sql-tutorial.md. It runs that page's query on two minutes of fake page views.
 //   npm run build && node scripts/generate/sql-screenshot.mjs
 import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'

@@ -43,7 +43,8 @@ export async function startPostgres(freePorts, { settings = {}, files = {} } = {
   appendFileSync(join(data, 'postgresql.conf'), lines.join(''))
 
   let child, ended
-  // SIGQUIT is an immediate shutdown: the server also ends its own children, and recovers at the next start.
+  // SIGQUIT causes an immediate shutdown. The server terminates its child processes, and runs recovery at the next
+  // start.
   const quit = () => child.kill('SIGQUIT')
   const end = async (signal) => {
     process.off('exit', quit)

@@ -116,7 +116,8 @@ test('when jobs are ordered by key, every job is accepted or dead-lettered, even
   workload.start()
   try {
     await workGoesOn()
-    // The workload also kills workers and rejects jobs. A queue is designed to handle both, so neither is a finding.
+    // The workload also kills workers and rejects jobs. A queue is designed to handle both, so the health engine must
+    // not report either.
     await health.expectSilentDuring(workGoesOn)
     for (const { step, leaderOf } of kills) {
       await workGoesOn()
@@ -127,7 +128,8 @@ test('when jobs are ordered by key, every job is accepted or dead-lettered, even
         if (taken === step) killed ??= killBroker(cluster, id).then(() => id)
       }
       const victim = await eventually(`a worker takes the step ${step}`, () => killed)
-      // All kills are the same kind of fault, and a longer outage would only increase the backlog.
+      // Check the health report for only one kill. All kills are the same kind of fault, and longer outages would only
+      // increase the backlog.
       if (step === 'delivered') await health.expectNamed(down(victim))
       await cluster.start(victim)
       await eventually('all replicas are in sync', allInSync)

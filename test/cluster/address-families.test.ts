@@ -18,7 +18,7 @@ inNetworks.each([
   ['IPv6', '[::1]', ''],
   ['IPv6', '[::1]', '0.0.0.0'],
   ['IPv4', '127.0.0.1', '']
-] as const)('with %s only, at %s, where files say to listen on "%s"', (family, loopback, anywhere) => {
+] as const)('on an %s-only network at %s, with the listener host set to "%s"', (family, loopback, anywhere) => {
   let directory: string
   let network: Network
   const brokers: Program[] = []

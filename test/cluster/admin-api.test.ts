@@ -149,7 +149,7 @@ describe('access', () => {
       const isFilteredList = ['topics list', 'groups list', 'transactions list', 'jobs list'].includes(name)
       // These two operations check for a bucket before they check permissions.
       const needsBucket = ['topics deleted', 'topics undelete'].includes(name)
-      // The permission on a job depends on its owner, so a job that the caller may not see is not found.
+      // Access to a job depends on who owns it, so the caller gets 404 for a job that it is not allowed to see.
       expect(status).toBe(isFilteredList ? 200 : needsBucket ? 409 : name.startsWith('jobs ') ? 404 : 403)
       if (status !== 403) expect(text).not.toContain('secret')
     }

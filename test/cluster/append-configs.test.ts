@@ -257,7 +257,7 @@ test('max.message.bytes: applies both before and after recompression', async () 
   }
 })
 
-test('max.decompressed.message.bytes: rejects a compressed batch with a larger record, at the same size as Kafka', async () => {
+test('max.decompressed.message.bytes: rejects a compressed batch with an oversized record, using the same threshold as Kafka', async () => {
   // The other fields of these records take 7 bytes.
   const sized = (bytes: number) => record('a', { key: null, value: Buffer.alloc(bytes - 7) })
   const gzip = { compression: CompressionCodec.GZIP }

@@ -120,7 +120,7 @@ describe('gregor dev', () => {
       } finally {
         await terminal.kill()
       }
-      // The broker closes its port before its logs, so only its exit shows that the directory can be removed.
+      // The broker closes its port before its logs, so wait for the process to exit before the directory is removed.
       const pid = Number(await readFile(join(data, 'broker-1', 'pid'), 'utf8'))
       await until('the broker has exited', () => hasExited(pid), 40_000).catch((error: unknown) => {
         process.kill(pid)

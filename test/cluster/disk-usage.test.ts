@@ -1,4 +1,4 @@
-// The balancer's disk usage limit, on real brokers whose disks report the block counts that each test chooses.
+// Tests the balancer's disk usage limit on real brokers. Each test sets the block counts that the disks report.
 import { afterEach, expect, test } from '@jest/globals'
 import { callOperation } from '../support/admin-api.ts'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'

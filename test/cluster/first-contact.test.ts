@@ -67,7 +67,7 @@ async function takePort(): Promise<number> {
   return (server.address() as AddressInfo).port
 }
 
-test('commands find an admin port that the config file does not name', async () => {
+test('commands discover the admin port even if the config file does not give its number', async () => {
   const settings = await loneNode(directory)
   await startNode({ ...settings, 'admin.port': '0' })
   const bootstrap = /PLAINTEXT:\/\/([^,]*)/.exec(settings['listeners']!)![1]!

@@ -65,7 +65,7 @@ async function send(producer: Producer, topic: string): Promise<boolean> {
 }
 
 onSmallDisk(
-  'a full disk ends no partition: it takes records again once another topic was deleted',
+  'a partition survives a full disk, and accepts records again after another topic is deleted',
   async () => {
     await until('the broker is ready', async () => (await readiness()).startsWith('200'))
     await withAdmin(kafka, (admin) => admin.createTopics({ topics: [{ topic: 'kept' }, { topic: 'deleted' }] }))

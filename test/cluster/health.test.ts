@@ -150,7 +150,7 @@ test('doctor and the console report a lost quorum and treat the partition state 
     'under-min-isr'
   ])
   expect(JSON.stringify(checks)).not.toContain('advertised.listeners')
-  // The list of topics has its own cache of the brokers that do not respond.
+  // The topic list has a separate cache of unresponsive brokers.
   await until('the list shows the topic as offline', async () => {
     const { topics } = await get<TopicList>('/console/api/topics')
     return topics.find(({ name }) => name === 'single')?.health === 'offline'

@@ -218,8 +218,8 @@ test('memory stays bounded, small requests are served, and no acknowledged recor
   await Promise.all(Array.from({ length: slowConsumers }, (_, number) => neverRead(leader, number % partitions)))
   await until('consumers wait for memory', async () => (await waitsFor('answers', leader)) > 0)
 
-  // Node accepts one connection per turn of its event loop. Once this connection has a response, the broker has accepted
-  // all earlier ones, so the flood cannot start while connections still wait in the listen backlog.
+  // Node accepts one connection per turn of its event loop. A response on this connection proves that the broker has
+  // accepted all earlier connections. The flood therefore starts only after they have left the listen backlog.
   const probe = await dial(leader)
   await probe.request(MetadataApi, 12, { topics: [], allowAutoTopicCreation: false })
   const beats = new Beats(probe)

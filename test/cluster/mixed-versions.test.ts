@@ -116,7 +116,7 @@ async function replace(id: number, command: string | undefined): Promise<void> {
 const mixing = hasRelease('second') ? test : test.skip
 
 mixing(
-  'a rolling upgrade from the second release loses no record, offset or transaction, and a broker can go back',
+  'a rolling upgrade from the second release loses no record, offset or transaction, and a broker can be downgraded',
   async () => {
     const old = await releaseCommand('second')
     for (const id of [1, 2, 3]) commands.set(id, old)
@@ -154,7 +154,7 @@ mixing(
 )
 
 mixing(
-  'a new cluster whose first voters have both versions keeps its offsets when a broker fails',
+  'a new cluster whose initial voters run different versions keeps its offsets when a broker fails',
   async () => {
     commands.set(3, await releaseCommand('second'))
     coordinatorLoad = new CoordinatorLoad(await start())
@@ -166,7 +166,7 @@ mixing(
 )
 
 mixing(
-  'a broker of the second release cannot join a new cluster, whose level cannot be lowered',
+  'a broker running the second release cannot join a new cluster, and the feature level cannot be lowered to admit it',
   async () => {
     const client = await start([2, 3])
     await client.commit('readers', { 0: 7 })

@@ -46,7 +46,7 @@ sasl.jaas.config=${login} username="${user}" password="secret";`
 }, 120_000)
 
 afterAll(async () => {
-  // The workers' jobs exit when the directory is deleted.
+  // The commands that the workers started exit when the directory is deleted.
   for (const worker of workers) worker.kill('SIGKILL')
   await cluster?.dispose()
   authority.remove()

@@ -49,7 +49,7 @@ async function output(command: string, input?: string, user?: string): Promise<s
 
 const failure = (message: string) => ({ code: 1, stderr: expect.stringContaining(message) })
 
-test('a transaction can be described and aborted, and the last records skip its markers', async () => {
+test('a transaction can be described and aborted, and consume --last does not count transaction markers', async () => {
   await output('topics create paid -p 1 -c retention.ms=7d -c retention.bytes=10GiB')
   const producer = kafka.producer({ transactionalId: 'shop', maxInFlightRequests: 1 })
   await producer.connect()
@@ -72,7 +72,7 @@ test('a transaction can be described and aborted, and the last records skip its 
   expect(described).toMatch(/START +END +SIZE\n.* 0 +6 +\d+ B$/)
 })
 
-test('several topics can be read by age and up to a position, and a group commits only up to that position', async () => {
+test('several topics can be read from a relative time and up to an end position, and a group commits only up to that position', async () => {
   for (const [name, hours] of [
     ['left', [3, 0.5]],
     ['right', [2, 0.2]]
@@ -114,7 +114,7 @@ test('CSV is encoded with Avro schemas, and a user with only Read permission can
   expect(await output('topics describe orders --json')).toContain('"endOffset": 1')
 })
 
-test('a schema is checked against its subject, and deleted', async () => {
+test('a schema can be checked for compatibility with its subject, and a subject can be deleted', async () => {
   const check = 'schemas check orders-value - --reference Size=size'
   const changed = order({ name: 'note', type: 'string' })
   expect(await gregor(check, changed)).toMatchObject({
@@ -164,7 +164,7 @@ test('a decoded record keeps its exact bytes when it is copied, unless its JSON 
   )
 })
 
-test('a schema is not used if producers must run a rule', async () => {
+test('produce rejects a schema if producers are required to run a rule for it', async () => {
   const rule = { name: 'hide', kind: 'TRANSFORM', type: 'ENCRYPT', mode: 'WRITEREAD', tags: ['PII'] }
   const json = { overrideRuleSet: { domainRules: [rule] } }
   const { status } = await http(`${urlOf(cluster)}/config/events-value`, { method: 'PUT', user: 'admin:secret', json })

@@ -66,7 +66,7 @@ async function inOrder(): Promise<[number, number, number]> {
 const upgrading = hasRelease('first') ? test : test.skip
 
 upgrading(
-  'a cluster is upgraded and goes back under load, one broker at a time, and loses nothing',
+  'a cluster under load is upgraded and rolled back, one broker at a time, without losing data',
   async () => {
     const old = await releaseCommand('first')
     for (const id of [1, 2, 3]) commands.set(id, old)
@@ -115,7 +115,7 @@ upgrading(
 )
 
 upgrading(
-  'share groups are off after an upgrade, and outlast the way back',
+  'share groups are disabled after an upgrade, and their offsets survive a rollback once they have been enabled',
   async () => {
     const old = await releaseCommand('first')
     commands.set(1, old)

@@ -183,7 +183,7 @@ test('finds the new leaders and coordinator when a broker dies', async () => {
   await victim.restart()
 })
 
-test('takes a long lock to the new leader, which accepts the acknowledgement', async () => {
+test('transfers a long lock to the new leader, which then accepts the acknowledgement', async () => {
   await (await queue('long', { lockMs: 12 * 3_600_000 })).close()
   const options = { group: 'long', topics: ['long'], keepsEveryLock: () => true, newLeaderWaitMs: () => 30_000 }
   const consumer = new ShareConsumer(session, options)

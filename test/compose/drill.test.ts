@@ -1,4 +1,4 @@
-// Runs the failover drill exactly as its page shows it. The docs suite runs the same page without containers.
+// Runs the failover drill exactly as the docs page shows it. The docs suite runs the same page without containers.
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, expect, test } from '@jest/globals'

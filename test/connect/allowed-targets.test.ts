@@ -52,7 +52,7 @@ test('connect.allowed.hosts: a host that is not listed is refused', async () => 
   ])
 })
 
-test('the admin port of a node that is only a controller is refused', async () => {
+test('the admin port of a controller-only node is refused', async () => {
   expect(await put({ 'connector.class': 'webhook-sink', topics: 'orders', 'webhook.url': urlOf(cluster, 2) })).toEqual([
     400,
     expect.stringContaining('is a port of this cluster')

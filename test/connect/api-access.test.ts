@@ -106,7 +106,7 @@ test("a sink runs with its owner's permissions, and needs no ACL for its group",
   expect((await request('alice', 'GET /admin/v1/groups/connect-hook')).status).toBe(403)
 })
 
-test('only users with Alter on the cluster can change a connector, even its owner', async () => {
+test('changing a connector requires Alter on the cluster, even for the owner', async () => {
   await setAcl('/acls/remove', 'alice', alter)
   await until(
     'the ACL is removed',
@@ -133,7 +133,7 @@ test('only users with Alter on the cluster can change a connector, even its owne
   expect((await request('bob', 'GET /v1/topics/__jobs?from=earliest&follow=false')).status).toBe(403)
 })
 
-test('sending the same config again, with or without masks, does not restart the connector', async () => {
+test('sending the same config again, with or without masked secrets, does not restart the connector', async () => {
   const alice = clientOf('alice')
   const masked = await alice.ok<Record<string, string>>('GET /connectors/hook/config')
   expect(masked['webhook.authorization']).toBe('********')

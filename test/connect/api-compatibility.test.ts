@@ -81,7 +81,8 @@ async function transcript(url: string, side: string): Promise<unknown[]> {
   const withoutTasks = (info: object): unknown => comparable({ ...info, tasks: undefined })
 
   await writeFile(join(directory, `${side}.in`), 'one\ntwo\n')
-  // The sink does not read the source's topic, where only Gregor's transaction markers take up offsets.
+  // The sink reads a separate topic. In the source's topic, the offsets would differ, because only Gregor writes
+  // transaction markers there.
   const client = new ConnectClient(cluster)
   await client.createTopic(`${side}-lines`)
   for (const line of ['one', 'two']) await client.write(`${side}-lines`, line)

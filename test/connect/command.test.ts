@@ -1,4 +1,4 @@
-// `gregor connectors` as a process, on a cluster that requires a login. The tests run in order.
+// Runs `gregor connectors` as a child process against a cluster that requires a login. The tests run in order.
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

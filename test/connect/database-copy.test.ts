@@ -1,5 +1,6 @@
 // Copies tables from Postgres to Postgres and MariaDB during random writes and faults, and compares the results.
-// CONNECT_ROUNDS repeats the faults. CONNECT_SEED selects other writes, and an even seed sends records with schemas.
+// CONNECT_ROUNDS repeats the faults. CONNECT_SEED changes the random writes, and an even seed sends records with
+// schemas.
 import { setTimeout as wait } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { signalTask, taskProcesses } from '../sql/support/continuous.ts'
@@ -33,7 +34,7 @@ const pick = <Item>(items: readonly Item[]): Item => items[random.int(items.leng
 
 beforeAll(async () => {
   await Promise.all([
-    // A frozen broker must survive, so that its tasks run again beside their successors.
+    // A frozen broker must survive, so that its old tasks resume while their replacements are running.
     startTestCluster({ settings: { 'stopped.process.kill.ms': '0' } }).then((started) => (cluster = started)),
     startPostgresDatabase().then((started) => (postgres = started)),
     startMariaDatabase().then((started) => (mariadb = started))
@@ -82,7 +83,7 @@ function randomStatement(): string {
   const table = pick(['src.accounts', 'src.documents'])
   const [id, other, n] = [random.int(KEYS), random.int(KEYS), ++serial]
   const body = `repeat('${n} é''\\', ${pick([1, 1, 1000])})`
-  // Postgres sends an unchanged large value with a new key only if the replica identity is FULL.
+  // When a row's key changes, Postgres sends its unchanged large values only if the replica identity is FULL.
   const newBody = table === 'src.accounts' ? `, body = ${body}` : ''
   return pick([
     `INSERT INTO ${table} VALUES (${id}, ${n}, 12345678901234567890.1234 + ${n}, ${body}) ON CONFLICT DO NOTHING`,

@@ -71,7 +71,7 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
   const pick = <Item>(postgres: Item, mariadb: Item): Item => (engine === 'postgres' ? postgres : mariadb)
 
   describe('rows', () => {
-    test('uses the new type of a column that was widened when the records change', async () => {
+    test('picks up the new type of a widened column when the structure of the records changes', async () => {
       await define(`CREATE TABLE widened (id int, x ${pick('real', 'float')})`)
       const task = await open('widened')
       await task.write(plain('{"id":1,"x":0.5}'))
@@ -80,7 +80,7 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
       expect(await rowsOf('widened', 'x')).toEqual([['0.1234567890123'], ['0.5']])
     })
 
-    test('maps JSON without a schema by the columns of the table, and keeps all digits', async () => {
+    test('converts schemaless JSON to the column types of the table without losing digits', async () => {
       await define(`CREATE TABLE plain (id bigint, amount decimal(40,20), at ${pick('timestamp', 'datetime(6)')},
         note varchar(20) DEFAULT 'none', data ${pick('bytea', 'blob')})`)
       const task = await open('plain')
@@ -121,7 +121,7 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
       }
     })
 
-    test('leaves a column alone whose value is the TOAST placeholder, even if it is NOT NULL', async () => {
+    test('does not update a column if its value is the TOAST placeholder, even if the column is NOT NULL', async () => {
       await define('CREATE TABLE toast (id int PRIMARY KEY, n int, body text NOT NULL)')
       const task = await open('toast', upserts)
       await task.write(event('c', 1, { n: 1, body: 'large' }))
@@ -165,7 +165,7 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
       expect(successor.storedOffset).toBe(Number.MAX_SAFE_INTEGER)
     })
 
-    test('updates existing rows only, and counts the others', async () => {
+    test('updates existing rows only, and counts the updates that match no row', async () => {
       await define("CREATE TABLE updated (id int, v text); INSERT INTO updated VALUES (1, 'a'), (2, 'b')")
       const task = await open('updated', { 'insert.mode': 'update', 'pk.mode': 'record_value', 'pk.fields': 'id' })
       await task.write(plain({ v: 'x', id: 1 }), plain({ v: 'b', id: 2 }), plain({ v: 'y', id: 3 }))
@@ -275,7 +275,7 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
       ])
     })
 
-    test('reads the dates and times of a change event without a schema by the precision of their columns', async () => {
+    test('uses the column precision to interpret dates and times in a schemaless change event', async () => {
       const stamp = pick('timestamp', 'datetime')
       await define(`CREATE TABLE untyped (id int PRIMARY KEY, d date, t time(6), ms ${stamp}(3), us ${stamp}(6))`)
       const task = await open('untyped', upserts)
@@ -285,7 +285,7 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
       ])
     })
 
-    test('adds a column with its default, which existing rows then have', async () => {
+    test('adds a column with a default value, which also applies to existing rows', async () => {
       const task = await open('evolved', automatic)
       const id = typed('int32')
       await task.write({ valueSchema: structOf({ id }), value: [1] })
@@ -294,7 +294,7 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
       expect((await rowsOf('evolved')).join(' ')).toBe("1,5,it's 2,6,b")
     })
 
-    test("gives a default to earlier rows of a new table, but not Debezium's substitute for a computed one", async () => {
+    test("applies a constant default to earlier rows of a new table, but ignores Debezium's placeholder for a computed default", async () => {
       const id = typed('int32')
       const added = {
         n: typed('int32', undefined, { default: 5 }),
@@ -319,19 +319,19 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
       ])
     })
 
-    test('creates a text column for a null if it may not add the column later', async () => {
+    test('creates a text column for a null field if it is not allowed to add columns later', async () => {
       await (await open('guessed', { 'auto.create': 'true' })).write(plain({ a: null, b: null }), plain({ a: true }))
       expect(await query('SELECT * FROM guessed WHERE a')).toEqual([[pick('t', '1'), null]])
     })
 
-    test('commits no row early when a later record of the batch needs a new column', async () => {
+    test('does not commit part of a batch when a later record of the batch needs a new column', async () => {
       await define('CREATE TABLE atomic (id int CHECK (id < 9))')
       const task = await open('atomic', automatic)
       expect((await failureOf(task.write(plain({ id: 1 }), plain({ id: 9, extra: 'x' })))).kind).toBe('record')
       expect([await rowsOf('atomic'), (await open('atomic')).storedOffset]).toEqual([[], undefined])
     })
 
-    test('rejects a field without a column, and accepts it once the user has added one', async () => {
+    test('rejects a field that has no column, and accepts the field after the user adds the column', async () => {
       await define('CREATE TABLE fixed (id int)')
       const task = await open('fixed')
       expect(await failureOf(task.write(plain({ id: 1, extra: 'x' })))).toEqual(
@@ -389,21 +389,21 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
       else expect(failure).toEqual(badRecord(/a and A would be written to the same column/))
     })
 
-    test('keeps keys apart that differ in case or trailing spaces', async () => {
+    test('distinguishes keys that differ only in case or trailing spaces', async () => {
       await (
         await open('keys', { ...upserts, ...automatic })
       ).write(...['a', 'A', 'a ', 'á'].map((id) => event('c', id, {})))
       expect(await query('SELECT count(*) FROM "keys"')).toEqual([['4']])
     })
 
-    test("follows Debezium's defaults under its class name", async () => {
+    test("uses Debezium's defaults when configured with Debezium's class name", async () => {
       const task = await open('db.Public.Orders', { ...debezium, 'schema.evolution': 'basic' })
       await task.write(event('c', 1, { Name: 'a' }), event('u', 1, { Name: 'b' }), event('d', 1))
       const rows = await rowsOf(pick('db_public_orders', 'db_Public_Orders'), '"name"')
       expect([rows, task.details['skippedDeletes']]).toEqual([[['a'], ['b']], 1])
     })
 
-    test("follows Confluent's defaults under its class name", async () => {
+    test("uses Confluent's defaults when configured with Confluent's class name", async () => {
       const task = await open(pick('shop.public.Items', 'shop.Items'), {
         ...confluent,
         ...automatic,
@@ -440,7 +440,7 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
       ['an impossible timestamp with an offset', { at: '2023-02-30T10:00:00+01:00' }],
       ['a timestamp in seconds', { at: 1_714_557_000 }],
       ['a missing parent', { parent: 99 }]
-    ])('rejects %s, and writes nothing of the batch', async (_, fields) => {
+    ])('rejects %s, and writes no part of the batch', async (_, fields) => {
       const task = await open('strict', upserts)
       const failure = await failureOf(
         task.write(plain({ needed: 2 }, { id: 2 }), plain({ needed: 3, ...fields }, { id: 3 }))
@@ -471,7 +471,7 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
       expect(await failureOf(task.write(event('c', 1, {}), event('c', 1, {})))).toEqual(badRecord(/duplicate/i))
     })
 
-    test('upserts a row that keeps its own unique value', async () => {
+    test('upserts a row whose value in a unique column is unchanged', async () => {
       await (await open('strict', upserts)).write(plain({ needed: 1, code: 'one', n: 2 }, { id: 1 }))
       expect(await rowsOf('strict', 'n')).toEqual([['2']])
     })
@@ -566,7 +566,7 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
       }
     )
 
-    test('fences an earlier owner of a partition that still runs', async () => {
+    test('fences the previous owner of a partition if that task is still running', async () => {
       const earlier = await open('fenced', automatic, { task: 1 })
       await earlier.write(plain({ id: 'a' }))
       const later = await open('fenced', automatic, { task: 0 })
@@ -587,7 +587,7 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
       await cutter.close()
     })
 
-    test("prefers its offsets to the group's, unless those were reset or set by others, or the topic is new", async () => {
+    test("prefers its stored offsets to the group's offsets, unless the group's offsets were reset or set externally, or the topic was recreated", async () => {
       await (await open('reborn', automatic)).write(plain({ id: 1 }))
       const offsetOf = async (options: object) => (await open('reborn', {}, options)).storedOffset
       expect({
@@ -603,7 +603,7 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
       }).toEqual({ groupBehind: 1, restoredBackup: 1, connectorCreatedAgain: 1, expired: 1 })
     })
 
-    test('falls back to at least once, and reports that, if it lacks permission on the offsets table', async () => {
+    test('reports that it falls back to at-least-once delivery if it lacks permission on the offsets table', async () => {
       await define('CREATE TABLE limited (id int)')
       await query('GRANT INSERT ON limited TO guest')
       const given = { 'connection.user': 'guest', topics: 'limited' }
@@ -644,14 +644,14 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
         .filter(({ isWarning }) => !isWarning)
         .map(({ key, message }) => `${key}: ${message}`)
 
-    test('accepts a table that it may create, and does not create it', async () => {
+    test('accepts a missing table if auto-creation is enabled, but does not create the table', async () => {
       expect(await validateSink(databases[engine], { ...automatic, topics: 'future' })).toEqual([])
       expect(await errorsOf({ topics: 'future' })).toEqual([
         expect.stringMatching(/^table\.name\.format: .*future does not exist/)
       ])
     })
 
-    test('names a wrong password and missing permissions', async () => {
+    test('reports a wrong password and missing permissions', async () => {
       await define('CREATE TABLE guarded (id int PRIMARY KEY)')
       await query('GRANT SELECT, INSERT ON guarded TO guest')
       expect(await errorsOf({ 'connection.password': 'wrong' })).toEqual([
@@ -722,7 +722,7 @@ describe('only Postgres', () => {
 describe('only MariaDB', () => {
   const { define, rowsOf, open } = helpersOf('mariadb')
 
-  test('keeps the order of changes to keys that its collation regards as equal', async () => {
+  test('keeps the order of changes to keys that are equal under the collation', async () => {
     await define('CREATE TABLE collated (id varchar(9) PRIMARY KEY)')
     await (await open('collated', upserts)).write(event('c', 'é', {}), event('d', 'E'), event('c', 'b', {}))
     expect(await rowsOf('collated')).toEqual([['b']])
@@ -740,7 +740,7 @@ describe('only MariaDB', () => {
     expect(failure).toEqual(badRecord(/max_allowed_packet/))
   })
 
-  test('refuses a table without transactions', async () => {
+  test('refuses a table whose storage engine does not support transactions', async () => {
     await define('CREATE TABLE old (id int) ENGINE=MyISAM')
     expect(await failureOf((await open('old')).write(plain({ id: 1 })))).toEqual(badTarget(/MyISAM/))
   })

@@ -99,13 +99,13 @@ test('SQL reads the rows with their types', async () => {
   expect((await sql(cluster, select)).rows).toEqual([['13.99', 0.666, 1, 'infinity', '-infinity', null]])
 })
 
-test('CSV has numbers and times without apostrophes, and names infinite values', async () => {
+test('CSV has numbers and times without apostrophes, and spells out infinite values', async () => {
   expect(readFileSync(await exportAs('csv', 'prices,documents,wait'), 'utf8').split('\r\n')[1]).toBe(
     '1,-0.01,12.50,0.333,2024-03-10T02:30:00.000001Z,infinity,-infinity'
   )
 })
 
-test('a second source cannot take the slot of the first, which may be paused', async () => {
+test('a second source cannot use the replication slot of the first source', async () => {
   const { name: _, ...first } = await connect.ok<Record<string, string>>('GET /connectors/source/config')
   const second = { ...first, 'database.hostname': 'localhost', 'database.password': databasePassword }
   expect(await connect.send('PUT /connectors/second/config', second)).toMatchObject({

@@ -40,7 +40,8 @@ test('database-to-lake: changes reach a second table and Parquet files through a
       'bigint',
       'bigint'
     ])
-    // After Ctrl-C, the example gives the second table only 30 seconds, which may not be enough to start its sink.
+    // After Ctrl-C, the example waits only 30 seconds for the second table, which may not be long enough for the sink
+    // to start.
     await until('the second table has rows', () => /^[A-Z]{2} +\d+\.\d\d/m.test(example.output()))
     expect({ code: await example.stop(), output: example.output() }).toEqual({
       code: 0,

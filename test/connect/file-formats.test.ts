@@ -29,7 +29,7 @@ test.each([
     (name) => `${name}.parquet`
   )
 ])('reads the values that Python wrote to %s', async (name) => {
-  // Whether a timestamp is printed with its zone is the converter's decision.
+  // Ignore the time zone suffix, because the converter decides whether to print it.
   const texts = (await textsOf(name)).map((text) => text.replaceAll(/(T[\d:.]{8,})Z"/g, '$1"'))
   const expected = expectedOf(name)
   for (const [at, text] of texts.entries()) expect(text).toBe(expected[at])
@@ -52,7 +52,7 @@ test.each(['large-block.avro', 'large-block.parquet'])(
   }
 )
 
-test('names the cause if a file has another format, an unknown codec or a missing end', async () => {
+test('reports the cause if a file has the wrong format, uses an unknown codec or is truncated', async () => {
   expect(await textsOf('bzip2.avro')).toEqual([expect.stringContaining('its codec "bzip2" is not supported')])
   expect(await textsOf('a.avro', bytesOf('none.parquet'))).toEqual([expect.stringContaining('not an Avro container')])
   expect(await textsOf('a.csv', bytesOf('none.parquet'))).toEqual([expect.stringContaining('format=parquet')])
@@ -65,12 +65,15 @@ test('names the cause if a file has another format, an unknown codec or a missin
 })
 
 // Any other error would be treated as a failure of the server, and the task would retry the file forever.
-test.each(['snappy.avro', 'version-2.parquet'])('reports a damaged byte in %s as a fault of the file', async (name) => {
-  const outcomes: string[] = []
-  for (let round = 1; round <= 15 * rounds; round++) {
-    const bytes = bytesOf(name)
-    bytes[(round * 104_729) % bytes.length]! ^= 1 << (round % 8)
-    outcomes.push((await textsOf(name, bytes)).at(-1) ?? '')
+test.each(['snappy.avro', 'version-2.parquet'])(
+  'reports a damaged byte in %s as an error in the file',
+  async (name) => {
+    const outcomes: string[] = []
+    for (let round = 1; round <= 15 * rounds; round++) {
+      const bytes = bytesOf(name)
+      bytes[(round * 104_729) % bytes.length]! ^= 1 << (round % 8)
+      outcomes.push((await textsOf(name, bytes)).at(-1) ?? '')
+    }
+    expect(outcomes).toContainEqual(expect.stringMatching(/^unreadable/))
   }
-  expect(outcomes).toContainEqual(expect.stringMatching(/^unreadable/))
-})
+)

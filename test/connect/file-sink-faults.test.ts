@@ -1,5 +1,5 @@
-// Runs the S3 sink through faults while transactions are written, and then compares the bucket with the topic.
-// CONNECT_ROUNDS repeats the faults, and CONNECT_SEED selects other writes.
+// Injects faults into the S3 sink while transactions are written, and then compares the bucket with the topic.
+// CONNECT_ROUNDS repeats the faults, and CONNECT_SEED changes the random writes.
 import type { ServerResponse } from 'node:http'
 import { setTimeout as wait } from 'node:timers/promises'
 import { type ClientContext, Producer } from '@gregor/client'
@@ -92,7 +92,7 @@ async function untilWriting(): Promise<number> {
       'lake',
       ({ gregor: { details } }) => Boolean(details['lastFile']) && details['lastFile'] !== before.details['lastFile']
     )
-  // The first change may be the last report of a process that was killed.
+  // Wait for two changes of `lastFile`, because the first may be the final report from a killed process.
   const { gregor } = await nextFile(await nextFile(await connect.status('lake')))
   await wait(random.int(200))
   return gregor.broker!
@@ -104,7 +104,7 @@ function signalProcess(broker: number, signal: NodeJS.Signals): void {
   signalTask(pids[0]!, signal)
 }
 
-/** The plan of a file is committed before its upload, and its completion afterward. */
+/** The sink commits its plan for a file before the upload, and commits the file's completion after the upload. */
 const killAtUpload = (when: 'before' | 'after') => async (broker: number) => {
   const response = await new Promise<ServerResponse>((resolve) => {
     onUpload = (_, pending) => {
@@ -197,7 +197,7 @@ test(
   TEST_MS * rounds
 )
 
-test('the records before a bad one are written before the task stops, so that skipping it loses nothing else', async () => {
+test('the task writes all records that precede a bad record before it stops, so skipping the bad record loses nothing else', async () => {
   await connect.createTopic('strict')
   for (const value of ['{"at":0}', '{"at":1}', '{"at":"never"}']) await connect.write('strict', value)
   await connect.create('strict', configFor('strict', { 'partition.by': 'day', 'timestamp.field': 'at' }))

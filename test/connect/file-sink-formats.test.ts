@@ -169,7 +169,7 @@ describe('Parquet and Avro', () => {
     const random = seededRandom()
     const chance = (probability: number) => random.int(100) < 100 * probability
     const pick = <Item>(items: readonly Item[]): Item => items[random.int(items.length)]!
-    /** Returns a schema, and a generator of values with their text in Python. */
+    /** Returns a schema, and a function that generates a value along with its Python representation. */
     function draw(depth: number): [Schema, () => [Value, string]] {
       const optional = chance(0.6)
       const [schema, present] = drawPresent(depth)
@@ -241,7 +241,7 @@ describe('Parquet and Avro', () => {
     expect(avro.columns).toEqual(parquet.columns)
   })
 
-  test('put values that are not objects into one column, and keep fields with unusual names apart', async () => {
+  test('put values that are not objects into one column, and give fields with unusual names separate columns', async () => {
     const { parquet, avro } = await readBoth([
       ...json('"text"', '{"a.b":1,"a_b":2,"":3,"1ü":4}'),
       { valueSchema: of('int32'), value: 5 }
@@ -252,7 +252,7 @@ describe('Parquet and Avro', () => {
     expect(avro.columns).toEqual({ value, a_b_2: second('1'), a_b: second('2'), _: second('3'), _1_: second('4') })
   })
 
-  test('write records of alternating schemas with the newest one, and keep removed fields', async () => {
+  test('use the newest schema for records whose schemas alternate, and keep removed fields', async () => {
     const required = { optional: false }
     const older = struct(
       {
@@ -316,7 +316,7 @@ describe('CSV', () => {
     )
   })
 
-  test('keeps the values unchanged for other programs, also with gzip and for a null in a single column', async () => {
+  test('keeps the values unchanged for other programs, even with gzip or with a null in a single-column file', async () => {
     const config = { format: 'csv', 'csv.for.spreadsheets': 'false', compression: 'gzip' }
     const paths = [
       await write(config, contents),
@@ -342,7 +342,7 @@ test('JSON lines keep all digits, and show logical types in readable form', asyn
   expect(String(gunzipSync(readFileSync(path)))).toBe(`${line}\n{"price":1.50,"date":"1970-01-01"}\n`)
 })
 
-test('decimal strings of different scales share a decimal column, in which NaN is a bad record', async () => {
+test('decimal strings with different scales share one decimal column, and a record with NaN is rejected', async () => {
   const row = (precision: number, scale: number, price: string): Content => ({
     valueSchema: struct({ price: textDecimalSchema({ precision, scale }, true) }),
     value: [price]

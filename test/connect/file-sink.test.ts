@@ -29,7 +29,7 @@ describe.each(['local', 'sftp', 'ftp', 'ftps'] as const)('with transport=%s', (t
     return runSink(sink, { ...context, ...change(context) }, records).finally(() => context.stop())
   }
 
-  test("a successor completes its predecessor's files, and removes the temporary one", async () => {
+  test("a successor completes its predecessor's files, and removes the temporary file", async () => {
     const dyingAfterFiles = ({ state: real }: SinkContext) => ({
       state: {
         ...real,
@@ -38,7 +38,7 @@ describe.each(['local', 'sftp', 'ftp', 'ftps'] as const)('with transport=%s', (t
       }
     })
     await expect(run(contents, dyingAfterFiles)).rejects.toThrow('killed')
-    // The second file goes back to the state of an interrupted upload.
+    // Make the second file look as if its upload had been interrupted.
     const { tag } = parseProgress([...state.values()][0]!).plan!
     const second = join(server.directory, pathOf(1))
     writeFileSync(second, '1')

@@ -13,7 +13,7 @@ beforeAll(async () => {
 })
 afterAll(() => Promise.all([cluster.dispose(), server.stop()]))
 
-test('a broker reads CSV over SFTP, stops at a bad row, and continues there once dead letters are enabled', async () => {
+test('a broker reads CSV over SFTP, stops at a bad row, and resumes at that row once dead letters are enabled', async () => {
   const connect = new ConnectClient(cluster)
   const config = {
     ...server.config,

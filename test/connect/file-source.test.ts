@@ -28,7 +28,7 @@ interface Run {
   /** The task stops after this many listings. */
   readonly listings?: number
   readonly afterListing?: (count: number) => void
-  /** Called for each batch. If it returns a point before or after the commit, the task is killed there. */
+  /** Called for each batch. If it returns 'before' or 'after', the task is killed before or after the commit. */
   readonly onBatch?: (count: number) => 'before' | 'after' | undefined | void
   readonly tolerates?: boolean
 }
@@ -59,7 +59,10 @@ class Connector {
     writeFileSync(this.path(name), content)
   }
 
-  /** Runs a task. Each pause between two listings takes a minute of its clock. Returns false if the task was killed. */
+  /**
+   * Runs a task. The task's clock advances by one minute between directory listings. Returns false if the task was
+   * killed.
+   */
   async run({ listings = 2, afterListing, onBatch, tolerates = false }: Run = {}): Promise<boolean> {
     const context = testContext(fileSourcePlugins[0]!, this.#config, { tolerates })
     this.details = context.details
@@ -113,7 +116,7 @@ describe.each(names)('over %s', (name) => {
     expect(connector.offsets.size).toBe(0)
   })
 
-  test('a file that is replaced while it is read yields no row of the new file, and the loss is reported', async () => {
+  test('if a file is replaced during a read, the task reports the loss instead of continuing in the new file', async () => {
     const connector = new Connector({}, servers[name])
     connector.write('a', lines(numbers(5000)))
     const replace = (): void => {
@@ -171,7 +174,7 @@ test('a file is not read while it is being uploaded', async () => {
   expect(connector.values).toEqual(['345'])
 })
 
-test('files are read whatever the clock of their server shows, and a file with only a header is finished', async () => {
+test('files are read even if the server clock is wrong, and a header-only file counts as processed', async () => {
   const connector = new Connector({ format: 'csv' })
   for (const [name, content, seconds] of [
     ['future', 'id\n3\n', 4e9],
@@ -185,7 +188,7 @@ test('files are read whatever the clock of their server shows, and a file with o
   expect([connector.values, readdirSync(connector.directory)]).toEqual([['{"id":"1"}', '{"id":"3"}'], ['processed']])
 })
 
-test('hidden, temporary and other names are left alone, and links are reported', async () => {
+test('hidden, temporary and non-matching files are ignored, and symbolic links are reported', async () => {
   const connector = new Connector({ 'file.pattern': '.*json.*', 'after.read': 'delete' })
   const others = ['.a.json', 'a.json.TMP', 'a.json.filepart', 'a.txt']
   for (const name of [...others, 'b.json']) connector.write(name, JSON.stringify(name))
@@ -249,7 +252,7 @@ test('a move that fails is retried, and never replaces an earlier file with the 
   expect(readdirSync(connector.path('processed'))).toEqual([expect.stringMatching(/^a\.\d+\.json$/), 'a.json'])
 })
 
-test('a bad row stops the task with its file and line, and the corrected file is resumed at that row', async () => {
+test('a bad row stops the task with an error that gives the file and line, and the corrected file is resumed at that row', async () => {
   const connector = new Connector({ 'key.field': 'id' })
   connector.write('a', '{"id":1}\n{"di":2}\n')
   await expect(connector.run()).rejects.toThrow('line 2 has no field "id"')
@@ -269,7 +272,7 @@ test('a file left in place is resumed if lines are added, and read from its star
   expect(connector.values.join(' ')).toBe('1 2 3 4 1 2 3 45 6')
 })
 
-test('a file that disappears before its end stops the task until it is back', async () => {
+test('if a file disappears before it is fully read, the task stops until the file is back', async () => {
   const connector = new Connector()
   connector.write('a', lines(numbers(3000)))
   const hide = (): void => renameSync(connector.path('a'), connector.path('.a'))
@@ -281,7 +284,7 @@ test('a file that disappears before its end stops the task until it is back', as
   expect(connector.values).toEqual(numbers(3000))
 })
 
-test('a file left in place keeps its position while briefly missing, and loses it later', async () => {
+test('with after.read=leave, the position of a missing file is kept for a while and then dropped', async () => {
   const connector = new Connector({ 'after.read': 'leave' })
   connector.write('a', '1\n')
   await connector.run()

@@ -75,7 +75,7 @@ test.each(['', 'other, longer content\n'])('stops if the file is replaced with %
   await expect(next()).rejects.toBeInstanceOf(DataLossError)
 })
 
-test('rejects a line that is not UTF-8, after the lines before it', async () => {
+test('delivers the preceding lines before it rejects a line that is not UTF-8', async () => {
   const content = Buffer.from('a\nZoë\nb\n', 'latin1')
   const strict = follow('latin1.txt', content)
   expect(await strict.next()).toEqual([['a'], 2])
@@ -93,7 +93,7 @@ test.each(['../outside.txt', 'link.txt'])('neither reads nor writes %s, which is
   expect(await fileStreamSink.validate(contextFor(file))).toMatchObject([{ key: 'file' }])
 })
 
-test('appends nothing of a batch that has a bad record', async () => {
+test('appends no part of a batch that has a bad record', async () => {
   const writer = await fileStreamSink.open(contextFor('out.txt'))
   const origin = { topic: 'lines', partition: 0, offset: 0 }
   const write = (...values: Value[]) =>

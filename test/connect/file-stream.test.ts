@@ -76,7 +76,7 @@ const withTransforms = {
   'transforms.InsertSource.static.value': 'test-file-source'
 }
 
-test("runs the transforms of Kafka's documentation, and writes and recognizes each format", async () => {
+test("runs the transforms from Kafka's documentation, writes each format, and detects the format when reading", async () => {
   writeFileSync(pathOf('hello.txt'), 'hello world\n')
   const converters = {
     json: { 'value.converter.schemas.enable': 'false' },

@@ -39,7 +39,7 @@ const databaseSink = (url: string) => ({
 })
 
 async function expectEventually(read: () => Promise<unknown>, expected: unknown): Promise<void> {
-  // After a timeout, the assertion shows the difference.
+  // Ignore a timeout, so that the final assertion shows the difference.
   const isExpected = async () => JSON.stringify(await read()) === JSON.stringify(expected)
   await until('the target has caught up', isExpected).catch(() => {})
   expect(await read()).toEqual(expected)
@@ -185,7 +185,7 @@ describe('a database sink and a file sink write each record once', () => {
   test('from a topic that is created again and immediately has more records than the old one', async () => {
     renameSync(join(lake, 'events'), join(lake, 'old'))
     const pids = await Promise.all(sinks.map((name) => connectorProcess(cluster, name)))
-    // The tasks must not see the moment in which the topic is missing or short.
+    // Freeze the tasks, so that they never see the topic while it is missing or has fewer records than before.
     for (const pid of pids) signalTask(pid, 'SIGSTOP')
     const replace = async () => {
       await asAdmin('DELETE /topics/events')
@@ -214,14 +214,17 @@ describe('a database sink continues at the right offset', () => {
     await expectEventually(() => numbersIn('orders'), sorted(expected))
   }
 
-  /** Kills the task at the database's commit of new records in partition 0, and returns their numbers. */
+  /**
+   * Writes new records to partition 0, and kills the task when it commits them to the database. Returns the records'
+   * numbers.
+   */
   async function killAtCommit(when: 'before' | 'after'): Promise<number[]> {
     const pid = await connectorProcess(cluster, 'orders')
     const [, numbers] = await Promise.all([cutter.cutNext(when, () => signalTask(pid, 'SIGKILL')), add(0)])
     return numbers
   }
 
-  /** Leaves the group's offset of partition 0 behind the one in the database. */
+  /** Stops the sink so that the group's offset for partition 0 lags behind the offset stored in the database. */
   async function stopAfterKill(): Promise<number[]> {
     const numbers = await killAtCommit('after')
     cutter.refuse(true)
@@ -246,18 +249,18 @@ describe('a database sink continues at the right offset', () => {
     await cutter.close()
   })
 
-  test.each(['before', 'after'] as const)('if it is killed %s the commit in the database', async (when) => {
+  test.each(['before', 'after'] as const)('if it is killed %s the database commit', async (when) => {
     await expectAdded(await killAtCommit(when))
   })
 
-  test('if it is deleted and created again, although its group is behind', async () => {
+  test('if it is deleted and created again, even though its group offset lags behind', async () => {
     const numbers = await stopAfterKill()
     await connect.ok('DELETE /connectors/orders')
     await connect.create('orders', config)
     await expectAdded(numbers)
   })
 
-  test('if the offset of one partition is altered, although its group is behind in another', async () => {
+  test('if the offset of one partition is altered, even though its group offset lags behind in another partition', async () => {
     const numbers = await stopAfterKill()
     await whileStopped('orders', () => alterOffset('orders', 'orders', 1, 1))
     await expectAdded([...numbers, ...written[1].slice(1)])

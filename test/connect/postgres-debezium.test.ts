@@ -71,7 +71,7 @@ const changes = [
   `INSERT INTO complete VALUES (1, 1, ${large}); UPDATE complete SET n = 2; UPDATE complete SET id = 2; DELETE FROM complete`,
   "UPDATE keyless SET n = 2; DELETE FROM keyless; UPDATE indexed SET n = 2; UPDATE indexed SET code = 'b'; DELETE FROM indexed",
   `INSERT INTO large VALUES (1, 1, ${large}, ${large}::bytea, ARRAY[${large}], to_jsonb(${large})); UPDATE large SET n = 2`,
-  // Debezium can read the catalog before a commit is visible, so each definition has its own transaction.
+  // Debezium can read the catalog before a commit is visible, so each DDL statement has its own transaction.
   'ALTER TABLE people ADD age int DEFAULT 7, DROP note',
   `INSERT INTO people VALUES (4, 'west', 'Cy'); TRUNCATE large, complete`,
   `INSERT INTO "Odd name" VALUES (2, 'y', '{}')`,
@@ -84,7 +84,7 @@ const changes = [
 const deliberateDifferences = [
   // Debezium loses the value of a `name` column in a change.
   /\.payload\.after\.name_40 /,
-  // Debezium writes null for an unchanged large `bytea` in Base64, which would overwrite the value in a sink.
+  // In Base64 mode, Debezium writes null for an unchanged large `bytea`, which would overwrite the value in a sink.
   /^large 2\.value\.payload\.after\.bytes = (?:null|"__debezium_unavailable_value")$/
 ]
 

@@ -21,7 +21,7 @@ beforeAll(async () => {
 })
 afterAll(() => Promise.all([cluster?.dispose(), postgres?.dispose()]))
 
-/** The trigger records every change in the same transaction, which gives the expected records. */
+/** A trigger logs every change to `history` in the same transaction. The expected records come from that table. */
 const tables = `
   CREATE TABLE items (id int PRIMARY KEY, version bigserial, filler text DEFAULT repeat('x', 100));
   CREATE TABLE history (n bigserial, id int, change text);
@@ -60,7 +60,7 @@ function byId(changes: readonly (readonly [id: unknown, change: unknown])[]): Ma
 }
 
 test(
-  'writes each change exactly once although its process, its broker and the database fail',
+  'writes each change exactly once even if its process, its broker and the database fail',
   async () => {
     await postgres.query(tables)
     let api = new ConnectClient(cluster)

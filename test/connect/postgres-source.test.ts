@@ -76,7 +76,7 @@ const prepare = async (more?: Settings) => (await start(more).streaming()).stop(
 const afterOneBatch: RunOptions['crashesAt'] = (_, run) => run.records.length > 0
 
 describe('the snapshot', () => {
-  test('and the stream together deliver each row once, while rows are inserted', async () => {
+  test('and the change stream together deliver each row once, even during concurrent inserts', async () => {
     const writer = await postgres.connect()
     let count = 0
     const insert = () => writer.query(`INSERT INTO items VALUES (${++count})`)
@@ -122,7 +122,7 @@ describe('the snapshot', () => {
     ])
   })
 
-  test('repeats no change of a slot that existed before the first offset', async () => {
+  test('does not duplicate changes from a slot that existed before the first offset was committed', async () => {
     await prepare()
     await sql("INSERT INTO items VALUES (1, 'a')")
     const run = await start().streaming()
@@ -137,7 +137,7 @@ describe('the snapshot', () => {
     expect(await run.changes(1)).toEqual(['c 2,b'])
   })
 
-  test('is taken once and needs no slot with initial_only', async () => {
+  test('is taken only once and needs no slot if the mode is initial_only', async () => {
     await sql("INSERT INTO items VALUES (1, 'a')")
     const finish = (run: SourceRun) => run.until('it finishes', () => run.context.details['phase'] === 'finished')
     const first = await finish(start({ 'snapshot.mode': 'initial_only' }))
@@ -147,7 +147,7 @@ describe('the snapshot', () => {
 })
 
 describe('after a restart, the stream', () => {
-  test('delivers a transaction whose commit directly follows the confirmed one', async () => {
+  test('delivers a transaction whose commit directly follows the last confirmed commit', async () => {
     const offsets = await prepare()
     const [a, b] = [await postgres.connect(), await postgres.connect()]
     await b.query("BEGIN; INSERT INTO items VALUES (2, 'b')")
@@ -292,7 +292,7 @@ describe('tables', () => {
     expect(run.context.details['skippedTables']).toContain('public.keyless has no replica identity')
   })
 
-  test('that are renamed so that they no longer match are reported', async () => {
+  test('are reported if they no longer match after being renamed', async () => {
     const run = await start({ 'table.include.list': 'public.items' }).streaming()
     await sql('ALTER TABLE items RENAME TO goods')
     Object.assign(run.context.clock, { monotonicMs: () => performance.now() + 60_000 })
@@ -315,7 +315,7 @@ describe('tables', () => {
     expect(await second.changes(2)).toEqual(['r 1', 'r 2'])
   })
 
-  test('and columns that are not chosen are not read', async () => {
+  test('and columns are read only if they are selected', async () => {
     await sql(
       "CREATE TABLE items_old (id int PRIMARY KEY); INSERT INTO items_old VALUES (1); INSERT INTO items VALUES (1, 'a')"
     )
@@ -331,7 +331,7 @@ describe('tables', () => {
   test.each([
     ['true', 'shop.public.parts'],
     ['false', 'shop.public.parts_1']
-  ])('with partitions have each row once if publish.via.partition.root is %s', async (isViaRoot, topic) => {
+  ])('that are partitioned deliver each row once if publish.via.partition.root is %s', async (isViaRoot, topic) => {
     await sql(
       'CREATE TABLE parts (id int PRIMARY KEY) PARTITION BY RANGE (id); CREATE TABLE parts_1 PARTITION OF parts DEFAULT; INSERT INTO parts VALUES (1)'
     )
@@ -380,14 +380,14 @@ describe('values', () => {
     ])
   })
 
-  test('that are large and unchanged appear as the placeholder', async () => {
+  test('that are large and unchanged are replaced by the TOAST placeholder', async () => {
     await sql("INSERT INTO items SELECT 1, string_agg(md5(n::text), '') FROM generate_series(1, 200) n")
     const run = await start({ 'snapshot.mode': 'no_data' }).streaming()
     await sql('UPDATE items SET id = 1')
     expect(await run.changes(1)).toEqual(['u 1,__debezium_unavailable_value'])
   })
 
-  test('in a large and unchanged array of floats appear as the bytes of the placeholder', async () => {
+  test('in a large and unchanged array of floats are replaced by the bytes of the TOAST placeholder', async () => {
     await sql(`CREATE TABLE embeddings (id int PRIMARY KEY, vector real[]);
       INSERT INTO embeddings SELECT 1, array_agg(random()) FROM generate_series(1, 1536)`)
     const run = await start({ 'snapshot.mode': 'no_data' }).streaming()
@@ -403,7 +403,7 @@ describe('values', () => {
     expect((await run.changes(1))[0]).toBe('d 1,00000000-0000-0000-0000-000000000000,{}')
   })
 
-  test('that their schema cannot hold are rejected with their column', async () => {
+  test('that do not fit their schema are rejected with an error that names the column', async () => {
     await sql("CREATE TABLE odd (id int PRIMARY KEY, n numeric, grid int[]); INSERT INTO odd VALUES (1, 'NaN')")
     const run = await start({ 'decimal.handling.mode': 'precise' }, { tolerates: true }).streaming()
     await sql("INSERT INTO odd VALUES (2, 1, '{{1},{2}}'), (3, NULL, '[0:1]={1,2}')")
@@ -462,7 +462,7 @@ test('puts only constant defaults in a schema', async () => {
   expect(row.fields.map(({ schema }) => schema.default)).toEqual([undefined, undefined, 5, undefined])
 })
 
-test('a column has its default even if its transaction is streamed before it becomes visible', async () => {
+test('the schema includes the default of a new column even if the transaction is streamed before it becomes visible', async () => {
   const run = await start().streaming()
   const awaitStandby = (name: string) =>
     sql(`ALTER SYSTEM SET synchronous_standby_names = '${name}'`).then(() =>
@@ -498,7 +498,7 @@ describe('validation', () => {
     expect((await validate({ 'table.include.list': 'public.*' })).filter(({ isWarning }) => !isWarning)).toEqual([])
   })
 
-  test('names the key of a wrong password, database or pattern', async () => {
+  test('names the config key if a password, database or pattern is wrong', async () => {
     expect(await validate({ 'database.password': 'wrong' })).toEqual([
       problem('database.password', 'authentication failed')
     ])
@@ -508,7 +508,7 @@ describe('validation', () => {
     ])
   })
 
-  test('lists missing privileges, and granting them is sufficient', async () => {
+  test('lists missing privileges, and passes once they are granted', async () => {
     await sql("CREATE USER reader PASSWORD 'secret'; INSERT INTO items VALUES (1, 'a')")
     const login = { 'database.user': 'reader', 'database.password': 'secret' }
     expect(await validate(login)).toEqual([
@@ -522,7 +522,7 @@ describe('validation', () => {
     expect([await validate(login), await start(login).changes(1)]).toEqual([[], ['r 1,a']])
   })
 
-  test('warns of rows that can share a topic and a key', async () => {
+  test('warns if different rows could get the same topic and key', async () => {
     await sql(`CREATE TABLE "größe" (id int PRIMARY KEY); CREATE TABLE "grüße" (id int PRIMARY KEY);
       CREATE TABLE ranks (id int PRIMARY KEY DEFERRABLE); ALTER TABLE ranks REPLICA IDENTITY FULL;
       CREATE TABLE codes (code int UNIQUE); ALTER TABLE codes REPLICA IDENTITY FULL`)

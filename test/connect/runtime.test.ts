@@ -84,7 +84,7 @@ describe('a source task', () => {
     expect(await connect.ok('GET /connectors/killed/topics')).toEqual({ killed: { topics: ['killed'] } })
   })
 
-  test.concurrent('creates its topic, and makes dead letters of oversized and unreadable input', async () => {
+  test.concurrent('creates its topic, and sends oversized and unreadable input to the dead letter topic', async () => {
     const large = 'x'.repeat(3000)
     await writeFile(join(root, 'mixed'), Buffer.from(`first\n${large}\n\xff\nlast\n`, 'latin1'))
     await createSource('mixed', {
@@ -101,7 +101,7 @@ describe('a source task', () => {
     expect(JSON.stringify(letters[1])).toMatch(/mixed, byte 3007.*TASK_POLL.*not valid UTF-8/)
   })
 
-  test.concurrent('stops at bad input, and counts and logs it if errors are tolerated without dead letters', async () => {
+  test.concurrent('stops at bad input, but only counts and logs it if errors are tolerated and there is no dead letter topic', async () => {
     await writeFile(join(root, 'strict'), Buffer.from('first\n\xff\nlast\n', 'latin1'))
     await createSource('strict')
     expect(await traceOf('strict')).toContain('Cannot process strict, byte 6: The line is not valid UTF-8.')
@@ -116,7 +116,7 @@ describe('a source task', () => {
 })
 
 describe('a sink task', () => {
-  test.concurrent('reads committed records of new topics and partitions, and commits to connect-NAME', async () => {
+  test.concurrent('reads committed records from new topics and partitions, and commits offsets to the group connect-NAME', async () => {
     await connect.createTopic('grow-a')
     const transactional = kafka.producer({ transactionalId: 'aborting', idempotent: true, maxInFlightRequests: 1 })
     await transactional.connect()
@@ -143,7 +143,7 @@ describe('a sink task', () => {
     }
     await createSink('shrinking', { topics: 'absent', 'tasks.max': '2' })
     await until('the second task has started', async () => (await epochOfSecond()) !== undefined)
-    // A running task could change its epoch itself.
+    // Stop the connector first, because a running task could bump its own epoch.
     await connect.ok('PUT /connectors/shrinking/stop')
     const before = await epochOfSecond()
     await connect.ok('PATCH /connectors/shrinking/config', { 'tasks.max': '1' })
@@ -191,7 +191,7 @@ describe('a sink task', () => {
     await connect.ok('DELETE /connectors/unlucky')
   })
 
-  test.concurrent('retries an outage without dead letters, and stops if unread records expire', async () => {
+  test.concurrent('retries during an outage without writing dead letters, and stops if unread records expire', async () => {
     await Promise.all([connect.createTopic('events'), mkdir(join(root, 'target'))])
     await createSink('patient', {
       topics: 'events',

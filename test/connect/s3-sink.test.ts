@@ -81,7 +81,7 @@ describe("under Confluent's class name", () => {
       },
       'year=2026/month=01/day=01/orders+0+0000000000.json'
     ]
-  ])('%j gives the object %s, which a second run recognizes', async (config, name) => {
+  ])('the config %j creates the object %s, which a second run recognizes', async (config, name) => {
     const { sink, context, objects } = await load(config, CONFLUENT)
     expect(await runSink(sink, context, [order, order, order, order])).toBe(3)
     expect(await runSink(sink, { ...context, id: 'reset' }, [order, order, order])).toBe(3)

@@ -18,7 +18,7 @@ beforeAll(async () => {
 })
 afterAll(() => Promise.all([cluster.dispose(), postgres.dispose()]))
 
-test('slot-grows.md: a long transaction retains the log, and deleting the slot frees it', async () => {
+test('slot-grows.md: a long transaction makes the slot retain WAL, and deleting the slot frees the WAL', async () => {
   const api = new ConnectClient(cluster)
   await postgres.query('CREATE TABLE items (id int PRIMARY KEY); INSERT INTO items VALUES (0)')
   await api.create('shop', source)

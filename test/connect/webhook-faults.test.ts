@@ -7,7 +7,10 @@ import { kafkaClient, sendByPartition } from '../support/kafka.ts'
 import { ConnectClient } from './support/connect.ts'
 import { closeReceivers, startReceiver } from './support/webhook-receiver.ts'
 
-/** Each fault of a broker waits for locks of 15 seconds to expire, so these faults run only if the variable is set. */
+/**
+ * After each broker fault, the test must wait for 15-second locks to expire, so broker faults run only if
+ * CONNECT_ROUNDS is set.
+ */
 const ROUNDS = Number(process.env['CONNECT_ROUNDS'] ?? 0)
 const BROKERS = ROUNDS === 0 ? 1 : 3
 const KEYS = 100
@@ -20,7 +23,7 @@ afterAll(async () => {
 })
 
 test(
-  'delivers every webhook in order for its key despite outages and restarts',
+  'delivers every webhook in order per key despite outages and restarts',
   async () => {
     cluster = await startTestCluster({ brokers: BROKERS })
     let api = new ConnectClient(cluster)

@@ -38,7 +38,7 @@ describe('webhook-sink', () => {
       ...config
     })
 
-  test.concurrent('stops if records are deleted before they are delivered, and continues at the offset that it names', async () => {
+  test.concurrent('stops if records are deleted before they are delivered, and can resume at the offset given in the error', async () => {
     const accepted: string[] = []
     let isDown = true
     const url = await startReceiver((body) => {
@@ -67,7 +67,7 @@ describe('webhook-sink', () => {
     expect(accepted).toEqual(['held', 'kept'])
   })
 
-  test.concurrent('shows a wrong API key as a failure without the key, and then delivers the signed record', async () => {
+  test.concurrent('reports a wrong API key without revealing the key, and delivers the signed record once the key is accepted', async () => {
     const events: unknown[] = []
     let expected = 'Bearer another'
     const url = await startReceiver((body, headers) => {
@@ -89,7 +89,7 @@ describe('webhook-sink', () => {
     expect(await connect.read('dlq.connect-shop.keys')).toEqual([])
   })
 
-  test.concurrent('stops at a rejected record or makes it a dead letter, which can be sent again', async () => {
+  test.concurrent('stops at a rejected record or writes it as a dead letter that can be resent', async () => {
     const accepted: string[] = []
     let isPicky = true
     const url = await startReceiver((body) => {
@@ -143,7 +143,7 @@ describe("the webhook sink's HTTP client", () => {
     expect(seen).toEqual([expect.stringMatching(/ \/a\?b=c$/), seen[0]])
   })
 
-  test('times out on a silent receiver, and keeps the status of a response that never ends', async () => {
+  test('times out if the receiver does not respond, but returns the status if only the response body never ends', async () => {
     await expect(receiverAt(await serve(() => {}), { 'webhook.timeout.ms': '100' }).post(request)).rejects.toThrow(
       'did not respond within 100 ms'
     )

@@ -1,4 +1,4 @@
-// Injects each kind of fault once under load, and keeps the fault in place until the health engine has named it.
+// Injects each kind of fault once under load, and keeps the fault in place until the health engine has reported it.
 import { expect, test } from '@jest/globals'
 import { HealthWatch } from '../support/health-watch.ts'
 import { securedByRequest } from '../support/secured-cluster.ts'
@@ -7,7 +7,8 @@ import { runConsistency, smallSettings } from './run/run.ts'
 
 const seed = Number(process.env['CONSISTENCY_SEED'] ?? 1)
 
-// In the secured run, only the Kafka port has a proxy that logs in, so the console and the admin port cannot be read.
+// In the secured run, only the Kafka port has an authenticating proxy, so the test cannot reach the console or the
+// admin port.
 ;(securedByRequest ? test.skip : test)(
   'the health engine names every kind of fault first and in time, and is silent between the faults',
   async () => {

@@ -107,7 +107,7 @@ describe('with broker 3 down', () => {
     await killBroker(cluster, 3)
   })
 
-  test('the overview shows the dead broker first, and lists its consequences with a start time and a runbook each', async () => {
+  test('the overview shows the dead broker first, and lists each consequence with its start time and runbook', async () => {
     const page = await browser.open(consoleUrl(cluster))
     const titles = [
       `Broker 3 at 127.0.0.1:${cluster.layout.brokers[2]!.kafkaPort} is down`,

@@ -1,4 +1,4 @@
-// The connector pages, with a webhook sink. The tests run in order.
+// Tests the connector pages with a webhook sink. The tests run in order.
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'

@@ -40,20 +40,23 @@ test.each([
   ['no headers', {}],
   ['the client address', { 'x-forwarded-for': '127.0.0.1' }],
   ['its prefix', { 'x-forwarded-prefix': '/tools/kafka' }]
-])('behind a proxy that adds %s, the prefix leads to the console with or without a slash', async (_, added) => {
-  const proxy = await startPrefixProxy(urlOf(cluster), '/tools/kafka', added)
-  try {
-    const page = await browser.open(proxy.url)
-    for (const path of ['/', '/console', '']) {
-      await page.getByLabel('User').waitFor()
-      expect(page.url().split('#')[0]).toBe(`${proxy.url}/console/`)
-      if (path !== '') await page.goto(proxy.url + path)
+])(
+  'behind a proxy that adds %s, the path prefix opens the console, with or without a trailing slash',
+  async (_, added) => {
+    const proxy = await startPrefixProxy(urlOf(cluster), '/tools/kafka', added)
+    try {
+      const page = await browser.open(proxy.url)
+      for (const path of ['/', '/console', '']) {
+        await page.getByLabel('User').waitFor()
+        expect(page.url().split('#')[0]).toBe(`${proxy.url}/console/`)
+        if (path !== '') await page.goto(proxy.url + path)
+      }
+      await page.close()
+    } finally {
+      proxy.close()
     }
-    await page.close()
-  } finally {
-    proxy.close()
   }
-})
+)
 
 test('a login redirects to the requested page, and a read-only console disables its buttons', async () => {
   const page = await browser.open(consoleUrl(cluster, '/brokers/1'))

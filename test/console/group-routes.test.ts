@@ -154,7 +154,7 @@ describe('every view of the lag', () => {
     }
   })
 
-  test('marks the total as an upper bound, and omits the partition in REST v3, if a position is unknown', async () => {
+  test('reports an upper bound if the position in a partition is unknown, except that REST v3 omits the partition', async () => {
     await orders.commit('unplaced', [1])
     await orders.join('unplaced', 'orders')
     const described = await json('/admin/v1/groups/unplaced')
@@ -167,7 +167,7 @@ describe('every view of the lag', () => {
     expect((await json(`${v3}/lag-summary`)).total_lag).toBe(described.partitions[0].lag)
   })
 
-  test('ignores markers and aborted records in the time lag, and ignores a topic that the group has dropped', async () => {
+  test('ignores markers and aborted records in the time lag, and ignores a topic that the group no longer subscribes to', async () => {
     await createTopic('payments', 1)
     const producer = kafkaClient(cluster.bootstrap).producer({ transactionalId: 'payer', idempotent: true })
     await producer.connect()

@@ -23,7 +23,7 @@ async function link(command: string, input: object = {}): Promise<void> {
   expect(await callOperation(standby, `link ${command}`, { name: 'dr', ...input })).toMatchObject({ status: 200 })
 }
 
-test('a link shows its recovery point, and its mirrors explain the changes that they refuse', async () => {
+test('a link shows its recovery point, and its mirror topics explain why they cannot be changed', async () => {
   const page = await browser.open(consoleUrl(standby, '/links'))
   await sees(page, `gregor link create NAME --source HOST:9092 --bootstrap ${standby.bootstrap}`)
   await link('create', { bootstrap: [source.bootstrap] })
@@ -48,7 +48,7 @@ test('a link shows its recovery point, and its mirrors explain the changes that 
   expect(trimmed.text).toMatch('orders was not trimmed: it is a read-only mirror of link dr.')
 }, 120_000)
 
-test('a paused link shows its next step, and a failover shows what was lost', async () => {
+test('a paused link shows the command that resumes it, and a failover shows what was lost', async () => {
   await link('pause')
   await killBroker(source, 1)
   const page = await browser.open(consoleUrl(standby, '/links'))

@@ -131,7 +131,7 @@ describe('reading', () => {
     await seeColumn(page, 'Value', ['plain', 'aborted'])
   })
 
-  test('warns that a saved file lacks the records that an open transaction hides', async () => {
+  test('warns that a saved file is incomplete if an open transaction hides some records', async () => {
     await send('refunds', [{ value: 'visible' }])
     const refunding = kafkaClient(cluster.bootstrap).producer({ transactionalId: 'refund' })
     await refunding.connect()
@@ -189,7 +189,7 @@ describe('searching and saving', () => {
     ])
   )
 
-  test('shows how a filter was read, labels guesses, and reports what it could not search', async () => {
+  test('shows how a filter was interpreted, labels guessed formats, and reports records that it could not search', async () => {
     const page = await open('mixed?from=oldest&search=total>100')
     await seeColumn(page, 'Key', ['007', '9007199254740993 Long (guess)'])
     await seeColumn(page, 'Format', ['JSON', 'MessagePack (guess)'])
@@ -255,7 +255,7 @@ describe('searching and saving', () => {
 })
 
 describe('writing', () => {
-  test('a copy and a resent record keep the bytes and the partition of the original', async () => {
+  test('copying or resending a record preserves its bytes and its partition', async () => {
     const schema = '{"type":"object"}'
     const registered = await http(`${urlOf(cluster)}/subjects/copies-value/versions`, {
       json: { schemaType: 'JSON', schema }

@@ -1,4 +1,4 @@
-// The SQL page and the jobs page. The tests run in order.
+// Tests the SQL page and the jobs page. The tests run in order.
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
@@ -37,7 +37,7 @@ async function run(page: Page, script: string): Promise<void> {
   await page.keyboard.press('Control+Enter')
 }
 
-test('a topic opens as a query, whose values stay exact and stay text, also in CSV', async () => {
+test('a topic can be opened as a query, and values are shown exactly and as literal text, including in CSV', async () => {
   const page = await browser.open(consoleUrl(cluster, '/topics/shop-orders'))
   await follow(page, 'Query with SQL')
   await press(page, 'Run')

@@ -89,7 +89,7 @@ test('the admin API and the command line show the lag and the tasks of a streams
   expect(stdout).toContain('2 stateful tasks without a standby')
 })
 
-test('doctor names the group that is not ready and the group without standbys', async () => {
+test('doctor reports a group that is not ready and a group that has no standbys', async () => {
   const { findings } = (await call('doctor')) as { findings: { id: string; what: string }[] }
   expect(findings.filter(({ id }) => id.startsWith('streams-'))).toMatchObject([
     { what: 'streams group typo is not ready: source topics are missing (odrers)' },
@@ -121,7 +121,7 @@ test('the console draws the topology, and adds the processors once a member has 
   await checkPage(page, 'streams-group')
 })
 
-test('the offsets of a streams group can be changed, and the group deleted, only after its members have left', async () => {
+test('changing the offsets of a streams group or deleting the group works only after its members have left', async () => {
   const group = 'shop'
   const changes = [
     ['groups reset-offsets', { group, target: { kind: 'earliest' }, execute: true }],

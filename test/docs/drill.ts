@@ -5,7 +5,7 @@ const ready = 'Ctrl-C stops all brokers cleanly'
 
 /**
  * Returns a replacement for each `docker-compose` block of the failover drill, in order. The replacements use local
- * processes. test/compose/drill.test.ts runs the blocks themselves.
+ * processes. test/compose/drill.test.ts runs the original blocks.
  */
 export function stepsWithoutDocker(session: Session): (() => Promise<unknown>)[] {
   const gregor = 'node_modules/.bin/gregor'

@@ -31,7 +31,10 @@ export interface Session {
   close(): Promise<void>
 }
 
-/** `keepsPorts` is for pages whose brokers run in containers, where the ports cannot be in use. */
+/**
+ * `keepsPorts` leaves a page's ports unchanged. It is for brokers that run in containers, where the ports are always
+ * free.
+ */
 export async function openSession({ keepsPorts = false } = {}): Promise<Session> {
   const directory = await mkdtemp(join(tmpdir(), 'gregor-docs-'))
   for (const name of ['package.json', 'node_modules', 'scripts', 'packages', 'deploy', 'docker-compose.yml']) {

@@ -1,5 +1,5 @@
-// Links from Apache Kafka to Gregor, judged by Kafka's own tools and by clients that keep running while the cluster
-// changes. The tests run at the same time, and share both clusters.
+// Tests links from Apache Kafka to Gregor, using Kafka's own tools and clients that keep running while they switch
+// clusters. The tests run concurrently and share both clusters.
 import { existsSync } from 'node:fs'
 import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -27,7 +27,7 @@ jest.setTimeout(480_000)
 const WAIT_MS = 180_000
 const SESSION_SECONDS = 3
 
-/** The way by which a set of clients reaches Kafka: a bootstrap address, and the address that Kafka advertises. */
+/** How a set of clients reaches Kafka: a bootstrap address, and the address that Kafka advertises. */
 interface Route {
   readonly bootstrap: Gateway
   readonly advertised: Gateway
@@ -128,11 +128,11 @@ async function isCaughtUp(link: string): Promise<boolean> {
   return healthy && (recoveryPointSeconds ?? Infinity) < 2
 }
 
-/** Like `until`, but checks less often, because the conditions send requests or parse much output. */
+/** Like `until`, but checks less often, because the conditions send requests or parse a lot of output. */
 const poll = (what: string, condition: () => unknown) =>
   until(what, async () => (await condition()) || pause(200, false), WAIT_MS)
 
-/** Waits for `condition`, and adds the programs' error output to a failure. */
+/** Waits for `condition`. On failure, the error includes the programs' stderr. */
 const watch = (what: string, watched: readonly Program[], condition: () => unknown) =>
   poll(what, condition).catch((cause: Error) => {
     const output = watched.flatMap(({ lines, errors }) => [...lines.slice(-4), ...errors.slice(-20), ''])
@@ -192,7 +192,7 @@ const purge = (bootstrap: string, topic: string, offset: number): Promise<void> 
     await admin.deleteTopicRecords({ topic, partitions: [{ partition: 0, offset: String(offset) }] })
   })
 
-/** Denies the link's user Read at Kafka. The link can still describe the topics. */
+/** Denies Read permission on these Kafka topics to the link's user. The link can still describe the topics. */
 async function denyReading(topics: readonly string[]): Promise<void> {
   const { AclOperationTypes, AclPermissionTypes, AclResourceTypes, ResourcePatternTypes } = kafkajs
   const common = {
@@ -208,7 +208,7 @@ async function denyReading(topics: readonly string[]): Promise<void> {
   await withAdmin(kafkaClient(local(kafka.port)), (admin) => admin.createAcls({ acl }))
 }
 
-/** Starts a word count with exactly_once_v2. */
+/** Starts a word count application with exactly_once_v2. */
 async function startWordCount(prefix: string, route: Route) {
   await createAtKafka([`${prefix}lines`, `${prefix}counts`])
   const application = kept(startJava('WordCount', [local(route.bootstrap.port), directory, prefix]))
@@ -266,7 +266,8 @@ describe('a link from Apache Kafka', () => {
       return new Set(keys.slice(0, -11)).size === keys.length - 11
     }
     await poll('Kafka has compacted the table', isCompacted)
-    // Otherwise the mirror would compact its active segment too. That is correct, but cannot be compared.
+    // Otherwise the mirror would compact its active segment too. That behavior is correct, but the two logs could then
+    // not be compared.
     const configEntries = [{ name: 'cleanup.policy', value: 'compact' }]
     await withAdmin(kafkaClient(local(kafka.port)), (admin) =>
       admin.alterConfigs({ validateOnly: false, resources: [{ type: 2, name: 'dump-table', configEntries }] })
@@ -291,7 +292,7 @@ describe('a link from Apache Kafka', () => {
     await Promise.all([writer.kill(), command('link pause dump')])
   })
 
-  test.concurrent('moves running clients one step before the promotion, and loses or repeats no record', async () => {
+  test.concurrent('moves running clients to Gregor before the promotion, without losing or duplicating records', async () => {
     const topics = libraries.map((library) => `move-${library}`)
     await createAtKafka(topics)
     const clients = libraries.map((library, index) =>
@@ -336,7 +337,7 @@ describe('a link from Apache Kafka', () => {
     await count.application.kill()
   })
 
-  test.concurrent('fails over with running clients, which skip no record', async () => {
+  test.concurrent('fails over while clients are running, and the clients skip no records', async () => {
     const topics = libraries.map((library) => `fail-${library}`)
     const purged = 'fail-other-repartition'
     const [count] = await Promise.all([startWordCount('fail-', routes.FAIL), createAtKafka([...topics, purged])])
@@ -358,8 +359,8 @@ describe('a link from Apache Kafka', () => {
     await progress(clients)
     await poll('the purge is copied', async () => (await committedIn(purged)).join('') === 'bc')
 
-    // The application's input is still copied, but its output and the other clients' last records are lost with Kafka.
-    // Pausing those topics would not do, because group offsets do not wait for paused topics.
+    // The application's input is still copied, but its output and the other clients' last records are lost when Kafka
+    // fails. Pausing those topics would not work, because group offsets do not wait for paused topics.
     await denyReading([...topics, 'fail-counts', 'fail-word-count-counts-store-changelog'])
     const isDenied = async () =>
       (await statusOf('fail')).problems.some(({ code }) => code === 'source-permission-missing')
@@ -375,7 +376,7 @@ describe('a link from Apache Kafka', () => {
     await command('link failover fail')
     sendToGregor(routes.FAIL)
 
-    // The older offsets that Gregor has may still need the records that Kafka has purged.
+    // Gregor has older group offsets, so consumers may still need the records that Kafka has purged.
     await expect(purge(gregor.bootstrap, purged, 2)).rejects.toThrow('Error while deleting records')
     expect(await committedIn(purged)).toEqual(['b', 'c'])
     await count.write(gregor.bootstrap)

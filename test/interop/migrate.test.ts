@@ -180,24 +180,27 @@ describe('from Apache Kafka to Gregor and back', () => {
     await java('token')
   })
 
-  step('a running Kafka allows a dry run, but migrating it or a copy of its directories is rejected', async () => {
-    expect(await migrate(fileOf(1), '--dry-run')).toMatchObject({
-      code: 0,
-      stdout: expect.stringMatching(/ 213 transactional ids, 13 open transactions[^]*Kafka is running/)
-    })
-    expect(await migrate(fileOf(1))).toMatchObject({
-      code: 1,
-      stderr: expect.stringContaining('Kafka is still running')
-    })
-    const copy = join(directory, 'copy')
-    nodes.get(1)!.signal('SIGSTOP')
-    const isSmall = (path: string): boolean => !path.endsWith('index')
-    await cp(homeOf(1), copy, { recursive: true, preserveTimestamps: true, filter: isSmall })
-    nodes.get(1)!.signal('SIGCONT')
-    const refused = await migrate(await writeProperties(copy, settingsOf(1, copy)))
-    expect(refused).toMatchObject({ code: 1, stderr: expect.stringContaining('copied while Kafka was running') })
-    await allInSync()
-  })
+  step(
+    'a dry run works while Kafka is running, but a real migration is rejected, even from a copy of the directories',
+    async () => {
+      expect(await migrate(fileOf(1), '--dry-run')).toMatchObject({
+        code: 0,
+        stdout: expect.stringMatching(/ 213 transactional ids, 13 open transactions[^]*Kafka is running/)
+      })
+      expect(await migrate(fileOf(1))).toMatchObject({
+        code: 1,
+        stderr: expect.stringContaining('Kafka is still running')
+      })
+      const copy = join(directory, 'copy')
+      nodes.get(1)!.signal('SIGSTOP')
+      const isSmall = (path: string): boolean => !path.endsWith('index')
+      await cp(homeOf(1), copy, { recursive: true, preserveTimestamps: true, filter: isSmall })
+      nodes.get(1)!.signal('SIGCONT')
+      const refused = await migrate(await writeProperties(copy, settingsOf(1, copy)))
+      expect(refused).toMatchObject({ code: 1, stderr: expect.stringContaining('copied while Kafka was running') })
+      await allInSync()
+    }
+  )
 
   step("Kafka's nodes stop one at a time, so that their replicas and metadata logs differ in length", async () => {
     await stop(3)

@@ -72,7 +72,7 @@ test.each(kafkaVersions)(
 const upgrading = hasRelease('second') ? test : test.skip
 
 upgrading(
-  'a cluster that the second release migrated gets back its offsets, transactions and share groups',
+  'a cluster that was migrated by the second release recovers its offsets, transactions and share groups',
   async () => {
     directory = await mkdtemp(join(tmpdir(), 'gregor-placement-'))
     const [port, controllerPort] = (await freePorts(2)) as [number, number]

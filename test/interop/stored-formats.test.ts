@@ -202,7 +202,7 @@ describe.each(kafkaVersions)('Kafka %s', (kafkaVersion) => {
   )
 })
 
-/** `apply` has Kafka write a record, and then `apply` replays that record. Unspecified fields get random values. */
+/** `apply` makes Kafka write a record, and then replays that record. Unspecified fields get random values. */
 async function checkMetadata(
   { image }: MetadataReplay,
   apply: (name: string, fixed?: Fields) => Promise<Fields>

@@ -249,7 +249,7 @@ describe('raw heartbeats and describes get the same responses as on Kafka', () =
       await group.join('a')
     }))
 
-  test('offset commits after a rebalance, also in a consumer group', async () => {
+  test('offset commits after a rebalance, in both a streams group and a consumer group', async () => {
     const { onKafka, onGregor } = await onBoth('commits', async ({ bootstrap }) => {
       const client = await rawClient(Number(bootstrap.split(':')[1]))
       return commitsAfterRebalance(client, two).finally(() => client.close())
@@ -326,7 +326,7 @@ describe('other raw requests get the same responses as on Kafka', () => {
     }
   )
 
-  test('the limit of the assignment interval of streams groups', async () => {
+  test('the maximum assignment interval of a streams group', async () => {
     const around = (name: string) => [15_000, 15_001].map((value) => ({ [name]: value }))
     const ofGroup = await validate(GROUP, 'timing', around('streams.assignment.interval.ms'))
     const ofBrokers = await validate(BROKER, '', around('group.streams.assignment.interval.ms'))
@@ -376,40 +376,43 @@ describe('other raw requests get the same responses as on Kafka', () => {
     expect(counts).toEqual({ count: 1 })
   })
 
-  // Kafka notices a changed ACL only at its next refresh of the expression, which takes at least ten seconds.
-  longTest('a regular expression loses a topic that is denied, and gets it back when it is allowed', async () => {
-    const counts = await expectSame('regex', async (client, application) => {
-      await application.create({ open: 1, secret: 2 })
-      const beat = await joinConsumer(client, 'regex', 'a', { subscribedTopicRegex: 'regex\\..*' })
-      const seen = [0]
-      const nextChange = async () => {
-        const { count } = await until(
-          'the assignment changes',
-          async () => {
-            const assigned = await beat({})
-            return assigned?.count === seen.at(-1) ? undefined : assigned
-          },
-          WAIT_MS
-        )
-        seen.push(count)
-      }
-      const [TOPIC, LITERAL, DESCRIBE, DENY] = [2, 3, 8, 2]
-      const rule = { operation: DESCRIBE, permissionType: DENY }
-      const acl = { resourceType: TOPIC, resourceName: 'regex.secret', resourcePatternType: LITERAL }
-      await nextChange()
-      await client.request(CreateAclsApi, 3, {
-        creations: [{ ...acl, ...rule, principal: 'User:ANONYMOUS', host: '*' }]
+  // Kafka notices a changed ACL only when it next refreshes the regular expression, which takes at least ten seconds.
+  longTest(
+    'a regex subscription drops a topic when access is denied, and regains it when access is allowed',
+    async () => {
+      const counts = await expectSame('regex', async (client, application) => {
+        await application.create({ open: 1, secret: 2 })
+        const beat = await joinConsumer(client, 'regex', 'a', { subscribedTopicRegex: 'regex\\..*' })
+        const seen = [0]
+        const nextChange = async () => {
+          const { count } = await until(
+            'the assignment changes',
+            async () => {
+              const assigned = await beat({})
+              return assigned?.count === seen.at(-1) ? undefined : assigned
+            },
+            WAIT_MS
+          )
+          seen.push(count)
+        }
+        const [TOPIC, LITERAL, DESCRIBE, DENY] = [2, 3, 8, 2]
+        const rule = { operation: DESCRIBE, permissionType: DENY }
+        const acl = { resourceType: TOPIC, resourceName: 'regex.secret', resourcePatternType: LITERAL }
+        await nextChange()
+        await client.request(CreateAclsApi, 3, {
+          creations: [{ ...acl, ...rule, principal: 'User:ANONYMOUS', host: '*' }]
+        })
+        await nextChange()
+        const filter = { resourceTypeFilter: TOPIC, resourceNameFilter: acl.resourceName, patternTypeFilter: LITERAL }
+        await client.request(DeleteAclsApi, 3, {
+          filters: [{ ...filter, ...rule, principalFilter: null, hostFilter: null }]
+        })
+        await nextChange()
+        return seen
       })
-      await nextChange()
-      const filter = { resourceTypeFilter: TOPIC, resourceNameFilter: acl.resourceName, patternTypeFilter: LITERAL }
-      await client.request(DeleteAclsApi, 3, {
-        filters: [{ ...filter, ...rule, principalFilter: null, hostFilter: null }]
-      })
-      await nextChange()
-      return seen
-    })
-    expect(counts).toEqual([0, 3, 1, 3])
-  })
+      expect(counts).toEqual([0, 3, 1, 3])
+    }
+  )
 })
 
 describe('an application fails with the same exception as on Kafka', () => {

@@ -36,7 +36,7 @@ async function bounceBroker(id: number): Promise<void> {
   })
 }
 
-test('instances of 4.2, 4.3 and 4.4 count exactly in one group while an instance and the coordinator are killed', async () => {
+test('a group with instances of Kafka Streams 4.2, 4.3 and 4.4 produces exact counts while an instance and the coordinator are killed', async () => {
   hosts.push(...streamsVersions.map((version) => new StreamsHost(version)))
   const application = await new StreamsApplication(cluster.bootstrap, 'mixed').create()
   await application.configure({ 'num.warmup.replicas': 0 })
@@ -56,7 +56,7 @@ test('instances of 4.2, 4.3 and 4.4 count exactly in one group while an instance
 const longTest = isLongRun ? test : test.skip
 
 longTest(
-  'Kafka Streams 4.2, 4.3 and 4.4 count exactly while instances, leaders and coordinators are killed',
+  'Kafka Streams 4.2, 4.3 and 4.4 produce exact counts while instances, leaders and coordinators are killed',
   async () => {
     const runs = await Promise.all(
       streamsVersions.map(async (version) => {

@@ -38,13 +38,13 @@ const runs = (instance: StreamsInstance, tasks: number) =>
 /** The second subtopology does the counting, so it is the stateful one. */
 const stateful = (tasks: readonly string[]): string[] => tasks.filter((task) => task.startsWith('1_'))
 
-test.concurrent('each instance knows which hosts can answer an interactive query, also after one leaves', async () => {
+test.concurrent('each instance knows which hosts can answer an interactive query, even after an instance leaves', async () => {
   const application = await create('queries')
   await application.configure({ 'num.standby.replicas': 1 })
   const start = (name: string) => application.start(host, name, { 'application.server': `${name}:80` })
   const [a, b] = await Promise.all([start('a'), start('b')])
   await Promise.all([runs(a, PARTITIONS), runs(b, PARTITIONS), application.write()])
-  // Each instance learns about the other hosts from its own heartbeats, possibly later than about its tasks.
+  // Each instance learns about the other hosts from its own heartbeats, possibly after it has received its tasks.
   const answer = async (instance: StreamsInstance, word: string, standbys: number) => {
     const found = await instance.query(word).catch(() => undefined)
     return found?.count === application.countOf(word) && found.standbys.length === standbys ? found : undefined
@@ -67,7 +67,7 @@ test.concurrent('each instance knows which hosts can answer an interactive query
   await a.close()
 })
 
-test.concurrent('standbys are placed in another zone than their active tasks', async () => {
+test.concurrent('standbys are placed in a different zone from their active tasks', async () => {
   const application = await create('zones')
   await application.configure({ 'num.standby.replicas': 1, 'rack.aware.assignment.tags': 'zone' })
   const start = (zone: string, index: number) => application.start(host, zone + index, { 'client.tag.zone': zone })
@@ -104,7 +104,7 @@ test.concurrent('a new instance warms up a task before it takes the task over', 
   await closeAll(a, b)
 })
 
-test.concurrent('a warm-up also ends if the client cannot know its lag, because the changelog is empty', async () => {
+test.concurrent('a warm-up completes even if the changelog is empty and the client cannot determine its lag', async () => {
   const application = await create('idle')
   await application.configure(warmups)
   const a = await application.start(host, 'a')

@@ -1,4 +1,4 @@
-// Takes two clusters through a promotion, a reverse, a failover and the way back. The tests run in order, and each one
+// Takes two clusters through a promotion, a reverse, a failover and a failback. The tests run in order, and each one
 // continues from the state that the previous one left.
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
@@ -85,7 +85,7 @@ const offsetOf = (cluster: TestCluster, groupId: string): Promise<string> =>
 const deniedTopics = async (cluster: TestCluster): Promise<boolean> =>
   /"deny":\s*true/.test((await callOperation(cluster, 'acls list')).text)
 
-test('create refuses a source that cannot work, and stores nothing', async () => {
+test('create refuses an unusable source, and stores nothing', async () => {
   const create = (input: object) => link(west, 'create', { bootstrap: [east.bootstrap], ...input })
   await expect(create({ bootstrap: west.bootstrap.split(',') })).rejects.toThrow(/409.*this very cluster/)
   await expect(create({ bootstrap: ['east'] })).rejects.toThrow(/400.*expected host:port/)
@@ -102,7 +102,7 @@ test('create refuses a source that cannot work, and stores nothing', async () =>
   expect((await callOperation(west, 'link status')).json).toEqual({ links: [] })
 })
 
-test('a link copies the topics, and cannot be deleted, reversed or doubled back meanwhile', async () => {
+test('while a link copies topics, it cannot be deleted or reversed, and no link can copy them back', async () => {
   await write(east, 'orders', 'a', 'b')
   expect((await gregor(west, `link create dr --source ${east.bootstrap} --groups billing`)).stdout).toContain(
     '2 topics (orders, payments)'
@@ -120,7 +120,7 @@ test('a link copies the topics, and cannot be deleted, reversed or doubled back 
   await expect(link(east, 'create', { bootstrap })).rejects.toThrow(/409.*mirrors of this cluster's topics/)
 })
 
-test('promote names a producer that still writes, and succeeds behind a fence', async () => {
+test('promote reports a producer that is still writing, and succeeds if it fences the source', async () => {
   const producer = kafkaClient(east.bootstrap).producer({ idempotent: true, createPartitioner: () => () => 1 })
   await producer.connect()
   let acknowledged = 0
@@ -143,7 +143,7 @@ test('promote names a producer that still writes, and succeeds behind a fence', 
 test('reverse removes the fence, and copies what was written after the promotion', async () => {
   const first = { bootstrap: west.bootstrap.split(','), topics: ['orders'] }
   expect(await link(east, 'reverse', first)).toMatchObject({ topics: ['orders'], diverged: [], warnings: [] })
-  // The reverse of the remaining topics restores the original pattern, which also matches new topics.
+  // Reversing the remaining topics restores the link's original topic pattern, which also matches new topics.
   await callOperation(west, 'topics create', { topic: 'refunds' })
   await until('the new topic would be copied', async () =>
     (await link(east, 'reverse', { dryRun: true })).warnings.some(({ code }) => code === 'topics-added')
@@ -160,7 +160,7 @@ test('reverse removes the fence, and copies what was written after the promotion
   await expect(write(east, 'orders', 'refused')).rejects.toMatchObject({ type: 'POLICY_VIOLATION' })
 })
 
-test('a failover reports the loss and a torn transaction, and reverse saves the lost records', async () => {
+test('a failover reports lost records and a partially copied transaction, and reverse saves the lost records', async () => {
   const producer = kafkaClient(west.bootstrap).producer({
     transactionalId: 'checkout',
     maxInFlightRequests: 1,
@@ -200,7 +200,7 @@ test('a failover reports the loss and a torn transaction, and reverse saves the 
   expect(await read(west, 'orders.diverged')).toContain('lost')
 })
 
-test('the next manager rolls back an interrupted promotion, which can then be repeated', async () => {
+test('the next link manager rolls back an interrupted promotion, which can then be repeated', async () => {
   // The promotion waits for this transaction, so it cannot finish before the manager is killed.
   const producer = kafkaClient(east.bootstrap).producer({
     transactionalId: 'slow',

@@ -34,7 +34,7 @@ const gregor = (...args: string[]) =>
   run(join(repository, 'node_modules/.bin/gregor'), [...args, '-b', target.bootstrap], { timeoutMs: 180_000 })
 const migrate = (...args: string[]) => gregor('migrate', '--live', '--link', '--from', source.bootstrap, ...args)
 
-test('creates a link, and names the next steps once records and group offsets have caught up', async () => {
+test('creates a link, and prints the next steps once records and group offsets have caught up', async () => {
   const producer = kafkaClient(source.bootstrap).producer({
     transactionalId: 'slow',
     maxInFlightRequests: 1,
@@ -76,7 +76,7 @@ test('refuses a transactional producer', async () => {
   }
 })
 
-test('loses, repeats and reorders nothing across leader changes on both sides and the promotion', async () => {
+test('no record is lost, duplicated or reordered during leader changes in both clusters or during the promotion', async () => {
   const { acknowledged, sent, failures } = (load = startLoad(kafkaClient(target.bootstrap), target.layout, 'orders'))
   const progress = () => {
     const before = acknowledged.size

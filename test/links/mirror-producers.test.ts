@@ -1,4 +1,5 @@
-// Both clusters give out producer ids from 0, and have done so before the link exists (redpanda#31659).
+// Both clusters assign producer ids starting at 0, so their ids already overlap when the link is created
+// (redpanda#31659).
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { callOperation } from '../support/admin-api.ts'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
@@ -24,7 +25,7 @@ const producerOf = (cluster: TestCluster, transactionalId?: string) =>
     ...(transactionalId === undefined ? {} : { transactionalId, transactionTimeout })
   })
 
-test('a failover aborts a copied transaction, and keeps the records of a local producer with a copied id', async () => {
+test('a failover aborts a copied transaction, and keeps the records of a local producer that has the same id as a copied producer', async () => {
   await callOperation(east, 'topics create', { topic: 'orders', partitions: 1 })
   await callOperation(west, 'topics create', { topic: 'local', partitions: 1 })
   const producers = [producerOf(east), producerOf(west), producerOf(east, 'remote'), producerOf(west, 'local')] as const

@@ -1,4 +1,5 @@
-// A reverse cuts jobs that the old source's queues have already done, and puts other jobs at the same offsets.
+// Reversing a link truncates jobs that the old source's queues have already finished, and puts other jobs at the same
+// offsets.
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import type { LinkResults } from '@gregor/link'
@@ -23,7 +24,9 @@ async function gregor({ bootstrap }: TestCluster, command: string, ...rest: stri
   return (await runOk(join(repository, 'node_modules/.bin/gregor'), args)).stdout
 }
 
-/** Runs a worker in the old source, and returns the jobs that it received. The worker fails the job `failing`. */
+/**
+ * Runs a worker on the old source cluster, and returns the jobs that it received. The worker fails the job `failing`.
+ */
 async function work(group: string, limit: string, failing = ''): Promise<string[]> {
   const script = `job=$(cat); echo "$job"; [ "$job" != "${failing}" ]`
   const output = await gregor(east, `queue work jobs --group ${group} --quiet ${limit}`, '--', 'sh', '-c', script)
@@ -42,7 +45,8 @@ test('after a reverse, no share group skips the jobs that replace the diverged o
   })
   await gregor(west, 'link pause dr')
   await gregor(east, 'queue send jobs lost-1 lost-2')
-  // The start offset of `retrying` stays at the first job, so only its acknowledgements lie beyond the cut.
+  // The start offset of `retrying` stays at the first job, so only its acknowledgements lie beyond the truncation
+  // point.
   const before = await Promise.all([
     work('copied', '--count 4'),
     work('finished', '--count 4'),

@@ -1,4 +1,4 @@
-// Copies records between two clusters while the source loses and deletes them. The tests run in order.
+// Copies records between two clusters while the source loses or deletes records. The tests run in order.
 import { setTimeout as pause } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import {
@@ -109,7 +109,7 @@ beforeAll(async () => {
 })
 afterAll(() => Promise.all([source?.dispose(), target?.dispose()]), 60_000)
 
-test('follows a log start inside a batch, and reports the records that expired while the link was paused', async () => {
+test('follows a log start offset that falls inside a batch, and reports the records that expired while the link was paused', async () => {
   expect(await read(target, 'trimmed')).toEqual(['1 b', '2 c'])
   await deleteBefore('trimmed', 2)
   await until('the log start has followed', async () => (await read(target, 'trimmed')).length === 1)
@@ -122,7 +122,7 @@ test('follows a log start inside a batch, and reports the records that expired w
   expect([await read(target, 'trimmed'), await incidents('trimmed')]).toEqual([['5 f'], ['records-expired']])
 })
 
-test('copies a mirror again after it was deleted here', async () => {
+test('recreates a mirror topic that was deleted on the target cluster', async () => {
   await withAdmin(kafkaClient(target.bootstrap), (admin) =>
     admin.deleteTopics({ topics: ['trimmed'], timeout: ADMIN_TIMEOUT_MS })
   )
@@ -131,7 +131,7 @@ test('copies a mirror again after it was deleted here', async () => {
   expect(await read(target, 'trimmed')).toEqual(['5 f'])
 })
 
-test('saves the records that an unclean election has lost, also a large one, and continues', async () => {
+test('saves the records that were lost in an unclean election, including a large one, and keeps copying', async () => {
   await killBroker(source, 2)
   await write('risky', [{ value: 'lost', headers: { own: 'header' } }, { value: LARGE }])
   await caughtUp()
@@ -147,7 +147,7 @@ test('saves the records that an unclean election has lost, also a large one, and
   ])
 })
 
-test('still knows a recovery point after a restart while the source is down', async () => {
+test('still reports a recovery point after a restart while the source is down', async () => {
   // The recovery point of a new mirror is stored within three seconds, and no response shows when that has happened.
   // The rest of the pause allows for a stall.
   await pause(12_000)

@@ -1,5 +1,5 @@
-// Follows the runbooks of links. The health engine must name each fault, and must be silent after the runbook's steps.
-// The tests run in order on the same two clusters.
+// Follows the runbooks for links. The health engine must report each fault, and must be silent after the runbook's
+// steps. The tests run in order on the same two clusters.
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { callOperation } from '../support/admin-api.ts'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
@@ -59,11 +59,11 @@ test('link-behind.md, link-lost-records.md: records that expire during a pause a
   await health.untilSilent()
 })
 
-test('link-source-written.md: a reverse ends the writes to the old source', async () => {
+test('link-source-written.md: reversing the link stops the writes to the old source', async () => {
   await killBroker(east, 1)
   await health.expectNamed({ conditions: ['link-fails'] })
   await link(west, 'failover')
-  // From the failover on, the lost source is no longer a problem.
+  // After the failover, the lost source is no longer reported as a problem.
   expect((await callOperation(west, 'link status')).json).toMatchObject({ links: [{ healthy: true, problems: [] }] })
   await east.start(1)
   await east.ready(60_000)

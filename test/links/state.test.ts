@@ -226,7 +226,7 @@ test('reports writes to the old source after a failover, until that cluster beco
   await until('the problem is gone', async () => (await b.codes()).length === 0)
 })
 
-test('imports from a registry with the same ids, which continue after the promotion', async () => {
+test('imports schemas from a registry with their original ids, and continues the id sequence after the promotion', async () => {
   const c = await startSite()
   await b.call('/config/t', { compatibility: 'NONE' }, 'PUT')
   await c.link('', {

@@ -47,7 +47,7 @@ async function valuesOf({ templating }: Dashboard, prometheus: TestPrometheus, c
   for (const { name, query, includeAll, allValue } of templating.list) {
     if (typeof query === 'string') continue
     const [, selector, label] = /^label_values\((.*), (\w+)\)$/.exec(filledIn(query.query, values))!
-    // Like Grafana, look at a time range, in which one failed scrape does not remove an option.
+    // Query a time range, as Grafana does, so that one failed scrape does not remove an option.
     const options = (await prometheus.query(`last_over_time(${selector}[5m])`)).map(
       ({ metric }) => metric[label!] ?? ''
     )

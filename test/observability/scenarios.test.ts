@@ -1,4 +1,5 @@
-// Plays healthy workloads and failures through the alert rules. Each scenario lists all alerts that fire at any time.
+// Evaluates the alert rules on simulated healthy workloads and failures. Each scenario lists all alerts that fire at
+// any time.
 import { expect, test } from '@jest/globals'
 import { type Series, testRules } from './promtool.ts'
 

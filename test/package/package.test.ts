@@ -13,7 +13,10 @@ import { repository } from '../support/sources.ts'
 import { until } from '../support/until.ts'
 
 const megabyte = 1_000_000
-/** Catches only hangs. CI runs this suite at a low priority, and an install from git compiles the whole project. */
+/**
+ * This timeout is meant only to detect hangs. CI runs this suite at a low priority, and an install from git compiles
+ * the whole project.
+ */
 const INSTALL_MS = 900_000
 const here = join(repository, 'test/package')
 
@@ -140,7 +143,7 @@ describe('SQL', () => {
     ['local', '--save-exact', 'node_modules/.bin/gregor'],
     ['global', '--global', 'bin/gregor']
   ])(
-    'after a %s install, the first query names a command that installs the engine',
+    'after a %s install, the first query prints the command that installs DuckDB',
     async (kind, flag, command) => {
       const prefix = join(directory, `sql-${kind}`)
       await npm(directory, 'install', flag, '--prefix', prefix, join(directory, gregor.filename))

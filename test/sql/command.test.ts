@@ -1,4 +1,4 @@
-// `gregor sql` as a process, on a cluster that requires a login.
+// Runs `gregor sql` as a child process against a cluster that requires a login.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'

@@ -23,7 +23,7 @@ async function pay(amount: number): Promise<void> {
   expect((await http(`${urlOf(cluster)}/v1/topics/payments`, { ...root, json: { amount } })).status).toBeLessThan(300)
 }
 
-test("a query needs its owner's permissions, and loses nothing while they are withdrawn", async () => {
+test("a query needs its owner's permissions, and loses nothing while they are revoked", async () => {
   await admin(cluster, 'POST /topics', { ...root, json: { topic: 'payments', partitions: 1 } })
   await pay(1)
   const create = 'CREATE MATERIALIZED VIEW total AS SELECT sum(amount) AS amount FROM payments'

@@ -78,7 +78,7 @@ describe('statements', () => {
       const listed = ['big', 'stream', 'running', 0, null, 0, 0, null]
       await eventually(async () => expect((await sql(cluster, 'SHOW QUERIES')).rows).toContainEqual(listed))
 
-      // A field that was added to the input reaches the query when it is replaced.
+      // Replacing the query makes it pick up a field that was added to the input.
       expect((await run('CREATE OR REPLACE STREAM big AS SELECT n, added FROM orders')).message).toContain(
         'continues where it was'
       )
@@ -121,7 +121,7 @@ describe('statements', () => {
   )
 
   test.concurrent(
-    'a query that earlier brokers cannot run has version 2, and raises gregor.version',
+    'a query that older brokers cannot run gets config version 2 and raises gregor.version',
     async () => {
       const day = { field: 'day', type: 'int32', name: 'org.apache.kafka.connect.data.Date' }
       await topic('days', values({ schema: { type: 'struct', optional: false, fields: [day] }, payload: { day: 1 } }))
@@ -139,7 +139,7 @@ describe('statements', () => {
   )
 
   test.concurrent(
-    'a refused statement names the place, and creates no topic',
+    'a rejected statement reports the position of the error, and creates no topic',
     async () => {
       await topic('plain', values({ n: 1 }))
       await topic('taken.rejected', values('mine'))
@@ -173,7 +173,7 @@ describe('statements', () => {
   )
 
   test.concurrent(
-    'a view deletes the rows that leave its filter, and those of its earlier definition',
+    'a view deletes rows that no longer match its filter, as well as rows from its previous definition',
     async () => {
       const stock = (key: string, count: number) => ({ key, value: { item: key, count } })
       await topic('stock', [stock('a', 1), stock('b', 2), stock('c', 30)], compacted)
@@ -201,7 +201,7 @@ describe('statements', () => {
 
 describe('a chain of queries', () => {
   test.concurrent(
-    'replacing a query warns about the readers of a column that is removed or changes its type',
+    'replacing a query warns about downstream queries if a column is removed or changes type',
     async () => {
       await topic('prices', values({ item: 'a', cents: 150 }))
       const replace = async (list: string) =>
@@ -221,7 +221,7 @@ describe('a chain of queries', () => {
 
 describe('records', () => {
   test.concurrent(
-    'records that arrive one by one share steps, and a query without input commits nothing',
+    'records that arrive one by one are committed in batches, and a query without input commits nothing',
     async () => {
       await topic('drops', values({ n: 0 }))
       await run('CREATE STREAM dripped AS FROM drops')
@@ -232,7 +232,7 @@ describe('records', () => {
       await caughtUp(cluster, 'dripped')
       await context.pause(1500)
       const after = await endOf(stateTopic)
-      // Each commit is a checkpoint and a transaction marker.
+      // Each commit writes a checkpoint and a transaction marker.
       expect((after - before) / 2).toBeLessThanOrEqual((performance.now() - startMs) / 100 + 2)
       await context.pause(2500)
       expect(await endOf(stateTopic)).toBe(after)
@@ -281,7 +281,7 @@ describe('records', () => {
   )
 
   test.concurrent(
-    'the last window closes although records stop and a partition never had one',
+    'the last window closes even if the input stops and one partition has never had a record',
     async () => {
       await topic('visits', values({ t: at(0) }, { t: at(0.5) }, { t: '2999-01-01T00:00:00Z' }), { partitions: 2 })
       await run(`CREATE STREAM per_second WITH (lateness = '0s', idle = '1s') AS
@@ -326,7 +326,7 @@ describe('records', () => {
   )
 
   test.concurrent(
-    'a query reads the empty output of another, and waits while that one is paused',
+    'a query can read the empty output of an upstream query, and waits while the upstream query is paused',
     async () => {
       await topic('ticks', values({ t: at(0) }))
       await run(`CREATE STREAM fine WITH (lateness = '0s', idle = 'never') AS
@@ -339,7 +339,7 @@ describe('records', () => {
       await write(context, 'ticks', values({ t: at(1) }))
       await expectRows('FROM coarse', [at(0), 1, 0.25])
       await admin(cluster, 'POST /jobs/fine/pause')
-      // By the clock, the first window would close after two seconds.
+      // If it followed the wall clock, the first window would close after two seconds.
       await context.pause(5000)
       await write(context, 'ticks', values({ t: at(2) }))
       await admin(cluster, 'POST /jobs/fine/resume')
@@ -351,9 +351,9 @@ describe('records', () => {
   )
 })
 
-describe('a query that cannot go on', () => {
+describe('a query that cannot continue', () => {
   test.concurrent(
-    'names the input that it lost, and continues when it is replaced',
+    'reports which input records it lost, and continues when it is replaced',
     async () => {
       await topic('brief', values({ n: 1 }))
       const create = 'CREATE OR REPLACE STREAM kept AS FROM brief'
@@ -379,7 +379,7 @@ describe('a query that cannot go on', () => {
   )
 
   test.concurrent(
-    'names the output topic that was deleted, and fills it again when it is replaced',
+    'reports that its output topic was deleted, and refills the topic when the query is replaced',
     async () => {
       await topic('tallied', values({ n: 1 }))
       const create = 'CREATE OR REPLACE MATERIALIZED VIEW headcount AS SELECT count(*) AS records FROM tallied'
@@ -415,7 +415,7 @@ describe('a query that cannot go on', () => {
 })
 
 test(
-  'a restore begins with the local file, and does without it if it is stale or damaged',
+  'a restore starts from the local cache file, but ignores the file if it is stale or damaged',
   async () => {
     await topic('votes', values({ name: 'a' }))
     await run('CREATE MATERIALIZED VIEW tally AS SELECT name, count(*) AS n FROM votes GROUP BY name')
@@ -442,10 +442,10 @@ test(
       await database.run(statementFor(table, count))
       database.close()
     }
-    // Only the file has this count.
+    // This count exists only in the cache file, so the result shows that the file was used.
     await voteAfter(editing((table, count) => `UPDATE ${table} SET ${count} = 100`))
     await expectRows('FROM tally', ['a', 101])
-    // A file that has missed a tombstone has a row too many.
+    // Simulate a cache file that has missed a tombstone and therefore has an extra row.
     await voteAfter(editing((table, count) => `UPDATE ${table} SET ${count} = 0; INSERT INTO ${table} FROM ${table}`))
     await expectRows('FROM tally', ['a', 102])
     await voteAfter((file) => writeFile(file, 'damaged'))
@@ -488,7 +488,7 @@ async function follow(select: string) {
 }
 
 test(
-  'sql.max.followed.queries: followed queries send changes, create nothing, and leave the slots of other queries free',
+  'sql.max.followed.queries: followed queries stream changes, create no topics or groups, and do not use the slots of other queries',
   async () => {
     const score = (key: string, points: number) => ({ key, value: { points } })
     await topic('scores', [score('a', 1), score('a', 2), score('b', 1), { key: 'b', value: null }], compacted)
@@ -530,7 +530,7 @@ test(
       followed.leave()
       return !JSON.stringify(first).includes('sql.max.followed.queries') && first
     })
-    // The top rows of a window are followed as a stream, so they get no key and no row number.
+    // Following a top-N query over windows produces a stream, so its rows have no key and no row number.
     expect(top).toEqual({ columns: [{ name: 'window_end', type: 'TIMESTAMP' }] })
   },
   TEST_MS

@@ -1,5 +1,6 @@
-// Runs continuous queries through faults, and compares each with the same SELECT over the records that it accepted.
-// SQL_FAULT_ROUNDS=30 runs every shape through that many faults. SQL_FAULT_SEED selects other records and faults.
+// Injects faults while continuous queries run. Compares each query's result with the same SELECT over the records that
+// the query accepted. SQL_FAULT_ROUNDS=30 runs all queries with that many faults. SQL_FAULT_SEED changes the random
+// records and faults.
 import { setTimeout as wait } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import type { ClientContext } from '@gregor/client'

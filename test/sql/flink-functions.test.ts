@@ -26,7 +26,10 @@ const records = [
   { j: 5, y: 1.5, u: 'a' }
 ].map((record, id) => ({ id, ...record }))
 
-/** The operands for each kind of parameter. The second of each pair is used if a function has the parameter twice. */
+/**
+ * The operands for each kind of parameter. The second of each pair is used if a function has two parameters of that
+ * kind.
+ */
 const operands: Readonly<Record<string, readonly (readonly [string, string])[]>> = {
   integer: [['i', 'j']],
   decimal: [['(j * 1.25)', '(j * 0.5)']],
@@ -52,7 +55,7 @@ const operands: Readonly<Record<string, readonly (readonly [string, string])[]>>
 }
 const units = ["'year'", "'quarter'", "'month'", "'day'", "'hour'", "'minute'", "'second'"]
 const patterns = ["'(a)/?(\\w)'"]
-/** Literals for the parameters that take only some. */
+/** Arguments for the parameters that accept only certain literals. */
 const literals: Readonly<Record<string, readonly string[]>> = {
   date_part: units,
   date_trunc: units,

@@ -13,7 +13,7 @@ interface Shape {
   readonly kind: 'STREAM' | 'MATERIALIZED VIEW'
   readonly select: string
   readonly options: string
-  /** The query that ends and has the same rows, if `select` does not. */
+  /** A one-time query that returns the expected rows. Defaults to `select`. */
   readonly oracle?: string
 }
 
@@ -95,7 +95,7 @@ let cluster: TestCluster
 let flink: TestFlink
 let producer: Producer
 let ticks = 0
-/** While this is false, the clicks only move event time on, and the queries ignore them. */
+/** While this is false, the clicks only advance event time, and the queries ignore them. */
 let counts = true
 const stopping = new AbortController()
 let flow: Promise<void>

@@ -71,10 +71,13 @@ const withTimes = (rows: readonly (readonly unknown[])[]): unknown[][] =>
   })
   afterAll(() => Promise.all([cluster.dispose(), flink.dispose()]))
 
-  /** Flink reads the same topics to their ends. It uses batch mode, except for sessions, which that mode lacks. */
+  /**
+   * Flink reads the same topics to their ends. It uses batch mode, except for session windows, which batch mode does
+   * not support.
+   */
   function flinkRows({ flink: select, gregor }: NexmarkQuery) {
     const tables = Object.entries(flinkColumns).map(([topic, columns]) => {
-      // The windows of the last event never close in Gregor.
+      // The windows that contain the last event never close in Gregor.
       const end = topic !== 'side' && hasWindows(gregor) ? messagesOf(topic, 0, EVENTS).length : undefined
       const bound =
         end === undefined
@@ -93,7 +96,7 @@ const withTimes = (rows: readonly (readonly unknown[])[]): unknown[][] =>
   }
 
   test.each(queries)(
-    '$name runs continuously and gives the results of Flink',
+    '$name runs continuously and gives the same results as Flink',
     async (query) => {
       expect(creations.get(query.name)).toBeUndefined()
       const expected = comparable(withTimes(await flinkRows(query)))

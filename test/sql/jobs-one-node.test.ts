@@ -27,7 +27,7 @@ beforeAll(async () => {
 })
 afterAll(() => cluster.dispose())
 
-test('a broker without jobs loads only the table of their metrics, even for a health check', async () => {
+test('a broker without jobs loads no job code except the metric definitions, even for a health check', async () => {
   await client.send('GET /admin/v1/health')
   expect(await gregor('jobs list')).toBe('no jobs were found\n')
   expect(await loadedFiles()).toEqual(['metrics.js'])
@@ -35,7 +35,7 @@ test('a broker without jobs loads only the table of their metrics, even for a he
   expect(await loadedFiles()).toContain('runner/runner.js')
 })
 
-test('without an authorizer, clients still cannot write to or delete the topics of jobs', async () => {
+test('without an authorizer, clients still cannot write to or delete the internal job topics', async () => {
   const { stateTopic } = await client.untilCommitted('count')
   for (const topic of [stateTopic, '__jobs']) {
     expect((await client.send(`POST /v1/topics/${topic}?key=a`, {})).status).toBe(403)

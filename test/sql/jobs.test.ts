@@ -43,7 +43,7 @@ test('a cluster without jobs has no jobs topic, and clients cannot create it', a
   expect((await admin.send('GET /admin/v1/topics/__jobs')).status).toBe(404)
 })
 
-test('a job without a permission fails, is reported, and runs after the steps of the runbook', async () => {
+test('a job that lacks a permission is reported as failed, and runs once the runbook has been followed', async () => {
   await alice.ok('POST /counters/count', { output: 'numbers' })
   const failed = await admin.until('count', ({ state }) => state === 'failed')
   expect(failed).toMatchObject({
@@ -64,7 +64,7 @@ test('a job without a permission fails, is reported, and runs after the steps of
   expect((await admin.send('GET /admin/v1/health')).text).not.toContain('job count has failed')
 })
 
-test("the process has a low priority and none of the broker's environment, and every broker shows it", async () => {
+test("a job's process has a low priority, does not inherit the broker's environment, and is visible from every broker", async () => {
   const status = await admin.until('count', ({ lag, state }) => lag !== null && state !== 'unknown')
   expect(status).toMatchObject({ state: 'running', details: { environment: 'GREGOR_CLIENT_ID' } })
   expect(status.memoryBytes).toBeGreaterThan(10 << 20)
@@ -73,7 +73,7 @@ test("the process has a low priority and none of the broker's environment, and e
     expect(pidOf(await new JobClient(cluster, { user: 'admin', broker }).untilCommitted('count'))).toBe(pidOf(status))
 })
 
-test('neither the owner nor a user with a wildcard ACL can use the topics of jobs', async () => {
+test('neither the owner nor a user with a wildcard ACL can use the internal job topics', async () => {
   const { stateTopic } = await alice.status('count')
   for (const topic of [stateTopic, '__jobs']) {
     for (const user of [alice, bob]) {
@@ -104,7 +104,7 @@ test('gregor.jobs.memory.max.bytes: a process that needs more is killed, and the
   expect(broker).not.toBe((await admin.status('count')).broker)
 })
 
-test('gregor.jobs.max: a further job is refused', async () => {
+test('gregor.jobs.max: a job beyond the limit is refused', async () => {
   const { status, text } = await bob.send('POST /counters/third', { output: 'others' })
   expect([status, text]).toEqual([409, expect.stringContaining('raise gregor.jobs.max')])
 })
@@ -139,7 +139,7 @@ test('a killed process is started again', async () => {
   expect(await admin.untilCommitted('count', before)).toMatchObject({ error: 'The process received SIGKILL.' })
 })
 
-test('a frozen process is not shown as running, and a pause ends it and its transaction', async () => {
+test('a frozen process is not shown as running, and pausing the job ends the process and its transaction', async () => {
   const before = await admin.untilCommitted('count')
   process.kill(pidOf(before), 'SIGSTOP')
   await admin.until('count', ({ state }) => state === 'unknown')
@@ -150,7 +150,7 @@ test('a frozen process is not shown as running, and a pause ends it and its tran
   await alice.ok('POST /admin/v1/jobs/count/resume')
 })
 
-test('the job moves when its broker is frozen, and the broker ends the old process when it continues', async () => {
+test('the job moves when its broker is frozen, and the old process is stopped when that broker resumes', async () => {
   const before = await admin.untilCommitted('count')
   cluster.process(before.broker!).signal('SIGSTOP')
   try {

@@ -77,7 +77,7 @@ describe('tables', () => {
     expect(await rows('SELECT count(*) FROM bids NATURAL JOIN "shop.eu-1"')).toEqual([[15_000]])
   })
 
-  test('a common table hides a topic, but not in its own definition or in history', async () => {
+  test('a CTE shadows a topic with the same name, except in its own definition and in history()', async () => {
     expect(
       await rows(
         'WITH bids AS (FROM bids WHERE id < 2) SELECT count(*), (SELECT count(*) FROM history(bids)) FROM bids'
@@ -122,7 +122,7 @@ describe('tables', () => {
     })
   })
 
-  test('an empty topic has no rows, and explains its missing columns', async () => {
+  test('an empty topic has no rows, and selecting a column from it explains why the column is missing', async () => {
     await fillTopic(cluster, 'empty', [])
     expect(await rows('FROM empty')).toEqual([])
     expect((await trySql(cluster, 'SELECT price FROM empty')).error?.message).toContain(
@@ -174,7 +174,7 @@ describe('tables', () => {
     ])
   })
 
-  test('columns come from the newest schema, and old records are read with their own', async () => {
+  test('columns come from the newest schema, and old records are read with their own schemas', async () => {
     const register = async (subject: string, schema: unknown) =>
       (
         (await http(`${urlOf(cluster)}/subjects/${subject}/versions`, { json: { schema: JSON.stringify(schema) } }))
@@ -220,11 +220,11 @@ describe('errors', () => {
     })
   })
 
-  test('a message does not advise changing a setting', async () => {
+  test('an error message does not suggest a SET statement', async () => {
     expect((await trySql(cluster, 'SELECT 1 // 0')).error?.message).toMatch(/^(?![^]*SET )[^]*zero/i)
   })
 
-  test('a failure after the first rows is the last line', async () => {
+  test('a failure after the first rows is reported in the last line of the response', async () => {
     const { status, rows, error, end } = await trySql(
       cluster,
       "SELECT if(i < 200000, i, error('too far')) FROM range(300000) t(i)"

@@ -16,8 +16,8 @@ const MIB = 1024 ** 2
 const RECORDS = 60_000
 const ENDLESS = 'SELECT count(*) FROM range(1000000000000000) WHERE hash(range) = 1'
 /**
- * Broker 1 has the default limits, except on time. Broker 2 has enough memory that a sort reaches only its limit on
- * temporary files.
+ * Broker 1 has the default limits, except for the timeout. Broker 2 has enough memory that a sort hits the temporary
+ * file limit instead of the memory limit.
  */
 const settings: Record<string, string>[] = [
   {},
@@ -63,7 +63,7 @@ describe('limits', () => {
     expect(await spills(broker)).toEqual([])
   })
 
-  test('sql.query.memory.max.bytes: ends a query whose memory DuckDB does not count', async () => {
+  test('sql.query.memory.max.bytes: stops a query even if DuckDB does not track its memory', async () => {
     const { error } = await trySql(cluster, 'SELECT list_sum(range(500000000))', { broker: 2 })
     expect(error).toMatchObject({
       kind: 'limit',
@@ -103,7 +103,7 @@ describe('limits', () => {
   })
 })
 
-// The client does not read the response at first, which holds the scan in its middle.
+// The client does not read the response at first, which pauses the scan partway through.
 describe('during a scan', () => {
   test('new records are not read, and deleted ones are reported', async () => {
     await fillTopic(cluster, 'expiring', [])
@@ -125,7 +125,7 @@ describe('during a scan', () => {
     expect(rows.at(-1)![0]).toBe(39_999)
   })
 
-  test('a broker that dies loses or repeats no row', async () => {
+  test('no row is lost or duplicated if a broker dies', async () => {
     const response = await start('FROM big')
     await killBroker(cluster, 3)
     const { rows, end } = await finish(response)

@@ -37,7 +37,7 @@ const queries = {
   versions: 'SELECT a.*, b.v AS w FROM a ASOF JOIN (FROM b WHERE v > 2) b ON a.k = b.k AND a.t >= b.t WHERE a.k >= 0'
 }
 
-test('queries that hold rows back survive a restart, and end equal to the same query that ends', async () => {
+test('continuous queries that buffer rows survive a restart, and give the same result as a one-time query', async () => {
   await Promise.all(['a', 'b'].map((topic) => fillTopic(cluster, topic, [])))
   await Promise.all([write(context, 'a', events(0, 100, 1)), write(context, 'b', events(0, 100, 2))])
   for (const [name, select] of Object.entries(queries))

@@ -1,4 +1,5 @@
-// Jest loads all modules again for each test file. This makes V8 reuse their code instead of parsing them again.
+// Jest loads all modules again for each test file. This module makes V8 reuse their compiled code instead of parsing
+// them again.
 import vm from 'node:vm'
 
 /** Cached code loses the callbacks that serve `import()` and `import.meta`. */
@@ -15,7 +16,7 @@ function construct(SourceTextModule, [source, options]) {
   try {
     if (known?.source === source) return new SourceTextModule(source, { ...options, cachedData: known.cachedData })
   } catch (error) {
-    // V8 rejects the cached code after a test has changed one of its flags.
+    // V8 rejects the cached code after a test has changed a V8 flag.
     if (error.code !== 'ERR_VM_MODULE_CACHED_DATA_REJECTED') throw error
   }
   const module = new SourceTextModule(source, options)

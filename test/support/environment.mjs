@@ -19,7 +19,8 @@ AsyncLocalStorage.prototype.run = function (...given) {
 }
 
 // Jest's own global object is a Proxy behind the interceptors of `vm`, so V8 cannot optimize any use of a global such
-// as `Math` or `Buffer`. Jest has no option for an ordinary global object, so the function that it calls is replaced.
+// as `Math` or `Buffer`. Jest has no option for an ordinary global object, so this file replaces `vm.createContext`,
+// which Jest calls.
 const { createContext } = vm
 const createOrdinaryContext = () => createContext(vm.constants.DONT_CONTEXTIFY)
 

@@ -26,7 +26,8 @@ export async function startGateway(): Promise<Gateway> {
     join(client, broker)
     join(broker, client)
   })
-  // franz-go takes an orderly close of a new connection for a wrong TLS setting, and fails its buffered records.
+  // If a new connection is closed gracefully, franz-go assumes that its TLS setting is wrong and fails its buffered
+  // records.
   const switchTo = (next: number | undefined): void => {
     for (const socket of sockets) socket.resetAndDestroy()
     if (next === undefined) server.close()

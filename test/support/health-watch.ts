@@ -1,5 +1,6 @@
-// Checks the two promises of the health engine against a real cluster: it names an injected fault first and within ten
-// seconds, and it stays silent under a healthy workload. Both `gregor doctor` and the console's overview are checked.
+// Checks the health engine's two guarantees against a real cluster: it reports an injected fault as its first finding
+// within ten seconds, and it stays silent under a healthy workload. Both `gregor doctor` and the console's overview are
+// checked.
 import { availableParallelism, loadavg } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
@@ -31,16 +32,22 @@ export const cutOff = (...brokers: readonly number[]): Cause => ({
 })
 
 const NAMED_WITHIN_MS = 10_000
-/** The limit grows with the number of runnable processes per core, but only up to this factor. */
+/** The `NAMED_WITHIN_MS` limit grows with the number of runnable processes per core, but only up to this factor. */
 const SLOWDOWN_MAX = 3
 const RECOVERY_MS = 90_000
 const POLL_MS = 250
 /** For checks without a time limit. Each run of `gregor doctor` costs about half a second of CPU time. */
 const SLOW_POLL_MS = 1000
-/** A broker caches the facts of a report for up to 4 s, so an earlier check could see the same stall again. */
+/**
+ * A broker caches the data behind a report for up to 4 s, so a check that ran any sooner could see the same stall
+ * again.
+ */
 const FRESH_FACTS_MS = 4500
 
-/** These findings describe the test machine, which runs several suites at once. They are true, but not injected. */
+/**
+ * These findings describe the test machine, which runs several suites at once. They are accurate, but no injected fault
+ * causes them.
+ */
 const ofMachine: readonly ConditionId[] = [
   'event-loop-busy',
   'event-loop-delayed',
@@ -115,7 +122,7 @@ export class HealthWatch {
 
   /**
    * Checks the cluster from the start of `work` until after its end. An overloaded machine can really stall a broker for
-   * a moment, so a finding counts as a false alarm only if the next check repeats it with fresh facts.
+   * a moment, so a finding counts as a false alarm only if the next check repeats it with fresh data.
    */
   async expectSilentDuring<Result>(work: () => Promise<Result>): Promise<Result> {
     const state = { isWorking: true }
@@ -157,7 +164,7 @@ export class HealthWatch {
     return findings.filter((finding) => finding.level === 'problem' || needsAttention(finding))
   }
 
-  /** Reads the overview from the first of the brokers that serves it. */
+  /** Reads the overview from the first broker that responds successfully. */
   async #overview(brokers: LocalCluster['layout']['brokers']): Promise<Report> {
     for (const { adminPort } of brokers) {
       const url = `http://${this.#cluster.layout.host}:${adminPort}/console/api/overview`

@@ -3,7 +3,10 @@ import { until } from './until.ts'
 
 const patientRetries: RetryOptions = { retries: 40, initialRetryTime: 50, maxRetryTime: 500 }
 
-/** For requests that change topics. One stall uses up kafkajs's default of 5 s. Its requests time out after 30 s. */
+/**
+ * The timeout for requests that change topics. A single stall can exceed kafkajs's default of 5 s. The value stays
+ * below kafkajs's request timeout of 30 s.
+ */
 export const ADMIN_TIMEOUT_MS = 25_000
 /** For a transaction that a test keeps open while it waits for something else. */
 export const transactionTimeout = 600_000

@@ -7,7 +7,7 @@ import { repository } from './sources.ts'
 
 /*
  * Each client library has a program that runs three clients at their default settings, on one topic with two partitions.
- * An idempotent producer writes the numbers from 0 on until the program reads a line. The programs print:
+ * An idempotent producer writes 0, 1, 2 and so on until the program reads a line. The programs print:
  *
  *   acked PARTITION OFFSET VALUE MILLISECONDS   failed VALUE ERROR   stopped      (the producer)
  *   group PARTITION OFFSET VALUE                committed PARTITION OFFSET        (a group member)

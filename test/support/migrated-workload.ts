@@ -82,7 +82,7 @@ export class MigratedWorkload {
     for (const [group] of this.#shareGroups) await client.setShareOffsets(group, { 0: 3, 1: 4 })
   }
 
-  /** Counts how many of the groups that the test has not used have no offsets. */
+  /** Returns the number of untouched groups that have no committed offsets. */
   async countLostGroups(): Promise<number> {
     let count = 0
     for (const [group, fate] of this.#groups) {

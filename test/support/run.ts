@@ -21,7 +21,8 @@ export const withoutExtraCertificates = { NODE_EXTRA_CA_CERTS: undefined }
 /** Runs a program to completion, or kills it if it times out. Rejects if the program cannot be started. */
 export async function run(command: string, args: readonly string[], options: RunOptions = {}): Promise<RunResult> {
   const isGregor = [command, args[0] ?? ''].some((path) => /\/gregor(?:\.cjs)?$/.test(path))
-  // Node's pipes are sockets, so bash can take them for a remote login and run ~/.bashrc, whose output would be mixed in.
+  // Node's pipes are sockets, so bash can mistake them for a remote login and run ~/.bashrc, which would pollute the
+  // output.
   const child = spawn(command, command === 'bash' ? ['--norc', ...args] : args, {
     stdio: ['pipe', 'pipe', 'pipe'],
     env: { ...process.env, ...(isGregor && withoutExtraCertificates), ...options.environment },

@@ -8,7 +8,7 @@ import { type RawClient, rawClient } from './raw-client.ts'
 import { type Settings, type StreamsHost, type StreamsInstance, WAIT_MS } from './streams-host.ts'
 import { until } from './until.ts'
 
-/** Broker configs with which streams groups react within a second. Kafka 4.4 and Gregor both accept them. */
+/** Broker configs that make streams groups react within a second. Kafka 4.4 and Gregor both accept them. */
 export const quickStreamsSettings = {
   'group.streams.initial.rebalance.delay.ms': '0',
   'group.streams.assignment.interval.ms': '0',
@@ -19,7 +19,7 @@ export const quickStreamsSettings = {
   'group.streams.task.offset.interval.ms': '500'
 }
 
-/** By default, a transaction expires after 10 s. Its thread then drops its tasks and joins the group again. */
+/** By default, a transaction expires after 10 s. The stream thread then drops its tasks and joins the group again. */
 export const patientTransactions = { 'producer.transaction.timeout.ms': 120_000 }
 
 /** The slow tests run only if STREAMS_LONG is set. */
@@ -42,7 +42,9 @@ export class StreamsApplication {
     this.id = id
   }
 
-  /** Creates the input and output topics. `partitions` maps the last part of each topic's name to its size. */
+  /**
+   * Creates the input and output topics. `partitions` maps the last part of each topic's name to its partition count.
+   */
   async create(partitions: Readonly<Record<string, number>> = { lines: PARTITIONS, counts: 1 }): Promise<this> {
     const sizes = Object.entries(partitions)
     const topics = sizes.map(([name, numPartitions]) => ({ topic: `${this.id}.${name}`, numPartitions }))
@@ -116,7 +118,7 @@ export class StreamsApplication {
     )
   }
 
-  /** Waits until the group is in the given state with that many members, and returns its description. */
+  /** Waits until the group is in the given state with `memberCount` members, and returns its description. */
   reaches(state: string, memberCount: number) {
     let last: unknown
     const request = { groupIds: [this.id], includeAuthorizedOperations: false }

@@ -4,7 +4,8 @@ import { createTransformer } from '@swc/jest'
 const swc = createTransformer({
   jsc: { parser: { syntax: 'typescript' }, target: 'es2023', experimental: { keepImportAttributes: true } },
   module: { type: 'es6' },
-  // Jest stores the maps for stack traces. Inline maps would triple the text that V8 scans for each test file.
+  // Jest stores the source maps separately and uses them for stack traces. Inline maps would triple the text that V8
+  // scans for each test file.
   sourceMaps: true
 })
 

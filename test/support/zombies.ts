@@ -1,4 +1,4 @@
-// A killed process stays a zombie until its parent waits for it. PID 1 of a container often never does.
+// A killed process stays a zombie until its parent reaps it. In a container, PID 1 often does not reap processes.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readFile } from 'node:fs/promises'
@@ -9,7 +9,7 @@ import { until } from './until.ts'
 export const onLinux: (title: string, run: () => Promise<void>) => void =
   process.platform === 'linux' ? test : test.skip
 
-/** Runs Node under a parent that never waits for it, and returns its first line of output. `stop` ends the parent. */
+/** Runs Node under a parent that never reaps it, and returns its first line of output. `stop` ends the parent. */
 export async function startWithoutReaper(args: readonly string[]) {
   const parent = spawn('sh', ['-c', '"$@" & exec sleep 120', 'sh', process.execPath, ...args], {
     stdio: ['ignore', 'pipe', 'inherit']

@@ -56,6 +56,6 @@ test.each(phrases)('code and docs avoid %s in favor of "%s"', (avoid) => {
   expect(linesMatching([...code, ...pages], avoid)).toEqual([])
 })
 
-test.each(names)('nothing is named %s instead of %s', (avoid) => {
+test.each(names)('identifiers avoid the name %s in favor of %s', (avoid) => {
   expect(linesMatching(code, new RegExp(`\\b(?:class|interface|type|const|let|readonly) ${avoid}\\b`))).toEqual([])
 })

@@ -18,7 +18,7 @@ function topicsOfExample(name: string): string[] {
   return [...new Set(captured(lists.join(), /'([^']+)'/g))]
 }
 
-test('no example uses a topic of another example or of the guides', () => {
+test('no example shares a topic with another example or with the guides', () => {
   const entries = readdirSync(join(repository, 'examples'), { withFileTypes: true })
   const ofExamples = entries.filter((entry) => entry.isDirectory()).map(({ name }) => topicsOfExample(name))
   expect(ofExamples.filter((topics) => topics.length === 0)).toEqual([])

@@ -100,8 +100,7 @@ test('brokers serve clients while the bucket is missing and start using it once 
   await bucketFails(/the bucket cold does not exist/)
   await until('the log names the cause', () => said(/cannot use the bucket: the bucket cold does not exist/))
   await writesGoOn()
-  // The request that writes the marker is sent twice by the proxy, so the store responds that the marker already
-  // exists.
+  // The proxy duplicates the request that writes the marker, so the store responds that the marker already exists.
   proxy.treat = twice
   await until('a broker has the bucket', () => said(/the bucket is ready/), 90_000)
 })
@@ -114,16 +113,16 @@ test('slow and repeated requests are not reported, because uploads still succeed
   await health.expectSilentDuring(uploadsGoOn)
 })
 
-// Brokers retry each request, so a single failure has no effect that could be reported. A lasting failure has.
+// Brokers retry each request, so a single failure has no visible effect. Only a persistent failure is reported.
 test.each<[string, Treatment]>([
   ['is throttled', refuse(503, 'SlowDown')],
   ['fails in the store', refuse(500, 'InternalError')],
   ['is interrupted', (passage) => passage.forwardHalf()],
   ['loses its response', async (passage) => void (await passage.forward())],
   ['times out', afterItsTime]
-])('the health engine names the bucket if every upload %s', async (_, treatment) => {
+])('the health engine reports a bucket problem if every upload %s', async (_, treatment) => {
   proxy.treat = (passage) => (isUpload(passage) ? treatment(passage) : pass(passage))
-  // A request has failed only once its timeout has expired.
+  // A request counts as failed only after its timeout has expired.
   if (treatment === afterItsTime) await pause(TIMEOUT_MS)
   await bucketFails(/uploads fail/)
   proxy.treat = pass

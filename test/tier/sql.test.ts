@@ -18,7 +18,7 @@ afterAll(async () => {
   await store?.dispose()
 }, 90_000)
 
-test('a query spans the bucket and the disk, and finds a time in the bucket', async () => {
+test('a query reads from both the bucket and the local disk, and can seek to a timestamp in the bucket', async () => {
   const configs = { 'segment.bytes': 1 << 20, 'local.retention.bytes': 1 }
   const topic = await new TieredTopic(cluster, store, 'cold').create([[1]], configs)
   const messages = Array.from({ length: 10_000 }, (_, n) => ({

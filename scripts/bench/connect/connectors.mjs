@@ -13,7 +13,9 @@ export async function call(url, method, path, body) {
 
 export const connectUrl = ({ adminPorts }) => `http://127.0.0.1:${adminPorts[0]}/connect`
 
-/** Creates a connector on a cluster of one broker that runs no other connector, and returns its process id. */
+/**
+ * Creates a connector and returns the id of its process. The cluster must have a single broker and no other connectors.
+ */
 export async function startOnGregor(cluster, name, config) {
   await call(connectUrl(cluster), 'POST', '/connectors', { name, config })
   const pattern = new RegExp(`^ *(\\d+) +${cluster.pids()[0]} .*connector-process`, 'm')
@@ -22,13 +24,19 @@ export async function startOnGregor(cluster, name, config) {
   return Number(find()[1])
 }
 
-/** The offset includes about ten transaction markers a second, which is negligible beside the records. */
+/**
+ * The offset also counts about ten transaction markers per second, which is negligible compared with the number of
+ * records.
+ */
 export async function committedEnd(context, topic) {
   const [{ offset }] = await endOffsets(context.cluster, [{ topic, partition: 0 }], { readCommitted: true })
   return offset
 }
 
-/** Measures a process until `isDone`. It is frozen during `prepare`, so that it then finds all its input waiting. */
+/**
+ * Measures a process until `isDone` returns true. The process is suspended during `prepare`, so all its input is ready
+ * when it resumes.
+ */
 export async function measure(pid, records, { prepare, isDone }) {
   process.kill(pid, 'SIGSTOP')
   try {

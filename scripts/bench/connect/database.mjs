@@ -4,7 +4,7 @@ import { freePorts } from '../ports.mjs'
 
 const ROWS_PER_TRANSACTION = 100
 
-/** Starts Postgres. Each of its tables has seven columns, and about 100 bytes in a row. */
+/** Starts Postgres. Each benchmark table has seven columns and about 100 bytes per row. */
 export async function openDatabase() {
   const server = await startPostgres(freePorts)
   const { host, port, user, password, database } = server

@@ -8,7 +8,10 @@ import { call, connectUrl } from './connectors.mjs'
 
 const TOPIC = 'moving.public.moving'
 
-/** Measures the time from killing the source's broker until a row that was inserted after the kill can be read. */
+/**
+ * Kills the broker that runs the source connector, and measures how long it takes until a newly inserted row can be
+ * consumed.
+ */
 export async function failover({ database, node }) {
   const cluster = await startCluster({ node })
   const consumer = new Consumer(clientContext(cluster), { readCommitted: true, waitsForLeaders: true })

@@ -1,4 +1,5 @@
-// Each sink reads plain JSON from a topic with one partition, and first processes a fifth as many records to warm up.
+// Each sink reads plain JSON from a single-partition topic. A warm-up with one fifth of the record count precedes each
+// measurement.
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { Producer } from '../../../packages/clients/client/dist/index.js'

@@ -1,5 +1,6 @@
-// Each engine reads its own copy of a table. The snapshot includes the connector's start. It also warms the engine up
-// for the changes. Each comparison gets a new worker, because a JVM keeps the memory that it once needed.
+// Each engine reads its own copy of a table. The snapshot time includes connector startup. The snapshot also serves as
+// the warm-up for the change streaming phase. Each comparison gets a new worker, because a JVM holds on to memory that
+// it has allocated.
 import { startKafkaConnect } from '../../tools/kafka-connect.mjs'
 import { startCluster } from '../cluster.mjs'
 import { rounded } from '../measured.mjs'
@@ -8,7 +9,7 @@ import { clientContext } from '../sql/clients.mjs'
 import { createTopic, deleteTopic } from '../topics.mjs'
 import { call, committedEnd, connectUrl, measure, startOnGregor } from './connectors.mjs'
 
-/** The heap and the collector of Kafka's connect-distributed.sh. */
+/** The same heap and garbage collector settings as in Kafka's connect-distributed.sh. */
 const javaOptions = ['-Xms256M', '-Xmx2G', '-XX:+UseG1GC', '-XX:MaxGCPauseMillis=20']
 
 const engines = {

@@ -58,7 +58,7 @@ export class LightRuns {
 
   async measure(scale = this.#scale) {
     this.#topic ??= await this.#createTopic()
-    // Kafka leaves dirty pages behind, and writing them back would slow down this run.
+    // Flush the dirty pages that Kafka left behind, because their writeback would slow down this run.
     await promisify(execFile)('sync')
     const metrics = await this.#load.run(this.#cluster, this.#topic, scale)
     metrics['memory of a broker, MB'] = await this.#cluster.memoryMb()

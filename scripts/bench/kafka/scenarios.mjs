@@ -16,7 +16,7 @@ const stored = { ...small, records: 3_000_000 }
 const jobs = { ...small, topic: 'jobs', partitions: 64, members: 4 }
 
 /**
- * Each `measure` function returns its metrics, keyed by name. The function is passed the result of `ceiling`, which
+ * Each `measure` function returns its metrics, keyed by name. It receives the result of the `ceiling` function, which
  * runs against no-op brokers.
  */
 export const loads = {

@@ -22,9 +22,13 @@ export async function installMirrorMaker() {
   )
 }
 
-/** Each function starts to copy a topic into `target`. `usage` returns the CPU time and memory that count as its cost. */
+/**
+ * Each function starts copying a topic into `target`. `usage` returns the CPU time and memory attributed to the copier.
+ */
 export const copiers = {
-  /** The cost is all that the target broker uses beyond its idle state, so it includes storing the records. */
+  /**
+   * The cost is the target broker's CPU time and its memory above the idle level, so it includes storing the records.
+   */
   async link(target, { sourcePort, topic }) {
     const idleMb = await target.memoryMb()
     const response = await fetch(`http://127.0.0.1:${target.adminPorts[0]}/admin/v1/links`, {
@@ -39,7 +43,10 @@ export const copiers = {
     }
   },
 
-  /** The cost is that of MirrorMaker's process alone. It has the heap of Kafka's script, and a task for each partition. */
+  /**
+   * Only the MirrorMaker process is measured. It runs with the same heap size as in Kafka's start script, and with one
+   * task per partition.
+   */
   async mirrorMaker(target, { sourcePort, topic }) {
     const replicationFactors = [
       '',

@@ -4,8 +4,8 @@
 //   npm run bench -- link [--routes near,far,tuned] [--only link,mirrorMaker,recovery] [--seconds 10] [--profile DIRECTORY]
 // The routes are:
 //   near   no delay
-//   far    a round trip of 80 ms, and the 200 KiB that Linux makes of Kafka's default socket.send.buffer.bytes
-//   tuned  a round trip of 80 ms, and the 4 MiB that Linux allows with socket.send.buffer.bytes=-1
+//   far a round trip of 80 ms, and the 200 KiB that Linux allots for Kafka's default socket.send.buffer.bytes tuned a
+//   round trip of 80 ms, and the 4 MiB that Linux allows with socket.send.buffer.bytes=-1
 import { setTimeout as pause } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { ListOffsetsApi } from '../../../packages/shared/protocol/dist/messages/list-offsets.js'
@@ -27,7 +27,9 @@ import { startDistance } from './distance.mjs'
 const RECORD_BYTES = 500
 const BACKLOG_RECORDS = 4_000_000
 const RATE = 20_000
-/** The measurement begins after this time or this part of the backlog, once the JIT compilers have warmed up. */
+/**
+ * The JIT compilers need to warm up, so the measurement begins after this time or after this fraction of the backlog.
+ */
 const WARM_UP = { ms: 10_000, part: 0.25 }
 const routes = {
   near: undefined,

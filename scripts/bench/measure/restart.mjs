@@ -84,8 +84,8 @@ async function end(process, signal) {
 }
 
 /**
- * Also stores the time that has passed since a majority of the brokers opened their logs. That figure excludes process
- * startup, so it is less noisy on a busy machine.
+ * Records the time since `startMs`, and the time since a majority of the brokers opened their logs. The second figure
+ * excludes process startup, so it is less noisy on a busy machine.
  */
 function note(what, startMs) {
   const endMs = performance.now()

@@ -3,7 +3,10 @@ import { fileURLToPath } from 'node:url'
 import { machine } from '../machine.mjs'
 
 const command = fileURLToPath(new URL('../../../packages/testing/simulator/dist/io/scale-command.js', import.meta.url))
-/** The last size has the metadata of the largest cluster in a small heap, so garbage collection affects it less. */
+/**
+ * The last entry has as many partitions as the largest cluster, but few brokers. Its heap is small, so garbage
+ * collection affects it less.
+ */
 const SIZES = [
   [10, 10_000],
   [30, 30_000],

@@ -10,7 +10,7 @@ import { auctionEvents } from './auction-events.mjs'
 const PARTITIONS = 2
 const EVENTS_PER_CHUNK = 2000
 
-/** Returns what Gregor's own producer and consumer need. */
+/** Returns the context that Gregor's own producer and consumer need. */
 export function clientContext({ ports }) {
   const bootstrap = ports.map((port) => ({ host: '127.0.0.1', port }))
   return {
@@ -35,7 +35,10 @@ export async function jobStatus({ adminPorts }, name) {
   return (await fetch(`http://127.0.0.1:${adminPorts[0]}/admin/v1/jobs/${name}`)).json()
 }
 
-/** Encodes auction events at 20,000 a second of event time. A chunk has a batch for each topic and partition. */
+/**
+ * Encodes auction events at a rate of 20,000 per second of event time. Each chunk has one batch per topic and
+ * partition.
+ */
 export function auctionChunks(count) {
   const chunks = []
   let pending = []

@@ -1,5 +1,6 @@
-// Each engine gets a fresh copy of the same batches. It first processes a part of them to warm up. The measurement
-// covers the rest, until the engine has committed their offsets, so it leaves out the cost of starting a job.
+// Each engine gets a fresh copy of the same batches. It first processes some of them to warm up. The measurement covers
+// the remaining batches, and ends when the engine has committed their offsets. It therefore excludes the cost of
+// starting a job.
 import { execFile } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
@@ -20,7 +21,7 @@ const CHUNKS_PER_WRITE = 25
 const run = promisify(execFile)
 const inRepository = (path) => fileURLToPath(new URL(`../../../${path}`, import.meta.url))
 
-/** Mini-batches are Flink's usual tuning for throughput. Like Gregor, it gets one task and commits once a second. */
+/** Mini-batches are Flink's usual tuning for throughput. Like Gregor, Flink runs one task and commits once a second. */
 const flinkSettings = {
   'table.exec.mini-batch.enabled': 'true',
   'table.exec.mini-batch.allow-latency': '200 ms',

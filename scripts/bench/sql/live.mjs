@@ -96,7 +96,10 @@ async function readResults({ context }, topic, onRow) {
 
 const lastOfKeys = (topic) => `SELECT k, max(n) AS n, count(*) AS total FROM ${topic} GROUP BY k`
 
-/** A row of a view reflects all earlier records of its key, so each of them counts with its own latency. */
+/**
+ * A row of a view reflects all earlier records with its key, so the row yields one latency sample for each of those
+ * records.
+ */
 async function latency(bench) {
   const keys = 1000
   const feed = await startFeed(bench, 'ticks', { keys })
@@ -121,7 +124,9 @@ async function latency(bench) {
   return results
 }
 
-/** The input of the continuous query flows in all three measurements, so they differ only in the query. */
+/**
+ * The continuous query's input is written during all three measurements, so they differ only in which query is running.
+ */
 async function producers(bench) {
   const { cluster, seconds } = bench
   const rate = 5000

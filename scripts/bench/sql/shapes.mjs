@@ -1,5 +1,5 @@
-// `$bid` and `$auction` stand for the topics. Flink runs the translation of the same SELECT. A shape with a `key` is a
-// view. `table` means that all auctions are written before the query starts.
+// `$bid` and `$auction` stand for the topics. Flink runs the same SELECT, translated to its dialect. A query that has a
+// `key` runs as a view. `table` means that all auctions are written before the query starts.
 export const shapes = {
   filter: { select: 'SELECT auction, price FROM $bid WHERE auction % 123 = 0' },
   rewrite: { select: 'SELECT auction, bidder, 0.908 * price AS euros, channel, url, extra FROM $bid' },

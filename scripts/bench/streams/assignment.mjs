@@ -10,7 +10,7 @@ const subtopologies = new Map(
 )
 
 /**
- * Times the assignment of 1,000 tasks with two standbys each, in three zones. The assignor is synchronous, so it holds
+ * Times the assignment of 1,000 tasks with two standbys each, in three zones. The assignor is synchronous, so it blocks
  * the event loop for that time. The first call runs before the JIT compiler has warmed up.
  */
 export function assignmentTimes() {

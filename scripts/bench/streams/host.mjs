@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 
-/** Starts the interop suite's StreamsHost.java with Kafka Streams 4.4. The JVM ends with this process. */
+/** Starts the interop suite's StreamsHost.java with Kafka Streams 4.4. The JVM is killed when this process exits. */
 export function startHost() {
   const directory = mkdtempSync(join(tmpdir(), 'gregor-bench-streams-'))
   const classPath = `${join(root, '.tmp/streams-4.4/libs/*')}:${directory}`
@@ -29,7 +29,7 @@ export function startHost() {
   const request = (...words) =>
     new Promise((resolve, reject) => jvm.stdin.write(`${waiting.push({ resolve, reject }) - 1} ${words.join(' ')}\n`))
 
-  /** Starts an instance of a word count, which has a repartition topic and a state store. */
+  /** Starts an instance of a word count application, which has a repartition topic and a state store. */
   return async function startInstance({ ports }, application, name) {
     const id = `${application}-${ports[0]}-${name}`
     const settings = [

@@ -44,7 +44,8 @@ process.exit(0)
 async function measure(cluster, application) {
   const { instance, firstMs } = await firstRecord(cluster, application)
   const second = await startInstance(cluster, application, 'second')
-  // On Gregor, a group is already stable while its tasks warm up, so the state does not show that they have moved.
+  // On Gregor, a group is already stable while its tasks warm up, so the group state does not show whether the tasks
+  // have moved.
   await eventually(async () => {
     const [left, right] = await Promise.all([instance.status(), second.status()])
     return left.active.length === right.active.length
@@ -83,7 +84,7 @@ async function eventuallyStable(cluster, application) {
   return coordinator
 }
 
-/** Returns the id of the coordinator if the group is stable and has that many members. */
+/** Returns the id of the coordinator if the group is stable and has `memberCount` members. */
 async function stableAt({ ports }, application, memberCount) {
   const request = { groupIds: [application], includeAuthorizedOperations: false }
   for (const [index, port] of ports.entries()) {

@@ -62,8 +62,8 @@ const query = (name, definition, options = {}) => ({
 const several = { multi: true, includeAll: true, allValue: '.*', current: { text: ['All'], value: ['$__all'] } }
 
 /**
- * The variables that every dashboard has. A job may also contain other clusters and other applications, so "All"
- * instances stands for the instances of the chosen cluster, and not for a wildcard.
+ * The variables that every dashboard has. A Prometheus job may also scrape other clusters and applications. For
+ * `instance`, "All" therefore expands to the instances of the chosen cluster instead of a wildcard.
  */
 const choices = [
   { name: 'datasource', label: 'datasource', type: 'datasource', query: 'prometheus', refresh: 1 },
@@ -139,7 +139,7 @@ function contents(panel) {
 }
 
 function statLooks({ unit, steps }) {
-  // Without this mapping, a panel that has no data gets the color of its lowest step, which is usually green.
+  // Without this mapping, a panel that has no data gets the color of its lowest threshold, which is usually green.
   const mappings = [{ type: 'special', options: { match: 'null', result: { text: 'No data', color: 'gray' } } }]
   return {
     fieldConfig: { defaults: { unit, mappings, thresholds: { mode: 'absolute', steps } }, overrides: [] },

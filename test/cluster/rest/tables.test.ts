@@ -91,7 +91,7 @@ test('a lookup returns the last record of its key, with its offset and headers',
   expect(await lookUp('users', 'a/b')).toMatchObject(refused(404, 40404, 'no record with this key'))
 })
 
-test('a lookup with "after" sees the write or the deletion that precedes it, on every broker', async () => {
+test('a lookup with "after" on any broker sees the preceding write or deletion', async () => {
   await createTopic('changing', 3)
   const random = seededRandom(1)
   for (let step = 0; step < 60; step++) {
@@ -156,7 +156,7 @@ test('"after" waits for an open transaction in a partition that the key does not
   await producer.disconnect()
 })
 
-test('a key follows its newest record when the topic grows, and disappears with deleted records', async () => {
+test('a lookup finds the newest record of a key after partitions are added, and does not find deleted records', async () => {
   await createTopic('growing', 1, { 'cleanup.policy': 'compact,delete' })
   await write('growing', 'moved', 'first')
   await write('growing', 'expired', 'first')
@@ -176,7 +176,7 @@ test('a key follows its newest record when the topic grows, and disappears with 
   await until('the deleted record is gone', async () => (await lookUp('growing', 'expired')).status === 404)
 })
 
-test('a topic that is created again does not have the keys of its predecessor', async () => {
+test('a recreated topic has none of the keys of the deleted topic', async () => {
   await createTopic('again', 1)
   expect((await lookUp('again', 'k', (await write('again', 'k', 'old')).offset)).status).toBe(200)
   await curl.call('DELETE', `${await curl.v3()}/topics/again`)

@@ -61,7 +61,7 @@ test('each user has the same permissions as on the Kafka port', async () => {
 })
 
 test.each([{ name: 'chosen' }, {}])(
-  'an instance %j is reachable through any broker, but only by its owner',
+  'a consumer instance created with %j is reachable through any broker, but only by its owner',
   async (settings) => {
     const instance = await at(1, 'reader').instance('roamers', settings)
     expect((await at(2, 'reader').post(`${instance}/subscription`, { topics: ['roaming'] })).status).toBe(204)

@@ -232,7 +232,7 @@ describe('a queue', () => {
     })
     expect(await take('crew', 'topic=jobs&wait=0')).toMatchObject({ status: 204, text: '' })
     expect((await curl.tell('crew', 'renew', first, third)).json).toEqual({ records: 2, lockMs: 30_000 })
-    // Instead of the receipt, a client can also send the record's complete line.
+    // Instead of the receipt, a client can also send the whole JSON line that it received for the record.
     expect((await curl.post('/v1/queues/crew/accept', first)).json).toEqual({ records: 1 })
     expect((await curl.tell('crew', 'reject', second)).json).toEqual({ records: 1 })
     expect((await curl.tell('crew', 'release', third)).json).toEqual({ records: 1 })

@@ -36,7 +36,10 @@ export async function startCommitCutter(jdbcUrl: string) {
     url: `${url}?${url.includes('postgresql') ? 'sslmode' : 'sslMode'}=disable`,
     /** The first bytes that a client has sent. */
     firstBytes: () => firstBytes,
-    /** Closes the connection before the database receives the statement, or instead of its response. `first` runs just before. */
+    /**
+     * Closes the connection at the next COMMIT, either before the database receives it or before the client gets the
+     * response. `first` runs just before the connection closes.
+     */
     cutNext: (when: 'before' | 'after', first?: () => void) =>
       new Promise<void>((resolve) => {
         fault = when
@@ -44,7 +47,7 @@ export async function startCommitCutter(jdbcUrl: string) {
       }),
     /** Closes new connections at once. */
     refuse: (isOn: boolean) => void (isRefusing = isOn),
-    /** Withholds the statement, so that the transaction stays open. */
+    /** Withholds the next COMMIT, so that the transaction stays open. */
     holdNext: () => new Promise<void>((resolve) => (fault = resolve)),
     close: async () => {
       for (const socket of sockets) socket.destroy()

@@ -15,7 +15,7 @@ export interface ContextOptions extends Partial<Pick<SinkContext, 'name' | 'id' 
   readonly roots?: readonly string[]
   /** Pass the same map to a task and its successor. */
   readonly state?: Map<string, string>
-  /** If true, `reject` collects records, as with `errors.tolerance=all`. Otherwise it rejects. */
+  /** If true, `reject` collects records, as with `errors.tolerance=all`. Otherwise, it fails with the error. */
   readonly tolerates?: boolean
 }
 

@@ -83,7 +83,7 @@ function structCase(): Case {
   const schema = { ...data.struct(), optional: flag() === 'true' }
   const transform = fieldTransform()
   const [key, value] = [envelope(schema), data.pick([envelope(schema), envelope(schema), null])]
-  // Kafka cannot mask a tombstone, and it masks a decimal with a zero of the wrong scale.
+  // Kafka cannot mask a tombstone, and it replaces a masked decimal with a zero that has the wrong scale.
   const differs = isMask(transform) && [key, value].some((text) => text === null || /Decimal|"payload":null/.test(text))
   return differs ? structCase() : { ...base, key, value, transform }
 }

@@ -55,7 +55,7 @@ export async function validateSink(database: TestDatabase, given: Given, guard?:
   return sink.validate({ ...context, guard: guard ?? context.guard })
 }
 
-/** Starts a task that owns partition 0 of `topic`, and numbers the records that it is given. */
+/** Starts a task that owns partition 0 of `topic`. Records that are written to the task get consecutive offsets. */
 export async function openTask(
   database: TestDatabase,
   topic: string,

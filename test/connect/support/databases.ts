@@ -69,7 +69,7 @@ export async function startPostgresDatabase(): Promise<TestDatabase> {
     setReadOnly: async (isReadOnly) => {
       await query(`ALTER SYSTEM SET default_transaction_read_only = ${isReadOnly}`)
       await query('SELECT pg_reload_conf()')
-      // The server signals its existing sessions before it starts a new one with the new setting.
+      // Once a new session sees the new setting, the server has already signaled its existing sessions.
       await until('the server has reloaded its settings', async () => {
         const [row] = await server.query('SHOW default_transaction_read_only')
         return row!['default_transaction_read_only'] === (isReadOnly ? 'on' : 'off')

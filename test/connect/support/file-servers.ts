@@ -14,7 +14,7 @@ export type TransportName = (typeof transports)[number]
 export interface FileServer {
   /** An empty directory. It has the same path on the server and in the test. */
   readonly directory: string
-  /** The transport's keys for that directory. */
+  /** The connector config for reaching that directory over the transport. */
   readonly config: Readonly<Record<string, string>>
   /** Stops the server and removes its files. */
   stop(): Promise<void>
@@ -97,7 +97,7 @@ function sshd(home: string, port: number, settings: readonly string[]): Launch {
   }
 }
 
-/** The anonymous user with a list of accepted passwords needs no account on the machine. */
+/** Uses the anonymous user with a list of accepted passwords, so that no system account is needed. */
 function vsftpd(home: string, port: number, transport: TransportName, settings: readonly string[]): Launch {
   const password = 'ftp-test-password'
   const config: Record<string, string> = { 'connection.user': 'anonymous', 'connection.password': password }

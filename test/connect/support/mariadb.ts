@@ -10,7 +10,10 @@ import { freePorts } from '../../support/ports.ts'
 
 export interface TestMariaDb {
   readonly port: number
-  /** Opens a connection as root, which quotes names as Postgres does and returns text. The caller closes it. */
+  /**
+   * Opens a connection as root. The connection uses Postgres-style identifier quoting and returns values as text. The
+   * caller closes it.
+   */
   connect(database?: string): Promise<Connection>
   /** Kills the server and starts it again. */
   restart(): Promise<void>

@@ -101,7 +101,7 @@ const faults: readonly SceneFault[] = [
     async strike(scene) {
       const { links, operator, random } = scene
       const id = random.pick(operator.ids)!
-      // Short delays are not reported, because brokers in different regions have them all the time.
+      // The health engine does not report short delays, because brokers in different regions have them all the time.
       links.changeAround(id, { delayMs: scene.isWatched ? 1000 : random.skewed(20, 1000) })
       await hold(scene, cutOff(id), 4, 10)
       links.changeAround(id, { delayMs: 0 })
@@ -135,7 +135,8 @@ const faults: readonly SceneFault[] = [
   { kind: 'isolate the leader', strike: async (scene) => isolate(scene, await anyLeader(scene)) },
   { kind: 'isolate the controller', strike: async (scene) => isolate(scene, await scene.operator.activeController()) },
   {
-    // The health engine need not name this fault. Brokers reconnect at once, so no state lasts long enough to report.
+    // The health engine is not required to report this fault. Brokers reconnect at once, so no state lasts long enough
+    // to report.
     kind: 'reset storm',
     async strike(scene) {
       for (let round = 0; round < 20; round++) {

@@ -13,7 +13,7 @@ export interface Ballast {
   unmount(): Promise<void>
 }
 
-/** The health engine reports a disk with less than 1 GiB free, so the disk must be larger than that. */
+/** The health engine warns if a disk has less than 1 GiB free, so this disk must be larger than that. */
 const sizeMiB = 1280
 const chunk = Buffer.alloc(1 << 20)
 

@@ -175,7 +175,7 @@ class Run {
       random: this.#faultRandom,
       writesGoOn: (timeoutMs) => this.#writesGoOn(timeoutMs).catch(() => {}),
       isWatched: health !== undefined,
-      // A missed fault must not prevent the fault from being undone.
+      // The fault must still be undone if the health engine fails to detect it.
       hold: (cause, durationMs = 0) =>
         health?.expectNamed(cause).catch((error: Error) => this.#stage.complain(`${kind}: ${error.message}`)) ??
         pause(durationMs)

@@ -10,7 +10,10 @@ export interface Trial {
   readonly writesGoOn: (timeoutMs: number) => Promise<void>
   /** True if the run checks the health engine. */
   readonly isWatched: boolean
-  /** Keeps a fault in place for `durationMs`. A watched run keeps it until the health engine has named `cause`. */
+  /**
+   * Keeps a fault in place for `durationMs`. If `isWatched` is true, the fault instead stays until the health engine
+   * has reported `cause`.
+   */
   readonly hold: (cause: Cause, durationMs?: number) => Promise<void>
 }
 

@@ -23,7 +23,7 @@ const looks = [
 const violations = (rules: readonly string[]): string => `
   axe.run({ runOnly: ${JSON.stringify(rules)}, resultTypes: ['violations'], preload: false }).then(({ violations }) =>
     violations.flatMap(({ id, nodes }) => nodes
-      // An element that the page replaced during the run has no size and no colour any more.
+      // An element that the page replaced during the run no longer has a size or a color.
       .filter(({ target }) => document.querySelector(target[0]))
       .slice(0, 3)
       .map(({ html, failureSummary }) => id + ': ' + html + ' ' + failureSummary)))`

@@ -105,7 +105,7 @@ export class Site {
     await Promise.all(ids.map((id) => killBroker(this.cluster, id)))
   }
 
-  /** Like `kill`, but also checks that the health engine names the brokers. */
+  /** Like `kill`, but also checks that the health engine reports the killed brokers. */
   async killAndDiagnose(...ids: number[]): Promise<void> {
     await this.kill(...ids)
     await this.health.expectNamed(down(...ids))

@@ -1,4 +1,5 @@
-// A job that writes 0, 1, 2 … to a topic exactly once, and to its state topic. Its committed offset is the next number.
+// A job that writes 0, 1, 2 … exactly once to both an output topic and its state topic. Its committed offset is the
+// next number.
 import { fetchCommitted, Producer, retry } from '@gregor/client'
 import { serveJob } from '@gregor/jobs/child'
 

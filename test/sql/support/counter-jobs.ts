@@ -47,7 +47,7 @@ export class JobClient {
     })
   }
 
-  /** Waits until a process other than that of `before` has committed a transaction. */
+  /** Waits until the job has committed a transaction from a different process than the one in `before`. */
   untilCommitted(job: string, before?: JobStatus): Promise<JobStatus> {
     return this.until(job, ({ details: { pid } }) => pid !== undefined && pid !== before?.details['pid'])
   }

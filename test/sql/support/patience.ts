@@ -2,7 +2,7 @@
 // twenty times slower. These timeouts only detect hangs.
 import { until as untilWithin } from '../../support/until.ts'
 
-/** The limit for one wait or one command. A failed job alone may pause for a minute before it starts again. */
+/** The limit for one wait or one command. A failed job may back off for a whole minute before it restarts. */
 export const WAIT_MS = 180_000
 /** The limit for one test. It equals `testTimeout` of both suites in scripts/test.mjs. */
 export const TEST_MS = 600_000
@@ -18,8 +18,8 @@ export function until<Value>(
 }
 
 /**
- * Repeats the assertions until they hold, and throws their last error on timeout. A single look at a job is not enough,
- * because its state is unknown and its lag is null whenever a process is slow to respond.
+ * Repeats the assertions until they hold, and throws their last error on timeout. A single check of a job is not
+ * enough, because its state is unknown and its lag is null whenever a process is slow to respond.
  */
 export async function eventually(assert: () => Promise<void> | void): Promise<void> {
   let last: unknown

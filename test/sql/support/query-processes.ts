@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import type { LocalCluster } from '@gregor/server'
 
-/** Returns the ids of the processes in which a broker runs queries that end. */
+/** Returns the ids of the processes in which a broker runs one-time queries. */
 export async function queryProcesses(cluster: LocalCluster, broker: number): Promise<string[]> {
   const { pid } = cluster.process(broker)
   const children = (await readFile(`/proc/${pid}/task/${pid}/children`, 'utf8')).trim().split(' ')

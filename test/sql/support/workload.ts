@@ -15,7 +15,7 @@ export interface JudgedQuery {
   readonly name: string
   readonly head: 'STREAM' | 'MATERIALIZED VIEW'
   readonly options?: string
-  /** The oracle passes subqueries that leave out the rejected records. */
+  /** To compute the expected result, the test passes subqueries that exclude the rejected records. */
   readonly select: (sources: Sources) => string
   /** Limits the comparison to results that are final. */
   readonly final?: string
@@ -27,7 +27,7 @@ const timed = "lateness = '5s', idle = 'never'"
 const closed = `window_start < '2024-12-01'`
 const untimely = ['unreadable', 'late', 'no-time']
 
-/** The gate runs the first few. */
+/** Only the first three queries run, unless SQL_FAULT_ROUNDS is set. */
 export const judgedQueries: readonly JudgedQuery[] = [
   {
     name: 'filtered',

@@ -45,7 +45,7 @@ export interface Origin {
   readonly voters: readonly string[]
 }
 
-/** `origin` is written last, to the metadata directory's marker file, once everything else is durable. */
+/** `origin` is written to the metadata directory's marker file as the last step, once everything else is durable. */
 export interface Marker {
   readonly origin?: Origin
   readonly borrowed?: readonly BorrowedSegment[]

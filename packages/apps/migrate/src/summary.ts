@@ -101,7 +101,7 @@ const LISTED_MISMATCHES_MAX = 50
 export function outcomeText(outcome: Outcome, start: string, check?: CheckResult): string {
   const next =
     `Do the same on all other brokers and controllers in the cluster. Then start Gregor on each node:\n\n  ${start}\n\n` +
-    'Gregor then checks that it serves everything that was found here. Run this command again to see the result.'
+    'Gregor then verifies that it serves all the data that this command found. Run this command again to see the result.'
   const texts: Record<Outcome, string> = {
     built: `Done. The new logs end at the same offsets as Kafka's, and the coordinators can find and read all their records.\nKafka's files are unchanged: to roll back, stop Gregor and start Kafka.\n${next}`,
     checked: 'This was a dry run: nothing was changed.',

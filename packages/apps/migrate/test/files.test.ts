@@ -76,7 +76,7 @@ describe('the files of a log', () => {
     expect(await host.files('t-0', '.log')).toEqual(['0.log linked', '2.log own', '4.log own'])
   })
 
-  test('are copied, but if Kafka was killed, the indexes past the recovery point are left out so that Gregor runs recovery', async () => {
+  test('are copied without the indexes past the recovery point if Kafka was killed, so that Gregor runs recovery', async () => {
     await withLog({ recoveryPoint: 2 }, { ended: 'killed' })
     await appendFile(inLog(4, '.log'), 'torn')
     expect((await host.migrate()).notes).toContain('Kafka was killed on this node')
@@ -93,7 +93,7 @@ describe('the files of a log', () => {
     expect(await host.files('t-0', '.snapshot')).toEqual(['2.snapshot linked', '4.snapshot own', '6.snapshot own'])
   })
 
-  test('files left over from compaction or deletion are not migrated', async () => {
+  test('are not migrated if they are left over from compaction or deletion', async () => {
     await withLog()
     for (const suffix of ['.log.cleaned', '.log.swap', '.log.deleted', '.index.deleted'])
       await writeFile(inLog(0, suffix), 'x')
@@ -187,14 +187,14 @@ describe("Gregor's directories", () => {
     }
   })
 
-  onLinux("deny access to the same users as Kafka's", async () => {
+  onLinux("get the same permissions as Kafka's directories", async () => {
     await withLog()
     await chmod(host.path('data'), 0o750)
     await host.migrate()
     expect((await stat(host.path('data-gregor'))).mode & 0o777).toBe(0o750)
   })
 
-  test('are built if there is enough disk space to start Gregor but not enough to accept records, and a warning is shown', async () => {
+  test('are built with a warning if there is enough disk space to start Gregor but not enough to accept records', async () => {
     await withLog()
     expect((await host.migrate({ isDryRun: true })).notes).not.toContain('log.dir.reserved.bytes')
     jest.spyOn(nodeFileSystem, 'freeBytes').mockResolvedValue(gibibyte / 8)
@@ -256,7 +256,7 @@ describe('a log directory that is a volume root', () => {
     }
   })
 
-  test('if the operator or an earlier release created a sibling directory, that directory is still used', async () => {
+  test('keeps using a sibling directory that the operator or an earlier release created', async () => {
     await withLog()
     await Promise.all([mkdir(host.path('data', 'lost+found')), mkdir(host.path('data-gregor'))])
     expect((await host.migrate()).notes).toContain('In a container, that directory must be a volume too')
@@ -427,7 +427,7 @@ describe('a repeated migration', () => {
     expect(await directoryChecksums(host.folder)).toEqual(before)
   })
 
-  test('an interrupted build is restarted, and Gregor cannot start until the build has finished', async () => {
+  test('restarts an interrupted build, and Gregor cannot start until that build has finished', async () => {
     await again(() =>
       Promise.all([writeFile(host.path('data-gregor', 'from-kafka.json'), '{}'), rm(inLog(2, '.log', 'data-gregor'))])
     )

@@ -234,7 +234,7 @@ describe('configs', () => {
       kafka.config(GROUP, 'g', timeout, timeoutMs)
     ]
 
-    test("are migrated as a pair, even if the session is shorter than the broker's heartbeat interval", async () => {
+    test("for a group's heartbeat interval and session timeout are migrated together, even if the timeout is below the broker's heartbeat interval", async () => {
       await host.kafka(configs('500', '2000'))
       await host.migrate({ values })
       expect(Object.fromEntries((await host.imported()).configOverrides(GROUP, 'g'))).toEqual({
@@ -243,7 +243,7 @@ describe('configs', () => {
       })
     })
 
-    test('block the migration if the interval is not below the timeout', async () => {
+    test('block the migration if the heartbeat interval is not below the session timeout', async () => {
       await host.kafka(configs('2000', '2000'))
       expect(await host.refusal({ values })).toContain(`${interval} (2000) must be below ${timeout} (2000)`)
     })
@@ -267,7 +267,7 @@ describe('configs', () => {
     expect(image.configOverrides(TOPIC, 'a').size).toBe(0)
   })
 
-  test('the migration fails with a single report, which lists every invalid config and every config that enables tiered storage', async () => {
+  test('that are invalid or enable tiered storage block the migration, and are all listed in a single report', async () => {
     const reasons = await refusal(
       kafka.config(TOPIC, 'a', 'remote.storage.enable', 'true'),
       kafka.config(TOPIC, 'b', 'retention.ms', '-7')
@@ -293,7 +293,7 @@ describe('the balancer', () => {
     expect(await setting()).toBe('false')
   })
 
-  test('the config file determines the behavior if it contains a balancer setting', async () => {
+  test('follows the config file if the file contains a balancer setting', async () => {
     await imported()
     expect(await setting()).toBeUndefined()
   })

@@ -139,7 +139,7 @@ describe('the operations table', () => {
       const { method, path, fields } = routeOf(row)
       expect(router.find(method, path).route.doc).toBe(row.summary)
       expect(openApi(operations)).toHaveProperty(['paths', path, method.toLowerCase(), 'summary'], row.summary)
-      // A path or a query cannot carry an object.
+      // Objects cannot be passed in a URL path or query string.
       const inUrl = fields.filter((field) => field.in !== 'body')
       expect(inUrl.filter(({ schema }) => (schema.items ?? schema).type === 'object')).toEqual([])
     }

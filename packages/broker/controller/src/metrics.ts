@@ -60,7 +60,7 @@ export const controllerMetrics = defineMetrics({
   peerRoundTrip: {
     name: 'gregor_peer_round_trip_seconds',
     type: 'gauge',
-    help: 'The network round trip to each node that this node exchanges messages with, without the time spent in queues.',
+    help: 'The network round-trip time to each peer that this node communicates with, excluding time spent in queues.',
     labels: ['peer']
   },
   elections: {

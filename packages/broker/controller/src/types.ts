@@ -54,8 +54,8 @@ export interface IsrChangeOutcome {
 export type TierChange = { readonly topicId: TopicId } & (
   | {
       /**
-       * `empty` is rejected unless it is permissible to delete the objects that were just listed. `swept` reports that
-       * a listing found no objects. `forget` reports that another listing, much later, still found no objects.
+       * `empty` is accepted only if the objects that were just listed may be deleted. `swept` reports that a listing
+       * found no objects. `forget` reports that another listing, much later, still found no objects.
        */
       readonly kind: 'empty' | 'swept' | 'forget'
     }

@@ -145,7 +145,10 @@ export class GroupCoordinator {
     this.runtime.onLeadership(partition, leading, epoch)
   }
 
-  /** A regular expression matches only topics that the member may see, so groups resolve theirs again. */
+  /**
+   * Groups re-evaluate their regex subscriptions, because a regex matches only the topics that the member is authorized
+   * to see.
+   */
   onAclsChanged(): void {
     this.runtime.broadcast(() => ({ type: 'acls-changed' }))
   }
@@ -382,8 +385,8 @@ export class GroupCoordinator {
   }
 
   /**
-   * Offsets are unstable if they can still be changed by a transaction that is open in the partition where Kafka stored
-   * them.
+   * Offsets are unstable if a transaction that could change them is still open in the partition where Kafka originally
+   * stored them.
    */
   private checkOffsetFetch(groupId: string, requireStable: boolean): ErrorCode {
     const isAwaited = requireStable && this.relocation.awaits(this.partitionOf(groupId) ?? -1, groupId)

@@ -97,7 +97,7 @@ export class TransactionCoordinator {
     this.runtime = new CoordinatorRuntime({
       ...options,
       createCore: (partition, epoch) => {
-        // The new core will request all markers again once it has loaded.
+        // The new core will schedule all pending markers again once it has loaded.
         this.writer.forget(partition)
         return new TransactionCore({
           settings,
@@ -283,7 +283,8 @@ export class TransactionCoordinator {
     }
     const pending = this.runtime.submit(partition, request)
     if (!this.runtime.mayBeDeposed(partition)) return pending
-    // The new coordinator may have initialized the producer, for which this error would be fatal.
+    // The producer may have been initialized by a new coordinator. An unknown-producer error would be fatal to it, so
+    // return NOT_COORDINATOR instead.
     return pending.then((response) =>
       request.isUnknownProducer?.(response) === true ? request.failure(ErrorCode.NOT_COORDINATOR) : response
     )

@@ -160,7 +160,7 @@ describe('a transaction coordinator', () => {
     }
   })
 
-  test('returns a retriable error for an unknown producer if its disk has just failed an append', async () => {
+  test('returns a retriable error for an unknown producer if an append has just failed with a storage error', async () => {
     const broker = new Coordination()
     await broker.lead()
     const claim = { transactionalId: 't', producerId: 7, producerEpoch: 0 }

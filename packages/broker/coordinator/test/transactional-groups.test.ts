@@ -88,7 +88,7 @@ describe('transactional offsets in the log', () => {
     for (const story of [next, last]) expect(await fetched(story, true)).toEqual([[commits ? 5 : 1, 0]])
   })
 
-  test('if the log rejects them, only the producer that sent them gets the error from the log', async () => {
+  test('if the log rejects them, only the producer that sent them gets the original error code', async () => {
     const story = await CoordinatorStory.leading()
     const late = story.coordinator.commitTransactionalOffsets(transactional(5), 5, 17)
     const other = story.coordinator.commitOffsets(plain(9), 9)

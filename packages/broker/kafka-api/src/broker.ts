@@ -49,7 +49,10 @@ export interface BrokerOptions {
   readonly ports: BrokerPorts
 }
 
-/** The parts of the broker that are needed to serve clients without a Kafka listener. The usual rules still apply. */
+/**
+ * The parts of the broker that are needed to serve clients that do not connect through a Kafka listener. The usual
+ * rules still apply.
+ */
 export interface BrokerInside {
   readonly dispatcher: Dispatcher
   /** Dispatches the broker's own requests, without ACLs or quotas. */

@@ -147,7 +147,7 @@ export const brokerMetrics = defineMetrics({
   memoryWaiting: {
     name: 'gregor_memory_share_waiting',
     type: 'gauge',
-    help: 'Connections that are waiting for memory, by pool. They wait for the "requests" pool to send a request, or for the "answers" pool to receive records.',
+    help: 'Connections that are waiting for memory, by pool. A client needs memory from the "requests" pool to send a request, and memory from the "answers" pool to receive records.',
     labels: ['share']
   },
   memoryWaits: {
@@ -174,7 +174,7 @@ export const brokerMetrics = defineMetrics({
   quotaByteRate: {
     name: 'kafka_server_quota_byte_rate',
     type: 'gauge',
-    help: 'Bytes per second that clients with a quota produce (Produce) or fetch (Fetch). A label is empty if the quota is shared by all users or by all client ids.',
+    help: 'Bytes per second that clients with a quota produce (Produce) or fetch (Fetch). If the quota is shared by all users or by all client ids, the corresponding label is empty.',
     labels: ofQuotas
   },
   quotaRequestTime: {

@@ -25,7 +25,7 @@ async function withKeys(count: number) {
   return { harness, keys, states: harness.ports.shareStates }
 }
 
-test('calls in one event-loop iteration are batched by group and kind, and each call gets its own result', async () => {
+test('calls in one event-loop iteration are batched by group and API, and each call gets its own result', async () => {
   const { harness, keys, states } = await withKeys(64)
   await Promise.all(keys.map((key) => states.initialize(key, { stateEpoch: 1, startOffset: 100 + key.partition })))
   const [other, deleted, ...summaries] = await Promise.all([
@@ -52,7 +52,7 @@ test('large changes are split across several requests', async () => {
   expect(Array.from(perRequest(queries), ({ length }) => length)).toEqual([2, 2, 1])
 })
 
-test('a retriable error is returned for any state that is too large to fit in the response', async () => {
+test('a retriable error is returned for each share partition whose state does not fit in the response', async () => {
   const read: ShareStates['read'] = () =>
     Promise.resolve({ ...withoutState(ErrorCode.NONE), stateBatches: manyBatches })
   const { handler } = shareStateApis({ read } as ShareStates).find(({ api }) => api.key === 84)!

@@ -250,7 +250,7 @@ class FileLogManager implements LogManager {
       if (endOffset === undefined || isNew) continue
       this.#context.services.logger.error(
         { folder: dir.path, partition: name, endOffset },
-        'the directory of a log is missing. The log previously had records, but it is now starting empty. Those records are lost unless another replica or the bucket has them. If this was unintended, stop the broker and restore the directory'
+        'the directory of a log is missing. The log previously had records, but is being recreated as an empty log. Those records are lost unless another replica or the bucket has them. If this was unintended, stop the broker and restore the directory'
       )
     }
   }
@@ -311,7 +311,7 @@ class FileLogManager implements LogManager {
     return best
   }
 
-  /** If all log dirs are online and no log has two copies, then none of the copies can be outdated. */
+  /** If all log dirs are online and no log has two copies, then no log can be outdated. */
   async #forgetMissed(): Promise<void> {
     const names = this.#dirs.flatMap((dir) => dir.names)
     if (this.#unreachable.length > 0 || new Set(names).size < names.length) return

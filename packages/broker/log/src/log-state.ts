@@ -21,7 +21,9 @@ export interface LogServices {
   readonly repeat: (directory: string, work: () => Promise<void>) => Promise<void>
   /** Whether writes to a log dir are waiting for disk space. */
   readonly isFull: (dir: string) => boolean
-  /** Operations in these log dirs fail instead of waiting for disk space, because `repeat` retries them. */
+  /**
+   * Operations in these partition directories fail instead of waiting for disk space, because `repeat` retries them.
+   */
   readonly impatient: Set<string>
   readonly clock: Clock
   readonly scheduler: Scheduler
@@ -50,15 +52,16 @@ export interface ClosingSegment {
  * The in-memory state of a log. The append, flush, read, truncate and delete functions operate on this state.
  *
  * Invariants: there is always at least one segment, and the last one is active. Segments are in ascending order, with
- * gaps only where compaction or a link left them. logStartOffset <= syncedOffset <= flushedOffset <= logEndOffset.
+ * gaps only where compaction or a cluster link left them. logStartOffset <= syncedOffset <= flushedOffset <=
+ * logEndOffset.
  */
 export interface LogState {
   readonly identity: LogIdentity
   /** This path changes when the log is moved to another log dir. */
   directory: string
   /**
-   * True once `partition.metadata` has been synced. That file is written first, so that a recreated topic starts out
-   * empty.
+   * True once `partition.metadata` has been synced. That file holds the topic id and is written first, so that a
+   * recreated topic does not inherit the old records.
    */
   identified: boolean
   diskSpace: DiskSpace

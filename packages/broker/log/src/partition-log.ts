@@ -212,10 +212,10 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     const allowsGaps = gapsFrom === undefined ? this.mayHaveGaps : gapsFrom <= before
     const expectsGaps = this.#hasSavedGaps || this.#state.mirrorHistory !== undefined
     if (allowsGaps && !expectsGaps && firstGap(records, before) !== undefined) {
-      // If the save fails, the log dir goes offline and reports the error.
+      // If the checkpoint cannot be saved, the log dir goes offline and reports the error.
       this.#saveGaps().catch(() => undefined)
       if (!isCompacted(this.#state.config)) {
-        const message = `${logName(this.#state)} is still writing the marker for its offset gaps`
+        const message = `${logName(this.#state)} is still writing the marker that indicates that it has offset gaps`
         return err({ code: ErrorCode.OFFSET_NOT_AVAILABLE, message })
       }
     }
@@ -269,8 +269,8 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
 
   async #saveCleanedOffset(offset: Offset): Promise<void> {
     const state = this.#state
-    // Save again if the log has moved to another log dir in the meantime. If the log was deleted, its entry must not
-    // remain, because a later log with the same name would pick it up.
+    // Save again if the log has moved to another log dir in the meantime. If the log was deleted, its checkpoint entry
+    // must not remain, because a later log with the same name would inherit it.
     for (let saved: LogHost | undefined; saved !== this.#host && state.failure === undefined; await state.swapping) {
       saved = this.#host
       await saved.saveCleanedOffset(this, offset)
@@ -493,7 +493,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
 
   setConfig(config: LogConfig): void {
     const switchesTier = isTiered(this.#state.config) !== isTiered(config)
-    // The log keeps the gaps that it copied from a leader, even though it is no longer configured for compaction.
+    // Offset gaps that were replicated from a leader remain in the log after compaction is disabled.
     const endsCompaction = isCompacted(this.#state.config) && !isCompacted(config)
     if (endsCompaction && !this.#hasSavedGaps && this.sizeBytes > 0) this.#saveGaps().catch(() => undefined)
     // When tiering is enabled or disabled, the log start offset moves to the first local segment.

@@ -43,7 +43,7 @@ export interface LogManagerOptions extends LogManagerConfig, CleanerSettings {
   readonly cacheBytesMax?: number
   /** Memory limit for the loaded indexes of all logs. */
   readonly indexBytesMax?: number
-  /** Leaders reject appends when the unwritten bytes of all logs exceed this limit. */
+  /** Limits the unwritten bytes, and is split evenly between the log dirs. Beyond that, leaders reject appends. */
   readonly unwrittenBytesMax?: number
   /** The distance in bytes between a log's recovery marks. Crash recovery checks at most about this much per log. */
   readonly recoveryMarkBytes?: number

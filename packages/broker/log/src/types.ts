@@ -88,7 +88,10 @@ export interface LeaderAppendOptions {
   readonly origin: 'client' | 'coordinator'
   /** The log config for which the batch was prepared. */
   readonly preparedFor?: LogConfig | undefined
-  /** The value that `guard` had before the transaction was verified. Undefined if the batch needs no verification. */
+  /**
+   * The `guard` that `transactionOf` returned before the transaction was verified. Undefined if the batch needs no
+   * verification.
+   */
   readonly transactionGuard?: Offset | undefined
   /** The transaction.version of the end markers, or of the client's transaction (KIP-890). Defaults to 0. */
   readonly transactionVersion?: number | undefined
@@ -121,9 +124,9 @@ export interface ProducerTransaction {
   /** True if a transaction with the given epoch is open. Its remaining batches then need no verification. */
   readonly open: boolean
   /**
-   * A value that changes when one of the producer's transactions ends or when the log is truncated. Read the guard
-   * before querying the transaction coordinator, and pass it along with the batch that opens the transaction. The batch
-   * is rejected if an end marker was appended in between.
+   * The verification guard, which changes when one of the producer's transactions ends or when the log is truncated.
+   * Read the guard before querying the transaction coordinator, and pass it along with the batch that opens the
+   * transaction. The batch is rejected if an end marker was appended in between.
    */
   readonly guard: Offset
 }
@@ -175,7 +178,10 @@ export interface PartitionLog {
    */
   appendAsLeader(records: Buffer, options: LeaderAppendOptions): Result<AppendedBatch, AppendRefusal>
 
-  /** Whether offsets may be missing because the log is or was compacted or mirrored, or was replicated from such a log. */
+  /**
+   * Whether the log may have offset gaps. This applies if it has ever been compacted or mirrored, or if it was
+   * replicated from such a log.
+   */
   readonly mayHaveGaps: boolean
 
   /**
@@ -184,8 +190,8 @@ export interface PartitionLog {
    *
    * Gaps are accepted if `mayHaveGaps` is true. If the leader's own log may have gaps, the leader passes `gapsFrom`,
    * the offset from which it read the records. If this log has reached that offset, the records are accepted with their
-   * gaps. Otherwise, they are rejected. A non-compacted log must persist the fact that it has gaps before it accepts
-   * one. It therefore rejects its first gap, and the caller must retry.
+   * gaps. Otherwise, they are rejected. A non-compacted log must persist the fact that it has gaps before it accepts a
+   * gap. It therefore rejects its first gap, and the caller must retry.
    */
   appendAsFollower(records: Buffer, gapsFrom?: number): Result<{ readonly nextOffset: Offset }, AppendRefusal>
 
@@ -259,14 +265,17 @@ export interface MirroredLog {
   readonly history: MirrorHistory
   /** The leader epochs of the batches. */
   readonly epochs: readonly EpochStart[]
-  /** Resolves when the history is durable. From then on, the log may have offset gaps. */
+  /** Resolves when the mirror history is durable. From then on, the log may have offset gaps. */
   saveHistory(history: MirrorHistory): Promise<void>
   /**
    * Appends the source's batches with their offsets, gaps and epochs. Their CRCs are checked, but their sizes,
    * timestamps and sequences are not. Their epochs must be below `leaderEpoch`.
    */
   append(records: Buffer, leaderEpoch: LeaderEpoch): Result<{ readonly nextOffset: Offset }, AppendRefusal>
-  /** Appends the few small batches that complete a promotion, even if the disk is low on space. Throws on failure. */
+  /**
+   * Appends the few small batches that complete the promotion of a mirror, even if the disk is low on space. Throws on
+   * failure.
+   */
   appendFinal(batches: Buffer): void
 }
 

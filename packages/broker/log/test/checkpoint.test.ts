@@ -70,7 +70,7 @@ test('partition.metadata holds the topic id', () => {
   expect(parsePartitionMetadata('version: 1\ntopic_id: MkU3OEVBNTcwNTJENDM2Qg')).toBeUndefined()
 })
 
-test('the clean-shutdown marker holds the broker epoch, although the marker may be empty in old directories', () => {
+test('the clean-shutdown marker holds the broker epoch, and an empty marker from an older version is read as -1', () => {
   expect(formatCleanShutdown(42)).toBe('{"version":0,"brokerEpoch":42}')
   expect(parseCleanShutdown('{"version":0,"brokerEpoch":42}')).toBe(42)
   expect(parseCleanShutdown('')).toBe(-1)

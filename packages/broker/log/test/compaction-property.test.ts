@@ -35,7 +35,7 @@ class Life {
   readonly #time = new JumpingTime()
   readonly #config: LogConfig
   readonly #written = new Map<number, Written>()
-  /** For each tombstone, the last time that the value it deletes was seen in the log. */
+  /** For each tombstone, when the value that it deletes was last seen in the log. */
   readonly #deletedSeenMs = new Map<number, number>()
   readonly #sequences = new Map<number, number>()
   #latestMs = 0

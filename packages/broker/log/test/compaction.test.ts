@@ -85,7 +85,7 @@ describe('compaction', () => {
     expect((await entriesOf(log)).filter((entry) => entry.includes('key='))).toHaveLength(1)
   })
 
-  test('removes a tombstone one day after removing the older values of its key', async () => {
+  test('removes a tombstone one day after the older values of its key were removed', async () => {
     const disk = memoryFileSystem()
     const time = new ManualTime()
     const log = await openLog(disk, time)
@@ -146,7 +146,7 @@ describe('compaction', () => {
     expect(reopened.activeProducers()).toMatchObject([{ producerId: 4, producerEpoch: 0, lastSequence: 1 }])
   })
 
-  test('removes aborted records, which never supersede an earlier value of their key', async () => {
+  test('removes aborted records and keeps the earlier committed values of their keys', async () => {
     const disk = memoryFileSystem()
     const time = new ManualTime()
     const log = await openLog(disk, time)
@@ -174,7 +174,7 @@ describe('compaction', () => {
     expect(reopened.activeProducers().every((producer) => producer.currentTransactionStartOffset === -1)).toBe(true)
   })
 
-  test("removes an end marker and its aborted-transaction entry one day after removing the transaction's last record", async () => {
+  test('removes an end marker and its aborted-transaction entry one day after the last record of the transaction was removed', async () => {
     const disk = memoryFileSystem()
     const time = new ManualTime()
     const log = await openLog(disk, time)
@@ -213,7 +213,7 @@ describe('compaction', () => {
     expect(await entriesOf(log)).toContain('2:a=2')
   })
 
-  test("keeps a marker if the producer's epoch is stored nowhere else", async () => {
+  test('keeps a transaction marker if it is the only record of the epoch of its producer', async () => {
     const disk = memoryFileSystem()
     const time = new ManualTime()
     const log = await openLog(disk, time)

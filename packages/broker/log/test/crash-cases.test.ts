@@ -51,7 +51,7 @@ async function change(
   else await disk.replaceFile(path, edited)
 }
 
-/** Checks that lookups of every offset and every timestamp agree with the batches. */
+/** Checks that lookups of every offset and every timestamp return results that match the batches in `content`. */
 async function expectTrueAnswers(log: PartitionLog, content: Buffer): Promise<void> {
   const stamped: { readonly offset: number; readonly timestamp: number }[] = []
   // The results are compared in one assertion, because thousands of separate assertions would dominate the run time.

@@ -18,7 +18,7 @@ async function idle(disk: MemoryFileSystem): Promise<void> {
 
 const forFollower = { maxBytes: 1 << 20, minOneBatch: true, checkCrc: true }
 
-test('a follower persists a gap marker before it accepts its first gap, and recovers the gaps after a crash', async () => {
+test('a follower persists that its log may have offset gaps before it accepts the first one, so gaps survive a crash', async () => {
   const disk = memoryFileSystem()
   const log = await (await openLogs(disk)).open(orders, smallLog)
   // Offset 4 differs from offset 0 by one bit. In a log without gaps, recovery treats that as damage.
@@ -40,10 +40,13 @@ test('replicated offset gaps survive a crash, even if the cleanup policy has cha
 test.each<[string, LogConfig]>([
   ['compacted', compacted],
   ['uncompacted', smallLog]
-])('the follower of a %s topic rejects records that start after its end offset', async (_, config) => {
-  const log = await (await openLogs(memoryFileSystem())).open(orders, config)
-  expect(log.appendAsFollower(batchAt(4), 2)).toMatchObject({ error: { code: ErrorCode.OFFSET_OUT_OF_RANGE } })
-})
+])(
+  'the follower of a %s topic rejects records that the leader read from beyond the log end offset of the follower',
+  async (_, config) => {
+    const log = await (await openLogs(memoryFileSystem())).open(orders, config)
+    expect(log.appendAsFollower(batchAt(4), 2)).toMatchObject({ error: { code: ErrorCode.OFFSET_OUT_OF_RANGE } })
+  }
+)
 
 /** Creates a log with three batches and no compaction. Then changes its file while the broker is stopped. */
 async function reopenedWith(change: (file: Buffer, batchBytes: number) => Buffer) {
@@ -74,7 +77,7 @@ test('a leader warns about an unexplained gap, and lets followers replicate it',
   expect(warnings).toContainEqual(expect.stringContaining('offsets are missing'))
 })
 
-test('a leader does not let its followers mistake a wrong base offset for a gap', async () => {
+test('a leader treats a wrong base offset as corruption instead of sending it to followers as an offset gap', async () => {
   const { log } = await reopenedWith((file) => {
     setBaseOffset(file, 0, 1)
     return file

@@ -169,7 +169,7 @@ describe('a log dir that fails', () => {
     expect(await valuesOf(logOf(logs, 0))).toEqual(['0:first', '1:waits'])
   })
 
-  test('does not report success for a sync that was in progress', async () => {
+  test('does not report success for a sync that was in progress when the dir failed', async () => {
     const disk = memoryFileSystem()
     const logs = await openLogs(disk, { directories: ['/a', '/b'], metadataDirectory: '/a' })
     await Promise.all([0, 1, 2, 3].map((index) => logs.open(partition(index), smallLog)))
@@ -265,7 +265,7 @@ describe('startup with a missing log dir', () => {
     await expect(openLogs(full.disk, { directories })).rejects.toThrow('ENOSPC')
   })
 
-  test('a later startup does not trust the old copies in that dir while another dir is missing', async () => {
+  test('after the dir returns, its old logs are not opened while another dir that may hold newer copies is missing', async () => {
     const disk = await stopped()
     const first = await restarted(disk, { metadataDirectory: '/c' })
     const fresh = await first.logs.open(partition(1), smallLog, { isNew: true })

@@ -34,7 +34,7 @@ describe('a log', () => {
     await again.close()
   })
 
-  test('starts out empty and reports an error if its directory was removed, and the new log survives the next crash', async () => {
+  test('is recreated empty, with a logged error, if its directory was removed, and then survives a crash', async () => {
     const disk = memoryFileSystem()
     const logs = await openLogs(disk)
     append(await logs.open(orders, smallLog), ['a', 'b', 'c'])

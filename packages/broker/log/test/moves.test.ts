@@ -182,7 +182,7 @@ describe('a log that is moved to another log dir', () => {
     await again.logs.close()
   })
 
-  test('flushes are allowed to continue until almost all of the copy has been synced', async () => {
+  test('can still be flushed until almost all of the copy has been synced', async () => {
     const dirs = await Dirs.open()
     const log = await dirs.log(0, 0)
     log.setConfig({ ...config, 'segment.bytes': 1 << 30 })
@@ -347,7 +347,7 @@ describe('during a move', () => {
     append(log, ['still served'])
     await flushed(log)
     expect([log.dir, log.failure, await dirs.futures()]).toEqual(['/a', undefined, []])
-    // The first copy may reappear, so a second copy must not be started.
+    // The copy on the failed disk may reappear, so another move must not be started.
     expect(await dirs.move(0, '/c')).toBe(ErrorCode.KAFKA_STORAGE_ERROR)
     expect(await dirs.move(0, '/b')).toBe(ErrorCode.KAFKA_STORAGE_ERROR)
     await dirs.logs.close()

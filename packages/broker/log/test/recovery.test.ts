@@ -138,7 +138,7 @@ describe('after a crash', () => {
     }
   })
 
-  test('a flipped bit among zeros is not mistaken for sectors lost in a crash', async () => {
+  test('a flipped bit in a zero-filled record is not mistaken for sectors lost in a crash', async () => {
     const disk = memoryFileSystem()
     const log = await (await openLogs(disk)).open(orders, smallLog)
     for (let index = 0; index < 3; index++) append(log, ['\0'.repeat(2000)])
@@ -205,7 +205,7 @@ describe('after a crash', () => {
     await expect((await openLogs(killed.kill())).open(orders, big)).rejects.toThrow(CorruptLogError)
   })
 
-  test('a torn batch is treated as torn even if its records look like batches', async () => {
+  test('a torn batch is truncated even if its record values look like valid batches', async () => {
     const disk = memoryFileSystem()
     const log = await (await openLogs(disk)).open(orders, config)
     append(log, ['a'])
@@ -249,7 +249,7 @@ describe('after a crash', () => {
     expect(log.highWatermark).toBe(0)
   })
 
-  test('the log restarts empty if its start offset is beyond its end', async () => {
+  test('the log restarts empty if its start offset is beyond its end offset', async () => {
     const { disk } = await stoppedLog('killed')
     await disk.replaceFile('/data/log-start-offset-checkpoint', '0\n1\norders 0 100\n')
     const log = await reopen(disk)

@@ -65,7 +65,7 @@ async function flip(disk: MemoryFileSystem, path: string, position: number, bit 
 const roundMs = 20_000
 
 describe('the scrubber', () => {
-  test('fails a log that has a flipped bit in a closed segment, and reports the position of the bit', async () => {
+  test('fails a log that has a flipped bit in a closed segment, and reports the position of the damaged batch', async () => {
     const { disk, time, logs, log, counts } = await world()
     let told = 0
     log.onProgress(() => void told++)
@@ -136,7 +136,7 @@ describe('the scrubber', () => {
     }
   })
 
-  test('does not start its long pause until a log is open (simulator seed 102249)', async () => {
+  test('does not start the pause between rounds until a log is open (simulator seed 102249)', async () => {
     const disk = (await world()).disk.kill()
     const time = new ManualTime()
     const scrub = { 'log.scrub.bytes.per.second': rate, scrubDelayMs: 1000, scrubPauseMs: restMs }

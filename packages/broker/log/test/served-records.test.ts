@@ -81,7 +81,7 @@ class Replica {
   }
 }
 
-/** Copies records to the follower in the same way that a leader's stream does. */
+/** Copies records to the follower in the same way that a leader's replication stream does. */
 async function catchUp({ log: leader }: Replica, follower: Replica): Promise<void> {
   const { log } = follower
   if (log.logEndOffset < leader.logStartOffset) await log.resetTo(leader.logStartOffset)

@@ -17,7 +17,7 @@ const upTo = (count: number): string[] => Array.from({ length: count }, (_, inde
 
 describe('a truncation', () => {
   test.each([19, 13, 12, 1, 0])(
-    'removes the records, epochs, producer state and marks from offset %i onward, both in memory and on disk',
+    'removes the records, epochs, producer state and recovery marks from offset %i onward, both in memory and on disk',
     async (offset) => {
       const disk = memoryFileSystem()
       const log = await filledLog(disk)

@@ -13,7 +13,9 @@ export interface Feature {
    * supports no level above this one.
    */
   readonly firstLevel: number
-  /** A new cluster starts at this level only if it is higher than `firstLevel` and the initial voters support it. */
+  /**
+   * The level for a new cluster, if it is higher than `firstLevel`. It is used only if all initial voters support it.
+   */
   readonly foundingLevel?: number
   /** The level cannot be changed, because other state would have to change with it. */
   readonly fixed?: true
@@ -75,8 +77,8 @@ export const features: readonly Feature[] = [
   /** Voters are identified by their directories, and the set of voters can change at run time (KIP-853). */
   { name: 'kraft.version', minLevel: 0, maxLevel: 1, firstLevel: 1, fixed: true },
   /**
-   * The Kafka version of the metadata: 30 is 4.3-IV0, and 33 is 4.4-IV2. Tools derive the release of a cluster from it.
-   * No behavior depends on it, because the 4.4 features that need a flag each have a separate one.
+   * The Kafka version of the metadata: 30 is 4.3-IV0, and 33 is 4.4-IV2. Tools use it to determine a cluster's Kafka
+   * release. No behavior depends on it, because each 4.4 feature that needs a feature flag has its own.
    */
   { name: 'metadata.version', minLevel: 30, maxLevel: 33, firstLevel: 30 },
   /** Share groups (KIP-932) and their dead-letter queues (KIP-1191). */

@@ -7,15 +7,18 @@ export const jobsTopic = '__jobs'
 /** The name of a job's state topic, group and transactional ids starts with this prefix. */
 export const JOB_RESOURCE_PREFIX = '__job.'
 
-/** The level of `gregor.version` from which brokers run jobs and protect their resources. */
+/** The minimum `gregor.version` level at which brokers run jobs and protect their resources. */
 export const JOBS_LEVEL = 5
 
-/** The level of `gregor.version` from which brokers run connectors and hide their secrets. */
+/** The minimum `gregor.version` level at which brokers run connectors and hide their secrets. */
 export const CONNECTORS_LEVEL = 6
 
 const CONNECTOR_SUFFIX = '.connector'
 
-/** A connector's state topic has no job id in its name, because a source's offsets outlive the connector. */
+/**
+ * A connector's state topic has no job id in its name, because the offsets of a source connector are kept after the
+ * connector is deleted.
+ */
 export const connectorTopicOf = (name: string): string => JOB_RESOURCE_PREFIX + name + CONNECTOR_SUFFIX
 
 export const isConnectorTopic = (name: string): boolean =>
@@ -26,6 +29,6 @@ export const isJobResource = (name: string): boolean => name === jobsTopic || na
 /** Returns the name of the job to which a state topic or a group belongs. Their names end with the job's id. */
 export const jobNameOf = (resource: string): string | undefined => /^__job\.(.+)\.[\da-f]{12}$/.exec(resource)?.[1]
 
-/** Below the level, any client could have written to a topic with that name, so its records are not trusted. */
+/** Below `JOBS_LEVEL`, any client could have written to a topic named `__jobs`, so its records are not trusted. */
 export const hasJobs = (image: MetadataImage): boolean =>
   image.topicByName(jobsTopic) !== undefined && finalizedLevel(image, gregorVersion) >= JOBS_LEVEL

@@ -4,7 +4,10 @@ import type { ChangedFields, MetadataRecord, PartitionRecord } from './records.t
 import { sameBrokers } from './same-brokers.ts'
 import type { MetadataImage, PartitionImage } from './types.ts'
 
-/** From this level of `gregor.version` on, log entries carry only what has changed, and voters relay them. */
+/**
+ * At this `gregor.version` level and above, metadata log entries carry only the changed fields, and voters relay the
+ * entries.
+ */
 export const LARGE_CLUSTER_LEVEL = 4
 
 export function hasLargeClusterFormats(image: Pick<MetadataImage, 'configOverrides'>): boolean {
@@ -12,15 +15,16 @@ export function hasLargeClusterFormats(image: Pick<MetadataImage, 'configOverrid
 }
 
 /**
- * Shortens the records of consecutive log entries to the fields that they change, if the cluster's feature level allows
- * that. `image` must be the state before the first entry.
+ * Reduces the partition records in a sequence of log entries to their changed fields, if the cluster's feature level
+ * allows that. `image` must be the state before the first entry.
  */
 export function withOnlyChanges(
   image: MetadataImage,
   entries: readonly (readonly MetadataRecord[])[]
 ): readonly (readonly MetadataRecord[])[] {
   if (!hasLargeClusterFormats(image)) return entries
-  // If an earlier record has replaced a state, `image` is outdated for that partition, and the record stays complete.
+  // If an earlier record has already changed a partition, `image` is outdated for it, so later records are kept in
+  // full.
   const replaced = new Set<PartitionImage>()
   const removed = new Set<TopicId>()
   const changeOf = (record: PartitionRecord): ChangedFields | undefined => {
@@ -65,7 +69,7 @@ function ifChanged(before: readonly BrokerId[], after: readonly BrokerId[]): rea
   return sameBrokers(before, after) ? undefined : after
 }
 
-/** Returns the complete record that a change stands for. */
+/** Expands a partition change into a complete partition record. */
 export function completeRecord(before: PartitionImage | undefined, change: ChangedFields): PartitionRecord {
   const { partition, partitionEpoch } = change
   invariant(

@@ -16,7 +16,7 @@ export interface PlacementRequest {
   readonly start: number
   /** The index of the first new partition, if partitions are being added to an existing topic. */
   readonly firstPartition?: number
-  /** Ranks the brokers as leaders. Only the brokers with the lowest rank come first in a replica list. */
+  /** Ranks the brokers as leader candidates. Only brokers with the lowest rank are chosen as preferred leaders. */
   readonly leaderRank?: (broker: BrokerId) => number
 }
 

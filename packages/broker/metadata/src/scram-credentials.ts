@@ -8,7 +8,7 @@ import { type ConfigRecord, configRecord } from './records.ts'
  */
 export const SCRAM_RESOURCE_TYPE = 1_002
 
-/** An invalid user name. It serves as the resource name of the config that stores the cluster's secret. */
+/** The resource name of the config that stores the cluster's secret. It is not a valid user name. */
 const nobody = ''
 const secretKey = 'secret'
 

@@ -10,7 +10,7 @@ const RECORDS_PER_SLICE = 1_000
 
 /**
  * Encodes the image as it is at the time of this call, even if the image changes between slices. Concatenated Protobuf
- * messages are one message, so the result is an ordinary batch.
+ * messages decode as a single message, so the result is an ordinary batch.
  */
 export function encodeSnapshot(image: MetadataImage): InSlices<Buffer> {
   return encodeInSlices(imageRecords(image))

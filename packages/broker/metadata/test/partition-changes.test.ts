@@ -48,7 +48,7 @@ const fields = fc.record(
   { requiredKeys: ['partitionEpoch'] }
 )
 const change = fc.tuple(fc.nat(1), fc.nat(2), fields).map((place): MetadataRecord[] => [partitionOf(...place)])
-/** A link re-creates a topic with the id that the topic had before. */
+/** A cluster link recreates a topic with its previous topic id. */
 const recreation = fc
   .tuple(fc.nat(1), fields)
   .map(([topic, state]): MetadataRecord[] => [
@@ -85,7 +85,7 @@ describe('records that carry only changes', () => {
     expect(withOnlyChanges(imageAt(level), entries)).toEqual(entries)
   })
 
-  test('are rejected by an image that has a different state than the one they were based on', () => {
+  test('are rejected if the partition state in the image is not the one that they were based on', () => {
     const image = imageAt(4)
     const [short] = withOnlyChanges(image, [[partitionOf(0, 0, next)]])
     image.replay(2, short!)

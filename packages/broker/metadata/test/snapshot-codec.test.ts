@@ -31,7 +31,7 @@ function imageAt(epoch: number): MetadataStore {
   return image
 }
 
-test('a snapshot has the bytes of one batch with the state at its start, although the image changes meanwhile', () => {
+test('a snapshot encodes the initial state as one batch, even if the image changes during encoding', () => {
   const image = imageAt(1)
   const expected = encodeMetadataBatch(image.toRecords())
   const work = encodeSnapshot(image)

@@ -24,7 +24,8 @@ export interface ReplicationLimits {
   /**
    * The maximum number of unacknowledged pushes per partition. While a partition is at this limit, newly appended
    * records accumulate for the next push, so pushes get larger as the load increases. In a test under heavy write load,
-   * a limit of two used 10% more CPU time. A high-latency follower gets a higher limit (see `pushSpacingMs`).
+   * a limit of two used 10% more CPU time than a limit of one. A high-latency follower gets a higher limit (see
+   * `pushSpacingMs`).
    */
   readonly pushesAheadMax: number
   /**
@@ -49,7 +50,10 @@ export interface ReplicationLimits {
   readonly catchUpReadsMax: number
   /** A heartbeat is sent on a stream that has been idle for this long. */
   readonly heartbeatMs: number
-  /** A stream is considered broken if it receives nothing for this long. The peer must be frozen or unreachable. */
+  /**
+   * A stream is considered broken if it receives nothing for this long. The peer is then assumed to be frozen or
+   * unreachable.
+   */
   readonly streamTimeoutMs: number
   /**
    * How long the leader holds back a high watermark update in order to piggyback it on a push. The leader does not hold

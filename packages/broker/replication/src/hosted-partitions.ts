@@ -99,7 +99,7 @@ export class HostedPartitions {
     if (partition === undefined || this.#closed) return this.#notHosted(topicId, index)
     const role = this.#roleIn(partition, currentLeaderEpoch)
     if (typeof role === 'number') return this.refuse(partition, role)
-    // While a mirror is being cut, the log does not yet know which transactions have lost their markers.
+    // While a mirror is being truncated, the log does not yet know which transactions have lost their end markers.
     const isBeingCut = partition.mirror !== undefined && partition.busy !== undefined
     if (!isBeingCut && (role.kind === 'leader' || (role.kind === 'follower' && fromFollowers))) {
       return { ok: true, partition, role, log: partition.openLog }

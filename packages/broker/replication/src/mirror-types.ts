@@ -13,28 +13,30 @@ export interface MirrorLog extends LedLog {
   readonly isCurrent: boolean
   /** The configs in force, including those that the topic inherits from this cluster's brokers. */
   readonly config: LogConfig
-  /** The source's leader epoch in the last batch, or -1 if the log is empty. */
+  /** The leader epoch of the last batch, as assigned by the source, or -1 if the log is empty. */
   readonly lastEpoch: LeaderEpoch
   /**
-   * True after a cut. Consumers check for truncation only when the leader epoch changes (KIP-320), so the link must
-   * raise the epoch before it can append again.
+   * True after a truncation. Consumers check for truncation only when the leader epoch changes (KIP-320), so the link
+   * must raise the epoch before it can append again.
    */
   readonly needsNewEpoch: boolean
   /** False while too few replicas are in sync, or the disk is short of space. The link then fetches nothing. */
   readonly acceptsRecords: boolean
   /**
    * Appends the source's batches unchanged, except that a batch without an epoch gets `lastEpoch`. Gaps are allowed.
-   * Batches below the log end and an incomplete last batch are skipped. No batch may have an epoch that is not below
+   * Batches below the log end and an incomplete last batch are skipped. The epoch of every batch must be lower than
    * this leader's epoch. The log takes ownership of the buffer. Returns the new log end offset.
    */
   append(records: Buffer): Result<Offset, AppendRefusal>
   /** Returns the greatest epoch in the log that is at most `epoch`, and the offset at which that epoch ends. */
   endOfEpoch(epoch: number): { readonly epoch: LeaderEpoch; readonly endOffset: Offset }
-  /** Follows the source's log start offset. If the offset is beyond the log end, the log restarts there, empty. */
+  /**
+   * Adopts the source's log start offset. If it is beyond the log end, the log is emptied and restarts at that offset.
+   */
   setLogStart(offset: Offset): Promise<void>
   /**
-   * Removes the records from `offset` on, from all replicas, even if they are committed. A tiered log also needs the
-   * transactions that began before `offset` and that the source has aborted since.
+   * Truncates all replicas to `offset`, even if this removes committed records. For a tiered log, `aborted` must list
+   * the transactions that began before `offset` and that the source has since aborted.
    */
   cut(offset: Offset, aborted?: readonly AbortedStart[]): Promise<void>
   /** Removes all records from all replicas, so that they can be copied again. Consumers keep their positions. */
@@ -48,9 +50,10 @@ export interface MirrorLogs {
 }
 
 /**
- * Passes a producer's batches for mirrors to their sources. `client` identifies the producer's connection, whose batches
- * stay in order. Resolves once no promotion holds the batches. The result has the future outcome of each entry, or
- * undefined if the entry is not forwarded and the caller must append it.
+ * Forwards batches that were produced to mirror topics to the source topics. `client` identifies the producer's
+ * connection, whose batches stay in order. Resolves once the batches are no longer held back by a promotion. For each
+ * entry, the result has a promise of the outcome, or undefined if the entry is not forwarded and the caller must append
+ * it.
  */
 export type ForwardWrites = (request: {
   readonly client: object

@@ -301,7 +301,7 @@ export class Partition {
     if (!this.settings['flush.before.ack']) this.#durableMoved()
   }
 
-  /** Called when the leader's log has changed in another way than by an append. */
+  /** Called when something other than an append has changed the leader's log. */
   leaderLogChanged(): void {
     if (this.hasLaggingFollowers) this.#ports.isrChecks.watchLaggingFollowers(this)
     this.advanceHighWatermark()
@@ -378,7 +378,7 @@ export class Partition {
     return this.busy
   }
 
-  /** Call `minimumChanged` afterward, once the role and the ISR are as current as the settings. */
+  /** Call `minimumChanged` afterward, once the role and the ISR have also been updated. */
   reconfigure(settings: LogConfig): void {
     this.settings = settings
     this.log?.setConfig(settings)

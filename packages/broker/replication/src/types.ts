@@ -86,7 +86,10 @@ export interface FetchMemory {
 export interface FollowerReads {
   /** Whether a broker is in the consumer's rack and reachable by the consumer. */
   readonly isNear: (broker: BrokerId) => boolean
-  /** Selects the fallback if no near follower can serve the read. Omitted if the leader is in the consumer's site. */
+  /**
+   * Whether a broker is in the consumer's site. This is the fallback if no nearby follower can serve the read. Omitted
+   * if the leader is in that site.
+   */
   readonly isInSite?: (broker: BrokerId) => boolean
 }
 

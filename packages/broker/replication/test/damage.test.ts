@@ -98,7 +98,7 @@ describe('a damaged replica', () => {
     await expectRepaired(cluster, 2)
   })
 
-  test('keeps its log until the replica is withdrawn, no matter which broker is the leader', async () => {
+  test('keeps its log until the controller removes it from the ISR, no matter which broker is the leader', async () => {
     const cluster = await filled()
     await flip(cluster.node(2).disk)
     cluster.controllerSilent = true

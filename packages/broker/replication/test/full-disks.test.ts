@@ -50,7 +50,7 @@ describe('a leader that is low on disk space', () => {
   })
 
   test.each([true, false])(
-    'keeps its partitions while no other broker has space (controller knows: %s)',
+    'keeps its partitions while no other broker has space (controller supports handovers: %s)',
     async (knows) => {
       const cluster = await filled()
       cluster.controller.handsOver = knows

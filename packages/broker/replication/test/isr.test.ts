@@ -250,7 +250,7 @@ test('a queued change is not lost when an older change is decided in the meantim
 })
 
 describe('a leader that learns late of a higher minimum commits nothing that an eligible replica lacks', () => {
-  /** The controller requires two replicas and the leader only one. A write waits for broker 2. */
+  /** min.insync.replicas is 2 on the controller but still 1 on the leader. A write waits for broker 2. */
   async function withOutdatedMinimum() {
     const cluster = await SimCluster.start({ brokers: 2, minIsr: 2 })
     cluster.setSettings(topic, { 'min.insync.replicas': 1 })
@@ -275,7 +275,7 @@ describe('a leader that learns late of a higher minimum commits nothing that an 
     expect(cluster.log(1).highWatermark).toBe(1)
   })
 
-  test('if the minimum and the smaller ISR arrive together, as they do in a snapshot', async () => {
+  test('if the new min.insync.replicas and the smaller ISR arrive together, as they do in a snapshot', async () => {
     const cluster = await withOutdatedMinimum()
     const { controller } = cluster
     controller.fence(BrokerId(2))

@@ -257,7 +257,7 @@ test('metrics use the names that Kafka dashboards expect', async () => {
   expect(values.get('kafka_server_replicamanager_isrexpands_total')).toBe(1)
   await cluster.kill(3)
   await cluster.kill(2)
-  // Scrape broker 1 separately. It is the only live broker, and the dead brokers would otherwise be scraped last.
+  // The brokers above share one registry, so the gauges of a single live broker need a cluster of their own.
   const alone = recordingMetrics()
   const single = await SimCluster.start({ brokers: 1, minIsr: 2, metrics: alone.metrics })
   alone.scrape()

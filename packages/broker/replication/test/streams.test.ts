@@ -39,7 +39,7 @@ describe('pushes', () => {
     { batchBytes: 16_000, inFlight: 1 },
     { batchBytes: 256_000, inFlight: defaultReplicationLimits.largePushesAheadMax }
   ])(
-    'of $batchBytes bytes are limited to $inFlight in flight while the follower flushes',
+    'with batches of $batchBytes bytes, at most $inFlight can be in flight while the follower flushes',
     async ({ batchBytes, inFlight }) => {
       const cluster = await SimCluster.start({ replicas: [1, 2] })
       cluster.stickDisk(2)

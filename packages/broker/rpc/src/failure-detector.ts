@@ -14,13 +14,16 @@ const MEMORY_MS = 30_000
 /** A longer gap means that the peer's process was stopped. Such a gap says nothing about how slow the peer is. */
 const GAP_MS_MAX = 10_000
 /**
- * A gap between heartbeats counts as an outage if it lasts at least this long. The exception is a gap that starts
- * within this interval after the end of the previous gap.
+ * A gap between heartbeats counts as an outage if it lasts at least this long. The peer must also have been responsive
+ * for at least this long since the previous gap.
  */
 const OUTAGE_MS = 3_000
 /** Opening a connection with TLS and getting the first response takes this many round trips. */
 const ROUND_TRIPS_PER_TIMEOUT = 4
-/** The usual timeouts already cover a shorter round trip. A longer one is caused by load, which `slowness` covers. */
+/**
+ * The range of round-trip times that extend the timeouts. The default timeouts already cover anything below `least`.
+ * Anything above `most` is caused by load, which `slowness` covers.
+ */
 const addedRoundTripMs = { least: 10, most: 250 }
 
 /**
@@ -32,7 +35,7 @@ const addedRoundTripMs = { least: 10, most: 250 }
  */
 export class FailureDetector {
   readonly #peers = new Map<BrokerId, Peer>()
-  /** Kept apart from `#peers`, because a restart does not change the distance to a peer. */
+  /** Kept separate from `#peers`, because a peer's restart does not change the network latency to it. */
   readonly #roundTrips = new Map<BrokerId, RoundTrip>()
   #delayMs = 0
 
@@ -99,14 +102,14 @@ export class FailureDetector {
     return new Map(Array.from(this.#roundTrips, ([peer, trip]) => [peer, trip.isCurrent(nowMs) ? trip.ms : undefined]))
   }
 
-  /** Returns the time that is added to each of the peer's timeouts because of its distance. */
+  /** Returns the time that is added to each of the peer's timeouts to allow for network latency. */
   marginMs(peer: BrokerId): number {
     const roundTripMs = this.#roundTrips.get(peer)?.ms ?? 0
     const { least, most } = addedRoundTripMs
     return roundTripMs < least ? 0 : ROUND_TRIPS_PER_TIMEOUT * Math.min(roundTripMs, most)
   }
 
-  /** Extends a timeout that suits a nearby, idle peer by this peer's slowness and distance. */
+  /** Takes the timeout for a nearby, idle peer and extends it to allow for this peer's slowness and network latency. */
   timeoutMs(peer: BrokerId, usualMs: number, nowMs: number): number {
     return usualMs * this.slowness(peer, nowMs) + this.marginMs(peer)
   }
@@ -154,8 +157,8 @@ class LongestGap {
   #now = 0
   #before = 0
   /**
-   * Holds the time at which the latest gap ended, the length of time that the peer was responsive before that gap, and
-   * the length of the longest earlier gap.
+   * When the latest gap ended, how long the peer was responsive before that gap, and the length of the longest earlier
+   * gap.
    */
   #latest = { endMs: -Infinity, punctualMs: Infinity, longestMs: 0 }
 

@@ -5,7 +5,10 @@ import { type Certificates, isForHost, type ListenerTls, printable } from '@greg
 export interface PeerSecurity {
   /** The certificates of the inter-node listener. */
   readonly tls: ListenerTls
-  /** The other principals that are accepted as nodes. If undefined, any trusted certificate is accepted. */
+  /**
+   * The principals that are accepted as nodes, in addition to this node's own. If undefined, any trusted certificate is
+   * accepted.
+   */
   readonly nodes: ReadonlySet<string> | undefined
   /** Whether a node's certificate must match the host name that was used to reach the node. */
   readonly checksHost: boolean

@@ -26,7 +26,10 @@ export class RoundTrip {
     return nowMs - this.#periodStartMs < CURRENT_MS
   }
 
-  /** The shortest round-trip time so far, or 0 if none is known. It rises only if the network has clearly slowed. */
+  /**
+   * The shortest round-trip time so far, or 0 if none is known. If the network has clearly slowed down, the recent
+   * minimum is returned instead.
+   */
   get ms(): number {
     if (this.#shortestMs === Infinity) return 0
     const recentMs = Math.min(this.#currentMs, this.#previousMs)

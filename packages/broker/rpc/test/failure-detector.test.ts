@@ -109,7 +109,7 @@ test.each([
   [80, 920],
   [5_000, 1_600]
 ])(
-  'a round trip of %d ms extends a timeout of 600 ms to %d ms, also after the peer restarts',
+  'a round trip of %d ms extends a timeout of 600 ms to %d ms, even after the peer restarts',
   (roundTripMs, timeoutMs) => {
     const detector = new FailureDetector()
     detector.measured(BrokerId(2), roundTripMs, 0)

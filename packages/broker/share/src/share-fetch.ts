@@ -102,7 +102,7 @@ export class ShareFetch implements Waiter {
     }
   }
 
-  /** Removes deliveries that could not be saved. The next leader must know about every lock that it honors. */
+  /** Removes deliveries that could not be saved. The next leader can honor a lock only if it was saved. */
   async #dropUnsaved(): Promise<void> {
     for (const [partition, delivered] of this.#delivered) {
       if (delivered.saved === undefined) continue

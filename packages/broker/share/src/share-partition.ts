@@ -229,7 +229,7 @@ export class SharePartition implements LogWatcher {
   /**
    * Decides whether the member gets the records that `take` acquired. If this broker is still the leader but the
    * coordinator is unavailable, the records are delivered anyway and the write is retried. The exception is a group
-   * with a single attempt, because the next leader would deliver its records a second time.
+   * with a delivery limit of 1, because the next leader would deliver its records a second time.
    */
   async confirmDelivery(holder: Holder, { saved, acquired }: Delivered): Promise<'deliver' | 'withhold' | 'fenced'> {
     const refusal = await saved

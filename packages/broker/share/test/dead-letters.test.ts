@@ -214,7 +214,7 @@ async function withDelays(leader = withDeadLetters({ configs: copying })): Promi
   return leader
 }
 
-test('a record that is scheduled for after its retention period is dead-lettered an hour before it would be deleted', async () => {
+test('if retention would delete a scheduled record before it is due, the record is dead-lettered an hour before the deletion', async () => {
   const leader = await withDelays()
   await leader.pass(7 * dayMs - 3_600_001)
   expect(leader.letters).toEqual([])
@@ -267,7 +267,7 @@ test('a new leader counts the records that were deleted while no leader had the 
   expect(leader.metric('gregor_share_given_up_records_total workers jobs deleted')).toBe(2)
 })
 
-test('share.skip.deleted.records: if false, fetches fail at an unfinished record that was deleted, also on a new leader', async () => {
+test('share.skip.deleted.records: if false, fetches fail at an unfinished record that was deleted, even after a leader change', async () => {
   const leader = new Leader({ configs: { 'share.skip.deleted.records': false } })
   leader.produce(2)
   const worker = leader.worker()
@@ -309,7 +309,7 @@ test("a dead letter contains the worker's most recent error, or the reason why t
   })
 })
 
-test('if a dead letter is too large, it omits the error text before it omits the job', async () => {
+test('if a dead letter is too large, the error text is dropped in preference to the original record', async () => {
   const leader = withDeadLetters({ configs: copying }, { 'max.message.bytes': 2000 })
   leader.produce([1400, 1990].map((bytes) => ({ value: 'x'.repeat(bytes) })))
   const worker = leader.worker()
@@ -321,7 +321,7 @@ test('if a dead letter is too large, it omits the error text before it omits the
   ])
 })
 
-test('with a single attempt, a job that is running during a leader change is not delivered again', async () => {
+test('with a delivery limit of 1, a job that is running during a leader change is not delivered again', async () => {
   const leader = withDeadLetters({ configs: { 'share.delivery.count.limit': 1 } })
   leader.produce(2)
   const worker = leader.worker()

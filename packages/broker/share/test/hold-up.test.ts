@@ -11,7 +11,7 @@ async function holdUpAt(leader: Leader): Promise<string | undefined> {
   return response?.holdUp
 }
 
-test('reports the lock limit only if it withholds a record', async () => {
+test('reports the lock limit only if the limit is holding back a record', async () => {
   const leader = new Leader({ configs: { 'share.partition.max.record.locks': 100 } })
   leader.produce(100)
   await leader.worker().take()
@@ -20,7 +20,7 @@ test('reports the lock limit only if it withholds a record', async () => {
   expect(await holdUpAt(leader)).toContain('raise share.partition.max.record.locks')
 })
 
-test('reports the limit of waiting records only if it withholds a record', async () => {
+test('reports the limit on waiting records only if the limit is holding back a record', async () => {
   const leader = new Leader({ settings: { 'group.share.partition.max.waiting.records': 1 } })
   const delayed = { headers: { 'deliver-at': leader.time.wallMs() + 60_000 } }
   leader.produce([delayed, delayed])

@@ -319,7 +319,7 @@ test('a long lock survives a leader change if its holder renews it within 15 s',
   expect(await other.take()).toBe('1#2')
 })
 
-test('a record gets 100 attempts at the default broker limits, even if the leader changes', async () => {
+test('the default broker limits allow 100 delivery attempts for a record, even if the leader changes', async () => {
   const leader = new Leader({ configs: { 'share.delivery.count.limit': 100 } })
   leader.produce(1)
   const worker = leader.worker()

@@ -6,7 +6,7 @@ const longLocks = {
   settings: { 'group.share.max.record.lock.duration.ms': 600_000 }
 }
 
-test('a new leader preserves a lock that follows more released records than share.partition.max.record.locks', async () => {
+test('a new leader preserves a lock even if more than share.partition.max.record.locks released records precede the locked record', async () => {
   const leader = new Leader(longLocks)
   leader.configure({ 'share.release.backoff.mode': 'fixed' })
   const [a, b] = [leader.worker('a'), leader.worker('b')]
@@ -25,7 +25,7 @@ test('a new leader preserves a lock that follows more released records than shar
   expect(await a.settle('accept', '2500')).toBe('NONE')
 })
 
-test('a worker can claim its lock at a new leader even if renewals are disabled, but cannot renew it again', async () => {
+test('a worker can reclaim its lock after a leader change even if renewals are disabled, but cannot renew it again', async () => {
   const leader = new Leader(longLocks)
   leader.configure({ 'share.renew.acknowledge.enable': false })
   leader.produce(2)
@@ -44,7 +44,7 @@ test.each([
   ['the same leader', false],
   ['a new leader', true]
 ])(
-  'with a single attempt, a delivery that cannot be saved is withheld, and %s delivers the job once',
+  'with a delivery limit of 1, a delivery that cannot be saved is withheld, and %s delivers the job once',
   async (_, moves) => {
     const leader = new Leader({ configs: { 'share.delivery.count.limit': 1 } })
     const worker = leader.worker()

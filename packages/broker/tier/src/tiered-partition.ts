@@ -166,7 +166,7 @@ export class TieredPartition {
     if (this.#isOver) return false
     await this.#checkSegments()
     if (log.logEndOffset === 0) return false
-    // A mirror that was emptied has no epochs yet by which to recognize the objects that were cut.
+    // An emptied mirror has no epochs yet, so it cannot tell which objects contain truncated records.
     if (log.lastEpoch < 0 && log.mirror.history.isCopying && log.localStartOffset === log.logStartOffset) return false
     const nowMs = this.#services.ports.clock.monotonicMs()
     const hasGap = (): boolean => catalog.endOffset < log.localStartOffset

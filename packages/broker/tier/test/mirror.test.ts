@@ -20,18 +20,21 @@ async function startMirror(): Promise<TieredLeader> {
 const readAll = async (leader: TieredLeader): Promise<string[]> =>
   Array.from(batchesOf(await leader.readAll()), ({ baseOffset, leaderEpoch }) => `${baseOffset}:${leaderEpoch}`)
 
-test.each([0, 2 ** 32])('a mirror with gaps from offset %d on is tiered, and follows the log start', async (base) => {
-  const leader = await startMirror()
-  const offsets = [3, 4, 9, 20].map((offset) => base + offset)
-  await copy(leader, 1, ...offsets)
-  expect(leader.log.localStartOffset).toBe(base + 20)
-  expect(await readAll(leader)).toEqual(offsets.map((offset) => `${offset}:1`))
-  await leader.log.setLogStartOffset(Offset(base + 9))
-  await leader.round()
-  expect([leader.objects, leader.report.problems]).toEqual([[`${base + 9}-${base + 19}`], []])
-})
+test.each([0, 2 ** 32])(
+  'a mirror with offset gaps (base offset %d) is tiered, and objects below its log start offset are deleted',
+  async (base) => {
+    const leader = await startMirror()
+    const offsets = [3, 4, 9, 20].map((offset) => base + offset)
+    await copy(leader, 1, ...offsets)
+    expect(leader.log.localStartOffset).toBe(base + 20)
+    expect(await readAll(leader)).toEqual(offsets.map((offset) => `${offset}:1`))
+    await leader.log.setLogStartOffset(Offset(base + 9))
+    await leader.round()
+    expect([leader.objects, leader.report.problems]).toEqual([[`${base + 9}-${base + 19}`], []])
+  }
+)
 
-test('a mirror that was cut to its log start does not serve the objects of the removed records', async () => {
+test('a mirror that was truncated to its log start offset does not serve the removed records from the bucket', async () => {
   const leader = await startMirror()
   await leader.log.resetTo(Offset(10))
   await copy(leader, 1, 10, 11, 12)
@@ -42,7 +45,7 @@ test('a mirror that was cut to its log start does not serve the objects of the r
   expect([leader.log.localStartOffset, await readAll(leader)]).toEqual([12, ['10:2', '11:2', '12:2']])
 })
 
-test('a transaction whose commit marker was cut counts as aborted in its objects, and is listed only once', async () => {
+test('a transaction whose commit marker was truncated is listed as aborted, exactly once, in reads from the bucket', async () => {
   const leader = await TieredLeader.start()
   const write = async (producerId: number, type: ControlRecordType): Promise<void> => {
     const producer = { producerId, producerEpoch: 0 }

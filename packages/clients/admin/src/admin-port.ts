@@ -47,7 +47,7 @@ export async function callAdminPort<Body>(
       failure ??= `${where} responded: ${message?.replace(/\.$/, '') ?? `HTTP status ${status}`}`
       continue
     }
-    // The server's advice is meant for people who use curl.
+    // Replace the server's login advice, which is meant for curl users.
     rejection ??= errorOf(
       status,
       status === UNAUTHORIZED ? message.replace(/for example with curl.*/, LOGIN_ADVICE) : message

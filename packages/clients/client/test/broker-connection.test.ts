@@ -3,7 +3,7 @@ import { encodeResponse, ErrorCode } from '@gregor/protocol'
 import { ApiVersionsApi } from '@gregor/protocol/messages/api-versions'
 import { handshake, type Wire } from '../src/broker-connection.ts'
 
-test('asks a broker from before Kafka 2.4 again, because its rejection lists no versions', async () => {
+test('retries ApiVersions with version 0 if a broker older than Kafka 2.4 rejects it without listing its versions', async () => {
   const apiKeys = [{ apiKey: 1, minVersion: 0, maxVersion: 11 }]
   const versions: number[] = []
   const exchange: Wire['exchange'] = async (encode) => {

@@ -14,7 +14,7 @@ import type { PartitionReport } from './reports.ts'
 import type { SourceSettings } from './source.ts'
 import { LinkStateCopier } from './state/state-copier.ts'
 
-/** What one broker asks of another. */
+/** A request from one broker to another. */
 type Request =
   | { readonly kind: 'report'; readonly link: string }
   | { readonly kind: 'offsets-age'; readonly link: string }

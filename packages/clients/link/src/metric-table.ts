@@ -1,11 +1,11 @@
 import { defineMetrics } from '@gregor/base'
 
-/** A broker has these series only while a link exists. */
+/** A broker exports these metrics only while a link exists. */
 export const linkMetrics = defineMetrics({
   recoveryPoint: {
     name: 'gregor_link_recovery_point_seconds',
     type: 'gauge',
-    help: 'How many seconds of writes a failover could lose, in the worst mirror partition that this broker leads. For a partition that has never caught up, this is the time since this broker began to copy it',
+    help: 'How many seconds of writes a failover could lose, in the mirror partition that is furthest behind among those that this broker leads. For a partition that has never caught up, this is the time since this broker began to copy it',
     labels: ['link']
   },
   lag: {

@@ -11,7 +11,7 @@ export interface LinkContext extends LinkPorts {
 }
 
 export interface LinkPart {
-  /** Called after each change of the metadata. The part reads the state that already exists when it is constructed. */
+  /** Called after each change of the metadata. The part reads its initial state when it is constructed. */
   apply(delta: MetadataDelta): void
   stop(): Promise<void>
 }

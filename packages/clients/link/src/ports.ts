@@ -3,7 +3,7 @@ import type { ClientContext, Dial } from '@gregor/client'
 import type { Link, LinkChange, MetadataImage } from '@gregor/metadata'
 import type { MirrorLogs, Replicas } from '@gregor/replication'
 
-/** A version or a config, with the fields of a schema registry's response. */
+/** A schema version or a config, with the fields that a schema registry returns for it. */
 export interface RegistryItem {
   readonly kind: 'version' | 'config'
   /** Empty for the config of the whole registry. */

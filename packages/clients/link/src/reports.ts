@@ -50,7 +50,7 @@ export interface SyncReport {
   readonly copiedGroups: number
   /** Groups that are left alone because they have had members in this cluster. */
   readonly localGroups: readonly string[]
-  /** Users that have copied ACLs or credentials at the source, but no credentials here. */
+  /** Users that have copied ACLs, or have credentials at the source, but have no credentials here. */
   readonly missingUsers: readonly string[]
   readonly problems: readonly (LinkProblem & { readonly topic?: string | undefined })[]
 }

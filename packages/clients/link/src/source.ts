@@ -75,7 +75,7 @@ export async function openSource(ports: SourcePorts, link: SourceSettings): Prom
   }
 }
 
-/** Whether the connections that were opened for one version of a link can serve the other. */
+/** Whether the connections that were opened for one version of a link can be reused for the other version. */
 export const hasSameSource = (one: Link, other: Link): boolean =>
   one.client === other.client &&
   one.sourceClusterId === other.sourceClusterId &&
@@ -110,7 +110,7 @@ const missingPermissions: ReadonlyMap<number | undefined, string> = new Map([
 /** Explains an error from `openSource` or from a request to the source. */
 export function sourceProblem(error: unknown, link: Pick<Link, 'name' | 'client'>): LinkProblem {
   if (error instanceof ClusterUnreachableError) {
-    // A broker that responded and refused says more than an address that is down.
+    // A rejection from a broker is more informative than an unreachable address.
     const problems = error.failures.map((failure) => sourceProblem(failure, link))
     const refusal = problems.find(({ code }) => code !== 'source-unreachable')
     if (refusal !== undefined) return refusal
@@ -122,13 +122,13 @@ export function sourceProblem(error: unknown, link: Pick<Link, 'name' | 'client'
 function diagnose(error: unknown, { name, client }: Pick<Link, 'name' | 'client'>): [code: string, nextStep: string] {
   const file =
     client === undefined
-      ? 'a client file, which gregor.link.clients names on each broker'
+      ? 'a client file that is listed in gregor.link.clients on each broker'
       : `the client file "${client}" of gregor.link.clients`
   if (!(error instanceof KafkaError)) return ['source-failed', "Look for the error in this broker's log."]
   if (error instanceof OtherClusterError)
     return [
       error instanceof ThisClusterError ? 'source-is-this-cluster' : 'source-other-cluster',
-      `Point the link's addresses at the original source again. If that cluster is gone, run \`gregor link failover ${name}\`. To reverse towards a cluster that replaces it, first run \`gregor link delete ${name}\`.`
+      `Point the link's addresses at the original source again. If that cluster is gone, run \`gregor link failover ${name}\`. To reverse the link toward a replacement cluster, first run \`gregor link delete ${name}\`.`
     ]
   if (error instanceof BrokerTooOldError || error.code === ErrorCode.UNSUPPORTED_VERSION)
     return ['source-too-old', 'Upgrade the source to Kafka 2.3 or later, or copy its topics with MirrorMaker.']

@@ -23,7 +23,10 @@ export interface OpenSession extends Session {
   readonly close: () => void
 }
 
-/** A principal and its client address. This object may outlive its request, but the current ACLs always apply to it. */
+/**
+ * A principal and its client address. A caller may outlive its request, and is always authorized against the current
+ * ACLs.
+ */
 export interface Caller {
   /** For example `User:alice`. */
   readonly principal: string

@@ -32,7 +32,7 @@ export interface HttpNode {
   readonly connectionsMax: number
   /** Services keep files that can be rebuilt in subdirectories of this directory, which may not exist yet. */
   readonly cacheDirectory: string
-  /** What this node uses on its host. Connectors are kept away from it. */
+  /** The ports and directories that this node uses on its host. Connectors are not allowed to access them. */
   readonly local: {
     readonly ports: readonly number[]
     /** True if only clients on this host can use the broker. */

@@ -27,7 +27,7 @@ export interface Route {
   readonly isReadOnly?: true
   /** Set for a GET route that delivers its data only once. HEAD is rejected, because it would discard the data. */
   readonly consumes?: true
-  /** The name of a query parameter. A GET request to this route joins a group if it includes this parameter. */
+  /** The name of a query parameter that makes a GET request to this route join a group. */
   readonly joinsBy?: string
   readonly handle: (request: HttpRequest) => HttpResponse | Promise<HttpResponse>
 }

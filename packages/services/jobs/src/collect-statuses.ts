@@ -11,7 +11,10 @@ const TIMEOUT_MS = 3000
 /** The fields that a broker of the previous version does not report. */
 const earlierVersion = { tasks: [] }
 
-/** Asks each job's broker. The state of a job is `unknown` if that broker does not confirm it. */
+/**
+ * Requests each job's status from the broker that runs it. The state is `unknown` if that broker reports no status for
+ * the job.
+ */
 export async function collectStatuses(node: HttpNode, jobs: readonly StoredJob[]): Promise<JobStatus[]> {
   const { leaders } = storeOf(node)
   const ofBrokers = Array.from(

@@ -8,13 +8,14 @@ export interface JobDefinition<Config = unknown> {
   readonly kind: string
   /** The principal whose permissions and quotas apply to the job's requests. */
   readonly owner: string
-  /** A stopped job is like a paused one. Only the offsets of a stopped connector can be changed (KIP-875). */
+  /** A stopped job is like a paused one. A connector's offsets can be changed only while it is stopped (KIP-875). */
   readonly target: 'running' | 'paused' | 'stopped'
   readonly taskCount: number
   readonly config: Config
   /**
-   * Set if the job is a connector. A connector's offsets outlive it, as in Kafka Connect, and even its owner needs
-   * Alter on the cluster to change it. Its status shows this field instead of the config, which contains secrets.
+   * Set if the job is a connector. As in Kafka Connect, the offsets are kept when a connector is deleted. Changing a
+   * connector requires Alter on the cluster, even for its owner. The job's status shows this field instead of the
+   * config, which contains secrets.
    */
   readonly connector?: { readonly type: 'source' | 'sink'; readonly class: string } | undefined
   /** If set, only this broker runs the job, which then does not fail over. */

@@ -38,7 +38,7 @@ export class Jobs {
     return job !== undefined && maySee(caller, job) ? job : undefined
   }
 
-  /** Returns the jobs that the caller may see. Do not show their configs, because a connector's contains secrets. */
+  /** Returns the jobs that the caller may see. Do not show their configs, because connector configs contain secrets. */
   async definitions(caller: Caller): Promise<StoredJob[]> {
     return [...(await this.#current()).values()].filter((job) => maySee(caller, job))
   }
@@ -80,7 +80,7 @@ export class Jobs {
     const next = { name, kind, id: this.#newId(), ...this.#programOf(caller, job) }
     if (job.connector !== undefined) caller.require(permissions.cluster.alter)
     await this.checkCreate(name)
-    // The controller creates this topic only if all brokers can run connectors.
+    // The controller creates a connector's state topic only if all brokers can run connectors.
     if (job.connector !== undefined) await this.#resources.createStateTopic(next)
     return this.#change(caller, 'CreateJob', null, next)
   }
@@ -97,7 +97,8 @@ export class Jobs {
     const keepsState = job.keepState && (caller.principal === previous.owner || !holdsData)
     const next = { ...previous, id: keepsState ? previous.id : this.#newId(), ...this.#programOf(caller, job) }
     const stored = await this.#change(caller, 'ReplaceJob', previous, next)
-    // A task fences only its own predecessor. Tasks without a successor could still run on a frozen broker.
+    // A task fences only its own predecessor. If the task count was reduced, the removed tasks could still be running
+    // on a frozen broker, so fence them here.
     await this.#resources.fence(previous, next.taskCount)
     if (!keepsState) await this.#removeResources(previous)
     return stored
@@ -111,7 +112,7 @@ export class Jobs {
     await this.#resources.remove(previous)
   }
 
-  /** After pausing, the job's process has exited and its transactional ids are fenced. */
+  /** When pausing a job, resolves only after its process has exited and its transactional ids are fenced. */
   async setTarget(caller: Caller, name: string, target: JobDefinition['target']): Promise<StoredJob> {
     const job = await this.#find(caller, name)
     requireChange(caller, job)
@@ -175,7 +176,8 @@ export class Jobs {
       const isBrokerDown =
         job.broker !== undefined && this.#node.metadata.image.brokers.get(job.broker as BrokerId)?.fenced !== false
       if (!isBrokerDown) return askPeer(this.#node, this.#peer(brokerOf(job, this.#store.leaders)), 'settle', { name })
-      // A pinned job can be changed while its broker is down. That broker reads the change before it starts the job.
+      // A job that is pinned to a broker can be changed while that broker is down. That broker reads the change before
+      // it starts the job.
       if (job.target !== 'running') await this.#resources.fence(job)
       return job.revision
     }
@@ -189,7 +191,7 @@ export class Jobs {
 
   /**
    * A failure is only logged, because the change has already taken effect. The runner deletes a leftover state topic
-   * later, unless it is a connector's, and the group's offsets expire.
+   * later, unless it belongs to a connector. The group's offsets eventually expire.
    */
   #removeResources(job: StoredJob): Promise<void> {
     return this.#resources.remove(job).catch((error: unknown) => {

@@ -2,8 +2,8 @@ import type { ClientContext } from '@gregor/client'
 import type { JobDefinition } from './job.ts'
 
 /**
- * The requests that a child process can make to its broker. Kafka requests are made on behalf of the owner or the HTTP
- * caller.
+ * The requests that a child process can make to its broker. Kafka requests are made on behalf of the job's owner or the
+ * HTTP caller.
  */
 export interface ChildContext extends ClientContext {
   /** Calls a handler that the broker registered for this process. Input and result are bytes, strings or JSON. */
@@ -21,7 +21,7 @@ export interface TaskContext<Config = unknown> extends ChildContext {
   readonly job: JobDefinition<Config>
   /** From 0 to `job.taskCount - 1`. */
   readonly task: number
-  /** The runner grants the owner the use of these three resources. */
+  /** The job's owner is automatically allowed to use this transactional id, group and state topic. */
   readonly transactionalId: string
   readonly groupId: string
   readonly stateTopic: string
@@ -36,7 +36,7 @@ export interface TaskContext<Config = unknown> extends ChildContext {
 }
 
 export interface TaskFailure extends Error {
-  /** Limits the pause before the next start, for a failure that may end without an operator's help. */
+  /** Caps the restart backoff. Set this for a failure that may clear up without an operator's help. */
   readonly pauseMsMax?: number
 }
 

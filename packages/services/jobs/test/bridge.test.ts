@@ -38,7 +38,7 @@ test("a call rejects with the handler's error, or when there is no handler or th
   await expect(pending).rejects.toThrow('exited')
 })
 
-test("connections belong to the broker's current caller, and end with it", async () => {
+test("connections belong to the broker's current caller, and are closed when the caller changes", async () => {
   const { broker, child, received } = connect({ sync: () => {} })
   const opened: unknown[] = []
   const openLink = (address: unknown, clientId: string, { onFrame }: LinkHandlers) => {
@@ -56,7 +56,10 @@ test("connections belong to the broker's current caller, and end with it", async
   expect(received).toEqual(['frame 1 request', 'close 1 the request has ended', 'close 2 the request has ended'])
 })
 
-test.each([process.platform, 'darwin'] as const)('the resident memory is measured as on %s', async (platform) => {
-  const ratio = (await residentBytes(process.pid, platform)) / process.memoryUsage.rss()
-  expect(Math.abs(Math.log2(ratio))).toBeLessThan(1)
-})
+test.each([process.platform, 'darwin'] as const)(
+  'resident memory is measured correctly with the method for %s',
+  async (platform) => {
+    const ratio = (await residentBytes(process.pid, platform)) / process.memoryUsage.rss()
+    expect(Math.abs(Math.log2(ratio))).toBeLessThan(1)
+  }
+)

@@ -21,7 +21,7 @@ describe('changes', () => {
     expect(Array.from(jobs.values(), ({ partition }) => partition)).toEqual([0, 2, 4, 1, 2, 4])
   })
 
-  test('a change keeps the partition, and requires the revision that its author has read', () => {
+  test('a change keeps the job on its partition, and fails unless the expected revision matches', () => {
     const next = storedJob('a', { revision: 'second' })
     expect(decide({ name: 'a', expectedRevision: 'first', next }, placement)).toEqual({ ...next, partition: 2 })
     expect(() => decide({ name: 'a', expectedRevision: 'other', next }, placement)).toThrow('changed by another')
@@ -29,7 +29,7 @@ describe('changes', () => {
     expect(() => decide({ name: 'a', expectedRevision: null, next }, placement)).toThrow('already exists')
   })
 
-  test('a repeated change succeeds without a further effect', () => {
+  test('repeating a change succeeds and has no further effect', () => {
     expect(decide({ name: 'a', expectedRevision: null, next: storedJob('a') }, placement)).toBe(existing)
     expect(decide({ name: 'b', expectedRevision: 'first', next: null }, placement)).toBeNull()
   })
@@ -47,7 +47,7 @@ describe('definitions', () => {
     expect(definitions.jobs.size).toBe(0)
   })
 
-  test('only the latest definition of a job is kept, under one key that compaction can merge', () => {
+  test('all definitions of a job share one record key, so compaction keeps only the latest', () => {
     const definitions = new Definitions()
     const records = ['first', 'second', 'third'].map((revision) => recordOf('a', storedJob('a', { revision })))
     for (const record of records) definitions.apply(record)
@@ -56,7 +56,7 @@ describe('definitions', () => {
   })
 
   test.each(['{', 'null', '{"version":2}', recordOf('a', storedJob('a', { id: '../x' })).value])(
-    'the value %s is reported and not run',
+    'the invalid definition %s is reported, and its job is not run',
     (value) => {
       const definitions = new Definitions()
       expect(definitions.apply({ key: 'job:a', value })).toBe('The definition of job a is invalid.')
@@ -73,7 +73,7 @@ test('every valid job name gives a valid state topic, from which the name can be
   for (const name of ['', 'a/b', 'x'.repeat(201)]) expect(jobNameProblem(name)).toContain('1 to 200')
 })
 
-test('the pause between failures grows to a minute, and is reset after a long run', () => {
+test('the restart backoff grows to one minute, and is reset after a long run', () => {
   let pauseMs = 0
   const pauses = Array.from({ length: 9 }, () => (pauseMs = nextPauseMs(pauseMs, 100)))
   expect(pauses).toEqual([500, 1000, 2000, 4000, 8000, 16_000, 32_000, 60_000, 60_000])

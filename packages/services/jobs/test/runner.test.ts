@@ -88,7 +88,7 @@ async function broker() {
   return { world, known, runner, pass, alive, status: async () => (await runner.statuses(['a']))[0] }
 }
 
-test('an isolated broker stops its jobs, and starts them again when it is still the leader', async () => {
+test('an isolated broker stops its jobs, and restarts them after reconnecting if it is still the leader', async () => {
   const { world, pass, alive, status } = await broker()
   world.isIsolated = true
   await pass(250)
@@ -98,7 +98,7 @@ test('an isolated broker stops its jobs, and starts them again when it is still 
   expect(alive()).toEqual([false, true])
 })
 
-test('the pause before a restart does not exceed the limit that the failure names', async () => {
+test('the restart backoff does not exceed the `pauseMsMax` of the error', async () => {
   const { world, pass } = await broker()
   for (let failures = 1; failures <= 8; failures++) {
     world.children.at(-1)!.fail(Object.assign(new Error('The target is down.'), { pauseMsMax: 2000 }))
@@ -107,7 +107,7 @@ test('the pause before a restart does not exceed the limit that the failure name
   }
 })
 
-test('a broker stops a job without reading the definitions, but does not start one', async () => {
+test('a broker that cannot read the job definitions can stop a job, but does not start one', async () => {
   const { world, pass, alive } = await broker()
   world.canRead = false
   world.leaders[0] = 2
@@ -120,7 +120,7 @@ test('a broker stops a job without reading the definitions, but does not start o
   expect(alive()).toEqual([false, true])
 })
 
-test('a new revision starts, and a pause is confirmed, only after the previous process has exited', async () => {
+test('the previous process must exit before a new revision starts or a pause is confirmed', async () => {
   const { world, known, runner, pass, alive, status } = await broker()
   world.children[0]!.isFrozen = true
   known.jobs.set('a', storedJob('a', { revision: 'second' }))
@@ -154,7 +154,7 @@ test('a process that does not respond for a minute is replaced', async () => {
   expect([alive(), (await status())?.error]).toEqual([[false, true], "The job's process did not respond for 60 s."])
 })
 
-test('a job of an unknown kind fails with the next step', async () => {
+test('a job of an unknown kind fails with an error that says what to do', async () => {
   const { known, pass, status } = await broker()
   known.jobs.set('a', storedJob('a', { revision: 'second', kind: 'constructor' }))
   await pass(500)

@@ -12,7 +12,10 @@ import { register, type Setting } from './proposals.ts'
 interface Kind<Input, Output> {
   /** `administer` requires a permission on the cluster, regardless of the scope. */
   readonly action: Action | 'administer'
-  /** True if the change sets a value. Such changes are idempotent, and need a valid name and room in the registry. */
+  /**
+   * True if the change sets a value. Such changes are idempotent, and require a valid name and free space in the
+   * registry.
+   */
   readonly sets: boolean
   readonly decide: (setting: Setting, input: Input) => Decision<Output> | Promise<Decision<Output>>
 }

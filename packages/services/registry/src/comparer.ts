@@ -13,7 +13,7 @@ import { remembered, type SchemaChecks } from './remembered.ts'
 
 type Facts = Omit<SchemaFacts, 'text'>
 
-/** A validated proposal, in its stored form. */
+/** A schema that a client has submitted, validated and converted to the form in which it is stored. */
 export interface Parsed {
   readonly proposal: Proposal
   readonly facts: Facts
@@ -53,8 +53,8 @@ export class Comparer {
     const stored = options.isLookup === true || sent.id !== undefined || config.validateNewSchemas === false
     const references = pinnedReferences(state, sent)
     const source = sourceOf(state, { ...sent, references })
-    // Java's serializer stops counting map entries only if it requests normalization itself. The indexes of an imported
-    // schema must not change, because records already use them.
+    // Java's serializer excludes map entry types from its message indexes only if the serializer itself requests
+    // normalization. The indexes of an imported schema must not change, because records already use them.
     const skipsMapEntries = options.normalize && sent.id === undefined
     const { text, ...facts } = valueOf(await this.#checks.inspect(source, { normalize, stored, skipsMapEntries }))
     if (normalize) references.sort((a, b) => (a.name < b.name ? -1 : 1))
@@ -101,7 +101,7 @@ export class Comparer {
       if (index !== -1) return some[index]
     }
     // Earlier releases stored a Protobuf text and its compiled form separately. Each form must keep its own id, so the
-    // other form is considered only now.
+    // other form is considered only if there is no direct match.
     const find = (test: (stored: Version, known: Facts | undefined, sent: Parsed) => boolean) =>
       candidates.find((version) => test(state.ownerOfId(version), cache.get(state.ownerOfId(version)), parsed))
     return find(isOtherForm) ?? (isLookup ? find(isLegacyForm) : undefined)

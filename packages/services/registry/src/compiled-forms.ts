@@ -16,14 +16,14 @@ export const indexKeyOf = ({ compiled, fingerprint }: Facts): string => compiled
 export function isOtherForm(stored: Placed, known: Facts | undefined, { proposal, facts }: Sent): boolean {
   const [a, b] = [known?.compiled, facts.compiled]
   if (a === undefined || b === undefined) return false
-  // If the indexes differ, records would be decoded as the wrong message.
+  // If the message indexes differ, records would be decoded as the wrong message.
   if (a.indexLayout !== b.indexLayout) return false
   if (a.fingerprint !== b.fingerprint && !isReductionOf(a, b) && !isReductionOf(b, a)) return false
   const omitted = [...a.missingImports, ...b.missingImports]
   return referencesWithout(stored, omitted) === referencesWithout(proposal, omitted)
 }
 
-/** Whether `stored` is what an earlier release made of the descriptor that was sent. */
+/** Whether `stored` is the form in which an earlier release stored the submitted descriptor. */
 export const isLegacyForm = (stored: Placed, known: Facts | undefined, { proposal, facts }: Sent): boolean =>
   known?.compiled?.isQualified === true &&
   known.compiled.fingerprint === facts.compiled?.legacy &&

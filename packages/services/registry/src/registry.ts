@@ -70,8 +70,8 @@ export class Registry {
       const hint = unaliased(state, qualified(subject))
       const all = versionsTagged(state, tag, hint)
       if (all.length === 0) return undefined
-      // The local copy may be stale. The requested context may have assigned this id to a different schema in the
-      // meantime.
+      // The local copy may be stale. The id was found only in another context, but the requested context may since have
+      // assigned it to a different schema.
       if (!isCurrent && 'id' in tag && contextOf(all[0]!.subject) !== contextOf(hint)) return undefined
       const readable = all.filter((version) => mayReadVersion(caller, state, version))
       // The message omits the subject. Otherwise a caller could discover all subjects by iterating over ids.

@@ -6,7 +6,7 @@ const references = [{ name: 'rules.proto', subject: 'rules', version: 1 }]
 const proto = (schema: string, more: object = {}) => ({ schemaType: 'PROTOBUF', schema, ...more })
 const proto3 = (body: string) => proto(`syntax = "proto3"; ${body}`)
 
-/** The options file has id 1. */
+/** Registers the options file (`rules.proto`), which gets schema id 1. */
 async function withRules(normalize = false): Promise<Registries> {
   const registries = new Registries()
   await registries.ask('PUT /config', { normalize, compatibility: 'NONE' })
@@ -22,16 +22,19 @@ async function idsOf(schemas: readonly object[], normalize = false): Promise<num
 }
 
 describe.each([false, true])('with normalize=%s', (normalize) => {
-  test.each(Object.entries(samples))('a schema with %s is found by its other form', async (_, sample) => {
-    const forms = [sample.text, sample.descriptor].map((schema) => proto(schema, { references }))
-    for (const [first, second] of [forms, forms.toReversed()]) {
-      const registries = await withRules(normalize)
-      expect(await registries.register('s', first)).toBe(2)
-      expect(await registries.ask('POST /subjects/s', second)).toMatchObject({ id: 2, version: 1 })
-      expect([await registries.register('s', second), await registries.register('t', second)]).toEqual([2, 2])
-      expect(await registries.ask('GET /subjects/s/versions')).toEqual([1])
+  test.each(Object.entries(samples))(
+    'the text and the descriptor of a schema with %s match each other',
+    async (_, sample) => {
+      const forms = [sample.text, sample.descriptor].map((schema) => proto(schema, { references }))
+      for (const [first, second] of [forms, forms.toReversed()]) {
+        const registries = await withRules(normalize)
+        expect(await registries.register('s', first)).toBe(2)
+        expect(await registries.ask('POST /subjects/s', second)).toMatchObject({ id: 2, version: 1 })
+        expect([await registries.register('s', second), await registries.register('t', second)]).toEqual([2, 2])
+        expect(await registries.ask('GET /subjects/s/versions')).toEqual([1])
+      }
     }
-  })
+  )
 
   test('a serializer does not need references for option imports', async () => {
     const { text, descriptor } = samples['edition 2024']
@@ -73,10 +76,10 @@ describe("the text that Java's serializer sends for a map", () => {
   test.each<[string, boolean, number[]]>([
     ['', false, [2, 2]],
     ['message B {}', false, [2, 2]],
-    // The serializer's index for B would be the stored schema's index for C.
+    // The message index that the serializer uses for B would refer to C in the stored schema.
     ['message B {} message C {}', false, [2, 3]],
     ['message B { message C {} }', false, [2, 3]],
-    // The serializer does not know about the registry's config, so it still counts the entry.
+    // The serializer does not know about the registry's config, so its message indexes still count the map entry type.
     ['message B {} message C {}', true, [2, 3]]
   ])('followed by "%s", with normalize=%s, gets the ids %j', async (nested, normalize, ids) => {
     expect(await idsOf(forms(nested), normalize)).toEqual(ids)
@@ -136,7 +139,7 @@ test("an unsigned option matches the negative number that Java's serializer prin
   expect(await idsOf(['4294967295', '-1', '8589934591'].map(withLimit))).toEqual([2, 2, 3])
 })
 
-test('a compiled form with other references is another schema', async () => {
+test('a descriptor with different references is treated as a different schema', async () => {
   const { text, descriptor } = samples['maps and optional fields']
   expect(await idsOf([proto(text, { references }), proto(descriptor)])).toEqual([2, 3])
 })

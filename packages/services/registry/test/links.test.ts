@@ -14,7 +14,7 @@ const version = (subject: string, fields: object): ImportedItem => ({
 const importInto = (registries: Registries, ...items: ImportedItem[]) =>
   registries.at(1).store.change(broker, 'ImportSchemas', { scope: '', items })
 
-test('an import keeps ids, versions and deletions, is idempotent, and new ids continue after it', async () => {
+test('an import is idempotent and preserves ids, versions and deletions, and later ids follow the imported ones', async () => {
   const registries = new Registries()
   const { ask, register, log } = registries
   const items = [
@@ -59,7 +59,7 @@ test('while a link forbids changes, producers can still register the schemas tha
   expect([await registries.register('s', a), await registries.register('t', b)]).toEqual([1, 42205])
 })
 
-test('a registry reloads a mirror that was cut and has grown again since the last read', async () => {
+test('a registry reloads a mirror topic that was truncated and appended to since the last read', async () => {
   const [here, source] = [new Registries(), new Registries()]
   await here.register('diverged', a)
   expect(await here.ask('GET /subjects')).toEqual(['diverged'])

@@ -33,15 +33,18 @@ test.each<[string, object, boolean]>([
   expect(await problemOf('t-value')).toEqual(prevents ? named : undefined)
 })
 
-test.each(['defaultRuleSet', 'overrideRuleSet'])("a config's %s also applies to older schemas", async (key) => {
-  for (const path of ['/config', '/config/t-value', '/config/other-value']) {
-    const { register, ask, problemOf } = setUp()
-    await register('other-value', avro('A'))
-    expect(await problemOf('other-value', 't-value')).toBeUndefined()
-    await ask(`PUT ${path}`, { [key]: domain() })
-    expect(await problemOf('other-value', 't-value')).toEqual(named)
+test.each(['defaultRuleSet', 'overrideRuleSet'])(
+  'the %s config also applies to schemas that were registered before it was set',
+  async (key) => {
+    for (const path of ['/config', '/config/t-value', '/config/other-value']) {
+      const { register, ask, problemOf } = setUp()
+      await register('other-value', avro('A'))
+      expect(await problemOf('other-value', 't-value')).toBeUndefined()
+      await ask(`PUT ${path}`, { [key]: domain() })
+      expect(await problemOf('other-value', 't-value')).toEqual(named)
+    }
   }
-})
+)
 
 test('a rule prevents writes even if it belongs to a schema that is referenced only indirectly', async () => {
   const { register, problemOf } = setUp()

@@ -69,7 +69,7 @@ test('record validation accepts a schema id from the time the schema is register
   expect(await refused(record)).toEqual([0])
 })
 
-test('a schema header takes precedence over the prefix', async () => {
+test('a schema id in a record header takes precedence over the one in the payload prefix', async () => {
   const { register, refused } = setUp()
   await register('t-value', avro('A'))
   const naming = (name: string) => [

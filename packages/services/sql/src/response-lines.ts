@@ -6,7 +6,10 @@ export interface QueryProgress {
   readonly bytesRead: number
   /** An upper bound, from the offsets at the start of the query. */
   readonly recordsTotal: number
-  /** Only with `follow=true`: the records that were late, unreadable or made an expression fail, and the last reason. */
+  /**
+   * Only with `follow=true`: the number of records that were late, were unreadable or made an expression fail, and the
+   * reason for the last rejection.
+   */
   readonly rejectedRecords?: number
   readonly lastRejection?: string
 }
@@ -19,7 +22,7 @@ export interface QuerySummary {
   readonly badRecords: number
   /** Sentences for the user, such as where the first bad record is. */
   readonly warnings: readonly string[]
-  /** What a statement without rows has done, such as "Created the stream big_bids." */
+  /** The outcome of a statement that returns no rows, such as "Created the stream big_bids." */
   readonly message?: string
   readonly elapsedMs: number
 }

@@ -13,7 +13,7 @@ export interface FileSlice {
 }
 
 const slices = new WeakMap<Uint8Array, FileSlice>()
-/** These bytes are never read or written, so they occupy no physical memory. */
+/** The buffer behind all placeholders. It is never read or written, so it occupies no physical memory. */
 let unused: Buffer | undefined
 
 /**

@@ -23,8 +23,9 @@ export function sitesOfBrokers({ brokers }: Racks, ids: readonly number[]): stri
 
 /**
  * Returns undefined if the ISR may be in a single site. The setting is capped at the number of sites that have a
- * replica, just as `min.insync.replicas` is capped at the replication factor. During a reassignment, the smaller of the
- * numbers before and after applies. Call this function again when the replicas or their racks change.
+ * replica, just as `min.insync.replicas` is capped at the replication factor. During a reassignment, the cap is the
+ * site count of the original or the target replicas, whichever is smaller. Call this function again when the replicas
+ * or their racks change.
  */
 export function siteRuleOf(
   image: Racks,

@@ -124,8 +124,8 @@ function ownSetting(key: ConfigKey, overrides: ReadonlyMap<string, string>, sour
 
 /**
  * Returns the sources that set a broker key under any of its synonyms. The list starts with the first source that uses
- * the key's own name. For example, `log.retention.hours` can be listed after `log.retention.ms`, but it is never listed
- * unless `log.retention.ms` is also set. This matches Kafka.
+ * the key's own name. For example, the synonyms of `log.retention.ms` include `log.retention.hours` only if
+ * `log.retention.ms` is also set. This matches Kafka.
  */
 function brokerSynonyms(name: string, sources: BrokerConfigSources): ConfigSynonym[] {
   const names = inheritedNames(name).flatMap((inherited) => synonymsOf(inherited))
@@ -147,5 +147,5 @@ function defaultSynonym(name: string, key: ConfigKey): ConfigSynonym[] {
   return value === undefined ? [] : [{ name, value, source: ConfigSource.default }]
 }
 
-/** Values that were set by older versions or in config files are stored without normalization. */
+/** Normalizes a value for display, because config files and older versions store values without normalization. */
 const shown = (key: ConfigKey, text: string): string => normalizeConfigText(key, text) ?? text

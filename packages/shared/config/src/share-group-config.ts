@@ -29,16 +29,18 @@ export function resolveShareGroupConfig(
 }
 
 /**
- * Whether the locks on all of a group's records survive a leader change. Losing a lock would repeat a job that may run
- * only once, or a job that runs for longer than Kafka's default limit for locks.
+ * Whether the locks on all of a group's records survive a leader change. This is the case if the delivery count limit
+ * is 1, or if the lock duration exceeds Kafka's default maximum. Losing a lock would then repeat a job that must run at
+ * most once, or a long-running job.
  */
 export const keepsEveryLock = (
   config: Pick<ShareGroupConfig, 'share.delivery.count.limit' | 'share.record.lock.duration.ms'>
 ): boolean => config['share.delivery.count.limit'] === 1 || config['share.record.lock.duration.ms'] > 60_000
 
 /**
- * Returns the name of a group config that a broker with Kafka's limits would clamp. Earlier versions of Gregor have
- * those limits. They accept a broker config only within Kafka's range, and use Kafka's default if it is not set.
+ * Returns the name of a group config that a broker with Kafka's limits would clamp. Earlier versions of Gregor enforce
+ * those limits: they accept a broker-level limit only within Kafka's range, and use Kafka's default if the limit is not
+ * set.
  */
 export function configBeyondKafkaLimits(
   overrides: ReadonlyMap<string, string>,

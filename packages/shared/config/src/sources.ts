@@ -36,8 +36,9 @@ export function brokerConfigSources(
 }
 
 /**
- * Elections lose records if a leader and the controller disagree on `min.insync.racks`. The active controller therefore
- * stores the value from its own file in this metadata resource, and every node uses that value in place of its own.
+ * A leader election can lose records if a leader and the controller disagree on `min.insync.racks`. The active
+ * controller therefore stores the value from its own file in this metadata resource, and every node uses that value in
+ * place of its own.
  */
 export const sharedDefault = { type: 1_040, name: '', key: 'min.insync.racks' } as const
 

@@ -43,7 +43,7 @@ function sources(
 
 describe('the key tables', () => {
   test.each([...allBrokerKeys, ...allTopicKeys, ...allGroupKeys])(
-    '%s is named correctly and is documented with its effect, if it has one',
+    '%s has the correct name and valid documentation',
     (name, key) => {
       expect(key.name).toBe(name)
       expect(key.doc).toMatch(/^[A-Z].*[.]$/s)
@@ -158,7 +158,7 @@ describe('a per-listener key', () => {
     expect(reported('listener.name.external.num.partitions', '3')).toEqual([[], ['num.partitions']])
   })
 
-  test('its description includes the names that it falls back to, as in Kafka', () => {
+  test('is described together with the names that it falls back to, as in Kafka', () => {
     const from = sources(file, { '1': { 'listener.name.external.ssl.client.auth': 'requested' } })
     expect(listenerKeysIn(from)).toEqual(Object.keys(file).filter((name) => name.startsWith('listener')))
     const { value, source, synonyms } = resolveBrokerEntry('listener.name.external.ssl.client.auth', from)!
@@ -250,16 +250,19 @@ describe('a broker config', () => {
     [100, 100, true],
     [200, 200, true],
     [201, 200, false]
-  ])('is rejected outside its limits, and clamped if it is already stored: %i', (value, effective, ok) => {
-    const name = 'group.streams.assignment.interval.ms'
-    const file = config({
-      'group.streams.min.assignment.interval.ms': '100',
-      'group.streams.max.assignment.interval.ms': '200'
-    })
-    expect(checkDynamicBrokerConfigs(new Map([[name, `${value}`]]), file.values).ok).toBe(ok)
-    const image = imageOf(ConfigResourceType.broker, { '': { [name]: `${value}` } })
-    expect(brokerValues(image, BrokerId(1), file)[name]).toBe(effective)
-  })
+  ])(
+    'is rejected if it is outside its limits, but a value that is already stored is clamped: %i',
+    (value, effective, ok) => {
+      const name = 'group.streams.assignment.interval.ms'
+      const file = config({
+        'group.streams.min.assignment.interval.ms': '100',
+        'group.streams.max.assignment.interval.ms': '200'
+      })
+      expect(checkDynamicBrokerConfigs(new Map([[name, `${value}`]]), file.values).ok).toBe(ok)
+      const image = imageOf(ConfigResourceType.broker, { '': { [name]: `${value}` } })
+      expect(brokerValues(image, BrokerId(1), file)[name]).toBe(effective)
+    }
+  )
 
   test('is dynamic whenever Apache Kafka treats it as dynamic', () => {
     // In Gregor, changing these keys requires a restart, because a broker opens its listeners only once.

@@ -16,7 +16,7 @@ test.each([
   ['delivery.count.limit', 4, 6],
   ['partition.max.record.locks', 1000, 3000]
 ] as const)(
-  'group.share.min.record.lock.duration.ms, group.share.max.record.lock.duration.ms, group.share.min.delivery.count.limit, group.share.max.delivery.count.limit, group.share.min.partition.max.record.locks, group.share.max.partition.max.record.locks: the bounds apply to %s even if it was set before them',
+  'group.share.min.record.lock.duration.ms, group.share.max.record.lock.duration.ms, group.share.min.delivery.count.limit, group.share.max.delivery.count.limit, group.share.min.partition.max.record.locks, group.share.max.partition.max.record.locks: the bounds apply to %s even if it was set before the bounds were configured',
   (name, least, most) => {
     const key = `share.${name}` as const
     const broker = { ...defaultBrokerConfig, [`group.share.min.${name}`]: least, [`group.share.max.${name}`]: most }
@@ -74,7 +74,7 @@ test.each([
   ['share.record.lock.duration.ms', 60_000, {}, false],
   ['share.record.lock.duration.ms', 43_200_000, {}, true],
   ['share.record.lock.duration.ms', 600_000, { 'group.share.max.record.lock.duration.ms': 600_000 }, false]
-] as const)("accepts %s=%d with the broker configs %j; beyond Kafka's limits: %s", (key, value, set, isBeyond) => {
+] as const)("accepts %s=%d with the broker configs %j (exceeds Kafka's limits: %s)", (key, value, set, isBeyond) => {
   const broker = { ...defaultBrokerConfig, ...set }
   const overrides = new Map([[key, String(value)]])
   expect([problemOf(key, value, broker), resolveShareGroupConfig(overrides, broker)[key]]).toEqual([undefined, value])

@@ -28,7 +28,10 @@ const X = 0x4000_0000
 /** Each byte value multiplied by x^8, modulo the polynomial. */
 const REMAINDERS = Int32Array.from({ length: 256 }, (_, byte) => multiply(ONE >>> 8, byte))
 
-/** x^(2^n) modulo the polynomial, for each n. The powers of x repeat after 2^31 - 1, so 31 of them are enough. */
+/**
+ * x^(2^n) modulo the polynomial, for each n. The powers of x repeat with a period of 2^31 - 1, so 31 entries are
+ * enough.
+ */
 const POWERS = [X]
 while (POWERS.length < 31) POWERS.push(multiply(POWERS.at(-1)!, POWERS.at(-1)!))
 
@@ -42,7 +45,7 @@ export const COMBINED_BYTES_MIN = 4096
  */
 export function combineCrc32c(first: number, second: number, secondBytes: number): number {
   let shift = ONE
-  // A byte has 2^3 bits.
+  // Start at power 3, because the length is in bytes and a byte has 2^3 bits.
   for (let rest = secondBytes, power = 3; rest > 0; rest = Math.floor(rest / 2), power++) {
     if (rest % 2 === 1) shift = multiply(POWERS[power % 31]!, shift)
   }

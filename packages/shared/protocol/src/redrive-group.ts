@@ -3,8 +3,8 @@
  * which of the queue's dead letters have been resent. A consumer group would not work here, because its offsets expire.
  * The same dead letters would then be resent a second time.
  *
- * During a redrive, the group also has checkpoints in the queue's topics. A removed checkpoint leaves a partition
- * without a start offset, which must not count as lag.
+ * During a redrive, the group also has checkpoints in the queue's topics. After a checkpoint is removed, its partition
+ * has no start offset. Such a partition must not count toward the lag.
  */
 export const redriveGroupOf = (group: string): string => `${group}.redrive`
 export const isRedriveGroup = (group: string): boolean => group.endsWith(redriveGroupOf(''))

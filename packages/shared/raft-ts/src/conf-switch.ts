@@ -18,7 +18,11 @@ export function confAfter(conf: ConfState, { index, data }: Pick<Entry, 'index' 
 function applied(conf: ConfState, { index, change }: Core['confChanges'][number]): ConfState {
   const changed = changedConf(conf, change)
   const details = { index, change, conf, changed }
-  invariant(typeof changed !== 'string', 'a committed membership change does not fit the configuration', details)
+  invariant(
+    typeof changed !== 'string',
+    'a committed membership change cannot be applied to the current configuration',
+    details
+  )
   return changed
 }
 
@@ -41,7 +45,7 @@ export function applyConfChanges(core: Core): void {
   ) {
     core.confChanges.shift()
     core.appliedConf = applied(core.appliedConf, next)
-    // The membership of a pending snapshot takes effect before the snapshot is written.
+    // While a snapshot is being restored, its membership is already active and must not be replaced.
     if (!core.log.isRestoring()) switchConf(core, core.appliedConf)
   }
   maybeLeaveJoint(core)
@@ -82,8 +86,8 @@ function stepDownAfterRemoval(core: Core, leader: LeaderState): void {
     if ((leader.progress.get(id)?.match ?? -1) > (leader.progress.get(best)?.match ?? -1)) best = id
   }
   if (best !== noNode) {
-    // That voter must apply the change before it starts an election, but it may not know yet that the change is
-    // committed.
+    // The chosen voter must apply the change before it starts an election, so first send it the commit index, which it
+    // may not know yet.
     broadcastAppend(core, leader)
     askToCampaign(core, best)
   }

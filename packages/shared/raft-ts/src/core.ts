@@ -35,9 +35,9 @@ export interface LeaderState {
   transferee: NodeId
   /** Ticks since the transfer started. */
   transferElapsed: number
-  /** The learners that each voter is asked to serve. */
+  /** For each voter, the learners to which it is asked to relay entries. */
   relays: ReadonlyMap<NodeId, ReadonlySet<NodeId>>
-  /** The commit index at each of the latest ticks, oldest first. */
+  /** The commit index at each of the last few ticks, oldest first. */
   readonly recentCommits: number[]
 }
 
@@ -63,7 +63,10 @@ export interface Core {
   durableVote: { readonly term: number; readonly vote: NodeId }
   leaderId: NodeId
   state: RoleState
-  /** The active membership. It is the one at the applied index, or the one in a snapshot that is being installed. */
+  /**
+   * The active membership: either the membership as of the applied index, or that of a snapshot that is being
+   * installed.
+   */
   conf: ConfState
   /** The membership as of the applied index. */
   appliedConf: ConfState

@@ -50,7 +50,8 @@ function otherVoters(core: Core): readonly NodeId[] {
  * Grants the vote to the first candidate in a term (Raft §5.2), provided that the candidate's log is at least as up to
  * date as this member's (§5.4.1). A learner also votes when asked, because it may have become a voter without knowing
  * it. A member that lost its disk refuses to vote, because it may already have voted in this term and may have had a
- * longer log. The message has this member's term, except that a preVote may have a higher one.
+ * longer log. At this point, the message's term equals this member's term, except that a preVote may have a higher
+ * term.
  */
 export function handleVoteRequest(core: Core, message: PreVoteMessage | VoteMessage): void {
   const { from, term, lastIndex, lastTerm } = message

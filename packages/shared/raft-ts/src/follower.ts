@@ -32,8 +32,8 @@ function refuse(core: Core, to: NodeId, { index, term }: { readonly index: numbe
 /**
  * The leader believes that the follower's log matches its own up to `commit`. If the follower's log is shorter, the
  * follower has lost entries and reports this to the leader. The follower may also have restarted from an older disk
- * with entries that were never committed. For that reason, it accepts the commit index only if its log ends with an
- * entry from this leader.
+ * with entries that were never committed. For that reason, the follower accepts the commit index only if its log ends
+ * with an entry from this leader.
  */
 export function handleHeartbeat(core: Core, message: HeartbeatMessage): void {
   const { from, commit, context } = message

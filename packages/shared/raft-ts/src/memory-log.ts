@@ -123,8 +123,8 @@ function firstSnapshot(confState: ConfState): Snapshot {
 
 function startBefore(entries: readonly Entry[], snapshot: Snapshot): { readonly index: number; readonly term: number } {
   const first = entries[0]
-  // The term of the entry before `first` is known only if the snapshot ends at that entry. Otherwise, `first` itself
-  // has to serve as the predecessor of the retained entries.
+  // The term of the entry before `first` is known only if the snapshot ends at that entry. Otherwise, `first` itself is
+  // used as the predecessor, and the retained entries start after it.
   if (first === undefined || first.index > snapshot.index) return { index: snapshot.index, term: snapshot.term }
   return { index: first.index, term: first.term }
 }

@@ -47,7 +47,7 @@ export interface VoteResponseMessage extends Envelope, CommitHint {
   readonly granted: boolean
 }
 
-/** The part of a message that a voter sets if it relays the message to a learner (`RaftNode.setRelaying`). */
+/** The fields that a voter sets when it relays a message to a learner (`RaftNode.setRelaying`). */
 interface Relayed {
   /** The leader on whose behalf the message is sent. If this is absent, the sender is the leader. */
   readonly leader?: NodeId
@@ -87,7 +87,7 @@ export interface HeartbeatMessage extends Envelope, Relayed {
 export interface HeartbeatResponseMessage extends Envelope {
   readonly type: 'heartbeatResponse'
   readonly context: number
-  /** The learners that have responded to this relay since the previous heartbeat, and how much of the log they have. */
+  /** The learners that have responded to this relay since the previous heartbeat, with their match indexes. */
   readonly relayed?: readonly { readonly id: NodeId; readonly match: number }[]
 }
 

@@ -26,7 +26,10 @@ export class Progress {
   /** True if the member has responded since the last quorum check. New members start out as active. */
   active = true
   ticksSinceHeard = 0
-  /** The voter that currently serves this learner, or noNode. The leader sends nothing while there is one. */
+  /**
+   * The voter that currently relays to this learner, or noNode. While a relay is set, the leader sends the learner
+   * nothing.
+   */
   relay: NodeId = noNode
   /** The latest read round that the member has acknowledged. */
   readRound = 0
@@ -117,9 +120,9 @@ export class Progress {
   }
 
   /**
-   * Handles an append that the member rejected. `refused` is the index of the entry that preceded the append. The
-   * member's log may match the leader's log up to index `hint`. Returns false if the rejection is a stale response to
-   * an older append.
+   * Handles an append that the member rejected. `refused` is the index of the entry just before the appended entries
+   * (prevIndex). The member's log may match the leader's log up to index `hint`. Returns false if the rejection is a
+   * stale response to an older append.
    */
   rejected(refused: number, hint: number): boolean {
     if (refused === this.match && refused > 0 && this.state !== 'snapshot')

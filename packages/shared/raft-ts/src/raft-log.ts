@@ -106,8 +106,8 @@ export class RaftLog {
   }
 
   /**
-   * Returns the last position at or before `index` whose term is at most `term`. Another log that has `term` at `index`
-   * cannot match this log beyond that position. For index 0, the result is (0, 0).
+   * Returns the last position at or before `index` whose term is at most `term`. Another log whose entry at `index` has
+   * that term cannot match this log beyond that position. For index 0, the result is (0, 0).
    */
   lastOfTerm({ index, term }: Position): Position {
     for (let at = Math.min(index, this.lastIndex()); at > 0; at -= 1) {

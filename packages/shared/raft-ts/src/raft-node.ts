@@ -72,7 +72,7 @@ export class RaftNode {
     return this.result(startRead(this.core, { context }))
   }
 
-  /** Transfers leadership to `to` once that member has the entire log. Aborts the transfer after electionTicks. */
+  /** Transfers leadership to `to` once that member has fully caught up. Aborts the transfer after electionTicks. */
   transferLeadership(to: NodeId): RequestResult {
     if (this.core.state.role !== 'leader') return this.result(this.core.leaderId === noNode ? 'noLeader' : 'notLeader')
     return this.result(startTransfer(this.core, this.core.state, to))
@@ -106,14 +106,17 @@ export class RaftNode {
    * Sets whether this member, while it is the leader, asks the other voters to relay heartbeats and committed entries
    * to their share of the learners. Enable this only if all members support it, and if the transport carries the
    * `leader`, `relayTo` and `relayed` fields of messages. Disabled by default. If `siteOf` is given, a learner is
-   * served from its own site if that site has a voter.
+   * assigned to a voter at its own site, if there is one.
    */
   setRelaying(relaying: boolean, siteOf: (id: NodeId) => string | undefined = () => undefined): void {
     this.core.relaying = relaying
     this.core.siteOf = siteOf
   }
 
-  /** If a voter relays to the learner `id`, the leader sends that learner a message itself, which gets a response. */
+  /**
+   * If a voter is relaying to the learner `id`, makes the leader contact that learner directly, so that the learner
+   * responds to the leader.
+   */
   contactDirectly(id: NodeId): void {
     const progress = this.core.state.role === 'leader' ? this.core.state.progress.get(id) : undefined
     if (progress !== undefined) serveDirectly(this.core, id, progress)
@@ -167,10 +170,12 @@ export class RaftNode {
     return takeReady(this.core, this.reported)
   }
 
-  /** Reports that a Ready and all earlier Readies are durable. Any snapshots in them must already be installed. */
+  /**
+   * Reports that a Ready and all earlier Readies are durable. Any snapshots in those Readies must already be installed.
+   */
   persisted({ ready }: Persisted): void {
     const taken = this.reported.number
-    invariant(ready <= taken, 'a Ready was persisted before it was taken', { ready, taken })
+    invariant(ready <= taken, 'a Ready was reported as persisted before it was handed out', { ready, taken })
     const { core } = this
     const { installed, hardState } = core.log.unstable.writesEnded(ready)
     if (hardState !== undefined) core.durableVote = hardState

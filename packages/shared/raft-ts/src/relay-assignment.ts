@@ -5,10 +5,13 @@ import { sendAppend } from './replication.ts'
 import { type NodeId, noNode } from './types.ts'
 
 // The leader's side of relaying. The leader divides the learners among the voters. It stops sending to a learner only
-// while that learner's relay keeps reporting that the learner is responsive and up to date. Whatever goes wrong with a
-// relay, the reports stop, and the leader serves the learner again.
+// while that learner's relay keeps reporting that the learner is responsive and up to date. If a relay fails in any
+// way, its reports stop and the leader resumes replicating to the learner directly.
 
-/** How long a relay or learner may be silent or behind. One lost heartbeat is tolerated. */
+/**
+ * How long a relay or learner may be unresponsive or lagging before the leader takes over. One lost heartbeat is
+ * tolerated.
+ */
 const leaseTicks = (core: Core): number => 2 * core.config.heartbeatTicks + 1
 
 export function tickRelays(core: Core, leader: LeaderState): void {
@@ -16,7 +19,10 @@ export function tickRelays(core: Core, leader: LeaderState): void {
   assignRelays(core, leader)
 }
 
-/** Assigns the healthy learners to their voters, and takes back the learners whose assignment has ended. */
+/**
+ * Assigns each healthy learner to a relay. The leader resumes direct replication to learners whose assignment has
+ * ended.
+ */
 export function assignRelays(core: Core, leader: LeaderState): void {
   if (!core.relaying && leader.relays.size === 0) return
   const relays = new Map<NodeId, Set<NodeId>>()
@@ -30,7 +36,10 @@ export function assignRelays(core: Core, leader: LeaderState): void {
   }
 }
 
-/** The voters of a site take turns serving the learners of that site. All voters share the remaining learners. */
+/**
+ * Distributes each site's learners round-robin across that site's voters. The remaining learners are spread across all
+ * voters.
+ */
 function* votersOfLearners({ conf: { voters, learners }, siteOf }: Core): Generator<[NodeId, NodeId]> {
   const sites = voters.map((voter) => siteOf(voter))
   const turns = new Map<string | undefined, number>()
@@ -50,7 +59,10 @@ function isHealthy(core: Core, leader: LeaderState, id: NodeId): boolean {
   return progress.match >= (leader.recentCommits[0] ?? 0)
 }
 
-/** Takes a learner back from its relay, and immediately sends the learner whatever it may be missing. */
+/**
+ * Switches a learner from its relay back to direct replication, and immediately sends the learner whatever it may be
+ * missing.
+ */
 export function serveDirectly(core: Core, id: NodeId, progress: Progress): void {
   if (progress.relay === noNode) return
   progress.relay = noNode
@@ -58,7 +70,10 @@ export function serveDirectly(core: Core, id: NodeId, progress: Progress): void 
   sendAppend(core, id, progress)
 }
 
-/** A report never covers uncommitted entries, so it cannot count toward a commit if the learner becomes a voter. */
+/**
+ * The reported match index is capped at the commit index, so a relay's report cannot help commit an entry if the
+ * learner later becomes a voter.
+ */
 export function handleRelayReport(core: Core, leader: LeaderState, { from, relayed }: HeartbeatResponseMessage): void {
   for (const { id, match } of relayed ?? []) {
     const progress = leader.progress.get(id)

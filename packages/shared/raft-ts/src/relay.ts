@@ -20,8 +20,8 @@ function learnersOf(core: Core): ReadonlyMap<NodeId, Progress> {
 }
 
 /**
- * Passes the leader's heartbeat on to the learners that it names, and returns the report for the leader. A relay has no
- * heartbeat timer of its own, so its learners notice a dead leader as early as the relay does.
+ * Forwards the leader's heartbeat to the learners listed in the heartbeat, and returns the report for the leader. A
+ * relay has no heartbeat timer of its own, so its learners notice a dead leader as early as the relay does.
  */
 export function relayHeartbeat(
   core: Core,

@@ -55,8 +55,8 @@ function enterNewerTerm(core: Core, message: RaftMessage): boolean {
 
 /**
  * Responds to a sender that has an older term. If such messages were ignored, a deposed leader would never learn of the
- * new term. Also, a member whose term has run ahead would never get a leader. Responding with the newer term solves
- * both problems.
+ * new term. Also, a member whose term is higher than the leader's could never rejoin the group. Responding with the
+ * newer term solves both problems.
  */
 function respondToOlderTerm(core: Core, message: RaftMessage): void {
   const to = message.from
@@ -92,8 +92,7 @@ function stepFollower(core: Core, message: RaftMessage): void {
     case 'appendResponse':
     case 'heartbeatResponse':
       return handleLearnerResponse(core, message)
-    // A read is meant for a leader, but this member is no longer the leader. Election messages have already been
-    // handled.
+    // Ignore read requests, because this member is no longer the leader. Election messages have already been handled.
     case 'readIndex':
     case 'preVote':
     case 'vote':

@@ -17,7 +17,7 @@ export function startTransfer(core: Core, leader: LeaderState, to: NodeId): Drop
   return undefined
 }
 
-/** Asks the target to campaign once it has the entire log. */
+/** Asks the transfer target to campaign once the target has fully caught up. */
 export function continueTransfer(core: Core, leader: LeaderState, from: NodeId): void {
   if (leader.transferee !== from) return
   if (leader.progress.get(from)?.match === core.log.lastIndex()) askToCampaign(core, from)

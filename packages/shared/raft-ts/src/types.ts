@@ -145,7 +145,7 @@ export interface Proposed {
 
 export type ProposeResult = Proposed | Dropped
 
-/** The result of a request. The outcome of an accepted request is reported later. */
+/** Whether a request was accepted or dropped. The outcome of an accepted request is reported later. */
 export type RequestResult = { readonly ok: true } | Dropped
 
 /** The mode in which a leader replicates to a member. See `progress.ts`. */

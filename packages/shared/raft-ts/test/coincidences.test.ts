@@ -115,7 +115,7 @@ describe('an incoming snapshot', () => {
     expect(member.node.status()).toMatchObject({ durableIndex: 9, appliedIndex: 9 })
   })
 
-  test('is ignored if a later snapshot arrives before it is written', () => {
+  test('is superseded by a later snapshot that arrives before the first one is written', () => {
     const member = new LoneMember()
     member.node.step({ type: 'snapshot', from: 2, to: 1, term: 3, snapshot })
     member.take()

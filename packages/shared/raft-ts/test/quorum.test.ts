@@ -23,7 +23,7 @@ describe('a quorum', () => {
     )
   })
 
-  test('a vote is won if it gets a majority in each half of the quorum, and is lost as soon as a majority becomes impossible in either half', () => {
+  test('a candidate wins with a majority in each voter set, and loses as soon as a majority becomes impossible in either set', () => {
     const votes = fc.array(fc.option(fc.boolean()), { minLength: 9, maxLength: 9 })
     fc.assert(
       fc.property(conf, votes, (members, answers) => {

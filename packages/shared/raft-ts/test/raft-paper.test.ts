@@ -160,7 +160,7 @@ describe('§5.3 log replication', () => {
     { voters: [1, 2, 3, 4, 5], from: [2], commits: false },
     { voters: [1, 2, 3, 4, 5], from: [2, 4], commits: true }
   ])(
-    'with voters $voters, an entry that is stored on the leader and on $from is committed: $commits',
+    'with voters $voters, an entry is stored on the leader and on $from (committed: $commits)',
     ({ voters, from, commits }) => {
       const member = new LoneMember({ voters })
       member.lead(voters.filter((id) => id !== 1))
@@ -259,7 +259,7 @@ describe('§5.4 safety', () => {
     { terms: [2, 2], lastIndex: 2, lastTerm: 2, granted: false },
     { terms: [3], lastIndex: 9, lastTerm: 2, granted: false }
   ])(
-    '§5.4.1 whether a member with log $terms votes for a candidate whose log ends at $lastIndex/$lastTerm: $granted',
+    '§5.4.1 a member with log $terms receives a vote request from a candidate whose log ends at $lastIndex/$lastTerm (granted: $granted)',
     (row) => {
       const member = new LoneMember({ term: 3, terms: row.terms })
       const { lastIndex, lastTerm } = row

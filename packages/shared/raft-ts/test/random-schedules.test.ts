@@ -6,9 +6,9 @@ import { SimCluster, type SimClusterOptions } from './support/sim-cluster.ts'
 import type { SimNode } from './support/sim-node.ts'
 
 /**
- * One event in a schedule. A number selects a member or a message, modulo the number of candidates. `leader` restricts
- * the choice to the current leaders, if there are any. `side` is a bit set of the members on one side of a network
- * partition.
+ * One event in a schedule. Members and messages are selected by an index, modulo the number available. `leader`
+ * restricts the choice to the current leaders, if there are any. `side` is a bit set of the members on one side of a
+ * network partition.
  */
 type Event =
   | {

@@ -29,7 +29,7 @@ describe('bugs found in other implementations', () => {
     expect(member.take().committedEntries).toEqual(entriesOf([2]))
   })
 
-  test('B4 if an entry is written twice, its append response waits for the second write', () => {
+  test('B4 if an entry is written twice, the append response is not sent until the second write completes', () => {
     const member = new LoneMember()
     member.node.step(appendFrom2({ from: 2, term: 2, entries: entriesOf([2]) }))
     member.take()
@@ -102,7 +102,7 @@ describe('bugs found in other implementations', () => {
   })
 
   test.each([true, false])(
-    'B6 a leader resets the progress of a member that rejects entries it had acknowledged (paused: %s)',
+    'B6 a leader resets the progress of a member that rejects previously acknowledged entries (paused: %s)',
     (paused) => {
       const leader = new LoneMember({ terms: [1, 1, 1], commit: 4, config: { inflightMessagesMax: 1 } })
       leader.lead()

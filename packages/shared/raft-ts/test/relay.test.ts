@@ -17,7 +17,7 @@ describe('a follower that is asked to relay', () => {
     return member
   }
 
-  test('sends an entry only once it is committed, and names the leader', () => {
+  test('sends an entry only once it is committed, and includes the id of the leader', () => {
     const member = relay()
     expect(to(4, member.sync())).toEqual([])
     member.node.step(appendFrom2({ prevIndex: 3, prevTerm: 2, entries: entriesOf([2], 3), commit: 3 }))
@@ -87,7 +87,7 @@ describe('a leader that relays', () => {
         member.accept(2, 4)
       }
     ]
-  ])('serves a learner itself once %s', (_, cause) => {
+  ])('resumes direct replication to a learner once %s', (_, cause) => {
     const member = leader()
     cause(member)
     expect(to(5, member.sync())[0]).toMatchObject({ type: 'append', prevIndex: 2 })
@@ -108,7 +108,7 @@ describe('a leader that relays', () => {
     ])
   })
 
-  test('does not take a report as an acknowledgement of an uncommitted entry', () => {
+  test('does not treat a report from a relay as an acknowledgement of an uncommitted entry', () => {
     const member = leader()
     report(member, 3)
     expect(member.node.status().members.find(({ id }) => id === 5)?.matchIndex).toBe(2)

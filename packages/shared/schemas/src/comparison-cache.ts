@@ -19,8 +19,8 @@ export class ComparisonCache {
     this.#findings.set(key, [])
     const findings = [...new Set(compare())].slice(0, FINDINGS_MAX)
     if (findings.length > 0) {
-      // Other pairs may have been found compatible in the meantime. Those results may depend on the assumption that
-      // this pair is compatible.
+      // This pair is incompatible, so discard the "compatible" results that were cached while it was being compared.
+      // They may rely on the assumption that this pair is compatible.
       for (const assumed of this.#assumed.splice(start)) this.#findings.delete(assumed)
       this.#findings.set(key, findings)
     }

@@ -50,5 +50,5 @@ function isRounded(typed: DecimalNumber, value: number): boolean {
 export function whyNotExact(kind: FloatKind, text: string): string {
   const stored = nearest(kind, text)
   if (!Number.isFinite(stored)) return `is too large for a ${kind}. Send a smaller number, or use a wider type`
-  return `would be rounded to ${printFloat(kind, stored)} as a ${kind}. Send that number, or use a wider type`
+  return `would be rounded to ${printFloat(kind, stored)} as a ${kind}. Send the rounded number, or use a wider type`
 }

@@ -10,7 +10,7 @@ import { allMessages, type Field, jsonNameOf, optionText } from './protobuf/mode
 import { attempt } from './refusal.ts'
 import type { Outcome, SchemaSource } from './types.ts'
 
-/** Avro's logical types that are stored as a number of days or fractions of a second. */
+/** Avro's logical types that are stored as a count of days or of sub-second units. */
 const timeKinds = [
   'date',
   'time-millis',

@@ -17,7 +17,7 @@ import { partsOf } from './value-outline.ts'
 type NumberKind = 'int32' | 'int64' | 'uint64' | 'int128' | 'float' | 'double'
 type ScalarKind = NumberKind | 'boolean' | 'string' | 'bytes' | 'date' | 'time' | 'timestamp' | 'any'
 
-/** The type of the JSON that a codec prints with the option `typed`. Recursive types and unions are `any`. */
+/** The type of the JSON that a codec prints when the `typed` option is set. Recursive types and unions are `any`. */
 export type ValueType =
   | { readonly kind: ScalarKind }
   | { readonly kind: 'decimal'; readonly precision: number; readonly scale: number }
@@ -29,7 +29,7 @@ interface ValueField {
   readonly name: string
   readonly type: ValueType
   readonly aliases?: readonly string[]
-  /** The JSON that replaces the field in data that was written before the field existed. */
+  /** The default value, as JSON. It applies to data that was written before the field existed. */
   readonly default?: string | undefined
 }
 

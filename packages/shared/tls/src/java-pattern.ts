@@ -83,7 +83,8 @@ class Translator {
     if (quantifier === undefined) return atom
     if (this.#rest.startsWith('+')) throw new Error(`the possessive quantifier ${quantifier}+ is not supported`)
     // Java and RE2 would capture different text in the groups.
-    if (atom.canBeEmpty && sign !== '?') throw new Error(`${quantifier} repeats something that can be empty`)
+    if (atom.canBeEmpty && sign !== '?')
+      throw new Error(`${quantifier} repeats an expression that can match the empty string`)
     const isOptional = sign === undefined ? Number(min) === 0 : sign !== '+'
     return { source: `(?:${atom.source})${quantifier}`, canBeEmpty: atom.canBeEmpty || isOptional }
   }

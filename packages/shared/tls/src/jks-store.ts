@@ -19,7 +19,7 @@ export function readJksStore(bytes: Buffer, passwords: StorePasswords): StoreCon
   })
   return {
     identities: () => entries.filter((entry) => 'chain' in entry).map(open),
-    // As in Java, a key entry's own certificate is trusted, but its issuers are not.
+    // As in Java, the leaf certificate of a key entry is trusted, but its issuers are not.
     trusted: entries.flatMap((entry) => {
       const certificate = 'chain' in entry ? entry.chain[0] : entry.cert
       return certificate === undefined ? [] : [new X509Certificate(certificate.value)]

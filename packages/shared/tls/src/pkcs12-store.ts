@@ -42,10 +42,10 @@ export function readPkcs12Store(bytes: Buffer, passwords: StorePasswords): Store
   const having = (attribute: string): X509Certificate[] =>
     entries.filter(({ attributes }) => attributes.has(attribute)).map(({ certificate }) => certificate)
   const marked = having(Oid.trusted)
-  // Only Java marks certificates as trusted. If a store contains no key and none of its certificates are marked, all of
-  // its certificates are trusted.
+  // Only Java tools set the "trusted" attribute on certificates. If a store contains no key and none of its
+  // certificates are marked, all of its certificates are trusted.
   if (keyBags.length === 0) return { identities, trusted: marked.length > 0 ? marked : certificates }
-  // As in Java, a key entry's own certificate is trusted, but its issuers are not.
+  // As in Java, the leaf certificate of a key entry is trusted, but its issuers are not.
   const linked = having(Oid.localKeyId)
   return {
     identities,

@@ -131,7 +131,7 @@ describe('listener certificates', () => {
     expect(world.reads).toBe(2)
   })
 
-  test('an expired certificate is rejected as a replacement, but a certificate that expires while in use is kept, and the metric shows that it has expired', async () => {
+  test('an expired replacement certificate is rejected, but a certificate that expires while in use is kept and shown as expired in the metric', async () => {
     const world = new World()
     world.write('/own.pem', read(authority.issue('/CN=long', { days: 300 })))
     const tls = await world.open({ 'ssl.keystore.location': '/own.pem' })

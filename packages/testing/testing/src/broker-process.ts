@@ -169,7 +169,8 @@ export class BrokerProcess {
         inThread: async (work) => work(),
         onRaftWritten: () => {},
         createClientListener: (options) => {
-          // The listener uses the host's scheduler, because it must also close after the process has been killed.
+          // The listener uses the host's scheduler, because it must still be able to close after the process has been
+          // killed.
           const listener = createKafkaListener({ ...options, scheduler: host, background: true })
           this.#listeners.push(listener)
           return {

@@ -35,7 +35,7 @@ export class TestCluster implements AsyncDisposable {
   readonly #time: WorldTime
   readonly #close: () => Promise<void>
   readonly #declared: ReadonlyMap<string, TopicOptions>
-  /** The declared topics that `clear()` has recreated. */
+  /** The topics from the `createCluster` options that `clear()` has recreated. */
   readonly #recreated = new Set<string>()
   #stopped: Promise<void> | undefined
 
@@ -87,8 +87,8 @@ export class TestCluster implements AsyncDisposable {
   }
 
   /**
-   * Creates a topic and resolves when every running broker knows about it. If `clear()` has recreated a declared topic
-   * with this name, that topic is replaced.
+   * Creates a topic and resolves when every running broker knows about it. If a topic with this name was passed to
+   * `createCluster` and has been recreated by `clear()`, the new topic replaces it.
    */
   async createTopic(name: string, options: TopicOptions = {}): Promise<void> {
     const call = `createTopic('${name}')`
@@ -158,7 +158,10 @@ export class TestCluster implements AsyncDisposable {
     return this.#faults.disconnect(api, fault)
   }
 
-  /** Returns the faults that were injected fewer times than planned. This list should be empty at the end of a test. */
+  /**
+   * Returns the faults that have not yet fired as many times as requested. This list should be empty at the end of a
+   * test.
+   */
   get pendingFaults(): readonly Fault[] {
     return this.#faults.pending
   }
@@ -231,7 +234,7 @@ export class TestCluster implements AsyncDisposable {
     }
   }
 
-  /** Returns the leader epochs of the group coordinators as a string, or undefined if any of them is not serving. */
+  /** Returns the group coordinators' leader epochs as a string, or undefined if any coordinator is not serving. */
   #coordinators(call: string): string | undefined {
     const partitions = this.#serving(call).image.topicByName(internalTopics.consumerOffsets)?.partitions ?? []
     const isServed = partitions.every(({ leader }) => leader < 0 || this.#machines[leader - 1]?.serving !== undefined)

@@ -3,7 +3,7 @@ import { causesFirst, type Check, examine, type HealthFinding, needsAttention } 
 import { count, plural } from '@gregor/base/format'
 import type { Report } from '../report.ts'
 
-/** The share of `--timeout` that a broker has for its first response. */
+/** The fraction of `--timeout` within which a broker must send its first response. */
 const PROBE_SHARE = 0.3
 
 export async function doctor(session: Session, { timeout }: { readonly timeout: number }): Promise<Report> {

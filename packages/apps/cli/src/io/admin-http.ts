@@ -30,8 +30,9 @@ export async function adminHttpStream(
 }
 
 /**
- * Sends a request on a connection of its own, which closes with the response. With `needsLogin`, the request uses the
- * same certificate and credentials as the Kafka connections. `newSignal` is called once the connection is open.
+ * Sends a request on a dedicated connection, which is closed when the response ends. With `needsLogin`, the request
+ * uses the same certificate and credentials as the Kafka connections. `newSignal` is called once the connection is
+ * open.
  */
 async function open(
   dialing: DialOptions,

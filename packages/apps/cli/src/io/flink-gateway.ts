@@ -4,7 +4,7 @@ import { type Gateway, GatewayRejection } from '../commands/sql/hand-over.ts'
 import { CommandError } from '../errors.ts'
 
 const POLL_MS = 100
-/** Flink plans a job and uploads its jars within one statement. */
+/** The timeout is long, because a single statement includes planning the Flink job and uploading its jars. */
 const STATEMENT_MS_MAX = 300_000
 
 interface Page {

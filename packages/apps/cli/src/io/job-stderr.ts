@@ -50,7 +50,10 @@ export class StderrPipes {
   }
 }
 
-/** Copies a command's standard error to `output`. Call the returned function after the command exits to get the end. */
+/**
+ * Copies a command's standard error to `output`. After the command exits, call the returned function to get the last
+ * part of that output.
+ */
 export function followStderr(stderr: Socket, output: NodeJS.WritableStream): () => Promise<string> {
   let tail = Buffer.alloc(0)
   let isCut = false
@@ -68,7 +71,7 @@ export function followStderr(stderr: Socket, output: NodeJS.WritableStream): () 
     clearTimeout(timer)
     stderr.unref()
     const text = stripVTControlCharacters(tail.toString())
-    // The cut may split the first character.
+    // Truncation may have split the first character.
     return isCut ? `…${text.replace(/^\uFFFD+/, '')}` : text
   }
 }

@@ -10,7 +10,10 @@ const PRIVATE = 0o600
 export const historyFile = (): string =>
   join(process.env['XDG_STATE_HOME'] || join(homedir(), '.local', 'state'), 'gregor', 'sql-history')
 
-/** The statements of the prompt, one on each line of a file. Several prompts may append to the file at once. */
+/**
+ * The statements entered at the prompt, stored in a file with one statement per line. Several prompts may append to the
+ * file at once.
+ */
 export class SqlHistory {
   /** The newest entry comes first. */
   readonly entries: string[] = []

@@ -35,7 +35,7 @@ function openPrompt({ complete, interrupt }: PromptOptions): Prompt {
   let waiting: ((input: Input) => void) | undefined
   let isClosed = false
   let recalled: string[] = []
-  // The editor would recall single lines, so its list is replaced with whole statements.
+  // The line editor's own history holds single lines, so replace its entries with whole statements.
   const showHistory = (): void => void recalled.splice(0, Infinity, ...history.entries)
 
   function deliver(input: Input): void {
@@ -52,7 +52,7 @@ function openPrompt({ complete, interrupt }: PromptOptions): Prompt {
   editor.on('close', () => {
     isClosed = true
     if (waiting !== undefined) output.write('\n')
-    // Ctrl-C is a signal again, which ends the command together with a running query.
+    // Once the editor is closed, Ctrl-C sends a signal again, which ends both the command and any running query.
     deliver('closed')
   })
   editor.on('SIGINT', () => {

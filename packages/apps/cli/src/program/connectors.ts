@@ -10,7 +10,7 @@ const stateChanges = {
   pause: 'pause a connector, and wait until it no longer reads or writes',
   resume: 'start a paused or stopped connector, and wait until it runs or fails',
   stop: 'stop a connector, so that its offsets can be changed',
-  restart: 'start a connector in a new process now, and wait until it runs or fails'
+  restart: 'restart a connector immediately in a new process, and wait until it runs or fails'
 } as const
 
 export function addConnectors(program: Command): void {
@@ -60,7 +60,7 @@ function addOffsets(parent: Command): void {
   ofOne(parent, 'show', 'show the committed offsets').action(clusterAction(async () => (await offsets()).show))
   ofOne(parent, 'set', 'change offsets of a stopped connector')
     .argument('[offsets...]', 'for a sink: TOPIC:PARTITION=OFFSET, the next record to read')
-    .option('--file <file>', 'offsets as `offsets show --json` prints them, or - for standard input')
+    .option('--file <file>', 'a file with offsets in the format of `offsets show --json`, or - for standard input')
     .action(clusterAction(async () => (await offsets()).set))
   ofOne(parent, 'reset', 'delete all offsets of a stopped connector, so that it starts from the beginning').action(
     clusterAction(async () => (await offsets()).reset)
@@ -70,7 +70,9 @@ function addOffsets(parent: Command): void {
 const command = (parent: Command, name: string, description: string): Command =>
   clusterCommand(parent, name, description).addOption(adminOption())
 
-/** An empty name, as an unset shell variable gives, would address the list of all connectors. */
+/**
+ * Rejects an empty name (for example, from an unset shell variable), which would refer to the list of all connectors.
+ */
 const ofOne = (parent: Command, name: string, description: string): Command =>
   command(parent, name, description).addArgument(
     new Argument('<name>', 'the name of the connector').argParser((text) => {

@@ -17,28 +17,31 @@ export function addLink(program: Command): void {
       .addOption(adminOption())
   const byTopic = (name: string, description: string): Command =>
     change(name, description)
-      .argument('[topic...]', 'topic names, in which * matches any text; default: all')
+      .argument('[topic...]', 'topic names, with * as a wildcard; default: all')
       .option('--exclude <topic,..>', 'topics to leave out', names)
 
   withSource(byTopic('create', 'start to copy topics from a source cluster into this cluster'), true)
-    .option('--groups <group,..>', 'the groups whose offsets are copied; * matches any text; default: all', names)
+    .option('--groups <group,..>', 'the groups whose offsets are copied; use * as a wildcard; default: all', names)
     .option('--no-groups', 'copy no group offsets')
     .option('--no-acls', 'copy no ACLs')
     .option('--schemas <topic|none|url>', "mirror _schemas, copy no schemas, or poll the source's registry at this URL")
     .option('--keep-records', 'keep records that the source has deleted, as in an archive')
-    .option('--forward', 'pass writes to the source instead of rejecting them, so that producers can move one by one')
+    .option(
+      '--forward',
+      'forward writes to the source instead of rejecting them, so that producers can move one by one'
+    )
     .action(linkAction(async () => (await changes()).create))
   clusterCommand(link, 'status', 'show the recovery point and the problems of links; exit with 1 if there is a problem')
-    .argument('[name]', 'the name of a link, whose topics are then listed too')
+    .argument('[name]', 'show only this link, and list its topics')
     .addOption(adminOption())
     .action(linkAction(async () => (await import('../commands/link/status.ts')).status))
   byTopic('pause', 'stop copying for now').action(linkAction(async () => (await changes()).pause))
   byTopic('resume', 'continue copying').action(linkAction(async () => (await changes()).resume))
-  byTopic('promote', 'make mirrors writable once the producers at the source have stopped; loses nothing')
-    .option('--fence', 'first deny Write on the topics at the source')
+  byTopic('promote', 'make mirrors writable once the producers at the source have stopped; no records are lost')
+    .option('--fence', 'before promoting, add ACLs at the source that deny writes to the topics')
     .option(
       '--wait <time>',
-      'how long to wait for lag and open transactions; default: 30s',
+      'how long to wait for the link to catch up and for open transactions to end; default: 30s',
       timeSpan({ maxMs: 480_000 })
     )
     .action(linkAction(async () => (await sides()).promote))
@@ -65,7 +68,11 @@ function withSource(command: Command, isRequired: boolean): Command {
       '--client <name>',
       "the entry of the brokers' gregor.link.clients that has the source's TLS and SASL settings"
     )
-    .option('--rate <bytes>', 'the most that each broker copies per second, as in 50MiB; default: no limit', byteRate)
+    .option(
+      '--rate <bytes>',
+      'the maximum number of bytes that each broker copies per second, as in 50MiB; default: no limit',
+      byteRate
+    )
 }
 
 function names(text: string, before: readonly string[] | boolean = []): string[] {

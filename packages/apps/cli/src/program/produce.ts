@@ -22,14 +22,10 @@ export function addProduce(program: Command): void {
       '--key-schema <latest|id|subject>',
       'encode each key with this schema; latest = the latest version of TOPIC-key'
     )
-    .option('--message <name>', 'the Protobuf message of the values; default: the first one in the schema')
+    .option('--message <name>', 'the Protobuf message type of the values; default: the first one in the schema')
     .addOption(adminOption())
     .option('--key-column <name>', 'CSV: use this column as the key')
-    .option(
-      '--separator <character>',
-      'CSV: the character between cells (\\t = tab); by default, it is detected',
-      separator
-    )
+    .option('--separator <character>', 'CSV: the field delimiter (\\t = tab); by default, it is detected', separator)
     .option(
       '--header-line <number>',
       'CSV: the line with the column names; all rows below it are data; by default, it is detected',
@@ -44,7 +40,7 @@ export function addProduce(program: Command): void {
     .addOption(
       new Option(
         '--decimal-mark <mark>',
-        'CSV with a schema: the mark before the decimals; by default, it is detected'
+        'CSV with a schema: the decimal separator; by default, it is detected'
       ).choices(['point', 'comma'])
     )
     .action(clusterAction(async () => (await import('../commands/produce/produce.ts')).produce))
@@ -54,7 +50,7 @@ export function withRecordOptions(command: Command, { csv = false } = {}): Comma
   return command
     .option(
       '-k, --key-separator <text>',
-      'the text between key and value (\\t = tab); by default, the whole line is the value',
+      'the separator between key and value (\\t = tab); by default, the whole line is the value',
       unescaped
     )
     .option('--null-value', 'write empty values as null; in a compacted topic, a null value deletes the key')

@@ -28,7 +28,7 @@ export function addQueue(program: Command): void {
   addWork(queue)
   addDeadLetters(queue)
   clusterCommand(queue, 'enable', 'enable share groups and dead letters in an upgraded cluster')
-    .option('--dry-run', 'only check whether all brokers support them')
+    .option('--dry-run', 'only check whether all brokers support share groups and dead letters')
     .action(clusterAction(async () => (await import('../commands/queue/enable.ts')).enable))
 }
 
@@ -76,7 +76,7 @@ function addSend(queue: Command): void {
     .addOption(
       new Option('--deliver-at <time>', 'deliver at this time (ISO 8601; UTC if no zone is given)').conflicts('delay')
     )
-    .option('--expires-in <time>', 'expire a job this long after it was sent', timeSpan())
+    .option('--expires-in <time>', 'the time to live of each job, measured from when it is sent', timeSpan())
     .addOption(new Option('--expires-at <time>', 'expire a job at this time').conflicts('expiresIn'))
     .action(clusterAction(async () => (await import('../commands/queue/send.ts')).sendJobs))
 }
@@ -95,7 +95,7 @@ function addWork(queue: Command): void {
     )
     .addOption(group())
     .option('-j, --concurrency <count>', 'how many jobs run at the same time', wholeNumber({ min: 1, max: 1000 }), 1)
-    .option('--time-limit <time>', 'stop a command that runs for this long, and retry its job', shortSpan)
+    .option('--time-limit <time>', 'stop a command that exceeds this time limit, and retry its job', shortSpan)
     .option('-n, --count <count>', 'exit after this many attempts', wholeNumber({ min: 1 }))
     .option('--until-empty', 'exit when all jobs are done, including scheduled jobs')
     .option('--until-idle <time>', 'exit when no job has arrived for this long', shortSpan)
@@ -115,14 +115,17 @@ function addDeadLetters(queue: Command): void {
     .option('--all', 'include dead letters that were already resent')
     .option(
       '-n, --count <count>',
-      'list at most this many, starting with the oldest in each partition',
+      'the maximum number of dead letters to list, starting with the oldest in each partition',
       wholeNumber({ min: 1 }),
       100
     )
     .action(clusterAction(async () => (await import('../commands/queue/dead.ts')).listDead))
   clusterCommand(queue, 'redrive', 'show the dead letters that would be resent, and resend them with --execute')
     .addArgument(queueName())
-    .argument('[record...]', 'resend only these jobs, named as in `gregor queue dead`, such as mail-0@17')
+    .argument(
+      '[record...]',
+      'resend only these jobs, using the names that `gregor queue dead` shows, such as mail-0@17'
+    )
     .option('-n, --count <count>', 'resend at most this many', wholeNumber({ min: 1 }))
     .option('--execute', 'resend the dead letters')
     .action(clusterAction(async () => (await import('../commands/queue/redrive.ts')).redrive))

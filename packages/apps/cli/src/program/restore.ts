@@ -7,7 +7,7 @@ export function addRestore(program: Command): void {
     .argument('[topic...]', 'names or ids; default: all')
     .requiredOption(
       '--from <bucket>',
-      'as in s3://name/prefix; the brokers of this cluster must be configured to use this bucket'
+      'the bucket URL, as in s3://name/prefix; the brokers of this cluster must be configured to use this bucket'
     )
     .option('--force', 'take over the bucket even if the former cluster is still running')
   withRecoveryOptions(restore).action(

@@ -26,14 +26,14 @@ export function addSchemas(program: Command): void {
   withSchemaFile(command('check', 'check whether a schema is compatible with a subject; exit with code 1 if it is not'))
     .option(
       '--against <version>',
-      'compare with this version only; default: the versions that the level requires',
+      'compare with this version only; default: the versions that the compatibility level requires',
       version
     )
     .action(clusterAction(async () => (await change()).check))
   command('compatibility', 'show or change the compatibility level of a subject, or the default level')
     .addArgument(subject('[subject]'))
     .addOption(anyCase(new Option('--set <level>', 'the new level').choices(levels)))
-    .addOption(new Option('--reset', 'remove the level, so that the default applies').conflicts('set'))
+    .addOption(new Option('--reset', 'remove the compatibility level, so that the default applies').conflicts('set'))
     .action(clusterAction(async () => (await change()).compatibility))
   command('delete', 'soft-delete a subject, or one of its versions')
     .addArgument(subject('<subject>'))
@@ -57,19 +57,19 @@ const withSchemaFile = (command: Command): Command =>
     )
     .option(
       '--reference <name=subject:version>',
-      'a schema that this schema uses; may be given several times',
+      'a reference to another schema that this schema depends on; may be given several times',
       collectReference
     )
     .option('--normalize', 'normalize the schema first')
 
-/** An empty subject, as an unset shell variable gives, would select the global config. */
+/** Rejects an empty subject (for example, from an unset shell variable), which would select the global config. */
 const subject = (name: string): Argument =>
   new Argument(name, 'TOPIC-value for the values of a topic, or TOPIC-key for its keys').argParser((text) => {
     if (text.trim() === '') throw new InvalidArgumentError('Expected the name of a subject.')
     return text
   })
 
-/** The registry prints these words in upper case, so people type them both ways. */
+/** Makes an option case-insensitive. The registry prints these values in upper case, so users may type either case. */
 function anyCase(option: Option): Option {
   const { parseArg } = option
   return option.argParser((text) => parseArg!(text.toLowerCase(), ''))

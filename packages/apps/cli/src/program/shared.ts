@@ -15,7 +15,10 @@ export function clusterCommand(parent: Command, name: string, description: strin
     .addOption(new Option('--bootstrap-server <host:port,..>', "Kafka's name for --bootstrap").hideHelp())
     .on('option:bootstrap-server', (brokers: string) => command.setOptionValueWithSource('bootstrap', brokers, 'cli'))
     .addOption(
-      new Option('--timeout <seconds>', 'timeout for the connection and for each response; also 30s or 2min')
+      new Option(
+        '--timeout <seconds>',
+        'timeout for the connection and for each response; accepts a unit, as in 30s or 2min'
+      )
         .default(10)
         .argParser(timeoutSeconds)
     )

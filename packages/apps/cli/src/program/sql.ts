@@ -4,7 +4,7 @@ import { adminOption, clusterAction, clusterCommand, family } from './shared.ts'
 export function addSql(program: Command): void {
   const sql = family(program, 'sql', 'query topics with SQL, and create continuous queries').addHelpText(
     'after',
-    '\nrun is the default, as in gregor sql "SHOW TABLES". gregor sql run --help lists its options.'
+    '\nThe default subcommand is run, as in gregor sql "SHOW TABLES". To list its options, use gregor sql run --help.'
   )
   const run = clusterCommand(
     sql,
@@ -12,7 +12,10 @@ export function addSql(program: Command): void {
     'run SQL statements, or open a prompt; with --json, print one JSON object per row. Stops at the first statement that fails',
     { isDefault: true }
   )
-    .argument('[statements]', 'separated by semicolons; default: standard input, or a prompt in a terminal')
+    .argument(
+      '[statements]',
+      'SQL statements, separated by semicolons; default: standard input, or a prompt in a terminal'
+    )
     .option('--file <file>', 'read the statements from this file')
     .addOption(new Option('--csv', 'print CSV with a header line').conflicts('json'))
     .option('-f, --follow', 'keep the result of the last statement current until Ctrl-C')

@@ -23,7 +23,7 @@ export function addTopics(program: Command): void {
   )
     .argument('<topic...>')
     .action(clusterAction(async () => (await import('../commands/topics/describe.ts')).describe))
-  clusterCommand(topics, 'create', 'create a topic, and wait for its leaders')
+  clusterCommand(topics, 'create', 'create a topic, and wait until its partitions have leaders')
     .argument('<topic>')
     .option('-p, --partitions <count>', 'number of partitions; default: num.partitions', partitionCount)
     .option('-r, --replication-factor <count>', 'number of replicas; default: default.replication.factor', replicaCount)

@@ -3,7 +3,7 @@ import type { Session } from '@gregor/admin'
 import { listTransactions } from '@gregor/admin/transactions'
 import { listOpen, listText } from '../../src/commands/transactions.ts'
 
-test('the list marks a hanging transaction, and shortens the partitions that it blocks', () => {
+test('the list marks a hanging transaction, and abbreviates the list of partitions that it blocks', () => {
   const holds = Array.from({ length: 200 }, (_, partition) => ({ topic: 't', partition, offset: 0, waiting: 1 }))
   const times = { startMs: 5, ageMs: 7_260_000, timeoutMs: null }
   const orphan = { id: null, producerId: 7, producerEpoch: 0, state: 'Ongoing', hanging: true, holds, ...times }

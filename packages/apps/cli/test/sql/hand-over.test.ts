@@ -69,7 +69,7 @@ test.each<[string, Script, string, string]>([
     'RESTARTING'
   ],
   ['a job without a checkpoint', { hasCheckpoint: false }, 'INSERT final', 'no checkpoint within 2 minutes']
-])('%s is reported, and never leaves two writers', async (_, script, lastStep, message) => {
+])('%s is reported, and Gregor and Flink never both write to the topic', async (_, script, lastStep, message) => {
   const { steps, outcome } = await run(script)
   expect([steps.at(-1), outcome]).toEqual([lastStep, expect.stringContaining(message)])
 })

@@ -20,7 +20,7 @@ export const verdictOf = ({ pending, mismatches }: CheckResult): 'passed' | 'fai
 export function resultText(result: CheckResult): string {
   const { pending, served, changed, mismatches } = result
   const since = changed === 0 ? '' : ` Another ${changed} changed after Kafka stopped on this node.`
-  const counts = `The cluster serves ${countsText(served)} from Kafka's files on this node.${since}`
+  const counts = `The cluster serves ${countsText(served)} that came from Kafka's files on this node.${since}`
   const texts = {
     passed: `The migration check passed. ${counts}`,
     pending: `The migration check is still waiting for ${abbreviatedList(pending)}. All nodes must be running.`,

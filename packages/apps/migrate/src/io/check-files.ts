@@ -22,7 +22,10 @@ export const readInventory = (metadataDir: string): Promise<Inventory | undefine
 export const readResult = (metadataDir: string): Promise<CheckResult | undefined> =>
   readJson(join(metadataDir, CHECK_FILE))
 
-/** Counts the results for the health checks. Returns undefined if the node was not migrated. */
+/**
+ * Summarizes the results of the migration check for use in health checks. Returns undefined if the node was not
+ * migrated.
+ */
 export async function summarizeCheck(metadataDir: string) {
   const file = join(metadataDir, CHECK_FILE)
   // An unreadable file must not hide the broker's other health data. The check then counts as unfinished.

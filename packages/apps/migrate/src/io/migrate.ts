@@ -50,7 +50,7 @@ async function checkAndBuild(node: KafkaNode, { isDryRun, random, onPlan }: Migr
   if (earlier === 'outdated')
     findings.note("Kafka has run since the last attempt, but Gregor has not. Rebuilding Gregor's directories")
   if (earlier === 'unchecked')
-    findings.note('An earlier version of Gregor built the directories but never ran on them. Rebuilding them')
+    findings.note('An earlier version of Gregor built the directories but was never started with them. Rebuilding them')
   const logEnd = kafkaLogEnd(node.metadataDir) ?? ''
   const found = await readNode(node, { isRunning, findings })
   const { image, clusterId } = found

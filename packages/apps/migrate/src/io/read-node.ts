@@ -116,7 +116,7 @@ async function checkKilled(
 ): Promise<void> {
   if (!(await isOriginal(metadata))) {
     refuse(
-      `Kafka did not shut down on ${metadataDir}: the directory appears to have been copied while Kafka was running, and may be missing acknowledged records. ` +
+      `There is no sign of a Kafka shutdown in ${metadataDir}: the directory appears to have been copied while Kafka was running, and may be missing acknowledged records. ` +
         'Shut Kafka down cleanly and migrate its original directories'
     )
   }

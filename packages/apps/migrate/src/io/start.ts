@@ -37,7 +37,8 @@ export function settingsAfterMigration(
       settings.set('cordoned.log.dirs', cordonedDirs.map((dir) => (dir === '*' ? dir : moved(dir))).join())
   }
   if (areAll) settings.set('metadata.log.dir', moved(metadataDir))
-  // The bootstrap servers may list only some of the voters, but any voter may have the newest metadata.
+  // Use all of Kafka's voters as bootstrap servers. The config may list only some of them, and any voter may have the
+  // newest metadata.
   const voters = hasVoters || hasRun(moved(metadataDir)) ? [] : (readMarker(moved(metadataDir))?.origin?.voters ?? [])
   if (voters.length > 0) settings.set('controller.quorum.bootstrap.servers', voters.join())
   return settings
@@ -111,8 +112,8 @@ async function dropWhatKafkaAdded(
   const path = join(dir, within)
   const found = await stat(path, { bigint: true }).catch(() => undefined)
   if (found === undefined || found.size <= bytes) return
-  // If the file at this path is no longer the one that Kafka wrote, then Gregor has merged the two segments into a new
-  // file with the same name.
+  // If the file at this path is no longer the one that Kafka wrote, then Gregor has merged this segment and the next
+  // one into a new file with the same name.
   const isKafkas =
     (found.nlink > 1 && String(found.ino) === inode) ||
     (existsSync(join(dirname(path), offsetFileName(endOffset, LOG_SUFFIX))) &&

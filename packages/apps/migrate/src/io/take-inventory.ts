@@ -128,7 +128,7 @@ function reportSkipped(records: readonly (SkippedRecord & { readonly log: FoundL
     // Kafka also skips record types from later versions, for example after a downgrade.
     if (reason === 'unknown')
       findings.note(
-        `Records of ${owners} have a type that Kafka 4.4 does not know, and are ignored. ${first}, type ${key.readInt16BE()}`
+        `Records of ${owners} have a type that Kafka 4.4 does not define, and are ignored. ${first}, type ${key.readInt16BE()}`
       )
     if (reason === 'unreadable') {
       findings.obstacle(

@@ -36,7 +36,7 @@ export async function findEarlierAttempt(node: KafkaNode): Promise<EarlierAttemp
   if (targets.some(hasRun)) {
     if (origin !== undefined && !hasKafkaRun) return 'in use'
     refuse(
-      `Gregor has run on ${targets.filter(hasRun).join(', ')}${hasKafkaRun ? ', and Kafka has run since the last migration' : ''}. Records written only to Gregor would be lost. ` +
+      `Gregor has already used ${targets.filter(hasRun).join(', ')}${hasKafkaRun ? ', and Kafka has run since the last migration' : ''}. Records written only to Gregor would be lost. ` +
         "To start over from Kafka's data, delete Gregor's directories on all hosts first"
     )
   }
@@ -76,7 +76,10 @@ export async function canLinkFrom(
   return isLinked
 }
 
-/** The minimum space that a file or directory occupies on disk, and the extra space that a broker needs at startup. */
+/**
+ * BLOCK_BYTES is the minimum space that a file or directory occupies on disk. START_BYTES is the extra space that a
+ * broker needs at startup.
+ */
 const BLOCK_BYTES = 4096
 const START_BYTES = 16 * 1024 * 1024
 
@@ -98,7 +101,7 @@ export async function checkFreeSpace(node: KafkaNode, plans: readonly DirPlan[],
       )
     } else if (takesRecords && free - needed < reserved) {
       findings.note(
-        `The disk of ${names} will have ${sizeText(free - needed)} free. With less than log.dir.reserved.bytes (${sizeText(reserved)}), ` +
+        `The disk that holds ${names} will have ${sizeText(free - needed)} free. With less than log.dir.reserved.bytes (${sizeText(reserved)}), ` +
           'Gregor rejects new records. Free some space before you start Gregor'
       )
     }

@@ -19,7 +19,7 @@ export function checkLogs(image: KafkaImage, nodeId: number, dirs: readonly Foun
   obstacle(
     partitionsWhere(image, isElectable).filter((name) => !byName.has(name)),
     (names) =>
-      `According to the metadata, this broker has all records of ${names}, but no directory in log.dirs contains them`
+      `According to the metadata, this broker has a complete replica of ${names}, but no directory in log.dirs contains that data`
   )
   obstacle(
     namesOf(({ name }) => byName.get(name)!.length > 1),

@@ -25,7 +25,7 @@ export function readHttpListeners(
   }
   const others = [values['admin.port'], values['schema.registry.port'], values['rest.port']]
   if (values['connect.port'] > 0 && others.includes(values['connect.port'])) {
-    reject('connect.port', 'must differ from the other HTTP ports, because it serves other paths')
+    reject('connect.port', 'must differ from the other HTTP ports, because it serves a different API')
   }
   const names = values['http.listener.names']
   if (names.length === 0 || listeners.length === 0) {

@@ -5,7 +5,7 @@ import type { NodeConfig } from './node-config.ts'
 const isLoopback = (host: string): boolean => /^(?:localhost|::1|127(?:\.\d+){3})$/i.test(host)
 
 export function localUse({ values, clientListeners, rpc, admin, logDirs, metadataDir }: NodeConfig): HttpNode['local'] {
-  // The admin server follows the bind addresses of the listeners, unless `http.listener.names` is set.
+  // The admin server binds to the same addresses as the listeners, unless `http.listener.names` is set.
   const httpHosts = values['http.listener.names'].length > 0 ? [values['admin.listener']] : []
   return {
     ports: [...[...clientListeners, rpc].map(({ port }) => port), admin?.port ?? -1, ...clientPortsOf(values).keys()],

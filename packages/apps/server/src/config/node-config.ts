@@ -55,7 +55,10 @@ export interface NodeConfig {
   readonly logDirs: readonly string[]
   readonly metadataDir: string
   readonly rack: string | undefined
-  /** Undefined if the admin server is disabled. `asked` means that the config sets the port, so it must be free. */
+  /**
+   * Undefined if the admin server is disabled. `asked` is true if the port is explicitly configured, in which case the
+   * port must be free.
+   */
   readonly admin: { readonly host: string; readonly port: number; readonly asked: boolean } | undefined
   readonly values: BrokerConfigValues
   readonly broker: BrokerConfig

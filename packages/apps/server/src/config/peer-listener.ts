@@ -18,8 +18,8 @@ export function peerTlsValues(
 }
 
 /**
- * Returns the other principals that may act as nodes, or undefined if any trusted certificate is accepted. In Kafka,
- * nodes need the ClusterAction permission. Until the ACLs are loaded, only super users have that permission.
+ * Returns the other principals that are allowed to act as nodes, or undefined if any trusted certificate is accepted.
+ * In Kafka, nodes need the ClusterAction permission. Until the ACLs are loaded, only super users have that permission.
  */
 export function namedNodes(values: BrokerConfigValues): ReadonlySet<string> | undefined {
   const users = superUsersOf(values['super.users'])

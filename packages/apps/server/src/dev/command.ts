@@ -72,7 +72,7 @@ export async function runDevCluster(options: DevOptions, print: (line: string) =
     for (const line of banner(layout, Math.round(performance.now() - startedMs))) print(line)
     if (!stopping.aborted) await once(stopping, 'abort')
   }
-  // After a failed start, the brokers would otherwise be restarted as soon as they have stopped.
+  // Abort now. Otherwise, after a failed start, the brokers would be restarted as soon as they stop.
   stopper.abort()
   print('Stopping the brokers …')
   await cluster.stop(30_000)
@@ -154,7 +154,7 @@ function binDirectory(): string {
 function abortedBySignals(): AbortController {
   const controller = new AbortController()
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => controller.abort())
-  // Closing the terminal sends SIGHUP, possibly twice, but not to the brokers.
+  // Closing the terminal sends SIGHUP to this process, possibly twice. The brokers do not receive it.
   if ([0, 1, 2].some((descriptor) => isatty(descriptor))) process.on('SIGHUP', () => controller.abort())
   return controller
 }

@@ -41,7 +41,10 @@ export async function hostResponse(brokers: readonly BrokerResponse[], url: stri
 
 type BrokerResponses = readonly (AdminResponse & { readonly id: number })[]
 
-/** Prometheus's `up` covers only the host, so a series of the host shows whether each broker has responded. */
+/**
+ * Prometheus's `up` metric covers only the host as a whole, so the host adds one series per broker that shows whether
+ * the broker responded.
+ */
 function metricsOf(responses: BrokerResponses): AdminResponse {
   const served = responses.filter(({ status }) => status === 200)
   const contentType = served[0]?.contentType

@@ -11,12 +11,12 @@ export const routes: readonly Route[] = [
     method: 'GET',
     path: jobsPath,
     doc: 'Returns the status of all jobs, or of the job given by `?job=NAME`.',
-    permission: 'Describe on the cluster, for jobs of other owners',
+    permission: 'Describe on the cluster, for jobs owned by other users',
     async handle(request) {
       requireCluster(request)
       const name = request.query.get('job')
       if (name !== null) return json(await (await jobsOf(request)).describe(request.caller, name))
-      // Health checks ask regularly, and must not make a broker without jobs load their code.
+      // Health checks call this route regularly, so avoid loading the job code on a broker that has no jobs.
       if (!hasJobs(request.node.metadata.image)) return json({ jobs: [] })
       return json({ jobs: await (await jobsOf(request)).list(request.caller) })
     }
@@ -25,7 +25,7 @@ export const routes: readonly Route[] = [
     method: 'POST',
     path: jobsPath,
     doc: 'Pauses, resumes, restarts or deletes the job given by `?job=NAME&action=ACTION`.',
-    permission: 'Alter on the cluster, for jobs of other owners',
+    permission: 'Alter on the cluster, for jobs owned by other users',
     async handle(request) {
       requireCluster(request)
       const { caller, query } = request
@@ -46,7 +46,7 @@ export const routes: readonly Route[] = [
   {
     method: 'POST',
     path: `${jobsPath}/peer/{call}`,
-    doc: 'Serves the calls between the job runners of a cluster.',
+    doc: 'Handles internal requests between the job runners of a cluster.',
     permission: 'none',
     access: 'brokers',
     isReadOnly: true,

@@ -17,7 +17,7 @@ export const routes = (wiring: Wiring): readonly Route[] => [
       requireCluster(request)
       request.caller.require(permissions.cluster.describe)
       const name = request.query.get('name') ?? undefined
-      // Health checks ask regularly, and must not make a broker without links load their code.
+      // Health checks call this route regularly, so avoid loading the link code on a broker that has no links.
       if (name === undefined && !hasLinks(request.node.metadata.image)) return json({ links: [] })
       return json(await run(wiring, { kind: 'status', name }))
     }
@@ -33,7 +33,7 @@ export const routes = (wiring: Wiring): readonly Route[] => [
       const command = await commandOf(request)
       const result = await run(wiring, command)
       const { kind, name, ...details } = command
-      // An interrupted command may have taken effect, or may be finished by another broker.
+      // Record an interrupted command too, because it may have taken effect or another broker may finish it.
       if (details.dryRun !== true && !('refusal' in result && result.refusal !== 'unavailable')) {
         const operation = `${kind[0]!.toUpperCase()}${kind.slice(1)}Link`
         request.caller.changed({ operation, resource: `link ${name}`, details: JSON.stringify(details) })

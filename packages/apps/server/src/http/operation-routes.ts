@@ -48,7 +48,8 @@ function operationRoute(operation: Operation): Route {
     permission: permissionText(permission),
     ...(isReadOnly && { isReadOnly }),
     async handle(request) {
-      // A permission on the cluster does not depend on the input, so a caller without it gets 403 for any input.
+      // Cluster-level permissions do not depend on the input, so check them first. A caller without the permission gets
+      // 403 even for invalid input.
       requirePermission(request.caller, permission, {})
       const input = await inputOf(request, fields)
       requirePermission(request.caller, permission, input)

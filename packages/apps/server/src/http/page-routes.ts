@@ -40,7 +40,8 @@ const toConsoleByScript = content(
 
 /**
  * A proxy forwards both /kafka and /kafka/ as /, but a relative redirect from /kafka would lead outside the prefix. If
- * the proxy does not report its prefix, only the browser knows the path, so a script makes the redirect.
+ * the proxy does not report its prefix, only the browser knows the path, so the redirect is done by a script in the
+ * browser.
  */
 function fromRootToConsole({ headers }: HttpRequest): HttpResponse {
   const { prefix } = forwardedOf(headers)

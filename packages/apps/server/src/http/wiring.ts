@@ -4,8 +4,8 @@ import type { AdminSources } from '../node/admin-responses.ts'
 import type { RunningNode } from '../node/node.ts'
 
 /**
- * The node components that routes can use. Call these functions only while handling a request, because the generator of
- * the reference page also lists the routes, and it runs without a node.
+ * The node components that routes can use. Call these functions only while handling a request, because the routes are
+ * also used to generate the reference page, and no node exists at that time.
  */
 export interface Wiring {
   readonly http: () => HttpNode

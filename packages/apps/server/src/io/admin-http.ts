@@ -31,7 +31,7 @@ interface Connection {
   requests: number
 }
 
-/** The timeout for receiving the first byte of a connection, and for receiving the headers of a request. */
+/** The timeout for receiving the first byte on a connection, and for receiving the headers of a request. */
 const ARRIVAL_MS = 10_000
 /** This exceeds the idle timeout of load balancers, so they never reuse a connection that the server is closing. */
 const KEEP_ALIVE_MS = 65_000

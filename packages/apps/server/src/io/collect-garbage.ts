@@ -40,7 +40,8 @@ function noteTraffic(bytes: number): void {
 function collectAll(pacer: CollectionPacer): void {
   const collect = garbageCollector()
   collect()
-  // V8 frees buffers on a background thread, which lags on a busy machine. The next collection waits for that thread.
+  // V8 frees buffers on a background thread, which lags on a busy machine. Running a second collection makes V8 wait
+  // for that thread.
   collect({ type: 'minor' })
   pacer.collected(bufferBytes())
 }

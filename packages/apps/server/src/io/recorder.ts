@@ -48,7 +48,7 @@ export class Recorder {
     this.#before = { atMs: nodeClock.monotonicMs(), totals: { ...this.#totals(), damages: 0 } }
     this.#timer = this.#schedule()
     this.#unsubscribe = node.controller.onDelta((delta, image) => {
-      // A node that is catching up replays old changes, so do not record the current time for them.
+      // A node that is catching up replays old changes, so do not stamp those changes with the current time.
       if (node.readiness.ready) this.onsets.apply(delta, image, nodeClock.wallMs())
       else for (const id of delta.brokers) this.onsets.fencedMs.delete(id)
     })
@@ -128,7 +128,8 @@ export class Recorder {
 
   #levels(nowMs: number): Record<LevelName, number> {
     const { family, collectedMs } = this.metrics
-    // The lag of a redrive group is the age of a dead letter, which no consumer is expected to read.
+    // Skip redrive groups. Their lag only reflects the age of a dead letter, and no consumer is expected to read dead
+    // letters.
     const lags = family(groupCoordinatorMetrics.lagSeconds)
       .values()
       .filter(([group]) => !isRedriveGroup(group))

@@ -39,7 +39,10 @@ export function createAdminServer(options: {
   })
 }
 
-/** `connect.port` serves Kafka Connect's API at its root. It also accepts the full paths of a Location header. */
+/**
+ * `connect.port` serves Kafka Connect's API at its root. It also accepts paths with the /connect/ prefix, as returned
+ * in a Location header.
+ */
 function moveBelowConnect({ request }: NodeExchange): void {
   if (!request.url!.startsWith('/connect/')) request.url = `/connect/${request.url!.replace(/^\/+/, '')}`
 }

@@ -92,7 +92,7 @@ export class BrokerRequests {
     return { leaderId: -1, offsetLookups: this.#options.serveOffsetLookups(request) }
   }
 
-  /** Passes a request to the links of a broker. Rejects in the same cases as `ask`. */
+  /** Sends a cluster link request to a broker. Rejects in the same cases as `ask`. */
   readonly askLinks = async (broker: BrokerId, json: string, deadlineMs: number): Promise<string> => {
     if (broker === this.#options.nodeId) return this.#options.serveLinks(json)
     const response = await this.#connectionTo(broker).call({ linkRequest: { json } }, { deadlineMs })

@@ -13,7 +13,10 @@ export async function historyOf(groups: GroupCoordinator, group: string): Promis
   return failure(group, errorCode)
 }
 
-/** Returns where members started in partitions without a committed offset. Omits the groups of other coordinators. */
+/**
+ * Returns the offsets at which members started consuming partitions that had no committed offset. Omits groups that
+ * other brokers coordinate.
+ */
 export async function startsOf(coordinator: GroupCoordinator, ids: readonly string[]): Promise<HistoryResponse> {
   const all = await Promise.all(ids.map(async (group) => ({ group, ...(await coordinator.starts(group)) })))
   const groups = all.flatMap(({ errorCode, ...found }) => (errorCode === ErrorCode.NONE ? found : []))

@@ -18,7 +18,10 @@ export interface DirectoryIdentity {
    * or if it was given a new id when the metadata log was recreated.
    */
   readonly storageId?: string | undefined
-  /** `gregor.metadata.sealed`: since this key was set, only versions that seal the metadata log have written to it. */
+  /**
+   * `gregor.metadata.sealed`: true if every version that has written to the metadata log since this key was set also
+   * writes seals (checksums).
+   */
   readonly sealed: boolean
 }
 

@@ -8,12 +8,12 @@ import type { RunningNode } from './node.ts'
 const DEADLINE_MS = 10_000
 
 interface MigrationCheck {
-  /** Pass this migration state to the node instead of the original state. */
+  /** A wrapper around the migration state. Pass it to the node instead of the original. */
   readonly takenOver: MigratedNode
   readonly start: (node: RunningNode) => { stop(): Promise<void> } | undefined
 }
 
-/** Starts the post-migration check, which verifies that the data served by the cluster matches Kafka's files. */
+/** Prepares the post-migration check, which verifies that the data served by the cluster matches Kafka's files. */
 export async function openMigrationCheck(
   { run, metadata }: MigratedNode,
   { config, logger }: { readonly config: NodeConfig; readonly logger: Logger }

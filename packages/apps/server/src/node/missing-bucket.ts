@@ -17,7 +17,10 @@ export function missingBucketError(image: MetadataImage, { values }: NodeConfig)
   )
 }
 
-/** Checks the bucket on a controller-only node. Such a node does not register, so the check must wait for metadata. */
+/**
+ * Checks that a controller-only node has a bucket configured if it needs one. Such a node does not register, so the
+ * check must wait for metadata.
+ */
 export function checkBucketOfController(
   controller: Pick<ControllerNode, 'image' | 'leaderId'>,
   options: { readonly config: NodeConfig; readonly scheduler: Scheduler; readonly onFailure: (error: Error) => void }

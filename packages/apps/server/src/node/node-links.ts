@@ -4,10 +4,10 @@ import type { HttpNode } from '@gregor/http'
 import type { LinkPorts, Links } from '@gregor/link'
 import { hasLinks, type MetadataDelta } from '@gregor/metadata'
 
-/** The components of a node that links need. */
+/** The node components that cluster links depend on. */
 export interface LinkParts extends Omit<LinkPorts, 'image' | 'local' | 'change' | 'dialSource'> {
   readonly controller: Pick<ControllerNode, 'image' | 'client'>
-  /** The HTTP services provide the client with which a broker calls its own cluster. */
+  /** The HTTP services provide the client that a broker uses to call its own cluster. */
   readonly http: () => Promise<HttpNode>
 }
 
@@ -19,7 +19,10 @@ export interface NodeLinksOptions {
   readonly logger: Logger
 }
 
-/** Loads the code of links when the first link exists or a command needs it, so that other brokers pay nothing. */
+/**
+ * Loads the cluster link code only once a link exists or a command needs it, so that brokers without links have no
+ * overhead.
+ */
 export class NodeLinks {
   readonly #options: NodeLinksOptions
   #opening: Promise<Links> | undefined
@@ -44,7 +47,8 @@ export class NodeLinks {
   apply(delta: MetadataDelta): void {
     const { image, whyNotServing } = this.#options
     if (this.#links !== undefined) this.#links.apply(delta)
-    // A broker is unfenced after it has begun to serve, so a change of the metadata always follows.
+    // A broker is unfenced only after it starts serving, so at least one metadata change always arrives after that
+    // point.
     else if (hasLinks(image) && whyNotServing() === undefined) this.#load().catch(() => {})
   }
 
@@ -64,7 +68,7 @@ export class NodeLinks {
       (error: unknown) => {
         // Loading may have failed because the process ran out of file descriptors, so the next call tries again.
         this.#opening = undefined
-        logger.error({ err: error }, 'cannot load the code of links')
+        logger.error({ err: error }, 'cannot load the module that implements links')
         throw asError(error)
       }
     )

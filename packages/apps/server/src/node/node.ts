@@ -228,7 +228,7 @@ class Node {
       logger.info(
         {},
         letGo
-          ? 'shutdown: the controller has moved every leadership that another replica can take'
+          ? 'shutdown: the controller has transferred leadership of every partition that another replica can lead'
           : 'shutdown: no controller responded; continuing'
       )
     }

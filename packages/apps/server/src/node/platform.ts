@@ -41,7 +41,7 @@ export interface Platform {
   readonly schemaChecks?: (http: () => Promise<HttpNode>, prepareBatch: PrepareBatch) => CheckSchemas
   /** Opens the bucket and tiered storage. Called only if `remote.log.storage.system.enable=true`. */
   readonly openTier?: ((parts: TierParts) => NodeTier) | undefined
-  /** Loads the code of links. Links also need `openHttp`. */
+  /** Loads the cluster link code. Links also need `openHttp`. */
   readonly openLinks?: (parts: LinkParts) => Promise<Links>
   readonly interceptRequests?: InterceptRequests
 }

@@ -30,8 +30,8 @@ export function relocationPorts(options: {
       const current = partitionAt(index)
       if (current === undefined) return
       const { topicId, partition, leaderEpoch, partitionEpoch } = current
-      // A controller from an earlier release ignores the requested epoch, so it sees only a request that leaves the ISR
-      // unchanged.
+      // A controller from an earlier release ignores the requested epoch, so it treats this as a request that leaves
+      // the ISR unchanged.
       const isr = current.isr.map((brokerId) => ({ brokerId, brokerEpoch: BrokerEpoch(-1) }))
       const change = { topicId, partition, leaderEpoch, partitionEpoch, isr, leaderEpochMin: LeaderEpoch(wanted) }
       const [outcome] = await controller.alterPartition([change])

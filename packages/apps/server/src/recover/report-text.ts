@@ -19,7 +19,7 @@ export function planText({ clusterId, source, nodes, partitionsAtRisk }: Plan): 
     '',
     'What may be lost:',
     `- Metadata changes after entry ${source.index}, if there were any: topics, partitions, configs, users and ACLs. Deleted users and ACLs would reappear. If a log is not in the metadata, the broker renames it to *-stray instead of deleting it.`,
-    '- Records that were stored only on the lost disks. Each partition continues with the longest log among the brokers that are running when this node starts.',
+    '- Records that were stored only on the lost disks. Each partition continues from its longest replica. Only brokers that are running when this node starts are considered.',
     ...(risks.length > 0 ? risks : ['As of that entry, every partition had an in-sync replica on a surviving node.'])
   ].join('\n')
 }
@@ -37,7 +37,7 @@ function riskText({ waitsFor, outOfSyncOn }: Plan['partitionsAtRisk'][number]): 
       ? 'no surviving broker has a replica, so the partitions stay offline until there is an unclean election, and their records are then lost'
       : `only an out-of-sync replica is left, on broker ${outOfSyncOn.join(', ')}`
   if (waitsFor.length === 0) return otherwise
-  return `the partitions stay offline until broker ${waitsFor.join(' or ')} is back, or until an unclean election. Without that disk, ${otherwise}`
+  return `the partitions stay offline until broker ${waitsFor.join(' or ')} is back, or until an unclean election. If the disk of that broker is lost, ${otherwise}`
 }
 
 export function mayBeNeedlessText(nodeId: number, { nodes }: Plan): string {

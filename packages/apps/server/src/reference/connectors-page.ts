@@ -4,7 +4,7 @@ import { table } from './table.ts'
 type Key = KeyTable['keys'][number]
 
 export const connectorsIntroduction =
-  'The keys of [connectors](../connectors/README.md). Any other key is rejected, or causes a warning if it only tunes the original connector. Responses mask the keys marked (secret). After a change to a key marked (address), the secrets must be entered again.'
+  'The keys of [connectors](../connectors/README.md). Any other key is rejected, except that tuning keys of the original Kafka Connect connector only cause a warning. Responses mask the keys marked (secret). After a change to a key marked (address), the secrets must be entered again.'
 
 export function connectorsReference(): string {
   const sections = keyTables().map(({ title, doc, keys }) => {

@@ -20,5 +20,5 @@ export async function httpReference(): Promise<string> {
 }
 
 function noNode(): never {
-  throw new Error('routes may use their node only while they handle a request')
+  throw new Error('a route may access the node only while handling a request')
 }

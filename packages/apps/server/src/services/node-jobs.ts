@@ -4,7 +4,7 @@ import type { RunningNode } from '../node/node.ts'
 import { jobKinds } from './job-kinds.ts'
 import type { ServiceContext } from './service.ts'
 
-/** Loads the job runner when the jobs topic exists, so that brokers without jobs load none of its code. */
+/** Loads the job runner only once the jobs topic exists, so that brokers without jobs never load its code. */
 export class NodeJobs {
   readonly #context: ServiceContext
   readonly #unsubscribe: () => void
@@ -34,7 +34,7 @@ export class NodeJobs {
     const { node, logger } = this.#context
     if (!this.#isReady || this.#runner !== undefined || !hasJobs(node.controller.image)) return
     this.#runner = load(node).catch((error: unknown) => {
-      // Loading may have failed because the process ran out of file descriptors, so the next change tries again.
+      // Loading may have failed because the process ran out of file descriptors, so retry on the next metadata change.
       this.#runner = undefined
       logger.error({ err: error }, 'cannot load the job runner')
       return undefined

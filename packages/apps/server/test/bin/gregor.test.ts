@@ -47,7 +47,7 @@ const inClone = [
   'bin/check-node.cjs',
   'packages/apps/server/bin/fresh-bundle.cjs',
   'bin/compile-cache.cjs',
-  // Other versions use Node's built-in compile cache.
+  // Node versions other than 20 and 26 use Node's built-in compile cache.
   ...(/^v2[06]\./.test(process.version) ? ['bin/script-cache.cjs'] : [])
 ]
 /** The expected files from the published package. */
@@ -109,7 +109,7 @@ describe('lazy loading in the gregor command', () => {
     expect(files).toContain('broker.cjs')
   })
 
-  test('a server loads only a few files; it does not load any commands, or any third-party code other than native modules', () => {
+  test('a server loads only a few files, with no CLI commands and no third-party code except native modules', () => {
     const run = gregor(['server', unusable])
     expect(run.code).toBe(1)
     expect(run.output).toContain('cannot start')

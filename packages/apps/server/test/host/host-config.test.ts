@@ -50,7 +50,7 @@ const summary = ({ processes }: HostConfig) =>
     folders: [...config.logDirs, config.metadataDir]
   }))
 
-test('only the first process joins the quorum automatically', () => {
+test('only the first process on a host joins the quorum automatically', () => {
   const key = 'controller.quorum.auto.join.enable'
   const { processes } = read({ 'gregor.processes': '2', [key]: 'true' })
   expect(processes.map(({ config }) => config.values[key])).toEqual([true, false])

@@ -83,7 +83,7 @@ describe('the batch preparer thread', () => {
     await rm(directory, { recursive: true })
   })
 
-  test('receives at most one window of batches at a time, unless a single batch is larger than the window', async () => {
+  test('receives a limited number of bytes at a time, but still accepts a single batch that exceeds the limit', async () => {
     const large = Array.from({ length: 4 }, () => preparer.prepare(batchOf('a', 5_000_000), gzip, unpackedBytesMax))
     for (const result of await Promise.all(large)) expect(result.ok).toBe(true)
   })

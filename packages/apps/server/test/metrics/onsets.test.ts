@@ -16,7 +16,7 @@ function onsetAfter(...isrs: number[][]) {
   return onsets.partitions.get(states.at(-1)!)
 }
 
-test('the first and the most recent loss of a replica are both remembered', () => {
+test('records the times of both the first and the most recent replica loss', () => {
   expect(onsetAfter([1, 2, 3], [1, 2], [1], [1, 3])).toEqual({ lackingMs: 1, worseMs: 2 })
 })
 

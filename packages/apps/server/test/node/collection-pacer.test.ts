@@ -18,7 +18,7 @@ test('takes into account the garbage collections that V8 starts on its own', () 
   expect([pacer.isDue(600), pacer.isDue(760)]).toEqual([false, true])
 })
 
-test('buffer memory is measured after each 64th of the limit has been read', () => {
+test('buffer memory is measured each time 1/64 of the limit has been read', () => {
   const pacer = new CollectionPacer(6400)
   expect([60, 39, 1, 99, 5000, 1].map((bytes) => pacer.isCheckDue(bytes))).toEqual([
     false,

@@ -61,7 +61,7 @@ export class Balancer {
   readonly #ledger: MoveLedger
   readonly #sinceMs: number
   #reportedMs = Number.NEGATIVE_INFINITY
-  /** The brokers for which a request for a report has ended, whether it succeeded or not. */
+  /** The brokers whose report request has completed, successfully or not. */
   readonly #asked = new Set<BrokerId>()
   /** Planned moves that are waiting for other moves to finish. */
   #waiting: readonly Move[] = []
@@ -123,8 +123,8 @@ export class Balancer {
       if (state !== 'leaving') continue
       for (const replica of await this.#runInSlices(unplaceable(cluster, broker))) {
         const { partition, reason } = replica
-        // A replica that is held back by rack or host placement will eventually move to a worse rack or host. If the
-        // plan is full, that may be the only reason why the move is not in the plan.
+        // A replica that is blocked only by rack or host placement will eventually move to a less suitable rack or
+        // host. If the plan has reached its size limit, that limit may be the only reason why the move is missing.
         const mayFollow = ['sites', 'racks', 'hosts'].includes(reason.kind) && moves.length === MOVES_PER_PLAN
         if (mayFollow || planned.has(keyOf(partition))) continue
         const text = explainUnplaceable(replica)
@@ -151,7 +151,10 @@ export class Balancer {
     return unsettledBrokers(this.#options.active.core.state, this.#options.clock.monotonicMs())
   }
 
-  /** Balancing leaves out the unsettled brokers. However, a broker that has just started can replace a leaving one. */
+  /**
+   * Balancing skips unsettled brokers (those that are down or have just started). However, a broker that has just
+   * started can take replicas from a broker that is leaving.
+   */
   async #plan(cluster: BalanceCluster, unsettled: UnsettledBrokers = new Map()): Promise<Move[]> {
     const plan = (view: BalanceCluster): Promise<Move[]> =>
       this.#runInSlices(planMoves(view, { movesMax: MOVES_PER_PLAN }))
@@ -204,14 +207,14 @@ export class Balancer {
     // A broker that stays down is eventually treated as leaving the cluster, even if the metadata does not change.
     const isAnyAway = [...cluster.brokers].some(({ state }) => state === 'away')
     if ((!mayBalance && !isAnyLeaving) || movesBlocker(this.#options.active.core.state) !== undefined) {
-      // The obstacle may go away without any metadata change.
+      // Whatever is blocking the moves may clear without any metadata change.
       this.#isStale = this.#isEnabled || isAnyLeaving || isAnyAway
       return
     }
     if (isAnyLeaving) await this.#moveLeadersAway(cluster)
     const moves = await this.#plan(cluster, unsettled)
     this.#waiting = moves.filter((move) => mayBalance || isRequired(move))
-    // A broker also becomes settled without a metadata change.
+    // An unsettled broker can also become settled without any metadata change.
     this.#isStale ||= (isAnyAway || unsettled.size > 0) && this.#waiting.length === 0
     await this.#beginMoves()
     if (!mayBalance || moves.length > 0 || !this.#values['auto.leader.rebalance.enable']) return
@@ -246,7 +249,7 @@ export class Balancer {
     )
     if (lost.length === 0) return
     this.#isStale = true
-    logger.info({ partitions: lost.length }, 'moving replicas to other brokers because their target brokers are gone')
+    logger.info({ partitions: lost.length }, 'canceling replica moves because their target brokers are down or leaving')
     const topics = lost.map(({ topic, partition }) => ({
       name: topic,
       partitions: [{ partitionIndex: partition, replicas: null }]

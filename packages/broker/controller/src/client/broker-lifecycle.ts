@@ -236,7 +236,7 @@ export class BrokerSession implements BrokerLifecycle {
 
   #heartbeat(): void {
     const { appliedIndex, lacksRoom, isCordoned, heartbeatIntervalMs, clock } = this.#options
-    // Without a session, the timer is reserved for the next connection attempt.
+    // If there is no session, leave the timer alone, because it is scheduling the next connection attempt.
     if (this.#session === undefined) return
     const wantShutdown = this.#shutdown !== undefined
     const applied = appliedIndex()

@@ -122,7 +122,8 @@ export class RetryingControllerClient implements ControllerClient {
   async reportPeerDown(peer: BrokerId): Promise<boolean> {
     const { nodeId, leader, suspectLeader } = this.#options
     if (peer === leader.leader) {
-      // A dead controller cannot fence a broker. The next controller will probe all brokers.
+      // The lost peer is the controller itself, so it cannot be asked to fence anyone. The next controller will probe
+      // all brokers.
       suspectLeader()
       return false
     }

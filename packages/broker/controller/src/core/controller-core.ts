@@ -38,7 +38,7 @@ export class ControllerCore {
   readonly #endedPlacements = new EndedPlacements()
   readonly #replicaOrder = new ReplicaOrder()
   #lastTickMs: number
-  /** Whether a minimum or a rack has changed since `dropStaleEligible` last ran. */
+  /** Whether a `min.insync.*` config or a broker's rack has changed since `dropStaleEligible` last ran. */
   #eligibleDue = false
   #leadersMissing = false
   /** A config change, an election or a controller failover may allow reassignments to complete. */
@@ -61,7 +61,8 @@ export class ControllerCore {
 
   decide<Response>(operation: Operation<Response>, context: OperationContext): Outcome<Response> {
     const outcome = operation(this.state, context)
-    // The next tick could no longer recognize the stale eligible replicas if this operation raises a minimum again.
+    // Drop stale eligible replicas now. If this operation raises a `min.insync.*` config again, the next tick could not
+    // tell that they are stale.
     const stale = this.#eligibleDue && outcome.records.some(changesMinimum) ? dropStaleEligible(this.state) : []
     const first = [...stale, ...voidedRecoveryPoints(this.state, outcome.records)]
     return first.length === 0 ? outcome : { ...outcome, records: [...first, ...outcome.records] }

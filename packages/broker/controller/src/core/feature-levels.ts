@@ -99,7 +99,10 @@ export function whyLevelIsFinal(image: Pick<MetadataImage, 'topicByName'>, featu
   return topic && `The level cannot change, because it determines which partition of ${topic} holds each record.`
 }
 
-/** A node removes the newer record formats from its metadata log when it applies a downgrade, so it must be running. */
+/**
+ * Every broker must be running during a downgrade, because each node removes the newer record formats from its metadata
+ * log when it applies the downgrade.
+ */
 export function whyLogsAreUnreadable({ image }: ControllerState): string | undefined {
   const down = hasLargeClusterFormats(image) ? [...image.brokers.values()].find(({ fenced }) => fenced) : undefined
   return (

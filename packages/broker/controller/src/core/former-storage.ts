@@ -10,7 +10,10 @@ import type { BrokerRegistration, ConfigRecord, MetadataStore, PartitionImage } 
 const RESOURCE_TYPE = 1_021
 const key = 'partitions'
 
-/** A replica on the broker's previous storage. The entry is valid until another broker leads in a new leader epoch. */
+/**
+ * A replica on the broker's previous storage. The entry is valid until another broker becomes the leader in a new
+ * leader epoch.
+ */
 interface FormerReplica {
   readonly leaderEpoch: number
   /** True if this was an eligible leader replica (KIP-966). False if it was the last known leader. */

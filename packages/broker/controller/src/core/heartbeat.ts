@@ -73,7 +73,7 @@ function live(state: ControllerState, broker: BrokerRegistration, session: Broke
   return { records, response: { ok: true, fenced: broker.fenced && !back, mayShutDown: false } }
 }
 
-/** A broker may stop once it has applied the metadata change after which it no longer leads any partitions. */
+/** A broker may stop once it has applied the metadata change that removes its last partition leadership. */
 function shutDown(
   state: ControllerState,
   broker: BrokerRegistration,

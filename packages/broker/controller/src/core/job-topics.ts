@@ -15,7 +15,10 @@ import { raiseFeature } from './feature-levels.ts'
 import { type Refusal, reject } from './outcome.ts'
 import type { ControllerState } from './state.ts'
 
-/** Returns the records that must be committed with a new topic. A topic of the job runner raises `gregor.version`. */
+/**
+ * Returns the records that must be committed with a new topic. Creating one of the job runner's topics raises
+ * `gregor.version`.
+ */
 export function jobsOfTopic(
   state: ControllerState,
   name: string,
@@ -37,11 +40,11 @@ export function whyJobsLevelIsFixed(state: ControllerState, level: number): stri
   const kept =
     level < CONNECTORS_LEVEL ? [...image.topics.values()].find(({ name }) => isConnectorTopic(name)) : undefined
   if (kept !== undefined) {
-    return `That version cannot run connectors. Delete all connectors, and then the topics that are left, such as ${kept.name}, which requires gregor.protected=false.`
+    return `The target version cannot run connectors. Delete all connectors, and then their remaining topics, such as ${kept.name}. Set gregor.protected=false on those topics before you delete them.`
   }
   if (level >= JOBS_LEVEL) return whyJobsTopicIsForeign(state)
   return hasJobs(image)
-    ? `That version cannot run jobs. Delete all jobs, and then the topic ${jobsTopic}, which requires gregor.protected=false.`
+    ? `The target version cannot run jobs. Delete all jobs, and then the topic ${jobsTopic}. Set gregor.protected=false on that topic before you delete it.`
     : undefined
 }
 

@@ -24,7 +24,10 @@ const checkIntervalMs = (config: RebalanceConfig): number => config['leader.imba
 export class PreferredLeaders {
   /** Maps each preferred leader that has rejoined an ISR to the time at which it will get its leadership back. */
   readonly #returning = new Map<BrokerId, number>()
-  /** Like `returning`, but for other replicas that precede the leader. They matter only for `gregor.leader.racks`. */
+  /**
+   * Like `returning`, but for other replicas that come before the leader in the replica list. They matter only for
+   * `gregor.leader.racks`.
+   */
   readonly #preceding = new Map<BrokerId, number>()
   #checkAllAtMs: number
 
@@ -64,7 +67,10 @@ function takeDue(times: Map<BrokerId, number>, nowMs: number): BrokerId[] {
   return due
 }
 
-/** While the first site in `gregor.leader.racks` is down, the next site gets its leaderships back after a restart. */
+/**
+ * While the first site in `gregor.leader.racks` is down, leadership moves back to a broker in the next site after that
+ * broker restarts.
+ */
 function moveToBetterRacks(state: ControllerState, brokers: readonly BrokerId[]): MetadataRecord[] {
   if (brokers.length === 0) return []
   const rules = topicRules(state.image, state.config)

@@ -3,7 +3,7 @@ import { ErrorCode } from '@gregor/protocol'
 import { refusal, type Outcome, type Refusal } from './outcome.ts'
 import type { ControllerState } from './state.ts'
 
-/** A cluster that has had a link gives out producer ids from its own range of this size. */
+/** Once a cluster has had a link, it allocates producer ids from its own range of this size. */
 export const PRODUCER_ID_RANGE = 2 ** 32
 
 /** The size of a block of producer ids, as in Kafka. Unused ids are lost. */

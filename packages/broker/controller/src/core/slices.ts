@@ -29,7 +29,8 @@ export function inSlices<Item, Response>({ items, begin, response }: LongRequest
       const caused = decide(items[decided++]!, recordsLeft)
       recordsLeft -= caused.length
       for (const record of caused) records.push(record)
-      // The next item must see the raised level. Otherwise it could "raise" the feature to a lower level.
+      // End the slice, so that the next item sees the new feature level. Otherwise, that item could overwrite it with a
+      // lower level.
       if (caused.some(isFeatureRecord)) break
     }
     return { records, response: response(), ...(decided < items.length && { rest: next }) }

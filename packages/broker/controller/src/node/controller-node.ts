@@ -409,7 +409,8 @@ class Node implements ControllerNode {
   #apply(index: number, data: Uint8Array): void {
     const hadLargeFormats = hasLargeClusterFormats(this.#image)
     const delta = this.#image.replay(index, decodeMetadataBatch(data))
-    // The level was lowered for a downgrade, and the earlier version could not read the entries so far.
+    // The feature level was lowered for a downgrade. Discard the existing log entries, because the earlier version
+    // cannot read them.
     if (hadLargeFormats && !hasLargeClusterFormats(this.#image)) this.#raft.discardLog(index)
     this.#publish(delta)
   }

@@ -5,9 +5,15 @@ import type { FailureDetector } from '@gregor/rpc'
 import { isDraining } from '../core/draining.ts'
 import type { RaftDriver } from '../raft/raft-driver.ts'
 
-/** A better voter must be healthy at two consecutive checks, so that a node that keeps crashing is not chosen. */
+/**
+ * A voter in a more preferred site must pass two consecutive health checks before it takes over, so that a node that
+ * keeps crashing is not chosen.
+ */
 const CHECK_INTERVAL_MS = 5_000
-/** The pause between two transfers doubles up to this limit. The nodes may disagree because their files differ. */
+/**
+ * The pause between controller transfers doubles up to this limit. Nodes with different config files may disagree about
+ * the preferred site.
+ */
 const PAUSE_MS_MAX = 600_000
 
 export interface ControllerPlacementOptions {
@@ -15,7 +21,10 @@ export interface ControllerPlacementOptions {
   readonly config: BrokerConfig
   readonly image: MetadataImage
   readonly raft: Pick<RaftDriver, 'status' | 'handOver'>
-  /** Returns the rack that a quorum member has reported. A node that is only a controller has no registration. */
+  /**
+   * Returns the rack that a quorum member has reported. A controller-only node has no broker registration to read the
+   * rack from.
+   */
   readonly reportedRack: (member: BrokerId) => string | undefined
   readonly detector: Pick<FailureDetector, 'hasRespondedSince'>
   readonly clock: Clock
@@ -23,7 +32,10 @@ export interface ControllerPlacementOptions {
   readonly logger: Logger
 }
 
-/** Moves the active controller to the best site of the default `gregor.leader.racks` that has a healthy voter. */
+/**
+ * Moves the active controller to the most preferred site that has a healthy voter, according to the default
+ * `gregor.leader.racks`.
+ */
 export class ControllerPlacement {
   readonly #options: ControllerPlacementOptions
   #isActive = false
@@ -44,7 +56,7 @@ export class ControllerPlacement {
     this.configChanged()
   }
 
-  /** Starts the checks if they are needed. A cluster without a preference has no timer. */
+  /** Starts the checks if they are needed. No timer runs if the cluster has no preferred racks. */
   configChanged(): void {
     if (!this.#isActive || this.#timer !== undefined || this.#preferred().length === 0) return
     const { clock, scheduler } = this.#options
@@ -73,7 +85,7 @@ export class ControllerPlacement {
     return brokerValues(image, nodeId, config)['gregor.leader.racks']
   }
 
-  /** A value in server.properties cannot be validated at the start, because the racks of the other nodes are unknown. */
+  /** A value in server.properties cannot be validated at startup, because the racks of the other nodes are unknown. */
   #warnOfUnknownRacks(): void {
     const { image, raft, logger } = this.#options
     const nodes = [...image.brokers.keys(), ...(raft.status?.members ?? []).map(({ id }) => BrokerId(id))]
@@ -105,7 +117,10 @@ export class ControllerPlacement {
     if (successor === undefined || sinceMs < this.#transfer.pauseMs) return
     const pauseMs = sinceMs > 2 * PAUSE_MS_MAX ? CHECK_INTERVAL_MS : Math.min(2 * this.#transfer.pauseMs, PAUSE_MS_MAX)
     this.#transfer = { atMs: clock.monotonicMs(), pauseMs }
-    logger.info({ controller: successor }, 'transferring the active controller to a better site of gregor.leader.racks')
+    logger.info(
+      { controller: successor },
+      'moving the active controller to a more preferred site in gregor.leader.racks'
+    )
     raft.handOver((voter) => (voter === successor ? 0 : Infinity))
   }
 }

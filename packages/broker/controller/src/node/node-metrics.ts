@@ -52,7 +52,7 @@ export class NodeMetrics {
 
 /**
  * A new replica can join the ISR and become the leader in the change that completes a reassignment. While a partition
- * moves, its target replicas are listed first, so that change drops only replicas from the end of the list.
+ * moves, its target replicas are listed first, so the completing change only drops replicas from the end of the list.
  */
 const completesMove = (before: PartitionImage, after: PartitionImage): boolean =>
   before.leader !== NO_BROKER &&

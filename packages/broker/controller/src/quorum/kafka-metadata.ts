@@ -29,7 +29,8 @@ export async function fetchFirstMetadata(
   if (choice.type !== 'newest') return choice
   const from = choice.nodeId
   const records = from === nodeId ? await takenOver!.metadata!.read() : await client.fetchKafkaMetadata(from)
-  if (records === undefined) return { type: 'wait', why: `node ${from} has the newest copy, but has not sent it` }
+  if (records === undefined)
+    return { type: 'wait', why: `node ${from} has the newest copy of the Kafka metadata, but has not sent it` }
   if (contradicts(records, nodeId, takenOver?.run)) {
     throw new Error(
       `the directories of this node do not match the newest Kafka metadata, which is on node ${from}. On one of the two nodes, the directories ` +

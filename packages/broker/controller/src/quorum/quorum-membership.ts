@@ -217,7 +217,7 @@ export class QuorumMembership {
     if (this.#stopped) return true
     const how = { firstVoters, joining: false }
     if (first.type === 'wait') {
-      // Every other round only confirms the result of the previous round.
+      // Halve the round number, because every second round only confirms the result of the previous one.
       if (isTimeToLog(round >> 1))
         logger.warn({}, `waiting for the Apache Kafka metadata from all voters: ${first.why}`)
       await this.#pause.wait(backOffMs(round))
@@ -257,7 +257,7 @@ export class QuorumMembership {
   /** The advice to log if this node has lost its metadata log. Other nodes may have lost their logs too. */
   get #remedy(): string {
     if (this.#lost === undefined) return ''
-    return `. If most voters have lost their metadata logs, ${recoveryAdvice}. If no voter has one, stop this node and ${this.#lost.remedy}`
+    return `. If most voters have lost their metadata logs, ${recoveryAdvice}. If no voter still has a metadata log, stop this node and ${this.#lost.remedy}`
   }
 
   /**

@@ -69,7 +69,7 @@ export async function planRecovery(options: RecoveryOptions): Promise<Result<Rec
     const leader = [...states.values()].find(({ leads }) => leads)
     if (leader)
       return err(
-        `the quorum is working, and node ${leader.nodeId} leads it. Start this node: it will join automatically`
+        `the quorum is working, and node ${leader.nodeId} is its leader. Start this node, and it will join automatically`
       )
     const newest = await newestCopy(own, states, client)
     if (!newest.ok) return newest
@@ -123,7 +123,8 @@ async function newestCopy(
   if (newest === own) return ok(own)
   const { nodeId } = newest
   const copy = await client.fetchAppliedMetadata(nodeId)
-  if (copy === undefined) return err(`node ${nodeId} has newer metadata than this one, but did not send it. Try again`)
+  if (copy === undefined)
+    return err(`node ${nodeId} has newer metadata than this node, but did not send that metadata. Try again`)
   const image = new MetadataStore()
   image.restore(copy.index, decodeMetadataBatch(copy.records))
   return ok({ nodeId, term: copy.term, index: copy.index, image })

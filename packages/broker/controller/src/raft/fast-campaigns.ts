@@ -6,8 +6,8 @@ import { noNode, type NodeId } from 'raft-ts'
  * In the first attempt, the voters start their elections one after another, so that they rarely compete. The next voter
  * in order after the lost leader goes first. Each voter waits 8 to 20 ms, plus 40 ms for each voter ahead of it. Later
  * attempts use a random delay of 20 to 180 ms that doubles each time. This allows for slow disks and networks, and
- * keeps members from aborting their own elections. If the voters are far apart, each turn and each later attempt also
- * allows for the round trips of an election.
+ * keeps members from aborting their own elections. If the voters are far apart, the per-voter wait and the later delays
+ * are extended to allow for an election's round trips.
  */
 const ATTEMPTS_MAX = 5
 const firstMs = { least: 8, turn: 40, spread: 12 }

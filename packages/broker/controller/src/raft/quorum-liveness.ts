@@ -2,19 +2,27 @@ import { BrokerId, type Clock } from '@gregor/base'
 import type { FailureDetector } from '@gregor/rpc'
 import { noNode, type NodeId, type RaftMessage, type SoftState } from 'raft-ts'
 
-/** The member that a message speaks for. This differs from the sender if a voter relays the leader's message. */
+/**
+ * The member that a message originally came from. This differs from the sender if a voter relays the leader's message.
+ */
 export function originOf(message: RaftMessage): NodeId {
   return message.type === 'append' || message.type === 'heartbeat' ? (message.leader ?? message.from) : message.from
 }
 
-/** A follower expects to hear regularly from its leader or relay, and a leader from all members that it sends to. */
+/**
+ * A follower expects regular messages from its leader or relay. A leader expects them from every member that it sends
+ * to.
+ */
 export class QuorumLiveness {
   readonly #clock: Clock
   readonly #detector: FailureDetector
   readonly #heardMs = new Map<NodeId, number>()
   /** The requests since each member's last response. `isClear` is false if an earlier request may be unanswered. */
   readonly #asked = new Map<NodeId, { count: number; atMs: number; isClear: boolean }>()
-  /** The learners that respond to a relay. Their silence toward the leader is not a sign of slowness. */
+  /**
+   * The learners that respond through a relay. They do not contact the leader directly, so their silence does not mean
+   * that they are slow.
+   */
   readonly #relayed = new Set<NodeId>()
   #awaited: SoftState = { leaderId: noNode, role: 'follower', term: 0 }
 
@@ -52,7 +60,8 @@ export class QuorumLiveness {
     if (type === 'heartbeatResponse' || type === 'preVoteResponse') this.#measure(from)
     const { role, leaderId } = this.#awaited
     if (role !== 'leader' && originOf(message) !== leaderId) return
-    // A follower has one source at a time. The previous source is not expected to send any further messages.
+    // A follower receives from only one node (the leader or a relay) at a time, so stop expecting messages from the
+    // previous one.
     if (role !== 'leader' && !this.#heardMs.has(from)) this.#heardMs.clear()
     if (message.type === 'heartbeatResponse') for (const { id } of message.relayed ?? []) this.#relayed.add(id)
     const nowMs = this.#clock.monotonicMs()

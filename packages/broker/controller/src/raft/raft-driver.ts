@@ -67,7 +67,7 @@ export interface RaftDriverOptions {
   readonly stateMachine: StateMachine
   readonly listener: RaftDriverListener
   readonly timing: RaftTiming
-  /** A new snapshot is taken at the latest when the entries since the previous snapshot add up to this many bytes. */
+  /** The maximum number of bytes of log entries between two snapshots. */
   readonly snapshotIntervalBytes: number
   /** Whether the leader should ask the other voters to relay entries to the given number of learners. */
   readonly shouldRelay: (learners: number) => boolean
@@ -449,7 +449,8 @@ export class RaftDriver {
     const { vote } = ready.hardState ?? { vote: noNode }
     if (vote !== noNode && vote !== this.#options.id) this.#campaigns.deferToCandidate()
     this.#send(ready.messages)
-    // The returning voter cannot be elected, because its log is shorter than this member's log.
+    // If this member rejects a returning voter's pre-vote, that voter has a shorter log and cannot be elected, so
+    // campaign early.
     const { leaderId, role } = this.#soft
     if (leaderId === noNode && role !== 'candidate' && ready.messages.some(rejectsPreVote)) this.#campaigns.hurry()
     this.#writer.add(ready)

@@ -5,7 +5,7 @@ import type { StateMachine } from './state-machine.ts'
 
 export interface SnapshotTakerOptions {
   readonly stateMachine: StateMachine
-  /** A new snapshot is taken at the latest when the entries since the previous snapshot add up to this many bytes. */
+  /** The maximum number of bytes of log entries between two snapshots. */
   readonly snapshotIntervalBytes: number
   readonly onTaken: (snapshot: Snapshot, keepEntries: number) => void
   readonly scheduler: Scheduler
@@ -18,7 +18,10 @@ export interface SnapshotTakerOptions {
  * entries to catch up without the snapshot. Their total size is also capped at the snapshot interval.
  */
 const ENTRIES_KEPT_MAX = 1_000
-/** Each node shortens each interval by a random part of this fraction, so that nodes take snapshots at different times. */
+/**
+ * Each node shortens each interval by a random amount, up to this fraction, so that nodes take snapshots at different
+ * times.
+ */
 const INTERVAL_SPREAD = 1 / 4
 const SPREAD_STEPS = 1_024
 const SLICE_PAUSE_MS = 1

@@ -249,7 +249,7 @@ describe('gregor.drain: a draining broker', () => {
     expect(partitions().filter(({ leader }) => leader === 3)).toEqual([])
   })
 
-  test('if the drain is canceled, the broker keeps any replicas that have not started moving yet', async () => {
+  test('keeps any replicas that have not started moving if the drain is canceled', async () => {
     await start({ 'gregor.balance.enable': 'false' })
     await drain(3)
     await cluster.time.until(() => moving() > 0)

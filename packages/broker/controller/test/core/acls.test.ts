@@ -126,7 +126,7 @@ describe('the host of an ACL', () => {
     expect([...controller.image.acls.values()]).toMatchObject([{ host: '*' }])
   })
 
-  test('older brokers cannot register while any ACL uses an address range', () => {
+  test('prevents older brokers from registering if it is an address range', () => {
     const controller = new CoreHarness()
     const featureUpdates = [
       { feature: 'gregor.acl.version', maxVersionLevel: 0, allowDowngrade: false, upgradeType: 2 }

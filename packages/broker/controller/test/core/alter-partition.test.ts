@@ -36,7 +36,7 @@ describe('an ISR change requested by the leader', () => {
     expect(controller.partition('t').partitionEpoch).toBe(2)
   })
 
-  test('if the leader removes itself after a disk failure, a new leader is elected and the old leader becomes ineligible', () => {
+  test('elects a new leader and makes the old one ineligible if the leader removes itself after a disk failure', () => {
     const controller = new CoreHarness()
     controller.up(1, 2)
     controller.createTopic('t', [[1, 2]], { 'min.insync.replicas': '2' })
@@ -44,7 +44,7 @@ describe('an ISR change requested by the leader', () => {
     expect(controller.state('t')).toBe('leader 2 epoch 1 isr 2')
   })
 
-  test('the response lists the replicas that have become eligible', () => {
+  test('gets a response that lists the replicas that have become eligible', () => {
     const controller = new CoreHarness()
     controller.up(1, 2)
     controller.createTopic('t', [[1, 2]], { 'min.insync.replicas': '2' })

@@ -137,7 +137,7 @@ describe("the copy of Kafka's metadata that initializes the quorum", () => {
     ).toEqual({ type: 'newest', nodeId: 2 })
   })
 
-  test('no copy is chosen while any voter lacks a copy or has changed its directory', () => {
+  test('is not chosen while any voter lacks a copy or has changed its directory', () => {
     expect(choose([undefined, [5, 70], [5, 80]])).toMatchObject({
       type: 'wait',
       why: expect.stringContaining('from node 1.')

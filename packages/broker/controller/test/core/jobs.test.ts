@@ -39,7 +39,7 @@ test('the jobs topic raises gregor.version, which can be lowered after the topic
   expect(controller.register(2, earlier).type).toBe('registered')
 })
 
-test('a topic that a client of an earlier version named __jobs is never used for jobs', () => {
+test('a user topic named __jobs that was created under an earlier version is never used for jobs', () => {
   const controller = cluster()
   controller.createTopic('__jobs', [[1]], configs)
   controller.ask(() => ({ records: [featureRecord(gregorVersion, 4)], response: undefined }))

@@ -99,7 +99,7 @@ describe('a link', () => {
     expect(cluster.change({ kind: 'create-link', link: { ...link, groups: [] } })).toBe('Link east already exists')
   })
 
-  test('moves the producer ids to a multiple of 2³², but only once', () => {
+  test('advances the next producer id to a multiple of 2³², but only for the first link', () => {
     const cluster = new Linked()
     const [brokerId] = cluster.image.brokers.keys()
     cluster.ask((state) => allocateProducerIds(state, { brokerId: brokerId!, brokerEpoch: cluster.epoch(brokerId!) }))
@@ -125,7 +125,7 @@ describe('a link', () => {
     expect(mirrorOf(cluster.image, topicId)).toBeUndefined()
   })
 
-  test('removes only the ACLs that it created and that no operator has created since', () => {
+  test('removes only the ACLs that it created, and keeps any that an operator has also created', () => {
     const cluster = Linked.withMirror()
     const fields = { resourceType: 2, principal: 'User:a', host: '*', operation: 3 }
     const aclOn = (resourceName: string): Acl => ({ ...fields, resourceName, patternType: 3, permission: 3 })
@@ -141,7 +141,7 @@ describe('a link', () => {
     expect([...cluster.image.acls.keys()]).toEqual(['before', 'after'].map(aclOn).map(aclText))
   })
 
-  test('adds Deny ACLs first and removes them last, because a large change takes several entries', () => {
+  test('adds Deny ACLs first and removes them last, because a large change spans several log entries', () => {
     const cluster = Linked.withMirror()
     const fields = { resourceType: 2, patternType: 3, principal: 'User:a', host: '*', operation: 3 }
     const pairOn = (resourceName: string): Acl[] =>
@@ -180,14 +180,17 @@ describe('a mirror', () => {
   test.each([
     ['topic', { 'confluent.value.schema.validation': 'true' }],
     ['none', {}]
-  ] as const)('validates records like its source only if the schemas are copied (%s)', (schemas, expected) => {
-    const cluster = new Linked()
-    cluster.change({ kind: 'create-link', link: { ...link, schemas } })
-    cluster.add({ configs: { 'confluent.value.schema.validation': 'true', 'confluent.tier.enable': 'true' } })
-    expect(cluster.configs).toEqual(expected)
-  })
+  ] as const)(
+    'inherits the schema validation config of its source only if the link copies schemas (%s)',
+    (schemas, expected) => {
+      const cluster = new Linked()
+      cluster.change({ kind: 'create-link', link: { ...link, schemas } })
+      cluster.add({ configs: { 'confluent.value.schema.validation': 'true', 'confluent.tier.enable': 'true' } })
+      expect(cluster.configs).toEqual(expected)
+    }
+  )
 
-  test("of an archive keeps everything until an operator sets a retention, whatever this cluster's default is", () => {
+  test('on an archive link has unlimited retention until an operator sets a limit, regardless of the cluster default', () => {
     const cluster = new Linked()
     cluster.change({ kind: 'create-link', link: { ...link, keepsRecords: true } })
     cluster.add({ configs: { 'retention.ms': '5' } })
@@ -198,7 +201,7 @@ describe('a mirror', () => {
   })
 
   test.each(['copying', 'failed-over'] as const)(
-    'that is deleted while %s and created again has higher epochs and no recovery point',
+    'gets higher epochs and no recovery point if it is deleted in the %s state and then recreated',
     (state) => {
       const cluster = Linked.withMirror({ partitions: 2 })
       cluster.change({ kind: 'store-recovery-points', link: 'east', points: [{ topicId, partitions: 2, atMs: 5 }] })
@@ -229,7 +232,7 @@ describe('a mirror', () => {
     expect(state()).toEqual([stale, undefined])
   })
 
-  test('does not follow a source whose leader epoch leaves no space for its own', () => {
+  test('rejects a source leader epoch that is too close to the maximum', () => {
     const cluster = Linked.withMirror()
     const sourceEpoch = 2 ** 31 - 50
     const other = { name: 'other', sourceTopicId: undefined, sourceEpochs: [sourceEpoch] }
@@ -247,7 +250,7 @@ describe('a mirror', () => {
       expect(cluster.add({ name: 'local', sourceTopicId, adoptsTopic: true })).toBe("Topic 'local' already exists.")
   })
 
-  test('rejects local changes of its partition count and of copied configs, and keeps local configs', () => {
+  test('rejects local changes to its partition count and copied configs, but keeps its local configs', () => {
     const cluster = Linked.withMirror({ configs: { 'retention.ms': '5' } })
     const topics = [{ name: 'orders', count: 3, assignments: null }]
     const [grown] = cluster.ask(createPartitions({ topics, timeoutMs: 1, validateOnly: false })).results
@@ -259,7 +262,7 @@ describe('a mirror', () => {
     expect(cluster.epochs).toEqual([100, 100, 100])
   })
 
-  test("keeps its leader epochs ahead of the source's, and adds 1,000 once when it is promoted", () => {
+  test("keeps its leader epochs ahead of the source's, and raises them by 1,000 exactly once on promotion", () => {
     const cluster = Linked.withMirror()
     const partitions = [70, 90].map((sourceEpoch) => ({ topicId, partition: 0, sourceEpoch }))
     cluster.change({ kind: 'raise-epochs', partitions })
@@ -270,7 +273,7 @@ describe('a mirror', () => {
     expect(cluster.epochs).toEqual([1190, 1100])
   })
 
-  test("is ahead of the source's leader epochs from its creation or adoption on, in case it is failed over at once", () => {
+  test('has higher leader epochs than the source as soon as it is created or adopted, in case a failover follows immediately', () => {
     const cluster = Linked.withMirror({ sourceEpochs: [500, -1] })
     expect(cluster.epochs).toEqual([600, 100])
     cluster.move('copying', 'failed-over')
@@ -278,13 +281,13 @@ describe('a mirror', () => {
     expect(cluster.epochs).toEqual([1601, 2300])
   })
 
-  test('starts a partition that the source has added at the highest epoch of the topic', () => {
+  test('uses the highest leader epoch in the topic for a partition that was added on the source', () => {
     const cluster = Linked.withMirror({ sourceEpochs: [1100, 1102] })
     cluster.change({ kind: 'update-mirror', topicId, partitions: 3 })
     expect(cluster.epochs).toEqual([1200, 1202, 1202])
   })
 
-  test("gives a partition that is added after a failover a promotion point, and an epoch above the old source's", () => {
+  test("assigns a promotion point and an epoch above the old source's to a partition that is added after a failover", () => {
     const cluster = Linked.withMirror({ sourceEpochs: [3, 7] })
     cluster.move('copying', 'failed-over')
     const topics = [{ name: 'orders', count: 3, assignments: null }]

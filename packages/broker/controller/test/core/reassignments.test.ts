@@ -70,7 +70,7 @@ describe('a reassignment', () => {
     expect(controller.index).toBe(index)
   })
 
-  test('a reassignment that lowers the replication factor completes as soon as all remaining replicas are in sync', () => {
+  test('that lowers the replication factor completes as soon as all remaining replicas are in sync', () => {
     const controller = cluster()
     controller.wishIsr('t', [1, 2])
     move(controller, [1, 3])
@@ -169,7 +169,7 @@ describe('changing the target of a reassignment', () => {
 })
 
 describe('a reassignment whose replica list stays the same', () => {
-  test('is still updated if it gets a new target that leaves the replica list unchanged', () => {
+  test('still bumps the partition epoch if its target changes', () => {
     const controller = cluster()
     move(controller, [4])
     expect(move(controller, [4, 1])).toEqual(done)
@@ -248,7 +248,7 @@ describe('an invalid reassignment request', () => {
     expect(move(controller, [1, 2, 4], { factor: false })).toEqual(done)
   })
 
-  test('if a partition is listed twice, only the second entry fails', () => {
+  test('fails only for the second entry if a partition is listed twice', () => {
     const controller = cluster()
     const partitions = [
       [4, 2, 3],

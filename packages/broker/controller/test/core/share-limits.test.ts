@@ -13,7 +13,7 @@ function setAttempts(controller: CoreHarness, attempts: number) {
   return controller.ask(incrementalAlterConfigs({ resources, validateOnly: false })).responses[0]!
 }
 
-test('rejects a number of attempts that an earlier broker would clamp', () => {
+test('rejects a delivery count limit that an older broker would clamp', () => {
   const controller = new CoreHarness()
   controller.register(2, earlier)
   expect(setAttempts(controller, 1)).toMatchObject({
@@ -23,7 +23,7 @@ test('rejects a number of attempts that an earlier broker would clamp', () => {
   expect(setAttempts(controller, 10).errorCode).toBe(ErrorCode.NONE)
 })
 
-test('an earlier broker cannot register until the config is changed back and the level is lowered', () => {
+test('an older broker cannot register until the delivery count limit is reverted and the feature level is lowered', () => {
   const controller = new CoreHarness()
   const featureUpdates = [
     { feature: 'gregor.share.version', maxVersionLevel: 0, allowDowngrade: false, upgradeType: 2 }

@@ -58,7 +58,7 @@ function clusterOf({ core: { state }, nowMs }: CoreHarness) {
 }
 
 describe('min.insync.racks', () => {
-  /** The ISR has shrunk to site a, which still satisfies min.insync.replicas. */
+  /** The ISR has shrunk to the brokers in site "a", which still satisfies min.insync.replicas. */
   function inOneSite(): CoreHarness {
     const harness = start()
     harness.createTopic('t', [[1, 2, 3]], twoSites)
@@ -66,7 +66,7 @@ describe('min.insync.racks', () => {
     return harness
   }
 
-  test('min.insync.racks: keeps the last replica of another site eligible, and elects it after a site is lost', () => {
+  test('min.insync.racks: the last ISR member from a second site stays eligible, and is elected if the first site is lost', () => {
     const harness = inOneSite()
     expect(harness.state('t')).toBe('leader 1 epoch 0 isr 1,2 elr 3')
     harness.fence(1)
@@ -99,7 +99,7 @@ describe('min.insync.racks', () => {
     }
   })
 
-  test('a lowered min.insync.replicas also ends the eligibility of former ISR members', () => {
+  test('lowering min.insync.replicas also removes former ISR members from the ELR', () => {
     const harness = start()
     harness.createTopic('t', [[1, 3]], { 'min.insync.replicas': '2' })
     harness.wishIsr('t', [1])
@@ -139,14 +139,14 @@ describe('min.insync.racks', () => {
     expect(errorMessage).toContain('Topic t sets min.insync.racks, which that version would ignore')
   })
 
-  test('a tiered topic later in the same request does not lower gregor.version again', () => {
+  test('creating a tiered topic later in the same request does not lower gregor.version', () => {
     const harness = start({ 'remote.log.storage.system.enable': 'true', 'gregor.tier.bucket': 'b' })
     create(harness, topicOf('t', 3, twoSites), topicOf('u', 3, { 'remote.storage.enable': 'true' }))
     expect(harness.image.topicByName('u')).toBeDefined()
     expect(finalizedLevel(harness.image, gregorVersion)).toBe(4)
   })
 
-  test("the value in the controller's file applies to every node, once all nodes support it", () => {
+  test("the value in the controller's config file applies to every node, once all nodes support it", () => {
     const harness = start({ 'min.insync.racks': '2' })
     const onOtherNode = (): number =>
       topicRules(harness.image, start().core.state.config)('__consumer_offsets').minSites
@@ -177,7 +177,7 @@ describe('min.insync.racks', () => {
     expect(reassign(harness, [1, 5])).toBeNull()
   })
 
-  test('a reassignment completes only when the remaining replicas in sync are in enough sites', () => {
+  test('a reassignment completes only when the in-sync target replicas span enough sites', () => {
     const harness = start()
     harness.createTopic('t', [[1, 3, 5]], twoSites)
     harness.wishIsr('t', [1, 5])
@@ -218,7 +218,7 @@ describe('gregor.leader.racks', () => {
     expect(harness.partition('anywhere')).toMatchObject({ replicas: [1, 3, 5], leader: 1 })
   })
 
-  test('while the first site is down, the second site gets the leadership back after a restart', () => {
+  test('while the first site is down, a broker in the second site regains leadership after it restarts', () => {
     const harness = start()
     harness.createTopic('t', [[5, 3, 1]], { 'gregor.leader.racks': 'a,b' })
     for (const id of [1, 3]) harness.fence(id)
@@ -253,7 +253,7 @@ describe('replacing brokers that stay down', () => {
   const stateOf = (harness: CoreHarness, id: number) =>
     [...clusterOf(harness).brokers].find((broker) => broker.id === BrokerId(id))!.state
 
-  test('waits while the whole site is down, and starts the usual delay when its first broker returns', () => {
+  test('waits while the whole site is down, and starts the usual delay once a broker in that site comes back', () => {
     const harness = start()
     for (const id of [1, 2, 3]) harness.fence(id)
     harness.pass(2000)
@@ -264,7 +264,7 @@ describe('replacing brokers that stay down', () => {
     expect(stateOf(harness, 2)).toBe('leaving')
   })
 
-  test('a drain rebuilds the replicas of a lost site in the other sites, within min.insync.racks', () => {
+  test('a drain rebuilds the replicas of a lost site in the other sites, unless that would violate min.insync.racks', () => {
     const harness = start()
     harness.createTopic('t', [[1, 3, 5]], twoSites)
     harness.createTopic('u', [[2, 3, 5]], { 'min.insync.racks': '3' })
@@ -275,7 +275,7 @@ describe('replacing brokers that stay down', () => {
     expect(finish(planMoves(clusterOf(harness), { movesMax: 1 }))).toMatchObject([{ from: 1, to: 4 }])
   })
 
-  test('replaces a whole rack that names no site, but not if that would break min.insync.racks', () => {
+  test('replaces all brokers of a rack that is not part of a site, unless that would violate min.insync.racks', () => {
     const harness = start({}, ['a', 'b', 'b'])
     harness.createTopic('t', [[1, 2]])
     harness.createTopic('u', [[1, 2]], twoSites)

@@ -213,7 +213,7 @@ describe('an unusable metadata log', () => {
     )
   })
 
-  test('if another process is using the log, startup fails with a clear error and the log is left unchanged', async () => {
+  test('causes a clear startup error and is left unchanged if another process is using it', async () => {
     const first = open()
     await first.load()
     const second = open()
@@ -234,13 +234,13 @@ describe('a lost metadata log', () => {
     return `${lost?.reason}; ${lost?.remedy}`
   }
 
-  test('a missing metadata log is detected as lost', async () => {
+  test('is detected if the log is missing', async () => {
     expect(await loss({ expectExisting: true })).toMatch(
       /is missing, although node 1 was already a member.*restore .* from a backup$/
     )
   })
 
-  test('a metadata log with a flipped bit is detected as lost', async () => {
+  test('is detected if the log has a flipped bit', async () => {
     await filled()
     await spoil(async (db) => {
       const key = 'entry/00000000000003'

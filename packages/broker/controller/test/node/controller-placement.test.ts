@@ -6,7 +6,9 @@ import type { RaftStatus } from 'raft-ts'
 import { ManualTime } from '../../../../../test/support/manual-time.ts'
 import { ControllerPlacement } from '../../src/node/controller-placement.ts'
 
-/** Node 1 in site c is the active controller. Nodes 2 and 3 are voters in the sites b and a. Node 4 does not vote. */
+/**
+ * Node 1, in site "c", is the active controller. Nodes 2 and 3 are voters in sites "b" and "a". Node 4 does not vote.
+ */
 function activeIn(preferred: string) {
   const entries = { 'node.id': '1', 'broker.rack': 'c/1', 'gregor.leader.racks': preferred }
   const time = new ManualTime()
@@ -30,7 +32,7 @@ function activeIn(preferred: string) {
   return { time, silent, successors, warnings }
 }
 
-test('hands over to the voter in the best site after that voter has been healthy for two checks', () => {
+test('transfers the active controller to the voter in the most preferred site once that voter has passed two health checks', () => {
   const { time, successors } = activeIn('a,b')
   time.advance(9_000)
   expect(successors).toEqual([])
@@ -38,26 +40,26 @@ test('hands over to the voter in the best site after that voter has been healthy
   expect(successors).toEqual([3])
 })
 
-test('chooses the next site if the voter in the best site does not respond', () => {
+test('chooses the next site if the voter in the most preferred site does not respond', () => {
   const { time, silent, successors } = activeIn('a,b')
   silent.add(3)
   time.advance(10_000)
   expect(successors).toEqual([2])
 })
 
-test.each(['', 'c,a', 'd'])('stays active with the preference "%s"', (preferred) => {
+test.each(['', 'c,a', 'd'])('the active controller does not move if the preferred racks are "%s"', (preferred) => {
   const { time, successors } = activeIn(preferred)
   time.advance(60_000)
   expect(successors).toEqual([])
 })
 
-test('doubles the pause between transfers that have no lasting effect', () => {
+test('doubles the pause between transfers if the controller keeps ending up on the same node', () => {
   const { time, successors } = activeIn('a')
   time.advance(600_000)
   expect(successors).toHaveLength(7)
 })
 
-test('warns once of each entry that matches no node', () => {
+test('warns once about each gregor.leader.racks entry that matches no node', () => {
   const { time, warnings } = activeIn('c,rome,a/2,a/3')
   time.advance(60_000)
   expect(warnings).toEqual([{ rack: 'rome' }, { rack: 'a/3' }])

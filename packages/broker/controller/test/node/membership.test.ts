@@ -374,7 +374,7 @@ test('a node that does not register as a broker still takes part in the quorum',
   await cluster.time.until(() => cluster.active !== undefined)
 })
 
-test('controller.quorum.auto.join.enable: a new node becomes a voter, also after it was removed while stopped', async () => {
+test('controller.quorum.auto.join.enable: a new node becomes a voter, and becomes one again if it is removed while stopped', async () => {
   await started([1, 2, 3], { 'controller.quorum.auto.join.enable': 'true' })
   for (const id of [4, 5]) await cluster.add(id, [1, 2, 3])
   await untilVoters([1, 2, 3, 4, 5])

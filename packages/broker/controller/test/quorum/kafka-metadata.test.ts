@@ -33,7 +33,7 @@ describe("a voter whose copy of Kafka's metadata is older", () => {
     expect(await fetchAfter('last', undefined)).toMatchObject({ type: 'wait' })
   })
 
-  test("the voter rejects a copy of the metadata that lists a different Kafka incarnation for the voter's own broker", async () => {
+  test("rejects a copy that lists a different Kafka incarnation for the voter's own broker", async () => {
     await expect(fetchAfter('earlier', newest)).rejects.toThrow(
       'do not match the newest Kafka metadata, which is on node 2'
     )

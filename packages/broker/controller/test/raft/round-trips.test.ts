@@ -35,7 +35,7 @@ test('heartbeats measure the round trip, except when a response could belong to 
   expect(liveness.timeoutFactor(1000)).toBeCloseTo(1.32)
 })
 
-test('distant voters leave each other four round trips to win an election', () => {
+test('a voter in a high-latency quorum gives the previous candidate four round trips to win the election', () => {
   const [time, detector] = [new ManualTime(), new FailureDetector()]
   detector.measured(BrokerId(1), 80, 0)
   const [startMs, campaignsMs] = [time.monotonicMs(), [] as number[]]

@@ -28,7 +28,10 @@ export interface GroupCoreOptions extends RelocationCoreOptions {
   readonly cluster: ClusterView
 }
 
-/** The responses are sent first. Then `whenComplete` is called with the append's error code (0 on success). */
+/**
+ * What to do when an append completes. The responses are sent first, and then `whenComplete` is called with the
+ * append's error code (0 on success).
+ */
 export interface GroupCompletion {
   readonly responses?: readonly CommittedResponse[]
   readonly whenComplete?: (context: GroupContext, errorCode: number) => void

@@ -71,10 +71,10 @@ function expiredOffsets(
 }
 
 /**
- * If the group has members, an offset expires only if no member subscribes to its topic. Its retention period starts at
- * the commit time. If the group is empty, all offsets expire, and the retention period is measured from the time when
- * the group became empty. If the group never had members, the retention period starts at the commit time. Consumer
- * groups (KIP-848) and streams groups (KIP-1071) are always treated as having members.
+ * If the group has members, an offset expires only if no member subscribes to its topic. The offset's retention period
+ * starts at the commit time. If the group is empty, all offsets expire, and the retention period is measured from the
+ * time when the group became empty. If the group never had members, the retention period starts at the commit time.
+ * Consumer groups (KIP-848) and streams groups (KIP-1071) are always treated as having members.
  */
 function retentionStart(context: GroupContext, groupId: string): RetentionStart {
   const sinceCommit: RetentionStart = (_topic, { commitTimestampMs }) => commitTimestampMs

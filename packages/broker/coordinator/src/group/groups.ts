@@ -2,7 +2,7 @@ import { CONSUMER_PROTOCOL_TYPE, GroupStateName } from './classic/classic-group.
 import type { GroupsState } from './state.ts'
 import type { StreamsStateName } from './streams/streams-group.ts'
 
-/** Whether a group has members, a record or offsets. Pending transactional offsets count too. */
+/** Whether a group has members, a stored group record or offsets. Pending transactional offsets count too. */
 export function groupExists(state: GroupsState, groupId: string): boolean {
   return (
     groupTypeOf(state, groupId) !== 'classic' ||

@@ -59,7 +59,10 @@ export interface OffsetCommitInput extends RequestInput<'offset-commit', OffsetC
 export interface TxnOffsetCommitInput extends RequestInput<'txn-offset-commit', TxnOffsetCommitResponse> {
   readonly request: TxnOffsetCommitRequest
   readonly version: number
-  /** The guard that the log returned during verification. Undefined if the transaction was already open in that log. */
+  /**
+   * The verification guard that the log returned when the transaction was verified. Undefined if the transaction was
+   * already open in that log.
+   */
   readonly guard: number | undefined
 }
 

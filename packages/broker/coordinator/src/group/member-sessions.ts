@@ -6,7 +6,10 @@ interface Timers<Input> {
   cancelTimer(timer: number | undefined): void
 }
 
-/** The session expires at this time unless it is extended. If the timer fires earlier, it is rescheduled. */
+/**
+ * A session expires at `deadlineMs` unless it is extended. If the timer fires before the deadline, the timer is
+ * rescheduled.
+ */
 interface Session {
   deadlineMs: number
   readonly timer: number
@@ -25,7 +28,10 @@ export class MemberSessions<Input> {
     return this.sessions.get(memberId)?.deadlineMs
   }
 
-  /** Usually, only the deadline has to change. The existing timer checks the deadline when it fires. */
+  /**
+   * Extends a member's session. Usually only the deadline has to change, because the existing timer checks the deadline
+   * when it fires.
+   */
   extend(context: Timers<Input>, memberId: string, timeoutMs: number): void {
     const deadlineMs = context.now.monotonicMs + timeoutMs
     const session = this.sessions.get(memberId)

@@ -1,5 +1,5 @@
-// This code runs in the partition where Kafka stored a group. It hands the group over to the correct partition and then
-// deletes the local copy.
+// Relocates a group that Kafka stored in a different partition than this cluster expects. The coordinator of that
+// partition hands the group over to the correct partition and then deletes the local copy.
 import { ErrorCode } from '@gregor/protocol'
 import type { Misplaced } from '../relocation/inputs.ts'
 import { committedResponse, type RequestId } from '../runtime/core.ts'
@@ -38,7 +38,10 @@ function isFinal({ state }: GroupContext, group: string): boolean {
   return !isBusy && groupStateOf(state, group) === GroupStateName.empty
 }
 
-/** Returns the records for the group without its members. The members will rejoin the group on the new coordinator. */
+/**
+ * Returns the records that recreate the group as an empty group. The members will rejoin the group on the new
+ * coordinator.
+ */
 function emptyGroupRecords({ state, cluster, now }: GroupContext, group: string): GroupRecord[] {
   const consumerGroup = state.consumerGroups.get(group)
   if (consumerGroup !== undefined) {

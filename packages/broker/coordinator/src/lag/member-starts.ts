@@ -14,7 +14,8 @@ const STARTS_MAX = 20_000
 
 /**
  * Returns the offset at which a member started: the first offset that its client looked up after the assignment.
- * ListOffsets does not identify the member, so the result is undefined if the lookups could have different senders.
+ * ListOffsets does not identify the member, so the result is undefined if conflicting lookups could have come from
+ * different members.
  */
 export function startIn(lookups: readonly OffsetLookup[], assignedAgoMs: number | undefined): OffsetLookup | undefined {
   const since = lookups.filter(({ ageMs }) => ageMs <= (assignedAgoMs ?? Infinity))
@@ -24,7 +25,10 @@ export function startIn(lookups: readonly OffsetLookup[], assignedAgoMs: number 
   return rivals.every(({ offset }) => offset === first.offset) ? first : undefined
 }
 
-/** Asks the leaders where members started. Results are cached, so they remain known after a leader change. */
+/**
+ * Asks partition leaders for the offsets at which members started consuming. Results are cached, so they remain known
+ * after a leader change.
+ */
 export class MemberStarts {
   readonly #ports: LagPorts
   readonly #clock: Clock
@@ -35,14 +39,18 @@ export class MemberStarts {
     this.#clock = clock
   }
 
-  /** Omits the partitions in which the start is unknown. */
+  /**
+   * Returns the offset at which the member started in each partition. Partitions for which that offset is unknown are
+   * omitted.
+   */
   async of(partitions: readonly UncommittedPartition[]): Promise<CommittedPosition[]> {
     const offsets = new Map(partitions.map((held) => [held, this.#offsets.get(keyOf(held))]))
     const unknown = partitions.filter((held) => offsets.get(held) === undefined)
     await Promise.all(
       byLeader(this.#ports, unknown).map(async ([leader, own]) => {
         const lookups = await this.#ports.lookupsOf(leader, own).catch(() => [])
-        // The ages are rounded, and a lookup may follow the assignment within the same millisecond.
+        // Add 2 ms of slack, because lookup ages are rounded and a lookup may happen in the same millisecond as the
+        // assignment.
         const nowMs = this.#clock.wallMs() + 2
         for (const [index, held] of own.entries()) {
           const start = startIn(lookups[index] ?? [], held.assignedAtMs && nowMs - held.assignedAtMs)

@@ -17,7 +17,10 @@ const CLIENTS_MAX = 20_000
 const LOOKUPS_MAX = 8
 /** Lookups within this period count as simultaneous, so their order says nothing about where the client started. */
 export const SIMULTANEOUS_MS = 1000
-/** The console polls the offsets of all partitions, which would evict the entries of consumers. */
+/**
+ * Lookups by the console are ignored. It polls the offsets of all partitions, so its entries would evict those of
+ * consumers.
+ */
 const CONSOLE_CLIENT_ID = 'gregor-console'
 
 export const clientKey = ({ topicId, partition, clientId, clientHost }: PartitionClient): string =>
@@ -46,7 +49,8 @@ export class OffsetLookups {
     )
     if (isKnown) return
     lookups.push({ connectionId, offset, atMs })
-    // An entry with an unknown offset replaces the evicted ones, so that a later lookup is not mistaken for the first.
+    // Replace the evicted lookups with one entry whose offset is unknown, so that a later lookup is not mistaken for
+    // the first one.
     if (lookups.length > LOOKUPS_MAX) lookups.splice(0, 2, { ...lookups[1]!, offset: -1 })
     this.#lookups.set(key, lookups)
   }

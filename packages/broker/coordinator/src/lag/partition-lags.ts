@@ -1,6 +1,6 @@
 import type { GroupPosition, LagPorts } from './ports.ts'
 
-/** An unknown value is undefined. */
+/** A field is undefined if its value is unknown. */
 export interface PartitionLag {
   readonly records?: number
   readonly seconds?: number | undefined
@@ -15,7 +15,8 @@ export async function lagsAt(
 ): Promise<PartitionLag[]> {
   const stableEnds = await ports.stableEnds(leader, positions)
   const isInLog = ({ offset = Infinity }: GroupPosition, index: number) => offset <= (stableEnds[index] ?? Infinity)
-  // These offsets are needed only to judge a position that is missing or beyond the last stable offset.
+  // The log start offsets and high watermarks are needed only if a position has no offset or is beyond the last stable
+  // offset.
   const [starts, ends] = positions.every(isInLog)
     ? [[], []]
     : await Promise.all([ports.starts(leader, positions), ports.ends(leader, positions)])

@@ -49,7 +49,8 @@ export function responseCodes(response: WriteTxnMarkersResponse): (marker: Marke
 /**
  * The meaning of a marker's error code. 'superseded' means that the partition has a later producer epoch, so the
  * transaction has already ended in that partition. 'fenced' means that a later coordinator has taken over the
- * transaction. 'mirrored' means that the topic has become a mirror, whose transactions only its source ends.
+ * transaction. 'mirrored' means that the topic has become a mirror, so only the source cluster can end its
+ * transactions.
  */
 type MarkerOutcome = 'written' | 'superseded' | 'fenced' | 'mirrored' | 'retry'
 

@@ -185,12 +185,15 @@ export class MarkerWriter {
     if (outcome === 'superseded') {
       this.options.logger.warn(
         fields,
-        'The transaction has already ended on one of its partitions, which has a newer producer epoch'
+        'The transaction has already ended on one of its partitions: that partition has a newer producer epoch'
       )
       return this.done(item)
     }
     if (outcome === 'mirrored') {
-      this.options.logger.warn(fields, 'The transaction has no effect on one of its topics, which has become a mirror')
+      this.options.logger.warn(
+        fields,
+        'The transaction has no effect on one of its topics, because that topic has become a mirror'
+      )
       return this.done(item)
     }
     this.options.logger.debug(fields, 'Failed to write a transaction marker; retrying')

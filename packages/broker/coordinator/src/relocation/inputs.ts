@@ -1,6 +1,6 @@
 import type { RequestId } from '../runtime/core.ts'
 
-/** The state of a key, which Kafka stored in one partition but this cluster expects to find in another. */
+/** The state for a key that Kafka stored in one partition, but that this cluster looks for in a different partition. */
 export interface Misplaced<Record> {
   readonly key: string
   /** The records that recreate the committed state in the correct partition. */

@@ -22,7 +22,10 @@ export interface Now {
 export interface RecordsTransaction {
   readonly producerId: number
   readonly producerEpoch: number
-  /** The guard that the log returned during verification. Undefined if the transaction was already open in that log. */
+  /**
+   * The verification guard that the log returned when the transaction was verified. Undefined if the transaction was
+   * already open in that log.
+   */
   readonly guard: number | undefined
 }
 
@@ -57,8 +60,7 @@ export interface Completion<Effect> {
   readonly responses: readonly CommittedResponse[]
   /**
    * Runs after the responses are sent. The error code is 0 if the records were committed. If there is an error, the
-   * records have already been rolled back. The exception is records that are in the leader's log, which may still be
-   * committed.
+   * records have already been rolled back, unless they reached the leader's log and may still be committed.
    */
   readonly whenComplete?: (errorCode: number, now: Now) => readonly Effect[]
 }

@@ -6,7 +6,10 @@ import { CoordinatorShard, type ShardRequest } from './shard.ts'
 
 const LOAD_RETRY_MS_MIN = 100
 const LOAD_RETRY_MS_MAX = 30_000
-/** This is long enough for clients to refresh their metadata and find the new leader. */
+/**
+ * How long `mayBeDeposed` returns true after an append forces a reload. This is long enough for clients to refresh
+ * their metadata and find the new leader.
+ */
 const DOUBT_MS = 30_000
 const BATCH_BYTES_MAX = 512 * 1024
 const QUEUED_BYTES_MAX = 64 * 1024 * 1024
@@ -28,7 +31,7 @@ interface Leadership<Record, Input, Event> {
   shard: CoordinatorShard<Record, Input, Event> | undefined
   retry: Timer | undefined
   failureCount: number
-  /** When an append last made the shard reload, on the monotonic clock. */
+  /** The last time that a failed append forced the shard to reload, on the monotonic clock. */
   faultedAtMs: number
 }
 
@@ -64,7 +67,7 @@ export class CoordinatorRuntime<Record, Input, Event> {
 
   /**
    * Returns whether another broker may already lead the partition. A broker with a full disk hands over its leadership,
-   * but it cannot store the metadata that would tell it so.
+   * but may not learn of the leader change, because it cannot store new metadata.
    */
   mayBeDeposed(partition: number): boolean {
     const faultedAtMs = this.leaderships.get(partition)?.faultedAtMs ?? -Infinity

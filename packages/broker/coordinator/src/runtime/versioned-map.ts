@@ -65,7 +65,7 @@ export class VersionedMap<Key, Value> {
   /** Called by the undo log only. */
   commitOldest(key: Key): void {
     const previous = this.previous.get(key)
-    invariant(previous !== undefined, 'a committed change must have a previous value')
+    invariant(previous !== undefined, 'the previous value must have been saved for a change that is being committed')
     if (previous.length === 1) this.previous.delete(key)
     else previous.shift()
   }
@@ -73,7 +73,7 @@ export class VersionedMap<Key, Value> {
   /** Called by the undo log only. */
   rollbackNewest(key: Key): void {
     const previous = this.previous.get(key)
-    invariant(previous !== undefined, 'a change that is rolled back must have a previous value')
+    invariant(previous !== undefined, 'the previous value must have been saved for a change that is being rolled back')
     const value = previous.pop()
     if (previous.length === 0) this.previous.delete(key)
     if (value === undefined) this.newest.delete(key)

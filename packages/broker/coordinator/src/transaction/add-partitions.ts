@@ -11,7 +11,8 @@ import { isPrepared, TransactionState } from './states.ts'
 
 /**
  * AddPartitionsToTxn (key 24) and AddOffsetsToTxn (key 25). Responds once the change is committed. Concurrent requests
- * are written to the log one after another. They may come from the leaders of a producer's partitions (KIP-890).
+ * are written to the log one after another. Such requests may come from the leaders of the different partitions that a
+ * producer writes to (KIP-890).
  */
 export function addPartitions(context: TransactionContext, input: AddPartitionsInput): void {
   const { transactionalId, topics, clientVersion, requestId } = input

@@ -13,11 +13,17 @@ export interface TransactionCoreOptions extends RelocationCoreOptions {
   readonly settings: TransactionSettings
   /** The leader epoch of the partition. */
   readonly coordinatorEpoch: number
-  /** Whether another partition may have copied this id. If so, that partition must end the transaction. */
+  /**
+   * Whether another partition may have copied the state of this transactional id. If so, that partition must end the
+   * transaction.
+   */
   readonly isOffered?: (transactionalId: string) => boolean
 }
 
-/** The responses are sent first. Then `whenComplete` is called with the append's error code (0 on success). */
+/**
+ * What to do when an append completes. The responses are sent first, and then `whenComplete` is called with the
+ * append's error code (0 on success).
+ */
 interface TransactionCompletion {
   readonly responses?: readonly CommittedResponse[]
   readonly whenComplete?: (context: TransactionContext, errorCode: number) => void

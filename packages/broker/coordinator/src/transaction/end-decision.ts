@@ -4,7 +4,10 @@ import { EPOCH_MAX, isExhausted, type TransactionMetadata, TransactionVersion } 
 import { checkClaim } from './request-checks.ts'
 import { isComplete, isPrepared, TransactionState } from './states.ts'
 
-/** Either 'prepare' (store the outcome) or an error code. NONE means that the transaction already ended that way. */
+/**
+ * Either 'prepare' (store the outcome) or an error code. NONE means that the transaction has already ended with the
+ * requested outcome.
+ */
 type EndDecision = { readonly errorCode: ErrorCode } | 'prepare'
 
 const reject = (errorCode: ErrorCode): EndDecision => ({ errorCode })

@@ -100,7 +100,9 @@ function onPreparedStored(context: TransactionContext, transactionalId: string, 
   } else armTimeouts(context)
 }
 
-/** Appends the outcome again if the first append was not confirmed. Once the second is committed, so is the first. */
+/**
+ * Appends the outcome again if the first append was not confirmed. Committing the second append also commits the first.
+ */
 export function confirmPrepared(context: TransactionContext, transactionalId: string): void {
   const transaction = context.state.transactions.get(transactionalId)
   if (transaction === undefined || !isPrepared(transaction.state)) return

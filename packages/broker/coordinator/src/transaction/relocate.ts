@@ -40,7 +40,7 @@ export function adoptId(context: TransactionContext, { requestId, misplaced }: I
     return context.respond(requestId, {
       wasCopied: false,
       isComplete: own !== undefined || deletedIds?.committed(key) === true,
-      // If the producer ids match, this partition's record was derived from an earlier copy.
+      // If the producer ids match, this partition's record was derived from an earlier copy of the misplaced record.
       isSuperseded: own?.producerId !== value?.producerId,
       isAwaited: isUndecided && !isKnown
     })

@@ -12,7 +12,7 @@ export function abortTimedOut(context: TransactionContext): void {
   let ongoing = 0
   const { transactions, deadlines } = context.state
   for (const transactionalId of deadlines.keys()) {
-    // Check both states, because an uncommitted outcome may be rolled back.
+    // Check both the latest and the committed state, because an uncommitted outcome may be rolled back.
     const states = [transactions.get(transactionalId)?.state, transactions.committed(transactionalId)?.state]
     if (!states.includes(TransactionState.ongoing)) deadlines.delete(transactionalId)
   }

@@ -8,7 +8,7 @@ import { GroupStory } from '../support/group-story.ts'
 const reported = (story: GroupStory): string[] =>
   story.history().events.map(({ what, epoch, member, detail }) => `${epoch} ${what} ${member ?? '-'}: ${detail}`)
 
-test("records a classic group's joins, its rebalance reasons, and the members that left, along with their offsets", () => {
+test("records a classic group's joins and rebalance reasons, and each departed member with its offsets", () => {
   const story = withTopics(new GroupStory(), { t: 2 })
   const member = new StoryClassic('one')
   settle(story, [member])
@@ -102,7 +102,7 @@ test('drops the history of the least recently active groups when there are too m
   expect(counts.reduce((sum, count) => sum + count, 0)).toBeLessThanOrEqual(5000)
 })
 
-test('if history is disabled, the coordinator keeps no events but still reports the time at which it loaded', () => {
+test('if history is disabled, the coordinator keeps no events but still reports when it was loaded', () => {
   const story = withTopics(new GroupStory({ 'group.history.events': 0 }), { t: 2 })
   new StoryConsumer('a').join(story)
   expect(story.history()).toMatchObject({ errorCode: ErrorCode.NONE, sinceMs: 1_700_000_000_000, events: [] })

@@ -84,7 +84,7 @@ describe('Heartbeat', () => {
 })
 
 describe('leaving a group', () => {
-  test('triggers a rebalance, and the group keeps its generation even if it becomes empty', () => {
+  test('triggers a rebalance, and does not reset the generation even if the group becomes empty', () => {
     const story = new GroupStory()
     const { leader, follower } = stablePair(story)
     expect(story.leave({ memberId: leader.memberId, reason: 'closing' }).members).toEqual([

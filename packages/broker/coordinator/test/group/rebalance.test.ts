@@ -211,7 +211,7 @@ describe('a rebalance', () => {
     )
   })
 
-  test('completes a pending JoinGroup when a newer one replaces it', () => {
+  test('responds to a pending JoinGroup when the same member sends a new one', () => {
     const story = new GroupStory()
     const { follower } = stablePair(story)
     story.joinTwice()

@@ -54,11 +54,11 @@ test.each<[string, Lookup[], number | undefined]>([
     undefined
   ],
   ['is unknown if the leader has seen no lookup', [], undefined]
-])('the start of a member %s', (_, lookups, expected) => {
+])('the offset at which a member started %s', (_, lookups, expected) => {
   expect(startOf(lookups, 10_000)).toBe(expected)
 })
 
-test('if the time of the assignment is unknown, all lookups must agree', () => {
+test('if the time of the assignment is unknown, all offset lookups must have returned the same offset', () => {
   expect(
     startOf(
       [

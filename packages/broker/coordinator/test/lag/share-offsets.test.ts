@@ -23,7 +23,7 @@ const ports: ShareOffsetPorts = {
 test.each([
   ['mail', ['0@7', '1@unknown', '2@unknown']],
   ['mail.redrive', ['0@7', '2@unknown']]
-])('only a redrive group omits a partition without a start offset: %s', async (group, expected) => {
+])('a partition without a start offset is omitted only for a redrive group: %s', async (group, expected) => {
   const positions = await sharePositions(ports, group, new Map([[topicId, [0, 1, 2]]]))
   expect(positions.map(({ partition, offset }) => `${partition}@${offset ?? 'unknown'}`)).toEqual(expected)
 })

@@ -20,7 +20,9 @@ export const namesOf = (tasks: Tasks['active']): string[] => Array.from(partitio
 export const offsetsOf = (offsets: Readonly<Record<string, number>>): TaskOffsets =>
   Object.entries(offsets).map(([name, offset]) => ({ ...parse(name), offset }))
 
-/** The first letter of a member's id names its process. The member runs the active tasks that it had. */
+/**
+ * The member's process id is the first letter of its member id. The member is still running its previous active tasks.
+ */
 export function member(memberId: string, had: TaskNames = {}, fields: Partial<StickyMember> = {}): StickyMember {
   const previous = { active: setOf(had.active), standby: setOf(had.standby), warmup: setOf(had.warmup) }
   const defaults = { processId: memberId[0]!, tags: [], running: previous.active, offsets: [], endOffsets: [] }
@@ -40,7 +42,7 @@ export const groupOf = (
   ...fields
 })
 
-/** The group after every member has reconciled the next target. */
+/** Returns the group as it is after the assignor has run and every member has reached its new target assignment. */
 export function reconciled(input: StickyInput): StickyInput {
   const { assignments } = assignSticky(input)
   const members = input.members.map((one) => {
@@ -65,7 +67,7 @@ export function holders({ members }: StickyInput, ...roles: (keyof Tasks)[]): Ma
   return byTask
 }
 
-/** A reconciled group that some members have then left and others have joined. */
+/** Generates groups that were fully reconciled before some members left and others joined. */
 const changedGroups: fc.Arbitrary<StickyInput> = fc
   .record({
     threads: fc.array(fc.tuple(fc.nat(7), fc.constantFrom('stays', 'stays', 'leaves', 'joins')), {

@@ -218,18 +218,21 @@ describe('an outcome that the log does not commit', () => {
     expect(story.end(producer, 'commit').response).toMatchObject({ errorCode: 0, producerEpoch: 1 })
   })
 
-  test.each(['refuse', 'timeOut'] as const)('the completion is retried if the append fails (%s)', (failure) => {
-    const story = new TransactionStory()
-    const producer = story.producer()
-    story.add(producer, { a: [0] })
-    story.end(producer, 'commit')
-    story.holdAppends()
-    story.writeMarkers()
-    story[failure]()
-    expect(story.state).toBe('PrepareCommit')
-    story.advance(500)
-    story.commit()
-    expect(story.state).toBe('CompleteCommit')
-    expect(story.core.state.ending.size).toBe(0)
-  })
+  test.each(['refuse', 'timeOut'] as const)(
+    'the completion record is appended again if the first append fails (%s)',
+    (failure) => {
+      const story = new TransactionStory()
+      const producer = story.producer()
+      story.add(producer, { a: [0] })
+      story.end(producer, 'commit')
+      story.holdAppends()
+      story.writeMarkers()
+      story[failure]()
+      expect(story.state).toBe('PrepareCommit')
+      story.advance(500)
+      story.commit()
+      expect(story.state).toBe('CompleteCommit')
+      expect(story.core.state.ending.size).toBe(0)
+    }
+  )
 })

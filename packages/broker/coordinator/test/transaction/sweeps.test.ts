@@ -27,7 +27,7 @@ describe('a timed-out transaction', () => {
     }
   )
 
-  test('ends with a new producer id if its epochs are exhausted, and a late EndTxn receives that id', () => {
+  test('gets a new producer id if the old one has run out of epochs, and a late EndTxn receives the new id', () => {
     const { story, last } = storyAtLastEpoch()
     story.add(last, { a: [0] })
     story.advance(2 * MINUTE_MS)

@@ -25,7 +25,8 @@ function withAudit(served: ServedApi, audit: AuditLog): ServedApi {
       report(request, response, context)
       return response
     } catch (error) {
-      // This can happen if the controller did not respond. The change may still have been applied.
+      // The handler throws a ProtocolError if, for example, the controller did not respond. The change may still have
+      // been applied.
       if (error instanceof ProtocolError && handler.failed !== undefined) {
         const response = handler.failed({ errorCode: error.code, errorMessage: error.message }, request, context)
         report(request, response, context)

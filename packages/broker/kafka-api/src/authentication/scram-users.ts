@@ -15,7 +15,10 @@ import { Revocations, type WatchRevocation } from './revocations.ts'
 /** The SCRAM users, according to this broker's metadata. */
 export class ScramUsers {
   readonly #metadata: MetadataSource
-  /** Used until the cluster has a secret. The value may differ between brokers, because no client can log in yet. */
+  /**
+   * A fallback secret that is used until the cluster has a shared one. The value may differ between brokers, because no
+   * client can log in yet.
+   */
   readonly #ownSecret: Uint8Array
   readonly #revocations = new Revocations()
   /** The iteration counts of all credentials, by mechanism. Cleared when credentials change. */

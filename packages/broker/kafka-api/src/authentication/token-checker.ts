@@ -106,7 +106,7 @@ export class TokenChecker {
       const { kid, alg } = decodeProtectedHeader(token)
       // Strip the parts of the URL that may contain secrets.
       const address = new URL(keysUrl.pathname, keysUrl).href
-      return `There is no key ${shown(kid)} for ${shown(alg)} at ${address}`
+      return `The key set at ${address} has no key with the id ${shown(kid)} for the algorithm ${shown(alg)}`
     }
     return `The token cannot be verified: ${asError(error).message}`
   }

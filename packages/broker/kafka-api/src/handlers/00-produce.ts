@@ -59,18 +59,19 @@ const HINTS_VERSION = 10
  *   takes exactly one batch of magic 2. Records are decoded only where the topic's config requires it. An invalid batch
  *   is rejected entirely, and the response lists the offending records: those without a key in a compacted topic, or
  *   with a timestamp out of bounds.
- * - If a topic sets its own compression.type, batches with other codecs are recompressed. Later batches of the
- *   partition wait, to preserve order.
+ * - If a topic sets its own compression.type, batches with other codecs are recompressed. Later batches for the same
+ *   partition wait for the recompression, to preserve order.
  * - Each partition has its own result: some may be appended and others rejected.
  * - acks=0 has no response. An error closes the connection, so that the producer refreshes its metadata.
  * - Requests on one connection may overlap, but are appended and completed in order.
  * - Writes to internal topics are rejected for every client. (Kafka makes an exception for the client id
  *   `__admin_client`, but a client id is not a credential.)
- * - A topic with gregor.protected accepts records only from super users.
+ * - A topic with gregor.protected accepts records only from super users, brokers and the job that owns the topic.
  * - If a topic requires registered schemas, the schema registry checks the id in each record first. Later requests on
  *   the connection wait for the result.
  * - If the topic is a mirror whose link forwards writes, the batch goes to the link's source, and the producer gets the
- *   source's response. During a promotion the request waits, and so do later requests on the connection.
+ *   source's response. While the mirror is being promoted, the request waits, and so do later requests on the
+ *   connection.
  * - Before the first batch of a transaction in a partition, the leader verifies it with the transaction coordinator,
  *   and later requests on the connection wait for the result. While the transaction is open in the partition, no
  *   further verification is needed (KIP-890).
@@ -113,7 +114,9 @@ export const produceHandler = serve(ProduceApi, (ports: Ports) => {
   }
 })
 
-/** One partition in the request. It holds either an error or the index of its entry in the append. */
+/**
+ * One partition in the request. It holds either an error or the index of its batch in the list of entries to append.
+ */
 interface Target {
   readonly index: number
   readonly topicName: string | undefined
@@ -132,7 +135,7 @@ interface Plan {
   readonly entries: readonly AppendEntry[]
   readonly transactional: readonly TransactionalEntry[]
   readonly demanding: readonly SchemaEntry[]
-  /** The indexes of the entries for mirrors whose link forwards writes. */
+  /** The indexes of the entries that a cluster link forwards from a mirror topic to its source. */
   readonly forwarded: readonly number[]
 }
 
@@ -169,7 +172,7 @@ function produce(
   return verified instanceof Promise ? verified.then(append) : append(verified)
 }
 
-/** A forwarded entry counts as refused here, and has its real outcome in `forwards`. */
+/** A forwarded entry is marked as rejected, so that it is not appended locally. Its real outcome is in `forwards`. */
 interface Routed extends VerifiedEntries {
   readonly forwards?: ReadonlyMap<number, Promise<AppendOutcome>>
 }
@@ -180,7 +183,10 @@ interface ProduceCall {
   readonly connection: RequestContext['connection']
 }
 
-/** Asks the transaction coordinator last, because a batch must be appended as soon as the coordinator has verified it. */
+/**
+ * Verification with the transaction coordinator is the last step, because a batch must be appended as soon as the
+ * coordinator has verified it.
+ */
 async function verifyGuarded(ports: Ports, plan: Plan, call: ProduceCall): Promise<Routed> {
   const refused = new Map(await checkSchemaEntries(ports, plan.entries, plan.demanding))
   const forwards = await forward(
@@ -204,7 +210,8 @@ async function forward(
   if (indexes.length === 0) return new Map()
   const outcomes = await ports
     .forwardWrites({ client, timeoutMs, entries: indexes.map((index) => entries[index]!) })
-    // The code of links cannot be loaded while the broker starts or stops. Producers retry on this error.
+    // The cluster linking module cannot be loaded while the broker is starting or stopping. Producers retry on this
+    // error.
     .catch(() => indexes.map(() => Promise.resolve(refusedOutcome(ErrorCode.NOT_LEADER_OR_FOLLOWER))))
   return new Map(outcomes.flatMap((outcome, place) => (outcome === undefined ? [] : [[indexes[place]!, outcome]])))
 }

@@ -65,7 +65,7 @@ const EPOCHS_VERSION = 12
  * - Waits up to maxWaitMs for minBytes across all partitions. An error in any partition is returned immediately. The
  *   wait ends when the connection closes.
  * - If the broker is low on response memory, the response has fewer records. If no memory becomes available within
- *   maxWaitMs, it has no records. An error needs no memory.
+ *   maxWaitMs, it has no records. Error responses do not need response memory.
  * - A client that has exceeded its consumer_byte_rate gets an empty response immediately, and receives the records
  *   after the throttle time (KIP-219).
  * - Incremental sessions (KIP-227) are supported. If no slot is free, every fetch is a full fetch (session id 0).
@@ -73,9 +73,9 @@ const EPOCHS_VERSION = 12
  *   rejected, so that no client can pose as an in-sync replica (CVE-2018-1288).
  * - Replica id -2 is used by kafka-replica-verification. Every replica serves it from its own log.
  * - A read_committed response lists the aborted transactions that overlap its records; the client drops those records.
- * - With replica.selector.class, the leader returns an in-sync replica in the client's rack or site, and
- *   followers serve reads up to their own high watermark (KIP-392). A follower never redirects to another replica. If
- *   it cannot serve a read, it sends the client back to the leader with NOT_LEADER_OR_FOLLOWER.
+ * - With replica.selector.class, the leader redirects the client to an in-sync replica in the client's rack or site,
+ *   and followers serve reads up to their own high watermark (KIP-392). A follower never redirects to another replica.
+ *   If it cannot serve a read, it sends the client back to the leader with NOT_LEADER_OR_FOLLOWER.
  *
  * Version notes:
  * - v7: sessions; v9: leader epochs (KIP-320); v11: rack id

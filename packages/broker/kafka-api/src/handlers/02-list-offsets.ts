@@ -36,7 +36,7 @@ const SPEC_VERSION_MIN: ReadonlyMap<number, number> = new Map([
  * - The replica id is ignored. Every client is treated as a consumer.
  * - The leader remembers the offsets that it returned, to measure the lag of consumers that have not committed yet.
  * - Lookups by timestamp include tiered storage. The latest tiered offset and the earliest pending upload are -1 if the
- *   topic is not tiered. They are also -1 until a new leader has listed the bucket.
+ *   topic is not tiered. They are also -1 until a new leader has listed the objects in the storage bucket.
  *
  * Version notes:
  * - v2: isolation level; v4: leader epochs (KIP-320)

@@ -42,8 +42,8 @@ type Ports = PortsOf<
  * - A topic that does not exist is created if both the client and auto.create.topics.enable allow it. The response
  *   waits a few seconds for its leaders. The only internal topic that is created this way is __consumer_offsets.
  * - Lists the live brokers with their endpoints for the client's listener (KIP-103). Fenced brokers stay listed for ten
- *   seconds, because librdkafka loses a broker's partitions if the broker disappears during a leader change. Java
- *   clients from 4.4 on get only live brokers.
+ *   seconds, because librdkafka loses track of a broker's partitions if the broker disappears during a leader change.
+ *   Java clients from 4.4 on get only live brokers.
  * - Reports this broker as the controller, because every broker forwards requests to the active controller.
  * - Fenced or unknown replicas are offline. A partition whose leader is not alive gets LEADER_NOT_AVAILABLE.
  * - If the connection to a leader is lost and the controller has not yet decided whether that broker is alive, a
@@ -108,7 +108,7 @@ async function settleLeaders(ports: Ports, request: MetadataRequest, context: Re
   await ports.startingBrokers.awaitLeaders(requested)
   if (asksForAll(request, context.apiVersion) && !ports.unreachableBrokers.any) return
   await ports.unreachableBrokers.awaitDecision(new Set(requested().map(({ leader }) => leader)))
-  // While we waited, the controller may have removed a leader whose broker is restarting.
+  // While we waited, the controller may have taken leadership away from a broker that is restarting.
   await ports.startingBrokers.awaitLeaders(requested)
 }
 

@@ -12,7 +12,7 @@ export const TOPIC_IDS_VERSION = 10
  *
  * Behavior:
  * - A partition that does not exist gets UNKNOWN_TOPIC_OR_PARTITION, or UNKNOWN_TOPIC_ID when no topic has the id. The
- *   other partitions are passed to the group coordinator, by name and id.
+ *   other partitions are passed to the group coordinator, with both the topic name and the topic id.
  *
  * Version notes:
  * - v2-4: retention time; v6: leader epochs (KIP-320); v7: static members (KIP-345)
@@ -22,7 +22,8 @@ export const offsetCommitHandler = serve(OffsetCommitApi, (ports: Ports) => ({
   handle: async (request, { apiVersion: version }) => {
     const byId = version >= TOPIC_IDS_VERSION
     const topics = await findCommittedTopics(ports, request.topics, { byId })
-    // The coordinator validates the member even if the request has no topics.
+    // Skip the coordinator if nothing in the request exists. A request without topics still goes to the coordinator,
+    // which validates the member.
     if (topics.known.length === 0 && request.topics.length > 0) return { topics: topics.answer([]) }
     const committed = await ports.groups.commitOffsets({ ...request, topics: topics.known }, version)
     return { topics: topics.answer(committed.topics) }

@@ -19,7 +19,7 @@ type Ports = PortsOf<'clock' | 'audit'>
 export const saslHandshakeHandler = serve(SaslHandshakeApi, ({ clock, audit }: Ports) => ({
   handle: ({ mechanism }, { connection, apiVersion }) => {
     if (connection.sasl !== undefined) return connection.sasl.handshake(mechanism, apiVersion, clock.monotonicMs())
-    // This response has no error message field.
+    // Log the reason, because the response has no error message field.
     const why = `listener ${connection.listener} does not use SASL: set the client's security.protocol to match the listener`
     audit.refusedLogin(`needless ${connection.remoteAddress}`, connection, `Rejected a login: ${why}`)
     return { errorCode: ErrorCode.ILLEGAL_SASL_STATE, mechanisms: [] }

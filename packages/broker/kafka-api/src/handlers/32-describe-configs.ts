@@ -181,7 +181,7 @@ function findBroker({ nodeId, metadata: { image }, config }: Ports, name: string
   }
   const sources = brokerConfigSources(image, nodeId, config)
   const entries = [...allBrokerKeys.keys(), ...listenerKeysIn(sources)].map((key) => resolveBrokerEntry(key, sources))
-  // The file need not name the admin port, but commands need the port that is in use.
+  // Report the admin port that is actually in use. The config file may not specify it, but CLI commands need it.
   const inUse = (entry: ConfigEntry): ConfigEntry =>
     entry.name === 'admin.port' ? { ...entry, value: config.values['admin.port']?.toString() } : entry
   return { entries: () => entries.filter((entry) => entry !== undefined).map(inUse), changeable: isDynamic }

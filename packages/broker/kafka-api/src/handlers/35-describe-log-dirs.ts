@@ -25,7 +25,8 @@ const ERROR_VERSION = 3
  * - An offline log dir is listed with KAFKA_STORAGE_ERROR and no partitions.
  * - A replica that is moving to another log dir is listed in both. In the destination it is listed as a future replica,
  *   along with the number of offsets that remain to be copied.
- * - A response to another broker also has the used bytes of each disk, which the balancer needs.
+ * - If the request comes from another broker, the response also includes the number of bytes used on each disk, which
+ *   the balancer needs.
  *
  * Version notes:
  * - v2: flexible; v3: top-level error

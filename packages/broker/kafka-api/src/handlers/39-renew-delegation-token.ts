@@ -10,7 +10,8 @@ type Ports = ForwardPorts & PortsOf<'config'>
  * RenewDelegationToken: v1-2
  *
  * Behavior:
- * - A token's owner or renewers can extend its total lifetime up to `delegation.token.max.lifetime.ms` (KIP-48).
+ * - A token's owner or renewers can extend the token, up to a total lifetime of `delegation.token.max.lifetime.ms`
+ *   (KIP-48).
  *
  * Version notes:
  * - v2: flexible

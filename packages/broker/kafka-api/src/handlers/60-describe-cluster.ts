@@ -24,7 +24,7 @@ const EndpointType = { broker: 1, controller: 2 } as const
  * - Returns the cluster id and the brokers with their endpoints for the client's listener. This broker is reported as
  *   the controller, as in Metadata.
  * - A starting broker delays the response for up to five seconds, until the controller has unfenced it.
- * - Controllers have no endpoints for clients, so a request for them gets MISMATCHED_ENDPOINT_TYPE.
+ * - Controllers have no endpoints for clients, so a request for controller endpoints gets MISMATCHED_ENDPOINT_TYPE.
  *
  * Version notes:
  * - v1: endpoint type (KIP-919); v2: fenced brokers on request (KIP-1073)

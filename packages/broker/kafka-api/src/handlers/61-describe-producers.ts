@@ -13,15 +13,17 @@ import type { PortsOf } from '../requests/handler-ports.ts'
  * - Returns the active producers of a partition (KIP-664), with the first offsets of their open transactions. Every
  *   replica responds from its own log, because `kafka-transactions find-hanging --broker-id` asks a single broker about
  *   all of that broker's partitions.
- * - For a read-only mirror, a successful response has a message. It tells Gregor's tools that the open transactions do
- *   not hang, although no coordinator in this cluster knows them.
+ * - For a read-only mirror, even a successful response includes an error message. The message tells Gregor's tools that
+ *   the open transactions are not hanging, although no coordinator in this cluster knows about them.
  */
 export const describeProducersHandler = serve(DescribeProducersApi, (ports: PortsOf<'metadata' | 'replicas'>) => ({
   handle: ({ topics }) => ({
     topics: topics.map(({ name, partitionIndexes }) => {
       const topic = ports.metadata.image.topicByName(name)
       const mirror = topic && mirrorOf(ports.metadata.image, topic.id)
-      const errorMessage = isReadOnly(mirror) ? `The source of link ${mirror.link} ends these transactions.` : null
+      const errorMessage = isReadOnly(mirror)
+        ? `These transactions are committed or aborted by the source cluster of link ${mirror.link}.`
+        : null
       return {
         name,
         partitions: partitionIndexes.map((index) => ({ errorMessage, ...describe(ports.replicas, topic, index) }))

@@ -21,7 +21,7 @@ const TOPICS_WAIT_MS = 2000
  * Behavior:
  * - A thread of a Kafka Streams application uses this request to join with its topology, keep its session alive and
  *   leave. The coordinator assigns the tasks (KIP-1071).
- * - Missing repartition and changelog topics are created in the client's name. The response to a join waits up to 2 s
+ * - Missing repartition and changelog topics are created on the client's behalf. The response to a join waits up to 2 s
  *   for them. If a topic cannot be created, a status in the response gives the reason.
  * - Unlike in Kafka, an empty group accepts a changed topology and keeps its offsets.
  *
@@ -51,7 +51,10 @@ export const streamsGroupHeartbeatHandler = serve(StreamsGroupHeartbeatApi, (por
   })
 }))
 
-/** Sends the member's next heartbeat on its behalf. Joining again instead would bring back a member that has left. */
+/**
+ * Sends the member's next heartbeat on its behalf. The join is not repeated, because that would re-add the member if it
+ * had left in the meantime.
+ */
 async function refreshJoin(
   { groups }: Ports,
   join: StreamsGroupHeartbeatRequest,

@@ -11,7 +11,7 @@ type Ports = PortsOf<'groups' | 'streamsTopics'>
  * Behavior:
  * - Returns the topology, epochs, members and tasks of streams groups (KIP-1071) that this broker coordinates. Unknown
  *   groups and groups of other types get GROUP_ID_NOT_FOUND.
- * - A tagged field that only Gregor has says why a group is not ready.
+ * - A Gregor-specific tagged field explains why a group is not ready.
  *
  * Version notes:
  * - v1: the topology description (KIP-1331) and the name of the assignor (KIP-1357)

@@ -6,8 +6,9 @@ import type { PortsOf } from '../requests/handler-ports.ts'
  * StreamsGroupTopologyDescriptionUpdate: v0
  *
  * Behavior:
- * - A member of a streams group sends the description of its processors when a heartbeat asks for it (KIP-1331).
- * - The coordinator keeps up to 1 MiB per group in memory, without a plug-in. A new coordinator asks again.
+ * - A member of a streams group sends its topology description when a heartbeat response requests it (KIP-1331).
+ * - The coordinator keeps up to 1 MiB per group in memory, and needs no plug-in to do so. After a failover, the new
+ *   coordinator requests the description again.
  */
 export const topologyDescriptionHandler = serve(
   StreamsGroupTopologyDescriptionUpdateApi,

@@ -9,7 +9,7 @@ import type { ReadUrl } from '../authentication/sasl-mechanism.ts'
 // The HTTP and HTTPS modules are loaded lazily. import() cannot be used, because it fails when the bundle is loaded
 // from the compile cache.
 
-/** This is shorter than the clients' request timeout. */
+/** The timeout for reading a URL. It is shorter than the request timeout of Kafka clients. */
 const TIMEOUT_MS = 5000
 const REDIRECTS_MAX = 5
 const redirectStatuses: ReadonlySet<number | undefined> = new Set([301, 302, 303, 307, 308])

@@ -4,8 +4,8 @@ import { callbackify } from 'node:util'
 import { asError, bufferPool, type FileSlice, sliceOf } from '@gregor/base'
 
 /**
- * The number of bytes to copy into a buffer and write if nothing can be sent directly. The write completes once there
- * is space in the socket buffer.
+ * If no bytes can be sent directly from the file, this many bytes are copied into a buffer and written instead. That
+ * write completes once there is space in the socket buffer.
  */
 const COPIED_BYTES = 128 * 1024
 
@@ -86,7 +86,10 @@ async function sendPart({ socket, write, onFailed }: Target, slice: FileSlice, f
   return part.bytes.length
 }
 
-/** Node has no public API for the descriptor. Without the descriptor, all data is copied. */
+/**
+ * Node has no public API for a socket's file descriptor. If the descriptor is unavailable, all data is copied through a
+ * buffer.
+ */
 function descriptorOf(socket: Socket): number | undefined {
   const descriptor = socket.destroyed ? undefined : (socket as { _handle?: { fd?: number } })._handle?.fd
   return descriptor !== undefined && descriptor >= 0 ? descriptor : undefined

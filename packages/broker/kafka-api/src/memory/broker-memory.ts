@@ -10,7 +10,7 @@ const REQUESTS_FREE_TO_RESUME = 1 / 8
 
 /** How `gregor.memory.max.bytes` is divided into budgets. All values are in bytes. */
 export interface MemoryPlan {
-  /** The sum of all the fields below, plus memory that has not been garbage-collected yet. */
+  /** The total memory for buffers, which is `gregor.memory.max.bytes` minus the fixed amount for the process. */
   readonly buffers: number
   /** Memory for client requests. It is reserved once a request's size is known and held until the request completes. */
   readonly requests: number
@@ -33,7 +33,10 @@ export interface MemoryPlan {
    * only a few thousand such records.
    */
   readonly shareWindows: number
-  /** The memory for records that links have fetched. It comes on top too, because most brokers have no link. */
+  /**
+   * The memory for records that cluster links have fetched. This budget also comes on top of the others, because most
+   * brokers have no links.
+   */
   readonly links: number
 }
 

@@ -13,7 +13,7 @@ export interface PartitionView {
   readonly offlineReplicas: readonly number[]
 }
 
-/** The live brokers, and which of them are reachable through a listener. Computed once per response. */
+/** The live brokers, and the subset that is reachable through a given listener. Computed once per response. */
 export interface Reachability {
   readonly alive: ReadonlySet<BrokerId>
   readonly reachable: ReadonlySet<BrokerId>

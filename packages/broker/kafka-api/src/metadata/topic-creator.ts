@@ -123,7 +123,7 @@ export async function createTopicsFor(
     return failures
   } catch (error) {
     for (const name of names) report(name, error instanceof ProtocolError ? error.code : ErrorCode.REQUEST_TIMED_OUT)
-    // Clients retry after this error code.
+    // Use this error code because clients retry on it.
     const errorCode = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
     const errorMessage = 'No active controller handled the request. Check the cluster with gregor doctor'
     return new Map(names.map((name) => [name, { errorCode, errorMessage }]))

@@ -33,7 +33,10 @@ export interface ClientListenerOptions {
   readonly metrics: Metrics
   readonly quota: ListenerQuota
   readonly memory: BrokerMemory
-  /** The node's HTTP endpoint, if any. Stray HTTP clients are referred to it. An empty host means all interfaces. */
+  /**
+   * The node's HTTP endpoint, if any. HTTP clients that connect to this listener by mistake are pointed to that
+   * endpoint. An empty host means all interfaces.
+   */
   readonly admin?: HostPort | undefined
   /** Undefined for a plaintext listener. */
   readonly tls?: ListenerTls | undefined

@@ -12,7 +12,9 @@ const PIECES_MIN = 64
 /** The pieces of an incomplete frame are merged if their average size falls below this value. */
 const PIECE_BYTES_MIN = 1024
 
-/** Frames of at least this size are assembled as their bytes arrive. A pooled buffer is used if the frame fits. */
+/**
+ * Frames of at least this size are assembled as their bytes arrive. A pooled buffer is used if the frame fits in one.
+ */
 const LARGE_BYTES = 16 * 1024
 /**
  * The buffer for a large frame is allocated only after this fraction of the frame has arrived, so a size prefix alone

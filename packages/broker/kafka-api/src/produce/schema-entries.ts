@@ -5,7 +5,7 @@ import type { CheckSchemas, SchemaRule } from '../ports.ts'
 import { refusedOutcome } from '../transactions/transactional-entries.ts'
 
 export interface SchemaEntry {
-  /** The batch's index in the append. */
+  /** The batch's index in the list of entries to append. */
   readonly entry: number
   readonly rules: readonly SchemaRule[]
 }

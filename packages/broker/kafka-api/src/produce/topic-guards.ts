@@ -14,7 +14,10 @@ export interface TopicGuard {
 
 const unguarded: TopicGuard = { isProtected: false, schemaRules: [], isForwarded: false }
 
-/** Caches the guard of each topic, so that a produce request needs only one lookup. */
+/**
+ * Caches each topic's write restrictions (protection, schema rules and forwarding), so that a produce request needs
+ * only one lookup.
+ */
 export class TopicGuards {
   readonly #metadata: MetadataSource
   readonly #superUsers: ReadonlySet<string>
@@ -28,7 +31,10 @@ export class TopicGuards {
     })
   }
 
-  /** Returns the guard for a principal. Super users and the topic's job bypass protection. Brokers are never checked. */
+  /**
+   * Returns the write restrictions that apply to a principal. Super users and the job that owns the topic may write to
+   * it even if it is protected. No restrictions apply to brokers.
+   */
   of(topic: TopicImage, principal: string, jobResources?: readonly string[]): TopicGuard {
     let guard = this.#known.get(topic)
     if (guard === undefined) this.#known.set(topic, (guard = this.#read(topic)))

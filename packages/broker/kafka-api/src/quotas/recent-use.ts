@@ -25,7 +25,7 @@ interface Sample {
 /**
  * Recent quota usage, measured the same way as in Kafka. Each sample covers one window. A sample is dropped once it has
  * not been updated for the total length of all windows. The rate is averaged over at least (`quota.window.num` - 1)
- * windows, so a previously idle client can use ten seconds' worth of quota in one burst.
+ * windows, so with the default settings, a previously idle client can use ten seconds' worth of quota in one burst.
  */
 export class RecentUse {
   readonly #windows: QuotaWindows

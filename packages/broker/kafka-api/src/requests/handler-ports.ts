@@ -20,7 +20,10 @@ import { createTransactionVerifier } from '../transactions/transaction-verifier.
 import { createTxnMarkerWriter, type OffsetsMarkers } from '../transactions/txn-marker-writer.ts'
 import type { AdvertisedApi } from './api-registry.ts'
 
-/** A coordinator that takes longer than this may be hung. The producer will retry and reach the new coordinator. */
+/**
+ * The timeout for transaction verification. A coordinator that takes longer may be hung. The producer will retry and
+ * reach the new coordinator.
+ */
 const VERIFY_MS_MAX = 3_000
 
 export interface HandlerPortOptions {

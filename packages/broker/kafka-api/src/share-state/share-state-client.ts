@@ -37,8 +37,8 @@ import { stateTopicProblem } from './state-topic.ts'
 /** How long a call is retried before it fails. */
 const GIVE_UP_MS = 10_000
 /**
- * How long a summary waits for a partition of __share_group_state that has no leader. Clients that describe a group's
- * offsets must get the error before their own request times out.
+ * How long a call that reads a state summary waits if its partition of __share_group_state has no leader. Clients that
+ * describe a group's offsets must get the error before their own request times out.
  */
 const LEADERLESS_SUMMARY_MS = 2_000
 const ATTEMPT_MS = 5_000

@@ -37,7 +37,8 @@ export function readShareRequest(
     refusalOf: ({ topicId }) => {
       if (mayUseTopic === undefined) return undefined
       const name = metadata.image.topics.get(topicId)?.name
-      // The topic may appear while the fetch is waiting.
+      // Reject an unknown topic now, because it could otherwise appear while the fetch is waiting and skip
+      // authorization.
       if (name === undefined)
         return { errorCode: ErrorCode.UNKNOWN_TOPIC_ID, errorMessage: `No topic has the id ${topicId}` }
       if (mayUseTopic(name)) return undefined

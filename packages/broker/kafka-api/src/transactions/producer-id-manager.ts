@@ -18,7 +18,8 @@ export class ProducerIdManager {
 
   /** Returns the next producer id. Rejects if the controller is unreachable. */
   async take(): Promise<ProducerId> {
-    // A block from before the first link may contain ids that the link copies from its source.
+    // Discard a block that was allocated before the first cluster link was created. It may contain producer ids that
+    // the link also copies from the source cluster.
     while (this.next === this.end || this.next < (ambiguousProducerIdsEnd(this.image) ?? 0)) {
       this.allocating ??= this.allocate()
       await this.allocating

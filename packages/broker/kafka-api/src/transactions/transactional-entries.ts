@@ -15,7 +15,7 @@ import type { AppendEntry, AppendOutcome } from '@gregor/replication'
 import { type Verdict, type VerificationPorts, verifyTargets } from './verification.ts'
 
 export interface TransactionalEntry {
-  /** The batch's index in the append. */
+  /** The batch's index in the list of entries to append. */
   readonly entry: number
   readonly topic: string
   readonly partition: PartitionIndex

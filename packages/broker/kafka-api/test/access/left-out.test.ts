@@ -50,7 +50,7 @@ describe('topics that the client may not describe', () => {
     expect(brokers).toHaveLength(3)
   })
 
-  test('are omitted from a Metadata v0 response even if the client may not describe any of the requested topics', async () => {
+  test('get an authorization error if they are requested by name in Metadata v0, and the response still lists the brokers', async () => {
     const harness = await withOrders(topic.read)
     const { topics, brokers } = await harness.call(MetadataApi, 0, {
       topics: [{ name: 'salaries', topicId: ZERO_TOPIC_ID }]
@@ -138,7 +138,7 @@ test('a subscription pattern matches only topics that the client may access, and
   expect(await describeGroup()).toMatchObject({ errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED, members: [] })
 })
 
-test('the join of a classic member does not add a hidden topic to the pattern of another member', async () => {
+test('when a classic member joins, the subscription patterns of other members do not start matching a topic that the client may not describe', async () => {
   const harness = await withOrders(topic.read)
   allow(harness, group.read)
   const member = { groupId: 'g', memberId: 'm', memberEpoch: 0, rebalanceTimeoutMs: 60_000, topicPartitions: [] }

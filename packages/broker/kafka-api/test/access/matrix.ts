@@ -137,7 +137,7 @@ const matrix: Readonly<Record<string, readonly Case[]>> = {
   DeleteAcls: only(cluster.alter),
   DescribeConfigs: configsOf(({ describeConfigs }) => describeConfigs),
   AlterConfigs: configsOf(({ alterConfigs }) => alterConfigs),
-  // Earlier versions have no field for the error. See left-out.test.ts.
+  // Versions before v3 have no top-level error code. See left-out.test.ts.
   DescribeLogDirs: [{ needs: [cluster.describe], versions: { min: 3 } }],
   SaslAuthenticate: anyone,
   CreatePartitions: only(topic.alter),

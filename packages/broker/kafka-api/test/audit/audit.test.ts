@@ -38,7 +38,8 @@ function start(config: Readonly<Record<string, string>> = {}) {
 
 test('an API is audited if it lets clients change the cluster', () => {
   const changing = new Set(['Create', 'Delete', 'Alter', 'AlterConfigs', 'CreateTokens'])
-  // Metadata and StreamsGroupHeartbeat audit only the topics that they create. WriteTxnMarkers ends transactions.
+  // These APIs are exceptions. Metadata and StreamsGroupHeartbeat are audited only when they create topics, and
+  // WriteTxnMarkers only ends transactions.
   const others: readonly number[] = [ApiKey.Metadata, ApiKey.StreamsGroupHeartbeat, ApiKey.WriteTxnMarkers]
   const missing = advertisedApis.filter(({ apiKey }) => {
     const permissions = neededAccess.get(apiKey)!.flatMap((need) => need.permissions)

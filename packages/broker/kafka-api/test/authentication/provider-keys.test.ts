@@ -82,7 +82,7 @@ test('sasl.oauthbearer.jwks.endpoint.retry.backoff.ms, sasl.oauthbearer.jwks.end
   expect(logger.lines).toEqual([expect.stringContaining('the previous keys remain in use: it is down')])
 })
 
-test('an unknown key id triggers at most one reload per minute, and only a limited number of unknown ids can trigger a reload', async () => {
+test('unknown key ids trigger at most one reload per id per minute, up to a limited number of ids', async () => {
   expect(await has('first')).toBe(true)
   for (let count = 0; count < 3; count++) expect(await has('new')).toBe(false)
   expect(reads).toBe(2)

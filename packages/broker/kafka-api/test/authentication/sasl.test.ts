@@ -227,7 +227,7 @@ test("a removed user's connections are closed", async () => {
   expect(await topicNames(other)).toEqual([])
 })
 
-test("a user's connections survive a password change, but not an update that removes and re-adds the user", async () => {
+test("a user's connections survive a password change, but are closed if one update removes and re-adds the user", async () => {
   const { harness, connect } = await start()
   const client = await connect()
   await addUser(harness, 'SCRAM-SHA-512', 4096, 'first')

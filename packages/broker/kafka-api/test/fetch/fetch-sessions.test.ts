@@ -115,7 +115,7 @@ describe('a fetch session', () => {
     expect(client.cache.partitionCount).toBe(1)
   })
 
-  test('reads a partition last if that partition has just returned data', () => {
+  test('moves a partition to the end of the read order after it returns data', () => {
     const client = new Client()
     client.fetch({ partitions: [requested(0), requested(1), requested(2)] })
     client.fetch({ sessionId: 100, sessionEpoch: 1 }, { 0: someRecords })

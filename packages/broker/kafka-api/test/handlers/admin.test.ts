@@ -178,7 +178,7 @@ describe('config changes', () => {
     expect(harness.controller.forwarded.map(({ timeoutMs }) => timeoutMs)).toEqual([30_000, 30_000])
   })
 
-  test("cordoned.log.dirs: the value must be either * or a list of the broker's own log dirs", async () => {
+  test("cordoned.log.dirs: the value must be either the wildcard * or a list of the broker's own log dirs", async () => {
     const harness = new Harness()
     const ok = { errorCode: 0, errorMessage: null, resourceType: 2, resourceName: 'flights' }
     const response = { throttleTimeMs: 0, responses: [ok] }
@@ -200,7 +200,8 @@ describe('config changes', () => {
     expect((await ask('*,/a'))[0]!.errorMessage).toContain('means all log dirs and must be the only entry')
     harness.controller.answers.set(ApiKey.AlterConfigs, { throttleTimeMs: 0, responses: [ok, ok] })
     harness.controller.answers.set(ApiKey.IncrementalAlterConfigs, { throttleTimeMs: 0, responses: [ok, ok] })
-    // Only broker 2 knows which log dirs it has. A directory can be removed from the list even if it does not exist.
+    // A value for broker 2 is not checked here, because only broker 2 knows its own log dirs. A directory can be
+    // removed from the list even if it does not exist.
     for (const [value, operation, name] of [['/a,/b'], ['*'], ['/x', 3], [null, 1], ['/x', 0, '2']] as const)
       expect((await ask(value, operation, name)).map(({ errorCode }) => errorCode)).toEqual([0, 0])
   })
@@ -235,7 +236,7 @@ describe('a request that the previous controller may have applied', () => {
     [true, [0, unknown]],
     [false, [unknown, unknown]]
   ])(
-    'DeleteTopics succeeds although the topic is gone, but only after a controller change (changed: %s)',
+    'DeleteTopics treats an already deleted topic as success only after a controller change (changed: %s)',
     async (moves, codes) => {
       const harness = new Harness()
       harness.cluster.removeTopic(harness.cluster.addTopic({ name: 'never-seen', leaders: [1] }))
@@ -255,7 +256,7 @@ describe('a request that the previous controller may have applied', () => {
     [true, 0],
     [false, INVALID_PARTITIONS]
   ])(
-    'CreatePartitions succeeds although the partitions exist, but only after a controller change (changed: %s)',
+    'CreatePartitions treats already created partitions as success only after a controller change (changed: %s)',
     async (moves, code) => {
       const harness = new Harness()
       const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
@@ -274,7 +275,7 @@ describe('a request that the previous controller may have applied', () => {
     [true, 0],
     [false, BROKER_ID_NOT_REGISTERED]
   ])(
-    'UnregisterBroker succeeds although the broker is gone, but only after a controller change (changed: %s)',
+    'UnregisterBroker treats an already unregistered broker as success only after a controller change (changed: %s)',
     async (moves, code) => {
       const harness = new Harness()
       harness.controller.moves = moves

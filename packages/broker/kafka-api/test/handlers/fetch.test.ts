@@ -130,7 +130,7 @@ describe('follower fetching (KIP-392)', () => {
     ['a/2', [4], undefined],
     ['a', [], undefined]
   ])(
-    'a client in %s prefers the brokers %j, and then %j in a site without the leader',
+    'a client in rack %s prefers the brokers %j, and falls back to %j if the leader is in another site',
     async (rackId, near, inSite) => {
       const inSites = ['a/1', 'b/1', 'b/2', 'a/2'].map((rack, index) => ({ id: index + 1, rack }))
       const harness = new Harness({ config: { ...byRack, 'broker.rack': 'a/1' }, brokers: inSites })

@@ -52,7 +52,7 @@ describe('a leader that this broker can no longer reach', () => {
     expect(harness.unreachableBrokers.any).toBe(false)
   })
 
-  test('is reported as unavailable if the controller does not make a decision in time, which makes clients retry', async () => {
+  test('is reported as unavailable, so that clients retry, if the controller does not confirm or replace it in time', async () => {
     const harness = cluster()
     harness.unreachableBrokers.connectionLost(BrokerId(2), Promise.resolve(false))
     const requested = Promise.all([ask(harness, 't'), askGroup(harness)])
@@ -83,7 +83,7 @@ describe('a leader that this broker can no longer reach', () => {
     expect(leader(await ask(harness, 'u'))).toEqual([0, 3])
   })
 
-  test('is considered reachable again if the controller makes no decision within two seconds', async () => {
+  test('is considered reachable again if the controller neither confirms nor replaces it within two seconds', async () => {
     const harness = cluster()
     harness.unreachableBrokers.connectionLost(BrokerId(2), never)
     harness.time.advance(2_000)

@@ -25,7 +25,7 @@ describe('the cluster metadata', () => {
     expect(outside.brokers.map(({ nodeId }) => nodeId)).toEqual([1])
   })
 
-  test('names another broker as the controller if this broker is not listed', async () => {
+  test('names another broker as the controller if this broker is not in the broker list', async () => {
     const response = await new Harness({ brokers: [{ id: 1, fenced: true }, { id: 2 }] }).call(MetadataApi, 13, {
       topics: []
     })

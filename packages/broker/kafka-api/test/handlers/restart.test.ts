@@ -84,7 +84,7 @@ describe.each(Object.entries(queries))('while brokers are starting, %s', (_api, 
     expect(harness.time.timerCount).toBe(0)
   })
 
-  test('also waits if this broker is itself still starting at the time it learns that the leader is down', async () => {
+  test('also waits if this broker learns during its own startup that the leader is down', async () => {
     const harness = new Harness({ brokers: [{ id: 1 }, { id: 2 }] })
     for (const name of ['of-2', '__consumer_offsets']) harness.cluster.addTopic({ name, leaders: [2], replicas: [2] })
     harness.cluster.fence(1, -1)

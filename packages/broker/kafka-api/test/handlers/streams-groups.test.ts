@@ -45,7 +45,7 @@ async function start(config: Readonly<Record<string, string>> = {}) {
 const missing = (text: string) => [{ statusCode: 3, statusDetail: expect.stringContaining(text) }]
 
 test.each([0, 1])(
-  "a version %i join creates the internal topics in the client's name, and returns tasks",
+  'a v%i join creates the internal topics on behalf of the client and returns the assigned tasks',
   async (version) => {
     const { harness, member, join, describeGroup } = await start()
     expect(await join(version)).toMatchObject({
@@ -73,7 +73,7 @@ test.each([0, 1])(
   }
 )
 
-test('a failed creation is reported in the status, and tried again after two heartbeat intervals', async () => {
+test('a failure to create an internal topic is reported in the status, and the creation is retried after two heartbeat intervals', async () => {
   const { harness, time, join, beat, describeGroup } = await start()
   harness.controller.answers.set(ApiKey.CreateTopics, {
     topics: [{ name: 'log', errorCode: ErrorCode.INVALID_REPLICATION_FACTOR, errorMessage: 'Too few brokers' }]
@@ -89,7 +89,7 @@ test('a failed creation is reported in the status, and tried again after two hea
   expect((await beat()).status).toEqual([])
 })
 
-test('a join waits two seconds for a slow controller, and does not bring back a member that left meanwhile', async () => {
+test('a join waits two seconds for a slow controller, and does not re-add a member that left during the wait', async () => {
   const { harness, time, join, beat, describeGroup } = await start()
   harness.controller.answers.set(ApiKey.CreateTopics, new Promise(() => {}))
   const joining = join()
@@ -117,7 +117,7 @@ describe('with an authorizer', () => {
     return started
   }
 
-  test('a join needs Describe on the internal topics too', async () => {
+  test('joining a group also requires Describe permission on the internal topics', async () => {
     const { join } = await secured('in')
     expect(await join()).toMatchObject({
       errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED,
@@ -126,7 +126,7 @@ describe('with an authorizer', () => {
   })
 
   test.each([topic.create, cluster.create])(
-    'internal topics are created only with Create on the $resource',
+    'internal topics are created only if the client has Create permission on the $resource',
     async (permission) => {
       const { harness, join, beat } = await secured('in', 'log')
       expect((await join()).status).toEqual(missing('does not have Create permission on topic log'))
@@ -137,7 +137,7 @@ describe('with an authorizer', () => {
     }
   )
 
-  test('a group is visible although its description omits the prefix of a repartition topic', async () => {
+  test('a group is visible even if its topology description omits the prefix of a repartition topic', async () => {
     const { harness, describeGroup } = await secured('in', 'g-words')
     const repartitioning = topologyOf(
       { sourceTopics: ['in'], repartitionSinkTopics: ['g-words'] },
@@ -151,7 +151,7 @@ describe('with an authorizer', () => {
     expect(await describeGroup()).toMatchObject({ errorCode: ErrorCode.NONE, topologyDescription })
   })
 
-  test('a group is hidden from a client that may not describe a topic of its topology or of its description', async () => {
+  test('a group is hidden if the client lacks Describe permission on a topic in its topology or topology description', async () => {
     const { harness, join, describeGroup } = await secured('in', 'log')
     await join()
     expect((await describeGroup()).errorCode).toBe(ErrorCode.NONE)

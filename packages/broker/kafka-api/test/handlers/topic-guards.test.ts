@@ -131,7 +131,7 @@ function setUpForwarding(options: HarnessOptions = {}) {
   return { ...parts, forwardWrites }
 }
 
-test("a mirror's batch is forwarded, and the other batches of the request are appended", async () => {
+test('a batch for a mirror topic is forwarded, and the other batches in the request are appended locally', async () => {
   const { harness, forwardWrites, guarded, open, produce } = setUpForwarding()
   forwardWrites.mockResolvedValue([Promise.resolve({ ...refusedOutcome(0), baseOffset: Offset(42) })])
   expect(await produce(guarded, open)).toMatchObject([
@@ -142,7 +142,7 @@ test("a mirror's batch is forwarded, and the other batches of the request are ap
   expect(harness.replicas.appends).toMatchObject([{ entries: [{ topicId: open }] }])
 })
 
-test('batches that a promotion has held are appended in order', async () => {
+test('batches that were held back during a mirror promotion are appended in order', async () => {
   const { forwardWrites, guarded, produce } = setUpForwarding()
   forwardWrites.mockResolvedValue([undefined])
   forwardWrites.mockImplementationOnce(() => new Promise((resolve) => setImmediate(() => resolve([undefined]))))
@@ -152,14 +152,14 @@ test('batches that a promotion has held are appended in order', async () => {
   ])
 })
 
-test('a batch that this cluster refuses is not forwarded', async () => {
+test('a batch that the local cluster rejects is not forwarded', async () => {
   const { forwardWrites, guarded, set, produce } = setUpForwarding()
   set('gregor.protected')
   expect(await produce(guarded)).toMatchObject([{ errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED }])
   expect(forwardWrites).not.toHaveBeenCalled()
 })
 
-test('a batch is not forwarded if its producer lacks Write in this cluster', async () => {
+test('a batch is not forwarded if its producer lacks Write permission in the local cluster', async () => {
   const config = { 'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer' }
   const { forwardWrites, guarded, produce } = setUpForwarding({ principal: 'User:other', config })
   expect(await produce(guarded)).toMatchObject([{ errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED }])

@@ -276,7 +276,7 @@ describe('inter-broker requests', () => {
   })
 })
 
-test("AddOffsetsToTxn adds the group's offsets partition, creating the topic if needed", async () => {
+test("AddOffsetsToTxn adds the group's __consumer_offsets partition to the transaction, creating that topic if needed", async () => {
   const transactions = new Transactions({ 'offsets.topic.num.partitions': '5' })
   const producer = await transactions.init()
   const { harness } = transactions
@@ -319,16 +319,19 @@ describe('TxnOffsetCommit', () => {
     return { transactions, commit, offset }
   }
 
-  test.each([5, 6])("v%i adds the group's partition, and the offsets take effect on commit", async (version) => {
-    const { transactions, commit, offset } = setUp()
-    const producer = await transactions.init()
-    expect(await commit(producer, version)).toBe(0)
-    expect(await offset(false)).toBe(-1)
-    expect(await offset(true)).toBe(`error ${ErrorCode.UNSTABLE_OFFSET_COMMIT}`)
-    await transactions.end(producer, true)
-    await transactions.until('CompleteCommit')
-    expect(await offset(true)).toBe(42)
-  })
+  test.each([5, 6])(
+    "v%i adds the group's partition to the transaction, and the offsets take effect when it commits",
+    async (version) => {
+      const { transactions, commit, offset } = setUp()
+      const producer = await transactions.init()
+      expect(await commit(producer, version)).toBe(0)
+      expect(await offset(false)).toBe(-1)
+      expect(await offset(true)).toBe(`error ${ErrorCode.UNSTABLE_OFFSET_COMMIT}`)
+      await transactions.end(producer, true)
+      await transactions.until('CompleteCommit')
+      expect(await offset(true)).toBe(42)
+    }
+  )
 
   test('older versions require AddOffsetsToTxn first', async () => {
     const { transactions, commit, offset } = setUp()

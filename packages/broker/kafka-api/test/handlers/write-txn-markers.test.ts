@@ -86,7 +86,7 @@ describe('WriteTxnMarkers', () => {
     ])
   })
 
-  test('spreads hundreds of transactions across event-loop iterations, and returns the results in order', async () => {
+  test('spreads the markers of many transactions across event-loop iterations, and returns the results in order', async () => {
     const { harness } = setUp()
     const producerIds = Array.from({ length: 100 }, (_, index) => index)
     const markers = producerIds.map((producerId) => marker({ producerId }))

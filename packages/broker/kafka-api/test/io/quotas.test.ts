@@ -93,7 +93,7 @@ test('a new connection is closed if its address has exceeded connection_creation
   await (await connect()).call(MetadataApi, 13, anyTopics)
 })
 
-test('max.connections, inter.broker.listener.name: operators can still connect to the inter-broker listener when the others are full', async () => {
+test('max.connections, inter.broker.listener.name: operators can still connect to the inter-broker listener when the other listeners have reached the connection limit', async () => {
   const config = { 'max.connections': '1', 'inter.broker.listener.name': 'inside' }
   broker = new Harness({ config }).listen(undefined, ['OUTSIDE', 'INSIDE'])
   await broker.start()

@@ -68,7 +68,7 @@ describe('a socket that sends file slices', () => {
     expect(failures).toEqual([])
   })
 
-  test('closes the connection if the file is too short, and sends nothing after the gap', async () => {
+  test('closes the connection if the file is too short, and sends none of the data that follows the incomplete slice', async () => {
     const { broker, client, failures } = await connected()
     broker.write(Buffer.from('before'))
     broker.write(sliceIn(copying, content.length - 10, 200_000))

@@ -82,7 +82,7 @@ test('a closed connection releases its memory, stops waiting for more, and ignor
   expect([granted, shares.requests.usedBytes, shares.answers.usedBytes, shares.requests.waiting]).toEqual([[], 0, 0, 0])
 })
 
-test('a connection is reported as a blocker if it holds memory that other connections are waiting for', () => {
+test('a connection is reported as blocking if it holds memory that other connections are waiting for', () => {
   const { one, other } = connections()
   one.tryRequest(80)
   expect(one.isBlockingOthers).toBe(false)

@@ -19,7 +19,7 @@ function twoConnections(requests = 1000) {
 }
 
 describe('a request with records', () => {
-  test('is not read until memory has been reserved for all of it', () => {
+  test('is not read until memory has been reserved for the entire request', () => {
     const { shares, one, other, memory, admitted } = twoConnections()
     expect(other.admits(produce(800), true)).toBe(true)
     expect(one.admits(produce(300), true)).toBe(false)
@@ -41,7 +41,7 @@ describe('a request with records', () => {
     expect(one.admits(produce(5000), true)).toBe(true)
   })
 
-  test('reports how long it has been holding memory, until it has been fully received', () => {
+  test('reports how long it has held memory while it is still being received', () => {
     const { time, one } = twoConnections()
     one.admits(produce(400), true)
     time.advance(1500)
@@ -68,7 +68,7 @@ describe('a small request without records', () => {
   })
 })
 
-test('a request whose size is unknown or invalid is left to the frame reader', () => {
+test('a request whose size is unknown or invalid is passed to the frame reader without reserving memory', () => {
   const { one, shares } = twoConnections()
   expect(one.admits({ nextBytes: undefined, nextApiKey: 0 }, true)).toBe(true)
   expect(shares.requests.usedBytes).toBe(0)

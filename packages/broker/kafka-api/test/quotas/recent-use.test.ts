@@ -33,7 +33,7 @@ describe('RecentUse', () => {
     expect(large.waitMs(1e6, 0)).toBe(90_000)
   })
 
-  test('forgets usage only after all windows have passed', () => {
+  test('forgets usage only after all measurement windows have expired', () => {
     const use = new RecentUse(windows)
     use.add(1, 0)
     expect(use.isOver(10_999)).toBe(false)

@@ -30,7 +30,7 @@ test('a broker closes no connections unless it is isolated', () => {
 })
 
 test.each([ApiKey.Produce, ApiKey.Fetch, ApiKey.ShareFetch])(
-  'an isolated broker closes connections that use API key %i, at increasing intervals',
+  'an isolated broker closes connections that send requests with API key %i, at increasing intervals',
   (apiKey) => {
     expect(closingTimes('alone', [apiKey])).toEqual([500, 1_200, 2_600, 5_400, 11_000, 22_200, 44_600])
   }
@@ -44,7 +44,7 @@ test("an isolated broker closes a producer's connection as soon as the producer 
   expect(closingTimes('cut-off', [ApiKey.Produce, ApiKey.Metadata]).slice(0, 3)).toEqual([0, 100, 200])
 })
 
-test("after a client asks for a leader, that client's connections are rejected for 1.5 s, but other clients can still connect", () => {
+test("after a producer requests metadata, an isolated broker rejects only that client's connections for 1.5 s", () => {
   let nowMs = 0
   const clock = { monotonicMs: () => nowMs, wallMs: () => nowMs }
   const redirects = new ClientRedirects({ replicas: { isolation: () => 'cut-off' }, clock })

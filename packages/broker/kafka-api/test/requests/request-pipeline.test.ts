@@ -8,8 +8,9 @@ import { RequestPipeline } from '../../src/requests/request-pipeline.ts'
 import { ManualTime } from '../../../../../test/support/manual-time.ts'
 
 /**
- * A pipeline in which each request is a word. A `p…` request may be pipelined, a `q…` request has no response, and an
- * `x…` request closes the connection. The test completes requests explicitly. `events` lists what happened.
+ * A pipeline in which each request is represented by a word. A `p…` request may be pipelined, a `q…` request has no
+ * response, and an `x…` request closes the connection. The test completes requests explicitly. `events` lists what
+ * happened.
  */
 class Story {
   readonly events: string[] = []

@@ -7,7 +7,7 @@ export const authorizer = 'org.apache.kafka.metadata.authorizer.StandardAuthoriz
 const allowed: number = AclPermission.allow
 
 /**
- * Builds an ACL for the harness's client. If no name is given, the ACL covers all resources of the permission's type.
+ * Builds an ACL for the harness's client. If no name is given, the ACL covers all resources of the given resource type.
  */
 export function aclFor(
   { resource, resourceType, operation }: Permission,

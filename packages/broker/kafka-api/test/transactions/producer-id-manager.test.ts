@@ -3,7 +3,7 @@ import { ProducerId } from '@gregor/base'
 import { ambiguousProducerIdsRecord, MetadataStore } from '@gregor/metadata'
 import { ProducerIdManager } from '../../src/transactions/producer-id-manager.ts'
 
-test('a broker drops its block of producer ids when the first link is created', async () => {
+test('a broker drops its block of producer ids when the first cluster link is created', async () => {
   const image = new MetadataStore()
   const blocks = [0, 2 ** 32]
   const allocateProducerIds = () => Promise.resolve({ first: ProducerId(blocks.shift()!), count: 1000 })

@@ -98,7 +98,7 @@ export function appendUnchanged(
   return ok({ nextOffset: state.logEndOffset })
 }
 
-/** Lowers the base offset of an empty log's segment, so that a batch can start before the log start offset. */
+/** Lowers the segment's base offset in an empty log, so that a batch can start before the log start offset. */
 function rebase(state: LogState, services: LogServices, baseOffset: Offset): void {
   const createdMs = TimestampMs(services.clock.wallMs())
   const [empty] = state.segments.splice(0, 1, new Segment({ directory: state.directory, baseOffset, createdMs }))
@@ -122,7 +122,8 @@ function appendBatch(state: LogState, services: LogServices, source: Buffer, hea
   const filePosition = segment.sizeBytes
   placeBatch(segment, placed, state.config['index.interval.bytes'])
   const nextOffset = Offset(header.lastOffset + 1)
-  // A read that starts in a gap must find the following batch in the cache, because it may not be in the file yet.
+  // A read that starts in an offset gap must find the next batch in the cache, because that batch may not be in the
+  // file yet.
   const from = baseOffset > state.logEndOffset ? state.logEndOffset : baseOffset
   state.tail.append(segment, filePosition, { source, at: header.position, sizeBytes, baseOffset: from, nextOffset })
   state.diskSpace.append(sizeBytes)
@@ -137,7 +138,7 @@ function appendBatch(state: LogState, services: LogServices, source: Buffer, hea
   forgetAmbiguousProducers(state.producers, state.mirrorHistory, nextOffset, nextOffset)
 }
 
-/** The next flush completes the previous segment before writing to the new one. */
+/** Rolls a new segment. The next flush completes the previous segment before it writes to the new one. */
 export function roll(state: LogState, services: LogServices, baseOffset: Offset): void {
   const closed = activeSegment(state)
   const snapshot = encodeProducerSnapshot([...state.producers.entries()])

@@ -43,8 +43,8 @@ function decompressedLimit(header: BatchHeader, config: LogConfig): number | und
 
 /** Whether the header alone proves that all records satisfy message.timestamp.{before,after}.max.ms. */
 function isTimely({ baseTimestamp, maxTimestamp, count }: BatchHeader, config: LogConfig, wallMs: number): boolean {
-  // Older versions of Sarama leave the maximum unset. Like Kafka, the broker then computes it from the records, because
-  // retention and lookups by time depend on it.
+  // Older versions of Sarama leave the max timestamp unset. Like Kafka, the broker then computes it from the records,
+  // because retention and lookups by time depend on it.
   if (maxTimestamp < baseTimestamp) return false
   // The header has the first record's timestamp, but another record may have an earlier one.
   const earliest = count === 1 ? baseTimestamp : 0
@@ -56,7 +56,7 @@ function isTimely({ baseTimestamp, maxTimestamp, count }: BatchHeader, config: L
 
 /**
  * Prepares a small batch synchronously. Preparing a large batch would block the event loop, so for a large batch the
- * function returns an error that contains the rules. The caller then prepares that batch in another thread.
+ * function returns an error that carries `rules`. The caller then prepares that batch in another thread.
  */
 export function prepareQuickly(records: Buffer, header: BatchHeader, rules: BatchRules): Result<Buffer, AppendRefusal> {
   const { compression } = rules

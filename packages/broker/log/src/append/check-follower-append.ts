@@ -54,7 +54,10 @@ function faultOf(
   return undefined
 }
 
-/** The leader's log may start in the middle of a batch. A follower that starts there receives the entire batch. */
+/**
+ * The leader's log may start in the middle of a batch. A follower that starts fetching at that offset receives the
+ * entire batch.
+ */
 function holdsStartOfEmptyLog(state: LogState, header: BatchHeader): boolean {
   return isEmpty(state) && header.baseOffset < state.logEndOffset && header.lastOffset >= state.logEndOffset
 }

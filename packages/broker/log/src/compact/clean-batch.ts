@@ -31,9 +31,15 @@ export interface CleaningRules {
   readonly newest: NewestOffsets
   readonly transactions: TransactionsInPass
   readonly nowMs: number
-  /** `delete.retention.ms`: how long a tombstone or end marker is kept after the records that it covers are gone. */
+  /**
+   * `delete.retention.ms`: how long a tombstone or end marker is kept after compaction has removed the records that it
+   * applies to.
+   */
   readonly deleteRetentionMs: number
-  /** The end offset of the pass. To preserve this offset, the header of the last batch below it is always kept. */
+  /**
+   * The end offset of the compaction pass. The header of the last batch in the pass is always kept, so that the cleaned
+   * data still ends at this offset.
+   */
   readonly endOffset: Offset
   /** Whether a batch is the latest from its producer. The log must keep the sequence and epoch of such a batch. */
   readonly isProducersNewest: (header: BatchHeader) => boolean

@@ -30,7 +30,10 @@ export interface CompactionResources {
 }
 
 export interface CompactionHost extends CompactionProgress, CompactionResources {
-  /** Also called before the first swap, so that recovery knows that the log may have offset gaps. */
+  /**
+   * Saves the compaction progress. It is also called before the first segment swap, to tell recovery that the log may
+   * have offset gaps.
+   */
   saveProgress(cleanedOffset: Offset): Promise<void>
   /** Runs `work` while holding exclusive access to the log's files. */
   exclusively(work: () => Promise<void>): Promise<void>

@@ -6,7 +6,7 @@ import { cleanBatch, type CleaningRules, compactableRecords } from './clean-batc
 import { OffsetMap } from './offset-map.ts'
 import { TransactionsInPass } from './transactions-in-pass.ts'
 
-/** The input of a pass. It is plain data so that it can be sent to another thread. */
+/** The input of a compaction pass. It is plain data so that it can be sent to another thread. */
 export interface PassOptions {
   /** Keys are collected from this offset onward. Below it, each key occurs only once. */
   readonly fromOffset: Offset
@@ -129,7 +129,10 @@ function newestOf(producers: Float64Array): CleaningRules['isProducersNewest'] {
   }
 }
 
-/** A pass that may run in another thread. Calls must not overlap. Buffers are transferred to avoid slow copies. */
+/**
+ * A compaction pass that may run in another thread. Calls must not overlap. Buffers are transferred to avoid slow
+ * copies.
+ */
 export interface RunningPass {
   noteKeys(batches: Buffer): Promise<Result<Offset | undefined, DamagedAt>>
   clean(batches: Buffer): Promise<Result<CleanedBatches, DamagedAt>>

@@ -27,7 +27,7 @@ export class KeyHash {
     let low3 = secret2 ^ 0x79746573
     let high3 = secret3 ^ 0x74656462
     const words = ((end - start) >>> 3) + 1
-    // Each data word takes two rounds, and each half of the hash takes four more.
+    // Each data word takes two rounds, and each half of the output takes four finalization rounds.
     for (let step = 0; step < words + 2; step++) {
       let low = 0
       let high = 0

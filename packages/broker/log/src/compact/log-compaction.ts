@@ -28,7 +28,7 @@ export class LogCompaction implements CleanableLog {
   #failed = false
   #running: Promise<unknown> | undefined
 
-  /** `cleanedOffset` comes from the checkpoint of the previous run. */
+  /** `cleanedOffset` comes from the checkpoint that was saved before the broker restarted. */
   constructor(state: LogState, services: LogServices, log: CompactedLog, cleanedOffset: Offset) {
     this.#state = state
     this.#services = services

@@ -49,7 +49,10 @@ export async function cleanGroup(
   }
 }
 
-/** True if no segment makes up more than half of the group. This ensures that each byte is copied only a few times. */
+/**
+ * True if no segment makes up more than half of the group. Merging only such groups ensures that each byte is copied
+ * only a few times.
+ */
 function isWorthMerging(group: readonly Segment[]): boolean {
   const sizes = group.map(({ sizeBytes }) => sizeBytes)
   return group.length > 1 && 2 * Math.max(...sizes) <= sizes.reduce((sum, size) => sum + size, 0)

@@ -16,7 +16,7 @@ export interface ClaimDirectoriesOptions {
 }
 
 export interface ClaimedDirectories {
-  /** Returns the locks that this process already holds, instead of acquiring them again. */
+  /** A lock provider that returns the locks that this process already holds, instead of acquiring them again. */
   readonly locks: DirectoryLocks
   /** Call this after all writes to the directories have finished. */
   release(): Promise<void>

@@ -6,17 +6,17 @@ import { readText } from '../files/read-text.ts'
 type Mark =
   /** The dir has been used to store logs. */
   | 'used'
-  /** The dir has been offline, so its logs may have been recreated in other dirs. */
+  /** The dir was offline at some point, so its logs may have been recreated in other dirs. */
   | 'missed'
   /** The dir was in use but was later found empty, so its logs are lost. */
   | 'lost'
 
 /**
  * Persists which log dirs have been used and which have been offline. If a log cannot be found, it may be in a missing
- * dir. If a dir has been offline, it may hold outdated copies. The broker cannot tell from one log dir that a copy is
- * outdated, because the newer copy may be in a missing dir. The history is therefore stored next to the metadata log,
- * without which the broker cannot run. The file has one line per entry, such as `used /path`. An operator may delete
- * lines.
+ * dir. If a dir has been offline, it may hold outdated copies. The broker cannot detect an outdated copy by looking at
+ * one log dir alone, because the newer copy may be in a missing dir. The history is therefore stored next to the
+ * metadata log, without which the broker cannot run. The file has one line per entry, such as `used /path`. An operator
+ * may delete lines.
  */
 export class DirHistory {
   readonly #fileSystem: FileSystem

@@ -2,7 +2,7 @@ import type { FileSystem, Logger } from '@gregor/base'
 import { errorCode } from '../errors.ts'
 import type { DiskSpaceState } from '../types.ts'
 
-/** To avoid flapping, appends resume only when the free space exceeds the reserve by this factor. */
+/** To avoid flapping, appends resume only when the free space exceeds the reserve multiplied by this factor. */
 const RESUME_FACTOR = 1.1
 
 export interface DiskSpaceOptions {
@@ -18,8 +18,8 @@ export interface DiskSpaceOptions {
 /**
  * Tracks the free disk space of a log dir. When free space falls below a reserve, produce requests are rejected. The
  * reserve ensures that deletions, retention, compaction, metadata changes and restarts still work. Leaders and
- * coordinators may use half of the reserve for internal writes, because those writes are small or have already been
- * agreed on.
+ * coordinators may use half of the reserve for internal writes, because those writes are small or record decisions that
+ * have already been made.
  */
 export class DiskSpace {
   readonly #options: DiskSpaceOptions
@@ -122,7 +122,7 @@ export class DiskSpace {
     const { path, reservedBytes } = this.#options
     const free = Math.max(0, Math.floor(this.#freeBytes))
     return (
-      `the disk of ${path} has ${free} bytes left, and log.dir.reserved.bytes keeps ${reservedBytes} free (${state}); ` +
+      `the disk of ${path} has ${free} bytes left, and log.dir.reserved.bytes requires ${reservedBytes} bytes to stay free (${state}); ` +
       `free some space, or shorten the retention of topics, and try again`
     )
   }

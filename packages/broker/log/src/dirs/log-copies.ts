@@ -17,7 +17,8 @@ export interface LogCopy {
  * If the copies diverge, the newer copy is correct. It was created after the controller removed the old replica from
  * the ISR, and it replicated from leaders that had every acknowledged record. The newer copy almost always has the
  * higher last epoch. The exception is an old copy that ends with an epoch in which it was a leader with no followers.
- * The last epochs are therefore compared only if both log dirs have been offline. In a tie, the longer copy wins.
+ * The last epochs are therefore used only as a fallback, when both log dirs have been offline. In a tie, the longer
+ * copy wins.
  */
 export function isBetterCopy(other: LogCopy, one: LogCopy): boolean {
   if (other.missedSome !== one.missedSome) {

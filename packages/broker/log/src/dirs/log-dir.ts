@@ -47,7 +47,8 @@ const CLOSE_CONCURRENCY = 16
 const WRITERS_BEHIND = 2
 /**
  * Journaled data stays in memory for `BEHIND_MS` or until `BEHIND_BYTES` are pending, so that file writes are large.
- * Both limits are multiplied by `behindFactor`, because each log needs a separate write.
+ * Both limits are multiplied by `behindFactor`, which grows with the number of logs because each log needs a separate
+ * write.
  */
 const behindFactor = (logs: number): number => Math.min(4, Math.max(1, Math.floor(logs / 32)))
 const BEHIND_MS = 500
@@ -98,7 +99,10 @@ export class LogDir implements LogHost {
   readonly lock: DirectoryLock
   readonly diskSpace: DiskSpace
   readonly cleanEpoch: number | undefined
-  /** The replica moves into this log dir that the previous run left unfinished, keyed by partition directory name. */
+  /**
+   * The replica moves into this log dir that were unfinished when the broker last stopped, keyed by partition directory
+   * name.
+   */
   readonly futures: Map<string, FutureDirectory>
   readonly flusher: FlushScheduler
   readonly journal: Journal
@@ -240,8 +244,8 @@ export class LogDir implements LogHost {
   }
 
   /**
-   * Removes the checkpoint entries of a log whose directory is gone. Returns the checkpointed end offset. Stale entries
-   * would make the replacement log look damaged after a crash.
+   * Removes the checkpoint entries of a log whose directory is gone. Otherwise, the stale entries would make the
+   * replacement log look damaged after a crash. Returns the checkpointed end offset.
    */
   async forgetMissing(name: string): Promise<number | undefined> {
     const endOffset = this.#missing.get(name)
@@ -370,7 +374,7 @@ export class LogDir implements LogHost {
     if (delayMs !== undefined) this.#background.postpone(delayMs, () => this.#removeDirectory(aside))
     if (topicId !== undefined) await this.journal.forget({ name, topicId })
     this.noteErased(name)
-    // Do this last, because the log must still be listed if the rename fails.
+    // Do this last, because the log must stay registered in this log dir if the rename fails.
     this.#logs.delete(name)
     this.#forgetUnopened(name)
     await this.#checkpoints.forget(name)
@@ -577,7 +581,7 @@ export class LogDir implements LogHost {
       directory: this.path,
       fileBytesMax: settings['log.journal.file.bytes'],
       repeat: (work) => services.repeat(this.path, work),
-      // If the log is missing, its directory was deleted or renamed.
+      // If the log is not in the map, its directory was deleted or renamed, so there is nothing to sync.
       settle: (name) => this.#logs.get(name)?.settle() ?? Promise.resolve(true),
       onCommit: (bytes, grownBytes) => {
         commits.inc()

@@ -30,8 +30,9 @@ export interface LogDirFiles {
   readonly retry: ShortageRetry
   readonly dirOf: (path: string) => string | undefined
   /**
-   * The log directories in which operations fail instead of waiting for disk space. After such a failure, the caller
-   * retries its entire task. Between attempts, other tasks can use the log, so retention gets a chance to free space.
+   * The partition directories in which operations fail instead of waiting for disk space. After such a failure, the
+   * caller retries its entire task. Between attempts, other tasks can use the log, so retention gets a chance to free
+   * space.
    */
   readonly impatient: Set<string>
 }
@@ -40,7 +41,8 @@ export interface LogDirFiles {
 export const NO_SPACE_CODES: readonly TransientErrorCode[] = ['ENOSPC', 'EDQUOT']
 
 /**
- * Builds the layers between the logs and their disks. An operation passes through them from last to first:
+ * Builds the layers between the logs and their disks. An operation passes through them in the reverse order of this
+ * list:
  *
  * 1. `boundedFiles`, closest to the disk, limits the concurrent operations of each log dir.
  * 2. `LogDirWatch` takes a log dir offline when a write fails with a disk error.

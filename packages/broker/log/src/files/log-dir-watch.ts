@@ -13,8 +13,8 @@ export function isDiskFailure(error: unknown): boolean {
 }
 
 /**
- * Whether an error during startup means that the log dir is unusable. A temporary error, such as a full disk, does not.
- * It aborts startup instead.
+ * Whether an error during startup means that the log dir is unusable. A temporary error, such as a full disk, aborts
+ * startup instead of making the dir unusable.
  */
 export function isUnusable(error: unknown): boolean {
   if (error instanceof DirectoryLockedError) return false

@@ -49,7 +49,9 @@ interface File {
    * cache treats all bytes as clean (Rebello et al., Can Applications Recover from fsync Failures?, ATC 2020).
    */
   dirty: Range[]
-  /** The file's smallest size since the last successful sync. Data that was truncated does not reappear. */
+  /**
+   * The file's smallest size since the last successful sync. Truncated data does not reappear after a power failure.
+   */
   leastSize: number
 }
 

@@ -135,7 +135,7 @@ export class SurveyedFiles {
       },
       write: async (chunks, position, hint) => (await change()).write(chunks, position, hint),
       truncate: async (size) => (await change()).truncate(size),
-      // The previous process may have left the data only in the page cache.
+      // A real sync is needed, because the previous broker process may have left the data only in the page cache.
       sync: async () => (await open()).sync(),
       size: async () => this.#find(path)?.size ?? (await open()).size(),
       ...sendingThrough(open),

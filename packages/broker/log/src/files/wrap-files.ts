@@ -1,6 +1,9 @@
 import type { FileHandle, FileSystem } from '@gregor/base'
 
-/** 'replace' replaces a whole file, 'folder' creates a directory, and 'look' reads names or sizes. */
+/**
+ * A file system operation. The kind 'replace' replaces a whole file, 'folder' creates a directory, and 'look' reads
+ * names or sizes.
+ */
 export interface FileOperation {
   readonly kind:
     | 'open'
@@ -45,7 +48,7 @@ export function wrapFile(file: FileHandle, path: string, wrapper: OperationWrapp
     sync: () => wrapper({ kind: 'sync', path }, () => file.sync()),
     truncate: (size) => wrapper({ kind: 'truncate', path }, () => file.truncate(size)),
     size: () => wrapper({ kind: 'look', path }, () => file.size()),
-    // Neither call waits for the disk or reports disk errors.
+    // The zero-copy send methods are not wrapped, because they neither wait for the disk nor report disk errors.
     ...sendingThrough(() => file),
     close: () => wrapper({ kind: 'close', path }, () => file.close())
   }

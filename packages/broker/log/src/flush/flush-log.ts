@@ -10,7 +10,7 @@ import { syncSegment, rewriteSegment } from './rewrite-segment.ts'
 
 /** Pending index entries are written once this many have accumulated. This limits the rebuild work after a crash. */
 const INDEX_ENTRIES_PENDING_MAX = 1024
-/** A log counts as having readers for this long after its files were last read. */
+/** A log is considered to have active readers if its files were read within this period. */
 const READER_IDLE_MS = 60_000
 /** Maximum number of closed segments whose indexes and snapshots are written concurrently. */
 const COMPLETED_TOGETHER_MAX = 8
@@ -121,7 +121,10 @@ async function writeSegment(
   services.cacheBudget.account(state)
 }
 
-/** A follower rarely reads what it writes, unless consumers fetch from it (KIP-392). */
+/**
+ * Whether the log is a follower's and has no recent readers. A follower's data is rarely read unless consumers fetch
+ * from it (KIP-392).
+ */
 function isUnread(state: LogState, services: LogServices): boolean {
   return state.isFollowing && services.clock.monotonicMs() - state.fileReadMs > READER_IDLE_MS
 }

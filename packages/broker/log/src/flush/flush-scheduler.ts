@@ -28,7 +28,7 @@ export interface FlushSchedulerOptions {
   readonly concurrencyMax: number
   /**
    * How long to delay a log's flush so that other logs can be flushed at the same time. The default is one event-loop
-   * iteration. Both functions receive the number of logs that are waiting or being flushed.
+   * iteration. `ms` and `isUrgent` both receive the number of logs that are waiting or being flushed.
    */
   readonly delay?: { readonly ms: (logs: number) => number; readonly isUrgent: (logs: number) => boolean }
   /** The journal is used when at least this many logs are being flushed or are waiting to be flushed. */
@@ -64,8 +64,8 @@ export class FlushScheduler {
     if (ticket.state === 'running') return void (ticket.isDueAgain = true)
     if (ticket.state === 'idle') this.#active++
     if (ticket.state !== 'waiting') this.#waiting.push(ticket)
-    // If the log is already queued for a flush to its own files, it keeps its position in that queue. In addition, the
-    // log gets another chance to use the journal.
+    // If the log is already queued for a flush to its own files, it keeps its position in that queue. The log is also
+    // reconsidered for a flush through the journal.
     ticket.state = 'waiting'
     const { scheduler, delay } = this.#options
     if (this.#deferred) return

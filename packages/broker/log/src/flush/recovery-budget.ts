@@ -1,4 +1,4 @@
-/** A log in which a recovery mark can be set, so that there is less to check after a crash. */
+/** A log in which a recovery mark can be set, to reduce the amount of data that crash recovery must check. */
 export interface Markable {
   readonly unmarkedBytes: number
   requestMark(): void

@@ -32,9 +32,12 @@ export async function rewriteSegment(services: LogServices, segment: Segment, ta
     await copyInPlace(services, segment, { from, end })
   } catch (cause) {
     if (!(cause instanceof CorruptLogError)) throw cause
-    throw new Error(`${cause.message}: it was dropped after a failed sync; a restart will recover the durable data`, {
-      cause
-    })
+    throw new Error(
+      `${cause.message}: the data was dropped after a failed sync; a restart will recover the durable data`,
+      {
+        cause
+      }
+    )
   }
 }
 

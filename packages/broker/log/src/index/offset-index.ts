@@ -26,8 +26,8 @@ export interface OffsetEntry {
 }
 
 /**
- * Returns the last entry that exceeds neither `offset` nor `positionMax`, if any. Load the index first if `canLocate`
- * is false.
+ * Returns the last entry whose offset is at most `offset` and whose position is at most `positionMax`, if any. Load the
+ * index first if `canLocate` is false.
  */
 export function entryFor(
   index: IndexFile,

@@ -8,7 +8,10 @@ const BLOCK_BYTES = 4096
 /** For smaller writes, the two extra writes for the unaligned ends cost more than direct I/O saves. */
 const DIRECT_BYTES_MIN = 192 * 1024
 const STAGE_BYTES = HUGE_PAGE_BYTES / 2
-/** Direct I/O needs a second descriptor per file. This limit keeps those descriptors within the broker's reserve. */
+/**
+ * Direct I/O needs a second descriptor per file. This limit keeps those descriptors within the number that the broker
+ * reserves.
+ */
 const FILES_MAX = 16
 
 type Write = (chunks: readonly Uint8Array[], position: number) => Promise<void>
@@ -28,7 +31,9 @@ const [open, write, close] = [promisify(fs.open), promisify(fs.write), promisify
 
 let openFiles = 0
 
-/** Aligned buffers for direct writes. They use huge pages, as small pages can halve a virtual disk's throughput. */
+/**
+ * Aligned buffers for direct writes. They use huge pages, because small pages can halve a virtual disk's throughput.
+ */
 export class Stages {
   readonly #allocate: () => Uint8Array | undefined
   readonly #unused: Uint8Array[] = []

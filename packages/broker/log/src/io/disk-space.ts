@@ -11,7 +11,7 @@ interface BlockCounts {
   readonly bavail: number
 }
 
-/** If the transfer size is at most one page, the block counts are in units of the transfer size. */
+/** If `bsize` is no larger than one page, it is taken as the unit of the block counts. */
 const PAGE_BYTES = 4096
 
 /** Caches the block size that `stat` reported for each path. */

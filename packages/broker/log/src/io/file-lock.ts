@@ -8,13 +8,17 @@ export type FileLock =
   | { readonly type: 'taken'; release(): Promise<void> }
   /** Another process, possibly in another container, holds the lock. */
   | { readonly type: 'held' }
-  /** The file system does not support locks (as on some network mounts), or it does not support any kind of link. */
+  /**
+   * The file system does not support locks (as on some network mounts), or it supports neither symbolic nor hard links.
+   */
   | { readonly type: 'unsupported'; readonly reason: string }
 
 const NO_LOCKS = /No locks available|not supported|not implemented/i
 
 const DIRECTORY_PREFIX = '.lock-'
-/** If a directory is at least this old, it cannot belong to a process that is still acquiring the lock. */
+/**
+ * If a temporary lock directory is at least this old, it cannot belong to a process that is still acquiring the lock.
+ */
 const ABANDONED_MS = 600_000
 
 /** Whether an error means that links cannot be created, either by this user or on this file system. */
@@ -56,7 +60,7 @@ export async function lockFile(path: string): Promise<FileLock> {
 }
 
 interface Attempt {
-  /** The directory in which the database is created. */
+  /** The directory in which the temporary LevelDB database is created. */
   readonly parent: string
   readonly link: (target: string, path: string) => Promise<void>
 }

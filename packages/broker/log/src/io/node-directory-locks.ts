@@ -6,7 +6,10 @@ import { LOCK_FILE, LOCK_HOLDER_FILE, SYSTEM_LOCK_FILE } from '../layout.ts'
 import { lockFile } from './file-lock.ts'
 import { lockedBy, takePidLock } from './pid-lock.ts'
 
-/** The directories that this process has locked, by device and inode. The OS would let it lock them a second time. */
+/**
+ * The directories that this process has locked, by device and inode. The OS would not stop the same process from
+ * locking them again.
+ */
 const held = new Set<string>()
 
 /** Takes an OS lock on each directory. Also takes the pid lock that earlier versions use. */
@@ -14,7 +17,7 @@ export const nodeDirectoryLocks: DirectoryLocks = {
   async acquire(directory) {
     const { dev, ino } = await fs.stat(directory)
     const id = `${dev}:${ino}`
-    if (held.has(id)) throw lockedBy(directory, `this same process (${process.pid}): it may be listed twice`)
+    if (held.has(id)) throw lockedBy(directory, `this same process (${process.pid}): the directory may be listed twice`)
     held.add(id)
     try {
       const lock = await takeBoth(directory)

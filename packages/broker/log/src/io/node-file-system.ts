@@ -117,7 +117,10 @@ function opened(path: string, flags: string | number): Promise<number> {
   return settled((done) => fs.open(path, flags, 0o644, done))
 }
 
-/** Whether the file has another hard link. When in doubt, returns true, since the check is repeated before a write. */
+/**
+ * Whether the file has another hard link. Returns true if the check fails, which is safe because it is repeated before
+ * a write.
+ */
 function isShared(descriptor: number): Promise<boolean> {
   return new Promise((resolve) => {
     fs.fstat(descriptor, (error, found) => resolve(error !== null || found.nlink > 1))

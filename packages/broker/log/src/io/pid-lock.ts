@@ -19,7 +19,9 @@ export async function takePidLock(directory: string, path: string): Promise<void
       if (await isAlive(holder)) throw lockedBy(directory, `process ${Number.parseInt(holder, 10)}`)
       await removeStale(path, holder)
     }
-    throw new DirectoryLockedError(`${path} keeps changing owner; other processes are starting on ${directory}`)
+    throw new DirectoryLockedError(
+      `${path} keeps changing owner; other processes are starting up and trying to lock ${directory}`
+    )
   } finally {
     await fs.rm(own, { force: true })
   }

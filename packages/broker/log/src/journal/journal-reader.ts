@@ -28,7 +28,7 @@ export class JournalReader {
 
   /** Whether the file has a valid block table after position `from` with a sequence number of at least `sequence`. */
   async hasBlockAfter(from: number, sequence: number): Promise<boolean> {
-    // A block may span two chunks of the file.
+    // A block may span two of the chunks in which the file is read.
     const buffer = Buffer.allocUnsafeSlow(PIECE_BYTES + BLOCK_MAGIC.length - 1)
     for (let start = from + 1; start < this.#sizeBytes; start += PIECE_BYTES) {
       const piece = buffer.subarray(0, await this.#file.read(buffer, start))

@@ -74,8 +74,8 @@ export class Journal {
   /** True if a released file is available for reuse. */
   #hasSpare = false
   /**
-   * The logs that may still have batches in a journal file. A batch counts even if it is in an invalidated entry or in
-   * an old block of a reused file.
+   * The logs that may still have batches in a journal file. This includes batches in invalidated entries and in the old
+   * blocks of a reused file.
    */
   #written = new Set<string>()
   #isPurgeDue = false
@@ -207,7 +207,10 @@ export class Journal {
     return Math.min(GROWTH_BYTES_MAX, Math.floor(this.#options.fileBytesMax / GROWTHS_PER_FILE))
   }
 
-  /** The current file, or undefined if a new one is needed. A full file is used until the previous one is released. */
+  /**
+   * The current file, or undefined if a new one is needed. Even if the current file is full, it stays in use until the
+   * previous file has been released.
+   */
   get #usableFile(): JournalFile | undefined {
     const isFull = (this.#file?.sizeBytes ?? 0) >= this.#options.fileBytesMax
     return isFull && this.#full === undefined ? undefined : this.#file
@@ -242,8 +245,8 @@ export class Journal {
       if (!settled || this.#closed) return
       await repeat(() => fileSystem.rename(file.path, join(directory, JOURNAL_SPARE_FILE)))
       if (!keepsSpare) await fileSystem.remove(join(directory, JOURNAL_SPARE_FILE))
-      // Sync the directory before forgetting the file. Until the file's removal is durable, a truncation must still
-      // invalidate the entries in that file.
+      // Sync the directory before dropping the reference to the file. Until the file's removal is durable, a truncation
+      // must still invalidate the entries in that file.
       await fileSystem.syncDirectory(directory)
       this.#hasSpare = keepsSpare
       this.#full = undefined

@@ -175,7 +175,7 @@ async function replayParts(
   await replay(part)
 }
 
-/** Resolves with the reason if the log's file is still incomplete after the replay. */
+/** Replays the entries of one log. If the log's file is still incomplete afterward, resolves with the reason. */
 async function replayLog(
   { fileSystem }: ReplayServices,
   directory: ReplayDirectory,

@@ -2,8 +2,9 @@ import type { ProducerStateManager } from '../producers/producer-state-manager.t
 import type { MirrorHistory } from './history.ts'
 
 /**
- * Applies the promotions at the offsets from `from` to `to`, inclusive. No batch at or after `from` may have been
- * tracked yet. Appends and recovery both call this function, so all replicas forget the same producers.
+ * Drops the producers with ambiguous ids for each mirror promotion between the offsets `from` and `to`, inclusive. Call
+ * this before any batch at or after `from` is added to the producer state. Appends and recovery both call this
+ * function, so all replicas forget the same producers.
  */
 export function forgetAmbiguousProducers(
   producers: ProducerStateManager,

@@ -3,12 +3,12 @@ import type { Offset, ProducerId } from '@gregor/base'
 
 /** A period in which one leader appended to the log without removing any records. */
 export interface Term {
-  /** Increases from one term to the next, and is never used by two leaders. */
+  /** Term ids increase, and two leaders never use the same id. */
   readonly id: number
   readonly startOffset: Offset
 }
 
-/** The position at which a mirror became writable and forgot the producers whose ids are ambiguous. */
+/** The position at which a mirror became writable and dropped the state of producers with ambiguous ids. */
 interface Promotion {
   /** The first offset that clients could write. */
   readonly offset: Offset
@@ -17,18 +17,18 @@ interface Promotion {
   readonly isFailover?: boolean | undefined
 }
 
-/** Describes a cut of records that the source no longer has. */
+/** Describes a truncation that removed records that the source cluster no longer has. */
 interface Cut {
   readonly endOffset: Offset
-  /** The source's epoch in the last removed batch. */
+  /** The source cluster's leader epoch in the last removed batch. */
   readonly sourceEpoch: number
-  /** The local leader epoch in which the cut was made. */
+  /** The local leader epoch at the time of the truncation. */
   readonly leaderEpoch: number
 }
 
 /**
- * A transaction that began before a cut, and that the source has aborted. The cut may have removed its commit marker, so
- * the objects that were already in tiered storage may not list it as aborted.
+ * A transaction that began before a truncation, and that the source cluster has aborted. The truncation may have
+ * removed its commit marker, so the objects that were already in tiered storage may not list it as aborted.
  */
 interface CutTransaction {
   readonly producerId: ProducerId
@@ -38,15 +38,15 @@ interface CutTransaction {
 
 /**
  * The batches of a mirror carry the source's leader epochs, so they do not show which local leader appended them. This
- * history is stored beside the log for that purpose. A follower has a copy of its leader's history, which may therefore
- * extend beyond the follower's log end offset.
+ * history records that information and is stored next to the log. A follower has a copy of its leader's history, which
+ * may therefore extend beyond the follower's log end offset.
  */
 export interface MirrorHistory {
   readonly terms: readonly Term[]
   /** False once the topic is writable. Later leaders then add no terms, because their epochs are in the batches. */
   readonly isCopying: boolean
   readonly promotions: readonly Promotion[]
-  /** The last cut. It matters only until the log grows again. */
+  /** The last truncation. It matters only until the log grows again. */
   readonly cut?: Cut | undefined
   readonly cutTransactions?: readonly CutTransaction[] | undefined
 }
@@ -54,7 +54,10 @@ export interface MirrorHistory {
 /** The history of a log that has never been a mirror. */
 export const NO_MIRROR_HISTORY: MirrorHistory = { terms: [], isCopying: false, promotions: [] }
 
-/** A producer whose last batch is below this offset may have had later batches, which a failover has lost or may lose. */
+/**
+ * Returns the offset below which a producer's state may be incomplete. If a producer's last batch is below it, a
+ * failover may have lost, or may still lose, that producer's later batches.
+ */
 export function lossOffsetOf(history: MirrorHistory | undefined): number {
   if (history === undefined) return 0
   return history.isCopying ? Infinity : (history.promotions.findLast(({ isFailover }) => isFailover)?.offset ?? 0)

@@ -98,7 +98,7 @@ export class LogCopy {
     await fileSystem.syncDirectory(this.directory)
   }
 
-  /** Returns a function that reports whether the segment file has been truncated or replaced in the meantime. */
+  /** Returns a function that returns true as long as the segment file has not been truncated or replaced. */
   #watch(segment: Segment): () => boolean {
     const state = this.#state
     const { generation, truncating, swaps } = state

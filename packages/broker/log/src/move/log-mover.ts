@@ -21,13 +21,16 @@ export interface LogMoverOptions {
   readonly clock: Clock
   readonly scheduler: Scheduler
   readonly logger: Logger
-  /** Log directories in which operations fail instead of waiting for disk space. */
+  /** Partition directories in which operations fail instead of waiting for disk space. */
   readonly impatient: Set<string>
   /** Called when a log dir fails while a log is being moved to it. The dir may already contain a copy of the log. */
   readonly onDoubt: (dir: LogDir) => Promise<void>
 }
 
-/** The final switch blocks flushes, so it starts only when at most this many bytes remain to be copied. */
+/**
+ * The final switch to the new log dir blocks flushes, so it starts only when at most this many bytes remain to be
+ * copied.
+ */
 const LAST_BYTES_MAX = 1024 * 1024
 /** How long to back off when all moves are waiting for disk space. */
 const WAIT_MS = 1000

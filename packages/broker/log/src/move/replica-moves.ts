@@ -121,7 +121,7 @@ export class ReplicaMoves {
       placement.want(name, path)
       return ErrorCode.REPLICA_NOT_AVAILABLE
     }
-    // The missing log dir may hold another copy that is about to replace this log.
+    // An offline log dir may hold another copy that is about to replace this log.
     if (log.failure !== undefined || dirs.length < directories.length) return ErrorCode.KAFKA_STORAGE_ERROR
     await this.mover.begin(log, { from, to })
     return ErrorCode.NONE

@@ -67,8 +67,8 @@ async function switchOver(
     return { cleanUp }
   }
   const swapping = swap()
-  // File reads must wait for the switch. So must DeleteRecords, because the new log start offset has to go into the
-  // checkpoints of the new dir.
+  // File reads must wait for the switch. DeleteRecords must also wait, because the new log start offset has to go into
+  // the checkpoints of the new dir.
   state.swapping = swapping.then(
     () => undefined,
     () => undefined

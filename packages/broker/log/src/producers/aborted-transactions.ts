@@ -70,7 +70,7 @@ function collect(
 ): boolean {
   for (const aborted of abortedFrom(index, from)) {
     if (aborted.firstOffset < to) found.push(aborted)
-    // All earlier transactions had already ended when this one was aborted.
+    // All transactions that started before `to` had already ended when this one was aborted.
     if (aborted.lastStableOffset >= to) return true
   }
   return false

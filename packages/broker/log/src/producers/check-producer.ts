@@ -52,7 +52,8 @@ export function checkBatch(
 
 /**
  * Checks whether a batch skips sequence numbers that a failover may have lost. The producer cannot send those batches
- * again, because the old cluster acknowledged them. librdkafka treats OUT_OF_ORDER_SEQUENCE_NUMBER as fatal then.
+ * again, because the old cluster acknowledged them. In that situation, librdkafka treats OUT_OF_ORDER_SEQUENCE_NUMBER
+ * as fatal.
  */
 export function followsLostBatches(
   entry: ProducerEntry | undefined,

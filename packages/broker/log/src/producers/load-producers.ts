@@ -55,7 +55,7 @@ export async function loadProducersAndAborted(
   await scanProducers(state, services, { producers, from, to: state.logEndOffset, onAborted })
   for (const segment of changed) {
     // If the offset and time indexes were rebuilt but not written yet, write all three indexes. Recovery trusts either
-    // all three or none.
+    // all of a segment's indexes or none of them.
     const isUnwritten = [segment.offsetIndex, segment.timeIndex].every(
       ({ count, pendingCount }) => count === pendingCount
     )

@@ -1,7 +1,10 @@
 import type { Offset, ProducerEpoch, ProducerId, TimestampMs } from '@gregor/base'
 import type { ControlRecordType } from '@gregor/protocol'
 
-/** The number of batches kept per producer to detect duplicates. It equals a client's in-flight limit (KIP-98). */
+/**
+ * The number of batches kept per producer to detect duplicates. It equals a producer's limit on in-flight requests
+ * (KIP-98).
+ */
 export const REMEMBERED_BATCHES = 5
 /** Sequence numbers wrap around at this value. */
 export const SEQUENCE_MODULUS = 2 ** 31

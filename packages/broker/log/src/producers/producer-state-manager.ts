@@ -38,11 +38,17 @@ export class ProducerStateManager {
   #completed: CompletedTransaction[] = []
   /** The first offset of each open transaction. The offsets ascend, because transactions are added in log order. */
   readonly #open = new SparseMap<ProducerId, Offset>()
-  /** The rejected batches that will be retried. Only tracked for producers that may continue with any sequence number. */
+  /**
+   * The rejected batches that will be retried. They are tracked only for producers whose next batch may have any
+   * sequence number.
+   */
   readonly #postponed = new SparseMap<ProducerId, PostponedBatch & { seenMs?: number }>()
   readonly #unknownGuard: Offset
 
-  /** `reloads` is the reload count. Marker offsets are not saved, so a reload invalidates all transaction guards. */
+  /**
+   * `reloads` is the number of times that the producer state has been reloaded. Marker offsets are not saved, so a
+   * reload invalidates all transaction verification guards.
+   */
   constructor(reloads = 0) {
     this.#unknownGuard = Offset(-1 - reloads)
   }
@@ -63,7 +69,8 @@ export class ProducerStateManager {
   ): Result<ProducerBatch | undefined, AppendRefusal> {
     const { producerId } = batch
     const entry = this.#entries.get(producerId)
-    // Such a producer may continue with any later sequence number, like one that the log does not know.
+    // If a failover may have lost the producer's batches, treat the producer as unknown, so that it can continue with
+    // any later sequence number.
     const known = lossOffset > 0 && followsLostBatches(entry, batch, lossOffset) ? undefined : entry
     return checkBatch(known, batch, transactionVersion, this.#postponed.get(producerId))
   }

@@ -21,7 +21,7 @@ export function trackProducer(
   source: Buffer,
   header: BatchHeader
 ): AbortedTransaction | undefined {
-  // Only a mirror can contain a larger id, and that producer cannot write to this cluster.
+  // An id above MAX_SAFE_INTEGER can occur only in a mirror, and such a producer cannot write to this cluster.
   if (header.producerId < 0 || header.producerId > Number.MAX_SAFE_INTEGER) return undefined
   if (!isControl(header.attributes)) {
     producers.append(producedBatch(header), Offset(header.baseOffset))

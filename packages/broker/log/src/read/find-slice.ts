@@ -7,7 +7,9 @@ import { logName, type LogServices, type LogState } from '../log-state.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { ReadOptions } from '../types.ts'
 
-/** Sending a page near the end of the cached data triggers the kernel's readahead, which may block on the disk. */
+/**
+ * Sending a page near the end of a file's cached range triggers the kernel's readahead, which may block on the disk.
+ */
 const CACHED_AHEAD_BYTES = 16 * 1024 * 1024
 
 /**
@@ -37,7 +39,9 @@ export async function findSlice(
   return { slice: { position, length, use }, nextOffset: Offset(readBatchHeader(next, 0).baseOffset) }
 }
 
-/** Returns a function that gives access to the segment's file for as long as the file keeps its current content. */
+/**
+ * Returns a function that gives access to the segment's file for as long as the file's existing content is unchanged.
+ */
 function fileUser(state: LogState, services: LogServices, segment: Segment): FileSlice['use'] {
   const { generation, swaps } = state
   const checkUnchanged = (): void => {

@@ -32,9 +32,9 @@ export async function positionOf(
 }
 
 /**
- * Searches using the current index. Returns 'misled' if the index entry points to a position where no batch starts.
- * Also returns 'misled' if the batch at that position ends after the entry's offset, because the search would then skip
- * earlier batches.
+ * Looks up a batch in the current offset index. Returns 'misled' if the index entry points to a position where no batch
+ * starts. Also returns 'misled' if the batch at that position ends after the entry's offset, because the search would
+ * then skip earlier batches.
  */
 async function locate(services: LogServices, segment: Segment, from: Offset): Promise<number | undefined | 'misled'> {
   const entry = entryFor(segment.offsetIndex, from, segment.baseOffset)

@@ -108,7 +108,9 @@ function finishRead(
   for (let at = 0; at < records.length; at += batchBytesOf(records, at)) last = at
   const nextOffset = Offset(lastOffsetOf(records, last) + 1)
   if (nextOffset <= from)
-    throw new CorruptLogError(`${segment.path} has offset ${nextOffset - 1} at position ${position + last}`)
+    throw new CorruptLogError(
+      `${segment.path} has the unexpected offset ${nextOffset - 1} at position ${position + last}`
+    )
   moveReader(state, { from, nextOffset }, { segment, position: position + records.length })
   return nextOffset
 }

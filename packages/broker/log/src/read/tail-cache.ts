@@ -192,8 +192,8 @@ function takeBatches(
   if (first >= ended) return undefined
   const start = slab.positions[first]!
   const fitting = countWhile(slab.positions, (position) => position <= start + wanted.maxBytes)
-  // The last of these batches starts within the size limit. It also ends within the limit only if the whole slab ends
-  // within the limit.
+  // `fitting` counts the batches that start within the size limit. The last of them ends beyond the limit, unless the
+  // rest of the slab fits.
   const whole = slab.usedBytes <= start + wanted.maxBytes ? fitting : fitting - 1
   const end = Math.min(ended, wanted.must ? Math.max(whole, first + 1) : whole)
   if (end <= first) return undefined

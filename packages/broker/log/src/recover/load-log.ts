@@ -193,8 +193,8 @@ async function rebuildEpochs(
 }
 
 /**
- * Returns the start offset of a log whose records before the first segment are in tiered storage. If there is no
- * checkpoint, the start offset of the oldest epoch is used.
+ * Returns the start offset of a tiered log, which may be below its first local segment. If there is no checkpoint, the
+ * start offset of the oldest epoch is used.
  */
 function tieredStart(options: LoadOptions & { readonly epochs: LeaderEpochCache }, localStartOffset: Offset): Offset {
   return Offset(

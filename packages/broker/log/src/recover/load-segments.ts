@@ -133,7 +133,7 @@ async function statSegment(
   directory: string,
   { baseOffset, names }: { readonly baseOffset: Offset; readonly names: ReadonlySet<string> }
 ): Promise<Segment> {
-  // A stat call costs more for a missing file than for an existing one.
+  // Skip files that are not in the directory listing, because a stat call on a missing file is more expensive.
   const stat = async (suffix: string): ReturnType<FileSystem['stat']> => {
     const name = offsetFileName(baseOffset, suffix)
     return names.has(name) ? services.fileSystem.stat(join(directory, name)) : undefined

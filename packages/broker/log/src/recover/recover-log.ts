@@ -148,8 +148,8 @@ function checkNothingDurableIsMissing(recovered: readonly Segment[], recovery: R
 /**
  * Syncs recovered segments, because the previous process may have left them only in the page cache. Their indexes are
  * synced too, because the next startup may need them. If the active segment's index files are empty, its indexes stay
- * in memory. With thousands of logs, writing those empty files would take most of the startup time. `isDurable` means
- * that the log ends at its recovery point, so the batches and directory entries are already durable.
+ * in memory. With thousands of logs, writing those files would take most of the startup time. `isDurable` means that
+ * the log ends at its recovery point, so the batches and directory entries are already durable.
  */
 async function makeDurable(
   services: LogServices,

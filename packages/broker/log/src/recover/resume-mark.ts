@@ -20,8 +20,7 @@ import { indexesOf, type Segment } from '../segment/segment.ts'
 import type { AbortedTransaction } from '../types.ts'
 
 /**
- * A segment that was restored as far as one of its index entries. That entry is below the segment's recovery mark, and
- * recovery continues from the entry.
+ * A segment whose state was restored up to an index entry below its recovery mark. Recovery continues from that entry.
  */
 export interface ResumedSegment {
   readonly segment: Segment

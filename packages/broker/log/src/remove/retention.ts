@@ -79,7 +79,7 @@ export async function deleteOldSegments(
   await createFileOf(state.segments[count]!, services)
   await flushLog(state, services, { sync: false, onProgress: options.onProgress })
   if (count === 0) return 0
-  // The following steps cannot be retried as a whole, so each operation must wait for disk space.
+  // The following steps cannot be retried as a whole, so each operation must wait for disk space instead of failing.
   services.impatient.delete(state.directory)
   const removed = state.segments.splice(0, count)
   uncacheThrough(state, services, removed.at(-1)!)
@@ -114,8 +114,7 @@ function plan(state: LogState, ages: readonly SegmentAge[], nowMs: TimestampMs):
     const count = countDeletable(ages, rules)
     return { count, rolls: count === segments.length }
   }
-  // A record with a timestamp in the future must not prevent its segment from being removed from the disk
-  // (KAFKA-20609).
+  // A record timestamp in the future must not prevent the deletion of the local segment (KAFKA-20609).
   const local = ages.map((age, index) =>
     age.largestTimestampMs > nowMs ? { ...age, largestTimestampMs: segments[index]!.createdMs } : age
   )

@@ -61,8 +61,9 @@ interface Cut {
 }
 
 /**
- * A log must not end in a compaction gap. No reader could reach such an end offset, and crash recovery would mistake
- * the shorter files for damage. The truncation point therefore moves back to the last batch before the gap.
+ * A log must not end in a compaction gap. No reader could reach such an end offset, and crash recovery would treat
+ * files that end before that offset as damaged. The truncation point therefore moves back to the last batch before the
+ * gap.
  */
 async function findCutAfterBatch(
   state: LogState,

@@ -16,8 +16,8 @@ export interface ScrubberOptions {
   /** `log.scrub.bytes.per.second` */
   readonly bytesPerSecond: number
   /**
-   * The delay before the first round. If no log is open when the delay expires, the scrubber waits that long again.
-   * `pauseMs` is the time between rounds.
+   * The delay before the first scrub round. If no log is open when the delay expires, the scrubber waits that long
+   * again. `pauseMs` is the time between rounds.
    */
   readonly delayMs: number
   readonly pauseMs: number

@@ -26,7 +26,8 @@ export async function removeIndexFiles(services: LogServices, segment: Segment):
   }
   for (const index of [segment.offsetIndex, segment.timeIndex]) await remove(index)
   if (segment.transactionIndex.count === 0 && !segment.transactionsLost) return
-  // If the offset and time indexes are missing, startup rebuilds all three indexes.
+  // Make these removals durable first. If the offset and time indexes are missing, startup rebuilds the transaction
+  // index too.
   await services.fileSystem.syncDirectory(segment.directory)
   await remove(segment.transactionIndex)
 }

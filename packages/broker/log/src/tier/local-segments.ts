@@ -30,7 +30,7 @@ export async function prefixAt(state: LogState, services: LogServices, endOffset
   }
   checkIsLocal()
   const producers = await producersAt(state, services, endOffset)
-  // If the segment was deleted, its snapshot was deleted too.
+  // Check again, because the segment and its snapshot may have been deleted in the meantime.
   checkIsLocal()
   const epochs = state.epochs.entries.filter(({ startOffset }) => startOffset < endOffset)
   return { endOffset, epochs, producerSnapshot: encodeProducerSnapshot([...producers.entries()]) }
@@ -61,8 +61,8 @@ export async function contentOf(state: LogState, services: LogServices, baseOffs
 }
 
 /**
- * Returns the base offset of the last segment that starts in the tiered range. If there is no such segment, uses the
- * base offset of the first segment.
+ * Returns the base offset of the last segment that starts at or below `tierEndOffset`. If there is no such segment,
+ * uses the base offset of the first segment.
  */
 export function copyStartOf({ config, segments, tierEndOffset, logStartOffset }: LogState): Offset | undefined {
   if (!isTiered(config)) return undefined

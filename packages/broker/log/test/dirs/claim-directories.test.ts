@@ -25,7 +25,7 @@ const directories = ['/a', '/b']
 const claim = (locks: DirectoryLocks, fileSystem = memoryFileSystem(), logger: Logger = silentLogger) =>
   claimDirectories({ directories, metadataDirectory: '/a', locks, fileSystem, logger })
 
-test('all directories are locked up front, and their locks can be handed over or released', async () => {
+test('all directories are locked up front, and their locks can be reused by later callers or released', async () => {
   const { locks, taken } = locksWith()
   const claimed = await claim(locks)
   expect([...taken]).toEqual(directories)

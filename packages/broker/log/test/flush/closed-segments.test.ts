@@ -39,7 +39,7 @@ async function killedInBurst(recoveryPoint: number, operation: number): Promise<
 
 // A segment holds nine records.
 test.each([8, 9, 10])(
-  'timestamps and epochs survive a kill while several segments are completed, with the recovery point at %i',
+  'timestamps and epochs survive if the process is killed while it flushes several closed segments (recovery point: %i)',
   async (recoveryPoint) => {
     let kills = 0
     for (let disk; (disk = await killedInBurst(recoveryPoint, kills)) !== undefined; kills++) {

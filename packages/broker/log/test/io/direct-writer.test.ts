@@ -86,7 +86,7 @@ describe.each([tmpdir(), ...(isLinux ? ['/dev/shm'] : [])])('direct writes in %s
     expect((await readFile(path)).equals(Buffer.concat([bytesOf(300_001, 0), bytesOf(300_001, 1)]))).toBe(true)
   })
 
-  test("still go to the open file after another file has taken that file's name", async () => {
+  test('still go to the open file after it was renamed and another file was created at its path', async () => {
     const [path, moved] = [join(directory, 'file'), join(directory, 'moved')]
     const file = await openFile(path)
     await rename(path, moved)

@@ -54,12 +54,12 @@ test('the lock excludes other processes even without the pid file, and even if o
   expect((await lockWithout('symlink')).result).toContain('is in use by process')
 })
 
-test('if links are not supported, the lock reports that it is weak, but it still excludes other processes by pid', async () => {
+test('if links are not supported, the lock reports that it does not work across containers, but still excludes other processes by pid', async () => {
   expect((await lockWithout('symlink', 'link')).result).toBe('weak')
   expect((await lockWithout('symlink', 'link')).result).toContain('is in use by process')
 })
 
-onLinux('a killed holder does not keep the lock while it is a zombie', async () => {
+onLinux('a killed process loses the lock even while it is still a zombie', async () => {
   const program = `import(${JSON.stringify(compiled)})
     .then(({ nodeDirectoryLocks }) => nodeDirectoryLocks.acquire(process.argv[1]))
     .then(() => console.log(process.pid))

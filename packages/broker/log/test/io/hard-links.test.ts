@@ -30,7 +30,7 @@ describe('a hard-linked file', () => {
   })
 
   test.each(['write', 'create', 'durable'] as const)(
-    'a write in mode %s does not change the contents of the other link',
+    'a write in mode %s does not change the contents of the other hard link',
     async (mode) => {
       const file = await nodeFileSystem.open(ours, mode)
       await Promise.all([write(file, 'S', 0), file.truncate(5)])
@@ -41,7 +41,7 @@ describe('a hard-linked file', () => {
     }
   )
 
-  test('a write through a handle that was opened before the copy does not change the contents of the other link', async () => {
+  test('a write through a handle that was opened before the copy-on-write does not change the contents of the other hard link', async () => {
     const files = await Promise.all([nodeFileSystem.open(ours, 'write'), nodeFileSystem.open(ours, 'write')])
     for (const [index, file] of files.entries()) await write(file, String(index), index)
     for (const file of files) await file.close()

@@ -11,7 +11,7 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }))
 /** Docker Desktop reports these values for a shared directory. */
 const counts = { bsize: 1 << 20, blocks: 1000, bfree: 60, bavail: 10 }
 
-test('disk space is counted in fragments, not in transfer blocks', async () => {
+test('disk space is computed from the fragment size (frsize), not the transfer block size (bsize)', async () => {
   expect(await diskSpace(directory, async () => ({ ...counts, frsize: 512 }))).toEqual({
     freeBytes: 5120,
     usedBytes: 481_280,

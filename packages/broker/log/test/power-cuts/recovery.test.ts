@@ -3,7 +3,7 @@ import { tryPowerCuts } from '../support/power-cuts.ts'
 import { appends, compactions, removals, runsOf, transactions } from '../support/workloads.ts'
 
 test.each(runsOf({ ...appends, ...removals, ...transactions, ...compactions }))(
-  'the data survives three consecutive power cuts during the recovery from $name',
+  'the data survives three consecutive power cuts during recovery (workload: $name)',
   async ({ record }) => {
     const recording = (await record()).recording()
     const after = Array.from({ length: 5 }, (_, index) => Math.floor(((index + 1) * recording.operations.length) / 5))

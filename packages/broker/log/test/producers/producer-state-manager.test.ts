@@ -34,7 +34,7 @@ describe('a producer', () => {
     expect(verdict(new ProducerStateManager(), batch(17))).toBe('append')
   })
 
-  test('must start at sequence 0 when the broker has no state for it, provided that the epoch is bumped for every transaction', () => {
+  test('must start at sequence 0 if the broker has no state for it and each transaction bumps the epoch', () => {
     const states = new ProducerStateManager()
     expect(verdict(states, batch(17, { transactional: true }), 2)).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER')
     expect(verdict(states, batch(17, { transactional: true }), 1)).toBe('append')
@@ -308,12 +308,12 @@ describe('after a failover at offset 10, a producer whose last copied sequence i
     expect([isAccepted(states, batch(21)), isAccepted(states, batch(22))]).toEqual([true, false])
   })
 
-  test('is still recognized when it retries, and cannot go back', () => {
+  test('can still retry its last batch as a duplicate, but cannot send an earlier sequence number', () => {
     expect(failedOver().check(batch(4), 0, 10)).toMatchObject({ value: { lastOffset: 9 } })
     expect(isAccepted(failedOver(), batch(3))).toBe(false)
   })
 
-  test('cannot skip a batch that it is about to retry', () => {
+  test('cannot skip a batch that was rejected and is awaiting a retry', () => {
     const states = failedOver()
     states.postpone(batch(20), 10)
     expect([isAccepted(states, batch(21)), isAccepted(states, batch(20))]).toEqual([false, true])

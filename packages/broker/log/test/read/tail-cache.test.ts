@@ -79,7 +79,7 @@ describe('the tail cache', () => {
     }
   )
 
-  test('keeps up to 8 MiB above the high watermark for followers, and 1 MiB below it', async () => {
+  test('keeps up to 8 MiB while batches are above the high watermark, and 1 MiB once they are replicated', async () => {
     const log = await openLog()
     const isCached = (offset: number): boolean => log.readCached(Offset(offset), optionsOf(log)) !== undefined
     const appendUncommitted = async (batches: number): Promise<void> => {

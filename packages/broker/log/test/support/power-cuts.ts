@@ -180,9 +180,9 @@ async function checkCutRecovery(
 }
 
 /**
- * Like `checkStart`, but caches the result. The depth and the seed identify the power failure, and the power failure
- * determines the expected state. The only exception is a recovery that ran to completion, which makes more records
- * durable.
+ * Like `checkStart`, but caches the result. The depth and the seed identify the power failure, and therefore the
+ * expected state. The cache key also includes the expected offsets, because a recovery that ran to completion makes
+ * more records durable.
  */
 async function checkOnce(
   content: DiskContent,

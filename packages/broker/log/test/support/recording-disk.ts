@@ -28,10 +28,9 @@ export type DiskOperation =
 type Kind = 'file' | 'folder'
 
 /**
- * Specifies which unsynced changes survive a power failure. Data can survive fully or not at all. Alternatively, any
- * subset of its sectors can survive, with the last sector torn. A file can also keep its new size but contain zeros
- * instead of the new data. Any subset of the directory changes (creations, renames and removals) can survive, including
- * all or none.
+ * Specifies which unsynced changes survive a power failure. File data can survive in full, not at all, or as any subset
+ * of its sectors with the last sector torn. A file can also keep its new size but contain zeros instead of the new
+ * data. Any subset of the directory changes (creations, renames and removals) can survive, including all or none.
  */
 export interface Fate {
   readonly bytes: 'lost' | 'kept' | 'zeros' | Random

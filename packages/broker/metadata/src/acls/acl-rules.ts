@@ -29,7 +29,7 @@ export interface Actor {
   readonly principal: string
   /** The client's normalized address. */
   readonly host: string
-  /** Set if the client is a job's process: the names of the job's state topic, group and transactional ids. */
+  /** The names of a job's state topic, group and transactional ids. Set only if the client is that job's process. */
   readonly jobResources?: readonly string[] | undefined
 }
 
@@ -55,8 +55,8 @@ interface Rule extends Acl {
 type Rules = ReadonlyMap<string, readonly Rule[]>
 
 /**
- * ACLs can only allow describing the resources of jobs. Otherwise a wildcard ACL would let a user read another user's
- * data from a job's state, or store a job with another owner.
+ * On the resources of jobs, ACLs can grant only Describe and DescribeConfigs. Otherwise a wildcard ACL would let a user
+ * read another user's data from a job's state, or store a job under another owner's name.
  */
 const jobResourceTypes = new Set<number>([
   AclResourceType.topic,
@@ -116,7 +116,7 @@ export class AclRules {
       const allowed = actor.jobResources?.includes(resourceName) === true && jobOperations.has(action.operation)
       if (allowed || !describing.has(action.operation)) return { allowed, rule: 'reserved for jobs' }
     }
-    // A sink's group has the name that Kafka Connect gives it, which is not reserved.
+    // A sink connector's group is named as in Kafka Connect, so its name does not have the reserved job prefix.
     const isOwnGroup =
       action.resourceType === AclResourceType.group && actor.jobResources?.includes(resourceName) === true
     // A sink that reads from a share group sets the configs of that group.

@@ -33,7 +33,7 @@ export class BrokerLoad {
     this.#usedBytes = usedBytes ?? 0
   }
 
-  /** The reported disk usage may not include the newest replicas yet. */
+  /** The disk usage that the broker reports may not include the newest replicas yet. */
   get usedBytes(): number {
     return Math.max(this.#usedBytes, this.carried.bytes)
   }

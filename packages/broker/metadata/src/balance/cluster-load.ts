@@ -16,9 +16,9 @@ export class ClusterLoad {
   readonly live: readonly BrokerLoad[]
   /** The partitions that have two replicas in the same site, in the same rack or on the same host. */
   readonly crowded: BalancePartition[] = []
-  /** The partitions that have no replica in the first of their `gregor.leader.racks`. */
+  /** The partitions that have no replica in the first rack listed in their `gregor.leader.racks`. */
   readonly farFromLeaderRack: BalancePartition[] = []
-  /** Whether any rack has the form `site/zone`. If not, messages speak only of racks. */
+  /** Whether any rack has the form `site/zone`. If not, messages mention racks but not sites. */
   readonly hasSites: boolean
   /** The average load of a live broker. */
   mean: Readonly<Amounts> = { replicas: 0, bytes: 0, rate: 0 }

@@ -26,14 +26,14 @@ export interface BalancePartition {
   readonly replicas: readonly BrokerId[]
   /** Size of one replica. */
   readonly bytes: number
-  /** The bytes that a move must copy, excluding data in the bucket. Defaults to the size of the whole replica. */
+  /** The bytes that a move must copy, excluding data in tiered storage. Defaults to the size of the whole replica. */
   readonly copyBytes?: number | undefined
   /** Average bytes written per second. */
   readonly rate: number
   /**
    * The reason why the partition must not be moved: it is already being moved, an operator assigned it recently, its
-   * leader runs jobs, or one of its brokers is down or has just started. Unless the partition is being moved, its
-   * replicas are moved anyway if their broker is leaving the cluster.
+   * leader runs jobs, or one of its brokers is down or has just started. A replica whose broker is leaving the cluster
+   * is moved regardless, unless a move is already in progress.
    */
   readonly pinned: 'moving' | 'by hand' | 'runs jobs' | 'unsettled' | undefined
   /** The topic's `min.insync.racks`. No move leaves the replicas in fewer sites than this. */
@@ -55,7 +55,7 @@ export type MoveReason =
   | { readonly kind: 'leaving' }
   /** Two replicas are in the same site, although another site has capacity. */
   | { readonly kind: 'sites' }
-  /** No replica is in the best rack of `gregor.leader.racks` that has capacity. */
+  /** A higher-ranked rack in `gregor.leader.racks` has capacity but holds no replica. */
   | { readonly kind: 'leader racks' }
   /** Two replicas are in the same rack, although another rack has capacity. */
   | { readonly kind: 'racks' }

@@ -56,7 +56,7 @@ function* bestMove(
 
 function resetPairs({ mean }: ClusterLoad, pairs: readonly Pair[], { partition, from, to }: Candidate): void {
   const changed = (broker: BrokerLoad): boolean => broker === from || broker === to
-  // Removing load from a closed broker raises the fair share of all other brokers.
+  // Removing load from a broker in the `closed` state raises the fair share of all other brokers.
   const all = from.state === 'closed'
   for (const pair of pairs) {
     if (all || changed(pair.from) || changed(pair.to) || pair.best?.partition === partition) pair.reset(mean)

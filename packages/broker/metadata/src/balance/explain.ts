@@ -32,7 +32,7 @@ function why(reason: MoveReason, from: number, to: number): string {
       return `the disks of broker ${from} are ${percent(reason.used)} full`
     case 'balance': {
       const target = reason.isEmpty ? 'is empty' : `has ${percent(reason.to)}`
-      return `broker ${from} has ${percent(reason.from)} of its fair share of ${resourceNames[reason.resource]}, broker ${to} ${target}`
+      return `broker ${from} has ${percent(reason.from)} of its fair share of ${resourceNames[reason.resource]}, while broker ${to} ${target}`
     }
   }
 }

@@ -11,8 +11,8 @@ export class LeaderPlan {
   readonly #changed = new Set<BalancePartition>()
 
   constructor(cluster: BalanceCluster, changesMax: number) {
-    // A closed broker accepts no new replicas, but it can lead partitions that it already hosts. Disk usage is
-    // irrelevant for leadership.
+    // A broker in the `closed` state accepts no new replicas, but it can lead partitions that it already hosts. Disk
+    // usage is irrelevant for leadership.
     const brokers = Array.from(cluster.brokers, (broker) => ({
       ...broker,
       state: broker.state === 'closed' ? ('live' as const) : broker.state,

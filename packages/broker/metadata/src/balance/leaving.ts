@@ -35,7 +35,8 @@ function inOrder(left: Replica, right: Replica): number {
 
 /**
  * Returns true if a broker in a better location is temporarily down. In that case, the move is delayed so that the
- * replica does not have to be moved twice. A drain in a site that is down gives that site up, so it does not wait.
+ * replica does not have to be moved twice. Draining a broker whose entire site is down means abandoning that site, so
+ * such a drain does not wait for it.
  */
 function waitsForLocation(load: ClusterLoad, partition: BalancePartition, from: BrokerLoad, to: BrokerLoad): boolean {
   const closeness = load.closeness(partition, from.id, to.location)

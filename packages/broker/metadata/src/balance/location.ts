@@ -1,7 +1,7 @@
 import { siteOfRack } from '@gregor/base'
 import { entryOf } from '../entry-of.ts'
 
-/** One object per site. A rack whose name has no site counts as a separate site. */
+/** One object per site. A rack whose name has no site prefix counts as a separate site. */
 interface Site {
   readonly name: string | undefined
 }

@@ -56,8 +56,8 @@ interface Candidate {
 }
 
 /**
- * Finds the most heavily loaded broker that can give up a leadership, and returns the change that reduces its load the
- * most. Cost is ignored, because all changes are equally disruptive to clients.
+ * Finds the most heavily loaded broker that can give up the leadership of a partition, and returns the change that
+ * reduces its load the most. Cost is ignored, because all changes are equally disruptive to clients.
  */
 function* bestChange(plan: LeaderPlan): InSlices<Candidate | undefined> {
   const most = (broker: BrokerLoad): number => Math.max(broker.load('replicas'), broker.load('rate'))

@@ -6,8 +6,8 @@ import type { Plan } from './plan.ts'
 import { byName, fits, keepsApart, keepsMinSites, leaderRankAfter } from './targets.ts'
 
 /**
- * Moves a replica into a better rack of `gregor.leader.racks`, because only a replica can become the leader. The move
- * never spreads the partition across fewer sites, racks or hosts.
+ * Moves a replica to a higher-ranked rack in `gregor.leader.racks`, because the leader can be in that rack only if a
+ * replica is there. The move never reduces the number of sites, racks or hosts that the partition spans.
  */
 export function* reachLeaderRacks(load: ClusterLoad, plan: Plan): InSlices<void> {
   if (plan.full) return

@@ -7,7 +7,7 @@ export function fits(partition: BalancePartition, to: BrokerLoad): boolean {
   return to.excessBytes + partition.bytes <= 0
 }
 
-/** Whether a replica can be moved without leaving its partition spread across fewer racks or hosts. */
+/** Whether a replica can be moved without reducing the number of racks or hosts that its partition spans. */
 export function keepsApart(load: ClusterLoad, partition: BalancePartition, from: BrokerLoad, to: BrokerLoad): boolean {
   return (
     from.location === to.location ||
@@ -24,7 +24,10 @@ export function keepsLeaderRack(partition: BalancePartition, from: BrokerLoad, t
   return leaderRankAfter(partition, from, to) <= leaderRankAfter(partition, from, from)
 }
 
-/** Whether the partition can still satisfy `min.insync.racks` after the move, to the extent that it can now. */
+/**
+ * Whether the partition still spans enough sites for `min.insync.racks` after the move. If it already spans too few,
+ * the move must not reduce their number.
+ */
 export function keepsMinSites(
   load: ClusterLoad,
   partition: BalancePartition,

@@ -7,7 +7,7 @@ const TOLERANCE_MAX = 0.1
 
 /** Brokers whose load cannot be brought to a fair share, because partitions must be spread across sites, racks and hosts. */
 export interface UnevenSite {
-  /** The brokers are those of one site, one rack or one host. The other two names are undefined. */
+  /** The site, rack or host that these brokers share. At most one of the three fields is set. */
   readonly site: string | undefined
   readonly rack: string | undefined
   readonly host: string | undefined
@@ -54,7 +54,7 @@ function addBound(
   }
 }
 
-/** Reports the parts of a group only if the group as a whole can have a fair share. */
+/** Reports the group if it cannot reach its fair share. Otherwise, checks the racks or hosts within the group. */
 function unevenOf({ parts, least, most, ...place }: Group, average: number): UnevenSite[] {
   const share = average * place.brokers.length
   if (least > share * (1 + TOLERANCE_MAX)) return [{ ...place, load: least / share, bound: 'least' }]
@@ -62,7 +62,10 @@ function unevenOf({ parts, least, most, ...place }: Group, average: number): Une
   return parts.flatMap((part) => unevenOf(part, average))
 }
 
-/** Returns the named sites, the racks that are in no such site, and the hosts of the brokers that have no rack. */
+/**
+ * Returns the named sites, the racks that do not belong to a named site, and the hosts of the brokers that have no
+ * rack.
+ */
 function groupsOf(cluster: BalanceCluster): Group[] {
   const brokers = [...cluster.brokers]
     .filter(({ state }) => state !== 'leaving')

@@ -298,7 +298,8 @@ export class MetadataStore implements MetadataImage {
   #applyConfig(record: ConfigRecord, delta: DeltaBuilder): void {
     const resource = configResource(record.resourceType, record.resourceName)
     const before = this.#configs.get(resource)
-    // Readers and clones share the values from before this entry, so the entry's first record for a resource copies them.
+    // Readers and clones share the existing map of values, so copy it the first time that this entry changes the
+    // resource.
     const values =
       before !== undefined && delta.hasConfig(record.resourceType, record.resourceName) ? before : new Map(before)
     if (record.value === undefined) values.delete(record.key)

@@ -12,8 +12,9 @@ import { ambiguousProducerIdsEnd, linkOf, mirrorOf } from './state.ts'
 import type { Link, Mirror } from './types.ts'
 
 /**
- * Another cluster reaches this one only as a Kafka client. So that it can reverse a link, DescribeConfigs describes a
- * topic's mirror and its link in these read-only JSON configs, but only to a client that asks for them by name.
+ * These read-only JSON configs describe a topic's mirror state and its link. Another cluster needs them to reverse a
+ * link, because it can access this cluster only as a Kafka client. DescribeConfigs returns them only if they are
+ * requested by name.
  */
 export const MIRROR_CONFIG = 'gregor.mirror'
 export const LINK_CONFIG = 'gregor.mirror.link'
@@ -55,7 +56,7 @@ export function mirrorConfig(image: MetadataImage, topicName: string, key: strin
   return JSON.stringify({ topics, excludedTopics, groups, copiesAcls, copiesSchemas } satisfies LinkDescription)
 }
 
-/** The ACL with which a promotion stops the source's producers. */
+/** The Deny ACL that a promotion adds in the source cluster to stop producers from writing to the topic. */
 export const fenceAcl = (topic: string): Acl => ({
   resourceType: AclResourceType.topic,
   resourceName: topic,

@@ -2,7 +2,8 @@ const PREFIX = 'gregor-link@'
 
 /**
  * A link commits offsets with this member id and generation -1, so that the coordinator can reject the commit if the
- * group has had members. `adoptedAtMs` is given after a reverse, and says that earlier members do not count.
+ * group has had members. `adoptedAtMs` is set after a link reversal, and tells the coordinator to ignore members from
+ * before that time.
  */
 export const linkMemberId = (adoptedAtMs: number | undefined): string => `${PREFIX}${adoptedAtMs ?? ''}`
 

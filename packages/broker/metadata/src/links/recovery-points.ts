@@ -6,12 +6,14 @@ import type { StoredRecoveryPoint } from './types.ts'
 type Image = Pick<MetadataImage, 'configOverrides'>
 
 /**
- * One resource for each link. Each topic id has the value `PARTITIONS` or `PARTITIONS TIME`. The topics without a time
- * share the time under the key `SHARED`, so that an update of a healthy link is one record.
+ * One config resource per link. Each key is a topic id, and its value is `PARTITIONS` or `PARTITIONS TIME`. Topics
+ * without their own time use the time stored under the key `SHARED`, so updating a healthy link takes only one record.
  */
 const RECOVERY_POINTS = 1_040
 const SHARED = 'shared'
-/** Topics whose times differ by at most this much share the earliest of them. */
+/**
+ * Topics whose times are within this range of the newest time share one stored time, which is the earliest among them.
+ */
 const SHARED_MS = 2000
 
 export function storedRecoveryPointOf(image: Image, link: string, topicId: TopicId): StoredRecoveryPoint | undefined {

@@ -11,7 +11,7 @@ export const LINK_LEVEL = 4
 // Link state is stored as configs of resource types that Kafka does not have, with JSON values.
 /** One resource, with a key for each link. */
 const LINKS = 1_030
-/** One resource for each topic id, because a change of one key copies the whole resource. */
+/** One config resource per topic id, because changing a single key copies the whole resource. */
 const MIRRORS = 1_031
 /** One resource for each link, with a key for each incident. */
 const INCIDENTS = 1_032
@@ -58,7 +58,7 @@ export const mirrorRecord = (topicId: TopicId, mirror: Mirror | undefined): Conf
   jsonRecord(MIRRORS, topicId, 'mirror', mirror)
 
 /**
- * A link creates a deleted mirror again with the same topic id. Clients and replicas that have missed the deletion
+ * A link recreates a deleted mirror topic with the same topic id. Clients and replicas that have missed the deletion
  * cannot tell the two topics apart, so the new topic's epochs must start above the highest epoch of the deleted one.
  */
 export const deletedEpochOf = (image: Image, topicId: TopicId): number | undefined =>
@@ -70,7 +70,9 @@ export const deletedEpochRecord = (topicId: TopicId, epoch: number): ConfigRecor
 export const isReadOnly = (mirror: Mirror | undefined): mirror is Mirror =>
   mirror !== undefined && mirror.state !== 'promoted' && mirror.state !== 'failed-over'
 
-/** Returns the topic's mirror state if its link forwards the writes of producers to the source, or holds them. */
+/**
+ * Returns the topic's mirror state if its link is forwarding produce requests to the source or is holding them back.
+ */
 export function forwardingOf(image: Image, topicId: TopicId): Mirror | undefined {
   const mirror = mirrorOf(image, topicId)
   if (!isReadOnly(mirror) || mirror.state === 'stopped') return undefined
@@ -96,9 +98,9 @@ export const ownedAclRecord = (link: string, aclText: string, isOwned: boolean):
   configRecord(OWNED_ACLS, aclText, 'link', isOwned ? link : undefined)
 
 /**
- * Every cluster counts producer ids from 0, so a copied id may equal one that this cluster has given to another
- * producer. The first link therefore moves this cluster's ids to a random range. Returns how many ids had been given
- * out by then, or undefined if the cluster has never had a link.
+ * Every cluster allocates producer ids from 0, so an id in a copied batch may collide with one that this cluster has
+ * assigned to another producer. When the first link is created, this cluster therefore switches to a random id range.
+ * Returns how many ids had been allocated by then, or undefined if the cluster has never had a link.
  */
 export const ambiguousProducerIdsEnd = (image: Image): number | undefined =>
   valueOf(image, PRODUCER_IDS, 'end') as number | undefined
@@ -111,7 +113,10 @@ export const changesLinks = ({ configs }: Pick<MetadataDelta, 'configs'>): boole
 export const changedMirrors = ({ configs }: Pick<MetadataDelta, 'configs'>): TopicId[] =>
   configs.filter(({ type }) => type === MIRRORS).map(({ name }) => name as TopicId)
 
-/** Returns the broker that looks for new topics, copies everything except records, and runs commands. */
+/**
+ * Returns the broker that manages links. It discovers new topics, copies everything except records, and runs link
+ * commands.
+ */
 export function linkManagerOf({ brokers }: Pick<MetadataImage, 'brokers'>): BrokerId | undefined {
   let lowest: BrokerId | undefined
   for (const { id, fenced, inControlledShutdown } of brokers.values())
@@ -125,8 +130,9 @@ const localConfig =
 const schemaConfig = /^confluent\.(key|value)\.(schema\.validation|subject\.name\.strategy)$/
 
 /**
- * Replication, placement, throttles and tiering describe one cluster's hardware, so a link does not copy them. Without
- * the source's schemas, their validation would reject every record.
+ * A link does not copy the configs for replication, placement, throttles and tiering, because they depend on a
+ * cluster's hardware. It copies schema validation configs only if it also copies schemas, because validation would
+ * otherwise reject every record.
  */
 export function isCopiedConfig(
   key: string,
@@ -136,7 +142,9 @@ export function isCopiedConfig(
   return !localConfig.test(key) && !(keepsRecords && key.startsWith('retention.'))
 }
 
-/** A promotion adds this to the leader epochs, because clients may see further epochs at the old source. */
+/**
+ * A promotion adds this to the leader epochs, because clients may still see higher epochs in the old source cluster.
+ */
 export const PROMOTION_EPOCHS = 1000
 
 /** Kafka Streams deletes the records of such a topic as soon as it has committed their offsets (KIP-204). */

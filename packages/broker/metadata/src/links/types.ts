@@ -10,12 +10,15 @@ export interface Link {
   readonly client?: string | undefined
   /** The link stops if another cluster responds at the source's addresses. */
   readonly sourceClusterId: string
-  /** A link has `ended` once all of its topics were promoted or failed over together. It then adds no mirrors. */
+  /**
+   * The state becomes `ended` when all of the link's topics are promoted or failed over together. The link then creates
+   * no more mirrors.
+   */
   readonly state: 'running' | 'paused' | 'ended'
   /** Topic names, in which `*` matches any text. */
   readonly topics: readonly string[]
   readonly excludedTopics: readonly string[]
-  /** The groups whose offsets are copied, in the same notation. */
+  /** The groups whose offsets are copied, with the same wildcard syntax as `topics`. */
   readonly groups: readonly string[]
   readonly copiesAcls: boolean
   /** Whether to mirror `_schemas`, poll a registry, or copy no schemas. */
@@ -24,9 +27,12 @@ export interface Link {
   readonly keepsRecords: boolean
   /** If true, writes to a mirror are passed to the source instead of being rejected. */
   readonly forwardsWrites: boolean
-  /** The limit for each broker. */
+  /** The throughput limit per broker. */
   readonly bytesPerSecond?: number | undefined
-  /** The share groups whose start offsets the link may set. A group is removed once it has had members here. */
+  /**
+   * The share groups whose start offsets the link may set. A group is removed from this list once it has had members in
+   * this cluster.
+   */
   readonly copiedShareGroups?: readonly string[] | undefined
   /** The topics for which a promotion has added a `fenceAcl` at the source. The link does not copy these ACLs. */
   readonly fencedTopics?: readonly string[] | undefined
@@ -53,9 +59,12 @@ export interface LinkProblem {
 /** The position at which a partition stopped being a mirror. */
 export interface PromotionPoint {
   readonly offset: number
-  /** The leader epoch of the last copied batch, or -1. An added partition has its first epoch minus `PROMOTION_EPOCHS`. */
+  /**
+   * The leader epoch of the last copied batch, or -1. For a partition that was added later, this is its first leader
+   * epoch minus `PROMOTION_EPOCHS`.
+   */
   readonly sourceEpoch: number
-  /** The end of the last copied batch, if the source has no batches from there to `offset`. */
+  /** The end offset of the last copied batch. Set if the source has an offset gap between that batch and `offset`. */
   readonly gapOffset?: number | undefined
 }
 
@@ -63,38 +72,50 @@ export interface PromotionPoint {
 export interface Mirror {
   readonly link: string
   readonly topicId: TopicId
-  /** Whether `topicId` is also the source's id. A source before Kafka 2.8 has no topic ids. */
+  /** Whether `topicId` is also the topic's id in the source cluster. A source older than Kafka 2.8 has no topic ids. */
   readonly hasSourceId: boolean
   readonly state: MirrorState
   /** Distinguishes a promotion from a failover in the state `closing`, and lets a failover be undone. */
   readonly previousState?: MirrorState | undefined
-  /** How often the direction of copying has been reversed. The cluster with the higher count has the newer records. */
+  /**
+   * The number of times that the mirroring direction has been reversed. The cluster with the higher count has the newer
+   * records.
+   */
   readonly reversals?: number | undefined
   /** When the state last changed, by the controller's clock. */
   readonly sinceMs: number
-  /** When a reverse turned this cluster's own topic into a mirror. */
+  /** The time at which a link reversal adopted this cluster's own topic, turning it into a mirror. */
   readonly adoptedAtMs?: number | undefined
   /** For an adopted topic, the promotion points of the cluster that took it over. */
   readonly takeoverPoints?: readonly PromotionPoint[] | undefined
-  /** For an adopted topic, when that cluster took it over. */
+  /** For an adopted topic, the time at which the other cluster took it over. */
   readonly takeoverAtMs?: number | undefined
-  /** For an adopted topic, the `ambiguousProducerIdsEnd` of that cluster. It has never given out this cluster's higher ids. */
+  /**
+   * For an adopted topic, the `ambiguousProducerIdsEnd` of the other cluster. Producer ids above that value cannot have
+   * been assigned by both clusters.
+   */
   readonly sourceProducerIdsEnd?: number | undefined
   readonly problem?: LinkProblem | undefined
-  /** One point for each partition of a writable topic. A partition that was added since has the offset 0. */
+  /**
+   * One promotion point per partition, once the topic is writable. A partition that was added after the promotion has
+   * offset 0.
+   */
   readonly promotionPoints?: readonly PromotionPoint[] | undefined
-  /** The recovery point at the time of a failover, if it was known. */
+  /** How far the mirror was behind its source at the time of a failover, if that was known. */
   readonly lostMs?: number | undefined
 }
 
-/** An event that lost or removed records. It is stored, so that it is still reported after a restart. */
+/** An event in which records were lost or removed. It is stored, so that it is still reported after a restart. */
 export interface LinkIncident extends LinkProblem {
   readonly topic: string
   readonly partition?: number | undefined
   readonly atMs: number
 }
 
-/** Everything that the source had committed in the topic's first `partitions` partitions at `atMs` is in the mirror. */
+/**
+ * A guarantee that the mirror has every record that the source had committed by `atMs`. It covers the topic's first
+ * `partitions` partitions.
+ */
 export interface StoredRecoveryPoint {
   readonly topicId: TopicId
   readonly partitions: number
@@ -108,7 +129,10 @@ export interface NewMirror extends Pick<
   readonly name: string
   readonly sourceTopicId: TopicId | undefined
   readonly partitions: number
-  /** The source's leader epoch of each partition. A failover may come before the leaders have reached the source. */
+  /**
+   * The leader epoch of each partition in the source cluster. It is needed because a failover may happen before the
+   * mirror's leaders have contacted the source.
+   */
   readonly sourceEpochs?: readonly number[] | undefined
   /** The source's configs. The controller ignores those for which `isCopiedConfig` is false. */
   readonly configs: Readonly<Record<string, string>>
@@ -125,7 +149,7 @@ export interface MirrorTransition extends Pick<Mirror, 'topicId' | 'state' | 'pr
 export type LinkChange =
   /** Raises `gregor.version` to 4 if necessary. Repeating an identical request succeeds. */
   | { readonly kind: 'create-link'; readonly link: Link }
-  /** Creates or replaces the link, adopts the topics, and removes the ACLs with which they were fenced. */
+  /** Creates or replaces the link, turns the existing topics into mirrors, and removes the ACLs that fenced them. */
   | {
       readonly kind: 'reverse-link'
       readonly link: Link
@@ -150,7 +174,7 @@ export type LinkChange =
       readonly transitions: readonly MirrorTransition[]
       readonly linkState?: Link['state'] | undefined
     }
-  /** Raises each leader epoch to 100 more than `sourceEpoch`, or by one if it is already that high. */
+  /** Raises each leader epoch to `sourceEpoch` + 100, or increments it if it is already that high. */
   | {
       readonly kind: 'raise-epochs'
       readonly partitions: readonly {
@@ -159,7 +183,7 @@ export type LinkChange =
         readonly sourceEpoch: number
       }[]
     }
-  /** Makes these the ACLs that the link owns. An ACL that the link did not create is never removed. */
+  /** Replaces the ACLs that the link owns with this list. An ACL that the link did not create is never removed. */
   | { readonly kind: 'copy-acls'; readonly link: string; readonly acls: readonly Acl[] }
   /** Replaces an earlier incident with the same code, topic and partition. */
   | { readonly kind: 'add-incident'; readonly link: string; readonly incident: LinkIncident }

@@ -7,13 +7,16 @@ import { originOf, type TopicHistory } from './origins.ts'
 type Image = Pick<MetadataImage, 'configOverrides'>
 
 /**
- * Terms are stored as configs of a resource type that Kafka does not have. The key is a term id, and the value records
- * where that term ends.
+ * Controller terms are stored as configs of a resource type that Kafka does not have. The key is a term id, and the
+ * value records where that term ends.
  */
 const RESOURCE_TYPE = 1_018
 const open = 'open'
 
-/** Returns undefined until a term is recorded. A controller records terms only if it has a working bucket. */
+/**
+ * Returns undefined until a term is recorded. A controller records terms only if it has a working tiered storage
+ * bucket.
+ */
 export function currentTermOf(image: Image): string | undefined {
   for (const [id, end] of image.configOverrides(RESOURCE_TYPE, '')) if (end === open) return id
   return undefined
@@ -32,7 +35,7 @@ export function inheritedHistoryOf(image: Image, topicId: TopicId): TopicHistory
   return origin?.history ?? { terms: {}, uncheckedBelowEpoch: origin?.epoch ?? 0 }
 }
 
-/** Appends this cluster's terms to an inherited history. */
+/** Appends this cluster's controller terms to an inherited history. */
 export function withOwnTerms(image: Image, inherited: TopicHistory): TopicHistory {
   const terms = { ...inherited.terms }
   for (const [id, end] of image.configOverrides(RESOURCE_TYPE, '')) terms[id] = end === open ? null : Number(end)

@@ -4,14 +4,14 @@ import type { MetadataImage } from '../types.ts'
 import type { TopicManifest } from './manifest.ts'
 import type { TopicHistory } from './origins.ts'
 
-/** A deleted topic that still has all of its objects and can therefore be undeleted. */
+/** A deleted topic that still has all of its objects in tiered storage and can therefore be undeleted. */
 export interface KeptTopic {
   readonly state: 'kept'
   readonly deletedMs: number
   /** The highest leader epoch or partition epoch that the topic had. */
   readonly epoch: number
   readonly manifest: TopicManifest
-  /** The topic's history before this cluster's first term. Undefined if it is stored only in the bucket. */
+  /** The topic's history before this cluster's first controller term. Undefined if it is stored only in the bucket. */
   readonly inherited?: TopicHistory | undefined
 }
 

@@ -47,7 +47,10 @@ export interface TopicOrigin {
 const RESOURCE_TYPE = 1_008
 const key = 'origin'
 
-/** Caches the parsed origin, since every partition looks it up. A metadata change replaces the map. */
+/**
+ * Caches the parsed origin, since every partition looks it up. The cache is keyed by the config map, which a metadata
+ * change replaces.
+ */
 const parsed = new WeakMap<ReadonlyMap<string, string>, TopicOrigin>()
 
 export function originOf(image: Pick<MetadataImage, 'configOverrides'>, topicId: TopicId): TopicOrigin | undefined {

@@ -55,7 +55,7 @@ describe('an authorization decision', () => {
     ['describeConfigs', 'describe', false],
     ['describe', 'read', false],
     ['all', 'write', true]
-  ] as const)('whether %s implies %s: %s', (given, asked, implied) => {
+  ] as const)('an Allow rule for %s also allows %s: %s', (given, asked, implied) => {
     expect(may([acl({ operation: AclOperation[given] })], AclOperation[asked])).toBe(implied)
   })
 

@@ -49,7 +49,7 @@ describe('balancer explanations', () => {
     )
   })
 
-  test('if the rack count equals the replication factor, they say that a broker that is alone in its rack carries more load', () => {
+  test('point out that the only broker in a rack carries more load if the number of racks equals the replication factor', () => {
     const brokers = [broker(1, 'a'), broker(2, 'b'), broker(3, 'c'), broker(4, 'a')]
     expect(notes({ brokers, partitions: orders([1, 2, 3]) })).toEqual([
       'Rack a (2 brokers) always has at most 67 % of its fair share, because the replicas of a partition are in as many racks as possible',
@@ -58,7 +58,7 @@ describe('balancer explanations', () => {
     ])
   })
 
-  test('point out that a broker that is alone on its host carries more load if the number of hosts equals the replication factor', () => {
+  test('point out that the only broker on a host carries more load if the number of hosts equals the replication factor', () => {
     const on = (host: string, ...ids: number[]) => ids.map((id) => broker(id, undefined, { host }))
     const brokers = [...on('h1', 1, 2), ...on('h2', 3, 4), ...on('h3', 5)]
     const reason = 'the replicas of a partition are on as many hosts as possible'

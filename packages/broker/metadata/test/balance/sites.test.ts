@@ -47,7 +47,7 @@ test('new partitions span as many sites as possible, and are led from the prefer
   }
 })
 
-test('from any placement, the balancer comes to rest with all possible sites and a replica in the preferred site', () => {
+test('the balancer converges from any placement, with each partition in as many sites as possible, including the preferred site', () => {
   for (const seed of seeds) {
     const { random, brokers, factor, siteCount, sitesOf, leaderRank } = randomSites(seed)
     const anywhere = (): number[] =>
@@ -70,14 +70,14 @@ test('from any placement, the balancer comes to rest with all possible sites and
   }
 })
 
-test('leaderships are evened out only within the preferred site', () => {
+test('leaders are balanced only within the preferred site', () => {
   const leaderRank = (id: number): number => (id <= 2 ? 0 : 1)
   const partitions = Array.from({ length: 12 }, (_, index) => partition('t', index, [1, 2, 3], { leaderRank }))
   const changes = finish(planLeaders({ brokers: inRacks('a/1', 'a/2', 'b/1'), partitions }, { changesMax: 99 }))
   expect(changes.map(({ to }) => to)).toEqual([2, 2, 2, 2, 2, 2])
 })
 
-test('explanations name sites', () => {
+test('balancer explanations mention sites', () => {
   const brokers = inRacks('a/1', 'a/2', 'a/3', 'b/1')
   expect(plan({ brokers, partitions: [partition('t', 0, [1, 2])] }).map(explainMove)).toEqual([
     expect.stringContaining('to 4: its replicas can be spread over more sites')

@@ -332,7 +332,7 @@ describe('members of the quorum', () => {
   })
 })
 
-test('an entry with many keys of one resource changes neither a clone nor the values that were read before', () => {
+test('an entry that sets many configs of one resource does not modify clones or previously returned values', () => {
   const config = (key: string): MetadataRecord => ({
     type: 'config',
     resourceType: 4,

@@ -3,7 +3,7 @@ import { TopicId } from '@gregor/base'
 import { MetadataStore } from '../../src/image/metadata-store.ts'
 import { recoveryPointRecords, storedRecoveryPointOf } from '../../src/links/recovery-points.ts'
 
-test('updates hundreds of topics with one record, and never stores a time that is too new', () => {
+test('one record updates the recovery points of hundreds of topics, and no stored time is later than the actual one', () => {
   const image = new MetadataStore()
   const topicIds = Array.from({ length: 300 }, (_, index) => TopicId(`topic-${index}`))
   const store = (timeOf: (index: number) => number, ids = topicIds): number => {

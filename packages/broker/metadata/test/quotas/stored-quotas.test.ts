@@ -8,7 +8,7 @@ const entity = new Map([
 ])
 const sameEntity = new Map([...entity].toReversed())
 
-test('snapshots store quotas in such a way that older brokers treat them as configs of an unknown resource and preserve them', () => {
+test('quotas are stored in snapshots as configs of an unknown resource type, so older brokers preserve them', () => {
   const store = new MetadataStore()
   const records = [
     quotaRecord(entity, 'producer_byte_rate', 1000),

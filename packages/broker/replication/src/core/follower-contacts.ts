@@ -1,6 +1,9 @@
 import type { BrokerId } from '@gregor/base'
 
-/** A follower is lost once its last confirmation is this old and its stream ended at least `RECONNECT_MS` ago. */
+/**
+ * A follower is considered lost once its last confirmation is this old and its stream ended at least `RECONNECT_MS`
+ * ago.
+ */
 const LOST_MS = 2000
 /** The time that a follower is given to open a new stream. This covers the case where the leader itself was paused. */
 const RECONNECT_MS = 500
@@ -23,7 +26,7 @@ interface Loss {
 }
 
 /**
- * Returns the scale factor for the timeouts that start when a stream ends. Even without scaling, those timeouts are
+ * Returns the scale factor for the timeouts that apply after a stream ends. Even without scaling, those timeouts are
  * long enough for a peer that is twice as slow as normal.
  */
 export function graceFactor(slowness: number): number {
@@ -58,7 +61,10 @@ export class FollowerContacts {
     this.#losses.set(follower, { confirmedMs: earlierMs, endedMs, isCut: cause !== 'reset' })
   }
 
-  /** Whether a follower has been out of contact for too long. `expectedMs` is when it was first expected to connect. */
+  /**
+   * Whether a follower has been out of contact for too long. `expectedMs` is the time at which the follower was first
+   * expected to connect.
+   */
   isLost(
     follower: BrokerId,
     { expectedMs, nowMs, slowness }: { readonly expectedMs: number; readonly nowMs: number; readonly slowness: number }
@@ -69,7 +75,10 @@ export class FollowerContacts {
     return nowMs - Math.max(confirmedMs, expectedMs) >= LOST_MS * factor && nowMs - endedMs >= RECONNECT_MS * factor
   }
 
-  /** Whether messages to or from the follower were lost. A connection reset suggests a crash, so it does not count. */
+  /**
+   * Whether messages to or from the follower were lost. A connection reset suggests a crash, so it is not treated as
+   * message loss.
+   */
   isCut(follower: BrokerId): boolean {
     return this.#losses.get(follower)?.isCut === true
   }

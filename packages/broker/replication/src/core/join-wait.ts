@@ -1,6 +1,8 @@
 /** A follower counts as nearly in sync if it lags by no more than this many milliseconds. */
 const CLOSE_MS = 1000
-/** How long a nearly in-sync follower has to catch up on its own before the leader delays writes to help it. */
+/**
+ * The time that a nearly in-sync follower is given to catch up on its own before the leader delays writes to help it.
+ */
 const UNAIDED_MS = 3000
 /** Extra time to account for the delay before records are pushed. */
 const SLACK_MS = 20

@@ -53,7 +53,7 @@ export class LeaderState {
   #requiredReplicas: number
   /** The high watermark waits for these followers. They are either in the maximal ISR or about to join it. */
   #gating: FollowerProgress[] = []
-  /** What `min.insync.racks` requires, if anything. Every check of `min.insync.replicas` also applies this rule. */
+  /** The rule for `min.insync.racks`, if there is one. Every check of `min.insync.replicas` also applies this rule. */
   sites: SiteRule | undefined
   readonly isr: IsrState
   readonly leaderEpoch: LeaderEpoch
@@ -107,7 +107,7 @@ export class LeaderState {
     return true
   }
 
-  /** Forgets the progress of all followers, because records are being removed from the end of a mirror's log. */
+  /** Resets the progress of all followers. Called when a mirror's log is being truncated. */
   restartAt(position: LogPosition): void {
     this.epochStartOffset = position.logEndOffset
     this.#followers.clear()
@@ -126,7 +126,8 @@ export class LeaderState {
   /**
    * Returns the offset up to which all members of the maximal ISR, including this broker, have flushed. Returns
    * undefined if a member has not reported yet or if too few replicas are in sync. The high watermark must not advance
-   * in either case. The second rule makes it safe to elect an eligible leader replica from outside the ISR (KIP-966).
+   * in either case. The minimum ISR condition makes it safe to elect an eligible leader replica from outside the ISR
+   * (KIP-966).
    */
   committedEnd(ownFlushedOffset: Offset, minInsyncReplicas: number): Offset | undefined {
     if (this.isUnderMinIsr(minInsyncReplicas)) return undefined
@@ -144,7 +145,7 @@ export class LeaderState {
     return low
   }
 
-  /** Whether the ISR is below min.insync.replicas, capped at the replication factor, or below min.insync.racks. */
+  /** Whether the ISR fails to satisfy min.insync.replicas (capped at the replication factor) or min.insync.racks. */
   isUnderMinIsr(minInsyncReplicas: number): boolean {
     return !this.#isEnough(this.isr.current, minInsyncReplicas)
   }
@@ -290,8 +291,9 @@ export class LeaderState {
   }
 
   /**
-   * Whether this leader would commit records with the ISR of a response, although the controller considers that ISR too
-   * small and keeps other replicas eligible. The leader has then not yet received a higher minimum or a changed rack.
+   * Whether this leader considers the ISR in the controller's response large enough to commit records, while the
+   * controller considers it too small and keeps eligible leader replicas. This means that the leader has not yet seen
+   * an increase in the minimum ISR or a change of a broker's rack.
    */
   hasOutdatedMinimum({ isr, elr }: IsrChangeOutcome, minInsyncReplicas: number): boolean {
     return elr.length > 0 && this.#isEnough(isr, minInsyncReplicas)

@@ -55,7 +55,7 @@ export class OffsetWaits {
     for (const { wait } of lost) if (!wait.over) wait.lost()
   }
 
-  /** Called when the position might be stuck indefinitely. Gives each waiter a chance to finish early. */
+  /** Called when the log position might be stuck indefinitely. Gives each waiter a chance to finish early. */
   stall(): void {
     for (const { wait } of this.#items.slice(this.#head)) if (!wait.over) wait.stalled?.()
   }

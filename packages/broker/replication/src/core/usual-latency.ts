@@ -10,7 +10,7 @@ const WEIGHT_MIN = 100
 /** The fraction of requests that may be slower than usual. */
 const SLOW_SHARE = 0.01
 /**
- * If a check sees fewer slow requests than allowed, the difference carries over for up to this many checks. This
+ * If a check sees fewer slow requests than allowed, the unused allowance carries over for up to this many checks. This
  * absorbs normal latency spikes.
  */
 const SPARE_VERDICTS = 10

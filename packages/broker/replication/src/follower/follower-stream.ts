@@ -50,8 +50,8 @@ export class FollowerStream {
   #nextHandle = 1
   #mustSendBrokerEpoch = false
   /**
-   * The leader's clock minus the local clock, as of the leader's last message. It is reset to undefined once that
-   * message's timestamp has been echoed back to the leader.
+   * The leader's clock minus the local clock, as of the leader's last message. It is reset to undefined once this
+   * broker has echoed that message's timestamp back to the leader.
    */
   #leaderClockOffsetMs: number | undefined
   /** The first timestamp is echoed immediately, since the leader is waiting for it. Later echoes are piggybacked. */
@@ -263,8 +263,8 @@ export class FollowerStream {
       return this.#truncate(following, { kind: 'adopt-history', offset, sent: push.mirrorHistory })
     }
     if (push.afterTier !== undefined) {
-      // Wait until the local metadata shows that the topic is tiered. Otherwise, the skipped records would count as
-      // deleted.
+      // Wait until the local metadata shows that the topic is tiered. Otherwise, the skipped tiered records would be
+      // treated as deleted.
       if (!isTiered(partition.settings))
         return this.#fail(following, 'tiered storage is not yet enabled for the topic on this broker')
       return this.#truncate(following, {

@@ -6,7 +6,7 @@ import type { Partition } from '../partition.ts'
 import { gather, type GatheredParts } from './gather-parts.ts'
 
 /**
- * The state of one partition that this broker follows on one stream.
+ * The state of one partition that this broker replicates over a leader's stream.
  *
  * - 'wanted': the follow request has not been sent yet.
  * - 'following': the leader knows this broker's log end offset.

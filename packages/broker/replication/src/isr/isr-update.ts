@@ -50,7 +50,7 @@ export class IsrUpdate implements AlterPartitionItem {
       const fields = { partition, wanted: this.#proposal.isr, error: errorInfo(outcome.errorCode).name }
       logger[level](fields, 'The controller did not change the ISR')
     } else if (this.#leader.hasOutdatedMinimum(outcome, settings['min.insync.replicas'])) {
-      // The proposal stays pending until the metadata delivers the new minimum and then the new ISR.
+      // The proposal stays pending until the new min.insync.replicas and then the new ISR arrive in the metadata.
       return limits.isrRetryMs
     }
     const result = this.#leader.applyOutcome(outcome, { nowMs: clock.monotonicMs() })

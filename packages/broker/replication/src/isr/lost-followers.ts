@@ -20,7 +20,7 @@ export function lostAmong(context: ReplicationContext, leader: LeaderState, repl
   return replicas.filter((broker) => {
     const expectedMs = leader.follower(broker)?.expectedMs
     if (expectedMs === undefined) return false
-    // Moving the clock back extends both of the timeouts in `isLost` by the follower's distance.
+    // Passing an earlier time extends both of the timeouts in `isLost` by the follower's network latency margin.
     return contacts.isLost(broker, {
       expectedMs,
       nowMs: nowMs - detector.marginMs(broker),

@@ -9,7 +9,7 @@ import type { Partition } from '../partition.ts'
 
 export type Admission =
   | { readonly kind: 'admitted'; readonly leader: LeaderState; readonly nextOffset: Offset }
-  /** The request waits, because the follower's metadata is newer than this broker's or a mirror is being cut. */
+  /** The request waits, because the follower's metadata is newer than this broker's or a mirror is being truncated. */
   | { readonly kind: 'parked' }
   | { readonly kind: 'refused'; readonly errorCode: number }
   | { readonly kind: 'diverged'; readonly divergence: DivergenceInput }

@@ -44,8 +44,8 @@ export class CatchUpLimiter {
       this.#hold(throttle, session)
       return 0
     }
-    // Add the newly produced bytes. Otherwise, each round trip would carry less data than producers write during that
-    // round trip.
+    // Allow for the newly produced bytes as well. Otherwise, producers would write more during a round trip than the
+    // leader sends.
     const freshBytes = throttles.includes(this.#context.throttles.leader) ? 0 : session.freshBytes
     return Math.min(most, freshBytes + Math.max(PIECE_BYTES_MIN, Math.ceil((rate * PIECE_MS) / 1000)))
   }

@@ -105,7 +105,7 @@ export class LeaderStream {
     return this.#pusher.load
   }
 
-  /** Responds to the follow request, if any, that was waiting for this broker's role for the partition to change. */
+  /** Called when this broker's role for the partition changes. Responds to the waiting follow request, if any. */
   roleChanged(partition: Partition): void {
     const parked = this.#parked.get(keyOf(partition.topicId, partition.index))
     if (parked !== undefined) this.#follow(parked)

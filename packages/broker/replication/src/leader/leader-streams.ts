@@ -76,7 +76,10 @@ export class LeaderStreams {
     if (present === newcomer) return true
     const newest = Math.max(registered ?? -1, present?.brokerEpoch ?? -1)
     if (brokerEpoch < newest) {
-      this.#ports.context.logger.warn({ follower, brokerEpoch, newest }, 'Rejected the stream of an outdated follower')
+      this.#ports.context.logger.warn(
+        { follower, brokerEpoch, newest },
+        'Rejected a stream from a follower with a stale broker epoch'
+      )
       return false
     }
     this.#byFollower.set(follower, newcomer)

@@ -244,7 +244,7 @@ export class Pusher implements SessionOwner {
     return areLarge && pushes < largePushesAheadMax && !this.#isPacedByFollower(session)
   }
 
-  /** A push may end early to avoid a copy, unless the follower's throughput is limited by the number of pushes. */
+  /** A push may be cut short to avoid a buffer copy, unless the number of pushes limits the follower's throughput. */
   #enoughBytes(session: PushSession): number {
     const { largePushBytes, pushSpacingMs } = this.#context.limits
     const isDistant = this.#stream.roundTripMs() >= pushSpacingMs

@@ -87,7 +87,7 @@ export class EmptyLeaders {
       if (hasMore) {
         context.logger.warn(
           { partition: partition.name, logStartOffset: remains.startOffset, logEndOffset: remains.endOffset },
-          'The new leader has no records, so its log continues after the last offset in the bucket. Records that were not uploaded are lost, which may leave transactions incomplete'
+          'The new leader has no records, so its log will resume after the last offset in the bucket. Records that were not uploaded are lost, which may leave transactions incomplete'
         )
       }
       onResponse(partition)
@@ -114,12 +114,15 @@ export class EmptyLeaders {
   }
 }
 
-/** A link that cuts a mirror leaves the removed records in the bucket. They must not come back as lost ones. */
+/**
+ * When a link truncates a mirror, the removed records stay in the bucket. They must not be mistaken for lost records
+ * and restored.
+ */
 function wereCut({ epochs }: PartitionOrigin, { logEndOffset, mirror: { history } }: PartitionLog): boolean {
   const { terms, isCopying, cut, promotions } = history
   // Records that were written after a promotion have at least the epoch of the leader that completed it.
   if (!isCopying)
     return promotions.at(-1)?.offset === logEndOffset && (epochs.at(-1)?.[0] ?? -1) < lastTermEpoch(history)
-  // After a cut, the log may have moved on to the source's log start offset, which starts another term.
+  // After a truncation, the log may have restarted at the source's log start offset, which begins a new term.
   return cut?.endOffset === logEndOffset || (logEndOffset > 0 && terms.at(-1)?.startOffset === logEndOffset)
 }

@@ -54,8 +54,8 @@ export class MetadataApplier {
       ? [...partitions.all()]
       : changedMirrors(delta).flatMap((id) => [...partitions.ofTopic(id)])
     const switched = linked.filter((one) => lifecycle.applyLinks(one))
-    // A delta can cover many entries. The high watermark must not advance with a new ISR and an old minimum, nor with
-    // an old ISR and a new minimum.
+    // A delta can cover many entries. The high watermark must not advance with the new ISR and the old
+    // min.insync.replicas, nor with the old ISR and the new min.insync.replicas.
     const reconfigured = this.#affectedBy(delta.configs)
     for (const partition of reconfigured) lifecycle.reconfigure(partition)
     for (const { after } of delta.partitions) this.#applyPartition(after)

@@ -119,7 +119,7 @@ export class PartitionLifecycle implements PartitionHost {
     partition.reconfigure(this.#settingsOf(partition.identity))
   }
 
-  /** Applies a change of the links. Returns true if the partition has become read-only or writable. */
+  /** Updates the partition after a link has changed. Returns true if the partition has become read-only or writable. */
   applyLinks(partition: Partition): boolean {
     const wasMirror = partition.mirror !== undefined
     partition.mirror = readOnlyMirrorOf(this.#context.image, partition.topicId)

@@ -12,7 +12,8 @@ export function restartOf(image: MetadataImage, log: PartitionLog): (() => Promi
   const origin = originOf(image, log.identity.topicId)
   const start = origin?.partitions[log.identity.partition]
   if (origin === undefined || start === undefined) return undefined
-  // A mirror's batches have the source's epochs, so only its terms show that it was written after the restore.
+  // A mirror's batches have the source's epochs, so only the mirror's terms show whether the log was written after the
+  // restore.
   if (Math.max(log.lastEpoch, lastTermEpoch(log.mirror.history)) >= origin.epoch) return undefined
   const { endOffset } = start
   const hasOldTail = log.logEndOffset > endOffset && log.lastEpoch >= 0

@@ -6,8 +6,9 @@ import { replicationMetrics } from './replication-metrics.ts'
 const SERIES_MAX = 100
 
 /**
- * Reports where open transactions block the partitions that this broker leads. Overlapping transactions keep a healthy
- * partition blocked all the time, so only an offset that stops advancing identifies a hanging transaction.
+ * Reports the offsets at which open transactions block the partitions that this broker leads. Overlapping transactions
+ * keep a healthy partition blocked all the time, so only an offset that stops advancing identifies a hanging
+ * transaction.
  */
 export function keepBlockedOffsets(metrics: Metrics, partitions: HostedPartitions): void {
   /** The partition whose offset has been unchanged for the longest time comes first. */

@@ -40,7 +40,7 @@ export const replicationMetrics = defineMetrics({
   isrShrinks: {
     name: 'kafka_server_replicamanager_isrshrinks_total',
     type: 'counter',
-    help: 'Removals from an ISR that this broker requested as the leader.'
+    help: 'ISR removals that this broker requested while it was the leader.'
   },
   isrExpands: {
     name: 'kafka_server_replicamanager_isrexpands_total',
@@ -198,7 +198,7 @@ export const replicationMetrics = defineMetrics({
   blockedOffset: {
     name: 'gregor_replication_blocked_offset',
     type: 'gauge',
-    help: 'The last stable offset of a partition in which an open transaction blocks read_committed consumers. Each leader reports the 100 partitions that have been blocked at the same offset for the longest time, regardless of metrics.partitions.max.',
+    help: 'The last stable offset of a partition in which an open transaction blocks read_committed consumers. Each leader reports the 100 partitions whose last stable offset has been stuck the longest, regardless of metrics.partitions.max.',
     labels: byPartition
   },
   followerLag: {
@@ -222,7 +222,7 @@ export const replicationMetrics = defineMetrics({
   catchingUp: {
     name: 'gregor_replication_stream_partitions_catching_up',
     type: 'gauge',
-    help: 'Partitions with a follower that must be served from disk, because the records that it needs are no longer in memory.',
+    help: 'Partitions in which a follower is catching up from disk, because the records that it needs are no longer in memory.',
     labels: ['follower']
   },
   followerBytesOut: {
@@ -244,7 +244,7 @@ export const replicationMetrics = defineMetrics({
   catchUpLimit: {
     name: 'gregor_replication_catchup_limit_bytes',
     type: 'gauge',
-    help: 'Current rate in bytes per second at which out-of-sync followers catch up, excluding new records. The limit is replica.catchup.max.bytes.per.second. The broker lowers the rate if the catch-up traffic is slowing down producers.'
+    help: 'Current limit in bytes per second for out-of-sync followers that are catching up, excluding new records. It is at most replica.catchup.max.bytes.per.second. The broker lowers the limit if the catch-up traffic is slowing down producers.'
   },
   partitionsLeftOut: {
     name: 'gregor_replication_partitions_without_series',

@@ -6,7 +6,8 @@ export const OPEN_EPOCH_END = Offset(Number.MAX_SAFE_INTEGER)
 
 /**
  * Responds to OffsetForLeaderEpoch if a read-only mirror has not copied any later epoch, and returns undefined otherwise.
- * With the mirror's own end offset, a consumer that is ahead of the mirror would detect a truncation (KIP-320).
+ * If the response contained the mirror's own end offset, a consumer that is ahead of the mirror would detect a
+ * truncation (KIP-320).
  */
 export function endOfLatestEpoch(log: PartitionLog, asked: LeaderEpoch): EpochEnd | undefined {
   if (asked < 0 || log.nextEpoch(asked) !== undefined) return undefined
@@ -15,7 +16,10 @@ export function endOfLatestEpoch(log: PartitionLog, asked: LeaderEpoch): EpochEn
   return log.endOffsetForEpoch(asked) ?? { epoch: asked, endOffset: log.logEndOffset }
 }
 
-/** A consumer that has come from the source may be ahead of the mirror. It must wait for the records, and not be reset. */
+/**
+ * A consumer that has switched over from the source may be ahead of the mirror. It must wait for the records rather
+ * than reset its offset.
+ */
 export function isAheadOfMirror(log: PartitionLog, fetchOffset: Offset, lastFetchedEpoch: LeaderEpoch): boolean {
   if (fetchOffset < log.logEndOffset) return false
   return lastFetchedEpoch < 0 || endOfLatestEpoch(log, lastFetchedEpoch)?.endOffset === OPEN_EPOCH_END

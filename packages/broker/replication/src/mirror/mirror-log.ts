@@ -15,7 +15,7 @@ export const mirrorLogsOf =
     const led = partitions.findLed(topicId, index, NO_EPOCH)
     if (!led.ok) return err(led.errorCode)
     if (led.partition.mirror === undefined) return err(ErrorCode.INVALID_TOPIC_EXCEPTION)
-    // The properties of `ledLogOf` are getters, so they are copied as such.
+    // The properties of `ledLogOf` are getters, so copy their descriptors rather than their values.
     return ok(
       Object.defineProperties(
         new LedMirror(context, led),
@@ -61,7 +61,7 @@ class LedMirror {
     if (refusal !== undefined) return err(refusal)
     const { partition, log } = this.#led
     if (this.needsNewEpoch) {
-      const message = `${partition.name} was cut, so its leader epoch must be raised first`
+      const message = `${partition.name} was truncated, so its leader epoch must be raised first`
       return err({ code: ErrorCode.UNKNOWN_LEADER_EPOCH, message })
     }
     const { logEndOffset, sizeBytes } = log
@@ -80,7 +80,8 @@ class LedMirror {
     const { partition, log } = this.#led
     if (offset <= log.logStartOffset) return
     if (offset > log.logEndOffset) return this.#restartAt(offset)
-    // The log would otherwise raise its high watermark over records that the followers may not have.
+    // Wait for the commit. Otherwise the log would advance its high watermark past records that the followers may not
+    // have.
     if (offset > log.highWatermark && this.isCurrent) {
       await new Promise<void>((end) => partition.committed.add(offset, { over: false, reached: end, lost: end }))
     }
@@ -93,7 +94,7 @@ class LedMirror {
     await this.#rewrite(async () => {
       const sourceEpoch = log.lastEpoch
       if (aborted.length > 0) {
-        // These are stored first, because after the truncation nothing would make the link ask for them again.
+        // Store the aborted transactions first, because the link would not request them again after the truncation.
         const { history } = log.mirror
         const added = aborted.map(({ producerId, firstOffset }) => ({ producerId, firstOffset, cutOffset: offset }))
         await log.mirror.saveHistory({ ...history, cutTransactions: [...(history.cutTransactions ?? []), ...added] })
@@ -119,7 +120,10 @@ class LedMirror {
     return this.#rewrite(() => this.#led.log.resetTo(offset).then(() => undefined))
   }
 
-  /** The new term makes each follower remove the same records, even a follower that is down now. */
+  /**
+   * Runs `work` and starts a new term, which makes every follower remove the same records, even one that is currently
+   * down.
+   */
   async #rewrite(work: () => Promise<MirrorHistory['cut']>): Promise<void> {
     const { partition, leader, log } = this.#led
     // oxlint-disable-next-line no-await-in-loop -- another operation may have started in the meantime

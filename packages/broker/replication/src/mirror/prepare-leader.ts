@@ -46,9 +46,10 @@ export async function startTerm(
 }
 
 /**
- * Returns the empty batches that extend a log to the promotion point. A gap that the source also has gets the source's
- * epoch, so that a consumer at the promotion point detects no truncation (KIP-320). If copied records were lost, as in
- * an unclean election, this leader's epoch starts at the first of them. A reverse then saves them from the old source.
+ * Returns the empty batches that extend a log to the promotion point. If the source has the same gap, the batch gets
+ * the source's epoch, so that a consumer at the promotion point detects no truncation (KIP-320). If copied records were
+ * lost, as in an unclean election, this leader's epoch starts at the first lost offset. Reversing the link then saves
+ * the lost records from the old source.
  */
 function fillerBatches(
   { logEndOffset, lastEpoch }: PartitionLog,
@@ -64,7 +65,7 @@ function fillerBatches(
 
 /**
  * Extends the log to the promotion point, and aborts the transactions that were open in the source. The history stores
- * the offset after these batches. A later leader whose log ends before that offset repeats the missing part.
+ * the offset after these batches. A later leader whose log ends before that offset appends the missing batches again.
  */
 async function completePromotion(
   { image, clock, logger }: ReplicationContext,
@@ -86,7 +87,8 @@ async function completePromotion(
   }
   const promotion = {
     offset,
-    // On the way back, the copied producers are mostly this cluster's own. Only ids that both clusters used are ambiguous.
+    // During a failback, the copied producers are mostly this cluster's own. Only ids that both clusters used are
+    // ambiguous.
     ambiguousProducerIdsEnd: Math.min(
       ambiguousProducerIdsEnd(image) ?? 0,
       mirrorOf(image, log.identity.topicId)?.sourceProducerIdsEnd ?? Infinity

@@ -10,8 +10,8 @@ export function readOnlyMirrorOf(image: MetadataImage, topicId: TopicId): Mirror
 }
 
 /**
- * Explains why a mirror rejects a write. The error is retriable from `closing` on, because a promotion or failover can
- * report success before this leader has applied the final state.
+ * Explains why a mirror rejects a write. The error is retriable once the mirror has reached the `closing` state,
+ * because a promotion or failover can report success before this leader has applied the final state.
  */
 export function writeRefusal(topic: string, mirror: Mirror | undefined): AppendRefusal {
   if (mirror === undefined || mirror.state === 'closing') {
@@ -22,7 +22,7 @@ export function writeRefusal(topic: string, mirror: Mirror | undefined): AppendR
   return { code: ErrorCode.POLICY_VIOLATION, message }
 }
 
-/** Whether only the source's log start offset removes the topic's records. */
+/** Whether the topic's records are deleted only when the source's log start offset advances. */
 export function followsSourceRetention(image: MetadataImage, topicId: TopicId): boolean {
   const mirror = readOnlyMirrorOf(image, topicId)
   return mirror !== undefined && linkOf(image, mirror.link)?.keepsRecords !== true

@@ -38,7 +38,9 @@ export function adoptHistory(partition: Partition, { offset, sent }: Adoption, l
   })
 }
 
-/** Also drops an epoch without records, which would make the log reject the source's lower epochs. */
+/**
+ * Truncates the log and also drops an empty epoch, which would otherwise make the log reject the source's lower epochs.
+ */
 export async function truncateWithEpochs(log: PartitionLog, end: Offset): Promise<void> {
   const hasEmptyEpoch = (log.mirror.epochs.at(-1)?.startOffset ?? -1) >= end
   if (end < log.logEndOffset || hasEmptyEpoch) await log.truncateTo(end)

@@ -6,10 +6,10 @@ import type { ReplicationContext } from '../context.ts'
 const ARRIVAL_MS = 10 * 60_000
 
 /**
- * Whether a DeleteRecords request may have been meant for the old source. A Streams application that runs through a
- * failover keeps purging up to the offsets that it had committed there, until it notices that it has left its group. It
- * then resumes from this cluster's older offsets, and would skip the purged records. Streams ignores a rejected purge,
- * and a later one removes the same records.
+ * Whether a DeleteRecords request may have been meant for the old source. A Streams application that stays running
+ * during a failover keeps purging up to the offsets that it had committed on the source, until it notices that it has
+ * left its group. It then resumes from this cluster's older offsets, and would skip the purged records. Streams ignores
+ * a rejected purge, and a later purge removes the same records.
  */
 export function mayBeStalePurge(
   { image, clock }: Pick<ReplicationContext, 'image' | 'clock'>,
@@ -20,7 +20,7 @@ export function mayBeStalePurge(
   }: { readonly topicId: TopicId; readonly partition: PartitionIndex; readonly offset: number }
 ): boolean {
   const mirror = mirrorOf(image, topicId)
-  // Streams never asks for the high watermark, which is -1.
+  // Streams never purges with offset -1, which means the high watermark.
   if (offset < 0 || mirror?.state !== 'failed-over' || !isRepartitionTopic(image.topics.get(topicId)!.name))
     return false
   return offset <= (mirror.promotionPoints?.[partition]?.offset ?? -1) || clock.wallMs() - mirror.sinceMs < ARRIVAL_MS

@@ -51,14 +51,17 @@ export function withNewTerm(
 
 /**
  * Returns the offset at which the first leader after `epoch` began, or undefined if there is no such leader. If
- * `storedOnly` is set, only the leaders that copied records or completed a promotion count.
+ * `storedOnly` is set, only leaders that copied records or completed a promotion are considered.
  */
 export function startAfter(ancestry: Ancestry, epoch: number, { storedOnly = false } = {}): Offset | undefined {
   const counts = (id: number): boolean => !storedOnly || id % TERMS_PER_EPOCH > 0
   return termsOf(ancestry).find(({ id }) => id >= (epoch + 1) * TERMS_PER_EPOCH && counts(id))?.startOffset
 }
 
-/** Returns the offset up to which two logs agree, or 0 if they share no term. The offset may exceed either log. */
+/**
+ * Returns the offset up to which two logs agree, or 0 if they share no term. The offset may be beyond the end of either
+ * log.
+ */
 export function commonEnd(one: Ancestry, other: Ancestry): Offset {
   const [left, right] = [termsOf(one), termsOf(other)]
   const endsInRight = new Map(right.map(({ id }, index) => [id, right[index + 1]?.startOffset ?? Infinity]))

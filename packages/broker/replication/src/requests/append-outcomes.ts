@@ -42,7 +42,7 @@ export function cutOffOutcome({ name }: Partition): AppendOutcome {
   return refusedAppend(ErrorCode.NOT_LEADER_OR_FOLLOWER, message)
 }
 
-/** The outcome of a request whose records were appended but not acknowledged as `acks` requires before the timeout. */
+/** The outcome of a request that timed out after its records were appended but before `acks` was satisfied. */
 export function unconfirmedOutcome(acks: AppendRequest['acks'], partition: Partition, end: Offset): AppendOutcome {
   if (acks === -1 && partition.isolation === 'cut-off') return cutOffOutcome(partition)
   const lacking = acks === -1 ? partition.explainMinIsr() : undefined

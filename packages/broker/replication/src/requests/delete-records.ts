@@ -36,7 +36,7 @@ export class RecordDeleter {
     const { log, partition, leader } = led
     if (!isRetention && (partition.mirror !== undefined || mayBeStalePurge(context, entry)))
       return refused(ErrorCode.POLICY_VIOLATION)
-    // An empty policy only turns retention off (KIP-1161).
+    // An empty cleanup.policy turns off retention but still allows DeleteRecords (KIP-1161).
     const policy = log.config['cleanup.policy']
     if (policy.includes('compact') && !policy.includes('delete')) return refused(ErrorCode.POLICY_VIOLATION)
     const offset = entry.offset === HIGH_WATERMARK ? log.highWatermark : Offset(entry.offset)

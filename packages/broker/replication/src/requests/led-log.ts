@@ -25,7 +25,7 @@ export function ledLogOf({ partition, leader, log }: Led): LedLog {
       const since = partition.leadingSinceEpoch
       const { mirror, logEndOffset } = log
       const endOf = (earlier: number): Offset => startAfter(mirror, earlier) ?? logEndOffset
-      // A mirror may have been cut, and have grown again before this broker became its leader.
+      // A mirror may have been truncated and then grown again before this broker became its leader.
       const knownEnd = Math.min(endOf(since - 1), startAfter(mirror, epoch, { storedOnly: true }) ?? Infinity)
       return epoch < since && endOffset > knownEnd ? endOf(epoch) : undefined
     },

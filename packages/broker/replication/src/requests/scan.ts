@@ -42,7 +42,9 @@ export async function scan(
     ledBy(partitions, where, led.leader)
     const read = await led.log.read(next, { maxBytes: CHUNK_BYTES, upTo: end, minOneBatch: true, checkCrc: true })
     if (read.nextOffset <= next)
-      throw new Error(`${led.partition.name}: nothing to read at offset ${next}, below ${end}`)
+      throw new Error(
+        `${led.partition.name}: nothing could be read at offset ${next}, although the range ends at ${end}`
+      )
     await scans.run(async () => {
       ledBy(partitions, where, led.leader)
       onRecords(read.records)

@@ -86,7 +86,7 @@ describe('a follower that is about to join the ISR', () => {
     expect(leader.awaitJoin(three, lag(16_100, 100), allActive)).toBe(true)
   })
 
-  test('even if it has a backlog, the follower holds back the high watermark once its lag has stayed below 1 s for 3 s, but no earlier', () => {
+  test('holds back the high watermark despite a backlog, but only once its lag has stayed below 1 s for 3 s', () => {
     const leader = leaderWithLaggard()
     const begun = [1, 2, 3, 4, 5, 6, 7].map((step) => {
       const nowMs = 10_100 + 500 * step
@@ -354,7 +354,7 @@ describe('min.insync.racks', () => {
     return leader
   }
 
-  test('P18: the high watermark stands still while the ISR is in one site', () => {
+  test('P18: the high watermark does not advance while all ISR members are in one site', () => {
     expect(acrossSites([one, three]).committedEnd(Offset(8), 2)).toBe(8)
     const leader = acrossSites([one, two])
     expect(leader.committedEnd(Offset(8), 2)).toBeUndefined()
@@ -363,7 +363,7 @@ describe('min.insync.racks', () => {
     )
   })
 
-  test('writes are rejected if the only follower in another site is disconnected, and it stays in the ISR', () => {
+  test('if the only follower in another site is disconnected, it stays in the ISR and writes are rejected', () => {
     const leader = acrossSites([one, two, three])
     expect(leader.isAtMinIsr(2)).toBe(true)
     leader.follower(three)!.detach(0)
@@ -372,7 +372,7 @@ describe('min.insync.racks', () => {
     expect(leader.proposeRemoval([two], 2, allActive, self)?.isr).toEqual([one, three])
   })
 
-  test('a leader steps down only for followers that span enough sites', () => {
+  test('a leader steps down only if its unreachable followers span enough sites', () => {
     expect(acrossSites([one, two, three]).isOutnumbered([two, three], 1)).toBe(true)
     expect(acrossSites([one, three]).isOutnumbered([three], 1)).toBe(false)
   })

@@ -34,7 +34,7 @@ test('a consumer that is ahead of a mirror waits until its records arrive, and s
   expect(cluster.fetch(1, 50).outcome?.errorCode).toBe(ErrorCode.OFFSET_OUT_OF_RANGE)
 })
 
-test('consumers and share groups detect a cut in the next leader epoch, before which nothing is appended', async () => {
+test('consumers and share groups detect a truncation in the next leader epoch, and nothing is appended until that epoch', async () => {
   const cluster = await startMirror()
   await copy(cluster, sourceBatch(0, 3, 'a'), sourceBatch(1, 3, 'b'), sourceBatch(2, 4, 'c'))
   const log = mirrorLogOf(cluster)
@@ -52,7 +52,7 @@ test('consumers and share groups detect a cut in the next leader epoch, before w
   expect(endsOf(cluster, 5)).toEqual(['5:0'])
 })
 
-test('a consumer reads nothing during a cut, which may reopen a transaction', async () => {
+test('a consumer reads nothing during a truncation, because the truncation may reopen a transaction', async () => {
   const cluster = await startMirror()
   const producer = { producerId: 7, producerEpoch: 0 }
   const marker = buildEndTransactionBatch({

@@ -78,7 +78,7 @@ test.each([
   expect(cluster.append(1, ['a']).outcome).toMatchObject({ errorCode })
 })
 
-test('a former leader drops the records that its successor copied differently in the same source epoch', async () => {
+test('a former leader truncates records that differ from those that the new leader copied in the same source epoch', async () => {
   const cluster = await startMirror()
   await copy(cluster, sourceBatch(0, 3, 'a'))
   for (const link of cluster.liveLinks()) link.end('broken')
@@ -90,18 +90,21 @@ test('a former leader drops the records that its successor copied differently in
   await expectEverywhere(cluster, '0:a 2:b 3:c', '3@0')
 })
 
-test.each([0, 1, 2])('a cut at offset %d reaches a replica that was down, even if the epoch is reused', async (at) => {
-  const cluster = await startMirror()
-  await copy(cluster, sourceBatch(0, 3, 'a'), sourceBatch(1, 3, 'b c'))
-  await cluster.kill(3)
-  await cut(cluster, at)
-  expect(cluster.log(2).logEndOffset).toBe(Math.min(at, 1))
-  await copy(cluster, sourceBatch(0, 3, 'A'), sourceBatch(1, 3, 'B C'), sourceBatch(3, 3, 'D'))
-  await cluster.boot(3)
-  await expectEverywhere(cluster, `0:${at === 0 ? 'A' : 'a'} 1:B 2:C 3:D`, '3@0')
-})
+test.each([0, 1, 2])(
+  'a truncation to offset %d is applied to a replica that was down, even if the epoch is reused',
+  async (at) => {
+    const cluster = await startMirror()
+    await copy(cluster, sourceBatch(0, 3, 'a'), sourceBatch(1, 3, 'b c'))
+    await cluster.kill(3)
+    await cut(cluster, at)
+    expect(cluster.log(2).logEndOffset).toBe(Math.min(at, 1))
+    await copy(cluster, sourceBatch(0, 3, 'A'), sourceBatch(1, 3, 'B C'), sourceBatch(3, 3, 'D'))
+    await cluster.boot(3)
+    await expectEverywhere(cluster, `0:${at === 0 ? 'A' : 'a'} 1:B 2:C 3:D`, '3@0')
+  }
+)
 
-test('all replicas follow the log start of the source, also beyond their end', async () => {
+test('all replicas adopt the log start offset of the source, even if it is beyond their log end', async () => {
   const cluster = await startMirror()
   const starts = () => [1, 2, 3].map((id) => cluster.log(id).logStartOffset)
   appendCopies(cluster, sourceBatch(0, 3, 'a'), sourceBatch(1, 3, 'b c'))
@@ -116,7 +119,7 @@ test('all replicas follow the log start of the source, also beyond their end', a
 })
 
 test.each([0, 100])(
-  'a topic changes sides repeatedly while one replica is down (%d added epochs)',
+  'a topic switches repeatedly between mirror and writable while one replica is down (%d added epochs)',
   async (addedEpochs) => {
     const cluster = await startWithLink()
     cluster.append(1, ['a'])
@@ -166,7 +169,7 @@ test('a mirror applies its own retention only if the link keeps records, or afte
   expect(cluster.log(2).logStartOffset).toBe(2)
 })
 
-test('a mirror compacts by itself, and a new replica copies the result', async () => {
+test('a mirror runs its own compaction, and a new replica copies the result', async () => {
   const cluster = await startMirror({ replicas: [1] })
   cluster.setSettings(topic, { 'cleanup.policy': ['compact'], 'segment.bytes': 100, 'min.cleanable.dirty.ratio': 0 })
   await cluster.settle()

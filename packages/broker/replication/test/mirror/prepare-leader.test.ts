@@ -29,7 +29,7 @@ const producerIdsOf = (cluster: SimCluster, id: number): number[] =>
     .map(({ producerId }) => producerId)
     .toSorted((left, right) => left - right)
 
-/** Restarts a broker without its producer snapshots, so that it reads the producers from the batches. */
+/** Restarts a broker without its producer snapshots, so that it rebuilds the producer state from the log. */
 async function rebuild(cluster: SimCluster, id: number): Promise<void> {
   await cluster.kill(id)
   const disk = cluster.disks.get(id)!
@@ -38,7 +38,7 @@ async function rebuild(cluster: SimCluster, id: number): Promise<void> {
   await cluster.boot(id)
 }
 
-test('every replica forgets the ambiguous producers, and recognizes the retries of the others', async () => {
+test('every replica forgets producers with ambiguous ids, but still deduplicates retries from the other producers', async () => {
   const cluster = await startMirror({ brokers: 4, replicas: [1, 2, 3] })
   cluster.setSettings('orders', { 'segment.bytes': 150 })
   const ids = [5, AMBIGUOUS_END - 1, AMBIGUOUS_END, HIGH_ID]
@@ -60,7 +60,7 @@ test('every replica forgets the ambiguous producers, and recognizes the retries 
   expect([await offsetOf(5), await offsetOf(AMBIGUOUS_END - 1)]).toEqual([4, 5])
 })
 
-test("a promotion on the way back remembers this cluster's producers whose ids the other cluster never gave out", async () => {
+test("a failback promotion keeps the state of this cluster's producers if the other cluster never assigned their ids", async () => {
   const cluster = await startMirror()
   await copy(cluster, ...[5, 500].map((id, offset) => sourceBatch(offset, 3, 'copied', producer(id))))
   moveMirror(cluster, 'promoted', {
@@ -73,7 +73,7 @@ test("a promotion on the way back remembers this cluster's producers whose ids t
 })
 
 test.each(['no crash', 'a crash before the followers have the markers', 'a crash afterwards'])(
-  'a promotion covers the final gap and aborts each open transaction once, with %s',
+  'a promotion fills the gap at the end of the log and aborts each open transaction once, with %s',
   async (fault) => {
     const cluster = await startMirror()
     await copy(cluster, sourceBatch(0, 3, 'a', producer(5, true)), sourceBatch(1, 3, 'b', producer(HIGH_ID, true)))
@@ -113,16 +113,19 @@ test.each([
   { offset: 3, gapOffset: undefined },
   { offset: 9, gapOffset: undefined },
   { offset: 9, gapOffset: 5 }
-])('a leader that lacks copied records ends the epoch of the source at its own log end, given %j', async (point) => {
-  const cluster = await startMirror()
-  await copy(cluster, sourceBatch(0, 3, 'a b'))
-  moveMirror(cluster, 'failed-over', { addedEpochs: 1000, point: { ...point, sourceEpoch: 3 } })
-  await cluster.settle()
-  const own = cluster.append(1, ['own'])
-  await cluster.settle()
-  expect(own.outcome?.baseOffset).toBe(point.offset)
-  for (const id of [1, 2, 3]) expect(epochsOf(cluster.log(id))).toEqual(['3@0', '1100@2'])
-})
+])(
+  'if a leader is missing copied records, the source epoch ends at the log end offset of that leader, given %j',
+  async (point) => {
+    const cluster = await startMirror()
+    await copy(cluster, sourceBatch(0, 3, 'a b'))
+    moveMirror(cluster, 'failed-over', { addedEpochs: 1000, point: { ...point, sourceEpoch: 3 } })
+    await cluster.settle()
+    const own = cluster.append(1, ['own'])
+    await cluster.settle()
+    expect(own.outcome?.baseOffset).toBe(point.offset)
+    for (const id of [1, 2, 3]) expect(epochsOf(cluster.log(id))).toEqual(['3@0', '1100@2'])
+  }
+)
 
 test("a mirror keeps a transaction open until the source's marker arrives", async () => {
   const cluster = await startMirror()

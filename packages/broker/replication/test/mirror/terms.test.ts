@@ -36,7 +36,7 @@ class Story {
     else if (roll < 16) for (const link of cluster.liveLinks()) link.end('broken')
     else if (!cluster.node(id).alive) await cluster.boot(id)
     else if (roll < 18) await cluster.kill(id)
-    // The next step may find the work of this step at any stage.
+    // This step's work may be at any stage when the next step begins.
     if (random.int(2) === 0) return cluster.advance(random.int(100))
     for (let turns = random.int(8); turns > 0; turns--) {
       cluster.heldOperations.shift()?.()
@@ -98,7 +98,7 @@ class Story {
     }
   }
 
-  /** A change of many partitions takes several entries, so the state may change in the middle of an epoch. */
+  /** A change to many partitions spans several metadata entries, so the state may change in the middle of an epoch. */
   #move(state: MirrorState, point?: PromotionPoint): void {
     const cluster = this.#cluster
     const isSplit = cluster.random.int(2) === 0
@@ -113,7 +113,7 @@ class Story {
 const producersOf = (log: PartitionLog) => new Set(log.activeProducers())
 
 test.each(Array.from({ length: SEEDS }, (_, seed) => seed + 1))(
-  'all replicas end with the same bytes after crashes, cuts and changes of sides (seed %d)',
+  'all replicas end up identical after crashes, truncations and switches between mirror and writable (seed %d)',
   async (seed) => {
     const losesNothing = seed % 3 === 0
     const minIsr = losesNothing ? 2 : 1 + (seed % 2)

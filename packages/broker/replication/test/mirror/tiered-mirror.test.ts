@@ -27,7 +27,7 @@ async function startRestored(): Promise<SimCluster> {
   return cluster
 }
 
-test('a restored topic keeps the records that it has copied since, although their epochs are older', async () => {
+test('a restored topic keeps the records that it has copied since the restore, even though their epochs are older', async () => {
   const cluster = await startRestored()
   await copy(cluster, sourceBatch(4, 3, 'a b'))
   await cluster.kill(2)
@@ -40,13 +40,13 @@ test('a restored topic keeps the records that it has copied since, although thei
   expect(valuesIn(read.records)).toEqual(['4:a', '5:b'])
 })
 
-test('a restored topic that is cut does not get the restored records back', async () => {
+test('truncating a restored topic does not cause its records to be restored again', async () => {
   const cluster = await startRestored()
   await cut(cluster, 2)
   expect(endsOf(cluster)).toEqual([2, 2, 2])
 })
 
-test('all replicas keep the transactions that were aborted across a cut, until a later cut removes that offset', async () => {
+test('all replicas remember aborted transactions that span a truncation point, until the log is truncated to an earlier offset', async () => {
   const cluster = await startMirror()
   await copy(cluster, sourceBatch(0, 3, 'a'), sourceBatch(1, 3, 'b'), sourceBatch(2, 3, 'c'))
   const aborted = { producerId: ProducerId(7), firstOffset: Offset(0) }
@@ -64,15 +64,18 @@ test.each([
   { start: 2, isPromoted: false, bucketEpoch: 3, end: 2 },
   { start: 0, isPromoted: true, bucketEpoch: 3, end: 0 },
   { start: 0, isPromoted: true, bucketEpoch: 1101, end: 4 }
-])('an emptied mirror continues after the objects in the bucket only if they were not cut: %j', async (scenario) => {
-  const cluster = await startMirror({ brokers: 1 })
-  cluster.setSettings('orders', { 'remote.storage.enable': true })
-  await copy(cluster, sourceBatch(0, 3, 'a b c d'))
-  await cut(cluster, 0)
-  await finish(cluster, mirrorLogOf(cluster).setLogStart(Offset(scenario.start)))
-  if (scenario.isPromoted) await promote(cluster, 0, -1)
-  cluster.tierRemainsOf = async () => ({ startOffset: 0, endOffset: 4, epochs: [[scenario.bucketEpoch, 0]] })
-  await cluster.kill(1)
-  await cluster.boot(1)
-  expect([cluster.image.leader, ...endsOf(cluster)]).toEqual([1, scenario.end])
-})
+])(
+  'an emptied mirror resumes after the records in the bucket only if those records were not truncated: %j',
+  async (scenario) => {
+    const cluster = await startMirror({ brokers: 1 })
+    cluster.setSettings('orders', { 'remote.storage.enable': true })
+    await copy(cluster, sourceBatch(0, 3, 'a b c d'))
+    await cut(cluster, 0)
+    await finish(cluster, mirrorLogOf(cluster).setLogStart(Offset(scenario.start)))
+    if (scenario.isPromoted) await promote(cluster, 0, -1)
+    cluster.tierRemainsOf = async () => ({ startOffset: 0, endOffset: 4, epochs: [[scenario.bucketEpoch, 0]] })
+    await cluster.kill(1)
+    await cluster.boot(1)
+    expect([cluster.image.leader, ...endsOf(cluster)]).toEqual([1, scenario.end])
+  }
+)

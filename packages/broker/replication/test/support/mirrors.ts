@@ -29,7 +29,7 @@ export const link: Link = {
   forwardsWrites: false
 }
 
-/** Commits the entry that the controller writes for a change of the mirror's state. */
+/** Commits the metadata entry that the controller writes when the mirror's state changes. */
 export function moveMirror(
   { controller, image }: SimCluster,
   state: MirrorState,
@@ -95,7 +95,7 @@ export async function finish(cluster: SimCluster, work: Promise<unknown>): Promi
   await cluster.settle()
 }
 
-/** Cuts the mirror and raises its epoch, as a link does. */
+/** Truncates the mirror and bumps its epoch, as a link does. */
 export async function cut(cluster: SimCluster, offset: number): Promise<void> {
   await finish(cluster, mirrorLogOf(cluster).cut(Offset(offset)))
   moveMirror(cluster, 'copying', { addedEpochs: 1 })

@@ -11,7 +11,7 @@ function accepting(algorithms: string): Metadata {
 /** The response headers of a stream. Messages on streams bypass grpc-js (ADR 0017), so they are never decompressed. */
 export const streamHeaders = (): Metadata => accepting('identity')
 
-/** A message that is flagged as compressed is malformed if the request headers name no algorithm. */
+/** A compressed message is malformed if the request headers do not specify a compression algorithm. */
 export function statusOfCompressedMessage(stream: object): Status {
   // grpc-js removes grpc-encoding from the metadata, and keeps the value in a private field.
   const { call } = stream as { readonly call?: { readonly incomingEncoding?: string } }
@@ -19,8 +19,9 @@ export function statusOfCompressedMessage(stream: object): Status {
 }
 
 /**
- * grpc-js decompresses unary requests, but it omits the header when it rejects an algorithm. That rejection does not
- * pass through interceptors, so this interceptor changes the call itself. It wraps no call, and adds no work per message.
+ * grpc-js decompresses unary requests, but it omits the grpc-accept-encoding header when it rejects an algorithm. That
+ * rejection does not pass through interceptors, so this interceptor patches the call directly. It does not wrap the
+ * call, so it adds no per-message overhead.
  */
 export const listAlgorithmsOnRejection: ServerInterceptor = ({ requestStream }, call) => {
   if (!requestStream) {

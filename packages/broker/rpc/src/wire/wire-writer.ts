@@ -118,7 +118,10 @@ export function sizeNested(size: number): number {
   return sizeUint32(size) + size
 }
 
-/** Zigzag maps 0, -1, 1, -2 … to 0, 1, 2, 3 …. The code is twice the magnitude, minus one if the value is negative. */
+/**
+ * Zigzag maps 0, -1, 1, -2 … to 0, 1, 2, 3 …. The encoded value is twice the magnitude, minus one if the value is
+ * negative.
+ */
 function zigZagMagnitude(value: number): number {
   if (!Number.isSafeInteger(value))
     throw new RangeError(`${value} is not a safe integer (its magnitude must be below 2^53)`)

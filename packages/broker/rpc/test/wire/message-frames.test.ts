@@ -69,7 +69,7 @@ describe('MessageSplitter', () => {
     [[0, 0, 0, 0, 100], undefined],
     [[0, 0, 0, 0, 101], 'a message of 101 bytes, over the limit of 100'],
     [[1, 0, 0, 0, 1], 'a compressed message']
-  ])('validates the prefix %j before the message arrives', (prefix, problem) => {
+  ])('validates the prefix %j before the message body arrives', (prefix, problem) => {
     expect(new MessageSplitter(100).push(Buffer.from(prefix), () => {})).toBe(problem)
   })
 })

@@ -22,7 +22,10 @@ export class AttemptErrors {
     for (let offset = range.firstOffset; offset <= range.lastOffset; offset++) this.#put(offset, error)
   }
 
-  /** Stores why the current attempt ended without an acknowledgement, followed by the error of an earlier attempt. */
+  /**
+   * Stores the reason why the current attempt ended without an acknowledgement, and appends any error from an earlier
+   * attempt.
+   */
   setUnacknowledged(range: OffsetRange & { readonly deliveryCount: number }, why: string): void {
     const attempt = range.deliveryCount
     for (let offset = range.firstOffset; offset <= range.lastOffset; offset++) {
@@ -64,7 +67,7 @@ const bytesOf = ({ text }: AttemptError): number => ENTRY_BYTES + text.length
 
 function truncated(text: string): string {
   if (Buffer.byteLength(text) <= TEXT_BYTES_MAX) return text
-  // The cut may split the last character.
+  // Truncation may split the last character.
   return `${Buffer.from(text)
     .toString('utf8', 0, TEXT_BYTES_MAX - 3)
     .replace(/\uFFFD$/, '')}…`

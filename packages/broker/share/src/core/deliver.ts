@@ -28,7 +28,10 @@ export interface Read extends Pick<FetchOutcome, 'records' | 'aborted'> {
 /** The maximum uncompressed bytes inspected per step, unless a single batch is larger. */
 const INSPECTED_BYTES_MAX = 1024 * 1024
 
-/** Returns the reason why the leader is not reading new records. `isLowOnMemory` means that the budget is used up. */
+/**
+ * Returns the reason why the leader is not reading new records. `isLowOnMemory` means that the memory budget is used
+ * up.
+ */
 export function stallOf(
   state: ShareState,
   isLowOnMemory: boolean
@@ -77,7 +80,8 @@ export function deliver(
 
 /**
  * Adds the records from a read to the window, but does not acquire any of them. The lock limit does not apply, because
- * released records also inherit locks, and any number of them can come before a record that a worker still holds.
+ * a new leader also treats released records as locked, and any number of them can precede a record that a worker still
+ * holds.
  */
 export function admitRead(
   state: ShareState,

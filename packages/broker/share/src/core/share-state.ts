@@ -40,8 +40,8 @@ export interface Save {
 const DUE_RANGES_MAX = 2000
 
 /**
- * How long a new leader waits for workers to take over their locks, unless the order of a key depends on the lock. The
- * wait is short because it also delays records that no worker holds.
+ * How long a new leader waits for workers to reclaim their locks. It does not apply to records that are ordered by key.
+ * The wait is short because it also delays records that no worker holds.
  */
 const TAKEOVER_MS = 15_000
 
@@ -57,8 +57,8 @@ const UNKNOWN_HOLDER: Holder = { memberId: '', clientId: 'a worker of the previo
  *
  * If the group orders records by key, the start of a delivery is saved too. A new leader then keeps the record locked
  * for one more lock duration. Otherwise the key's next record could be delivered while a worker is still processing the
- * previous one. The worker takes over the lock by acknowledging or renewing the record. The same applies to all
- * records of a group with a single attempt or with long locks, but the worker then has only `TAKEOVER_MS`.
+ * previous one. The worker reclaims the lock by acknowledging or renewing the record. The same applies to all records
+ * of a group with a delivery limit of 1 or a long lock duration, but the worker then has only `TAKEOVER_MS`.
  */
 export class ShareState {
   rules: GroupRules
@@ -197,7 +197,7 @@ export class ShareState {
     return this.#inherited.sinceMs + (isOrdered ? lockMs : Math.min(lockMs, TAKEOVER_MS))
   }
 
-  /** Locks a newly read range and returns true if a member may still hold a lock that a previous leader granted. */
+  /** If a member may still hold a previous leader's lock on a newly read range, locks the range and returns true. */
   inheritLock(range: RecordRange, now: Now): boolean {
     if (range.deliveryCount === 0) return false
     const { key } = range
@@ -302,7 +302,8 @@ export class ShareState {
       const held = this.window.acquired.from(offset)
       if (held === undefined || held.firstOffset > offset || !mayAcknowledge(memberId, held.lock!))
         return notHeld(offset)
-      // A worker claims its lock at a new leader with a renewal, so that one renewal is always allowed.
+      // After a leader change, a worker reclaims its lock by renewing it. That first renewal is therefore always
+      // allowed.
       if (mayOnlyClaim && held.lock!.holder !== UNKNOWN_HOLDER) return renewalsDisabled
       offset = held.lastOffset + 1
     }

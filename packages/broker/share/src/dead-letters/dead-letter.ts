@@ -28,7 +28,8 @@ const MESSAGES: Readonly<Record<Cause, string>> = {
 
 /**
  * Builds the dead letter for a record (KIP-1191), including a copy of the record if one is given. If the dead letter
- * would exceed `bytesMax`, the error text is omitted, or else the copy, or else both.
+ * would exceed `bytesMax`, the error text is omitted. If that is not enough, the copy is omitted instead, and as a last
+ * resort both are.
  */
 export function deadLetter(
   origin: Origin,

@@ -9,7 +9,7 @@ test('truncates a text to 4 KiB without splitting a character', () => {
   expect(errors.textOf(0, 1)).toBe(`${'€'.repeat(1364)}…`)
 })
 
-test('forgets the oldest errors when the budget is used up, and does not count finished records', () => {
+test('forgets the oldest errors when the budget is used up, and finished records do not count toward the budget', () => {
   const errors = new AttemptErrors()
   const text = 'x'.repeat(4096)
   errors.set(at(0), 'oldest')

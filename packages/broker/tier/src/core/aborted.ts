@@ -2,7 +2,10 @@ import { Offset } from '@gregor/base'
 import type { AbortedTransaction, MirrorHistory } from '@gregor/log'
 import type { Footer } from './footer.ts'
 
-/** Returns the aborted transactions that overlap a range of an object, including those that a link has cut since. */
+/**
+ * Returns the aborted transactions that overlap a range of an object, including those whose end was later truncated by
+ * a link.
+ */
 export function abortedIn(
   footer: Pick<Footer, 'aborted'>,
   { cutTransactions = [] }: MirrorHistory,

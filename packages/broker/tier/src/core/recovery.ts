@@ -12,8 +12,7 @@ const lastOf = (objects: readonly TierObject[]): TierObject =>
 /**
  * Returns the last object that the most recent leader uploaded. After an unclean election, an earlier leader may have
  * uploaded higher offsets. Those offsets are ignored. An object of unknown origin may belong to a discarded history.
- * Such an object is accepted as the successor of one of this cluster's objects only if it starts exactly where its
- * predecessor ends.
+ * It may extend this cluster's own objects only if it starts exactly where the previous object ends.
  */
 export function newestOf(own: readonly TierObject[], unknown: readonly TierObject[]): TierObject {
   if (own.length === 0) return lastOf(unknown)
@@ -65,7 +64,8 @@ export function configsToRestore(
   const pinned = Object.entries(manifest.inherited).filter(([key, value]) => inherited[key] !== value)
   const configs = { ...Object.fromEntries(pinned), ...manifest.configs }
   const changes = pinned.map(
-    ([key, value]) => `${key}=${value} is set on the topic, because that was the broker default.`
+    ([key, value]) =>
+      `${key}=${value} is set explicitly on the topic, because the topic previously inherited that value as the broker default.`
   )
   const before = { ...manifest.inherited, ...manifest.configs }
   const retentionMs = Number(before['retention.ms'])

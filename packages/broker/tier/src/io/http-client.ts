@@ -61,7 +61,7 @@ export class HttpClient {
     const port = Number(url.port || (url.protocol === 'https:' ? 443 : 80))
     const resolved = this.#resolve && { hostname: await this.#resolve(url.hostname.replace(/^\[(.*)\]$/, '$1'), port) }
     signal.throwIfAborted()
-    // Node takes the name that it expects in the certificate from the Host header.
+    // Node checks the certificate against the name in the Host header.
     const headers = { ...request.headers, host: url.host, ...(body && { 'content-length': String(body.sizeBytes) }) }
     // The object store closes the connection when it rejects a request. The response is lost if the client is still
     // sending the body.

@@ -17,7 +17,7 @@ export interface S3Options extends Pick<CredentialSources, 'environment'> {
 }
 
 export interface S3Bucket extends Bucket {
-  /** Set while the store is not responding to requests that have not failed yet. It describes the problem. */
+  /** Describes the problem while the store is not responding to pending requests. */
   readonly stall: string | undefined
   /** Aborts calls in progress and closes the connections. */
   close(): void
@@ -88,7 +88,7 @@ class S3Client implements S3Bucket {
     const got = headers['content-range'] ?? 'the whole object'
     throw new BucketError(
       'unavailable',
-      `the bucket returned ${got} for bytes ${span} of ${key}. Check the object, and any proxies in front of the object store`
+      `the bucket returned ${got} in response to a request for bytes ${span} of ${key}. Check the object, and any proxies in front of the object store`
     )
   }
 

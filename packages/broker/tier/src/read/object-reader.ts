@@ -104,8 +104,8 @@ async function isGap({ object, footer, read }: OpenObject, offset: number, posit
 }
 
 /**
- * The caller has already checked the first batch. A batch that follows an offset gap is included only if the next batch
- * confirms the gap.
+ * The caller has already checked the first batch. A batch that follows an offset gap is included only if the offsets of
+ * the next batch confirm that the gap is real.
  */
 function wholeBatches(
   bytes: Buffer,

@@ -1,13 +1,18 @@
-/** A store that has been silent for this long is reported, although the requests to it have not failed yet. */
+/** A store is reported as stalled once it has been silent for this long, even if no request has failed yet. */
 const STALL_MS = 5000
 
 export interface PendingRequest {
   readonly origin: string
-  /** When the request last sent or received data. Undefined while the request is waiting for its own body. */
+  /**
+   * When the request last sent or received data. Undefined while the request is waiting for the next chunk of its body.
+   */
   readonly progressMs: number | undefined
 }
 
-/** Detects an object store that accepts connections but does not respond. Its requests fail only after several timeouts. */
+/**
+ * Detects an object store that accepts connections but does not respond. Requests to such a store fail only after
+ * several timeouts.
+ */
 export class StallDetector {
   readonly #pending = new Set<PendingRequest>()
   #respondedMs = -Infinity
@@ -23,7 +28,10 @@ export class StallDetector {
     if (outcome !== 'failed') this.#hasTimedOut = outcome === 'timed-out'
   }
 
-  /** Returns the cause and the next step, or undefined if the store is responding or is not in use. */
+  /**
+   * Returns a description of the stall and what to do about it, or undefined if the store is responding or is not in
+   * use.
+   */
   problem(nowMs: number): string | undefined {
     const waiting = [...this.#pending].filter(({ progressMs }) => progressMs !== undefined)
     if (waiting.length === 0 || nowMs - this.#respondedMs < STALL_MS) return undefined

@@ -45,8 +45,7 @@ export async function latestHistory(bucket: Bucket, topicId: TopicId): Promise<T
   let latest: { readonly term: string; readonly history: TopicHistory } | undefined
   for (const { key, term } of await listNotes(bucket, topicId)) {
     const history = await readJson<TopicHistory>(bucket, key, isHistory)
-    // A broker with stale metadata may have written the history of an old term late, when the history of a newer term
-    // already existed.
+    // A broker with stale metadata may have written an old term's history after a newer term's history was written.
     if (history !== undefined && (latest === undefined || latest.term in history.terms)) latest = { term, history }
   }
   return latest?.history

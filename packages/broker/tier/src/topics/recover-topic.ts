@@ -47,7 +47,7 @@ export async function recoverTopic(
   const gaps = surveys.flatMap((survey, partition) => gapText(survey, partition) ?? [])
   if (gaps.length > 0 && !acceptLoss) {
     const advice =
-      'Restore the missing objects, or accept the loss. Accepting it permanently discards the records before the gaps.'
+      'Restore the missing objects, or accept the loss. If you accept the loss, the records before the gaps are permanently discarded.'
     return { ...found, outcome: 'failed', remarks: [...gaps, advice] }
   }
   const { fitted, changes } = fit(ports, manifest, surveys)

@@ -15,7 +15,7 @@ test.each<[string, (number | undefined)[], boolean]>([
   ['a request has been silent for less than 5 s', [55_001], false],
   ['another request is making progress', [0, 59_000], false],
   ['a rate-limited upload is waiting for its next chunk', [undefined], false]
-])('decides whether the store has stalled if %s', (_, progressMs, isStalled) => {
+])('decides whether the store has stalled in this case: %s', (_, progressMs, isStalled) => {
   expect(detectorWith(...progressMs).problem(60_000) !== undefined).toBe(isStalled)
 })
 

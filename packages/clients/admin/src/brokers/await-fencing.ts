@@ -7,8 +7,8 @@ const FENCING_WAIT_MS = 10_000
 const POLL_MS = 100
 
 /**
- * A broker that has just stopped counts as running until the controller fences it. Waits for that, unless the broker
- * accepts a connection. Returns whether the broker is fenced.
+ * A broker that has just stopped counts as running until the controller fences it. This function waits for the fencing,
+ * unless the broker still accepts connections. Returns whether the broker is fenced.
  */
 export async function awaitFencing({ cluster, clock, pause, stopping }: Session, id: number): Promise<boolean> {
   if ((await unlessFailed(cluster.broker(id))) !== undefined) return false

@@ -10,7 +10,7 @@ import { knownBroker } from './known.ts'
 
 const stuckReplica = s.object({
   ...s.partitionFields,
-  reason: s.string('A clause that begins with the name of the partition.')
+  reason: s.string('Why the replica is stuck. The text begins with the name of the partition.')
 })
 
 export type StuckReplica = s.Infer<typeof stuckReplica>

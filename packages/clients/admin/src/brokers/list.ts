@@ -31,7 +31,7 @@ export const listBrokers = operation({
         roundTripsMs: s.nullable(
           s.record(
             s.number(),
-            'The round trip to each peer, by node id. Null unless racks name sites and an admin port is reachable.'
+            'The round-trip time to each peer, by node id. Null unless broker.rack specifies a site and an admin port is reachable.'
           )
         )
       })

@@ -1,6 +1,6 @@
 import type { KeyValue, Validation } from './wire.ts'
 
-/** Returns the messages of a validation. Each of them names its key. */
+/** Returns the errors and warnings from a validation. Each message starts with its config key. */
 export function problemsIn({ configs }: Validation): { errors: string[]; warnings: string[] } {
   const withKeys = (pick: (value: KeyValue) => readonly string[]): string[] =>
     configs.flatMap(({ value }) =>

@@ -3,7 +3,7 @@ import type { JobStatus } from '../jobs/status.ts'
 /** The admin port serves Kafka Connect's REST API under this path. Fields named `gregor` are additions to that API. */
 export const connectPath = '/connect'
 
-/** Replaces a secret in responses. A config that contains it keeps the stored secret. */
+/** Replaces a secret in responses. If a submitted config contains this mask, the stored secret is kept. */
 export const SECRET_MASK = '********'
 
 export type ConnectorType = 'source' | 'sink'
@@ -70,7 +70,10 @@ export interface KeyDefinition {
   readonly display_name: string
   readonly dependents: readonly string[]
   readonly order_in_group: number
-  /** Kafka Connect reports the allowed values only in a validation, which needs more permissions here. */
+  /**
+   * Kafka Connect reports the allowed values only in a validation response, and in Gregor a validation needs more
+   * permissions.
+   */
   readonly gregor: { readonly choices: readonly string[] }
 }
 

@@ -73,7 +73,9 @@ export const describeGroup = operation({
     })
 })
 
-/** A partition that no member has fetched yet has no lag, which matters only if the partition has records. */
+/**
+ * The lag is unknown for a partition that no member has fetched yet. That matters only if the partition has records.
+ */
 const isKnownShareLag = ({ lag, endOffset }: Pick<PartitionLag, 'lag' | 'endOffset'>): boolean =>
   lag !== null || endOffset === 0
 

@@ -7,7 +7,10 @@ import { firstTimestamp, recordsAt } from './records-at.ts'
 /** Caches the timestamp of the oldest unread record at each position, or Infinity if no record remains. */
 export interface UnreadTimes {
   get(lag: PartitionLag): number | undefined
-  /** Whether the cached record may have been removed since. Its timestamp is used until it has been read again. */
+  /**
+   * Whether the record may have been removed since it was cached. The cached timestamp is used until the position is
+   * read again.
+   */
   isStale(lag: PartitionLag): boolean
   set(lag: PartitionLag, timeMs: number): void
 }
@@ -16,7 +19,7 @@ export interface LagSecondsOptions {
   readonly cache?: UnreadTimes
   /** Returns the time at which the first record started waiting. Defaults to the record's timestamp. */
   readonly timeOf?: (records: FetchedRecords) => number
-  /** Share groups receive aborted records by default, so such records count for them. */
+  /** Share groups receive aborted records by default, so those records are treated as unread. */
   readonly isShare?: boolean
   readonly mayRead?: (topic: string) => boolean
   /** One batch is read per position. Once a limit is reached, `lagSeconds` is null for the remaining positions. */

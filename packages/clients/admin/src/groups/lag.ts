@@ -23,7 +23,9 @@ export const partitionLagFields = {
     )
   ),
   isUpperBound: s.optional(
-    s.boolean('The lag counts the whole log, but is smaller if the consumer starts at the latest offset.')
+    s.boolean(
+      'True if the lag covers the whole log. The actual lag is smaller if the consumer starts at the latest offset.'
+    )
   ),
   expired: s.optional(s.integer('The number of offsets that were deleted before the group read them.')),
   isUnsubscribed: s.optional(s.boolean('The group has members, and none of them subscribes to this topic.'))

@@ -15,7 +15,9 @@ export const listGroups = operation({
       s.object({
         ...listedGroupFields,
         lag: s.nullable(s.integer('Null unless the lag of every partition is known.')),
-        isLagUnknown: s.optional(s.boolean('The offsets of the group or the end of a partition could not be read.')),
+        isLagUnknown: s.optional(
+          s.boolean('True if the offsets of the group or the end offset of a partition could not be read.')
+        ),
         isUpperBound: s.optional(
           s.boolean('The lag includes a partition in which the position of the group is unknown.')
         )

@@ -25,7 +25,7 @@ export interface ConsumerGroup extends Subscription {
 }
 
 const STARTS_TIMEOUT_MS = 2000
-/** A broker rejects a request that names more groups. */
+/** A broker rejects a request that lists more groups than this. */
 const STARTS_GROUPS_MAX = 20
 
 /**
@@ -56,7 +56,9 @@ export async function consumerLags(
   return { lags, ends }
 }
 
-/** Consumers that assign partitions manually may read only some partitions of a topic, so no topic is returned. */
+/**
+ * Returns no topics if the consumers assign partitions manually, because they may read only some partitions of a topic.
+ */
 const topicsToRead = ({ topics, subscribes, committed }: ConsumerGroup): string[] =>
   subscribes ? [...(topics ?? new Set(committed.map(({ topic }) => topic)))] : []
 

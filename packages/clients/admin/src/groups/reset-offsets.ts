@@ -56,7 +56,7 @@ export const resetOffsets = operation({
     }
     const offsets = changes.map(({ topic, partition, to }) => ({ topic, partition, offset: to }))
     const commit = isShare ? alterShareOffsets : commitOffsets
-    // Only the commit is repeated, so that a shift is not applied to offsets that a failed attempt has already stored.
+    // Only the commit is retried, so that a shift is not applied to offsets that a failed attempt has already stored.
     if (execute) await atCoordinator((coordinator) => commit(coordinator, group, offsets))
     const partitions = changes.map(({ topic, partition, from, to }) => ({ topic, partition, from, to }))
     return { group, isShare, executed: execute, partitions }

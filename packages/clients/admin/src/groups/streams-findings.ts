@@ -41,7 +41,10 @@ function withoutStandbys(id: string, { subtopologies, processes }: Streams): Str
   const exposed = stateful.filter(({ standbys }) => standbys.length === 0)
   if (exposed.length === 0) return []
   const command = `\`gregor configs set group ${/^\w[\w.-]*$/.test(id) ? id : 'GROUP'} streams.num.standby.replicas=1\``
-  const steps = processes.length > 1 ? `run ${command}` : `start a second instance, and run ${command} unless it is set`
+  const steps =
+    processes.length > 1
+      ? `run ${command}`
+      : `start a second instance, and run ${command} unless that config is already set`
   return [
     {
       condition: 'streams-without-standbys',

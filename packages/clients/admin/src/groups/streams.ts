@@ -28,7 +28,7 @@ const subtopologyFields = {
 
 const streamsFields = {
   processes: s.array(s.object({ id: s.string(), endpoint: s.nullable(s.string()), members: s.array(s.string()) })),
-  notReadyReason: s.nullable(s.string('Null if the group is ready, and in Apache Kafka.')),
+  notReadyReason: s.nullable(s.string('Null if the group is ready. Always null if the cluster runs Apache Kafka.')),
   missingSourceTopics: s.array(s.string()),
   missingInternalTopics: s.array(s.string())
 }
@@ -122,7 +122,7 @@ async function partitionCounts(broker: Connection, subtopologies: readonly Subto
   return new Map(existing.map(({ name, partitions }) => [name ?? '', partitions.length]))
 }
 
-/** A task reads the partition with its number from each input topic that has that many partitions. */
+/** Task N reads partition N of each input topic that has such a partition. */
 function assignedPartitions({ assignment }: Member, subtopologies: readonly Subtopology[], counts: PartitionCounts) {
   return subtopologies.flatMap((subtopology) => {
     const tasks = assignment.activeTasks.find(({ subtopologyId }) => subtopologyId === subtopology.subtopologyId)

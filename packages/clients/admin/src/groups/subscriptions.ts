@@ -49,7 +49,9 @@ function subscriptionIn(bytes: Buffer): readonly string[] {
 
 const unlessEmpty = (topics: readonly string[]) => (topics.length === 0 ? undefined : new Set(topics))
 
-/** During a rebalance, DescribeGroups returns no subscriptions, so only the previous assignments count. */
+/**
+ * During a rebalance, DescribeGroups returns no subscriptions, so the topics come only from the previous assignments.
+ */
 export function classicSubscription({ protocolType, members }: DescribedGroup): Subscription {
   if (protocolType !== 'consumer') return { subscribes: false, topics: undefined }
   const topics = members.flatMap(({ memberMetadata, memberAssignment }) => [
@@ -80,8 +82,8 @@ export function streamsSubscription({ members, topology }: DescribedStreamsGroup
 }
 
 /**
- * These errors leave the subscription unknown without being failures. The group was deleted or changed its type after
- * it was listed, or it reads a topic that the caller may not describe.
+ * These errors are not treated as failures, but the subscription stays unknown. They mean that the group was deleted or
+ * changed its type after it was listed, or it reads a topic that the caller may not describe.
  */
 const tolerated = new Set<number>([ErrorCode.GROUP_ID_NOT_FOUND, ErrorCode.TOPIC_AUTHORIZATION_FAILED])
 

@@ -3,7 +3,10 @@ import type { QuorumState } from '../brokers/quorum-state.ts'
 import { thresholdOf } from './conditions.ts'
 import type { BrokerFacts, Facts } from './facts.ts'
 
-/** A shorter silence is enough if there is other evidence, such as missed heartbeats or a closed port. */
+/**
+ * A node is considered missing after this shorter silence if there is other evidence, such as missed heartbeats or a
+ * closed port.
+ */
 export const SUSPECT_SILENT_MS = 1000
 
 export const STALE_METADATA = 'the metadata may be stale while the quorum has no leader'

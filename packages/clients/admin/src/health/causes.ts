@@ -110,7 +110,8 @@ export function linkCauses(all: readonly Unlinked[]): (finding: Unlinked) => Hea
     const { nodes: _nodes, ...fields } = finding
     const own = roots.get(finding)!
     const causedBy = own.filter((root) => root !== finding).map(({ id }) => id)
-    // A cause does not have to wait for its minimum duration if it already has consequences.
+    // A finding that has already caused other findings is no longer pending, even if it has not lasted for its minimum
+    // duration.
     const isPending =
       finding.isPending && !all.some((other) => needsAttention(other) && roots.get(other)!.includes(finding))
     return { ...fields, isPending, causedBy, incident: incidents.get(own[0]!)![0]!.id }

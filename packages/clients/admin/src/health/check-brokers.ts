@@ -158,7 +158,7 @@ export function checkSecurity({ brokers }: Facts): CheckResult | undefined {
     condition: 'open-node-port',
     title: `client listeners are secured, but other nodes connect to ${named('broker', ids)} in plaintext`,
     detail: 'anyone who can reach that port has full access',
-    todo: 'in listener.security.protocol.map, map the first listener in controller.listener.names to SSL, or keep its ports in a private network',
+    todo: 'in listener.security.protocol.map, map the first listener in controller.listener.names to SSL, or keep the ports of that listener in a private network',
     subjects: ids.map(brokerSubject)
   }
   return ids.length === 0 ? undefined : { summary: '', observations: [open] }

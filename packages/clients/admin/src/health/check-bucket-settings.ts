@@ -11,7 +11,8 @@ export function checkBucketSettings({ brokers, vitals, tier }: Facts): CheckResu
     known.filter(({ bucket }) => bucket !== null),
     ({ bucket }) => bucket!
   )
-  // If a topic is tiered, a broker without a bucket exits after it has registered. Only its registration shows why.
+  // If a topic is tiered, a broker without bucket settings exits after it has registered. Its registration is the only
+  // evidence of the cause.
   const hasExited = (id: number): boolean =>
     isUsed && vitals.value?.some(({ brokersWithoutBucket }) => brokersWithoutBucket?.includes(id)) === true
   const lacking = brokers

@@ -72,7 +72,7 @@ const subjectsOf = (group: string, partition: GroupFacts['worst']): Observation[
   ...(partition === null ? [] : [partitionSubject(partition)])
 ]
 
-/** Keeps the first observations, and merges the rest into one. Each observation must have a group as its key. */
+/** Keeps the first few observations, and merges the rest into one. Each observation must have a group as its key. */
 export function firstFew(observations: readonly Observation[]): Observation[] {
   const [next, ...others] = observations.slice(NAMED_GROUPS_MAX)
   if (next === undefined || others.length === 0) return [...observations]
@@ -88,7 +88,7 @@ function missedRecords({ id, state, expired = 0 }: GroupFacts): Observation[] {
       condition: 'group-missed-records',
       key: id,
       title: `group ${id} missed up to ${plural(expired, 'record')}`,
-      detail: 'they were deleted before the group committed an offset after them',
+      detail: 'the records were deleted before the group had committed past them',
       todo: 'check that the consumers keep up and commit, or increase the retention of the topic',
       subjects: subjectsOf(id, null)
     }
@@ -109,7 +109,7 @@ function unknownPosition({ id, state, unplaced }: GroupFacts): Observation[] {
       detail: `${cause}, so up to ${plural(lag ?? 0, 'record')} may be unread`,
       todo: isBeyondEnd
         ? 'stop the consumers, and set a valid offset with `gregor groups reset-offsets`'
-        : 'check that the consumer is not stuck, unless it starts at the latest offset and no record has arrived since',
+        : 'check that the consumer is not stuck; this state is normal if it started at the latest offset and no record has arrived since',
       subjects: subjectsOf(id, worst)
     }
   ]

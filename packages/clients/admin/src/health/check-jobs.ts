@@ -43,7 +43,7 @@ function skipObservations({ name, kind, details }: JobStatus): Observation[] {
     {
       condition: 'connector-skips',
       key: name,
-      title: `connector ${name} leaves out some of its input`,
+      title: `connector ${name} is skipping some of its input`,
       detail: found.join('; '),
       todo: `run \`gregor connectors describe ${name}\` and remove the cause`,
       subjects: [{ type: 'connector', connector: name }]
@@ -51,7 +51,9 @@ function skipObservations({ name, kind, details }: JobStatus): Observation[] {
   ]
 }
 
-/** Returns the advice for a group that belongs to a connector, whose target may store offsets too. */
+/**
+ * Returns advice on resetting the offsets of a connector's group. The connector's target system may store offsets too.
+ */
 export function connectorOffsetAdvice({ jobs }: Pick<Facts, 'jobs'>, group: string): string | undefined {
   const name = jobs?.value?.find((job) => job.kind === 'connector' && group === `connect-${job.name}`)?.name
   return (

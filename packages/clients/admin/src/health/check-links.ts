@@ -32,7 +32,7 @@ function observationsOf({ name, problems, incidents, recoveryPointSeconds }: Lin
   const subjects = [{ type: 'link', link: name } as const]
   const reported = problems.flatMap(({ code, message, nextStep, topics }): Observation | [] => {
     const condition = conditionOfProblem[code] ?? 'link-fails'
-    // The recovery point is compared with the threshold below, also if another problem has made it grow.
+    // The recovery point is checked against its threshold further down, even if another problem caused it to grow.
     if (condition === 'link-behind' && recoveryPointSeconds !== null) return []
     const title = `link ${name}${topics.length > 0 ? ` (${some(topics)})` : ''} ${verbs[condition] ?? 'has a problem'}`
     const key = [name, code, ...topics.slice(0, 1)].join(' ')
@@ -45,7 +45,7 @@ function observationsOf({ name, problems, incidents, recoveryPointSeconds }: Lin
       recoveryPointSeconds > thresholdOf('link-behind') && {
         condition: 'link-behind',
         key: name,
-        title: `a failover of link ${name} could lose the last ${duration(recoveryPointSeconds * 1000)}`,
+        title: `a failover of link ${name} could lose the last ${duration(recoveryPointSeconds * 1000)} of writes`,
         todo: `run \`gregor link status ${name}\` to see the cause and the affected topics`,
         subjects
       },

@@ -24,7 +24,10 @@ export function checkMigration({ vitals }: Facts): CheckResult | undefined {
   return { summary: '', observations: [observation], unknown }
 }
 
-/** Such a group has a lag of 0, although it will skip the records that are written up to its committed offset. */
+/**
+ * Finds groups whose committed offset is beyond the log end. Such a group shows a lag of 0, but it will skip any
+ * records that are written below that offset.
+ */
 export function checkOffsets({ groups, jobs }: Facts): CheckResult | undefined {
   const ahead = (groups.value?.items ?? []).flatMap(({ id, beyondEnd }) => (beyondEnd ? { id, ...beyondEnd } : []))
   if (ahead[0] === undefined) return undefined

@@ -11,7 +11,8 @@ type Link = readonly [number, number]
 export function checkNetwork(facts: Facts): CheckResult | undefined {
   const down = downBrokers(facts)
   const vitals = facts.vitals.value ?? []
-  // A request needs both directions. If the peer reaches this broker, the link works and one of the two was only busy.
+  // A request and its response test both directions. So if the peer can reach this broker, the link works and one of
+  // the two brokers was just busy.
   const reaches = (from: number, to: number): boolean => vitalsOf(facts, from)?.silentPeers?.includes(to) === false
   const reported = vitals.flatMap(({ id, silentPeers = [] }) =>
     silentPeers.filter((peer) => !reaches(peer, id)).map((peer): Link => [Math.min(id, peer), Math.max(id, peer)])

@@ -69,7 +69,7 @@ function missedMinimums(partitions: readonly PartitionFacts[]): string {
   const missed = (noun: string, key: string, values: readonly number[]): string[] =>
     values.length === 0
       ? []
-      : [`fewer ${noun} are in sync than \`${key}\`, which is ${[...new Set(values)].join(' or ')}`]
+      : [`fewer ${noun} are in sync than \`${key}\` requires (${[...new Set(values)].join(' or ')})`]
   return [...missed('replicas', 'min.insync.replicas', replicas), ...missed('sites', 'min.insync.racks', sites)].join(
     '; '
   )
@@ -94,7 +94,10 @@ const stateTopics: Readonly<Record<string, readonly string[]>> = {
   transactions: ['__transaction_state']
 }
 
-/** The running brokers list only their own groups and transactions, so those of a failed coordinator go unnoticed. */
+/**
+ * The running brokers list only their own groups and transactions, so any that belong to a failed coordinator would be
+ * missed.
+ */
 export function missingCoordinators({ brokers, partitions }: Facts, check: string): string | undefined {
   const topics = stateTopics[check]
   if (topics === undefined) return undefined

@@ -13,7 +13,7 @@ export function checkQuorum(facts: Facts): CheckResult {
   const { value: quorum, failure } = facts.quorum
   if (isLeaderless(facts)) {
     const { detail, todo } = lostVoters(facts) ?? {
-      detail: `metadata cannot change, so no partition leader is elected${failure ? ` (${failure})` : ''}`,
+      detail: `metadata cannot change, so no partition leaders can be elected${failure ? ` (${failure})` : ''}`,
       todo: `start controllers until a majority of the voters is running. ${recoveryHint}`
     }
     const title = 'the metadata quorum has no reachable leader'
@@ -74,8 +74,8 @@ function hasDedicatedControllers(facts: Facts): boolean {
 }
 
 /**
- * Reports a quorum that has shrunk to fewer than three voters or to an even number. A quorum of two that nobody
- * configured is also reported if another node could join it.
+ * Reports a quorum that has shrunk to fewer than three voters or to an even number. Also reports a two-voter quorum if
+ * two is not the configured size and another node could join.
  */
 function missingVoter(facts: Facts, voters: number, following: QuorumState['members']): Observation | undefined {
   // A silent observer cannot become a voter. It may be a broker that was removed.
@@ -86,7 +86,9 @@ function missingVoter(facts: Facts, voters: number, following: QuorumState['memb
   const brokerOnly = facts.brokers.filter(({ probe }) => probe.value?.settings?.mayVote === false).map(({ id }) => id)
   const candidate = observers.find((id) => !brokerOnly.includes(id))
   const risk =
-    voters < 3 ? 'the failure of one voter stops the quorum' : `it tolerates no more failures than ${voters - 1} voters`
+    voters < 3
+      ? 'the failure of one voter stops the quorum'
+      : `it tolerates no more failures than a quorum of ${voters - 1} voters would`
   const add =
     candidate === undefined
       ? 'start another node with the controller role, and add it with `gregor quorum add-voter`'

@@ -9,7 +9,10 @@ import type { BrokerFacts, Facts, PartitionFacts } from './facts.ts'
 type Found = Observation | false
 type SiteOf = (id: number) => string | undefined
 
-/** Checks whether the cluster would survive the loss of a site. Applies if racks name sites or a topic counts sites. */
+/**
+ * Checks whether the cluster would survive the loss of a site. The check applies if the rack names specify several
+ * sites, or if a topic has `min.insync.racks` above 1.
+ */
 export function checkSites(facts: Facts): CheckResult | undefined {
   const partitions = facts.partitions.value ?? []
   const brokers = new Map(facts.brokers.map((broker) => [broker.id, broker]))
@@ -96,12 +99,12 @@ function exposedPartitions(
     ),
     lagging && {
       ...lagging,
-      detail: 'records that are acknowledged now would be lost with that site',
+      detail: 'records that are acknowledged now would be lost if that site were lost',
       nodes: [...new Set(isr.flatMap((one) => one.replicas.filter((id) => !one.isr.includes(id))))]
     },
     withDetail(
       observe('one-site-suffices', config, 'has no protection against the loss of a site', require),
-      'the replicas in one site can satisfy `min.insync.replicas`'
+      'the replicas in a single site are enough to satisfy `min.insync.replicas`'
     )
   ]
 }
@@ -139,7 +142,8 @@ function farApart(pair: string, ms: number): Found {
       condition: 'sites-far-apart',
       key: pair,
       title: `the round trip between the sites ${pair} takes ${Math.round(ms)} ms`,
-      detail: 'one cluster supports about 100 ms, and each write waits for the farthest in-sync replica',
+      detail:
+        'a single cluster supports round-trip times of up to about 100 ms, and each write waits for the farthest in-sync replica',
       todo: 'keep the replicas in nearby sites, and use a link for the distant copy',
       subjects: []
     }

@@ -27,9 +27,9 @@ export const internalFactsPath = '/console/api/health-facts'
 /** An HTTP date is truncated to whole seconds, so it is half a second old on average. */
 const DATE_ERROR_MS = 500
 
-/** How long the remaining data may take once a broker has failed to respond. That data may depend on the broker. */
+/** How long to wait for the remaining data once a broker has failed to respond. The data may depend on that broker. */
 const GRACE_MS = 1500
-/** The number of other brokers that are asked for the quorum if the first broker cannot reach the controller. */
+/** The number of other brokers to ask for the quorum state if the first broker cannot reach the controller. */
 const QUORUM_SOURCES_MAX = 4
 const RETRY_MS = 800
 const controllerLost = { failure: 'the controller has stopped responding' }
@@ -53,7 +53,7 @@ export async function collectFacts(prober: Prober, entry: Address, registered: r
   // The first requests may have gone to a controller that has been replaced since. A new controller responds at once.
   if (quorum.failure !== undefined && !quorum.isUnknown)
     quorum = (await prober.within(RETRY_MS, readQuorum(entry))) ?? quorum
-  // A broker that has just failed looks like a broker with a wrong address until the controller misses it.
+  // A broker that has just failed looks like a broker with a wrong address until the controller notices its absence.
   for (const delayMs of [0, SUSPECT_SILENT_MS + 200]) {
     const { address, value: state } = quorum.value ?? {}
     const isUnexplained = (broker: BrokerFacts): boolean => isUnresponsive(broker) && !isSilent(state!, broker.id, true)
@@ -85,7 +85,8 @@ export async function collectFacts(prober: Prober, entry: Address, registered: r
     bounded(readJobs(session)),
     brokers.some(({ probe }) => probe.value?.isTiered) ? tierReports(session, {}).then(tierFacts) : undefined
   ])
-  // If a link has just broken, the controller has noticed by now which node it has lost.
+  // Read the quorum state again. If a network link has just broken, the controller should know by now which node is
+  // unreachable.
   if (internal.value?.body.vitals.value?.some(({ silentPeers = [] }) => silentPeers.length > 0)) {
     const latest = await prober.within(GRACE_MS, readQuorum(entry))
     if (latest?.value !== undefined) quorum = latest

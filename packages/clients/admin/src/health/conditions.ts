@@ -64,7 +64,10 @@ export const conditions = {
   'link-source-written': problemAlert('critical', 'The old source of a link accepts writes after a failover.'),
   'bucket-settings-wrong': see(
     'bucket-fails',
-    problem('critical', 'A topic is tiered, and a broker has no bucket or a different one.')
+    problem(
+      'critical',
+      'A topic is tiered, but a broker has no bucket configured or uses a different bucket than the other brokers.'
+    )
   ),
   'voter-silent': see('broker-down', problem('warning', 'A voter has not fetched for more than {} seconds.', 5)),
   'voter-missing': problem('warning', 'The quorum has shrunk to one voter or to an even number of voters.'),
@@ -72,16 +75,19 @@ export const conditions = {
   'bucket-fails': problemAlert('warning', 'Requests to the tiered storage bucket fail.'),
   'bucket-settings-differ': remark(
     'warning',
-    'No topic is tiered yet, and a broker has no bucket or a different one than others.'
+    'A broker has no bucket configured or uses a different bucket than the other brokers. No topic is tiered yet.'
   ),
   'uploads-behind': problemAlert('warning', 'Uploads have been behind for more than {} seconds.', 1800),
-  'link-fails': problemAlert('warning', 'A link to another cluster cannot copy something.'),
+  'link-fails': problemAlert('warning', 'A link to another cluster is failing to copy some of its data.'),
   'link-waits': see('link-behind', remark('warning', 'A link is paused, is throttled or has not caught up yet.', 0, 1)),
   'link-behind': remarkAlert('warning', 'The recovery point of a link is above {} seconds.', 60),
-  'link-lost-records': remarkAlert('warning', 'Records of a mirror expired at the source or diverged from it.'),
+  'link-lost-records': remarkAlert(
+    'warning',
+    'Records expired at the source before they were mirrored, or a mirror diverged from its source.'
+  ),
   'job-fails': problemAlert('warning', 'A job, such as a continuous query, has failed and has not recovered yet.'),
   'job-unreachable': see('job-fails', problem('warning', "A job's broker or process does not report its state.")),
-  'connector-skips': see('job-fails', remark('warning', 'A connector leaves out tables, files or records.')),
+  'connector-skips': see('job-fails', remark('warning', 'A connector is skipping tables, files or records.')),
   'slot-grows': remarkAlert('warning', "A connector's replication slot retains more than {} GiB in PostgreSQL.", 4),
   'queue-expires': problemAlert('warning', 'A queued record is older than {} times `retention.ms`.', 0.8),
   'dead-letters-misconfigured': see('dead-letters-dropped', problem('warning', 'A dead-letter topic is unusable.')),
@@ -89,7 +95,7 @@ export const conditions = {
   'queue-stalled': problemAlert('warning', 'A share partition cannot deliver new records.', 0, 1),
   'streams-not-ready': remark(
     'warning',
-    'A streams group has members, but its topics do not fit its topology.',
+    'A streams group has members, but its topics do not match its topology.',
     0,
     0.5
   ),
@@ -102,10 +108,13 @@ export const conditions = {
     'under-replicated',
     remark('warning', 'A partition accepts writes although all its in-sync replicas are in one site.')
   ),
-  'voters-in-one-site': remark('warning', 'At least half of the voters are in one of several sites.'),
+  'voters-in-one-site': remark(
+    'warning',
+    'The cluster spans several sites, but at least half of the voters are in a single site.'
+  ),
   'replicas-in-few-sites': remark(
     'warning',
-    'All replicas of a partition are in one site, or in fewer than `min.insync.racks`.'
+    'All replicas of a partition are in one site, or in fewer sites than `min.insync.racks`.'
   ),
   'broker-without-site': remark('warning', 'The cluster has sites, but a broker has no `broker.rack`.'),
   'move-blocked': problem('warning', 'The target broker of a reassignment is down.'),

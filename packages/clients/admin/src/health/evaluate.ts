@@ -58,7 +58,8 @@ const checks: Readonly<Record<string, (facts: Facts) => CheckResult | undefined>
  */
 const requiredChecks = new Set(['brokers', 'quorum', 'partitions'])
 
-const todo = 'check again with the Describe permission on the cluster, from a host that can reach an admin port'
+const todo =
+  'run the check again as a user with the Describe permission on the cluster, from a host that can reach an admin port'
 const notChecked: Observation = { condition: 'not-checked', title: 'not checked', todo, subjects: [] }
 
 /** A caller that polls can pass `firstSeenMs` to supply a start time for findings that do not have one. */

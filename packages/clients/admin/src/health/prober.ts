@@ -45,7 +45,7 @@ export class Prober {
       if (found !== undefined) return found
     }
     return Promise.any(attempts).catch(({ errors }: AggregateError) => {
-      // An error code from a broker says more than a failed connection.
+      // An error code from a broker is more informative than a connection failure.
       throw errors.find((error: KafkaError) => error.code !== undefined) ?? errors[0]
     })
   }

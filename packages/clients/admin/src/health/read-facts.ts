@@ -133,13 +133,13 @@ export async function readStreams({ cluster }: Session) {
   return { items: read.flatMap(({ value }) => value ?? []), missing: read.flatMap(({ failure }) => failure ?? []) }
 }
 
-/** A cluster below the feature level of links has none, and its brokers may not have the route. */
+/** If the cluster's feature level is too low for links, there are no links, and the brokers may not have the route. */
 export async function readLinks(session: Session): Promise<readonly LinkStatus[]> {
   const level = (await session.cluster.any()).features[gregorVersion.name] ?? 0
   return level < LINK_LEVEL ? [] : (await callLinks(session, 'status', {})).links
 }
 
-/** A cluster below the feature level of jobs has none, and its brokers may not have the route. */
+/** If the cluster's feature level is too low for jobs, there are no jobs, and the brokers may not have the route. */
 export async function readJobs(session: Session): Promise<readonly JobStatus[]> {
   const level = (await session.cluster.any()).features[gregorVersion.name] ?? 0
   return level < JOBS_LEVEL ? [] : (await listJobs.run(session, {})).jobs

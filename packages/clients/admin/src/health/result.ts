@@ -30,7 +30,9 @@ const finding = s.object({
     s.string(),
     'The ids of the findings that explain this one. Empty if this finding is a cause itself.'
   ),
-  incident: s.string('The id of the first cause. A cause and all its consequences have the same value.')
+  incident: s.string(
+    'The id of the finding that is the root cause. A cause and all its consequences have the same value.'
+  )
 })
 
 export type HealthFinding = s.Infer<typeof finding>

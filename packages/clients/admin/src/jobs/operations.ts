@@ -14,7 +14,7 @@ const STATUS_TIMEOUT_MS = 20_000
 /** The routes check the permissions, which depend on the job's owner. */
 const common = { runsOn: 'any broker', permission: {} } as const
 const ofOneJob = { ...common, input: s.object({ job: s.name('The name of the job.') }) }
-const whoMay = 'Requires being its owner, or Alter on the cluster.'
+const whoMay = 'The caller must own the job or have Alter on the cluster.'
 
 export const listJobs = operation({
   ...common,

@@ -11,7 +11,7 @@ export const linkStatusPath = '/links/status'
 export const linkCommandPath = '/links/commands'
 
 const STATUS_TIMEOUT_MS = 10_000
-/** A command limits its own duration, to `WAIT_MS_MAX` and a few short steps. */
+/** A command enforces its own time limit, which is `WAIT_MS_MAX` plus the time for a few short steps. */
 const COMMAND_TIMEOUT_MS = 600_000
 export const WAIT_MS_MAX = 480_000
 
@@ -38,7 +38,7 @@ export async function callLinks<Kind extends CommandKind>(
   return body
 }
 
-/** The routes never respond with 404 themselves, because a refusal is a result. */
+/** A 404 means that the route does not exist, because the routes report a rejected command in a normal response. */
 function explain(error: unknown): never {
   if (!(error instanceof KafkaError) || error.code !== ErrorCode.RESOURCE_NOT_FOUND) throw error
   throw new ConflictError('the broker runs a version of Gregor that has no links; upgrade all brokers first')

@@ -15,14 +15,17 @@ const common = { runsOn: 'any broker', permission: { cluster: 'Alter' } } as con
 export const promoteLink = operation({
   ...common,
   name: 'link promote',
-  summary: 'Makes mirrors writable without losing a record. Fails if the source still receives writes.',
+  summary: 'Makes mirrors writable without losing any records. Fails if the source still receives writes.',
   route: 'POST /links/{name}/promote',
   input: s.object({
     ...changeFields,
     ...selectionFields,
-    fence: s.optional(s.boolean('First deny Write on the topics at the source.')),
+    fence: s.optional(s.boolean('Deny Write on the topics at the source before promoting them.')),
     waitMs: s.optional(
-      s.integer('How long to wait for lag and open transactions. Default: 30 seconds.', { min: 1, max: WAIT_MS_MAX })
+      s.integer('How long to wait for the mirrors to catch up and for open transactions to end. Default: 30 seconds.', {
+        min: 1,
+        max: WAIT_MS_MAX
+      })
     )
   }),
   result: s.object({ ...resultFields, partitions: partitionEnds, fenced: s.boolean() }),
@@ -39,7 +42,9 @@ export const failOverLink = operation({
     ...resultFields,
     partitions: partitionEnds,
     lostSeconds: s.nullable(s.number('The recovery point. Null if it is unknown.')),
-    completeUntilMs: s.nullable(s.number('Every record that the source had replicated by this time is here.')),
+    completeUntilMs: s.nullable(
+      s.number('Every record that the source had replicated by this time has been copied to this cluster.')
+    ),
     transactions: s.array(
       s.object({
         producerId: s.string(),
@@ -56,7 +61,7 @@ export const failOverLink = operation({
 export const reverseLink = operation({
   ...common,
   name: 'link reverse',
-  summary: 'Makes the topics of this cluster, the old source, mirrors of the cluster that took them over.',
+  summary: 'Turns the topics of this cluster (the old source) into mirrors of the cluster that took them over.',
   route: 'POST /links/{name}/reverse',
   input: s.object({ ...changeFields, bootstrap: s.optional(bootstrapField), ...connectionFields, ...selectionFields }),
   result: s.object({
@@ -65,11 +70,11 @@ export const reverseLink = operation({
     diverged: s.array(
       s.object({
         ...s.partitionFields,
-        offset: s.integer('The offset at which the log is cut.'),
+        offset: s.integer('The offset at which the log is truncated.'),
         records: s.integer(),
         isExact: s.boolean('If false, `records` is an upper bound.')
       }),
-      'The records that only this cluster has. They are saved to `TOPIC.diverged` before the log is cut.'
+      'The records that only this cluster has. They are saved to `TOPIC.diverged` before the log is truncated.'
     )
   }),
   run: (session, input) => callLinks(session, 'reverse', input)

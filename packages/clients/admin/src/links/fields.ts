@@ -7,7 +7,9 @@ export const changeFields = {
 
 export const selectionFields = {
   topics: s.optional(s.array(s.name(), 'Topic names, in which `*` matches any text. Default: all.', { min: 1 })),
-  excludedTopics: s.optional(s.array(s.name(), 'Topics to leave out, in the same notation.'))
+  excludedTopics: s.optional(
+    s.array(s.name(), 'Topic names to exclude. Wildcards work as they do for the included topics.')
+  )
 }
 
 export const bootstrapField = s.array(s.name(), "The source's addresses, as `host:port`.", { min: 1 })
@@ -33,7 +35,7 @@ export const resultFields = {
 export const partitionEnds = s.array(
   s.object({
     ...s.partitionFields,
-    offset: s.integer('The offset of the first record that is written here.'),
+    offset: s.integer('The offset of the first record that is written directly to this cluster.'),
     sourceEpoch: s.integer('The leader epoch of the last copied batch, or -1.')
   })
 )

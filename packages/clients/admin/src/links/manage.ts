@@ -8,14 +8,16 @@ const common = { runsOn: 'any broker', permission: { cluster: 'Alter' }, result:
 export const createLink = operation({
   ...common,
   name: 'link create',
-  summary: 'Checks a source cluster from every broker, and starts to copy its topics.',
+  summary: 'Checks that every broker can access the source cluster, and starts copying the topics of that cluster.',
   route: 'POST /links',
   input: s.object({
     ...changeFields,
     bootstrap: bootstrapField,
     ...connectionFields,
     ...selectionFields,
-    groups: s.optional(s.array(s.name(), 'The groups whose offsets are copied, in the same notation. Default: all.')),
+    groups: s.optional(
+      s.array(s.name(), 'The groups whose offsets are copied. Wildcards work as they do for topics. Default: all.')
+    ),
     copiesAcls: s.optional(s.boolean('Default: true.')),
     schemas: s.optional(
       s.union(
@@ -24,7 +26,7 @@ export const createLink = operation({
       )
     ),
     keepsRecords: s.optional(s.boolean('Keep records that the source has deleted.')),
-    forwardsWrites: s.optional(s.boolean('Pass writes to the source instead of rejecting them.'))
+    forwardsWrites: s.optional(s.boolean('Forward writes to the source instead of rejecting them.'))
   }),
   result: s.object({ ...resultFields, sourceClusterId: s.string() }),
   run: (session, input) => callLinks(session, 'create', input)

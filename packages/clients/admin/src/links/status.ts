@@ -30,8 +30,11 @@ const link = s.object({
   ...progressFields,
   offsetsAgeSeconds: s.nullable(s.number('The age of the group offsets that were last applied.')),
   copiedGroups: s.integer(),
-  localGroups: s.array(s.string(), 'Groups whose offsets are not copied, because they have had members here.'),
-  missingUsers: s.array(s.string(), 'Users of the source that have no credentials here.'),
+  localGroups: s.array(
+    s.string(),
+    'Groups whose offsets are not copied, because they have had members in this cluster.'
+  ),
+  missingUsers: s.array(s.string(), 'Users of the source cluster that have no credentials in this cluster.'),
   mirrors: s.array(mirror),
   problems: s.array(s.object({ ...problemFields, topics: s.array(s.string(), 'Empty for the whole link.') })),
   incidents: s.array(

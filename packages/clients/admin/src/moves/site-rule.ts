@@ -2,7 +2,7 @@ import { type SiteRule, siteRuleOf } from '@gregor/base'
 import type { KnownBroker } from '../brokers/known.ts'
 import type { Move } from './moves.ts'
 
-/** Returns a function that tells what a topic's `min.insync.racks` requires of one of its partitions. */
+/** Returns a function that determines what a topic's `min.insync.racks` requires of one of its partitions. */
 export function siteRules(
   known: readonly KnownBroker[]
 ): (minSites: number, replicas: readonly number[], move: Move | undefined) => SiteRule | undefined {

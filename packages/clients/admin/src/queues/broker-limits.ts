@@ -31,7 +31,7 @@ export async function checkBrokerLimits(
     }
     if (unchecked.length > 0)
       warnings.push(
-        `${key}=${value} was not checked against the limits of ${unchecked.length === 1 ? 'broker' : 'brokers'} ${unchecked.join(', ')}, which could not be read; reading them requires a reachable broker and the DescribeConfigs permission on the cluster. A broker uses its own limit if the value is outside ${minKey} to ${maxKey}`
+        `${key}=${value} was not checked against the limits of ${unchecked.length === 1 ? 'broker' : 'brokers'} ${unchecked.join(', ')}, because those limits could not be read; reading them requires a reachable broker and the DescribeConfigs permission on the cluster. A broker uses its own limit if the value is outside ${minKey} to ${maxKey}`
       )
   }
   return warnings

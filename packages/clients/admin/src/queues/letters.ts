@@ -121,7 +121,7 @@ export function timeNotes(job: Job, nowMs: number, retentionMs: number): string[
   const delayMs = delayMsOf(job, nowMs)
   const notes = hasExpired(job, nowMs) ? ['without its expires-at'] : []
   if (Number.isNaN(delayMs)) notes.push('runs immediately: its deliver-at cannot be parsed')
-  else if (delayMs > retentionMs) notes.push('runs immediately: its deliver-at is beyond the retention')
+  else if (delayMs > retentionMs) notes.push('runs immediately: its deliver-at is beyond the retention period')
   else if (delayMs > 0) notes.push('waits for its deliver-at')
   return notes
 }

@@ -46,7 +46,8 @@ export const copyKey = 'errors.deadletterqueue.copy.record.enable'
 
 /** Returns the configs that the user chose, plus a queue-friendly default for each config that the group lacks. */
 export function changesOf(before: Settings, choices: QueueChoices, deadLetterTopic: string): Values {
-  // A queue that is already set up keeps its isolation level, because an open transaction would start to block it.
+  // A queue that is already set up keeps its isolation level, because switching to read_committed would let an open
+  // transaction block the queue.
   const isSetUp = before.get(copyKey)?.source === 'group' && before.get('share.assignment')?.source === 'group'
   const suitable = {
     ...(isSetUp ? {} : { [isolationKey]: 'read_committed' }),

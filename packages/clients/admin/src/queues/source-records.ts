@@ -46,8 +46,8 @@ export class SourceRecords {
   }
 
   /**
-   * Returns the state of the transaction that wrote a record, unless it has committed. Returns undefined if the record
-   * is not transactional or has been deleted.
+   * Returns whether the transaction that wrote a record is 'aborted' or 'open'. Returns undefined if the transaction
+   * has committed, or if the record is not transactional or has been deleted.
    */
   async uncommittedState(position: FetchPosition): Promise<'aborted' | 'open' | undefined> {
     const hasRecord = ({ baseOffset, lastOffset }: BatchHeader): boolean =>

@@ -8,7 +8,10 @@ import { type Finding, problem, some } from '../health/finding.ts'
 const stateTopic = '__share_group_state'
 const replicasKey = 'share.coordinator.state.topic.replication.factor'
 
-/** Explains why no share group can store its state. Returns undefined if they can, or if the caller may not know. */
+/**
+ * Explains why no share group can store its state. Returns undefined if there is no such problem, or if the caller
+ * lacks permission to check.
+ */
 export async function stateTopicFault(cluster: Cluster): Promise<Finding | undefined> {
   const { topics, brokers } = await cluster.metadata([stateTopic])
   if (topics[0]?.errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return undefined

@@ -69,7 +69,7 @@ export const tierReportsSchema = s.object({
       toDelete: s.object(backlog),
       retentionUsed: s.object(
         { total: s.optional(s.number()), local: s.optional(s.number()) },
-        'The size as a fraction of each limit: retention.bytes and local.retention.bytes.'
+        'The total size as a fraction of retention.bytes, and the local size as a fraction of local.retention.bytes.'
       ),
       uploadedMs: s.optional(s.number("The time of this leader's last upload.")),
       problems: s.array(

@@ -88,7 +88,8 @@ async function openWritesOfStep(cluster: Cluster, partitions: readonly TopicPart
         partitionIndexes: items.map(({ partition }) => partition)
       }))
     })
-    // A response with a message is either an error or describes a mirror, whose transactions belong to its source.
+    // Skip responses that have a message. It indicates either an error or a mirror, whose transactions belong to the
+    // source cluster.
     for (const { name: topic, partitions: responses } of topics)
       for (const { partitionIndex: partition, activeProducers } of responses.filter(
         ({ errorMessage }) => !errorMessage

@@ -57,7 +57,7 @@ export function recordSentences(report: LeaderReport): RecordSentences {
     case 'blocked': {
       const earlier = recordText({ ...report, offset: record.byOffset })
       return {
-        status: 'it waits for an earlier record of its key',
+        status: 'it waits for an earlier record with the same key',
         details: [
           `The group delivers records in order by key, and ${earlier} is not done. \`gregor why ${earlier} --group ${report.groupId}\` explains that record.`
         ]
@@ -78,7 +78,7 @@ function availableSentences(report: LeaderReport, nextAttempt: string): RecordSe
   const { record, readyOffset, startOffset, stall } = report
   if (startOffset < 0) return { status: 'its leader cannot load the state of the group', details: [] }
   const status = 'it waits for a worker'
-  if (stall !== undefined) return { status: 'it waits, because its partition is held up', details: [] }
+  if (stall !== undefined) return { status: 'it is waiting, because its partition is stalled', details: [] }
   if (record.offset > readyOffset) return { status, details: [`The workers have reached offset ${readyOffset}.`] }
   // A record's headers and key take effect only after the leader has read the record.
   const next =
@@ -111,7 +111,7 @@ function stallFinding({ stall, counts, leader }: LeaderReport, stalled: string):
       )
     case 'waiting-records':
       return problem(
-        `${stalled}: ${waiting} records are scheduled, blocked by their key or waiting for a retry, which is the limit`,
+        `${stalled}: ${waiting} records are scheduled, blocked by their key or waiting for a retry, so the limit has been reached`,
         'send jobs with long delays to a separate topic, add partitions, or raise group.share.partition.max.waiting.records'
       )
     case 'memory':

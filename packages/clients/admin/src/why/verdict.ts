@@ -147,7 +147,8 @@ function judgeAcksAll({
     const outside = `a replica outside ${inSyncSites.join(' and ') || 'the ISR'}`
     return rejected(`acks=all is rejected with NOT_ENOUGH_REPLICAS until ${outside} has caught up (${isrText})`)
   }
-  // With sites, it matters which replicas fail, so only the loss of a single one is certain to be tolerated.
+  // If min.insync.racks applies, it matters which replicas fail, so only one replica failure is guaranteed to be
+  // tolerated.
   const spare = sites === undefined ? inSync - required : 1
   const text = isBarelyEnough(state.isr, required, sites)
     ? 'is accepted, but would be rejected after the loss of one more replica'

@@ -27,7 +27,7 @@ describe.each<[string, (session: Session) => Promise<unknown>]>([
   ['delete-offsets', (session) => deleteOffsets.run(session, { group, topics: ['orders'] })],
   ['reset-offsets', (session) => resetOffsets.run(session, { group, target: { kind: 'shift', by: 1 } })]
 ])('groups %s', (_, run) => {
-  test.each(['NOT_COORDINATOR', 'COORDINATOR_LOAD_IN_PROGRESS'] as const)('is repeated after %s', async (name) => {
+  test.each(['NOT_COORDINATOR', 'COORDINATOR_LOAD_IN_PROGRESS'] as const)('is retried after %s', async (name) => {
     await expect(run(failing(ErrorCode[name], 3))).rejects.toMatchObject({ code: ErrorCode.GROUP_ID_NOT_FOUND })
   })
 
@@ -36,7 +36,7 @@ describe.each<[string, (session: Session) => Promise<unknown>]>([
     await expect(run(failing(code, Infinity))).rejects.toMatchObject({ code })
   })
 
-  test('is not repeated after another error', async () => {
+  test('is not retried after any other error', async () => {
     const code = ErrorCode.GROUP_AUTHORIZATION_FAILED
     await expect(run(failing(code, 1))).rejects.toMatchObject({ code })
   })

@@ -124,7 +124,7 @@ describe('in a log with the offsets 20 to 100', () => {
     expect(lagAt({ ...position, startedAt }, ends)).toEqual({ ...position, ...offsets, lagSeconds: null, ...expected })
   })
 
-  test('a share group without a start offset has an upper bound, and one whose state is unreadable has no known lag', () => {
+  test('the lag of a share group is an upper bound if it has no start offset, and is unknown if its state is unreadable', () => {
     const unstarted = { ...place, startOffset: null, lag: null }
     const states = [ErrorCode.NONE, ErrorCode.COORDINATOR_NOT_AVAILABLE].map((errorCode) => ({
       ...unstarted,

@@ -61,7 +61,7 @@ describe('the order of findings', () => {
     expect(ofPartition?.what).toMatch(/^1 partition rejects writes with acks=all .* only a controller can remove them/)
   })
 
-  test('a frozen broker is the cause before it is fenced, and its advertised address is not blamed', () => {
+  test('a frozen broker is reported as the cause even before it is fenced, and its advertised address is not blamed', () => {
     const change = { ...withThird(frozen), ...silent(3000), partitions: { value: spread } }
     expect(story(change)).toEqual(['broker-down 3', '  offline-partitions', '  quorum-at-risk', '  under-replicated'])
     expect(findings(change)[0]!.todo).toMatch(/restart the broker if it hangs$/)
@@ -82,7 +82,7 @@ describe('the order of findings', () => {
     ])
   })
 
-  test("a failed disk explains its own broker's replicas, but not those of another broker", () => {
+  test('a failed disk explains out-of-sync replicas on its own broker, but not on other brokers', () => {
     const disk = withBroker(probe({ dirs: [{ ...dir, offline: true }] }))
     const lacking = (isr: number[]) => withPartition({ leader: 2, isr })
     expect(story({ ...disk, ...lacking([2, 3]) })).toEqual(['log-dir-offline 1 /data', '  under-replicated'])
@@ -94,7 +94,7 @@ describe('the order of findings', () => {
     expect(story(change)).toEqual(['under-replicated', 'unclean-election 1'])
   })
 
-  test('in any combination of faults, each incident is listed in one piece and each cause precedes its consequences', () => {
+  test('in any combination of faults, the findings of an incident are listed together and each cause precedes its consequences', () => {
     const random = seededRandom(21)
     const maybe = (): boolean => random.int(10) < 3
     for (let round = 0; round < 300; round++) {
@@ -243,7 +243,7 @@ describe('lost offsets', () => {
   const groups = (...ids: string[]) => ({ groups: { value: { items: ids.map(group), missing: [] } } })
   const migration = { differences: 9, lostOffsets: 7, pending: 0, file: '/check.json' }
 
-  test('hundreds of groups beyond the end of a log make one finding', () => {
+  test('hundreds of groups with offsets beyond the log end produce a single finding', () => {
     expect(findings(groups(...Array.from({ length: 300 }, (_, index) => `g${index}`)))).toMatchObject([
       {
         title: '300 groups have committed offsets beyond the end of the log',
@@ -252,7 +252,7 @@ describe('lost offsets', () => {
     ])
   })
 
-  test('a failed migration check is a problem, and explains the offsets beyond the end', () => {
+  test('a failed migration check is a problem, and explains committed offsets that are beyond the log end', () => {
     expect(findings({ ...withVitals({ migration }), ...groups('g') })).toMatchObject([
       {
         level: 'problem',
@@ -268,14 +268,14 @@ describe('lost offsets', () => {
   })
 })
 
-test('no check of the individual brokers passes while a broker does not respond', () => {
+test('none of the per-broker checks pass while a broker is unresponsive', () => {
   const passed = evaluate(facts({ ...withThird({ ...dead, fenced: true }), ...silent(2000) })).filter(
     ({ summary }) => summary !== null
   )
   expect(passed.map(({ name }) => name)).toEqual(['moves', 'groups', 'transactions'])
 })
 
-test('the groups are reported as not checked while a partition with their offsets has no leader', () => {
+test('the groups are reported as not checked while a __consumer_offsets partition has no leader', () => {
   const checks = evaluate(facts(withPartition({ topic: '__consumer_offsets', leader: -1, isr: [] })))
   expect(checks.find(({ name }) => name === 'groups')).toMatchObject({
     summary: null,
@@ -287,18 +287,18 @@ describe('a quorum leader that has lost its majority but has not stepped down ye
   const quorum = (ms: number) => withQuorum(member(1), ...[2, 3].map((id) => member(id, { lastFetchMs: nowMs - ms })))
   const brokers = [broker(1), broker(2, frozen), broker(3, frozen)]
 
-  test('counts as no leader, so no check that relies on current metadata passes', () => {
+  test('is not counted as a leader, so checks that rely on current metadata do not pass', () => {
     const change = { ...quorum(2000), brokers }
     expect(story(change)).toEqual(['broker-down 2', 'broker-down 3', '  no-active-controller', '  under-min-isr'])
     const passed = evaluate(facts(change)).flatMap(({ name, summary }) => (summary === null ? [] : name))
     expect(passed).toEqual([])
   })
 
-  test('is not assumed if only the caller cannot reach the voters', () => {
+  test('is not reported if the voters are unreachable only from the caller', () => {
     expect(story({ ...quorum(0), brokers })).toEqual(['broker-unreachable 2', 'broker-unreachable 3'])
   })
 
-  test('is not described as able to work until the next failure if the voters are not brokers', () => {
+  test('is reported as unable to change metadata, not merely at risk, if the silent voters are not brokers', () => {
     expect(findings({ ...quorum(6000), brokers: [broker(1)] })).toMatchObject([
       { what: 'too few voters respond, so metadata cannot change: voters 2, 3 are silent' }
     ])

@@ -23,11 +23,11 @@ test.each<[Partial<GroupFacts>, RegExp]>([
   [{ unplaced: { ...unplaced, lagSeconds: 1, isBeyondEnd: true } }, /^not-checked: .*beyond the end of the log/],
   [{ expired: 30 }, /^group-missed-records: group mailer missed up to 30 records/],
   [{ unmeasured: 1 }, /is unknown for group mailer$/]
-])('a group with %j is named', (change, text) => {
+])('a group with %j is reported', (change, text) => {
   expect(reported(change)).toEqual([expect.stringMatching(text)])
 })
 
-test('a group is not named shortly before its first commit, or long after it was abandoned', () => {
+test('a group is not reported shortly before its first commit, or long after it was abandoned', () => {
   const abandoned = { state: 'Empty', expired: 30, unplaced: { ...unplaced, lagSeconds: 300_000 } }
   expect(reported({ unplaced: { ...unplaced, lagSeconds: 3 } }, abandoned)).toEqual([])
 })

@@ -6,14 +6,14 @@ import type { Facts } from '../../src/health/facts.ts'
 test.each([
   ['sql', 'totals', '`gregor jobs describe totals`', { type: 'jobs' }],
   ['connector', 'shop', '`gregor connectors describe shop`', { type: 'connector', connector: 'shop' }]
-])('names the command and the page for a failed job of the kind %s', (kind, name, command, subject) => {
+])('points to the relevant command and page for a failed %s job', (kind, name, command, subject) => {
   const jobs = { value: [{ name, kind, state: 'failed', restarts: 2, details: {}, error: 'The target is down.' }] }
   expect(checkJobs({ jobs } as unknown as Facts)?.observations).toMatchObject([
     { todo: expect.stringContaining(command), detail: 'The target is down', subjects: [subject] }
   ])
 })
 
-test('reports what a running connector leaves out', () => {
+test('reports the data that a running connector skips', () => {
   const details = { skippedTables: 'public.log', deadLetters: 292, unreadableFiles: null }
   const jobs = { value: [{ name: 'shop', kind: 'connector', state: 'running', details }] }
   expect(checkJobs({ jobs } as unknown as Facts)?.observations).toMatchObject([
@@ -21,7 +21,7 @@ test('reports what a running connector leaves out', () => {
   ])
 })
 
-test("advises the connector's own command for an offset beyond the end", () => {
+test("suggests the connector offsets command if a connector's offset is beyond the log end", () => {
   const jobs = { value: [{ name: 'shop', kind: 'connector' }] }
   const beyondEnd = { topic: 'orders', partition: 0, committedOffset: 9, endOffset: 3 }
   const groups = { value: { items: [{ id: 'connect-shop', beyondEnd }] } }

@@ -10,13 +10,13 @@ test('the check shows the recovery point of a healthy link, and is absent withou
   expect(linksCheck({})).toBeUndefined()
 })
 
-test('a status that could not be read, or an unknown recovery point, does not pass', () => {
+test('the check does not pass if the status is unreadable or the recovery point is unknown', () => {
   expect(linksCheck({ links: { failure: 'timed out' } })).toMatchObject({ summary: null })
   const unknown = withLink({ recoveryPointSeconds: null, problems: [linkProblem('recovery-point-unknown')] })
   expect(linksCheck(unknown)).toMatchObject({ summary: null, findings: [{ condition: 'link-waits' }] })
 })
 
-test("a link's problem explains only the recovery point of the same link", () => {
+test("a problem on one link is not treated as the cause of another link's lag", () => {
   const behind = { recoveryPointSeconds: 90 }
   const failing = { ...behind, problems: [linkProblem('source-unreachable', ['orders'])] }
   const { findings } = linksCheck(withLink(failing, { ...behind, name: 'other' }))!

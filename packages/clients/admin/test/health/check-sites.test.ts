@@ -9,12 +9,12 @@ const threeSites = inRacks('a/1', 'b/1', 'c/1', 'a/2')
 const sitesCheck = (change: Partial<Facts>) => evaluate(facts(change)).find(({ name }) => name === 'sites')
 const found = (change: Partial<Facts>): string[] => sitesCheck(change)!.findings.map(({ what }) => what)
 
-test('is skipped for racks that name no site, and for a single site', () => {
+test('is skipped if the rack names specify no site, or if there is only one site', () => {
   expect(sitesCheck(inRacks('a', 'a', 'b'))).toBeUndefined()
   expect(sitesCheck(inRacks('a/1', 'a/2', 'a/3'))).toBeUndefined()
 })
 
-test('lists the sites and their round trips, and mentions a distance beyond the supported one', () => {
+test('lists the sites and their round-trip times, and reports sites that are further apart than is supported', () => {
   const check = sitesCheck({
     ...threeSites,
     ...withVitals({

@@ -31,7 +31,7 @@ test.each([
 test.each([
   [2, /^run `gregor configs set group app streams.num.standby.replicas=1`/],
   [1, /^start a second instance/]
-])('explains how a stateful group with %i instances gets standbys', (count, todo) => {
+])('explains how to add standbys to a stateful group with %i instances', (count, todo) => {
   expect(check('Stable', { processes: processes.slice(0, count) })).toMatchObject([
     { title: 'streams group app has 1 stateful task without a standby', todo: expect.stringMatching(todo) }
   ])

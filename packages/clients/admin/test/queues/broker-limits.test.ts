@@ -34,10 +34,13 @@ test('warns about the brokers whose limits cannot be read', async () => {
   ])
 })
 
-test('does not warn if no limited setting changes', async () => {
+test('does not warn if none of the changed settings has a broker limit', async () => {
   expect(await checkBrokerLimits(clusterOf('denied'), { 'share.ordering': 'key' })).toEqual([])
 })
 
-test.each([1, 11])('rejects %i attempts even if another broker cannot be read', async (count) => {
-  await expect(checkBrokerLimits(clusterOf('down', 10), tries(count))).rejects.toThrow('broker 2 does not allow')
-})
+test.each([1, 11])(
+  'rejects %i attempts if one broker disallows that value, even if the limits of another broker cannot be read',
+  async (count) => {
+    await expect(checkBrokerLimits(clusterOf('down', 10), tries(count))).rejects.toThrow('broker 2 does not allow')
+  }
+)

@@ -20,7 +20,7 @@ const hostKey = 'ssl.endpoint.identification.algorithm'
 /** The timeout of a broker's connections to another cluster, for connecting and for each response. */
 const TIMEOUT_MS = 10_000
 
-/** Returns a dial with the security settings of a client file, or a plaintext dial if there is no file. */
+/** Returns a `Dial` function that uses the security settings in a client file, or plaintext if there is no file. */
 export async function dialFromClientFile(path: string | undefined, clientId: string): Promise<Dial> {
   const security = path === undefined ? {} : await readClientFile(path, 'the client file')
   return dialWith({ timeoutMs: TIMEOUT_MS, clientId, ...security })
@@ -28,7 +28,7 @@ export async function dialFromClientFile(path: string | undefined, clientId: str
 
 /**
  * Reads the security settings from a client properties file, in the format of `kafka-topics --command-config`.
- * `setting` names the file's origin in the error.
+ * Error messages use `setting` to say where the path came from.
  */
 export async function readClientFile(file: string, setting: string): Promise<ClientSecurity> {
   const settings = await readClientSettings(file, setting)

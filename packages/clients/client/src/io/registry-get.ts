@@ -27,7 +27,7 @@ export async function getFromRegistry(
     ...(token !== undefined && { authorization: `Bearer ${token}` })
   }
   const options = { headers, auth: setting('basic.auth.user.info'), signal: AbortSignal.timeout(TIMEOUT_MS) }
-  // Commands share this package, and must not pay for loading these modules.
+  // Load these modules lazily, so that they do not slow down CLI commands, which also use this package.
   const request = url.startsWith('https:')
     ? process
         .getBuiltinModule('node:https')
@@ -35,7 +35,7 @@ export async function getFromRegistry(
     : process.getBuiltinModule('node:http').get(url, options)
   try {
     const [response] = (await once(request, 'response')) as [IncomingMessage]
-    // A later error also ends the response, which reports it.
+    // Later errors can be ignored here, because the response stream also reports them.
     request.on('error', () => {})
     const chunks: Buffer[] = []
     let bytes = 0

@@ -6,7 +6,10 @@ import { LoginError } from '../errors.ts'
 import type { TokenEndpoint } from '../sasl/login-settings.ts'
 
 const TIMEOUT_MS = 10_000
-/** The part of a token's lifetime after which it is replaced. A session is renewed later, so it gets a new token. */
+/**
+ * The fraction of a token's lifetime after which it is replaced. Sessions are renewed later than this, so each renewal
+ * gets a new token.
+ */
 const RENEWAL_RATIO = 0.8
 
 interface Token {
@@ -39,7 +42,8 @@ async function requestToken(endpoint: TokenEndpoint, tls: RequestOptions): Promi
   }
   if (typeof token !== 'string' || !/^[!-~]+$/.test(token))
     throw new LoginError(`${provider} responded without a valid access_token`)
-  // The broker ends the session at the time in the token, so that time has priority. Not every token is a JWT.
+  // Prefer the expiry time in the token, because the broker ends the session at that time. Not every token is a JWT,
+  // though.
   const { exp } = fieldsOf(Buffer.from(token.split('.')[1] ?? '', 'base64url').toString())
   const lifetimeMs = typeof exp === 'number' ? exp * 1000 - askedMs : Number(seconds) * 1000 || 0
   return { text: token, renewalDueMs: askedMs + lifetimeMs * RENEWAL_RATIO }
@@ -64,7 +68,7 @@ async function post(endpoint: TokenEndpoint, tls: RequestOptions): Promise<{ sta
     signal: AbortSignal.timeout(TIMEOUT_MS)
   })
   request.end(new URLSearchParams({ grant_type: 'client_credentials', ...(scope && { scope }) }).toString())
-  // An error after the response has started is reported by the response.
+  // Once the response has started, errors are reported by the response stream.
   request.on('error', () => {})
   const [response] = (await once(request, 'response')) as [IncomingMessage]
   return { status: response.statusCode ?? 0, body: await text(response) }

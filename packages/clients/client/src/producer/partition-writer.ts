@@ -175,7 +175,9 @@ export class PartitionWriter {
     return produceBatch(this.#owner.context.cluster, { ...this.#place, records }, this.#owner)
   }
 
-  /** The error has no code, because the last attempt's code does not reveal whether an earlier one wrote the batch. */
+  /**
+   * The error has no code, because the last attempt's code does not reveal whether an earlier attempt wrote the batch.
+   */
   #timedOut(cause: KafkaError): KafkaError {
     return new KafkaError(`cannot write to ${this.#name}: ${cause.message}`, { cause })
   }

@@ -17,7 +17,7 @@ export function unmarkedUtf16(start: Buffer): string | undefined {
   return /^(?:(?!00)..00){3}/.test(hex) ? 'utf-16le' : /^(?:00(?!00)..){3}/.test(hex) ? 'utf-16be' : undefined
 }
 
-/** Returns the first word that is not UTF-8, as Windows-1252 would read it. */
+/** Returns the first word that is not valid UTF-8, decoded as Windows-1252. */
 export function wordInWindows1252(line: Buffer): string {
   const words = line.toString('latin1').match(/[a-z]{0,20}[\u0080-\u00ff][a-z\u0080-\u00ff]{0,20}/gi) ?? []
   const bytes = words.map((word) => Buffer.from(word, 'latin1')).find((word) => !isUtf8(word))

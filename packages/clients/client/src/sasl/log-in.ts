@@ -40,7 +40,7 @@ export async function logIn(connection: Channel, login: SaslLogin, nonce: string
     const token = await login.token(connection.address)
     await selectMechanism(connection, 'OAUTHBEARER')
     const pairs = [['auth', `Bearer ${token}`], ...login.extensions].map(([name, value]) => `${name}=${value}\u0001`)
-    // The broker accepts a token with an empty message. Any other message describes an error.
+    // The broker responds with an empty message if it accepts the token. Any other response describes an error.
     const rejection = await send(Buffer.from(`n,,\u0001${pairs.join('')}\u0001`))
     if (rejection.length > 0) throw new LoginError(`${failure}: ${rejection.toString()}`)
     return lifetimeMs

@@ -1,7 +1,7 @@
 import type { Clock } from '@gregor/base'
 import type { Connection } from '../connection.ts'
 
-/** The part of a session's lifetime after which the client logs in again. Java's client waits at least as long. */
+/** The fraction of a session's lifetime after which the client logs in again. Java's client waits at least as long. */
 const RENEWAL_RATIO = 0.85
 
 /**

@@ -83,7 +83,7 @@ function tokenEndpoint(settings: Settings, options: Settings): TokenEndpoint {
   return { url, clientId, clientSecret, scope, encodesCredentials: setting('header.urlencode') === 'true', tls }
 }
 
-/** Returns the SASL extensions (KIP-342), with which Confluent Cloud, for example, selects a cluster. */
+/** Returns the SASL extensions (KIP-342). Confluent Cloud, for example, uses them to select a cluster. */
 function extensionsOf(settings: Settings, options: Settings): Settings {
   const extensions = new Map<string, string>()
   for (const [name, value] of options) if (name.startsWith('extension_')) extensions.set(name.slice(10), value)
@@ -93,6 +93,8 @@ function extensionsOf(settings: Settings, options: Settings): Settings {
   }
   for (const [name, value] of extensions)
     if (!/^[a-z]+$/i.test(name) || name === 'auth' || !/^[ -~]+$/.test(value))
-      throw new InvalidInputError(`the SASL extension ${name} needs a name of letters only, and a value in ASCII`)
+      throw new InvalidInputError(
+        `the SASL extension ${name} must have an ASCII value, and a name that contains only letters and is not "auth"`
+      )
   return extensions
 }

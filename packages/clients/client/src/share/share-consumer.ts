@@ -25,7 +25,7 @@ const QUIET_MS = 5000
 const finalCodes: ReadonlySet<number | undefined> = new Set([
   ErrorCode.GROUP_AUTHORIZATION_FAILED,
   ErrorCode.TOPIC_AUTHORIZATION_FAILED,
-  // The group does not skip deleted records (share.skip.deleted.records).
+  // Returned if the group is configured not to skip deleted records (share.skip.deleted.records).
   ErrorCode.OFFSET_OUT_OF_RANGE,
   ErrorCode.SASL_AUTHENTICATION_FAILED,
   ErrorCode.UNSUPPORTED_VERSION
@@ -39,7 +39,7 @@ export interface ConsumerOptions extends ShareSubscription {
   readonly everyPartition?: boolean
   /** How long an acknowledgement waits for a new partition leader that may honor the lock. 0 disables the wait. */
   readonly newLeaderWaitMs?: () => number
-  /** Whether a new leader may honor the lock on any record. By default, only records with a key are considered. */
+  /** Whether a new leader may honor the locks on all records. By default, this applies only to records with a key. */
   readonly keepsEveryLock?: () => boolean
   /** The consumer releases any records that exceed these limits. */
   readonly unpack?: UnpackLimits
@@ -147,7 +147,7 @@ export class ShareConsumer {
     }
   }
 
-  /** Concurrent calls are batched into one request. `errorText` says why the record failed, for its dead letter. */
+  /** Concurrent calls are batched into one request. `errorText` is the failure reason for the record's dead letter. */
   async acknowledge(lock: number, verdict: Verdict, errorText?: string): Promise<Outcome> {
     const link = this.#links.get(this.#locks.get(lock)?.leader ?? -1)
     const first = (await link?.acknowledge(lock, verdict, errorText)) ?? lockIsGone
@@ -158,8 +158,8 @@ export class ShareConsumer {
   }
 
   /**
-   * Keeps long locks valid without extending them, except that a lock is renewed at a new leader. Callers that do not
-   * renew their locks regularly must call this every few seconds.
+   * Keeps long-held locks valid. A lock is renewed only if its partition has a new leader. Callers that do not renew
+   * their locks regularly must call this every few seconds.
    */
   async maintainLocks(): Promise<void> {
     await Promise.all(Array.from(this.#links.values(), (link) => link.keepAlive()))
@@ -186,7 +186,7 @@ export class ShareConsumer {
     await this.#member.leave()
   }
 
-  /** Resends the acknowledgement to a new leader. Depending on the group, that leader honors the worker's lock. */
+  /** Resends the acknowledgement to a new leader. Whether that leader honors the worker's lock depends on the group. */
   async #followLeader(sent: Sent, first: Outcome): Promise<Outcome> {
     const { lock, verdict } = sent
     const { clock, pause } = this.#session

@@ -5,7 +5,9 @@ import type { LinkPorts } from '../ports.ts'
 import { openSource, sourceProblem, type SourceSettings } from '../source.ts'
 import { type CommandContext, problem, problemOf, refuseIfAny, type SourceCheck } from './context.ts'
 
-/** Longer than the timeouts of a few connection attempts, so that a broker can name the address that failed. */
+/**
+ * Longer than the timeouts of a few connection attempts, so that the broker has time to report which address failed.
+ */
 const CHECK_TIMEOUT_MS = 45_000
 
 /** Connects from this broker to every broker of the source, because any of them can lead a partition. */
@@ -54,11 +56,12 @@ export async function checkFromAllBrokers(
         clusterIds,
         'source-other-cluster',
         "the source's addresses lead to several clusters",
-        'List the addresses of one cluster only, and check that all brokers resolve them alike.'
+        'List the addresses of one cluster only, and check that all brokers resolve them the same way.'
       )
     )
   const down = brokers.filter(({ fenced }) => fenced).map(({ id }) => String(id))
-  const nextStep = 'Before you start them, give them the same client file and access to the source.'
+  const nextStep =
+    'Before you start these brokers, give them the same client file as the other brokers, and make sure that they can reach the source.'
   const warnings = problemOf(down, 'broker-not-checked', 'these brokers are down, and were not checked', nextStep)
   return { sourceClusterId: clusterIds[0]!, warnings }
 }

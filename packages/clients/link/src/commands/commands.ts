@@ -17,8 +17,8 @@ import type { CommandKind, LinkCommand, LinkResult } from './types.ts'
 const RECOVERY_INTERVAL_MS = 1000
 
 /**
- * Runs commands on the broker that manages links. It also completes what an interrupted command has left behind: a
- * promotion is rolled back and its fence is removed, and a failover is finished.
+ * Runs commands on the broker that manages links. It also recovers from interrupted commands: a promotion is rolled
+ * back and its fence is removed, and a failover is finished.
  */
 export class Commands implements LinkPart {
   readonly #context: CommandContext
@@ -30,7 +30,7 @@ export class Commands implements LinkPart {
   readonly #unfencing = new Set<string>()
 
   constructor(context: Omit<CommandContext, 'stopping'>) {
-    // A broker that has lost the role must not interfere with its successor.
+    // A broker that no longer manages links must not interfere with the broker that now does.
     const change: CommandContext['change'] = async (request) => {
       this.#requireManager()
       await context.change(request)
@@ -39,7 +39,7 @@ export class Commands implements LinkPart {
     void this.#recoverRegularly()
   }
 
-  /** A new manager recovers at once, because forwarded writes may be waiting. */
+  /** A broker that starts to manage links runs recovery immediately, because forwarded writes may be waiting. */
   apply({ brokers }: Parameters<LinkPart['apply']>[0]): void {
     if (brokers.length > 0) this.#recoverAll()
   }
@@ -128,7 +128,7 @@ export class Commands implements LinkPart {
     return link.fencedTopics === undefined ? [] : fencedInVain(link, namedMirrors(this.#context, link.name))
   }
 
-  /** Connects before it blocks commands, so that a source that is gone does not delay a failover. */
+  /** Connects to the source before locking the link, so that an unreachable source does not delay a failover. */
   async #unfence(link: Link): Promise<void> {
     const { name } = link
     const context = this.#context
@@ -151,7 +151,7 @@ export class Commands implements LinkPart {
 
   #log(link: string, error: unknown): void {
     const level = error instanceof KafkaError || error instanceof RefusedError ? 'debug' : 'error'
-    this.#context.logger[level]({ link, err: error }, 'Could not complete an interrupted command of a link')
+    this.#context.logger[level]({ link, err: error }, 'Could not complete an interrupted link command')
   }
 }
 

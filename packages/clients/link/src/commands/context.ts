@@ -41,7 +41,7 @@ export function some(names: readonly string[]): string {
   return `${names.slice(0, NAMES_MAX).join(', ')}${more > 0 ? ` and ${more} more` : ''}`
 }
 
-/** Returns one problem that lists the names after its message, or no problem if there are no names. */
+/** Returns a single problem whose message ends with the names, or an empty list if there are no names. */
 export const problemOf = (names: readonly string[], code: string, message: string, nextStep: string): LinkProblem[] =>
   names.length === 0 ? [] : [problem(code, `${message}: ${some(names)}`, nextStep)]
 

@@ -34,7 +34,7 @@ import { namesOf, POLL_MS } from './mirrors.ts'
 import { listSourceTopics, missingPermissions, readJsonConfig, type SourceTopic } from './source-topics.ts'
 import type { LinkCommand, LinkResults, LinkSettings } from './types.ts'
 
-/** How long the command waits for the mirrors, so that the next command of a script finds them. */
+/** How long the command waits for the mirrors to be created, so that the next command in a script can use them. */
 const MIRRORS_TIMEOUT_MS = 10_000
 
 export async function create(context: CommandContext, command: LinkCommand<'create'>): Promise<LinkResults['create']> {
@@ -134,7 +134,7 @@ async function checkTopics(context: CommandContext, source: Source, link: Link) 
       cycles,
       'cycle',
       "at the source, these topics are mirrors of this cluster's topics",
-      'Leave them out with --exclude. To change direction, promote them there, and run `gregor link reverse` here.'
+      'Leave them out with --exclude. To change direction, promote them at the source, and run `gregor link reverse` against this cluster.'
     ),
     ...clashProblems(
       context,
@@ -142,7 +142,7 @@ async function checkTopics(context: CommandContext, source: Source, link: Link) 
     )
   ])
   const nextStep = "Check the pattern, and that the link's user may describe the topics. New topics are copied."
-  const warnings = problemOf(unmatched, 'no-matching-topic', 'no topic at the source matches', nextStep)
+  const warnings = problemOf(unmatched, 'no-matching-topic', 'no topic at the source matches these patterns', nextStep)
   return { topics: names, warnings, hasSchemas: all.some(({ topic }) => topic === schemasTopic) }
 }
 
@@ -193,7 +193,10 @@ async function registryProblems({ registries }: CommandContext, link: Link): Pro
   }
 }
 
-/** A name without `*` must exist. The list of all topics omits those that the user may not describe, so ask by name. */
+/**
+ * A topic name without `*` must exist at the source. Metadata is requested by name, because the list of all topics
+ * omits those that the user may not describe.
+ */
 async function unknownNames({ cluster }: Source, unmatched: readonly string[]): Promise<LinkProblem[]> {
   const names = unmatched.filter((pattern) => !pattern.includes('*'))
   const { topics } = await cluster.metadata(names)

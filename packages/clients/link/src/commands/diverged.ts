@@ -42,7 +42,7 @@ export async function divergenceOf(local: ClientContext, points: readonly Partit
   return diverged
 }
 
-/** An epoch ends before the stored point if this cluster has lost records in an unclean election since. */
+/** An epoch can end before the stored promotion point if this cluster later lost records in an unclean election. */
 async function endsOfEpochs({ cluster }: ClientContext, points: readonly PartitionEnd[]): Promise<Map<string, number>> {
   const ends = new Map<string, number>()
   await atLeaders(cluster, points, async (leader, led) => {

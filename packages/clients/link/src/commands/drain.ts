@@ -26,7 +26,10 @@ export interface Promotion {
 /** Keyed by `partitionText`. */
 export type Ends = ReadonlyMap<string, FetchPosition>
 
-/** Producers are active in these partitions. They are named later, so that held writes do not wait for that. */
+/**
+ * Producers are active in these partitions. The producers are identified later, so that the lookup does not delay the
+ * held writes.
+ */
 export class WritersError extends Error {
   readonly code: 'source-still-written' | 'open-transaction'
   readonly partitions: readonly TopicPartition[]
@@ -51,7 +54,7 @@ export async function readEnds({ context, source, link, mirrors }: Promotion): P
       const found = byName.get(topic)
       return hasSourceId && found?.errorCode === 0 && found.topicId !== topicId
     })
-    const nextStep = `Make them writable as they are, with \`gregor link failover ${link.name} TOPIC\`.`
+    const nextStep = `To make the mirrors writable with the records that they already have, run \`gregor link failover ${link.name} TOPIC\`.`
     refuseIfAny(problemOf(namesOf(gone), 'source-topic-recreated', 'the source has re-created these topics', nextStep))
     const all = topics.flatMap(({ name, partitions }) =>
       partitions.map((_, partition) => ({ topic: name!, partition }))
@@ -89,7 +92,7 @@ export function lagProblems({ link }: Promotion, behind: readonly string[], repo
   ]
 }
 
-/** Waits until the records that the source has now are committed here. Producers may go on writing meanwhile. */
+/** Waits until all of the source's current records are committed here. Producers may keep writing in the meantime. */
 export async function catchUp(promotion: Promotion, deadlineMs: number): Promise<void> {
   const { context, link } = promotion
   const ends = await readEnds(promotion)
@@ -102,7 +105,7 @@ export async function catchUp(promotion: Promotion, deadlineMs: number): Promise
   }
 }
 
-/** Waits for a moment at which forwarded writes need to be held only briefly. */
+/** Waits until the mirrors are nearly caught up, so that forwarded writes will be held only briefly. */
 export async function prepareHold(promotion: Promotion, deadlineMs: number, isFenced: boolean): Promise<void> {
   const { context, link } = promotion
   for (; ; await wait(context, SAMPLE_MS)) {
@@ -117,14 +120,17 @@ export async function prepareHold(promotion: Promotion, deadlineMs: number, isFe
 }
 
 export interface DrainLimits {
-  /** How long the ends must not move. */
+  /** How long the source's end offsets must stay unchanged. */
   readonly quietMs: number
   /** Writes that were in flight may arrive for this long. A later write means that a producer is still running. */
   readonly graceMs: number
   readonly deadlineMs: number
 }
 
-/** Waits until the source's ends stand still, are committed here and have no open transaction. Returns the ends. */
+/**
+ * Waits until the source's end offsets stop changing, all records up to them are committed here, and no transaction is
+ * open. Returns the end offsets.
+ */
 export async function drain(promotion: Promotion, limits: DrainLimits): Promise<Ends> {
   const { context, link } = promotion
   const now = (): number => context.clock.monotonicMs()
@@ -144,7 +150,7 @@ export async function drain(promotion: Promotion, limits: DrainLimits): Promise<
       markersDue.set(name, Math.max(left, 0))
       return left < 0
     })
-    // A move happened at some time after the previous sample was requested.
+    // The write may have happened at any time since the previous sample was requested.
     if (written.length > 0 && previousMs >= graceEndMs) throw new WritersError('source-still-written', written)
     for (const name of open.map(partitionText))
       markersDue.set(name, Math.max(markersDue.get(name) ?? 0, reports.get(name)!.openTransactions.length))

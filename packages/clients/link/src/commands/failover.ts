@@ -45,7 +45,7 @@ export async function failover(
     'any number of records may be missing from these topics, because the link has no recovery point for them yet',
     'If the source comes back, `gregor link reverse` saves the missing records.'
   )
-  // A topic that becomes writable forgets some of its producers, so they are listed now.
+  // List the producers now, because some producer state is dropped when a topic becomes writable.
   const producers = await transactionalProducers(context, name, reports)
   warnings.push(...offsetsAhead(context, link, mirrors))
   if (command.dryRun !== true) {
@@ -75,14 +75,17 @@ export async function failover(
 const recoveryPointOf = (context: CommandContext, mirror: NamedMirror, reports: Reports): number | undefined =>
   worst(partitionsOf(context, [mirror]).map((place) => reports.get(partitionText(place))?.recoveryPointMs))
 
-/** Group offsets wait only for running mirrors, so they may count work as done whose output is missing here. */
+/**
+ * The copying of group offsets waits only for running mirrors. The offsets may therefore mark input as processed
+ * although its output is missing here.
+ */
 function offsetsAhead(context: CommandContext, { name, groups }: Link, mirrors: readonly NamedMirror[]): LinkProblem[] {
   const hasOtherTopics = namedMirrors(context, name).length > 1
   return problemOf(
     groups.length > 0 && hasOtherTopics ? namesOf(inState(mirrors, 'paused', 'stopped')) : [],
     'offsets-ahead',
-    'group offsets did not wait for these paused or stopped topics, so a job that writes to them may skip input',
-    'Before you start such a job here, reset its group to the time at which copying ended, with `gregor groups reset-offsets`.'
+    'group offsets were still being copied while these topics were paused or stopped, so a job that writes to these topics may skip input',
+    'Before you start such a job in this cluster, reset the offsets of its group to the time at which copying ended, using `gregor groups reset-offsets`.'
   )
 }
 
@@ -103,8 +106,9 @@ const isClosed = ({ state }: PartitionReport): boolean => state === 'closing'
 const isCommitted = ({ committedOffset, endOffset }: PartitionReport): boolean => committedOffset >= endOffset
 
 /**
- * Makes closing mirrors writable, or restores their earlier states if a partition has no leader. The stored ends should
- * be committed first: if the leader then died, a reverse would not save the records that only that leader had.
+ * Makes closing mirrors writable, or restores their earlier states if a partition has no leader. It first waits for the
+ * end offsets to be committed. Otherwise, if the leader died, a reverse would not save the records that only that
+ * leader had.
  */
 export async function finish(
   context: CommandContext,

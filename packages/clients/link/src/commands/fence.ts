@@ -42,7 +42,7 @@ export const describeTopicAcls = ({ cluster }: ClientContext) =>
     permissionType: AclPermission.any
   })
 
-/** Refuses a fence that cannot work. Returns the topics on which the source does not deny Write yet. */
+/** Refuses the command if a fence cannot work. Returns the topics on which the source does not deny Write yet. */
 export async function checkFence(source: Source, topics: readonly string[]): Promise<string[]> {
   const { errorCode, errorMessage, resources } = await describeTopicAcls(source)
   const instead = 'stop the producers and promote without --fence.'
@@ -58,7 +58,8 @@ export async function checkFence(source: Source, topics: readonly string[]): Pro
     refuseIfAny([problem('source-permission-missing', "the link's user may not add ACLs at the source", nextStep)])
   }
   checked(errorCode, "the source's ACLs", errorMessage)
-  // With allow.everyone.if.no.acl.found, a topic's first ACL ends everyone's access, including the link's own.
+  // With allow.everyone.if.no.acl.found, adding the first ACL to a topic locks out all users, including the link's
+  // user.
   const hasAcls = nameMatcher(
     resources.map(
       ({ resourceName, patternType }) => resourceName + (patternType === AclPatternType.prefixed ? '*' : '')
@@ -68,7 +69,7 @@ export async function checkFence(source: Source, topics: readonly string[]): Pro
     problemOf(
       topics.filter((topic) => !hasAcls(topic)),
       'fence-impossible',
-      'a fence would lock out the consumers too, or have no effect, because the source has no ACLs for these topics',
+      'the source has no ACLs for these topics, so a fence would either lock out the consumers too or have no effect',
       `If the source has allow.everyone.if.no.acl.found=true, first allow User:* all operations on these topics there. Otherwise, ${instead}`
     )
   )
@@ -89,7 +90,9 @@ async function clusterOperations({ cluster }: Source): Promise<number> {
   return response.clusterAuthorizedOperations
 }
 
-/** Stores the topics before it adds the ACLs, so that the link never copies a fence, and never forgets one. */
+/**
+ * Records the topics as fenced before adding the ACLs, so that the link never copies a fence ACL or loses track of one.
+ */
 export async function addFence(context: CommandContext, source: Source, link: Link, topics: readonly string[]) {
   if (topics.length === 0) return
   await storeFenced(context, link.name, (before) => [...new Set([...before, ...topics])])
@@ -125,6 +128,6 @@ export const fenceRemains = (topics: readonly string[]): LinkProblem[] =>
   problemOf(
     topics,
     'fence-remains',
-    'a promotion that has not finished denies Write on these topics at the source',
+    'an unfinished promotion has added ACLs that deny Write on these topics at the source',
     'The link removes these ACLs when the promotion has failed and the source responds.'
   )

@@ -30,7 +30,7 @@ export async function pauseLink(context: CommandContext, command: LinkCommand<'p
   const warnings = problemOf(
     isWholeLink(command) || groups.length === 0 ? [] : namesOf(mirrors),
     'offsets-ahead',
-    'group offsets do not wait for paused topics, so after a failover a job may skip input whose output went to these topics',
+    'group offsets are still copied while these topics are paused, so after a failover a job that writes to these topics may skip input',
     `If a job writes to them, pause the whole link instead, with \`gregor link pause ${name}\`.`
   )
   if (command.dryRun !== true) {
@@ -53,7 +53,7 @@ export async function resumeLink(context: CommandContext, command: LinkCommand<'
   const warnings = problemOf(
     namesOf(inState(mirrors, 'stopped')),
     'stopped',
-    'these topics had stopped, and stop again if the cause is still there',
+    'copying had stopped for these topics, and will stop again if the cause has not been fixed',
     `Check \`gregor link status ${name}\` in a few seconds.`
   )
   return changeResult(command, namesOf(state === 'paused' ? selected : mirrors), warnings)
@@ -77,7 +77,7 @@ export async function deleteLink(context: CommandContext, command: LinkCommand<'
       namesOf(selectReadOnly(context, name, {})),
       'has-mirrors',
       `link ${name} still has read-only mirrors`,
-      `Make them writable with \`gregor link promote ${name}\`, or without the source with \`gregor link failover ${name}\`.`
+      `Make them writable with \`gregor link promote ${name}\`, or, if the source is unavailable, with \`gregor link failover ${name}\`.`
     )
   )
   const topics = namesOf(namedMirrors(context, name))

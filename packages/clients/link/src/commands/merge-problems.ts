@@ -8,7 +8,10 @@ type Reported = SyncReport['problems'][number]
 /** Up to this many problems that differ only in their topic or partition are listed one by one. */
 const SIMILAR_MAX = 3
 
-/** Many partitions usually report the same problem. It is listed once, with their topics, so that it hides no other. */
+/**
+ * Many partitions usually report the same problem. Such a problem is listed once with the affected topics, so that it
+ * does not crowd out other problems.
+ */
 export function mergeProblems(problems: readonly Reported[]): StatusProblem[] {
   return [...groupBy(problems, patternOf).values()].flatMap((similar) => {
     const byMessage = [...groupBy(similar, ({ message }) => message).values()]

@@ -45,7 +45,7 @@ export function select<Item extends { readonly topic: string }>(
 ): Item[] {
   const names = namesOf(items)
   const unmatched = [...topics, ...excludedTopics].filter((pattern) => !names.some(nameMatcher([pattern])))
-  const nextStep = `\`gregor link status ${link}\` lists the topics, in the cluster that has the link.`
+  const nextStep = `\`gregor link status ${link}\` lists the topics. Run it against the cluster that has the link.`
   const [unknown] = problemOf(unmatched, 'no-such-mirror', `link ${link} has no topic that matches`, nextStep)
   if (unknown !== undefined) throw new RefusedError('not-found', unknown)
   const [isIncluded, isExcluded] = [nameMatcher(topics.length > 0 ? topics : ['*']), nameMatcher(excludedTopics)]

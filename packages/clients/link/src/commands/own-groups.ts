@@ -6,11 +6,12 @@ import { nameMatcher } from '../state/select-topics.ts'
 import { type CommandContext, problemOf } from './context.ts'
 
 /**
- * Prepares the old source's own groups for a reverse that cuts the logs at `cuts`.
+ * Prepares the old source's own groups for a reverse that truncates the logs at `cuts`.
  *
- * A group that the link copies is moved to the log start, and the link later replaces those offsets. Neither the cut nor
- * the other cluster's current offsets would be safe until then. Both can mark input as done whose output is not here, so
- * an early failover would skip that work. Nothing replaces the offsets of the other groups, so those move only to the cut.
+ * A group that the link copies is moved to the log start, and the link later replaces those offsets. Until then,
+ * neither the truncation point nor the other cluster's current offsets would be safe. Both can mark input as processed
+ * although its output is not here, so an early failover would skip that work. Nothing replaces the offsets of the other
+ * groups, so those move back only to the truncation point.
  */
 export async function prepareOwnGroups(
   context: CommandContext,
@@ -41,26 +42,26 @@ export async function prepareOwnGroups(
     )
     if (!dryRun)
       await atCoordinators(context, [...toStart, ...toCut], async (coordinator, group) => {
-        // Every commit so far is from before the reverse, whatever the clocks say.
+        // All existing commits predate the reverse, regardless of their timestamps.
         await commitAsLink(coordinator, group, Number.MAX_SAFE_INTEGER)
       })
     return [
       ...problemOf(
         idsOf(all.filter((group) => hasMembers(group) && isCopied(group.group))),
         'groups-have-members',
-        'these groups still have members in this cluster, so their offsets may not follow the other cluster',
+        'these groups still have members in this cluster, so their offsets may not be kept in sync with the other cluster',
         'Stop their consumers, and wait until their sessions have expired.'
       ),
       ...problemOf(
         idsOf(toStart),
         'groups-rewound',
         "because records are cut, these groups go back to the start of the topics until the other cluster's offsets arrive",
-        `Do not start their consumers here before \`gregor link status ${link.name}\` shows the age of the group offsets.`
+        `Do not start their consumers in this cluster until \`gregor link status ${link.name}\` shows the age of the group offsets.`
       ),
       ...problemOf(
         idsOf(toCut),
         'groups-rewound',
-        'the link does not copy these groups, so their offsets go back to the cut',
+        'the link does not copy these groups, so their offsets are reset to the truncation point',
         'Their consumers continue with the first record that the other cluster accepted.'
       )
     ]

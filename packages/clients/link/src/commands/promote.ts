@@ -122,12 +122,12 @@ function refuseIdle({ name, state }: Link, mirrors: Promotion['mirrors']): void 
       namesOf(inState(mirrors, 'stopped')),
       'stopped',
       'copying has stopped for these topics',
-      `\`gregor link status ${name}\` shows why. To make them writable as they are, run \`gregor link failover ${name} TOPIC\`.`
+      `\`gregor link status ${name}\` shows why. To make these topics writable with the records that they already have, run \`gregor link failover ${name} TOPIC\`.`
     )
   ])
 }
 
-/** Waits for the mirrors of topics that are new at the source, because a link that has ended adds no mirrors. */
+/** Waits until the source's new topics have mirrors, because a link creates no more mirrors once it has ended. */
 async function awaitNewTopics(context: CommandContext, source: Source, link: Link, deadlineMs: number) {
   const { image, clock } = context
   const isCopied = topicMatcher(link)
@@ -189,7 +189,7 @@ async function rehearse(promotion: Promotion, command: Command, deadlineMs: numb
     const nextStep =
       command.fence === true
         ? 'The fence will reject their writes, unless they are super users.'
-        : 'The promotion succeeds only if all of them write through this cluster.'
+        : 'The promotion succeeds only if all of these producers write through this cluster.'
     const { problems } = await explain(promotion, { ...command, fence: false }, error, startedMs)
     warnings.push(...problems.map((found) => ({ ...found, nextStep })))
   }
@@ -205,7 +205,7 @@ async function cutOver(promotion: Promotion, command: Command, deadlineMs: numbe
   try {
     reports = await close(promotion, command, deadlineMs, toFence)
   } catch (error) {
-    // The fence goes first, because it would reject the forwarded writes that the rollback releases.
+    // Remove the fence first, because it would reject the forwarded writes that the rollback releases.
     await unfence()
     await unlessFailed(rollBack(context, link.name))
     throw error
@@ -279,7 +279,10 @@ async function explain({ source }: Promotion, { fence }: Command, { code, partit
     writers.length > 0 ? some(writers) : 'producers that are not idempotent, or that the source does not describe'
   if (code === 'open-transaction') {
     const nextStep = 'Let the producers commit or abort, or wait until their transactions time out.'
-    return new RefusedError('conflict', problem(code, `transactions are open in ${places}, by ${who}`, nextStep))
+    return new RefusedError(
+      'conflict',
+      problem(code, `there are open transactions in ${places}, started by ${who}`, nextStep)
+    )
   }
   const nextStep =
     fence === true

@@ -41,7 +41,10 @@ interface Pair extends SourceTopic {
   readonly there: MirrorDescription
 }
 
-/** Makes this cluster's topics mirrors of the cluster that took them over. Their leaders then save and cut the logs. */
+/**
+ * Turns this cluster's topics into mirrors of the cluster that took them over. The partition leaders then save the
+ * diverged records and truncate the logs.
+ */
 export async function reverse(context: CommandContext, command: Command): Promise<LinkResults['reverse']> {
   const { name } = command
   validate(name, command)
@@ -72,7 +75,7 @@ export async function reverse(context: CommandContext, command: Command): Promis
   )
   const diverged = await divergenceOf(context.local, points)
   if (pairs.length > 0) {
-    // A cut may also remove only transaction markers, which `diverged` does not list.
+    // A truncation may remove nothing but transaction markers, which `diverged` does not list.
     const ends = await retry(context.local, () => endOffsets(context.local.cluster, points))
     const losesRecords = diverged.length > 0 || points.some(({ offset }, index) => ends[index]!.offset > offset)
     const divergedAt = new Map(diverged.map((found) => [partitionText(found), found]))
@@ -134,14 +137,14 @@ async function plan(context: CommandContext, source: Source, command: Command, c
     ...problemOf(
       clashes,
       'topic-exists',
-      'these topics are left out, because each cluster has its own',
+      'these topics are skipped, because each cluster has its own topic with that name',
       'Both keep their records.'
     ),
     ...problemOf(
       added,
       'topics-added',
       'the link also copies these topics, which this cluster lacks',
-      'To leave them out, name the topics to reverse.'
+      'To exclude them, list the topics to reverse explicitly.'
     ),
     ...problemOf(
       namesOf(foreignFences),
@@ -171,7 +174,7 @@ function pairsOf(
     const links = [...new Set(copied.map(({ there }) => there.link))]
     const nextStep =
       links.length > 0
-        ? `Use the name that the link has there: ${links.join(', ')}.`
+        ? `Use the name that the link has in the other cluster: ${links.join(', ')}.`
         : "Run the command against the old source. Name the Gregor cluster that took over with --source, and check that the link's user may describe the topics."
     const message = `the other cluster has no topics that link ${name} copied from this cluster`
     throw new RefusedError('not-found', problem('nothing-to-reverse', message, nextStep))
@@ -191,7 +194,7 @@ function pairsOf(
       namesWhere(({ here, there }) => (mirrorOf(image, here.id)?.reversals ?? 0) > (there.reversals ?? 0)),
       'took-over-last',
       'this cluster took these topics over last, so it has the newer records',
-      `Run \`gregor link reverse ${name}\` against the other cluster, and name this one with --source.`
+      `Run \`gregor link reverse ${name}\` against the other cluster, and specify this cluster with --source.`
     ),
     ...problemOf(
       namesWhere(({ here }) => isReadOnly(mirrorOf(image, here.id))),
@@ -203,13 +206,16 @@ function pairsOf(
       namesWhere(({ here, partitions }) => here.partitions.length > partitions.length),
       'more-partitions',
       'these topics have more partitions here than in the other cluster',
-      'Add the partitions there with `gregor topics alter TOPIC --partitions COUNT`.'
+      'Add the partitions in the other cluster with `gregor topics alter TOPIC --partitions COUNT`.'
     )
   ])
   return pairs
 }
 
-/** The reversed link copies what the original link copied. If only some topics are reversed, it names them. */
+/**
+ * The reversed link copies what the original link copied. If only some topics are reversed, the link lists those topics
+ * by name.
+ */
 function linkFor(
   { image }: CommandContext,
   connection: Connection,

@@ -67,7 +67,7 @@ async function statusOf(context: CommandContext, link: Link): Promise<LinkStatus
   }
 }
 
-/** A partition learns the source's end only from its fetches. */
+/** A partition learns the source's end offset only by fetching. */
 const isFetching = ({ problem: found }: PartitionReport): boolean => found === undefined || isBottleneck(found)
 
 function progressOf(context: CommandContext, link: Link, mirrors: readonly NamedMirror[], reports: Reports) {
@@ -109,7 +109,7 @@ function problemsOf(context: CommandContext, link: Link, { mirrors, reports, syn
       : about(paused, problemOf(paused, 'paused', 'these topics are paused', resume))),
     ...about([], fenceRemains(fencedInVain(link, mirrors)))
   ]
-  // A slow or unknown recovery point is reported only if no other problem explains it.
+  // An old or unknown recovery point is reported only if no other problem explains it.
   if (state === 'paused' || reported.some(({ topics }) => topics.length === 0)) return problems
   const explained = new Set(problems.flatMap(({ topics }) => topics))
   const others = mirrors.filter(({ topic }) => !explained.has(topic))
@@ -137,7 +137,7 @@ function delays(context: CommandContext, { name, state }: Link, { mirrors, repor
       problemOf(
         behind,
         'behind',
-        `a failover would lose more than ${duration(BEHIND_MS)} of these topics`,
+        `a failover would lose more than ${duration(BEHIND_MS)} of writes to these topics`,
         `${watch} If it does not, check the link's rate limit and the network between the clusters.`
       )
     ),

@@ -34,7 +34,8 @@ export interface TransactionPart {
 
 /**
  * Returns the partitions in which the transaction of `open` was committed. Since KIP-890, each transaction has its own
- * epoch, and its markers have the next one. Older producers keep their epoch, so timestamps must decide.
+ * epoch, and its markers have the next epoch. Older producers keep the same epoch, so their transactions are matched by
+ * timestamp.
  */
 export function committedIn(open: TransactionPart, parts: readonly TransactionPart[]): string[] {
   const isSame = ({ producerId, producerEpoch, lastMs, marker }: TransactionPart): boolean =>
@@ -96,7 +97,7 @@ export async function openTransactions(
 const searchIncomplete = problem(
   'transactions-not-searched',
   'not all partitions could be searched for the commit markers of the open transactions',
-  'Assume that each of these transactions may be committed in another partition.'
+  'Assume that each of these transactions may have been committed in another partition.'
 )
 
 async function readParts(

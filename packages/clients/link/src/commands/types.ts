@@ -77,10 +77,10 @@ export interface AbortedTransaction {
 export interface Divergence {
   readonly topic: string
   readonly partition: number
-  /** The offset at which the log is cut. */
+  /** The offset at which the log is truncated. */
   readonly offset: number
   readonly records: number
-  /** If false, `records` is an upper bound, because there was too much to count. */
+  /** If false, `records` is an upper bound, because there were too many records to count. */
   readonly isExact: boolean
 }
 
@@ -89,9 +89,14 @@ export interface MirrorStatus {
   readonly state: MirrorState
   readonly sinceMs: number
   readonly partitions: number
-  /** Of the worst partition. Null if it is unknown for any partition, or if the topic is writable. */
+  /**
+   * The worst recovery point of any partition. Null if it is unknown for any partition, or if the topic is writable.
+   */
   readonly recoveryPointSeconds: number | null
-  /** The source's offsets that are not committed here. Null as above, and while nothing is being copied. */
+  /**
+   * The number of source offsets that are not committed here. Null if it is unknown for any partition, if the topic is
+   * writable, or while nothing is being copied.
+   */
   readonly lag: number | null
   /** The recovery point at the time of a failover, if it was known. */
   readonly lostSeconds: number | null
@@ -111,7 +116,9 @@ export interface LinkStatus {
   readonly copiesGroups: boolean
   /** False if there are problems or incidents. An unknown recovery point of a running mirror is a problem. */
   readonly healthy: boolean
-  /** Of the worst read-only partition. Null if it is unknown for any of them, or if there is none. */
+  /**
+   * The worst recovery point of any read-only partition. Null if one is unknown, or if there are no such partitions.
+   */
   readonly recoveryPointSeconds: number | null
   readonly lag: number | null
   /** The age of the group offsets that were last applied. */

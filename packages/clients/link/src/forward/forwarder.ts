@@ -62,7 +62,10 @@ export class Forwarder implements LinkPart {
     return outcomes
   }
 
-  /** Adds the number of batches that may still be appended at the source and then be acknowledged. */
+  /**
+   * Adds to each report the number of forwarded batches that may still be appended at the source and then be
+   * acknowledged.
+   */
   withWritesInFlight(reports: readonly PartitionReport[]): readonly PartitionReport[] {
     const writes = groupBy([...this.#inFlight], partitionText)
     return reports.map((report) => ({ ...report, forwardsInFlight: writes.get(partitionText(report))?.length ?? 0 }))
@@ -149,7 +152,9 @@ export class Forwarder implements LinkPart {
     return write
   }
 
-  /** The retry of a failed batch may be appended here, after a promotion. No later batch may overtake it then. */
+  /**
+   * After a promotion, the retry of a failed batch may be appended locally. Later batches must not overtake that retry.
+   */
   #reported(entry: AppendEntry, outcome: AppendOutcome): AppendOutcome {
     const { errorCode } = outcome
     if (errorCode !== ErrorCode.NONE && errorInfo(errorCode).retriable) this.#ports.replicas.postpone(entry)

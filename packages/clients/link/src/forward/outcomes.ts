@@ -13,7 +13,7 @@ export const failure = (errorCode: number, errorMessage = errorInfo(errorCode).m
   leaderHint: undefined
 })
 
-/** Leaves out the source's leader hint, because the producer would take it for a broker of this cluster. */
+/** Omits the source's leader hint, because the producer would assume that it refers to a broker in this cluster. */
 export function sourceOutcome(response: PartitionProduceResponse, lastOffsetDelta: number): AppendOutcome {
   const { errorCode, errorMessage, baseOffset, logAppendTimeMs, logStartOffset, recordErrors } = response
   return {

@@ -9,7 +9,7 @@ type Ports = Pick<LinkPorts, 'image' | 'replicas' | 'clock'>
 
 /** What this broker knows about one idempotent producer in one partition. */
 interface Producer {
-  /** Whether the source may know another producer by the same id. */
+  /** Whether a different producer may have the same id at the source. */
   readonly sharesId: boolean
   /** True once the source has accepted a batch. From then on, the source checks the sequence numbers. */
   isKnownAtSource: boolean
@@ -74,8 +74,8 @@ export class ProducerGate {
   }
 
   /**
-   * Both clusters gave out the same ids before the first link was created. A producer that has moved here from the
-   * source continues its sequence or its epochs. One that starts again from 0 is a different producer.
+   * Both clusters allocated the same producer ids before the first link was created. A producer that has moved here
+   * from the source continues its sequence or its epochs. One that starts again from 0 is a different producer.
    */
   #sharesId({ topicId, partition, records }: AppendEntry): boolean {
     const { image, replicas } = this.#ports

@@ -18,7 +18,7 @@ export function failWithCode({ link }: CopyContext, partition: MirrorPartition, 
   partition.fail(sourceProblem(error, link), { isTransient: code !== ErrorCode.TOPIC_AUTHORIZATION_FAILED })
 }
 
-/** Handles one partition of a fetch response. If the partition cannot continue, it leaves its fetcher. */
+/** Handles one partition of a fetch response. If the partition cannot continue, it is removed from its fetcher. */
 export function applyFetched(
   context: CopyContext,
   partition: MirrorPartition,
@@ -33,7 +33,8 @@ export function applyFetched(
   partition.catchUpWithFetcher()
   const records = data.records ?? noRecords
   const scanned = scanBatches(records, copy.nextOffset, route.epoch < 0 ? log.leaderEpoch - 1 : route.epoch)
-  // The high watermark of such a response may belong to another leader's log, so the whole response is dropped.
+  // If a batch has a newer epoch, the high watermark may belong to another leader's log, so the whole response is
+  // dropped.
   if (scanned.newerEpoch !== undefined) {
     partition.sourceEpochMax = Math.max(partition.sourceEpochMax, scanned.newerEpoch)
     return failWithCode(context, partition, ErrorCode.FENCED_LEADER_EPOCH)

@@ -11,7 +11,7 @@ export interface CopyContext {
   /** The link's current settings. */
   link: Link
   readonly memory: FetchMemory
-  /** Limits the partitions that write to `.diverged` topics, because thousands can diverge at once. */
+  /** Limits how many partitions write to `.diverged` topics concurrently, because thousands can diverge at once. */
   readonly saves: Semaphore
   readonly rate: ByteRate
   readonly meters: LinkMeters

@@ -76,7 +76,10 @@ export async function saveDiverged(
 const recordsIn = ({ position }: BatchHeader, bytes: Buffer) =>
   recordsOf(bytes, { at: position, decompressedBytesMax: DECOMPRESSED_BYTES_MAX })
 
-/** Returns their base offsets. The log's index of aborted transactions cannot be read beyond an open transaction. */
+/**
+ * Returns the base offsets of the aborted batches. The log's index of aborted transactions cannot be read beyond an
+ * open transaction.
+ */
 async function findAbortedBatches(batches: AsyncIterable<[BatchHeader, Buffer]>): Promise<Set<number>> {
   const open = new Map<number, number[]>()
   const aborted = new Set<number>()
@@ -104,7 +107,7 @@ async function* ownBatches(
 ): AsyncGenerator<[BatchHeader, Buffer]> {
   for (let offset = from; offset < to;) {
     const read = await readOwnLog(context, mirror, offset, READ_BYTES)
-    if (!isCurrent()) throw new KafkaError('the partition has changed its state')
+    if (!isCurrent()) throw new KafkaError('the state of the partition has changed')
     if (!read.ok) throw new KafkaError(read.error.message)
     if (read.value.length === 0) throw new KafkaError(`offset ${offset} is not committed`)
     for (const batch of batchesOf(read.value)) {
@@ -115,7 +118,10 @@ async function* ownBatches(
   }
 }
 
-/** The topic will have the only copy of its records, so it gets the mirror's replication factor. The default is 1. */
+/**
+ * The topic will have the only copy of its records, so it gets the mirror's replication factor instead of the default
+ * of 1.
+ */
 function createTopic({ ports: { local, image } }: CopyContext, mirror: MirrorPartition, name: string): Promise<void> {
   const { partitions } = image.topics.get(mirror.topicId)!
   const replicationFactor = partitions.reduce((least, { replicas }) => Math.min(least, replicas.length), Infinity)

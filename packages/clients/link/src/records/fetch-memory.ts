@@ -25,7 +25,10 @@ export class FetchMemory {
     return this.#halfBytes / 2
   }
 
-  /** The last quarter is reserved for partitions that are up to date. If this is false, `wake` is called later. */
+  /**
+   * The last quarter of the memory for uncommitted records is reserved for partitions that are up to date. If this
+   * method returns false, `wake` is called later.
+   */
   allowsFetch(isCatchUp: boolean, wake: () => void): boolean {
     if (this.#heldBytes < this.#halfBytes * (isCatchUp ? 0.75 : 1)) return true
     this.#waiting.add(wake)

@@ -23,11 +23,14 @@ const MAX_WAIT_MS = 250
 /** After a small response, the next fetch waits until this time has passed, so that it gets several batches at once. */
 const INTERVAL_MS_MIN = 20
 const SMALL_RESPONSE_BYTES = 256 << 10
-/** Partitions that are up to date may overdraw the link's rate by this time. The others then wait for longer. */
+/**
+ * Partitions that are up to date may run this far ahead of the link's rate limit. The other partitions then wait
+ * longer.
+ */
 const OVERDRAFT_MS = 500
 /** A connection that had no partitions for this long is closed. */
 const IDLE_MS = 30_000
-/** After a longer pause, a fetch by name could continue in a topic that was deleted and created again meanwhile. */
+/** After a longer gap between fetches, a fetch by topic name could miss that the topic was deleted and re-created. */
 const UNWATCHED_MS_MAX = 500
 const THROTTLE_REPORTED_MS = 10_000
 
@@ -37,7 +40,10 @@ const sessionErrors: ReadonlySet<number> = new Set([
   ErrorCode.FETCH_SESSION_TOPIC_ID_ERROR
 ])
 
-/** A partition's first request asks for little more than the high watermark, which decides on its connection. */
+/**
+ * A partition's first request asks for little more than the high watermark, which determines the connection that the
+ * partition will use.
+ */
 const positionOf = ({ copy, route }: MirrorPartition): FetchPosition => ({
   offset: copy.nextOffset,
   epoch: route!.epoch,
@@ -47,7 +53,7 @@ const positionOf = ({ copy, route }: MirrorPartition): FetchPosition => ({
 /** One connection to a source broker, with one fetch session and one fetch at a time. */
 export class Fetcher {
   readonly isCatchUp: boolean
-  /** When the last fetch was sent whose response shows that the omitted partitions have not changed. */
+  /** The send time of the last fetch whose response confirmed that the omitted partitions have not changed. */
   confirmedMs = -Infinity
   readonly #context: CopyContext
   readonly #broker: FetchedBroker
@@ -77,7 +83,8 @@ export class Fetcher {
   add(partition: MirrorPartition): void {
     const { topicId } = partition.route!
     const partitions = this.#topics.get(partition.topic) ?? new Map<number, MirrorPartition>()
-    // The broker's session may still have the partition under another object, or an earlier topic of the same name.
+    // The broker's session may still contain this partition from an earlier `MirrorPartition` or an earlier topic with
+    // the same name.
     const isReplaced = (partitions.get(partition.partition) ?? partition) !== partition
     if (isReplaced) this.#session.reset()
     partitions.set(partition.partition, partition)
@@ -152,7 +159,7 @@ export class Fetcher {
     if (!usesIds && ports.clock.monotonicMs() - this.#respondedMs > UNWATCHED_MS_MAX) this.#compareAgain()
     if (this.size === 0) return
     const request = this.#session.nextRequest(positionOf)
-    // Small responses keep the overdraft of a limited rate short.
+    // Small responses limit how far a fetch can overshoot the rate limit.
     const maxBytes = Math.ceil(
       Math.min(
         this.#broker.meter.usefulResponseBytes,

@@ -111,7 +111,8 @@ export class LinkCopier {
   async #run(): Promise<void> {
     while (!this.#stopping.signal.aborted && !this.#context.ports.local.stopping.aborted) {
       this.#alarm.reset()
-      // Partitions usually fail or arrive in groups, which one request can serve.
+      // Wait briefly, because partitions usually fail or are added in groups, and one request can serve the whole
+      // group.
       await this.#context.ports.local.pause(TICK_MS)
       if (!this.#stopping.signal.aborted) await this.#lookUpLeaders()
       if (this.#waiting.size === 0) await this.#alarm.sleep(METADATA_MS)
@@ -207,7 +208,10 @@ export class LinkCopier {
     return false
   }
 
-  /** A fetch names either all topics or none by id, so topics without an id need other connections. */
+  /**
+   * A fetch request identifies its topics either all by id or all by name, so topics without an id need separate
+   * connections.
+   */
   #broker(source: Source, id: number, hasTopicIds: boolean): SourceBroker {
     const key = `${id} ${hasTopicIds}`
     const broker = this.#brokers.get(key) ?? new SourceBroker(this.#context, source, id, hasTopicIds)

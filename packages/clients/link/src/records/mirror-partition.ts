@@ -40,7 +40,7 @@ export interface Route {
 }
 
 const BACKOFF_MS = { min: 50, max: 1000 }
-/** Errors that a change of leader causes are reported only if they last for this long. */
+/** Errors caused by a leader change are reported only if they last this long. */
 const TRANSIENT_MS = 2000
 /** A bottleneck is reported only while the recovery point exceeds this. */
 const SLOW_MS = 2000
@@ -70,20 +70,23 @@ export class MirrorPartition implements LogWatcher {
   /** When this leader last skipped records that the source had purged after a commit. */
   skippedPurgedMs: number | undefined
   fetcher: PartitionFetcher | undefined
-  /** Whether `fetcher` has received this partition's high watermark, so that silence means that it is unchanged. */
+  /**
+   * Whether `fetcher` has received this partition's high watermark, so that a response that omits the partition means
+   * that nothing has changed.
+   */
   hasResponse = false
-  /** Chooses among the connections for partitions that are up to date. */
+  /** Selects the connection that this partition uses while it is up to date. */
   slot: number | undefined
-  /** The records that are in the `.diverged` topic, and have not been cut yet. */
+  /** The records that have been saved to the `.diverged` topic but not yet truncated from the log. */
   saved: { readonly range: string; readonly count: number } | undefined
   readonly #context: CopyContext
-  /** Has the partition's leader looked up, once its `retryAtMs` has come. */
+  /** Schedules a lookup of the partition's leader, which runs no earlier than `retryAtMs`. */
   readonly schedule: () => void
   #log: MirrorLog | undefined
   #attempt = 0
   #backoffMs = 0
   #failure: { readonly problem: LinkProblem; readonly fromMs: number } | undefined
-  /** The source's log start offset, as far as the mirror should follow it. */
+  /** The log start offset that the mirror should move to, following the source. */
   #wantedStartOffset = 0
   #isMovingStart = false
   #isClosed = false
@@ -136,24 +139,29 @@ export class MirrorPartition implements LogWatcher {
     return this.#readableEnd(false)
   }
 
-  /** When the newest fetch was sent whose high watermark is committed here, by this leader or an earlier one. */
+  /**
+   * The send time of the newest fetch whose high watermark has been committed here, by this leader or an earlier one.
+   */
   recoveryMs(): number | undefined {
     this.catchUpWithFetcher()
     if (this.copy.recoveryMs !== undefined || this.copy.isCopiedAgain) return this.copy.recoveryMs
     const { image, clock } = this.#context.ports
     const stored = storedRecoveryPointOf(image, this.linkName, this.topicId)
     if (stored === undefined || this.partition >= stored.partitions) return undefined
-    // A clock that is far behind must not make the recovery point newer than this leadership.
+    // A clock that is far behind must not make the recovery point later than the time at which this broker became the
+    // leader.
     return Math.min(this.ledSinceMs, clock.monotonicMs() - (clock.wallMs() - stored.atMs))
   }
 
-  /** Stands in for an unknown recovery point. An adopted topic has lacked the source's records since the takeover. */
+  /** The fallback for an unknown recovery point. An adopted topic counts as behind since the takeover. */
   get behindSinceMs(): number {
     const { clock } = this.#context.ports
     return Math.min(this.ledSinceMs, clock.monotonicMs() - (clock.wallMs() - (this.mirror.takeoverAtMs ?? Infinity)))
   }
 
-  /** Applies the responses that omitted this partition. Doing so on demand keeps idle partitions free of work. */
+  /**
+   * Applies the fetch responses that omitted this partition. This is done lazily, so that idle partitions cost nothing.
+   */
   catchUpWithFetcher(): void {
     const { fetcher, copy } = this
     if (this.hasResponse && fetcher !== undefined) copy.observe(copy.sourceEndOffset!, fetcher.confirmedMs)
@@ -208,12 +216,12 @@ export class MirrorPartition implements LogWatcher {
     this.isBlocked = false
   }
 
-  /** Whether the log start offset follows the source's only after the group offsets have. */
+  /** Whether changes to the log start offset are held back until newer group offsets have been copied. */
   get holdsStart(): boolean {
     return isRepartitionTopic(this.topic) && this.#context.link.groups.length > 0
   }
 
-  /** Takes note of the source's log start offset. The log follows in `moved`. */
+  /** Records the source's log start offset. `moved` later applies it to the local log. */
   followStart(offset: number): void {
     if (this.#context.link.keepsRecords) return
     if (!this.holdsStart) this.#wantedStartOffset = offset
@@ -239,7 +247,7 @@ export class MirrorPartition implements LogWatcher {
     const wasFull = this.isFull
     memory.release(this.copy.commit(this.committedOffset))
     if (wasFull && !this.isFull && this.fetcher === undefined) this.route?.broker.attach(this)
-    // A log start beyond the high watermark would make uncommitted records the first ones.
+    // The log start offset must not pass the high watermark, or the log would start with uncommitted records.
     const start = Math.min(this.#wantedStartOffset, log.readableEnd(false))
     if (start > log.logStartOffset && !this.#isMovingStart && this.isActive) void this.#moveStart(log, start)
   }
@@ -301,7 +309,7 @@ export class MirrorPartition implements LogWatcher {
     }
   }
 
-  /** A gap at the end of the source's log counts as soon as everything before the gap does. */
+  /** A gap at the end of the source's log counts as readable once everything before the gap is readable. */
   #readableEnd(readCommitted: boolean): number {
     const log = this.#log
     if (log === undefined) return 0

@@ -5,7 +5,7 @@ import type { MirrorPartition } from './mirror-partition.ts'
 import { oldFormat } from './problems.ts'
 import { repair } from './repairs.ts'
 
-/** The partition looks again after this time, because the records may have been deleted. */
+/** The partition retries after this time, because the old records may have been deleted. */
 const RETRY_MS = 5000
 
 /** Stops a partition whose next record is from before Kafka 0.11, and finds the offset at which such records end. */

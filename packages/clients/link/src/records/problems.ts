@@ -3,7 +3,7 @@ import { durationText, plural } from '@gregor/base/format'
 import { partitionText, type TopicPartition } from '@gregor/client'
 import type { LinkProblem } from '@gregor/metadata'
 
-/** The part of a mirror partition that messages name. */
+/** The fields of a mirror partition that appear in messages. */
 interface Subject extends TopicPartition {
   readonly linkName: string
 }
@@ -14,7 +14,7 @@ const copyFromScratch = ({ linkName, topic }: Subject): string =>
 export const logDiffers = (subject: Subject): LinkProblem => ({
   code: 'source-log-differs',
   message: `the source's log of ${partitionText(subject)} is not the one that was copied, although the topic id is the same`,
-  nextStep: `Check whether a cluster was restored from a backup. If the source was, and has had no writes since, a failover and \`gregor link reverse ${subject.linkName}\` there bring back its lost records. ${copyFromScratch(subject)}`
+  nextStep: `Check whether either cluster was restored from a backup. If the source was restored and has had no writes since, you can recover its lost records by failing over and then running \`gregor link reverse ${subject.linkName}\` against the source. ${copyFromScratch(subject)}`
 })
 
 export const oldFormat = (subject: Subject, offset: number, usableOffset: number): LinkProblem => ({
@@ -50,7 +50,7 @@ export const batchRejected = (subject: Subject, offset: number, reason: string):
 
 export const redirected = (subject: Subject): LinkProblem => ({
   code: 'source-redirects-reads',
-  message: `the source's leader of ${partitionText(subject)} refers the link to a follower, but a link reads only from leaders`,
+  message: `the source's leader of ${partitionText(subject)} redirects the link to a follower, but a link reads only from leaders`,
   nextStep: "Make the source's replica.selector.class choose the leader for clients without a rack."
 })
 
@@ -62,7 +62,7 @@ export const throttled = (broker: number): LinkProblem => ({
 
 export const smallSendBuffer = (broker: number, windowBytes: number, roundTripMs: number): LinkProblem => ({
   code: 'source-send-buffer',
-  message: `each connection to source broker ${broker} carries only about ${sizeText(Math.round(windowBytes))} in a round trip of ${Math.round(roundTripMs)} ms`,
+  message: `each connection to source broker ${broker} carries only about ${sizeText(Math.round(windowBytes))} per round trip of ${Math.round(roundTripMs)} ms`,
   nextStep:
     "Unless the network itself is that slow, set socket.send.buffer.bytes to -1 on the source's brokers, so that the operating system sizes the buffer."
 })
@@ -103,6 +103,6 @@ export const copiedAgain = (subject: Subject, deleteRetentionMs: number): LinkPr
 
 export const tombstonesMissed = (subject: Subject, deleteRetentionMs: number): LinkProblem => ({
   code: 'tombstones-missed',
-  message: `${overtaken(subject, deleteRetentionMs)}, so the mirror may still have deleted keys`,
+  message: `${overtaken(subject, deleteRetentionMs)}, so the mirror may still contain keys that were deleted at the source`,
   nextStep: `Raise delete.retention.ms at the source. ${copyFromScratch(subject)}`
 })

@@ -96,7 +96,10 @@ export function cutDiverged(
   })
 }
 
-/** Moves an empty log back, because the source has other records at the offsets that this cluster has deleted. */
+/**
+ * Rewinds an empty log to an earlier offset, because the source has different records at the offsets that this cluster
+ * has deleted.
+ */
 export function rewindEmpty(context: CopyContext, mirror: MirrorPartition, offset: number): void {
   const log = mirror.log!
   repair(context, mirror, 'cannot move the empty log back to the promotion point', async () => {

@@ -9,7 +9,7 @@ import { verifyPartitions } from './verify.ts'
 
 /** The limit applies separately to partitions that are up to date, and to partitions that are behind. */
 const CONNECTIONS_MAX = 8
-/** With twice this traffic, a response would no longer fit into Kafka's default send buffer. */
+/** A response of twice this size would no longer fit into Kafka's default send buffer. */
 const LARGE_RESPONSE_BYTES = 100 << 10
 /** After this time without a large response, one connection is enough again. */
 const NARROW_AFTER_MS = 60_000
@@ -91,7 +91,7 @@ export class SourceBroker {
   #fetcherFor(partition: MirrorPartition): Fetcher {
     const { fetcher, copy } = partition
     if (copy.isBehind) return this.#catchingUp.find((one) => one === fetcher) ?? this.#leastUsed()
-    // Slots are given out as partitions get records, so that the busy partitions are spread evenly.
+    // A partition is assigned a slot when it first receives records, so that the busy partitions are spread evenly.
     if (copy.heldBytes > 0) partition.slot ??= this.#nextSlot++
     const width = this.source.clock.monotonicMs() < this.#wideUntilMs ? CONNECTIONS_MAX : 1
     return (this.#current[(partition.slot ?? 0) % width] ??= new Fetcher(this.#context, this, false))

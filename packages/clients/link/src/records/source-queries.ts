@@ -23,7 +23,7 @@ export interface QueriedBroker {
   readonly meter: TransferMeter
 }
 
-/** A partition, and the source's leader epoch in which it is asked about. */
+/** A partition, and the source's leader epoch to send in requests for it. */
 export interface Queried extends TopicPartition {
   readonly epoch: number
 }
@@ -131,7 +131,10 @@ export class SourceQueries {
     )
   }
 
-  /** Returns the aborted transactions that began before `offset` and had not ended by the batch before it. */
+  /**
+   * Returns the aborted transactions that began before `offset` and were still open at the batch that precedes
+   * `offset`.
+   */
   async abortedAcross(queried: Queried, offset: number): Promise<AbortedStart[]> {
     const [data] = (
       await this.read([{ ...queried, offset: offset - 1, maxBytes: 1 }], { readCommitted: true })

@@ -26,7 +26,10 @@ interface Check extends Queried {
   readonly log: MirrorLog
   /** Becomes false once the partition has failed, which ends its part in the comparison. */
   readonly isCurrent: () => boolean
-  /** True for a compacted topic that its id identifies. Only clear evidence then counts as another log. */
+  /**
+   * True for a compacted topic that is identified by its topic id. The logs are then considered different only on clear
+   * evidence.
+   */
   readonly isLenient: boolean
   sourceStart: number
   epochStart: number
@@ -37,7 +40,10 @@ interface Check extends Queried {
 const stillCurrent = <Item extends Pick<Check, 'isCurrent'>>(checks: readonly Item[]): Item[] =>
   checks.filter((check) => check.isCurrent())
 
-/** Compares logs with those of their leader at the source. The number of requests does not grow with the partitions. */
+/**
+ * Compares the partitions' logs with the logs of their leader at the source. The number of requests does not grow with
+ * the number of partitions.
+ */
 export async function verifyPartitions(
   context: CopyContext,
   broker: SourceLeader,
@@ -89,7 +95,7 @@ function conclude(context: CopyContext, broker: SourceLeader, check: Check): voi
   if (isLogEmpty && takenOver < logEndOffset && !context.link.keepsRecords)
     return rewindEmpty(context, mirror, takenOver)
   const { copy } = mirror
-  // An archive continues at the source's log start, without moving its own log there.
+  // A mirror that keeps expired records resumes at the source's log start offset, but does not move its own log start.
   const nextOffset =
     copy.nextOffset > logEndOffset ? Math.max(logEndOffset, Math.min(copy.nextOffset, sourceStart)) : logEndOffset
   if (sourceStart > nextOffset) return skipExpired(context, mirror, nextOffset, sourceStart)
@@ -99,7 +105,10 @@ function conclude(context: CopyContext, broker: SourceLeader, check: Check): voi
   broker.attach(mirror)
 }
 
-/** Objects in tiered storage list the transactions that were aborted when they were uploaded, and a cut can add more. */
+/**
+ * Objects in tiered storage list the transactions that were aborted when they were uploaded, and a truncation can add
+ * more aborted transactions.
+ */
 async function abortedAtCut(broker: SourceLeader, check: Check): Promise<readonly AbortedStart[]> {
   const { log, commonEnd, sourceStart } = check
   const keepsObjects = log.config['remote.storage.enable'] && commonEnd > Math.max(log.logStartOffset, sourceStart)

@@ -103,7 +103,10 @@ const isEveryone = ({ principal }: Acl): boolean => principal === 'User:*'
 const whyNotCopied = (acl: Acl): string | undefined =>
   aclProblem(acl) ?? (isUser(acl) ? undefined : 'Gregor has only principals of type User')
 
-/** Ignores operations and hosts, because some operations imply others, and the host may be what cannot be read. */
+/**
+ * Ignores operations and hosts, because some operations imply others, and the host may be the invalid part of the Deny
+ * ACL.
+ */
 function mayRestrict(deny: Acl, allow: Acl): boolean {
   const sharesUsers = !isUser(deny) || isEveryone(deny) || isEveryone(allow) || deny.principal === allow.principal
   return deny.resourceType === allow.resourceType && sharesUsers && (covers(deny, allow) || covers(allow, deny))

@@ -26,7 +26,9 @@ export class FailoverWatch implements Task {
   readonly #ports: LinkPorts
   /** For each partition, the offset from which records are known to be newer than the failover. */
   readonly #newFrom = new Map<string, number>()
-  /** The partitions that have taken writes, with the source's end at the time of that verdict. */
+  /**
+   * The partitions that have received writes, each with the source's end offset at the time the writes were detected.
+   */
   readonly #written = new Map<string, number>()
 
   constructor(ports: LinkPorts) {
@@ -100,6 +102,6 @@ export class FailoverWatch implements Task {
 
 const writesProblem = ({ name }: Link, partitions: readonly string[]): Problem => ({
   code: 'source-writes-after-failover',
-  message: `The old source has accepted writes since this cluster took over, to ${someOf(partitions)}. This cluster does not have those records.`,
+  message: `The old source has accepted writes to ${someOf(partitions)} since this cluster took over. This cluster does not have those records.`,
   nextStep: `Move the remaining producers to this cluster. Then run \`gregor link reverse\` in the old source, which saves those records, or delete link ${name} to stop this check.`
 })

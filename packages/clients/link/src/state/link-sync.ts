@@ -72,7 +72,7 @@ export class LinkSync {
   measure(): void {
     const { metrics, image, clock } = this.#context
     const labels = { link: this.#link }
-    // If no offsets have been applied since this broker took over, they are at least that old.
+    // If no offsets have been applied since this broker took over, their age is at least the time since then.
     const { problems, offsetsAgeMs = clock.monotonicMs() - this.#startMs } = this.report()
     metrics.gauge(linkMetrics.problems, labels).set(problems.length)
     metrics.gauge(linkMetrics.sourceWrites, labels).set(this.#watch.writtenPartitions)

@@ -3,7 +3,7 @@ import { isInternalTopic, isJobResource, type Link } from '@gregor/metadata'
 export const schemasTopic = '_schemas'
 export const DIVERGED_SUFFIX = '.diverged'
 
-/** Topics that describe one cluster, although the metadata of Kafka and its hosted forms does not mark them internal. */
+/** Topics that are specific to one cluster, although Kafka and its hosted variants do not mark them as internal. */
 const vendorTopic =
   /^(__cluster_metadata|__remote_log_metadata|__amazon_msk_canary.*|__redpanda.*|_redpanda\..*|_confluent-(tier-state|link-metadata|metadata-auth|metrics|telemetry-metrics)|_confluent_balancer_.*)$/
 
@@ -35,7 +35,10 @@ export function groupMatcher({ groups }: Pick<Link, 'groups'>): (name: string) =
 
 type Selection = Pick<Link, 'topics' | 'excludedTopics' | 'schemas'>
 
-/** Returns a test for whether the link copies a topic. The link's `schemas` setting alone decides about `_schemas`. */
+/**
+ * Returns a test for whether the link copies a topic. The link's `schemas` setting alone determines whether `_schemas`
+ * is copied.
+ */
 export function topicMatcher({ topics, excludedTopics, schemas }: Selection): (name: string) => boolean {
   const isIncluded = nameMatcher(topics)
   const isExcluded = nameMatcher(excludedTopics)

@@ -32,7 +32,10 @@ export class TaskRunner {
     void this.#repeat()
   }
 
-  /** Judged by the link's current state, because a round that waits for a lost source can outlast a failover. */
+  /**
+   * Uses the link's current state, because a round that is waiting for an unreachable source may still be running after
+   * a failover.
+   */
   get problems(): readonly Problem[] {
     const link = linkOf(this.#ports.image, this.#link)
     if (link === undefined || !this.#task.isNeeded(link)) return []
@@ -64,7 +67,7 @@ export class TaskRunner {
       this.#logNew(before)
       const tookMs = clock.monotonicMs() - startMs
       const { intervalMs } = this.#task
-      // If rounds are slow, the source is large or overloaded, so it gets a rest.
+      // If rounds are slow, the source is large or overloaded, so pause between rounds.
       await pause(scheduler, Math.max(intervalMs - tookMs, Math.min(tookMs, intervalMs)), signal)
     }
   }

@@ -28,7 +28,10 @@ import { askAllBrokers, presenceOf, vanishedProblem } from './vanished-topics.ts
 
 type SourceTopic = MetadataResponseTopic & { readonly name: string }
 
-/** The description of a topic takes about 2 KB, so two rounds compare the configs of only this many mirrors. */
+/**
+ * A topic's config description takes about 2 KB, so at most this many mirrors have their configs compared in any two
+ * rounds.
+ */
 const CONFIGS_PER_REQUEST = 500
 /** A topic must be gone for this long before its mirror stops. */
 const CONFIRMATION_MS = 1500
@@ -107,7 +110,7 @@ export class TopicCopier implements Task {
       if (local === undefined) continue
       const hasIds = mirror?.hasSourceId === true && topicId !== ZERO_TOPIC_ID
       const isOwn = local.id !== topicId && !isReadOnly(mirror)
-      // A former mirror is in the way only if the source has since created another topic with its name.
+      // A former mirror is a conflict only if the source has since created another topic with its name.
       if (mirror?.link === link.name && !(isOwn && hasIds)) continue
       if (name === schemasTopic && isOwn && (await removeUnusedSchemasTopic(this.#ports, local))) continue
       problems.push({
@@ -158,7 +161,10 @@ export class TopicCopier implements Task {
     }
   }
 
-  /** Whether a deleted topic with the same id still has objects, which a new mirror would take for its own. */
+  /**
+   * Whether a deleted topic with the same id still has objects in tiered storage, which a new mirror would treat as its
+   * own.
+   */
   #isInBucket({ name, topicId }: SourceTopic): boolean {
     const { image } = this.#ports
     return image.topicByName(name) === undefined && leftoverOf(image, TopicId(topicId)) !== undefined
@@ -233,7 +239,7 @@ function topicError(link: Link, topic: string, code: number, action: string): Pr
 const stillInBucket = (topic: string): Omit<Problem, 'code'> => ({
   message: `Topic ${topic} is not copied, because this cluster's bucket still has the objects of its deleted copy.`,
   nextStep:
-    'Copying starts 15 minutes after gregor.tier.undelete.ms has passed. Lower that config to start sooner, which also ends the time to undelete other topics.'
+    'Copying starts 15 minutes after gregor.tier.undelete.ms has passed. Lower that config to start sooner. This also shortens the time during which other topics can be undeleted.'
 })
 
 const unreadConfigs = (link: Link, topic: string, result: DescribeConfigsResult | undefined): Problem =>

@@ -39,7 +39,7 @@ async function remove(ports: LinkPorts, topic: TopicImage): Promise<boolean> {
   return true
 }
 
-/** Returns the end offset, or undefined if a record from `offset` on is anything other than a setting or a no-op. */
+/** Returns the end offset if all records starting at `offset` are settings or no-ops, and undefined otherwise. */
 export async function endWithoutSchemas(
   { local }: LinkPorts,
   topic: string,

@@ -14,7 +14,7 @@ export function presenceOf({ mirror, topic }: MirrorTopic, found: MetadataRespon
   if (found.errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED) return 'hidden'
   if (found.errorCode !== ErrorCode.NONE) return 'uncertain'
   if (mirror.hasSourceId && found.topicId !== ZERO_TOPIC_ID) return found.topicId === topic.id ? 'present' : 'recreated'
-  // Only a new topic can have fewer partitions.
+  // Partitions cannot be removed, so a topic with fewer partitions must have been re-created.
   return found.partitions.length < topic.partitions.length ? 'recreated' : 'present'
 }
 

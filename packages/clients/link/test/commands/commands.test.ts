@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import { CommandWorld, refusedWith } from '../support/command-world.ts'
 
-/** Lets something go wrong after the given number of changes. */
+/** Injects a fault after the given number of changes. */
 function failingAt(step: number, fate: 'lose the response' | 'kill the manager'): CommandWorld {
   const world = new CommandWorld()
   let changes = 0

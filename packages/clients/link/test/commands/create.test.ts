@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { CommandWorld } from '../support/command-world.ts'
 
-test('names the local topic that is in the way, also if its name only collides', async () => {
+test('names the conflicting local topic, even if the names collide without being equal', async () => {
   const world = new CommandWorld()
   world.addMirror('app_log')
   world.sourceTopics = ['app.log', 'orders', 'returns']

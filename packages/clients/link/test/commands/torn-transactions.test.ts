@@ -26,7 +26,7 @@ test.each([
   ['began before the previous markers arrived', 'data 0 1, commit 0 11, data 0 10', 'data 0 2, commit 0 12', false],
   ['has its own epoch and timestamps from the future', 'data 4 900', 'data 4 900, commit 5 12', true],
   ['follows a transaction with its own epoch', 'data 5 10', 'data 4 20, commit 5 21', false]
-])('judges a transaction that %s', (_, open, other, isTorn) => {
+])('determines the outcome of a transaction that %s', (_, open, other, isTorn) => {
   const parts: TransactionPart[] = []
   partCollector('other-0', new Set([7]), Infinity, parts)(logOf(other))
   partCollector('open-0', new Set([7]), Infinity, parts)(logOf(open))

@@ -136,15 +136,18 @@ describe('forwarding', () => {
     expect((await write()).isLocal).toBe(true)
   })
 
-  test.each([{ leads: false }, { isolation: 'cut-off' }])('acknowledges nothing as a broker with %j', async (fault) => {
-    const { source, broker, write, respond } = setUp()
-    const result = await write()
-    Object.assign(broker, fault)
-    await respond(0, 0, 42)
-    expect(result.errorCode).toBe(ErrorCode.REQUEST_TIMED_OUT)
-    expect((await write()).errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER)
-    expect(source.produces).toHaveLength(1)
-  })
+  test.each([{ leads: false }, { isolation: 'cut-off' }])(
+    'acknowledges no write if the state of the broker changes to %j',
+    async (fault) => {
+      const { source, broker, write, respond } = setUp()
+      const result = await write()
+      Object.assign(broker, fault)
+      await respond(0, 0, 42)
+      expect(result.errorCode).toBe(ErrorCode.REQUEST_TIMED_OUT)
+      expect((await write()).errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER)
+      expect(source.produces).toHaveLength(1)
+    }
+  )
 })
 
 describe('an idempotent producer', () => {
@@ -189,7 +192,7 @@ describe('an idempotent producer', () => {
     ['continues its sequence', idempotent(9, 5)],
     ['has a new epoch', idempotent(0, 5, 1)],
     ['is new to the partition', idempotent(0, 6)]
-  ])('keeps an id from the source if it %s', async (_, batch) => {
+  ])('may keep using its producer id from the source if it %s', async (_, batch) => {
     const { source, write } = setUp()
     await write(batch)
     expect(source.produces).toHaveLength(1)

@@ -27,7 +27,7 @@ const large = (count: number, bytes = 100_000): string[] => Array.from({ length:
 const fetchesOf = ({ source }: CopyingBroker) =>
   source.requests.filter(({ key }) => key === FetchApi.key).map(({ message }) => message as FetchRequest)
 
-// The producer loads this codec in real time, which does not pass while a test advances its clock.
+// Preload the codec, because loading takes real time and would not finish while a test advances its fake clock.
 beforeAll(prepareZstd)
 
 describe('copying', () => {
@@ -125,7 +125,7 @@ describe('copying', () => {
     expect(broker.changes.filter(({ kind }) => kind === 'raise-epochs')).toHaveLength(1)
   })
 
-  test('drops batches of a newer epoch than it asked in (KAFKA-18723)', async () => {
+  test('drops batches with a newer epoch than the one in the fetch request (KAFKA-18723)', async () => {
     const broker = await copied(['a', 'b'])
     // The log is replaced after the broker has checked the request's epoch.
     broker.theirs.highWatermark = 3
@@ -152,7 +152,7 @@ describe('copying', () => {
     expect(broker.own.values).toEqual(['a', 'b'])
   })
 
-  test('removes its connections and its series with the link', async () => {
+  test('closes its connections and removes its metrics when the link is deleted', async () => {
     const broker = await copied(['a'])
     expect(broker.scrape()).toMatchObject({ 'gregor_link_partitions dr copying': 1, 'gregor_link_lag_records dr': 0 })
     broker.setLink(undefined)
@@ -190,7 +190,7 @@ describe('the recovery point', () => {
     expect(broker.scrape()['gregor_link_lag_records dr']).not.toBe(0)
   })
 
-  test("does not trust a new leader's high watermark that lags, and cuts nothing", async () => {
+  test('ignores the lagging high watermark of a new leader, and nothing is truncated', async () => {
     const broker = await copied(['a', 'b'])
     broker.theirs.write(['c'])
     broker.theirs.highWatermark = 1
@@ -283,7 +283,7 @@ describe('a source that has lost records', () => {
     }).toEqual({ saved: 20, writes: 4, replicas: 3 })
   })
 
-  test('is cut at the last epoch that both logs have (KIP-279)', async () => {
+  test('has its mirror truncated at the last epoch that both logs share (KIP-279)', async () => {
     const broker = await copied(['a', 'b'])
     broker.theirs.elect(2)
     broker.theirs.write(['c', 'd'])
@@ -297,7 +297,7 @@ describe('a source that has lost records', () => {
     expect([broker.own.values, broker.saved.length, broker.incidents.length]).toEqual([broker.theirs.values, 3, 1])
   })
 
-  test('is cut at the promotion point after a reverse, even if the new source has deleted its records there', async () => {
+  test('has its mirror truncated at the promotion point after a reverse, even if the new source has deleted its records there', async () => {
     const broker = new CopyingBroker({ mirror: { takeoverPoints: [{ offset: 1, sourceEpoch: 0 }] } })
     broker.own.write(['a', 'unreplicated'], { leaderEpoch: 0 })
     broker.theirs.write(['a'])
@@ -311,7 +311,7 @@ describe('a source that has lost records', () => {
 })
 
 describe('a source that was restored from a backup', () => {
-  /** The source starts the same epoch after the restore as it did after the backup. */
+  /** After the restore, the source reuses the leader epoch that it had started after the backup was taken. */
   async function restored(written: readonly string[], options?: Options): Promise<CopyingBroker> {
     const broker = await copied(['a'], options)
     broker.theirs.elect(1)
@@ -387,7 +387,7 @@ describe('retention and compaction', () => {
   describe('a repartition topic of Kafka Streams', () => {
     const options = { topic: 'app-by-word-repartition', link: { groups: ['*'] } }
 
-    test('loses records only after group offsets were applied that were read after the purge', async () => {
+    test('deletes purged records only after applying group offsets that were read after the purge', async () => {
       const broker = await copied(['a', 'b', 'c'], options)
       broker.offsetsReadMs = broker.time.nowMs
       broker.theirs.deleteBefore(1)
@@ -402,7 +402,7 @@ describe('retention and compaction', () => {
       expect(broker.own.start).toBe(3)
     })
 
-    test('keeps its records, and tells the offsets to wait, if the source purges uncopied records', async () => {
+    test('keeps its records, and delays the group offsets, if the source purges uncopied records', async () => {
       const broker = await copied(['a'], options)
       expect(broker.report().skippedPurgedAgeMs).toBeUndefined()
       const purgedMs = broker.time.nowMs
@@ -421,20 +421,23 @@ describe('retention and compaction', () => {
     })
   })
 
-  test.each([false, true])('records that expired uncopied are counted (records are kept: %s)', async (keepsRecords) => {
-    const broker = new CopyingBroker({ link: { keepsRecords } })
-    broker.theirs.write(['before the link', 'a'])
-    broker.theirs.deleteBefore(1)
-    await broker.start().caughtUp()
-    broker.theirs.write(['b', 'c', 'd'])
-    broker.theirs.deleteBefore(4)
-    await broker.caughtUp()
-    expect(broker.own.values).toEqual(keepsRecords ? ['a', 'd'] : ['d'])
-    expect(broker.incidents).toMatchObject([
-      { code: 'records-expired', message: expect.stringContaining('offsets 2 to 3') }
-    ])
-    expect(broker.scrape()['gregor_link_lost_records_total dr expired']).toBe(2)
-  })
+  test.each([false, true])(
+    'records that expired before they were copied are counted (records are kept: %s)',
+    async (keepsRecords) => {
+      const broker = new CopyingBroker({ link: { keepsRecords } })
+      broker.theirs.write(['before the link', 'a'])
+      broker.theirs.deleteBefore(1)
+      await broker.start().caughtUp()
+      broker.theirs.write(['b', 'c', 'd'])
+      broker.theirs.deleteBefore(4)
+      await broker.caughtUp()
+      expect(broker.own.values).toEqual(keepsRecords ? ['a', 'd'] : ['d'])
+      expect(broker.incidents).toMatchObject([
+        { code: 'records-expired', message: expect.stringContaining('offsets 2 to 3') }
+      ])
+      expect(broker.scrape()['gregor_link_lost_records_total dr expired']).toBe(2)
+    }
+  )
 
   test.each([
     { pausedMs: 6000, removed: [0, 2], restarts: false, codes: ['copied-again'], values: ['b', 'd'] },
@@ -494,7 +497,7 @@ describe('retention and compaction', () => {
     expect(broker.own.values).toEqual(['b', 'c', 'd'])
   })
 
-  test('a compacted mirror that is cut gets back the records that it had dropped in favor of the lost ones', async () => {
+  test('a truncated compacted mirror gets back the records that the lost records had superseded', async () => {
     const broker = await copied(['old', 'b', 'lost'], { configs: { 'cleanup.policy': 'compact' } })
     broker.own.compactAway(0)
     broker.theirs.truncate(2)
@@ -505,7 +508,7 @@ describe('retention and compaction', () => {
     expect(broker.incidents).toMatchObject([{ message: expect.stringContaining('copied again from its start') }])
   })
 
-  test('a tiered mirror is cut only once the source has ended the transactions that began before the cut', async () => {
+  test('a tiered mirror is truncated only after the source has ended the transactions that began before the truncation point', async () => {
     const broker = await copied(['a', 'b', 'lost'], { configs: { 'remote.storage.enable': 'true' } })
     broker.theirs.truncate(2)
     broker.theirs.elect()

@@ -22,7 +22,7 @@ const here = (topics: Record<string, 'mirror' | 'writable' | 'other'> = {}, owne
 const prefixed = { patternType: AclPatternType.prefixed }
 const group = { resourceType: AclResourceType.group }
 
-test('leaves out the fence of a promotion, and the Allow ACLs that name something that the link does not copy', () => {
+test('leaves out the fence of a promotion, and the Allow ACLs for resources that the link does not copy', () => {
   const link = linkWith({ topics: ['shop.*'], groups: ['shop'], fencedTopics: ['shop.orders'] })
   const copied = [
     allow('shop.orders'),
@@ -65,7 +65,7 @@ test('the ACLs that name a writable topic are neither added nor removed', () => 
   expect(selectAcls(linkWith(), atSource, state).acls).toEqual([allow('orders'), deny('moved')])
 })
 
-test("an Allow for many topics is narrowed if it would open this cluster's topics beyond the link's selection", () => {
+test('an Allow ACL for many topics is narrowed if it would grant access to local topics that the link does not copy', () => {
   const link = linkWith({ topics: ['shop.*', 'sales', 'moved'] })
   const mirrors = { 'shop.a': 'mirror', sales: 'mirror', moved: 'writable', __consumer_offsets: 'other' } as const
   const harmless = [deny('*'), allow('shop', prefixed), allow('*', group)]

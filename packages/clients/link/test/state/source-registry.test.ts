@@ -14,17 +14,14 @@ function registryWith(respond: (path: string, query: URLSearchParams) => unknown
 
 const versions = Array.from({ length: 2001 }, (_, id) => ({ subject: `s${id}`, version: 1, id }))
 
-test.each([true, false])(
-  'reads all versions, and marks the soft-deleted ones (the registry pages: %s)',
-  async (pages) => {
-    const found = await registryWith((_, query) => {
-      const all = query.has('deleted') ? versions : versions.slice(1)
-      const offset = Number(query.get('offset'))
-      return pages ? all.slice(offset, offset + Number(query.get('limit'))) : all
-    }).versions()
-    expect([...found.values()]).toEqual(versions.map((version) => ({ ...version, deleted: version.id === 0 })))
-  }
-)
+test.each([true, false])('reads all versions, and marks the soft-deleted ones (pagination: %s)', async (pages) => {
+  const found = await registryWith((_, query) => {
+    const all = query.has('deleted') ? versions : versions.slice(1)
+    const offset = Number(query.get('offset'))
+    return pages ? all.slice(offset, offset + Number(query.get('limit'))) : all
+  }).versions()
+  expect([...found.values()]).toEqual(versions.map((version) => ({ ...version, deleted: version.id === 0 })))
+})
 
 test('reads each subject if the registry has no list of all schemas', async () => {
   const found = await registryWith((path, query) => {

@@ -42,7 +42,7 @@ async function copyOnce(
 test.each([
   [ErrorCode.REQUEST_TIMED_OUT, false],
   [ErrorCode.INVALID_TOPIC_EXCEPTION, true]
-])('offsets stop waiting for a missing mirror only if error %i is permanent', async (change, isRejected) => {
+])('offsets stop waiting for a missing mirror only after a permanent error (code %i)', async (change, isRejected) => {
   const { copier, codes } = await copyOnce({ change })
   expect([codes, copier.isRejected('orders')]).toEqual([['not-applied'], isRejected])
 })
@@ -53,12 +53,12 @@ test('a mirror whose configs cannot be read neither deletes nor compacts records
   expect([codes, changes]).toMatchObject([['source-permission-missing'], [{ topic: { configs } }]])
 })
 
-test('a topic whose name collides with a local name is reported with a step that helps', async () => {
+test('a topic whose name collides with a local name is reported with a next step that resolves the collision', async () => {
   const { problems } = await copyOnce({ change: ErrorCode.INVALID_TOPIC_EXCEPTION })
   expect(problems).toMatchObject([{ topic: 'orders', nextStep: expect.stringContaining('delete the topic here') }])
 })
 
-test('a deleted tiered mirror is reported with the config that delays its next copy', async () => {
+test('a deleted tiered mirror is reported with the config that delays copying the topic again', async () => {
   const image = new MetadataStore()
   image.replay(1, [leftoverRecord(TopicId('orders-id'), { state: 'emptying' })])
   const { problems } = await copyOnce({ change: ErrorCode.TOPIC_ALREADY_EXISTS }, { image })

@@ -80,7 +80,7 @@ export class CopyingBroker {
   readonly series = new Map<string, number>()
   /** The error code with which this cluster rejects writes. */
   produceError = 0
-  /** When the group offsets were read that the link has applied last. */
+  /** The time at which the most recently applied group offsets were read. */
   offsetsReadMs: number | undefined
   copier: RecordCopiers | undefined
   /** While this is set, the controller is unavailable. */

@@ -19,7 +19,7 @@ export function configIn(body: unknown, base: ConnectorConfig = {}): ConnectorCo
     else {
       const advice =
         key === 'config'
-          ? 'Send only the config, without "name" and "config" around it.'
+          ? 'Send only the config, not an outer object with "name" and "config".'
           : 'Separate the items of a list with commas.'
       throw new HttpError(400, `The value of ${key} must be a string. ${advice}`)
     }
@@ -42,7 +42,7 @@ export function creationIn(body: unknown): { config: ConnectorConfig; target: Jo
   if (typeof name !== 'string' || !isObject(config)) {
     throw new HttpError(400, 'The body must be a JSON object with "name" and "config".')
   }
-  // The fields of a response are accepted, so that a connector can be copied.
+  // Fields that appear only in responses are accepted, so that a response can be posted back to copy a connector.
   const unknown = Object.keys(others).find((field) => !['tasks', 'type', 'gregor'].includes(field))
   if (unknown !== undefined) throw new HttpError(400, `Unrecognized field "${unknown}". Keys belong inside "config".`)
   const wanted = state ?? 'running'

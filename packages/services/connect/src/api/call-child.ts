@@ -39,7 +39,9 @@ export function callChild<Method extends keyof Results>(
       return result as Results[Method]
     } catch (error) {
       const what =
-        method === 'validate' ? 'The validation failed.' : 'The cleanup failed, so the connector is only stopped.'
+        method === 'validate'
+          ? 'The validation failed.'
+          : 'The cleanup failed, so the connector was stopped but not deleted.'
       throw new HttpError(500, `${what} ${maskText(asError(error).message, resolved.secrets)}`)
     } finally {
       forget()

@@ -20,7 +20,7 @@ function deadLetterProblems({ node }: HttpRequest, config: Config): Problem[] {
   return [{ key, message: `The name must start with ${prefix}, because this connector uses a share group.` }]
 }
 
-/** Confluent's converters require the URL, so it is accepted if it names the registry that the connector will use. */
+/** Confluent's converters require a registry URL, so the URL is accepted if it points to this cluster's registry. */
 async function registryProblems(request: HttpRequest, config: Config): Promise<Problem[]> {
   const keys = [...config.given.keys()].filter((key) => isRegistryUrlKey(key))
   if (keys.length === 0) return []

@@ -50,7 +50,7 @@ export async function restartTask(request: HttpRequest): Promise<HttpResponse> {
   return noContent
 }
 
-/** A running task records each topic only once, so it must start again to record the topics that it still uses. */
+/** A running task records each topic only once, so it is restarted to record the topics that it still uses. */
 export async function resetTopics(request: HttpRequest): Promise<HttpResponse> {
   const connector = await findConnector(request, request.param('connector'))
   // Kafka Connect also accepts this request for a connector that does not exist.

@@ -29,7 +29,8 @@ export async function putConfig(request: HttpRequest): Promise<HttpResponse> {
 }
 
 /**
- * KIP-477. The patch is applied to the masked config, so a client that changes an address must send the secrets again.
+ * Patches a config (KIP-477). The patch is applied to the masked config, so a client that changes an address must send
+ * the secrets again.
  */
 export async function patchConfig(request: HttpRequest): Promise<HttpResponse> {
   const previous = await connectorOf(request)

@@ -8,7 +8,7 @@ import { childSettings, resolveOn } from './child-settings.ts'
 
 export const connectorJobKind: JobKind = {
   entry: entryFile('connector-process'),
-  // One arena saves memory, because each arena of glibc's allocator retains its own freed buffers.
+  // Using a single arena saves memory, because glibc's allocator retains freed buffers separately in each arena.
   environment: { MALLOC_ARENA_MAX: '1' },
   handlers: (run) => ({
     ...registryHandlers(run.node, run.owner),

@@ -9,7 +9,9 @@ const CONNECT_VERSION = '4.3.1'
 /** The handlers are loaded at first use. Every request other than GET needs Alter on the cluster. */
 function route(line: `${Method} /${string}`, name: keyof typeof handlers, doc: string): Route {
   const [method, path] = line.split(' ') as [Method, string]
-  const toRead = path.startsWith('/connectors') ? 'Describe on the cluster, for connectors of other owners' : 'none'
+  const toRead = path.startsWith('/connectors')
+    ? 'Describe on the cluster, for connectors owned by other users'
+    : 'none'
   return {
     method,
     path: connectPath + path,

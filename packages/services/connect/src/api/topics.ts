@@ -3,7 +3,7 @@ import { type StoredState, topicRecord } from '../runtime/stored-offsets.ts'
 import { readState, writeState } from './state-topic.ts'
 import { type Connector, findConnector } from './stored-connectors.ts'
 
-/** KIP-558. As in Kafka Connect, an unknown connector has no topics. */
+/** Lists the topics that a connector has used (KIP-558). As in Kafka Connect, an unknown connector has no topics. */
 export async function readTopics(request: HttpRequest): Promise<HttpResponse> {
   const name = request.param('connector')
   const connector = await findConnector(request, name)

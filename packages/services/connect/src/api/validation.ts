@@ -24,8 +24,8 @@ const FORWARD_TIMEOUT_MS = 60_000
 export const isError = ({ isWarning }: Problem): boolean => isWarning !== true
 
 /**
- * Checks a config and, if `connects` is set, the external system. If only another broker has the connector's directory,
- * the request is forwarded to that broker, and its response is returned as `forwarded`.
+ * Checks a config and, if `connects` is set, the external system. If the connector's directory exists only on another
+ * broker, the request is forwarded to that broker, and its response is returned as `forwarded`.
  */
 export async function validate(
   request: HttpRequest,

@@ -20,7 +20,7 @@ const general: readonly ConfigKey[] = [
     group: 'Common',
     isRequired: true,
     isAddress: true,
-    doc: 'A short name, or the class name of a connector for Kafka Connect, whose keys and defaults then apply.'
+    doc: 'The short name of a connector, or the class name of a Kafka Connect connector. With a class name, the keys and defaults of that class apply.'
   },
   {
     name: 'tasks.max',
@@ -39,7 +39,7 @@ const ofSinks: readonly ConfigKey[] = [
     name: 'topics.regex',
     type: 'STRING',
     group: 'Common',
-    doc: 'A regular expression for the whole names of the topics to read.'
+    doc: 'A regular expression that selects the topics to read. It must match the whole topic name.'
   },
   {
     name: 'consumer.override.auto.offset.reset',
@@ -78,7 +78,7 @@ const errorKeys = (hasHeaders: boolean): ConfigKey[] => [
     group: 'Error handling',
     default: 'none',
     choices: ['none', 'all'],
-    doc: 'Whether a bad record stops the task (`none`) or goes to the dead letter topic (`all`). A target that is down is always retried.'
+    doc: 'Whether a bad record stops the task (`none`) or goes to the dead letter topic (`all`). If the target system is down, the connector always retries.'
   },
   {
     name: DEAD_LETTER_TOPIC,

@@ -8,7 +8,9 @@ type Values = Readonly<Record<string, string>>
 /** A key without a definition is treated as a secret if its name matches this pattern. */
 const secretKey = /password|passphrase|secret|token|credential|jaas/i
 const secretParameter = /pass|pwd|secret|token|credential|auth|signature|^sig$|^code$|key$/i
-/** Replaces references while a URL is searched for secrets, because a reference may contain URL delimiters. */
+/**
+ * Stands in for secret references while a URL is searched for secrets, because a reference may contain URL delimiters.
+ */
 const PLACEHOLDER = '_'
 const secretsInUrls = [
   /[?&;](?<name>[\w.-]+)=(?<secret>[^&]*)/dg,
@@ -16,7 +18,7 @@ const secretsInUrls = [
   /\/\/[^/?#@:[]*:(?!\d+\/)(?<secret>[^?#]*)@/dg,
   /\/\/(?<secret>[^/?#@:]+)@/dg
 ]
-/** A shorter secret is masked only as a whole word, because it could be part of any text. */
+/** A secret shorter than this is masked only as a whole word, because it could occur by chance inside other words. */
 const DISTINCT_CHARACTERS = 8
 
 /** Returns a value as responses show it, and adds the parts that it hides to `secrets`. */
@@ -77,8 +79,8 @@ function urlForms(secret: string): string[] {
 }
 
 /**
- * Puts the stored secrets back where a client has returned their masks. This is refused if an address has changed,
- * because the connector would send the secrets to a server that the client has chosen.
+ * Replaces the masked values that a client sends back with the stored secrets. This is refused if an address has
+ * changed, because the connector would send the secrets to a server that the client has chosen.
  */
 export function restoreSecrets(values: Values, stored: Values = {}): { config: Values; problems: Problem[] } {
   const shown = new Map(Object.entries(maskConfig(stored).masked))

@@ -13,7 +13,7 @@ const jsonStarts = { key: /^\s*[[{"]/, value: /^\s*[[{"\-\dtfn]/ }
 
 /**
  * An application's own object may also have the members `schema` and `payload`, but its `schema` is unlikely to look
- * like one of Kafka Connect.
+ * like a Kafka Connect schema.
  */
 const looksLikeSchema = (json: Json | undefined): boolean =>
   json === null ||

@@ -52,25 +52,33 @@ function subKeysOf(chosen: string | undefined, part: Part, plugin: Plugin): SubK
   const decimals = isClass ? decimalFormat : { ...decimalFormat, default: 'NUMERIC' }
   const registryKeys: SubKey[] = [
     flag('ignore.default.for.nullables', !isClass, 'Whether a null stays null in a field that has a default value.'),
-    flag('auto.register.schemas', true, 'Whether a source registers its schemas. Otherwise they must already exist.'),
-    flag('normalize.schemas', false, 'Whether a source normalizes schemas before it registers them or looks them up.'),
+    flag(
+      'auto.register.schemas',
+      true,
+      'Whether a source connector registers its schemas. Otherwise they must already exist.'
+    ),
+    flag(
+      'normalize.schemas',
+      false,
+      'Whether a source connector normalizes schemas before it registers them or looks them up.'
+    ),
     {
       name: `${part}.subject.name.strategy`,
       type: 'CLASS',
       default: STRATEGIES[0]!,
       choices: STRATEGIES,
-      doc: 'Whether a source names the subject after the topic, the record type, or both.'
+      doc: 'Whether a source connector names the subject after the topic, the record type, or both.'
     }
   ]
   const scrub = flag(
     'scrub.invalid.names',
     false,
-    'Whether a source replaces characters that the format forbids in names.'
+    'Whether a source connector replaces characters that the format forbids in names.'
   )
   const content: SubKey = {
     name: 'schema.content',
     type: 'STRING',
-    doc: 'The schema of all records, which then have no envelope. It requires `schemas.enable`.'
+    doc: 'A fixed schema for all records, so that they need no envelope. Requires `schemas.enable`.'
   }
   switch (kind) {
     case 'json':
@@ -103,7 +111,7 @@ function subKeysOf(chosen: string | undefined, part: Part, plugin: Plugin): SubK
         flag(
           'optional.for.nullables',
           !isClass,
-          'Whether a source marks optional fields, so that null differs from zero.'
+          'Whether a source connector marks nullable fields as optional, so that null can be distinguished from zero.'
         )
       ]
     case 'json-schema':
@@ -113,7 +121,7 @@ function subKeysOf(chosen: string | undefined, part: Part, plugin: Plugin): SubK
         flag(
           'object.additional.properties',
           isClass,
-          'Whether the schemas of a source allow other properties. If they do, adding a field is not backward compatible.'
+          'Whether the schemas of a source connector allow additional properties. If they do, adding a field is not backward compatible.'
         )
       ]
     default:

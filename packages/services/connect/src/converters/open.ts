@@ -12,7 +12,7 @@ export type { Converter }
 
 const schemaTypes = { avro: 'AVRO', protobuf: 'PROTOBUF', 'json-schema': 'JSON' } as const
 
-/** Opens a converter of a checked config. `call` reaches the handlers in `registry-handlers.ts`. */
+/** Opens a converter from a validated config. `call` invokes the handlers in `registry-handlers.ts`. */
 export function openConverter(config: Config, part: Part, call: Call): Converter {
   const key = `${part}.converter`
   const isOn = (name: string): boolean => config.boolean(`${key}.${name}`)

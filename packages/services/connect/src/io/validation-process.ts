@@ -1,4 +1,4 @@
-// The entry point of the process that connects to another system for one request of the API.
+// The entry point of the process that connects to an external system to serve a single API request.
 import { connectToBroker } from '@gregor/jobs/child'
 import type { ValidationCall } from '../runtime/calls.ts'
 import { cleanUp, validate, type ValidationPorts } from '../runtime/validation.ts'

@@ -10,7 +10,7 @@ export interface ConfigKey {
   readonly isRequired?: true
   /** The values that are implemented. They are compared without regard to case. */
   readonly choices?: readonly string[]
-  /** Other names of choices, in lowercase. Forms do not offer them. */
+  /** Alternative names for the choices, in lowercase. Forms do not offer them. */
   readonly synonyms?: ReadonlyMap<string, string>
   readonly min?: number
   readonly max?: number

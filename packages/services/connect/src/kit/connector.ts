@@ -51,7 +51,10 @@ export type Plugin =
 export interface Guard {
   /** Resolves the name once and checks the result. Connect to the returned IP address, and use `host` only for TLS. */
   address(host: string, port: number): Promise<string>
-  /** Resolves links, checks that the result is inside `connect.file.roots`, and returns it. It need not exist. */
+  /**
+   * Resolves symbolic links, checks that the result is inside `connect.file.roots`, and returns it. The path need not
+   * exist.
+   */
   path(path: string): Promise<string>
 }
 
@@ -69,7 +72,7 @@ export interface TaskContext extends ConnectorContext {
   readonly taskCount: number
   /** A private cache directory on this broker. */
   readonly directory: string
-  /** Merges figures into the connector's status, such as `slotRetainedBytes`. */
+  /** Merges details such as `slotRetainedBytes` into the connector's status. */
   readonly report: (details: Readonly<Record<string, string | number | null>>) => void
   /**
    * Applies `errors.tolerance` to a bad record. Resolves if the record becomes a dead letter or is skipped, and rejects
@@ -79,7 +82,7 @@ export interface TaskContext extends ConnectorContext {
 }
 
 /**
- * Either a sink's record, or input that a source cannot parse together with its location, such as `orders.csv, line 7`.
+ * Either a sink's record, or a source's unparsable input. The latter includes a location, such as `orders.csv, line 7`.
  */
 export type RejectedRecord =
   | SinkRecord
@@ -89,8 +92,8 @@ interface Program {
   /** Connects to the external system and checks permissions and settings. It changes nothing. */
   validate(context: ConnectorContext): Promise<Problem[]>
   /**
-   * Removes what `leavesBehind` names, while no task runs. It is idempotent, and returns a sentence that describes what
-   * it did.
+   * Removes the resources that `leavesBehind` describes. Called only while no task is running. It is idempotent, and
+   * returns a sentence that describes what it did.
    */
   cleanUp?(context: ConnectorContext): Promise<string>
 }
@@ -126,7 +129,7 @@ export interface SinkContext extends TaskContext {
 
 export interface SinkBatch {
   readonly records: readonly SinkRecord[]
-  /** The next offset of each partition that has advanced, which also covers filtered and rejected records. */
+  /** The next offset of each partition that has advanced. These offsets also cover filtered and rejected records. */
   readonly ends: readonly KafkaOffset[]
 }
 
@@ -143,7 +146,7 @@ export interface GroupOffset extends KafkaOffset {
 export interface SinkWriter {
   /**
    * Called before the first record of these partitions, with the offsets that the group has committed for them. Returns
-   * the next offsets that the target has stored itself, which override those of the group. The next batch has no
+   * any offsets that are stored in the target itself, which override the group's offsets. The next batch has no
    * records, and its `ends` are the offsets at which the task starts.
    */
   assign(partitions: readonly AssignedPartition[], committed: readonly GroupOffset[]): Promise<readonly KafkaOffset[]>
@@ -158,7 +161,7 @@ export interface SinkWriter {
    * record or at lost data, because the operator may then skip ahead, past records that were only buffered.
    */
   flush?(): Promise<readonly KafkaOffset[]>
-  /** Releases resources. Buffered records are read again by the successor. */
+  /** Releases resources. Buffered records are read again by the next instance of the task. */
   close(): Promise<void>
 }
 
@@ -171,7 +174,10 @@ export interface QueueSinkContext extends TaskContext {
   readonly groupId: string
   /** Removes secrets from the text of a dead letter. */
   readonly mask: (text: string) => string
-  /** Applies the converters and transforms. Returns null for a filtered record, and rejects with a RecordError. */
+  /**
+   * Applies the converters and transforms. Returns null for a filtered record, and rejects with a RecordError for a bad
+   * record.
+   */
   readonly decode: (record: ConsumerRecord) => Promise<SinkRecord | null>
 }
 

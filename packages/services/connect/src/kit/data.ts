@@ -31,7 +31,10 @@ export interface StructSchema extends SchemaBase {
   readonly fields: readonly Field[]
 }
 
-/** Kafka Connect's schema. Reuse one object for equal schemas, because consumers cache their work by its identity. */
+/**
+ * Kafka Connect's schema. Reuse one object for equal schemas, because the code that uses schemas caches its results by
+ * object identity.
+ */
 export type Schema =
   | (SchemaBase & { readonly type: PrimitiveType })
   | (SchemaBase & { readonly type: 'array'; readonly items: Schema })

@@ -99,8 +99,8 @@ async function runTask(
 }
 
 /**
- * Reads the state once, after all tasks have fenced their predecessors, because any predecessor may have had a given
- * partition.
+ * Reads the state once, after all tasks have fenced their predecessors, because a partition may have been assigned to
+ * any of those predecessors.
  */
 function sharedRestore(): (kafka: JobContext) => Promise<StoredState> {
   const waiting: ((state: Promise<StoredState>) => void)[] = []

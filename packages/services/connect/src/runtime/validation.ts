@@ -43,7 +43,7 @@ async function withTimeout<Result>(
   }
   const timeout = pause(TIMEOUT_MS, stop.signal).then(() => {
     throw new Error(
-      `The other system did not respond within ${TIMEOUT_MS / 1000} s. Check its address and the firewalls in between.`
+      `The external system did not respond within ${TIMEOUT_MS / 1000} s. Check its address and the firewalls in between.`
     )
   })
   try {

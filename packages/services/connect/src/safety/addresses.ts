@@ -86,7 +86,7 @@ async function clusterMatcher(
 function whyClosed(name: string, address: string, settings: SafetySettings): string | undefined {
   const entries = settings.allowedHosts.length === 0 ? ['*'] : settings.allowedHosts.map(plainName)
   const networks = entries.filter((entry) => isAddress(entry.split('/')[0]!) && hostMatcher(entry)(address))
-  // A wide network such as 0.0.0.0/0 does not allow the loopback and link-local addresses inside it.
+  // Listing a wide network such as 0.0.0.0/0 does not allow the loopback and link-local addresses inside it.
   const isListedAs = (isSpecial: typeof isLoopback): boolean => networks.some(isSpecial)
   const target = embeddedAddress(address) ?? address
   const advice = `To allow it, add ${address} to connect.allowed.hosts on the brokers`

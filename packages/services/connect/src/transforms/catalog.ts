@@ -28,7 +28,12 @@ export const transformFamily: Family<Transform> = {
   keys: [
     { name: 'type', type: 'CLASS', isRequired: true, doc: 'The class name of the transform.' },
     { name: 'predicate', type: 'STRING', doc: 'The alias of a predicate that selects the records to transform.' },
-    { name: 'negate', type: 'BOOLEAN', default: 'false', doc: 'Selects the records that the predicate rejects.' }
+    {
+      name: 'negate',
+      type: 'BOOLEAN',
+      default: 'false',
+      doc: 'Whether to apply the transform to the records that do not match the predicate.'
+    }
   ]
 }
 

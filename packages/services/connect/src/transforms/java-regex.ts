@@ -36,7 +36,7 @@ export function parseReplacement(regex: Regex, replacement: string): (string | n
       parts.push(escaped ?? text)
       continue
     }
-    // Java takes as many digits as still form the number of a group.
+    // Java uses the longest run of digits that is still a valid group number.
     let length = digits?.length ?? 0
     while (length > 1 && Number(digits!.slice(0, length)) > regex.groupCount()) length--
     const group: unknown = name === undefined ? Number(digits!.slice(0, length)) : regex.namedGroups()[name]

@@ -45,7 +45,11 @@ export const maskField: PartTransform = {
   className: 'org.apache.kafka.connect.transforms.MaskField',
   keys: [
     { name: 'fields', type: 'LIST', isRequired: true, doc: 'The fields to mask.' },
-    { name: 'replacement', type: 'STRING', doc: 'The new value of strings and numbers. The default is zero or empty.' },
+    {
+      name: 'replacement',
+      type: 'STRING',
+      doc: 'The replacement value for strings and numbers. The default is zero or an empty string.'
+    },
     replaceNullKey
   ],
   open(config) {

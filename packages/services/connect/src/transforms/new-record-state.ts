@@ -49,7 +49,7 @@ export const newRecordState: Definition<Transform> = {
   open
 }
 
-/** Returns the mode that has the effect of the two removed keys. */
+/** Returns the mode that is equivalent to the removed keys `drop.tombstones` and `delete.handling.mode`. */
 function currentMode({ given }: Config): string {
   const keepsTombstones = given.get('drop.tombstones')?.trim().toLowerCase() === 'false'
   const deletes = given.get('delete.handling.mode')?.trim().toLowerCase()

@@ -1,7 +1,7 @@
 import { type Config, type ConnectRecord, RecordError } from '../kit/index.ts'
 import { membersOf, predicateFamily, transformFamily } from './catalog.ts'
 
-/** Returns the chain of transforms of a checked config. It returns null for a record that a transform drops. */
+/** Returns the transform chain for a validated config. The chain returns null if a transform drops the record. */
 export function openTransforms({ given }: Config): <Record extends ConnectRecord>(record: Record) => Record | null {
   const predicates = new Map(
     membersOf(predicateFamily, given).map(({ alias, definition, config }) => [alias, definition!.open(config)])

@@ -24,7 +24,8 @@ export const regexRouter: Definition<Transform> = {
     const parts = checked(parseReplacement(regex, config.string('replacement')))
     const route = perTopic((topic) => {
       if (!regex.matches(topic)) return topic
-      // Kafka replaces the first match, which is shorter than the name if the expression ends with a lazy quantifier.
+      // Kafka replaces the first match, which is shorter than the topic name if the expression ends with a lazy
+      // quantifier.
       const match = regex.matcher(topic)
       match.find()
       const replaced = parts.map((part) => (typeof part === 'string' ? part : (match.group(part) ?? ''))).join('')

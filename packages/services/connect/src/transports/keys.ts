@@ -79,7 +79,7 @@ const table: readonly (Omit<ConfigKey, 'group'> & { readonly transports?: readon
     type: 'LIST',
     isAddress: true,
     transports: ['sftp'],
-    doc: 'The accepted host keys, such as `SHA256:uNiV…`. It is required for `sftp`, and validation shows the fingerprint that the server presents.'
+    doc: 'The accepted host keys, such as `SHA256:uNiV…`. This config is required for `sftp`, and validation shows the fingerprint that the server presents.'
   },
   {
     name: 'ftps.ca.certificates',

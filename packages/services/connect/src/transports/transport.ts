@@ -11,7 +11,7 @@ export interface FileEntry extends FileVersion {
 
 export interface Listing {
   readonly files: FileEntry[]
-  /** The names of links, and names that cannot be used safely, such as those with a line break. */
+  /** The names of symbolic links, and names that cannot be used safely, such as those with a line break. */
   readonly skipped: string[]
 }
 
@@ -39,7 +39,7 @@ export interface Transport {
   close(): void
 }
 
-/** A failure that changing the value of one config key would fix. */
+/** A failure that can be fixed by changing one config key. */
 export class SettingError extends Error {
   override readonly name = 'SettingError'
   readonly key: string

@@ -12,7 +12,7 @@ export function javaFloatText(value: number, bits: 32 | 64): string {
   const magnitude = Math.abs(short)
   if (magnitude >= 1e-3 && magnitude < 1e7) return Number.isInteger(short) ? `${short}.0` : String(short)
   const text = short.toExponential()
-  // Java prints at least two digits, and chooses the closest pair.
+  // Java prints at least two digits, and chooses the two-digit form that is closest to the exact value.
   return (text.includes('.') ? text : exact.toExponential(1)).replace(/e\+?/, 'E')
 }
 

@@ -34,7 +34,10 @@ const temporals = new Map<string | undefined, Temporal>([
 export const temporalOf = (schema: Schema): Temporal | undefined =>
   schema.type === 'int32' || schema.type === 'int64' ? temporals.get(schema.name) : undefined
 
-/** The schema parameters that mark one of Debezium's timestamp types as an instant. Connect's own type has only milliseconds. */
+/**
+ * The schema parameters that mark one of Debezium's timestamp types as an instant. Kafka Connect's own timestamp type
+ * has only millisecond precision.
+ */
 export const inUtc = { 'gregor.time.zone': 'UTC' } as const
 
 /** Debezium uses its own timestamp types for columns without a time zone. */

@@ -87,7 +87,7 @@ test('finds a class by its simple name only if that name is unique', () => {
 })
 
 test.each(plugins.map((plugin) => [plugin.name, plugin] as const))(
-  '%s has valid defaults and typed secrets',
+  '%s has valid defaults, and its secret keys have the type PASSWORD',
   (_, plugin) => {
     const keys = keysOf(plugin, new Map())
     expect(

@@ -26,19 +26,19 @@ test.each([
   expect(maskConfig({ ...stored, 'connection.url': url }).masked['connection.url']).toBe(shown)
 })
 
-test('shows a password only if it consists of references alone', () => {
+test('shows a password only if it consists entirely of secret references', () => {
   const shown = ['${file:db:password}', 'a${file:db:password}'].map(
     (password) => maskConfig({ ...stored, 'connection.password': password }).masked['connection.password']
   )
   expect(shown).toEqual(['${file:db:password}', '********'])
 })
 
-test('masks a secret in a message, also if it is escaped, but not a short secret inside a word', () => {
+test('masks a secret in a message even if it is escaped, but does not mask a short secret inside a word', () => {
   expect(maskText('a"b c/d, a%22b%20c%2Fd and a\\"b c/d', ['a"b c/d'])).toBe('********, ******** and ********')
   expect(maskText('password "or" for orders', ['or', ''])).toBe('password "********" for orders')
 })
 
-test('sending the masks back keeps the stored secrets when other keys change', () => {
+test('the stored secrets are kept if a client changes other keys and sends the masked values back', () => {
   expect(JSON.stringify(masked)).not.toMatch(/hunter2|in-url/)
   expect(restoreSecrets({ ...masked, topics: 'b' }, stored)).toEqual({
     config: { ...stored, topics: 'b' },

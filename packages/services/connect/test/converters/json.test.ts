@@ -19,7 +19,7 @@ describe('the JSON converter', () => {
     [structOf('string'), '{"id":""}', '{"id":"[1700000000123456789]"}'],
     [decimal, '"AQ=="', '12345678901234567890.10'],
     ['{"type":"double","optional":false}', '1', '"NaN"']
-  ])('keeps all digits under the known schema %s', (schema, first, payload) => {
+  ])('keeps all digits with the cached schema %s', (schema, first, payload) => {
     const converter = converterOf(JSON_CONVERTER)
     const earlier = converter.decode('a', envelope(schema, first), []) as TypedValue
     const read = converter.decode('b', envelope(schema, payload), []) as TypedValue

@@ -6,7 +6,7 @@ test.each([
   ['file-sink', 'sink', 'auto', undefined],
   ['file-source', 'source', 'json', 'false'],
   ['com.example.Sink', 'sink', 'org.apache.kafka.connect.json.JsonConverter', 'true']
-] as const)('gives the %s %s the converter %s by default', (name, type, converter, hasSchemas) => {
+] as const)('the default converter of %s (a %s) is %s', (name, type, converter, hasSchemas) => {
   const config = configWith({}, pluginNamed(name, type))
   expect([config.string('value.converter'), config.optional('value.converter.schemas.enable')]).toEqual([
     converter,

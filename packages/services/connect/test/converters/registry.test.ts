@@ -120,7 +120,7 @@ describe.each([
   ['Date', 'int32', 'date', 'date'],
   ['Time', 'int32', 'time-millis', 'time'],
   ['MicroTime', 'int64', 'time-micros', 'time']
-] as const)("Debezium's %s in an %s that means %s", (name, type, logicalType, column) => {
+] as const)("Debezium's %s, stored as %s, with the Avro logical type %s", (name, type, logicalType, column) => {
   const zone = column === 'timestamptz' && { parameters: inUtc }
   const at: Schema = { type, optional: true, name: `io.debezium.time.${name}`, ...zone }
   const schema = { ...envelope, fields: [{ name: 'at', schema: at }] }
@@ -129,7 +129,7 @@ describe.each([
     expect(((await roundTrip(converter, schema, [1])).read.schema as StructSchema).fields).toEqual(schema.fields)
   })
 
-  test('has its Avro logical type only under the short name', async () => {
+  test('has its Avro logical type only if the converter is selected by its short name', async () => {
     expect((await roundTrip('avro', schema, [1])).source.text).toContain(`"logicalType":"${logicalType}"`)
     expect((await roundTrip(AVRO, schema, [1])).source.text).not.toContain('logicalType')
   })
@@ -253,19 +253,19 @@ describe('Protobuf', () => {
   const json =
     '{"phone":0,"at":"2024-01-01T00:00:00.123456789Z","names":{"-9007199254740993":"x"},"note":"","price":{"value":"BA==","scale":3}'
 
-  test('keeps nanoseconds and unsigned integers under a short name', async () => {
+  test('keeps nanoseconds and unsigned integers if the converter is selected by its short name', async () => {
     expect((await readWith('auto', 'PROTOBUF', text, `${json},"big":"18446744073709551615"}`, 'Event')).json).toBe(
       '{"kind":"A","order_count":null,"mail":null,"phone":0,"at":"2024-01-01T00:00:00.123456789Z","names":{"-9007199254740993":"x"},"big":18446744073709551615,"note":"","price":0.004}'
     )
   })
 
-  test('maps oneofs and wrappers as Confluent does under the class name', async () => {
+  test('maps oneofs and wrappers as Confluent does if the converter is selected by its class name', async () => {
     expect((await readWith(PROTOBUF, 'PROTOBUF', text, `${json}}`, 'Event')).json).toBe(
       '{"target_0":{"mail":null,"phone":0},"kind":"A","order_count":null,"at":"2024-01-01T00:00:00.123Z","names":{"-9007199254740993":"x"},"big":0,"note":{"value":""},"price":0.004}'
     )
   })
 
-  test('keeps the parameters of a field under a short name', async () => {
+  test('keeps the parameters of a field if the converter is selected by its short name', async () => {
     const price = textDecimalSchema({ precision: 10, scale: 2 }, true)
     const { read } = await roundTrip('protobuf', { ...envelope, fields: [{ name: 'price', schema: price }] }, ['1.50'])
     expect((read.schema as StructSchema).fields).toEqual([{ name: 'price', schema: price }])
@@ -278,7 +278,7 @@ describe('Protobuf', () => {
     expect(plainJson(state.valueSchema, state.value)).toBe('{"id":7,"status":null,"total":-12.50}')
   })
 
-  test('defines a struct that two fields share once, and keeps the scale of a decimal', async () => {
+  test('defines a shared struct only once, and keeps the scale of a decimal', async () => {
     const { source, json: read } = await roundTrip(PROTOBUF, envelope, change)
     expect(source.text.match(/message \w+/g)).toEqual(['message Envelope', 'message Value'])
     expect(read).toBe('{"before":null,"after":{"id":7,"status":"new","total":-12.50}}')
@@ -287,7 +287,7 @@ describe('Protobuf', () => {
   test.each([
     ['protobuf', '{"day":"2024-01-02"}'],
     [PROTOBUF, '{"day":19724}']
-  ])("reads Debezium's date that %s wrote as %s", async (name, expected) => {
+  ])('a Debezium date written by %s is read back as %s', async (name, expected) => {
     const day: Schema = { type: 'int32', optional: true, name: 'io.debezium.time.Date' }
     const schema = { ...envelope, fields: [{ name: 'day', schema: day }] }
     expect((await roundTrip(name, schema, [19_724])).json).toBe(expected)

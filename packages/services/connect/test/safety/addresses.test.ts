@@ -96,7 +96,7 @@ describe('allowedAddress', () => {
     await expect(check('inward.example.com', { allowedHosts: ['*.example.com'] })).rejects.toThrow('loopback')
   })
 
-  test("rejects the cluster's own ports under every address of their machines", async () => {
+  test("rejects the cluster's own ports on every address of the cluster's machines", async () => {
     const clusterAddresses = ['', 'broker-2', 'gone'].map((host) => ({ host, port: 9092 }))
     const settings = { clusterAddresses, isLoopbackOnly: true }
     for (const host of ['localhost', '127.0.0.2', '192.0.2.1', '::ffff:192.0.2.2', 'broker-2']) {

@@ -22,7 +22,7 @@ export interface AccessVerdict {
   /** For example `User:alice has the permission Write on topic orders.` */
   readonly sentence: string
   readonly reason: string
-  /** The client addresses for which the authorization result is reversed. */
+  /** The client addresses that get the opposite authorization result. */
   readonly exceptFrom: readonly string[]
 }
 

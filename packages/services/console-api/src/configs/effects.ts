@@ -82,7 +82,7 @@ function inSyncReplicas({ before, after, partitions }: TopicChange): ConfigEffec
 function inSyncSites({ before, after }: TopicChange): ConfigEffect | undefined {
   const [was, least] = [before['min.insync.racks'], after['min.insync.racks']]
   if (least > was) return harm(`Writes with acks=all are rejected while fewer than ${least} sites are in sync.`)
-  return least === 1 && was > 1 ? harm('The loss of a site may lose acknowledged records.') : undefined
+  return least === 1 && was > 1 ? harm('If a site is lost, acknowledged records may be lost too.') : undefined
 }
 
 function durability({ before, after }: TopicChange): ConfigEffect | undefined {

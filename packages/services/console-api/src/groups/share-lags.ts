@@ -44,7 +44,7 @@ function dueTime(records: FetchedRecords): number {
 }
 
 const byDueTime = timingBy(dueTime)
-/** Share groups need their own cache, because aborted records count for them. */
+/** Share groups need their own cache, because their lag includes aborted records. */
 const byWriteTime = timingBy(firstTimestamp)
 
 /**

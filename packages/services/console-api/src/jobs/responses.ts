@@ -1,4 +1,4 @@
 export interface JobPermissions {
-  /** The permission that the caller lacks to change the jobs of other users. */
+  /** The permission that the caller would need in order to change other users' jobs, if the caller lacks it. */
   readonly denied: { readonly changeOthers?: string | undefined }
 }

@@ -25,10 +25,13 @@ import { clientFacts } from './client-watch.ts'
 
 const readings: Part<Map<string, CachedValue<unknown>>> = { open: () => new Map() }
 
-/** A broker that does not respond within this time is reported. The page waits a little longer for each value. */
+/**
+ * A broker that does not respond within this time is reported. This is slightly less than the time that the page waits
+ * for a value.
+ */
 const PROBE_TIMEOUT_MS = 2300
 const PROBE_FRESH_MS = 250
-/** For data that takes many requests to read. A failure still appears within ten seconds. */
+/** The cache lifetime for data that takes many requests to read. A failure still appears within ten seconds. */
 const SURVEY_FRESH_MS = 4000
 
 /** Runs `read` with the broker's own permissions, and shares the result between all viewers for `freshMs`. */
@@ -83,7 +86,8 @@ export async function factsFor(request: HttpRequest, local: LocalNode): Promise<
   const readQuorum = async (): Promise<Facts['quorum']> =>
     denied ?? cached(node, 'quorum', { freshMs: 0 }, ({ cluster }) => quorumState(cluster)).current()
   const probing = Promise.all(probes)
-  // If a probe has timed out, the controller has missed that broker by then, so the quorum is read again.
+  // If a probe has timed out, the controller will also have noticed by now that the broker is silent, so read the
+  // quorum again.
   const readQuorumAfterProbes = async () => {
     const [early, probed] = await Promise.all([readQuorum(), probing])
     return early.failure === undefined && probed.some(({ probe }) => probe.failure !== undefined) ? readQuorum() : early

@@ -66,7 +66,10 @@ export function healthView(facts: Facts, seen: Sightings): Pick<OverviewResponse
   return { problems: findings.filter(needsAttention), remarks, checks: checks.flatMap(stateOf) }
 }
 
-/** Such a finding appears only as the state of its check. A finding about one group is also listed as a remark. */
+/**
+ * A finding about a whole check is shown only as that check's state. A finding about one group is also listed as a
+ * remark.
+ */
 const isAboutWholeCheck = ({ condition, subjects }: HealthFinding): boolean =>
   condition === 'not-checked' && subjects.length === 0
 

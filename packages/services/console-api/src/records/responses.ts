@@ -94,10 +94,12 @@ export interface FilterReading {
 export interface Coverage {
   /** The number of offsets in batches that could not be opened. */
   skipped: number
-  /** The number of rejected records whose key or value could not be decoded. `cause` describes the first of them. */
+  /**
+   * The number of non-matching records whose key or value could not be decoded. `cause` describes the first of them.
+   */
   undecoded: number
   cause?: string | undefined
-  /** The number of rejected records whose key or value was read as a guessed kind of number or as a guessed UUID. */
+  /** The number of non-matching records whose key or value was guessed to be a binary number or a UUID. */
   guessed: number
   /** The field paths of the filter that were found in at least one record. */
   fields: string[]

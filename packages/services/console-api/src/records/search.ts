@@ -31,7 +31,10 @@ export async function search(request: HttpRequest): Promise<HttpResponse> {
   return eventStream(request, (send) => drive(request, { scan, filter }, send))
 }
 
-/** A filter that was not understood may still be text that a record contains. Only a short scan is awaited here. */
+/**
+ * A filter that could not be parsed may still match as literal text. This function scans only a limited amount of data
+ * to find out.
+ */
 async function endsWithoutMatch(scan: Scan): Promise<boolean> {
   while (!scan.hasMatch && scan.bytes <= SLOTLESS_BYTES) {
     const stop = await scan.step()

@@ -84,7 +84,10 @@ function bytesOf(draft: Draft, name: string): Buffer | null {
   return bytes.value
 }
 
-/** A copy identifies its schema in the same way as the original, unless the user chose another schema or message type. */
+/**
+ * A copied record identifies its schema in the same way as the original record, unless the user chose another schema or
+ * message type.
+ */
 async function setBySchema(request: HttpRequest, record: NewRecord, { side, draft }: SideDraft): Promise<void> {
   const schema = await schemaOf(request, draft, `The ${side}`)
   const payload = await encodeBySchema(request, schema, { side, draft })

@@ -28,7 +28,10 @@ export class CachedValue<Value> {
     return this.#within(this.#freshMs + STALE_MS) ?? noResponse
   }
 
-  /** Like `get`, but a slow refresh makes the value unknown. Use it if the delay itself may mean that a node has failed. */
+  /**
+   * Like `get`, but reports the value as unknown if the refresh is slow. Use it if the delay itself may mean that a
+   * node has failed.
+   */
   async current(): Promise<Fact<Value>> {
     const outcome = await this.get()
     return this.#waiting !== undefined && outcome.failure === undefined ? noResponse : outcome

@@ -10,7 +10,7 @@ export async function silentPeersOf({ metadata, nodeId, self }: HttpNode): Promi
     peers.map(({ id }) =>
       self.askBroker(id, request).then(
         () => [],
-        // A broker that refuses the request because of its version has responded.
+        // A broker that rejects the request because it runs an older version still counts as responsive.
         (error: unknown) => (asError(error).message.includes('too old') ? [] : [id])
       )
     )
@@ -18,7 +18,10 @@ export async function silentPeersOf({ metadata, nodeId, self }: HttpNode): Promi
   return silent.flat()
 }
 
-/** A silence is forgotten if nobody has checked the peer for this long, because it may have ended in the meantime. */
+/**
+ * A peer's silence is forgotten if the peer has not been checked for this long, because it may have recovered in the
+ * meantime.
+ */
 const FORGET_MS = 30_000
 const silences: Part<Map<number, { readonly firstMs: number; readonly lastMs: number }>> = { open: () => new Map() }
 

@@ -48,7 +48,7 @@ test('a cached timestamp expires when its topic is recreated, and a cache entry 
   expect(times.get(record)).toBeUndefined()
 })
 
-test('the health checks see certain lag, possible lag and unmeasured partitions separately', () => {
+test('the health checks distinguish between definite lag, possible lag and unmeasured partitions', () => {
   const partitions = [
     { ...behind('stuck', 5, 600), committedOffset: null, countedFrom: 95 },
     { ...behind('unplaced', 100, 9000), committedOffset: null, countedFrom: 0, isUpperBound: true },

@@ -48,10 +48,13 @@ test.each([
   { lagSeconds: 3600, missing: ['timed out'], shown: 3600 },
   { lagSeconds: 0, missing: ['timed out'], shown: null },
   { lagSeconds: null, missing: [], shown: null }
-])('the lag trend ends at $shown if a group is $lagSeconds s behind and the errors are $missing', (row) => {
-  const items = [{ id: 'g', state: 'Stable', lag: 5, lagSeconds: row.lagSeconds, worst: null, growth: 0 }]
-  const current = facts({ groups: { value: { items, missing: row.missing } } })
-  const view = healthView(current, new Map())
-  expect(withCurrentLag([1, 2], current, view)).toEqual([1, row.shown])
-  expect(withCurrentLag([], current, view)).toEqual([])
-})
+])(
+  'the last point of the lag trend is $shown if a group is $lagSeconds s behind and the errors are $missing',
+  (row) => {
+    const items = [{ id: 'g', state: 'Stable', lag: 5, lagSeconds: row.lagSeconds, worst: null, growth: 0 }]
+    const current = facts({ groups: { value: { items, missing: row.missing } } })
+    const view = healthView(current, new Map())
+    expect(withCurrentLag([1, 2], current, view)).toEqual([1, row.shown])
+    expect(withCurrentLag([], current, view)).toEqual([])
+  }
+)

@@ -35,7 +35,7 @@ test('while a refresh is hanging, no new refresh is started, and callers get the
   expect(readings).toHaveLength(2)
 })
 
-test('a caller that needs the current value gets no earlier success while a refresh is hanging, but gets an earlier failure', async () => {
+test('while a refresh is hanging, `current` returns a cached failure but not a cached value', async () => {
   const { time, readings, cached } = setUp()
   const afterSlowRefresh = () => {
     time.advance(1000)

@@ -12,7 +12,7 @@ export interface FormProps extends Pick<ButtonProps, 'changes' | 'denied' | 'off
   /** If this throws, the form shows the error and keeps the user's input. */
   readonly onAct: () => unknown
   readonly onCancel?: () => void
-  /** Further buttons, which are shown before the one that submits. */
+  /** Additional buttons, which are shown before the submit button. */
   readonly beside?: ComponentChildren
   readonly children?: ComponentChildren
 }

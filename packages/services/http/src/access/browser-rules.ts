@@ -22,7 +22,10 @@ export const safetyHeaders: Headers = {
 
 export const isAdminApi = ({ path }: Route): boolean => path.startsWith(`${ADMIN_API}/`)
 
-/** The console calls its own routes, the admin API and the Connect API. Only its requests may use the session cookie. */
+/**
+ * The console calls its own routes, the admin API and the Connect API. Only requests from the console may use the
+ * session cookie.
+ */
 export const isFromConsole = (route: Route, headers: Headers): boolean =>
   route.path.startsWith('/console/') ||
   ((isAdminApi(route) || route.path.startsWith('/connect/')) && headers['x-gregor-console'] !== undefined)

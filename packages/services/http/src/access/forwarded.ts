@@ -2,7 +2,7 @@ import type { Headers } from '../message.ts'
 
 /**
  * What a reverse proxy reports about the client's request. Any client can send these headers, so they never grant
- * access. They only shape the response to that same client, and make the checks stricter.
+ * access. They only affect the response to that same client, and make the checks stricter.
  */
 export interface Forwarded {
   readonly isHttps: boolean
@@ -27,7 +27,10 @@ export function forwardedOf(headers: Headers): Forwarded {
   return { isHttps, host: hostPattern.test(host) ? host : undefined, prefix: prefixPattern.test(prefix) ? prefix : '' }
 }
 
-/** By default, nginx adds no header. However, it does not pass on the `Connection: keep-alive` that browsers send. */
+/**
+ * By default, nginx adds no forwarding header, but it can be detected because it drops the `Connection: keep-alive`
+ * header that browsers send.
+ */
 export const isProxied = (headers: Headers): boolean =>
   Object.keys(headers).some((name) => /^(?:x-forwarded-.*|forwarded|via|x-real-ip)$/.test(name)) ||
   (headers['user-agent']?.startsWith('Mozilla/') === true && headers['connection']?.toLowerCase() !== 'keep-alive')

@@ -16,7 +16,10 @@ export interface Arrival {
   readonly remoteAddress: string
   readonly remotePort: number
   readonly localAddress: string
-  /** True for `rest.port` and the like. False for the admin port, which may be open just for metrics. */
+  /**
+   * True if the request arrived on a client port such as `rest.port`. False for the admin port, which may be open just
+   * for metrics.
+   */
   readonly isAtClientPort: boolean
   /** The listener whose certificates were used, and the user in the client certificate. Undefined for plaintext. */
   readonly tls?: { readonly listener: string; readonly user: string | undefined } | undefined

@@ -37,7 +37,7 @@ const DECOMPRESSED_BYTES_MAX = 64 * 1024 * 1024
 
 interface StoredIn {
   readonly topic: string
-  /** Returns the error for a write that failed, although it may still be committed if the code is retriable. */
+  /** Returns the error for a failed write. If the error code is retriable, the write may still be committed. */
   readonly appendError: (errorCode: number, problem: string) => Error
 }
 
@@ -99,7 +99,8 @@ export class BrokerPartitionLog implements PartitionLog {
     })
     const topicData = [{ topicId: term.topicId, partitionData: [{ index: 0, records: batch }] }]
     const request = { transactionalId: null, acks: -1, timeoutMs: APPEND_MS, topicData }
-    // A local request reaches the partition in the same event-loop iteration, so the term cannot end in between.
+    // A local request reaches the partition in the same event-loop iteration, so the term cannot end between this check
+    // and the append.
     if (!isSameTerm(this.#knownTerm(), term)) throw new Unavailable('its leader has changed')
     const { responses } = await this.#request(term, ProduceApi, {
       version: TOPIC_IDS_VERSION,

@@ -124,7 +124,7 @@ export class LogReplica<State extends Replayable> {
     return end === this.position || this.#ports.clock.monotonicMs() - this.#caughtUpMs < STALE_AFTER_MS
   }
 
-  /** Checks that a mirror still has the record that was applied last. */
+  /** Returns true if a mirror topic was truncated, so that it no longer contains the last applied record. */
   async #wasCut(term: Term): Promise<boolean> {
     const { last, isMirror } = this.#copy
     if (last === undefined || (term.isMirror !== true && isMirror !== true)) return false

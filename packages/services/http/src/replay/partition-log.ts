@@ -15,7 +15,7 @@ export interface Term {
   /** The leader's broker id, or -1 if there is none. */
   readonly leader: number
   readonly epoch: number
-  /** A link can cut the log of a mirror, and then fill it with other records. */
+  /** A cluster link can truncate the log of a mirror topic, and then append different records. */
   readonly isMirror?: boolean
 }
 

@@ -46,7 +46,7 @@ export class HttpService {
   readonly #stop = new AbortController()
   readonly #parts = new Parts()
   readonly #inFlight = new Map<Incoming, Promise<unknown>>()
-  /** Each running request has one function, which aborts the request if its login is no longer valid. */
+  /** One callback per running request. It aborts the request if the client's login is no longer valid. */
   readonly #loginChecks = new Set<() => void>()
   readonly #admission: Admission
   readonly #relay: Relay

@@ -59,7 +59,7 @@ test.each([
   expect(await Promise.all(paths.map((path) => status(path, { headers })))).toEqual([expected, expected, 200])
 })
 
-test('a change through the console requires headers that an HTML form cannot send, no matter how the path is spelled', async () => {
+test('a console write request needs headers that an HTML form cannot send, no matter how its path is encoded', async () => {
   const { status } = await serve(routes)
   expect(await status('/console/api/change', change)).toBe(200)
   expect(await status('//%63onsole/api/change', { json: {} })).toBe(403)

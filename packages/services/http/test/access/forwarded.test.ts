@@ -46,7 +46,7 @@ test.each([
   expect(await status('/write', { headers: { host, ...given }, json: {} })).toBe(expected)
 })
 
-test('a claim of https does not satisfy a listener that requires a client certificate', async () => {
+test('a forwarding header that claims https does not satisfy a listener that requires a client certificate', async () => {
   const listeners = [{ name: 'SSL', address: '', clientAuth: 'required' as const, sasl: undefined }]
   const { status } = await serve(routes, { listeners })
   expect(await status('/base', { headers: https })).toBe(403)

@@ -20,7 +20,7 @@ test("authorizes Kafka requests with the caller's current permissions, but alway
   expect((await ask('/dirs')).json).toBe(ErrorCode.NONE)
 })
 
-test('reports every missing permission, but writes only the required ones to the audit log', async () => {
+test('a missing permission is written to the audit log by `require`, but not by `lacks`', async () => {
   const lacks = route('GET /lacks', ({ caller }) => json(caller.lacks(permissions.topic.delete, 'orders')))
   const requires = route('GET /requires', ({ caller }) => {
     caller.require(permissions.topic.delete, 'orders')

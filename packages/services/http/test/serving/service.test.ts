@@ -36,7 +36,7 @@ test('responds to the ping of another broker without loading the routes, even be
   expect((await service.node.self.askBroker(1, pingRequest)).status).toBe(200)
 })
 
-test('a broker that is not ready serves only the console, and does not even serve the console if the cluster has users or ACLs', async () => {
+test('a broker that is not ready serves only the console, and only if the cluster has no users or ACLs', async () => {
   const routes = [route('GET /who'), route('GET /console/api/who')]
   const whyNotServing = () => 'no quorum'
   const open = await serve(routes, { whyNotServing })

@@ -21,7 +21,7 @@ export type RemoteError = Error & Readonly<Record<string, unknown>>
 interface ChannelOptions {
   readonly write: (chunks: readonly Uint8Array[]) => void
   readonly handlers: CallHandlers
-  /** Receives the messages of Kafka connections. */
+  /** Receives the messages that belong to relayed Kafka connections. */
   readonly onLinkMessage: (kind: Kind, id: number, body: Buffer) => void
 }
 

@@ -16,7 +16,8 @@ export interface Placement {
 }
 
 /**
- * Returns the job to store. If an earlier attempt has already applied the change, it returns the stored object itself.
+ * Returns the job to store. If an earlier attempt has already applied the change, returns the job that is already
+ * stored (the same object).
  */
 export function decide({ name, expectedRevision, next }: Change, placement: Placement): StoredJob | null {
   const current = placement.jobs.get(name) ?? null

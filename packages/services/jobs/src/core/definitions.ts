@@ -15,7 +15,7 @@ export const recordOf = (name: string, job: StoredJob | null): TextRecord => ({
 /** The current job definitions, built from the records in the jobs topic. */
 export class Definitions {
   readonly jobs = new Map<string, StoredJob>()
-  /** The jobs whose latest record is invalid. Their state must not be mistaken for that of a deleted job. */
+  /** The jobs whose latest record is invalid. They must not be treated as deleted jobs, whose state is removed. */
   readonly unreadable = new Set<string>()
 
   apply({ key, value }: Pick<LoggedRecord, 'key' | 'value'>): string | undefined {

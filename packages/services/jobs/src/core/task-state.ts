@@ -7,7 +7,9 @@ export type LocalStatus = Pick<JobStatus, 'state' | 'restarts' | 'error' | 'lag'
 const FIRST_PAUSE_MS = 500
 const PAUSE_MS_MAX = 60_000
 
-/** The pause doubles with each failure. It is reset after a process has run for as long as the longest pause. */
+/**
+ * The restart backoff doubles with each failure. It is reset once a process has run for at least the maximum backoff.
+ */
 export const nextPauseMs = (previousMs: number, ranMs: number): number =>
   previousMs === 0 || ranMs >= PAUSE_MS_MAX ? FIRST_PAUSE_MS : Math.min(2 * previousMs, PAUSE_MS_MAX)
 

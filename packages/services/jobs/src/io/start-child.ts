@@ -19,7 +19,7 @@ class RunningChild implements Child {
   residentBytes = 0
   readonly #options: ChildOptions
   readonly #process: ChildProcess
-  /** The main thread's end is first. */
+  /** The broker's end of each bridge. The first one connects to the child's main thread. */
   readonly #ends: readonly BrokerEnd[]
   #whyEnded: ChildExitError | undefined
   #stderr = ''

@@ -16,8 +16,8 @@ const ERROR_CHARACTERS_MAX = 2000
 export class Assignment {
   readonly job: StoredJob
   /**
-   * Resolves when the previous revision's process has exited and, for a paused or stopped job, when its transactional
-   * ids are fenced.
+   * Resolves when the previous revision's process has exited. For a paused or stopped job, it also waits until the
+   * transactional ids are fenced.
    */
   readonly settled: Promise<void>
   /** Resolves after `stop`, when no process is left. */
@@ -44,7 +44,8 @@ export class Assignment {
     const process = this.#process
     const tasks = Array.from(process?.reports ?? [], ([task, report]) => ({ task, ...report }))
     const { state, details } = combineReports(tasks, this.job.taskCount)
-    // A task can keep running while its target is down, and then reports the error itself.
+    // A task can keep running while the system that it writes to is down. In that case, the task reports the error
+    // itself.
     const reportedError = typeof details['error'] === 'string' ? details['error'] : undefined
     const memoryBytes = process?.residentBytes ?? null
     const shown = this.#stateOr(reportedError === undefined ? state : 'failed')

@@ -14,7 +14,7 @@ export interface Directories {
 export interface RunnerPorts {
   readonly node: HttpNode
   readonly kinds: JobKinds
-  /** Whether this broker may have been replaced as a leader without knowing it. */
+  /** Whether this broker may have lost partition leadership without knowing it. */
   readonly isIsolated: () => boolean
   readonly resources: Pick<JobResources, 'createStateTopic' | 'deleteTopic' | 'fence' | 'lagOf'>
   readonly directories: Directories

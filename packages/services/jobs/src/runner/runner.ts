@@ -16,7 +16,10 @@ const LAG_TIMEOUT_MS = 1000
 
 export type RunnerStore = Pick<JobStore, 'known' | 'leaders' | 'current' | 'onCaughtUp'>
 
-/** Runs the jobs of the partitions of the jobs topic that this broker leads, and those that are pinned to it. */
+/**
+ * Runs the jobs that belong to this broker. A job belongs to the broker that it is pinned to, or otherwise to the
+ * leader of its partition of the jobs topic.
+ */
 export class Runner {
   readonly #store: RunnerStore
   readonly #ports: RunnerPorts

@@ -22,7 +22,7 @@ export class JobStore {
   readonly #log: BrokerPartitionLog
   readonly #replica: LogReplica<Definitions>
   readonly #oneAtATime = new Semaphore(1)
-  /** The term in which the last write was acknowledged. Undefined if its outcome is unknown. */
+  /** The term in which the last write was acknowledged. Undefined if the outcome of that write is unknown. */
   #settledTerm: Term | undefined
 
   constructor(node: HttpNode) {

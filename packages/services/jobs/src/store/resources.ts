@@ -13,7 +13,7 @@ import { groupIdOf, stateTopicOf, transactionalIdsOf } from '../core/names.ts'
 import type { JobDefinition } from '../job.ts'
 
 const TIMEOUT_MS = 5000
-/** This number of partitions is spread evenly over 1, 2, 3, 4, 6 or 12 brokers. */
+/** This many partitions can be spread evenly over 1, 2, 3, 4, 6 or 12 brokers. */
 const JOB_PARTITIONS = 12
 const MIB = 1024 * 1024
 /** The last version of OffsetFetch that identifies topics by name. */

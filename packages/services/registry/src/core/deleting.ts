@@ -68,8 +68,8 @@ export function purge(state: RegistryState, versions: readonly Version[]): Entry
 }
 
 /**
- * Rewrites the records that store the highest ids if another registry has deleted those records. Otherwise, compaction
- * would lose the ids.
+ * Returns entries that record each context's highest id, if another registry has deleted the records that contained it.
+ * Otherwise, compaction would lose the ids.
  */
 export function idsToKeep(state: RegistryState): Entry[] {
   const isAtRisk = (context: string, id: number): boolean =>

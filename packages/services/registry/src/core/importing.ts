@@ -17,7 +17,8 @@ export interface ImportedItem {
 
 /**
  * Stores the versions and configs of another registry unchanged. That registry has already checked the schemas. Returns,
- * for each item, the reason why it was left out, or null. A version or an id that has another schema is never replaced.
+ * for each item, the reason why it was left out, or null. A version or id that already refers to a different schema is
+ * never overwritten.
  */
 export function importItems(
   state: RegistryState,

@@ -59,7 +59,7 @@ export function writeRuleNames(contracts: readonly Contract[]): string[] {
 export function whyRulesForbidWriting(rules: readonly string[]): string | undefined {
   if (rules.length === 0) return undefined
   const named = `${rules.length === 1 ? 'the rule' : 'the rules'} ${rules.slice(0, 5).join(', ').slice(0, 500)}`
-  return `Producers must run ${named}, but Gregor does not run rules. Use a serializer that runs them, and send its output with a Kafka client or as binary data.`
+  return `Producers must run ${named}, but Gregor does not run rules. Use a serializer that runs them, and send the serialized bytes either with a Kafka client or as binary data.`
 }
 
 /** Condition rules are omitted, because they do not change the value. */

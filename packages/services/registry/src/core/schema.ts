@@ -28,7 +28,7 @@ export interface Version extends Content {
 
 export interface Draft extends Content {
   readonly id?: number | undefined
-  /** -1 means the next version, unless the latest version has an identical schema and is therefore used instead. */
+  /** -1 means the next version. If the latest version has an identical schema, that version is reused instead. */
   readonly version?: number | undefined
 }
 

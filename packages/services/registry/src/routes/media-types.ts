@@ -52,7 +52,7 @@ export async function readBody(request: HttpRequest): Promise<Fields> {
 async function parseIn(charset: string, request: HttpRequest): Promise<unknown> {
   const bytes = await request.body(BODY_BYTES_MAX)
   const unmarked = await unmarkedBody(bytes)
-  // A byte order mark takes precedence over the header.
+  // A byte order mark takes precedence over the charset in the Content-Type header.
   const text = unmarked.equals(bytes) ? decode(bytes, charset) : unmarked.toString()
   const parsed = parseJson(text, DEPTH_MAX)
   if (!parsed.ok) throw new HttpError(400, `The body is not JSON: ${parsed.error}`)

@@ -56,7 +56,7 @@ export const subjectEndpoints: readonly Endpoint[] = [
   {
     method: 'GET',
     path: '/subjects/{subject}/versions/{version}',
-    doc: 'Returns a version, which may be `latest`. Accepts the parameters `deleted` and `format`.',
+    doc: 'Returns one version of a subject. The version may be `latest`. Accepts the parameters `deleted` and `format`.',
     permission: needs.read,
     respond: async (call) => versionResponse(call, await namedVersion(call))
   },

@@ -2,12 +2,16 @@ import { isReadOnly, linksOf, type MetadataImage, mirrorOf } from '@gregor/metad
 import type { ChangeName } from '../changes.ts'
 import { schemasTopic } from './schemas-log.ts'
 
-/** While a link copies schemas, an id that this registry assigned could also be assigned at the source. */
+/**
+ * Blocks changes while a cluster link copies schemas, because this registry and the source registry could assign the
+ * same id.
+ */
 export function whyLinkForbids(image: MetadataImage, change: ChangeName): string | undefined {
   const topic = image.topicByName(schemasTopic)
   const mirror = topic && mirrorOf(image, topic.id)
   const importer = linksOf(image).find(({ schemas, state }) => typeof schemas === 'object' && state !== 'ended')
-  // Deletions stay possible during an import, because they resolve conflicts with the source's schemas.
+  // Deletions are still allowed during an import, because they are needed to resolve conflicts with the source's
+  // schemas.
   const link = isReadOnly(mirror) ? mirror.link : change === 'RegisterSchema' ? importer?.name : undefined
   if (link === undefined) return undefined
   return `This registry is read-only, because link ${link} copies its schemas. Send the change to the source's registry, or promote the link.`

@@ -15,7 +15,7 @@ export interface StorePorts extends ReaderPorts {
   readonly nodeId: number
   /** The registry rejects new entries once it uses more memory than this. */
   readonly bytesMax: number
-  /** Returns the reason why a change must not write anything at present. */
+  /** Returns the reason why this change is currently forbidden, or undefined if it is allowed. */
   readonly whyForbidden: (change: ChangeName) => string | undefined
 }
 

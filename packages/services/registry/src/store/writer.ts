@@ -42,9 +42,9 @@ export class StoreWriter {
   }
 
   /**
-   * Evaluates the change once before it takes its turn, so that slow schema checks do not delay other subjects. `decide`
-   * must remember the results of those checks. Changes to the same subject wait for each other, because each new
-   * version would invalidate the remembered results of the others.
+   * Evaluates the change once before queuing it for commit, so that slow schema checks do not delay other subjects.
+   * `decide` must cache the results of those checks. Changes to the same subject run one at a time, because each new
+   * version would invalidate the cached results of the other changes.
    */
   async prepareAndCommit<Output>(
     subject: string,
@@ -56,7 +56,8 @@ export class StoreWriter {
     const own = Promise.allSettled([previous]).then(async () => {
       if (clock.monotonicMs() > deadlineMs) throw busy()
       await this.#reader.catchUp()
-      // The state can change during this evaluation, so even a failure is not final.
+      // Ignore a failure here, because the state can change during this first evaluation. `commit` evaluates the change
+      // again.
       await decide(this.#reader.state).catch(() => undefined)
       return this.commit(decide)
     })

@@ -23,7 +23,7 @@ export async function validatorOf(
   const { topic, field, strategy } = rule
   if (tag === undefined)
     return () =>
-      `it has no schema id, which topic ${topic} requires; write it with a serializer that uses the schema registry`
+      `it has no schema id, but topic ${topic} requires one; write it with a serializer that uses the schema registry`
   const { state } = store.reader
   const name = 'id' in tag ? `id ${tag.id}` : `GUID ${tag.guid}`
   const versions = 'id' in tag ? state.withId(defaultContext, tag.id) : state.withGuid(tag.guid)

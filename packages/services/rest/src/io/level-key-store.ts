@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises'
 import type { Entry, KeyRange, KeyStore } from '../tables/key-store.ts'
 
-/** The methods that `level` has only on Node, and therefore does not declare. */
+/** The methods that `level` provides only on Node, and therefore omits from its type declarations. */
 interface Compactable {
   approximateSize(from: Buffer, to: Buffer): Promise<number>
   compactRange(from: Buffer, to: Buffer): Promise<void>

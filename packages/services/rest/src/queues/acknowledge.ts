@@ -30,8 +30,8 @@ interface Result {
 export async function acknowledge(request: HttpRequest, verdict: Verdict): Promise<HttpResponse> {
   const group = request.param('group')
   request.caller.require(permissions.group.read, group)
-  // Check this config here. Otherwise, the leader would report that the lock was lost, even though the receipt is still
-  // valid.
+  // Check up front that the group allows renewals. Otherwise, the leader would report that the lock was lost, even
+  // though the receipt is still valid.
   if (verdict === 'renew' && !shareConfigOf(request.node, group)['share.renew.acknowledge.enable'])
     throw errors.conflict(
       `Group ${group} does not allow lock renewals. Set its share.renew.acknowledge.enable to true.`

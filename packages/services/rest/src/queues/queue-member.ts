@@ -19,7 +19,10 @@ const IDLE_MS_MAX = 5000
  */
 const UNAVAILABLE_MS_MAX = 5000
 const IDLE_CHECK_MS = 1000
-/** The interval must be well below the time for which a new leader waits for the holders of locks. */
+/**
+ * The lock maintenance interval. It must be well below the time that a new leader waits for members to reclaim their
+ * locks.
+ */
 const MAINTENANCE_MS = 3000
 
 export type Consumer = Pick<
@@ -31,7 +34,9 @@ export interface MemberOptions {
   readonly node: Pick<HttpNode, 'clock' | 'scheduler'>
   readonly topics: readonly string[]
   readonly priority: () => readonly string[]
-  /** Whether the group's locks survive a leader change, so that they must be taken to the new leader in time. */
+  /**
+   * Whether the group's locks survive a leader change. If so, the member must reclaim them from the new leader in time.
+   */
   readonly keepsEveryLock: () => boolean
   /** Called before the member joins. */
   readonly prepare: () => Promise<void>

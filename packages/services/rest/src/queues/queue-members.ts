@@ -9,7 +9,7 @@ import { QueueMember } from './queue-member.ts'
 import { MEMBER_KEY_BYTES } from './receipts.ts'
 import { shareConfigOf } from './share-config.ts'
 
-/** How long an acknowledgement waits for a partition to get a new leader, if that leader honors the lock. */
+/** How long an acknowledgement waits for a new partition leader. It waits only if a new leader would honor the lock. */
 const NEW_LEADER_WAIT_MS = 3000
 
 const MEMBERS_MAX = 200

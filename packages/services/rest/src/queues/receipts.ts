@@ -12,13 +12,13 @@ export interface Receipt {
   /** The member key: `MEMBER_KEY_BYTES` random bytes in hex. */
   readonly member: string
   readonly lock: number
-  /** Why the worker gave the record back. It is not part of the receipt's text. */
+  /** Why the worker released or rejected the record. It is not part of the receipt's text. */
   readonly reason?: string | undefined
 }
 
 export const MEMBER_KEY_BYTES = 14
 const RECEIPTS_MAX = 1000
-/** Kafka's strings are limited to 32 KiB. The leader truncates a reason further. */
+/** Kafka's strings are limited to 32 KiB. The leader truncates the reason to an even shorter length. */
 const REASON_LENGTH_MAX = 8192
 
 /** Receipts have a fixed length so that they can be split even if `curl -d` strips the line breaks between them. */

@@ -39,7 +39,10 @@ export async function take(request: HttpRequest): Promise<HttpResponse> {
   return lines === '' || signal.aborted ? noContent : content('application/x-ndjson', lines)
 }
 
-/** Authorizes every HTTP request, because the member's Kafka requests always carry the address of its first worker. */
+/**
+ * Authorizes every HTTP request, because the member's Kafka requests always carry the address of the worker that
+ * created the member.
+ */
 export function requirePermissions({ caller }: HttpRequest, queue: Pick<Membership, 'group' | 'topics'>): void {
   caller.require(permissions.group.read, queue.group)
   for (const topic of queue.topics) caller.require(permissions.topic.read, topic)

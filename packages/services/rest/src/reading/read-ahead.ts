@@ -5,7 +5,10 @@ interface Holder {
   dropBuffered(): void
 }
 
-/** Limits the prefetch memory of HTTP consumers. Slow clients lose their buffers so that they cannot block others. */
+/**
+ * Limits the prefetch memory of HTTP consumers. The buffers of slow clients are dropped, so that those clients cannot
+ * block others.
+ */
 export class ReadAhead {
   readonly #bytesMax: number
   /** Ordered from least to most recently active. */
@@ -16,7 +19,10 @@ export class ReadAhead {
     this.#bytesMax = bytesMax
   }
 
-  /** Updates a holder's size. This may evict other holders, but never the given one. */
+  /**
+   * Records how many bytes a consumer has buffered. This may evict the buffers of other consumers, but never this
+   * consumer's.
+   */
   hold(holder: Holder, bytes: number): void {
     this.release(holder)
     if (bytes === 0) return

@@ -55,7 +55,7 @@ interface Framed {
   readonly payload: Payload
 }
 
-/** The reason for data that is not meant to be decoded. */
+/** The reason that is reported for data that was not written with a schema. */
 export const NO_SCHEMA_ID = 'it has no schema id'
 
 /** A broker's own registry, or a registry that is reached over HTTP. Failures are reported as an HttpError. */
@@ -96,7 +96,7 @@ export class Decoder {
     return (await this.decodeOrExplain(records, field)).map((result) => (result.ok ? result.value : undefined))
   }
 
-  /** For each record, whether the stored bytes still decode to the JSON of its input line. */
+  /** Returns, for each input line, whether its stored bytes decode to the JSON in that line. */
   async areUnedited(
     lines: readonly { readonly stored: Encoded; readonly json: Json | undefined }[],
     field: Field,

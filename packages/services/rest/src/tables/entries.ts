@@ -1,5 +1,5 @@
-// An entry holds the last record of one key in one partition. Its key is the table's number, the length of the record's
-// key, that key and the partition. The entries of a record key are therefore adjacent.
+// An entry holds the last record of one key in one partition. The entry's key consists of the table number, the record
+// key's length, the record key and the partition. All entries for the same record key are therefore adjacent.
 import type { KafkaRecord, RecordHeader } from '@gregor/protocol'
 import type { Entry, KeyRange } from './key-store.ts'
 
@@ -69,8 +69,9 @@ export function recordOf([key, bytes]: Entry): KeyedRecord {
 }
 
 /**
- * Selects the current record from the last records that one key has in each partition. A key is in several partitions
- * if the topic has grown or its producers use different partitioners. Offsets cannot be compared across partitions.
+ * Given a key's last record in each partition, selects the one with the latest timestamp. A key can be in several
+ * partitions if partitions were added or if producers use different partitioners. Offsets cannot be compared across
+ * partitions.
  */
 export const newest = (records: readonly KeyedRecord[]): KeyedRecord | undefined =>
   records.toSorted((a, b) => a.timestamp - b.timestamp || a.partition - b.partition).at(-1)

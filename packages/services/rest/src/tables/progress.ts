@@ -20,7 +20,7 @@ interface PartitionProgress {
 
 export interface ProgressSnapshot {
   readonly positionOf: (partition: number) => number
-  /** Returns a partition that has a record at this offset which the store lacks, usually because a transaction is open. */
+  /** Returns a partition whose record at this offset is not in the store yet, usually because a transaction is open. */
   readonly pendingAt: (offset: number) => number | undefined
   /**
    * True if a lookup reflects all records that were committed before the given time. `found` is the partition in which
@@ -30,7 +30,7 @@ export interface ProgressSnapshot {
   readonly covers: (found: number | undefined) => boolean
 }
 
-/** While a table loads, only its first target and its latest targets matter. */
+/** While a table is loading, only the oldest and the most recent target end offsets need to be kept. */
 const TARGETS_MAX = 16
 
 /** Tracks how current each partition of a table is, by comparing its position with the leader's end offset. */
@@ -75,7 +75,7 @@ export class Progress {
     return offset < this.#partitions[partition]!.start
   }
 
-  /** True if a partition that had been read to its end has not been confirmed as current since `sinceMs`. */
+  /** True if a partition caught up earlier, but has not been confirmed to be up to date since `sinceMs`. */
   isStalled(sinceMs: number): boolean {
     return this.#partitions.some(({ completeAsOfMs }) => completeAsOfMs > -Infinity && completeAsOfMs < sinceMs)
   }
@@ -99,7 +99,9 @@ export class Progress {
     this.advance(partition, progress.position)
   }
 
-  /** True if some partition needs a new end offset before it can be complete as of `sinceMs`. */
+  /**
+   * True if the last known end offset of some partition was requested before `sinceMs`, so that a newer one is needed.
+   */
   needsCheck(sinceMs: number): boolean {
     return this.#partitions.some(({ completeAsOfMs, targets }) => (targets.at(-1)?.asOfMs ?? completeAsOfMs) < sinceMs)
   }

@@ -17,7 +17,9 @@ export class Sweep {
     this.#rest = tableRange(table)
   }
 
-  /** Examines the next entries, and returns false at the end. The table must not be written during a step. */
+  /**
+   * Examines the next batch of entries. Returns false if none are left. The table must not be written during a step.
+   */
   async step(): Promise<boolean> {
     const entries = await this.#store.read(this.#rest, ENTRIES_PER_STEP)
     if (entries.length === 0) return false

@@ -9,9 +9,9 @@ import { logRanges } from './log-ranges.ts'
 import { Progress, type ProgressSnapshot } from './progress.ts'
 import { Sweep } from './sweep.ts'
 
-/** A lookup reflects every record that was committed at least this long before it. */
+/** A lookup reflects every record that was committed at least this long ago. */
 const STALE_MS_MAX = 5000
-/** A table that is in use compares itself with the leaders this often, so that its lookups do not have to wait. */
+/** How often a table that is in use fetches the leaders' end offsets, so that lookups do not have to wait for them. */
 const CHECK_EVERY_MS = 1000
 const WAIT_MS_MAX = 10_000
 const LEADER_TIMEOUT_MS = 3000
@@ -20,7 +20,7 @@ const SWEEP_EVERY_MS = 3_600_000
 export interface TablePorts {
   readonly node: HttpNode
   readonly store: KeyStore
-  /** Writes to the store. It may close a table to keep the store within its size limit. */
+  /** Writes to the store. A write may cause a table to be closed, to keep the store within its size limit. */
   readonly write: (entries: readonly Entry[]) => Promise<void>
 }
 
@@ -65,8 +65,8 @@ export class Table {
   }
 
   /**
-   * Returns the key's current record, which may be a tombstone. With `after`, the result reflects all earlier commits,
-   * and the record at that offset in the key's partition.
+   * Returns the key's current record, which may be a tombstone. If `after` is set, waits until the table includes
+   * everything committed before this call, as well as the record at offset `after` in the key's partition.
    */
   async find(key: Buffer, after: number | undefined, signal: AbortSignal): Promise<KeyedRecord | undefined> {
     const startMs = this.#nowMs()
@@ -74,7 +74,8 @@ export class Table {
     for (;;) {
       this.#addPartitions()
       if (this.progress.needsCheck(after === undefined ? startMs - CHECK_EVERY_MS : startMs)) this.check()
-      // Take the snapshot first. If the follower writes during the read, the record is only newer than it claims.
+      // Take the snapshot first. If the table is updated during the read, the record can only be newer than the
+      // snapshot indicates.
       const snapshot = this.progress.snapshot(sinceMs)
       const changed = new AbortController()
       this.#waiting.add(changed)
@@ -113,8 +114,9 @@ export class Table {
   }
 
   /**
-   * Returns a partition from which the write at `after` may still arrive. It can be any partition, because partitioners
-   * differ and topics grow. Leaders do not report a write that is not replicated yet, so its partition is guessed.
+   * Returns a partition from which the record at offset `after` may still arrive. Any partition is possible, because
+   * partitioners differ and partitions can be added. Leaders do not report a record until it is replicated, so until
+   * then its partition has to be guessed.
    */
   #awaitedPartition(
     snapshot: ProgressSnapshot,
@@ -158,7 +160,8 @@ export class Table {
     if (records.length > 0)
       await this.#ports.write(records.filter(hasKey).map((record) => entryOf(this.number, record)))
     for (const { partition, offset } of positions) this.progress.advance(partition, offset)
-    // While the table is loading, a lookup would read its key again after every write without being able to finish.
+    // Do not wake waiting lookups while the table is loading. They would reread their keys after every write and still
+    // not complete.
     if (!this.progress.isLoading) this.#wake()
   }
 

@@ -20,7 +20,7 @@ export class Tables {
   readonly #open = new Map<string, { readonly table: Table; readonly usedAtMs: number }>()
   readonly #unsubscribe: () => void
   #store: Promise<KeyStore> | undefined
-  /** Removals run one after another, so that they occupy only one of the threads that the logs also use. */
+  /** Tables are removed one at a time, so that removals use only one thread of the pool that is shared with log I/O. */
   #removals: Promise<void> = Promise.resolve()
   #timer: Timer
   #nextNumber = 0
@@ -104,11 +104,14 @@ export class Tables {
       })
   }
 
-  /** A table that has failed is kept until this review, so that repeated lookups do not each read the topic again. */
+  /**
+   * A table that has failed is kept until the next periodic review, so that repeated lookups do not each read the topic
+   * again.
+   */
   readonly #review = (): void => {
     const nowMs = this.#node.clock.monotonicMs()
     for (const [topic, { table, usedAtMs }] of this.#open) {
-      // Once the cleaner has removed a tombstone that the table has not read, the table would keep that key forever.
+      // If the log cleaner removed a tombstone before the table read it, the table would keep the deleted key forever.
       const tombstoneMs = Math.max(topicConfigOf(this.#node, topic)['delete.retention.ms'], 4 * REVIEW_EVERY_MS)
       if (table.failure !== undefined || nowMs - usedAtMs > IDLE_MS_MAX) this.#drop(topic, 'is no longer followed')
       else if (table.progress.isStalled(nowMs - tombstoneMs + REVIEW_EVERY_MS)) this.#drop(topic, 'must be read again')

@@ -50,9 +50,9 @@ async function eventIdIn(request: HttpRequest): Promise<EventId> {
 function groupOf(request: HttpRequest, { member }: EventId): string {
   const group = queryOf(request).only(['group']).name('group') ?? member?.group
   if (group === undefined)
-    throw errors.malformed('This id is from a stream without a group. Specify the group with ?group=.')
+    throw errors.malformed('This event id comes from a stream without a group. Specify the group with ?group=.')
   if (member !== undefined && member.group !== group)
-    throw errors.malformed(`This id is from group ${member.group}, not ${group}.`)
+    throw errors.malformed(`This event id comes from group ${member.group}, not ${group}.`)
   return group
 }
 

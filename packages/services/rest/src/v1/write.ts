@@ -44,7 +44,7 @@ async function valueOf(
 ): Promise<Buffer | null> {
   const isJson = contentType === 'application/json'
   if (!isJson && encoder === undefined) return sent
-  // The mark is not stored, because many JSON parsers reject it.
+  // The byte order mark is not stored, because many JSON parsers reject it.
   const body = await unmarkedBody(sent)
   if (isJson) parsed(body)
   if (encoder === undefined) return body

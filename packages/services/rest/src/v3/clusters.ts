@@ -8,7 +8,7 @@ export const v3ClusterRoutes: readonly Route[] = [
   {
     method: 'GET',
     path: '/v3/clusters',
-    doc: 'Lists this cluster. All other v3 paths need its id.',
+    doc: 'Returns a list that contains only this cluster. All other v3 paths need the cluster id.',
     permission: 'none',
     async handle(request) {
       const cluster = ResourcePath.ofCluster(request, await clusterIdOf(request))

@@ -25,7 +25,8 @@ export const v3LagRoutes: readonly Route[] = [
 
 /**
  * Sorts by lag, largest first. Fails if a partition has no leader, because a partial total could look healthy. Omits
- * the partitions in which the group's position is unknown, because the format cannot mark a lag as an upper bound.
+ * the partitions in which the group's position is unknown, because their lag is only an upper bound and the response
+ * format cannot express that.
  */
 async function lags(request: HttpRequest, cluster: ResourcePath) {
   const { session } = request

@@ -28,7 +28,7 @@ export function streamedRecord(document: Json, topic: string): RecordRequest {
   const fields = new Fields(document, RestCode.malformed)
   if (fields.json('records') !== undefined)
     throw errors.malformed(
-      `"records" belongs to v2: POST it to /topics/${topic} as application/vnd.kafka.json.v2+json. Here a record is {"value":{"type":"JSON","data":…}}.`
+      `"records" belongs to v2: POST it to /topics/${topic} as application/vnd.kafka.json.v2+json. In v3, a record looks like {"value":{"type":"JSON","data":…}}.`
     )
   return recordOf(fields.only(recordFields))
 }

@@ -115,7 +115,7 @@ test('returns an error instead of an empty response while a partition is unavail
   expect(waiting.got).toMatchObject({ status: 503, message: expect.stringContaining('jobs-1: no state') })
 })
 
-test('returns the reason instead of an empty response while a leader withholds records, and does not subscribe again', async () => {
+test('returns an error with the reason while a leader withholds records, and does not resubscribe', async () => {
   const { time, consumer, worker, deliver } = story()
   const waiting = await worker(1, 2000)
   time.advance(1000)

@@ -35,9 +35,12 @@ test.each([
   [{ code: 7 }, '{"code":7}'],
   [null, 'from the URL'],
   ['x'.repeat(50_000), 'x'.repeat(8192)]
-])('reads the reason in a line and forwards it to another broker (%#)', async (reason, expected) => {
-  const body = JSON.stringify({ receipt: first, reason }) + line(second)
-  const read = await receiptsIn(Buffer.from(body), 'from the URL')
-  expect(read.map((receipt) => receipt.reason)).toEqual([expected, 'from the URL'])
-  expect(await receiptsIn(Buffer.from(receiptLines(read)))).toEqual(read)
-})
+])(
+  'reads the reason from a JSON line, and preserves it when the receipt is forwarded to another broker (%#)',
+  async (reason, expected) => {
+    const body = JSON.stringify({ receipt: first, reason }) + line(second)
+    const read = await receiptsIn(Buffer.from(body), 'from the URL')
+    expect(read.map((receipt) => receipt.reason)).toEqual([expected, 'from the URL'])
+    expect(await receiptsIn(Buffer.from(receiptLines(read)))).toEqual(read)
+  }
+)

@@ -30,7 +30,7 @@ test('a table that is slower than its producers still finishes loading', () => {
   expect([progress.isLoading, progress.lag, progress.snapshot(95_000).covers(0)]).toEqual([false, 99, false])
 })
 
-test('an offline partition blocks its own keys and missing keys, but not the keys of other partitions', () => {
+test('an offline partition blocks lookups of its own keys and of missing keys, but not of keys in other partitions', () => {
   const progress = loaded()
   progress.checked(0, endingAt(0), 200)
   progress.checked(1, undefined, 200)
@@ -39,7 +39,7 @@ test('an offline partition blocks its own keys and missing keys, but not the key
   expect([progress.unreachable, progress.isStalled(150), progress.isStalled(100)]).toEqual([[1], true, false])
 })
 
-test('an offset is pending while an open transaction holds it back in a partition that has a leader', () => {
+test('an offset behind an open transaction is pending only while its partition has a leader', () => {
   const progress = loaded()
   progress.checked(1, endingAt(3, 5), 200)
   progress.advance(1, 3)

@@ -50,7 +50,7 @@ async function sweep(table: number): Promise<void> {
   while (await steps.step());
 }
 
-test('the store returns the last record of a key in each partition, also if keys are prefixes of each other', () =>
+test('the store returns the last record of a key in each partition, even if one key is a prefix of another', () =>
   fc.assert(
     fc.asyncProperty(records, async (all) => {
       const table = await stored(all)

@@ -17,7 +17,8 @@ export const csvHeader = (columns: readonly Column[]): string => columns.map(({ 
 
 /**
  * Returns a function that formats a row as in RFC 4180, without the line break. NULL is an empty cell, and an empty
- * string is `""`. A spreadsheet may convert only the values whose type is a number, a time or BOOLEAN.
+ * string is `""`. Except for numbers, times and booleans, values are escaped so that a spreadsheet does not convert
+ * them.
  */
 export function csvRows(columns: readonly Column[]): (row: Row) => string {
   const isTyped = columns.map((column) => isNumeric(column) || isTime(column) || column.type === 'BOOLEAN')
@@ -29,7 +30,10 @@ export function csvRows(columns: readonly Column[]): (row: Row) => string {
   return (row) => row.map(cell).join(',')
 }
 
-/** A spreadsheet may also split at a semicolon or a tab, where the rest of the text could start a formula. */
+/**
+ * Also quotes text that contains a semicolon or a tab, because a spreadsheet may split the cell there and treat the
+ * rest as a formula.
+ */
 function csvText(text: string): string {
   const safe = spreadsheetText(text)
   return /^$|[",;\t\r\n]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe

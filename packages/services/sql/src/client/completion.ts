@@ -75,7 +75,7 @@ export class Completer {
       tokens.filter((_, at) => expectsTable(tokens.slice(Math.max(0, at - 2), at))).map(({ text }) => bare(text))
     )
     const columns: Column[] = []
-    // A broker runs only a few queries at a time.
+    // Describe the topics one by one, because a broker runs only a few queries at a time.
     for (const topic of topics) if (named.has(topic)) columns.push(...(await this.#columnsOf(topic)))
     if (tokens.some(({ text }) => /^(?:tumble|hop|session)$/i.test(text))) columns.push(...windowColumns)
     const names = [...columns, ...metadataColumns].map(({ name, type }) => ({ text: sqlName(name), detail: type }))

@@ -10,7 +10,7 @@ export type Reply =
 
 /**
  * Reads the response to `POST /v1/sql`, and yields the lines of each chunk together. The last reply is always `end` or
- * `error`, even if the connection breaks, so that a caller cannot mistake a part of the result for the whole.
+ * `error`, even if the connection breaks, so that a caller cannot mistake a partial result for a complete one.
  */
 export async function* repliesOf(status: number, chunks: AsyncIterable<string>): AsyncGenerator<readonly Reply[]> {
   let rest = ''
@@ -27,12 +27,12 @@ export async function* repliesOf(status: number, chunks: AsyncIterable<string>):
       if (replies.some((reply) => 'end' in reply || 'error' in reply)) return
     }
   } catch {
-    // A broken connection and an unreadable line are reported like any other early end.
+    // A broken connection or an unparsable line is reported below as a response that ended early.
   }
   yield [{ error: status === 200 ? endedEarly : rejectionOf(status, rest) }]
 }
 
-/** Describes the records that a followed query has left out. Returns undefined if there are none. */
+/** Describes the records that a `follow=true` query has rejected. Returns undefined if there are none. */
 export function rejectionText({ rejectedRecords = 0, lastRejection = '' }: QueryProgress): string | undefined {
   if (rejectedRecords === 0) return undefined
   return `The result leaves out ${plural(rejectedRecords, 'late or bad record')}. The last one is at ${lastRejection}`

@@ -53,12 +53,14 @@ export interface ScriptPosition {
   readonly index: number
   /** Starts at 1. */
   readonly line: number
-  /** The text of the line before the place, and from the place on. */
+  /** The text of the line, split at the position into `before` and `after`. */
   readonly before: string
   readonly after: string
 }
 
-/** Finds the place of a failure in the script. If the failure names no place, this is the start of the statement. */
+/**
+ * Finds the position of a failure in the script. If the failure has no position, returns the start of the statement.
+ */
 export function positionOf(
   script: string,
   statement: Statement,

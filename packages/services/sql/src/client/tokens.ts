@@ -7,7 +7,7 @@ export interface Token {
   readonly isOpen: boolean
 }
 
-/** Divides SQL as DuckDB does, but only finely enough to find statements and names. White space is left out. */
+/** Tokenizes SQL as DuckDB does, but only in enough detail to find statements and names. Whitespace is skipped. */
 export function tokensOf(sql: string): Token[] {
   const tokens: Token[] = []
   const opening = /--|\/\*|[eE]?'|"|\$(?:[\p{L}_][\p{L}\d_]*)?\$|([\p{L}\d_][\p{L}\p{M}\d_$]*)|\S/gu
@@ -20,7 +20,9 @@ export function tokensOf(sql: string): Token[] {
   return tokens
 }
 
-/** Returns the kind of the token that begins with `opening`, and the index after it if it is closed. */
+/**
+ * Returns the kind of the token that begins with `opening`, and its end index (undefined if the token is unterminated).
+ */
 function restOf(opening: string, sql: string, from: number): readonly [Token['kind'], number | undefined] {
   if (opening === '--') return ['comment', endOfLine(sql, from)]
   if (opening === '/*') return ['comment', endOfComment(sql, from)]

@@ -64,7 +64,7 @@ export async function askBroker<Method extends keyof Calls>(
   throw new SqlError(outcome.error.kind, outcome.error.message)
 }
 
-/** What the broker sends to the process that follows a query. */
+/** What the broker sends to the process that serves a `follow=true` query. */
 export interface FollowRequest {
   readonly sql: string
   readonly memoryBytes: number

@@ -34,7 +34,7 @@ interface QueryOutput {
   readonly columns: readonly Column[]
   /** The columns that make up the record key of a view. */
   readonly key: readonly string[]
-  /** The query ignores partitions that are added later, so that a key never moves. */
+  /** The query ignores partitions that are added later, so that a key is always written to the same partition. */
   readonly partitions: number
   /** Set if the values are framed with the id of a registered schema. */
   readonly schemaId?: number
@@ -53,7 +53,7 @@ export interface QueryConfig {
   readonly output: QueryOutput
 }
 
-/** The level of `gregor.version` from which all brokers can run the queries of version 2. */
+/** The minimum `gregor.version` level at which all brokers can run version 2 queries. */
 export const VERSION_2_LEVEL = 6
 
 /** Version 2 adds encoded fields and `_rank`. Other queries keep version 1, so that earlier brokers can run them. */

@@ -3,7 +3,10 @@ import type { QueryStatus, UpstreamProgress } from './calls.ts'
 /** A query that is up to date can still appear this far behind, because fetches and reports are periodic. */
 const SECONDS_BEHIND_MAX = 2
 
-/** Returns how far the query that writes `topic` has got. A query without event time passes on that of its inputs. */
+/**
+ * Returns the progress of the query that writes `topic`. If that query has no event time, the watermarks of its inputs
+ * are used.
+ */
 export function upstreamProgress(
   topic: string,
   queries: readonly QueryStatus[],

@@ -10,7 +10,10 @@ export const untranslatable = (what: string, position?: number): SqlError =>
 
 export type Family = 'integer' | 'decimal' | 'float' | 'text' | 'boolean' | 'timestamp' | 'date' | 'interval' | 'null'
 
-/** Gregor's sums of integers are HUGEINTs. Unsigned types become the next larger type. */
+/**
+ * HUGEINT is included because it is the type of an integer sum in Gregor. Unsigned types map to the next larger signed
+ * type.
+ */
 const scalars: Readonly<Record<string, readonly [Family, string]>> = {
   BOOLEAN: ['boolean', 'BOOLEAN'],
   TINYINT: ['integer', 'TINYINT'],

@@ -9,7 +9,10 @@ export interface Operand {
   readonly constant?: string
 }
 
-/** A pattern matches only a literal. A parameter in a list that ends with `…` may be repeated. */
+/**
+ * A RegExp parameter matches only a literal. `…` at the end of a list means that the preceding parameter may be
+ * repeated.
+ */
 type Parameter = Family | 'list' | 'number' | 'any' | RegExp | '…'
 
 export interface Translation {
@@ -65,7 +68,7 @@ export const translations: readonly Translation[] = [
   scalar('round', ['number', /^\d$/], 'CAST(ROUND($1, $2) AS $T)'),
   scalar('sqrt', ['number'], 'SQRT($1)'),
   scalar('pow power ** ^', ['number', 'number'], 'POWER(CAST($1 AS DOUBLE), CAST($2 AS DOUBLE))'),
-  // Flink's versions return NULL if any operand is NULL.
+  // In Flink, GREATEST and LEAST return NULL if any operand is NULL.
   scalar('greatest', ['any', 'any'], 'COALESCE(GREATEST($1, $2), $1, $2)'),
   scalar('least', ['any', 'any'], 'COALESCE(LEAST($1, $2), $1, $2)'),
   scalar('coalesce ifnull', ['any', '…'], 'COALESCE($*)'),
@@ -112,7 +115,7 @@ export const translations: readonly Translation[] = [
   aggregate('count', ['any'], 'COUNT($D$1)$F'),
   aggregate('min', ['any'], 'MIN($1)$F'),
   aggregate('max', ['any'], 'MAX($1)$F'),
-  // Flink computes both in the type of the operand, so a sum would overflow and an average would lose its fraction.
+  // Flink computes SUM and AVG in the operand's type, so a sum would overflow and an average would lose its fraction.
   aggregate('sum', ['number'], 'SUM($DCAST($1 AS $T))$F'),
   aggregate('avg mean', ['number'], 'AVG($DCAST($1 AS DOUBLE))$F')
 ]

@@ -20,7 +20,10 @@ export async function rangesIn(context: ClientContext, topic: string): Promise<P
   return rangesOf(context, topic, partitions.length)
 }
 
-/** Checks that the newest values are plain JSON, and returns the columns whose text equals the key in all of them. */
+/**
+ * Checks that the most recent records are plain JSON, and returns the columns that equal the record key in all of those
+ * records.
+ */
 export async function keyColumnsOf(context: ClientContext, { topic, columns }: TableDefinition): Promise<string[]> {
   const ranges = await rangesIn(context, topic)
   const consumer = new Consumer(context, { readCommitted: true, endOf: ({ partition }) => ranges[partition]!.end })
@@ -98,7 +101,8 @@ export async function offsetsFor(
     ))
   )
     refuseLoss(beginnings)
-  // Only the record timestamp has an index. For any other time, Flink reads all records and drops the old results.
+  // Only the record timestamp has an index. For any other event time, Flink reads all records and drops the old
+  // results.
   if (time.expression !== '"_timestamp"') return retained
   const found = await retry(context, () => offsetsAt(context.cluster, ranges, Math.max(0, need.timeMs)))
   return found.map(({ offset, partition }) => Math.max(retained[partition]!, Math.min(offset, unread[partition]!)))
@@ -110,7 +114,10 @@ interface Probe {
   readonly ranges: readonly PartitionRange[]
 }
 
-/** Whether each partition that still has records starts with one before `timeMs`, so that no later one was removed. */
+/**
+ * Whether the first record of each non-empty partition is older than `timeMs`, which means that no newer record has
+ * been deleted.
+ */
 async function startsBefore(
   context: ChildContext,
   db: AppendableDatabase,

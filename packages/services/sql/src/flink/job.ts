@@ -70,7 +70,10 @@ export async function flinkStatements(db: Database, query: FlinkQuery, placement
   ]
 }
 
-/** The first pass finds out what state the query has. If Flink reads records again, the second adds their filter. */
+/**
+ * Translates the query in up to two passes. The first determines what state the query has. If Flink has to reread
+ * records, the second adds a filter for the rows that were already written.
+ */
 async function translated(
   db: Database,
   query: FlinkQuery
@@ -98,7 +101,8 @@ async function translated(
   if (reachesMs.length === 0) return { ...first, need: { from: 'committed' } }
   const reachMs = reachesMs.reduce((sum, ms) => sum + ms)
   const isBounded = reachMs < Infinity && progress.watermarkMs !== null
-  // A view can write a row twice, so it needs a filter only to keep incomplete windows from replacing closed ones.
+  // It is harmless for a view to write a row twice, so it needs a filter only to keep incomplete windows from replacing
+  // closed ones.
   if (kind === 'view' && (!isBounded || first.relation.window === undefined))
     return { ...first, need: { from: 'beginning' } }
   const second = await pass(progress)

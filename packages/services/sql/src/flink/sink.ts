@@ -11,7 +11,7 @@ export interface Sink {
   readonly key: readonly string[] | undefined
 }
 
-/** Flink's JSON format adds the Z of UTC only to this type. */
+/** Flink's JSON format appends `Z` (UTC) only to timestamps of type TIMESTAMP_LTZ. */
 export const sinkType = (type: string): string =>
   familyOf(type) === 'timestamp' ? 'TIMESTAMP_LTZ(6)' : flinkType(type)
 

@@ -20,7 +20,7 @@ const metadata: Readonly<Record<string, string>> = {
   _timestamp: "TIMESTAMP(3) METADATA FROM 'timestamp' VIRTUAL"
 }
 
-/** A lookup waits for a table that has been silent for less than this time, because it may still be loading. */
+/** A lookup join waits until its table has been idle for this long, because the table may still be loading. */
 const TABLE_IDLE_MS = 10_000
 
 export interface EventTime {
@@ -97,7 +97,10 @@ export class Source {
       throw untranslatable(`two different event times in ${this.table.topic}`)
   }
 
-  /** Returns a BIGINT expression that picks the offset of the record's partition. Later partitions start at 0. */
+  /**
+   * Returns a BIGINT expression that selects the entry in `offsets` for the record's partition. Partitions that were
+   * added later get 0.
+   */
   offsetIn(offsets: readonly number[], qualifier = ''): string {
     const cases = offsets.map((offset, partition) => `WHEN ${partition} THEN ${offset}`)
     return `CASE ${qualifier}${this.useMetadata('_partition')} ${cases.join(' ')} ELSE 0 END`
@@ -128,8 +131,9 @@ export class Source {
     if (column !== undefined) return `${column} AS ${column} - ${intervalLiteral(latenessMs)}`
     if (!this.isInLookup) return undefined
     const time = this.useMetadata('_timestamp')
-    // Flink only looks up the row that was valid at a given time. If all versions are valid from 1970, that is always
-    // the current row. The watermark holds the stream back until the table has been read to its end.
+    // Flink only looks up the row that was valid at a given time. All versions are marked as valid from 1970, so the
+    // lookup always returns the current row. The watermark holds the stream back until the table has been read to its
+    // end.
     const offset = this.useMetadata('_offset')
     this.computeTime(`TO_TIMESTAMP_LTZ(LEAST(${offset}, 0), 3)`)
     const isLoaded = `${offset} + 1 >= ${this.offsetIn(offsets)}`

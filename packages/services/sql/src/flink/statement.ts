@@ -88,7 +88,8 @@ async function existing(
 ): Promise<Subject> {
   const { kind, select, options, tables, starts, output } = job.config
   if (output.schemaId !== undefined) throw untranslatable("an output with format = 'json_schema'")
-  // The group has only one offset for such a topic, and it may be that of the table.
+  // If a topic is read both as a stream and as a table, the group has only one offset per partition, which may be the
+  // table's.
   if (kind === 'stream' && new Set(starts.map(({ topic }) => topic)).size < starts.length)
     throw untranslatable('the progress of a query that reads one topic both as a stream and as a table')
   const { length: partitions } = await rangesIn(context, name)
@@ -96,7 +97,7 @@ async function existing(
     const counts = `from ${output.partitions} to ${partitions} partitions`
     throw new SqlError(
       'unsupported',
-      `The topic ${name} has grown ${counts}, so Flink would write its keys to other partitions.`
+      `The topic ${name} has grown ${counts}, so Flink would write its keys to different partitions than before.`
     )
   }
   const committed = await committedProgress(context, job)

@@ -21,7 +21,10 @@ export interface SqlRequest {
 export const failureResponse = (error: QueryFailure): HttpResponse =>
   content(CONTENT_TYPE, lineOf({ error }), { status: statuses[error.kind] })
 
-/** Runs a statement. The response starts with its first line, so a failure before that gets an error status. */
+/**
+ * Runs a statement. The HTTP response does not start until the first line is ready, so an earlier failure gets an error
+ * status.
+ */
 export function answerSql(request: HttpRequest, statement: SqlRequest): Promise<HttpResponse> {
   return new Promise((respond) => {
     let output: Promise<Output> | undefined
@@ -32,7 +35,7 @@ export function answerSql(request: HttpRequest, statement: SqlRequest): Promise<
         const stream = async (started: Output): Promise<void> => {
           start(started)
           const error = await finished
-          // The process may have been ended in the middle of a large row.
+          // The process may have been killed in the middle of a large row.
           if (error !== undefined) await started.write(`${isInLine ? '\n' : ''}${lineOf({ error })}`)
         }
         respond(content(CONTENT_TYPE, stream))
@@ -67,7 +70,7 @@ async function run(
   write: QueryRun['write']
 ): Promise<QueryFailure | undefined> {
   const { sql, follow = false, usesPushdown = true } = statement
-  // The broker's configs show paths of the host to the same callers.
+  // Callers that may describe the broker's configs can already see host paths in those configs.
   requireEngine({ showsPath: caller.may(permissions.cluster.describeConfigs) })
   if (follow && !isContinuousStatement(sql)) return followedQueriesOf(node).run({ caller, signal, sql, write })
   return queryProcessesOf(node).run({ caller, signal, sql, usesPushdown, write })

@@ -21,7 +21,10 @@ export function sqlErrorOf(error: unknown): SqlError {
   return new SqlError(kinds[status] ?? (status >= 500 || status === 429 ? 'unavailable' : 'invalid'), message)
 }
 
-/** Explains why a query's process has ended. Its own message is only logged, because it may contain paths of the host. */
+/**
+ * Explains why a query's process has ended. The process's exit message is only logged, because it may contain host
+ * paths.
+ */
 export function exitFailure(node: HttpNode, exit: ChildExitError, limits: Pick<QueryLimits, 'memoryBytes'>): SqlError {
   if (exit.reason === 'memory') return limitErrors.memory(limits)
   if (exit.reason === 'crashed') node.logger.warn({ reason: exit.message }, 'The process of an SQL query crashed')

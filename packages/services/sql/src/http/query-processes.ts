@@ -49,7 +49,7 @@ class QueryProcesses {
     this.#spills = new SpillDirectories(node.cacheDirectory, node.logger)
   }
 
-  /** Resolves with the last line if the process reports a failure. Other failures are thrown. */
+  /** If the process reports a failure, resolves with that failure. Other failures are thrown. */
   async run(query: QueryRun): Promise<QueryFailure | undefined> {
     const { clock, scheduler, config } = this.#node
     const countMax = config.values['sql.max.concurrent.queries']

@@ -11,7 +11,7 @@ export interface DatabaseOptions {
   readonly file?: string
   /** DuckDB spills or fails at this size. It does not count all allocations, so the process needs a limit too. */
   readonly memoryBytes?: number
-  /** Without it, an in-memory database never spills, and a file database spills next to its file. */
+  /** If this is not set, an in-memory database never spills, and a file database spills next to its file. */
   readonly spillDirectory?: string
   readonly spillBytesMax?: number
   /** Additional DuckDB settings. They cannot be changed later. */

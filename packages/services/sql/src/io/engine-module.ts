@@ -35,7 +35,7 @@ export function requireEngine({ showsPath }: { readonly showsPath: boolean }): v
   const problem = version === undefined ? 'which is not installed' : `but version ${version} is installed`
   throw new SqlError(
     'unsupported',
-    `SQL needs DuckDB ${ENGINE_VERSION}, ${problem}. No restart is needed after you run this on the broker's host: ${installCommand(showsPath)}`
+    `SQL needs DuckDB ${ENGINE_VERSION}, ${problem}. Run this command on the broker's host (no restart is needed): ${installCommand(showsPath)}`
   )
 }
 

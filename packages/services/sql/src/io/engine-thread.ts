@@ -10,7 +10,7 @@ interface Pass {
   next: Promise<Chunk | 'finished' | { readonly failure: unknown }>
 }
 
-/** The main thread's end of the thread that runs DuckDB. It has one database at a time. */
+/** The main thread's handle to the thread that runs DuckDB. That thread has one database open at a time. */
 export class EngineThread {
   readonly #worker: Worker
   readonly #channel = new MessageChannel()

@@ -1,4 +1,4 @@
-// The entry point of the process that runs queries that end, one at a time.
+// The entry point of the process that runs one-off queries, one at a time.
 import { connectToBroker } from '@gregor/jobs/child'
 import { answerStatement } from '../continuous/statements/answer.ts'
 import { isContinuousStatement } from '../continuous/statements/parse.ts'

@@ -12,7 +12,7 @@ export interface ScanSource {
 
 export interface TextRows {
   readonly count: number
-  /** The rows' only column, concatenated. */
+  /** The concatenated values of the result's single column. */
   readonly text: string
 }
 

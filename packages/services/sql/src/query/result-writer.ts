@@ -2,7 +2,10 @@ import type { Column } from '../engine/database.ts'
 import type { QueryProgress, ResponseLine } from '../response-lines.ts'
 import type { TextRows } from './engine.ts'
 
-/** The broker holds one piece for each query, however large the rows are. */
+/**
+ * Output is sent in pieces of at most this size, so that the broker buffers only one piece per query, however large the
+ * rows are.
+ */
 const PIECE_BYTES_MAX = 256 << 10
 
 export const lineOf = (line: ResponseLine): string => `${JSON.stringify(line)}\n`
@@ -45,7 +48,7 @@ export class ResultWriter {
     this.#held = ''
     await (this.#sending = this.#sending.then(async () => {
       for (let at = 0; at < bytes.length;) {
-        // Pieces end with a whole line if possible, so that a query that is ended leaves no partial line.
+        // Pieces end with a whole line if possible, so that killing a query does not leave a partial line.
         const piece = bytes.subarray(at, at + PIECE_BYTES_MAX)
         const length = piece.lastIndexOf('\n') + 1 || piece.length
         await this.#send(piece.subarray(0, length))

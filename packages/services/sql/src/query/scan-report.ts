@@ -3,13 +3,13 @@ import type { QueryProgress } from '../response-lines.ts'
 
 const WARNINGS_MAX = 20
 
-/** The offsets that one pass has read from one partition. `end` is exclusive, and grows. */
+/** The offsets that one pass has read from one partition. `end` is exclusive, and increases as the pass reads. */
 export interface ReadSpan {
   readonly start: number
   end: number
 }
 
-/** Collects what the scans of one query have read and noticed. */
+/** Collects the read statistics, bad records and warnings from the scans of one query. */
 export class ScanReport implements QueryProgress {
   recordsRead = 0
   bytesRead = 0

@@ -29,7 +29,7 @@ export interface SelectOptions {
 
 const varchars = (...names: string[]): Column[] => names.map((name) => ({ name, type: 'VARCHAR' }))
 
-/** Runs a query that ends, or SHOW TABLES or DESCRIBE, and writes its columns and rows. */
+/** Runs a one-off SELECT, SHOW TABLES or DESCRIBE, and writes its columns and rows. */
 export async function runSelect(options: SelectOptions, text: string): Promise<void> {
   const { context, db, writer } = options
   const original = await parseSelect(db, text).catch((error: unknown) => Promise.reject(withSyntaxHint(error, text)))

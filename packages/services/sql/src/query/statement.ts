@@ -26,8 +26,8 @@ export interface StatementRequest {
 }
 
 /**
- * Runs one statement in a new database, and sends the response through the call `lines`. If the statement fails, the
- * last line is returned instead of sent, so that the broker can choose the status.
+ * Runs one statement in a new database, and sends the response through the broker's `lines` handler. If the statement
+ * fails, the failure is returned instead of sent, so that the broker can choose the HTTP status.
  */
 export async function runStatement(
   context: ChildContext,

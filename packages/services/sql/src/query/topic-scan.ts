@@ -43,7 +43,8 @@ export async function narrowRanges({ context, snapshot, bounds }: ScanOptions): 
   const fromMs = Math.ceil(hullOf(bounds.timestamps).min / 1000)
   if (fromMs === Infinity) return []
   if (fromMs <= 0) return ranges
-  // All records before the first one with this timestamp are older, even if the timestamps are not in order.
+  // ListOffsets returns the first record at or after `fromMs`, so all records before it are older, even if timestamps
+  // are out of order.
   const found = await retry(context, async () =>
     requireOffsets(ranges, await listOffsets(context.cluster, ranges, fromMs))
   )
@@ -73,7 +74,8 @@ export async function* scanTopic(
       report.warn(`Records of topic ${table.topic} that have no key were left out. history(…) includes them.`)
     return chunk
   }
-  // A producer can choose any timestamp, so only the broker's timestamps tell that all later records are too new.
+  // The scan can stop early only with LogAppendTime. Producers can choose any timestamp, so later records could still
+  // be in range.
   const untilMs = snapshot.facts.hasLogAppendTime ? hullOf(bounds.timestamps).max / 1000 : Infinity
   const consumer = new Consumer(context, {
     readCommitted: true,

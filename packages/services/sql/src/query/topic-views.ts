@@ -49,7 +49,10 @@ export async function createViews(
   }
 }
 
-/** A key is in several partitions if the topic has grown. Their offsets cannot be compared, but their timestamps can. */
+/**
+ * A key can be in several partitions if partitions were added. Offsets cannot be compared across partitions, but
+ * timestamps can.
+ */
 const lastOfEachKey = (records: string): string => `(
   FROM (
     FROM (
@@ -69,7 +72,8 @@ export async function connectScans(
   const allBounds = select === undefined || views.length === 0 ? undefined : await scanBoundsOf(db, select)
   const sources = await Promise.all(
     views.map(async (view): Promise<ScanSource> => {
-      // A record outside the bounds may replace or delete a record within them.
+      // Ignore the bounds when reading the last value of each key, because a record outside them may replace or delete
+      // a record within them.
       const bounds = (view.isByKey ? undefined : allBounds?.get(recordsOf(view))) ?? unbounded
       const options = { ...shared, ...view, bounds }
       const ranges = await narrowRanges(options)

@@ -3,8 +3,8 @@ import type { Expression, Query } from './tree.ts'
 import { expressionsIn, isQuery, tableRefsIn, walk } from './walk.ts'
 
 /**
- * DuckDB leaves its spill directory open to the functions that read files, and `query` runs any text. So only table
- * functions that compute rows from their arguments are allowed, besides Gregor's own.
+ * DuckDB's file-reading functions can still access its spill directory, and the `query` function runs arbitrary SQL. So
+ * only table functions that compute rows from their arguments are allowed, besides Gregor's own.
  */
 const tableFunctions = new Set(
   'history latest tumble hop session range generate_series unnest repeat json_each json_tree'.split(' ')
@@ -25,8 +25,8 @@ const refusedFunctions = new Set([
 const readingQueries = new Set(['SELECT_NODE', 'SET_OPERATION_NODE', 'RECURSIVE_CTE_NODE'])
 
 /**
- * Where a common table is not visible, as in the first part of a recursive query, DuckDB looks its name up among its
- * catalog views and then as a file.
+ * Where a CTE is not in scope, as in the anchor of a recursive query, DuckDB resolves its name as a catalog view and
+ * then as a file.
  */
 const reservedName = /^(?:pg|duckdb|pragma|sqlite)_|^__|[./\\]/
 
@@ -42,7 +42,10 @@ function checkQueries(root: Query): void {
 
 const timeWithOffset = /^\d{4}-\d\d-\d\d[T ][\d:.]+ ?[+-](?!00(?::?00)?$)\d\d(?::?\d\d)?$/
 
-/** DuckDB drops the UTC offset when it converts a string to TIMESTAMP, but the offsets in records are applied. */
+/**
+ * Rejects time literals that have a UTC offset. DuckDB ignores the UTC offset when it casts a string to TIMESTAMP,
+ * whereas Gregor applies it when decoding records.
+ */
 function checkTimeLiterals(expression: Expression): void {
   let operands: readonly Expression[] = []
   if (expression.class === 'COMPARISON') operands = [expression.left, expression.right]

@@ -26,7 +26,7 @@ export interface FailedQuery {
   /** The text that DuckDB ran. */
   readonly rewritten: string
   readonly columns: readonly string[]
-  /** Said about an unknown column if no other name is similar. */
+  /** The advice to show for an unknown column if no other column has a similar name. */
   readonly columnAdvice: string
 }
 
@@ -62,7 +62,10 @@ function nameAt(text: string, { position }: EngineFailure): string | undefined {
   return /^"?([\p{L}\d_]+|[-+*/%|<>=~^]+)/u.exec(rest)?.[1]
 }
 
-/** The rewritten text has other positions, so this looks for the first column or function with the same name. */
+/**
+ * Positions in the rewritten SQL differ from those in the original, so this looks for the first column or function with
+ * the same name.
+ */
 function positionOf(query: Query, name: string | undefined): number | undefined {
   const positions = expressionsIn(query).flatMap((expression) => {
     const called = expression.class === 'FUNCTION' || expression.class === 'WINDOW' ? [expression.function_name] : []

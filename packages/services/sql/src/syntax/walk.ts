@@ -35,7 +35,9 @@ export function mapFields<Node>(node: Node, change: (field: unknown) => unknown)
   return Object.fromEntries(Object.entries(node).map(([name, field]) => [name, change(field)])) as Node
 }
 
-/** Copies a tree from the top down. An expression for which `replace` returns a replacement is not entered. */
+/**
+ * Copies a tree from the top down. If `replace` returns a replacement for an expression, its children are not visited.
+ */
 export function mapExpressions<Node>(root: Node, replace: (expression: Expression) => Expression | undefined): Node {
   const replacement = isExpression(root) ? replace(root) : undefined
   return (replacement as Node | undefined) ?? mapFields(root, (field) => mapExpressions(field, replace))

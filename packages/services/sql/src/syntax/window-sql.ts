@@ -21,7 +21,10 @@ export function firstWindowStart(spec: FixedWindowSpec, time: string): string {
   return `make_timestamp(${floorMicros(`(epoch_us(${time}) - ${spec.size})`, spec.slide)} + ${spec.slide})`
 }
 
-/** An item of a select list with the start of each window that contains `time`. For `hop`, it multiplies the row. */
+/**
+ * An item of a select list with the start of each window that contains `time`. For `hop`, it produces one row per
+ * window.
+ */
 export function windowStarts(spec: FixedWindowSpec, time: string): string {
   const first = firstWindowStart(spec, time)
   return spec.kind === 'tumble' ? first : `unnest(generate_series(${first}, ${time}, to_microseconds(${spec.slide})))`

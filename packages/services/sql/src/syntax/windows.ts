@@ -48,7 +48,7 @@ export async function readWindow(db: Database, call: TableFunction): Promise<Win
   const duration = async (expression: Expression): Promise<number> => {
     const micros = await microsOf(db, expression)
     if (micros !== undefined && micros > 0) return micros
-    return fail(`A duration of ${kind} must be a constant, positive INTERVAL without months or years.`)
+    return fail(`Each duration argument of ${kind}() must be a constant, positive INTERVAL without months or years.`)
   }
   const length = await duration(first)
   const windowed = { table, time, alias: call.alias || (table.type === 'BASE_TABLE' ? table.table_name : kind) }
@@ -56,7 +56,8 @@ export async function readWindow(db: Database, call: TableFunction): Promise<Win
   if (!rest[0]) return { ...windowed, keys: [], spec: { kind: 'tumble', size: length } }
   const size = await duration(rest[0])
   if (size < length) fail('The slide of hop is longer than its size.')
-  if (size / length > MAX_WINDOWS_PER_RECORD) fail(`The size of hop is more than ${MAX_WINDOWS_PER_RECORD} slides.`)
+  if (size / length > MAX_WINDOWS_PER_RECORD)
+    fail(`The window size of hop() is more than ${MAX_WINDOWS_PER_RECORD} times its slide.`)
   return { ...windowed, keys: [], spec: { kind: 'hop', slide: length, size } }
 }
 

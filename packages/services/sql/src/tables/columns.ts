@@ -45,7 +45,8 @@ export function columnsOf(value: ValueType): ValueColumns {
 function sqlTypeOf(value: ValueType, path: readonly string[], mappings: FieldMapping[]): SqlType {
   switch (value.kind) {
     case 'decimal':
-      // No numeric type holds more digits exactly.
+      // Fall back to JSON above the maximum DECIMAL precision, because no numeric type can hold that many digits
+      // exactly.
       return scalar(value.precision <= DECIMAL_DIGITS_MAX ? `DECIMAL(${value.precision},${value.scale})` : 'JSON')
     case 'list':
       return { kind: 'list', element: sqlTypeOf(value.element, path, mappings) }

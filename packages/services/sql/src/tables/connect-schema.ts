@@ -76,7 +76,7 @@ function typeOf(schema: Json | undefined, depth: number): EncodedType {
   if (known !== undefined) return known
   const [type, fields] = [schema.get('type'), schema.get('fields')]
   if (type === 'array') return { kind: 'list', element: typeOf(schema.get('items'), depth + 1) }
-  // Kafka Connect writes a map with other keys as an array of pairs.
+  // Kafka Connect writes a map with non-string keys as an array of pairs.
   if (type === 'map' && typeOf(schema.get('keys'), depth + 1).kind === 'string')
     return { kind: 'map', element: typeOf(schema.get('values'), depth + 1) }
   if (type !== 'struct' || fields === undefined || !isJsonArray(fields)) return { kind: plainKinds.get(type) ?? 'any' }

@@ -3,7 +3,7 @@ import type { Column } from '../engine/database.ts'
 import { parseType, type SqlType } from '../engine/types.ts'
 import { columnsOf, type ValueColumns } from './columns.ts'
 
-/** The other types, such as UUID, INTERVAL and ENUM, are printed as strings. */
+/** Types that are not listed here, such as UUID, INTERVAL and ENUM, are printed as strings. */
 const kinds = [
   [/^BOOLEAN$/, 'boolean'],
   [/^(?:U?TINYINT|U?SMALLINT|INTEGER)$/, 'int32'],

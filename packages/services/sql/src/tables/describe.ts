@@ -44,7 +44,7 @@ async function schemaColumns(
   schema: SchemaSource,
   ranges: readonly PartitionRange[]
 ): Promise<ValueColumns | undefined> {
-  // A Protobuf schema can have several messages. Only the records tell which one the topic uses.
+  // A Protobuf schema can have several messages. Only the records show which one the topic uses.
   const last = schema.type === 'PROTOBUF' ? (await sampleValues(context, ranges, 1)).at(-1) : undefined
   const indexes = last && readPayload(schema.type, last.value, last.schemaHeader)?.indexes
   const type = (await import('@gregor/schemas/engine')).valueTypeOf(schema, indexes)

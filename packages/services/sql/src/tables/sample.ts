@@ -4,7 +4,10 @@ import { skimBatch } from './decode/record-decoder.ts'
 import { schemaHeaderNames } from './decode/schema-decoder.ts'
 
 const SAMPLE_BYTES_MAX = 4 << 20
-/** This many records of each partition are read first, so that older large records cannot crowd them out. */
+/**
+ * The sample starts with this many of each partition's newest records, so that large older records cannot use up its
+ * size limit.
+ */
 const NEWEST_RECORDS = 8
 const FETCH_BYTES_MAX = 256 << 10
 /** The sample stops growing after this many bytes were fetched, even if they contained only tombstones. */

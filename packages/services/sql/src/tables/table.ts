@@ -12,9 +12,9 @@ export interface TableDefinition {
    * which is either parsed as `json` or taken as `text`.
    */
   readonly wholeValue?: 'json' | 'text'
-  /** The fields that lead from the value to the row. A record whose row is null counts as a tombstone. */
+  /** The path of the field in the value that contains the row. A record whose row is null counts as a tombstone. */
   readonly envelope?: readonly string[]
-  /** Only the columns and struct members that are not simply read from the field with the same name. */
+  /** Lists only the columns and struct members that need more than a plain read of the field with the same name. */
   readonly fields?: readonly FieldMapping[]
   /** Whether keys are decoded with their schema. Without a key schema, a binary key can resemble a schema id. */
   readonly hasKeySchema?: boolean
@@ -27,7 +27,7 @@ export interface FieldMapping {
   readonly names: readonly string[]
   /** The JSON value for records that were written before the field was added. */
   readonly default?: string
-  /** For a list or a map, it applies to the elements. */
+  /** For a list or a map, the encoding applies to the elements. */
   readonly encoding?: Encoding
 }
 
@@ -38,8 +38,8 @@ export interface FieldMapping {
 export type Encoding = 'days' | 'millis' | 'micros' | 'text' | 'unscaled'
 
 /**
- * True if `_key` is the escaped form of binary data, and otherwise NULL. Only plans can read it. The control character
- * keeps its name apart from those of the value's columns.
+ * True if `_key` is the escaped form of binary data, and otherwise NULL. Only plans can read it. The tab in the name
+ * prevents a collision with the value's columns.
  */
 export const escapedKeyColumn = { name: '_key\tis escaped', type: 'BOOLEAN' } as const
 

@@ -10,7 +10,7 @@ test.each([
   'SELECT a$b$, $1',
   "SELECT -- it's;\n1",
   'SELECT /* a /* nested; */ "; */ 1'
-])('keeps %j together', (text) => {
+])('treats %j as a single statement', (text) => {
   const statements = splitStatements(`-- first;\n${text} /* last */;; select 2`)
   expect(statements).toEqual([
     { text, start: 10, verb: 'SELECT' },
@@ -36,7 +36,7 @@ test('joining the lines of a statement drops its comments, and keeps its strings
   expect(onOneLine("SELECT a>=1.5, -- why\n  'x  y'\nFROM t;\n")).toBe("SELECT a>=1.5, 'x  y' FROM t;")
 })
 
-test('finds the place of a failure in the whole script', () => {
+test('finds the position of a failure within the whole script', () => {
   const script = 'SELECT 1;\r\nSELECT 2; SELECT a\r\n  FORM t;'
   const statement = splitStatements(script)[2]!
   const at = (line: number, column: number) =>

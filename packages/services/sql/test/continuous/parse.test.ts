@@ -45,7 +45,7 @@ describe('statement heads', () => {
     ['CREATE STREAM a AS ^', 'the statement ends'],
     ['DROP STREAM ^"a', 'never closed'],
     ['DROP STREAM a; ^DROP STREAM b', 'the end of the statement']
-  ])('%s is refused at the marked place', (marked, message) => {
+  ])('%s is rejected, with the error at the position marked by ^', (marked, message) => {
     const failure = { position: marked.indexOf('^'), message: expect.stringContaining(message) }
     expect(() => parseStatement(marked.replace('^', ''))).toThrow(expect.objectContaining(failure))
   })

@@ -76,7 +76,7 @@ async function run(partitions: readonly (readonly Batch[])[], failureOf = failOn
 
 const removed = (count: number): null[] => Array.from({ length: count }, () => null)
 
-test('a failing record is rejected although compaction has removed the records around it', async () => {
+test('a failing record is rejected even if compaction has removed the records around it', async () => {
   const { accepted, rejected, steps } = await run([
     [
       [null, 'bad 1', null],
@@ -106,18 +106,21 @@ test('each record is accepted or rejected once, in the order of its partition', 
   await fc.assert(property, { seed: 1, numRuns: 50 })
 })
 
-test.each([1, 6])('with one failing record in 100 and %i partitions, each takes at most 11 steps', async (count) => {
-  const values = fc
-    .sample(fc.nat(99), { seed: 1, numRuns: 6000, unbiased: true })
-    .map((n) => (n === 0 ? 'bad' : 'good'))
-  const batches = Array.from({ length: 120 }, (_, index) => values.slice(50 * index, 50 * (index + 1)))
-  const partitions = Array.from({ length: count }, (_, own) => batches.filter((_, index) => index % count === own))
-  const { rejected, steps, pauses } = await run(partitions)
-  expect(rejected).toEqual(values.filter(isBad))
-  expect(steps / rejected.length).toBeLessThanOrEqual(11)
-  // The query only waits after its first step, which has no records.
-  expect(pauses).toBe(1)
-})
+test.each([1, 6])(
+  'with one failing record in 100 and %i partitions, each failure takes at most 11 steps on average',
+  async (count) => {
+    const values = fc
+      .sample(fc.nat(99), { seed: 1, numRuns: 6000, unbiased: true })
+      .map((n) => (n === 0 ? 'bad' : 'good'))
+    const batches = Array.from({ length: 120 }, (_, index) => values.slice(50 * index, 50 * (index + 1)))
+    const partitions = Array.from({ length: count }, (_, own) => batches.filter((_, index) => index % count === own))
+    const { rejected, steps, pauses } = await run(partitions)
+    expect(rejected).toEqual(values.filter(isBad))
+    expect(steps / rejected.length).toBeLessThanOrEqual(11)
+    // The query only waits after its first step, which has no records.
+    expect(pauses).toBe(1)
+  }
+)
 
 test('a step that needs too much memory is split, and no record is rejected for it', async () => {
   const values = Array.from({ length: 100 }, (_, index) => String(index))

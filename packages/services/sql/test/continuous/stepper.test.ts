@@ -38,7 +38,9 @@ async function start(select: string, topics = tables) {
     writer.write((await stepper.run([partition.peek(Infinity)], -Infinity, () => -Infinity)).rows)
   }
   const closeWindows = async () => writer.write((await stepper.run([], -Infinity, () => 1e9)).rows)
-  /** Saves and restores each state table. Without optional columns, its rows are those of an earlier version. */
+  /**
+   * Saves and restores each state table. Leaving out the optional columns simulates rows that an earlier release saved.
+   */
   const restart = async ({ hasOptional }: { hasOptional: boolean }) => {
     for (const table of plan.state) {
       const saved = hasOptional ? table : { ...table, columns: table.columns.slice(0, layoutOf(table).types.length) }
@@ -80,7 +82,7 @@ describe('the record key of a stream', () => {
 })
 
 test.each(['IO Error: disk full', 'Out of Memory Error: heap'])(
-  'a record is blamed for a failed expression although its value is "%s"',
+  'a record is blamed for a failed expression even if its value is "%s"',
   async (g) => {
     const { feed } = await start('SELECT g::INTEGER AS n FROM a')
     await expect(feed([null], { g })).rejects.toMatchObject({ blame: 'expression' })

@@ -31,7 +31,7 @@ test.each([
   expect(versionOf([table], plan)).toBe(version)
 })
 
-test('the columns of a query of version 1 ignore the Kafka Connect schema in a record', async () => {
+test('the columns of a version 1 query ignore the Kafka Connect schema in a record', async () => {
   const columns = [{ name: 'payload', type: 'STRUCT("day" BIGINT, price VARCHAR)' }]
   expect(parsed(await load(db, { columns }, [event]))).toEqual([{ payload, _error: null }])
 })

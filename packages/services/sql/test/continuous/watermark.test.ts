@@ -21,7 +21,7 @@ function twoPartitions(rules: Partial<TimeRules> = {}, savedMs?: number) {
 }
 
 describe('the watermark', () => {
-  test("is the least of the partitions' newest times minus the lateness, and never decreases", () => {
+  test('is the earliest of the latest event times of all partitions, minus the allowed lateness, and never decreases', () => {
     const { step, watermark } = twoPartitions()
     expect(step(1, { a: 100_000 })).toBe(-Infinity)
     expect(step(2, { b: 60_000 })).toBe(55_000)
@@ -30,7 +30,7 @@ describe('the watermark', () => {
     expect(step(5, { a: 300_000, c: 10 })).toBe(95_000)
   })
 
-  test('ignores a partition that never had a record once it is idle', () => {
+  test('ignores an idle partition that has never had a record', () => {
     const { step, watermark } = twoPartitions()
     watermark.noteSilence('b', 9999)
     expect(step(9999, { a: 100_000 })).toBe(-Infinity)
@@ -39,7 +39,7 @@ describe('the watermark', () => {
     expect(step(10_001, { a: 102_000 })).toBe(97_000)
   })
 
-  test('moves on with the clock when all partitions are silent', () => {
+  test('advances with the clock when all partitions are idle', () => {
     const { step, silence } = twoPartitions()
     step(1000, { a: 100_000, b: 50_000 })
     expect(silence(10_999)).toBe(45_000)
@@ -47,7 +47,7 @@ describe('the watermark', () => {
     expect(silence(61_000)).toBe(155_000)
   })
 
-  test('does not move with time that was not confirmed as silence', () => {
+  test('does not advance with the clock until every partition is confirmed to be idle', () => {
     const { step, watermark } = twoPartitions()
     step(1000, { a: 100_000, b: 100_000 })
     watermark.noteSilence('a', 900_000)
@@ -74,7 +74,7 @@ describe('the watermark', () => {
     expect(silence(950_000, 700_000)).toBe(155_000)
   })
 
-  test('pauses a partition that runs ahead, but only of one that has a backlog', () => {
+  test('pauses a partition that runs ahead of another, but only if the other partition has a backlog', () => {
     const { step, watermark } = twoPartitions()
     step(1, { a: 100_000, b: 50_000 })
     expect([...watermark.runningAhead(() => true)]).toEqual(['a'])

@@ -30,7 +30,7 @@ async function translate(select: string, query: Partial<FlinkQuery> = {}): Promi
   return { insert: statements.at(-1)!, needs }
 }
 
-test('names are quoted as the topic spells them, and a division keeps its fraction', async () => {
+test('names are quoted with the capitalization that the topic uses, and integer division is not truncated', async () => {
   const { insert } = await translate('SELECT DATETIME AS "a`b", ID / 2 AS half FROM bids')
   expect(insert).toContain('`t1`.`__dateTime` AS `a``b`')
   expect(insert).toContain('(CAST(`t1`.`id` AS DOUBLE) / CAST(2 AS DOUBLE)) AS `half`')
@@ -58,13 +58,13 @@ describe('where the job starts', () => {
     expect((await translate('SELECT id FROM bids WHERE price > 1')).needs).toEqual([{ from: 'committed' }])
   })
 
-  test('windows are read again from the oldest open one, and closed ones are not written', async () => {
+  test('a windowed query rereads its input from the oldest open window, and does not write closed windows again', async () => {
     const { insert, needs } = await translate(windows)
     expect(needs).toEqual([{ from: 'time', timeMs: 540_000 }])
     expect(insert).toContain("`window_end` > TIMESTAMP '1970-01-01 00:10:00.000'")
   })
 
-  test('a running total of windows needs all windows', async () => {
+  test('a running total over windows reads its input from the beginning', async () => {
     const { insert, needs } = await translate(`SELECT n, count(*) AS times FROM (${windows}) GROUP BY n`, {
       key: ['n']
     })

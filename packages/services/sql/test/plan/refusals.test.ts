@@ -55,7 +55,7 @@ test.each([
     'joined table'
   ],
   ['SELECT x.v FROM a x JOIN a y ON y._timestamp BETWEEN x.t AND x.t + INTERVAL 1 HOUR', 'as the event time of a']
-])('%s is refused with its reason and the way to Flink', async (select, reason) => {
+])('%s is rejected with the reason and a suggestion to use Flink', async (select, reason) => {
   const failure = await failureOf({ kind: 'view', select })
   expect(failure).toMatchObject({ kind: 'unsupported', message: expect.stringContaining(reason) })
   expect(failure).toMatchObject({ message: expect.stringContaining('gregor sql flink') })
@@ -89,7 +89,7 @@ test.each<[QueryText['kind'], string, string]>([
   ['stream', 'FROM tumble(a, t, 60)', 'positive INTERVAL'],
   ['stream', 'FROM tumble(a, t)', 'wrong number of arguments'],
   ['stream', 'FROM hop(a, t, INTERVAL 1 HOUR, INTERVAL 1 MINUTE)', 'longer than its size']
-])('a %s of %s says what to change', async (kind, select, advice) => {
+])('the error for a %s defined as %s says what to change', async (kind, select, advice) => {
   const failure = await failureOf({ kind, select })
   expect(failure).toMatchObject({ kind: 'invalid', message: expect.stringContaining(advice) })
   expect(failure).not.toMatchObject({ message: expect.stringMatching(/exception_type|__c[1-9]/) })
@@ -103,7 +103,7 @@ test('a retention that no join needs is refused', async () => {
 test.each([
   ["SELECT '😀é', tagz FROM a", 'tagz', 'Did you mean tags?'],
   ["SELECT '😀é' FROM a WHERE GROUP", 'GROUP', 'Syntax error']
-])('the error of %s has its position in the text', async (select, word, message) => {
+])('the error for %s includes its position in the text', async (select, word, message) => {
   const expected = { position: select.indexOf(word), message: expect.stringContaining(message) }
   expect(await failureOf({ kind: 'stream', select })).toMatchObject(expected)
 })

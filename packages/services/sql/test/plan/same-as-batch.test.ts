@@ -7,10 +7,10 @@ import { PlanRunner } from './harness.ts'
 import { cases } from './queries.ts'
 import { tables } from './tables.ts'
 
-/** A run takes about 50 ms for each query. The quick suite makes one. */
+/** A run takes about 50 ms for each query. The quick suite does only one run. */
 const RUNS = Number(process.env['GREGOR_SQL_RUNS'] ?? 3)
 
-/** The quick suite tests only every few queries. */
+/** The quick suite tests only every nth query. */
 const QUERY_STEP = Number(process.env['SQL_QUERY_STEP'] ?? 1)
 const chosen = cases.filter((_, index) => index % QUERY_STEP === 0)
 
@@ -59,25 +59,33 @@ beforeAll(async () => {
 })
 afterAll(() => db.close())
 
-test.each(chosen)('a $kind ends equal to its SELECT over the accepted records: $select', async (query) => {
-  const plan = await planQuery(db, query, tables)
-  const property = fc.asyncProperty(steps, async (all) => {
-    const runner = new PlanRunner(db, plan, query.kind)
-    await runner.start()
-    let clock = 0
-    for (const [index, { topics, advance, restarts }] of all.entries()) {
-      const preloaded = index === 0 ? all.map((step) => step.topics) : []
-      const recordsOf = (input: PlanInput): string =>
-        recordsSql(input, query.loadsTablesFirst && input.role === 'table' ? preloaded : [topics], clock, index * 1000)
-      await runner.step(recordsOf, `'${timeOf(clock + advance)}'::TIMESTAMP`)
-      clock += advance
-      if (restarts) await runner.restart()
-    }
-    await runner.step((input) => recordsSql(input, [], 0, 0), "'2000-01-01'::TIMESTAMP")
-    expect(runner.results).toEqual(await runner.expected(query.select, tables))
-    if (!query.drains) return
-    await runner.restart()
-    expect(await runner.stateRows()).toBe(0)
-  })
-  await fc.assert(property, { numRuns: RUNS, seed: 23, unbiased: true, endOnFailure: true })
-})
+test.each(chosen)(
+  'the final result of a $kind equals a batch run of its SELECT over the accepted records: $select',
+  async (query) => {
+    const plan = await planQuery(db, query, tables)
+    const property = fc.asyncProperty(steps, async (all) => {
+      const runner = new PlanRunner(db, plan, query.kind)
+      await runner.start()
+      let clock = 0
+      for (const [index, { topics, advance, restarts }] of all.entries()) {
+        const preloaded = index === 0 ? all.map((step) => step.topics) : []
+        const recordsOf = (input: PlanInput): string =>
+          recordsSql(
+            input,
+            query.loadsTablesFirst && input.role === 'table' ? preloaded : [topics],
+            clock,
+            index * 1000
+          )
+        await runner.step(recordsOf, `'${timeOf(clock + advance)}'::TIMESTAMP`)
+        clock += advance
+        if (restarts) await runner.restart()
+      }
+      await runner.step((input) => recordsSql(input, [], 0, 0), "'2000-01-01'::TIMESTAMP")
+      expect(runner.results).toEqual(await runner.expected(query.select, tables))
+      if (!query.drains) return
+      await runner.restart()
+      expect(await runner.stateRows()).toBe(0)
+    })
+    await fc.assert(property, { numRuns: RUNS, seed: 23, unbiased: true, endOnFailure: true })
+  }
+)

@@ -39,7 +39,7 @@ const perWindow =
   'SELECT second(window_start) AS s, count(*) AS n, window_start FROM tumble(a, t, INTERVAL 10 SECONDS) GROUP BY window_start'
 const window = (second: number, count: number): unknown[] => [second, count, expect.any(String)]
 
-test('a stream writes a window when the watermark reaches its end, and only then rejects its records', async () => {
+test('a stream emits a window when the watermark reaches the window end, and rejects records for that window only afterward', async () => {
   const { step, stateRows } = await start('stream', perWindow)
   expect(await step(9, ['a', 1, 8, 'x'], ['a', 1, 10, 'x'])).toEqual([])
   expect(await step(10, ['a', 1, 0, 'x'])).toEqual([window(0, 2)])
@@ -89,13 +89,13 @@ test('ASOF JOIN waits for a version that arrives after the record, ignores newer
   expect(await stateRows()).toBe(1)
 })
 
-test('a row that leaves a filter is deleted', async () => {
+test('a row is deleted when it no longer matches the filter', async () => {
   const { step } = await start('view', "SELECT g FROM c WHERE g <> 'done'")
   expect(await step(0, ['c', 1, 0, 'open'], ['c', 2, 0, 'done'])).toEqual([['1', 'open']])
   expect(await step(0, ['c', 1, 1, 'done'])).toEqual([])
 })
 
-test('for a key in several partitions the newest record wins, and within a partition the last', async () => {
+test('for each key, the highest offset wins within a partition, and the newest timestamp wins across partitions', async () => {
   const { step } = await start('view', 'SELECT g FROM c')
   await step(0, ['c', 1, 5, null, 1], ['c', 2, 5, 'first', 1], ['c', 3, 5, 'newest', 1])
   expect(await step(0, ['c', 1, 2, 'deleted', 0], ['c', 2, 1, 'last', 1], ['c', 3, 4, 'older', 0])).toEqual([
@@ -118,7 +118,7 @@ test.each([
   expect((await planQuery(db, { kind: 'view', select }, tables)).output.key).toEqual(['k', '_rank'])
 })
 
-test('of two records with the same time, the later one is the last of its key', async () => {
+test('if two records with the same key have the same time, the one that arrives later wins', async () => {
   const { step } = await start('view', 'SELECT DISTINCT ON (k) k, g FROM a ORDER BY t DESC')
   await step(0, ['a', 1, 5, 'first'])
   expect(await step(0, ['a', 1, 5, 'second'], ['a', 1, 4, 'older'])).toEqual([[1, 'second']])
@@ -129,17 +129,20 @@ test.each([
   "SELECT median(g::INT) FILTER (g <> 'skipped') FROM tumble(a, t, INTERVAL 9 SECONDS) GROUP BY window_end",
   "SELECT a.g::INT FROM a LEFT JOIN b ON b.t BETWEEN a.t AND a.t + INTERVAL 5 SECONDS WHERE a.g <> 'skipped'",
   "SELECT a.g::INT FROM a ASOF LEFT JOIN b USING (t) WHERE a.g <> 'skipped'"
-])('an expression fails in the step of its record, not when the row is released: %s', async (select) => {
-  const { step } = await start('stream', select)
-  expect(await step(0, ['a', 1, 5, '7'], ['a', 1, 5, 'skipped'])).toEqual([])
-  await expect(step(0, ['a', 1, 5, 'seven'])).rejects.toThrow('seven')
-})
+])(
+  'an expression fails in the step that reads the record, not when the buffered row is emitted: %s',
+  async (select) => {
+    const { step } = await start('stream', select)
+    expect(await step(0, ['a', 1, 5, '7'], ['a', 1, 5, 'skipped'])).toEqual([])
+    await expect(step(0, ['a', 1, 5, 'seven'])).rejects.toThrow('seven')
+  }
+)
 
 test.each([
   "SELECT a.g FROM a JOIN c ON a.k = c.g::INT WHERE c.g <> 'skipped'",
   "SELECT a.g FROM c JOIN a ON c.g <> 'skipped' AND c.g::INT = a.k",
   "SELECT a.g FROM a LEFT JOIN c ON a.k = c.g::INT AND c.g <> 'skipped'"
-])('an expression over a table fails in the step of its row, not at each lookup: %s', async (select) => {
+])('an expression over a table fails in the step that reads the table row, not at each lookup: %s', async (select) => {
   const { step } = await start('stream', select)
   expect(await step(0, ['c', 1, 5, '7'], ['c', 2, 5, 'skipped'], ['a', 7, 5, 'found'])).toEqual([['found']])
   await expect(step(0, ['c', 3, 5, 'seven'])).rejects.toThrow('seven')
@@ -153,7 +156,7 @@ test('a plan reads only the columns that the query needs', async () => {
   ])
 })
 
-test('names of topics and columns may equal those that a plan uses', async () => {
+test('topic and column names do not collide with the internal names of a plan', async () => {
   const own = new Map([
     table('step_times', { previous_watermark: 'TIMESTAMP', __c0: 'BIGINT', __old: 'BIGINT', 'a "b': 'BIGINT' })
   ])

@@ -36,7 +36,7 @@ describe('inferred columns', () => {
     expect(typesOf('{"a":1,"b":1}', '{"a":2,"b":"x"}', '{"a":"n/a","b":[]}', 'oops')).toEqual(['a BIGINT', 'b JSON'])
   })
 
-  test('values that are not objects, and empty topics, have the column value', async () => {
+  test('an empty topic, or one whose values are not objects, has a single column named `value`', async () => {
     expect([typesOf('1', '2'), typesOf('1', 'text'), typesOf()]).toEqual([
       ['value BIGINT'],
       ['value VARCHAR'],
@@ -151,7 +151,7 @@ describe('values', () => {
     ).toEqual(rows.map((row) => JSON.stringify(row)))
   })
 
-  test('damaged JSON is accepted exactly if JSON.parse accepts it, and gives the same values', async () => {
+  test('corrupted JSON is accepted if and only if JSON.parse accepts it, and yields the same values', async () => {
     const value = fc.record({
       s: fc.string({ unit: 'grapheme' }),
       d: fc.double({ noNaN: true, noDefaultInfinity: true }),

@@ -161,14 +161,14 @@ test('a schema that was missing is looked up again for the next step', async () 
   expect(await decoder.loadAndDecode(value, undefined)).toEqual(ok(Buffer.from('{"n":1}')))
 })
 
-test('a schema that is not a record gives the column value', async () => {
+test('a schema that is not a record gives a single column named `value`', async () => {
   expect(await read([source('AVRO', '"string"'), '"a"'])).toEqual({
     types: ['value VARCHAR'],
     rows: ['{"value":"a","_error":null}']
   })
 })
 
-test('the declared columns of a query can read its output', async () => {
+test('the output of a query can be read back with its declared columns', async () => {
   const select = `SELECT 1::TINYINT a, 1.25 b, 5::HUGEINT c, INTERVAL 1 DAY d, now() e, row(1, 'x') f, map {1: [now()]} g, uuid() h, 'a'::BLOB i, NULL j, {'k': 'nan'::FLOAT} k, 100::DECIMAL(10, 2) l, 0.0001::DECIMAL(9, 8) m`
   const columns = await db.columnsOf(select)
   const rows = (await db.rows<[string]>(`SELECT ${jsonObjectOf(columns)} FROM (${select})`)).flat()

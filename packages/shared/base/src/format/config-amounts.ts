@@ -1,7 +1,7 @@
 import { sizeText } from './amounts.ts'
 import { durationText, parseSpan } from './durations.ts'
 
-/** The plain number that Kafka's protocol needs, or the reason why the typed text has no single meaning. */
+/** The plain number that Kafka's protocol needs, or the reason why the user's input is ambiguous. */
 export type ConfigAmount = { readonly value: string } | { readonly problem: string }
 
 interface Measure {

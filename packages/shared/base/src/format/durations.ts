@@ -3,7 +3,7 @@ import { countText, plural } from './amounts.ts'
 const units: readonly (readonly [names: RegExp, ms: number])[] = [
   [/^(?:ms|millis|milliseconds?)$/i, 1],
   [/^(?:s|secs?|seconds?)$/i, 1000],
-  // A capital M usually means months.
+  // Match only a lowercase m, because a capital M usually means months.
   [/^m$/, 60_000],
   [/^(?:mins?|minutes?)$/i, 60_000],
   [/^(?:h|hrs?|hours?)$/i, 3_600_000],
@@ -20,7 +20,7 @@ export function parseSpan(text: string): number | undefined {
   let largerMs = Infinity
   for (const [, amount, unit = ''] of text.matchAll(/([\d.]+) *([a-z]+)/gi)) {
     const unitMs = units.find(([names]) => names.test(unit))?.[1]
-    // The units must get smaller. In `1m2d`, the `m` would mean months.
+    // The units must be in descending order. In `1m2d`, the `m` was probably meant as months.
     if (unitMs === undefined || unitMs >= largerMs) return undefined
     total += Number(amount) * unitMs
     largerMs = unitMs

@@ -1,4 +1,4 @@
-/** A leading apostrophe is included, so that removing one apostrophe always restores the text. */
+/** Also matches a leading apostrophe, so that the original text can always be restored by removing one apostrophe. */
 const formulaStart = /^(?:[\t\r\n']|[\s\p{Cc}\p{Cf}]*[=+\-@＝＋－＠])/u
 /** Excel shows longer integers in scientific notation, and drops the digits after the 15th. */
 const shortInteger = /^(?:0|[1-9]\d{0,10})$/

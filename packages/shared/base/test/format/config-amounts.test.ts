@@ -39,7 +39,7 @@ test.each([
   expect(parseConfigAmount(key, typed)).toEqual({ problem: expect.stringContaining(problem) })
 })
 
-test('parses durations with several units only if the units get smaller', () => {
+test('parses durations with several units only if the units are in descending order', () => {
   expect(['5m', '1 h 5 min', '1m2d', '1h1h', '1M', '1h ', '5'].map(parseSpan)).toEqual([
     300_000,
     3_900_000,

@@ -21,7 +21,7 @@ export const shareGroupKeys = configKeys({
     form: {
       pattern:
         /^(?:earliest|latest|by_duration:[Pp](?=.*\d)(?:\d+[Dd])?(?:[Tt](?=\d)(?:\d+[Hh])?(?:\d+[Mm])?(?:\d+(?:[.,]\d{1,9})?[Ss])?)?)$/,
-      words: 'earliest, latest, or by_duration: followed by a duration such as PT1H or P2D'
+      words: 'earliest, latest, or by_duration:DURATION, with a duration such as PT1H or P2D'
     },
     doc: 'Where a share group starts in a partition that it has never read.'
   }),

@@ -18,7 +18,7 @@ export const streamsGroupKeys = configKeys({
   ),
   'streams.initial.rebalance.delay.ms': inherited(
     streamsKeys['group.streams.initial.rebalance.delay.ms'],
-    'How long the group waits for more members after it was empty, before it assigns tasks.'
+    'How long a previously empty group waits for more members before it assigns tasks.'
   ),
   'streams.assignment.interval.ms': inherited(
     streamsKeys['group.streams.assignment.interval.ms'],
@@ -38,7 +38,7 @@ export const streamsGroupKeys = configKeys({
   ),
   'streams.rack.aware.assignment.tags': inherited(
     streamsKeys['group.streams.rack.aware.assignment.tags'],
-    'The client tags (client.tag.NAME in the application) over whose values the copies of each task are spread.'
+    'The client tags (client.tag.NAME in the application) for rack-aware assignment. The copies of each task are spread across clients with different values for these tags.'
   ),
   'streams.num.warmup.replicas': inherited(
     streamsKeys['group.streams.num.warmup.replicas'],
@@ -46,7 +46,7 @@ export const streamsGroupKeys = configKeys({
   ),
   'streams.acceptable.recovery.lag': inherited(
     streamsKeys['group.streams.acceptable.recovery.lag'],
-    'The number of changelog records by which a warm-up task may lag and still become active.'
+    'The maximum lag, in changelog records, at which a warm-up task can become active.'
   ),
   'streams.task.offset.interval.ms': inherited(
     streamsKeys['group.streams.task.offset.interval.ms'],

@@ -38,7 +38,7 @@ const subjectNameStrategy = (field: string): ReturnType<typeof stringKey> =>
     defaultValue: strategyClass('TopicName'),
     allowed: ['TopicName', 'RecordName', 'TopicRecordName'].map(strategyClass),
     own: true,
-    doc: `The subject that is checked by confluent.${field}.schema.validation: TOPIC-${field}, the name of the record type, or TOPIC-NAME.`
+    doc: `The subject that is checked by confluent.${field}.schema.validation: either TOPIC-${field}, NAME or TOPIC-NAME, where NAME is the name of the record type.`
   })
 
 /** All topic configs that Gregor uses. The names, defaults and bounds are the same as in Kafka. */
@@ -150,7 +150,7 @@ export const topicKeys = configKeys({
     defaultValue: -1,
     min: -1,
     brokerDefault: 'log.remote.copy.lag.bytes',
-    doc: 'A segment is also copied to the bucket once this many bytes of newer data follow it in the local log. 0 = immediately; -1 = same as local.retention.bytes.'
+    doc: 'A segment is copied to the bucket once the local log has this many bytes of newer data, even if remote.copy.lag.ms has not passed. 0 = immediately; -1 = same as local.retention.bytes.'
   }),
   'errors.deadletterqueue.group.enable': booleanKey({
     defaultValue: false,
@@ -165,7 +165,7 @@ export const topicKeys = configKeys({
     defaultValue: [],
     own: true,
     brokerDefault: 'gregor.leader.racks',
-    doc: 'The sites or racks in which the partitions should have their leaders, best first. Empty = anywhere.'
+    doc: 'The sites or racks in which partition leaders should be placed, in order of preference. Empty = anywhere.'
   }),
   'index.interval.bytes': intKey({
     defaultValue: 4096,
@@ -231,7 +231,7 @@ export const topicKeys = configKeys({
     min: 1,
     own: true,
     brokerDefault: 'min.insync.racks',
-    doc: 'How many sites must have an in-sync replica for writes with acks=all. The site is the part of broker.rack before the slash, or the whole rack. With 2, the loss of a site loses no acknowledged record.'
+    doc: 'How many sites must have an in-sync replica for writes with acks=all. The site is the part of broker.rack before the slash, or the whole rack. With a value of 2, acknowledged records survive the loss of a site.'
   }),
   'min.insync.replicas': intKey({
     defaultValue: 1,

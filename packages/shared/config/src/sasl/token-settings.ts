@@ -48,7 +48,11 @@ export function readTokenSettings(options: {
     if (expected !== undefined) continue
     const optOut = `sasl.oauthbearer.allow.unverified.${what}` as const
     if (values[optOut]) warnings.push(`${optOut}=true: listener ${listener} accepts tokens with any ${what}`)
-    else rejectValue(`sasl.oauthbearer.expected.${what}`, `is required for OAUTHBEARER: the ${claim} of its tokens`)
+    else
+      rejectValue(
+        `sasl.oauthbearer.expected.${what}`,
+        `is required for OAUTHBEARER: set it to the ${claim} claim of the tokens`
+      )
   }
   const validator = 'sasl.oauthbearer.jwt.validator.class'
   if (!validators.some((name) => values[validator] === `org.apache.kafka.common.security.oauthbearer.${name}`)) {

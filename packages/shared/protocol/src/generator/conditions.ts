@@ -1,6 +1,9 @@
 import { covers, type VersionRange } from '../schema/versions.ts'
 
-/** Returns code that tests whether the version is in `range`, or undefined if `range` covers all of `reach`. */
+/**
+ * Returns code that tests whether the version is in `range`, or undefined if `range` covers all of `reach` (the
+ * versions in which the code can run).
+ */
 export function inRange(range: VersionRange, reach: VersionRange): string | undefined {
   if (covers(range, reach)) return undefined
   const low = range.min > reach.min ? `version >= ${range.min}` : ''

@@ -134,7 +134,8 @@ function planField(field: Field, path: string, presence: VersionRange, reach: Ve
 
 /**
  * A field is optional in encoder input if it is tagged, has its own default, is the throttle time, or exists only in
- * some versions. As an exception to the last case, an ignorable field that exists in the newest version is required.
+ * some versions. However, a field that exists only in some versions is still required if it is ignorable and exists in
+ * the newest version.
  */
 function isOptional(field: Field, presence: VersionRange, reach: VersionRange): boolean {
   const { tag, default: fallback, ignorable } = field.options

@@ -259,9 +259,13 @@ export class Writer {
   /** Overwrites four bytes that were written earlier, such as the size of a frame. */
   patchInt32(position: number, value: number): void {
     const first = this.references[0]
-    invariant(position + 4 <= (first?.position ?? this.position), 'a patch must precede all referenced buffers', {
-      position
-    })
+    invariant(
+      position + 4 <= (first?.position ?? this.position),
+      'the patched bytes must come before all referenced buffers',
+      {
+        position
+      }
+    )
     this.buffer.writeInt32BE(value, position)
   }
 

@@ -82,7 +82,7 @@ describe("a producer's data for a partition", () => {
 
   test.each(cases)('%s is rejected with %s', (_what, code, batch) => expect(outcome(batch)).toBe(code))
 
-  test("a batch is rejected only if it exceeds the topic's size limit", () => {
+  test("is accepted at exactly the topic's size limit, and rejected above it", () => {
     const batch = build()
     expect(outcome(batch, { batchBytesMax: batch.length })).toBe('accepted')
     expect(outcome(batch, { batchBytesMax: batch.length - 1 })).toBe('MESSAGE_TOO_LARGE')

@@ -32,7 +32,10 @@ export class Disk {
     return log
   }
 
-  /** Writes a Ready as one atomic batch. A snapshot replaces everything. Entries replace the end of the log. */
+  /**
+   * Writes a Ready as one atomic batch. A snapshot replaces the whole log. New entries overwrite the log from their
+   * first index onward.
+   */
   async write({ snapshot, entries, hardState, mustSync }: Ready): Promise<void> {
     const batch: Operation[] = []
     if (snapshot !== undefined) {

@@ -69,7 +69,7 @@ export class DiskReplacement {
 
 /**
  * Whether the group can survive losing the disk of `id`. If `id` is a voter in a current or pending membership, that
- * membership must have two other voters.
+ * membership must have at least two other voters.
  */
 export function canSpareDisk(members: readonly SimNode[], id: number): boolean {
   return members

@@ -11,7 +11,7 @@ import {
 } from '../../src/index.ts'
 import { SimDisk } from './sim-disk.ts'
 
-/** The state machine. It stores one number for each applied index. */
+/** The state of the simulated state machine: the applied index and a running hash of the applied entries. */
 export interface SimState {
   readonly index: number
   readonly hash: number

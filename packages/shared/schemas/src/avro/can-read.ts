@@ -61,7 +61,7 @@ class Resolution {
     const { readerName, writerName, readerIsNew } = this.#comparison
     const fact = `At ${path}, ${writerName} writes ${nameOf(writer)}, which ${readerName} cannot read as ${nameOf(reader)}.`
     if (reader.kind !== writer.kind) {
-      return { code: 'TYPE_MISMATCH', text: `${fact} Keep the type, or use a new field for the new type.` }
+      return { code: 'TYPE_MISMATCH', text: `${fact} Keep the old type, or add a new field with the new type.` }
     }
     const advice = readerIsNew ? `Keep the name, or add "aliases": ["${nameOf(writer)}"].` : 'Keep the name.'
     return { code: 'NAME_MISMATCH', text: `${fact} ${advice}` }

@@ -57,7 +57,7 @@ export function printDecimal(type: DecimalType, bytes: Buffer): string | undefin
  */
 export function decimalBytes(type: DecimalType, json: Json, isStandardJson: boolean): Result<Buffer, string> {
   const text = json instanceof JsonNumber ? json.text : typeof json === 'string' ? json : ''
-  // Raw bytes are very unlikely to resemble a number of this length by chance.
+  // Parse a long string as a number, because raw bytes are very unlikely to form that many digits by chance.
   const number = json instanceof JsonNumber || text.length > DOUBLE_DIGITS ? parseDecimal(text) : undefined
   const given = number === undefined && !/[\u0100-\uffff]/.test(text) ? Buffer.from(text, 'latin1') : undefined
   const amount = given && amountOf(type, given)

@@ -150,7 +150,9 @@ class Encoder {
     )
   }
 
-  /** Defaults are part of the schema, so they are encoded the same way as in Avro's own libraries. */
+  /**
+   * Encodes a scalar. Default values are part of the schema, so they are encoded exactly as Avro's own libraries do.
+   */
   #simple(type: AvroType, json: Json): Mismatch | undefined {
     const { kind } = type
     const decimal = this.#inDefault ? undefined : decimalOf(type)
@@ -220,7 +222,7 @@ function expected(type: AvroType): string {
   if (type.kind === 'union') return `of type ${type.branches.map(nameOf).join(' or ')}`
   if (type.kind === 'enum') return `one of ${listed(type.symbols)}`
   if (decimalOf(type) !== undefined) return 'a number'
-  if (type.kind === 'bytes') return 'a string with one character (at most \\u00ff) per byte'
+  if (type.kind === 'bytes') return 'a string in which each character (at most \\u00ff) represents one byte'
   if (type.kind === 'fixed') return `a string of ${type.size} characters (each at most \\u00ff)`
   return `of type ${nameOf(type)}`
 }

@@ -8,7 +8,7 @@ interface Annotated {
 }
 
 export interface Named extends Annotated {
-  /** If this is a type, its name and aliases include the namespace. */
+  /** For a type (as opposed to a field), the name and the aliases include the namespace. */
   readonly name: string
   readonly aliases: readonly string[]
   readonly doc: string | undefined

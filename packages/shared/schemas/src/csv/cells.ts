@@ -28,7 +28,7 @@ export function cellJson(
   for (const kind of kinds) {
     if (kind === 'null' || kind === 'string') continue
     const json = typedJson(cell, kind, numbers)
-    // If text is allowed too, a cell that would be rewritten, such as 007, stays text.
+    // If the type also allows text, keep the cell as text when conversion would change its spelling, as with 007.
     if (json.ok && (!allowsText || json.value === cell)) return json
     if (!json.ok) problem ??= json.error
   }
@@ -63,7 +63,7 @@ function isJson(text: string): boolean {
   }
 }
 
-/** `reason` is an error of `cellJson`. */
+/** `reason` is an error returned by `cellJson`. */
 export function cellProblem(line: number, title: string, cell: string, reason: string): CsvProblem {
   const shown = cell === '' ? 'the cell' : JSON.stringify(cell.slice(0, 60))
   return new CsvProblem(`line ${line}, column ${JSON.stringify(title)}: ${shown} ${reason}`)

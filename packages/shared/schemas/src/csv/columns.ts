@@ -44,7 +44,9 @@ export const fieldNamed = (name: string, outline: ValueOutline | undefined): Fie
 
 const quoted = (names: readonly string[]): string => names.map((name) => JSON.stringify(name)).join(', ')
 
-/** Decides what each column becomes. Throws rather than drop a column that the user did not exclude. */
+/**
+ * Maps each column to the key, the value or a field. Throws rather than drop a column that the user did not exclude.
+ */
 export function columnsOf({ names, headerLine }: Layout, options: ColumnOptions): Columns {
   const { keyColumn, ignoreColumn = [], outlines } = options
   const header = headerLine === 0 ? '<columns>' : `the header in line ${headerLine}`
@@ -73,9 +75,7 @@ function valueColumns(columns: readonly Named[], outline: ValueOutline | undefin
   const { fields, kinds, allowsOtherFields } = outline
   if (fields === undefined) {
     if (columns.length === 1) return [{ ...columns[0]!, kinds, isOptional: false, field: undefined }]
-    throw new CsvProblem(
-      `the schema describes a single value, but ${header} has ${columns.length} columns for the value`
-    )
+    throw new CsvProblem(`the schema describes a single value, but ${header} has ${columns.length} value columns`)
   }
   const typed = columns.map((column): Column => {
     const field = fieldNamed(column.title, outline)
@@ -92,7 +92,9 @@ function valueColumns(columns: readonly Named[], outline: ValueOutline | undefin
   )
 }
 
-/** If the key's schema is a record, the column is the field with the same name, or the record's only field. */
+/**
+ * If the key's schema is a record, the column maps to the field with the same name, or else to the record's only field.
+ */
 function keyOf(column: Named, outline: ValueOutline | undefined): Column {
   const field = fieldNamed(column.title, outline) ?? (outline?.fields?.length === 1 ? outline.fields[0] : undefined)
   return { ...column, kinds: (field ?? outline ?? textType).kinds, isOptional: false, field: field?.name }

@@ -2,7 +2,10 @@ import { CsvProblem } from './problem.ts'
 import { cellsOf, filledCount, isNumeric, type Row, type RowText } from './rows.ts'
 
 interface SampleRow extends Row, RowText {
-  /** False for a comment, and for a row whose quotes are not valid. Such a row has its text as its only cell. */
+  /**
+   * False for a comment, and for a row whose quotes are not valid. Such a row has a single cell that contains the whole
+   * text.
+   */
   readonly isSplit: boolean
   readonly followsGap: boolean
 }
@@ -13,7 +16,9 @@ const isComment = ({ text }: RowText): boolean => text.startsWith('# ')
 export const hasFieldNames = ({ cells }: Row, isField: (name: string) => boolean): boolean =>
   cells.filter(isField).length > Math.max(1, filledCount(cells) / 2)
 
-/** Whether the row has a cell for each name of the header, and a name for each of its values. */
+/**
+ * Whether the row lines up with the header: each named column has a cell, and each non-empty cell has a column name.
+ */
 const fits = ({ cells: names }: Row, { cells }: Row): boolean =>
   cells.every((cell, at) => cell === '' || (names[at] ?? '') !== '') && filledCount(names.slice(cells.length)) === 0
 
@@ -61,7 +66,7 @@ function commentedHeader(
     .map((row) => ({ ...row, cells: cellsOf(row, separator) ?? [], isSplit: true }))
     .filter((row) => !row.cells.some(isValue) && mostFit(row, table))
   if (header === undefined || rival !== undefined) return undefined
-  // A padded row of export details also has values, but in fewer cells.
+  // A metadata row that is padded with empty cells also contains values, so compare the number of non-empty cells too.
   const isAboveData = first.cells.some(isValue) && filledCount(first.cells) === filledCount(header.cells)
   if (hasFieldNames(header, isField) || isAboveData) return header
   if (header.text === `# ${first.text}` || first.cells.some(isValue)) return undefined
@@ -82,18 +87,21 @@ export function headerByShape(filled: readonly SampleRow[]): Row {
 }
 
 /**
- * A title with several cells does not line up with the table below it. Neither does a header that lacks a name, so the
- * next row must also look like a header and follow an empty row. Otherwise the first row of data could be lost.
+ * Whether `title` is a multi-cell title above the real header. Such a title does not line up with the table, but the
+ * same is true of a header with a missing column name. To avoid losing the first data row, the next row must therefore
+ * also look like a header and follow an empty row.
  */
 function isTitleAbove(title: Row, header: SampleRow, below: readonly SampleRow[]): boolean {
   if (title.cells[0] === '' || fits(title, header) || mostFit(title, below) || !mostFit(header, below)) return false
   return isSetOff(header, below) && !header.cells.some(isValue)
 }
 
-/** In a file that has an empty row after every row, an empty row separates nothing. */
+/**
+ * Whether an empty row sets this row apart from the rows above. Empty rows do not count if the file is double-spaced.
+ */
 const isSetOff = (row: SampleRow, below: readonly SampleRow[]): boolean => row.followsGap && !below[0]?.followsGap
 
-/** Skips titles, which have one cell, and export details, which have up to two cells and end with an empty row. */
+/** Skips titles (one cell) and export metadata (rows of up to two cells, followed by an empty row). */
 function firstWideRow(filled: readonly SampleRow[]): Row {
   const widths = filled.map(({ cells }) => filledCount(cells))
   const widest = Math.max(...widths)
@@ -121,12 +129,12 @@ export function checkHeader(
   const value = matchesSchema ? undefined : names.find((name) => isValue(name) || name.endsWith(':'))
   if (value !== undefined) {
     throw new CsvProblem(
-      `line ${line} does not look like a header, because it contains ${JSON.stringify(value)}; name the columns with <columns>, or the header's line with <headerLine>`
+      `line ${line} does not look like a header, because it contains ${JSON.stringify(value)}; specify the column names with <columns>, or the line number of the header with <headerLine>`
     )
   }
   if (!matchesSchema && first !== undefined && isSetOff(first, others) && isAboveValues(first, others)) {
     throw new CsvProblem(
-      `line ${line} looks like a title, and line ${first.line} like the header; choose one with <headerLine>`
+      `line ${line} looks like a title, and line ${first.line} looks like the header; choose the header line with <headerLine>`
     )
   }
   if (first === undefined || others.length === 0 || first.cells.some(isNumeric)) return
@@ -135,6 +143,6 @@ export function checkHeader(
   )
   if (column < 0) return
   throw new CsvProblem(
-    `line ${first.line} looks like units or a second header, because it has ${JSON.stringify(first.cells[column])} above a column of numbers; remove that line, or add <headerLine> ${first.line} if it is the header, or <headerLine> ${line} if it is data`
+    `line ${first.line} looks like a row of units or a second header, because it has ${JSON.stringify(first.cells[column])} above a column of numbers; remove that line, or add <headerLine> ${first.line} if it is the header, or <headerLine> ${line} if it is data`
   )
 }

@@ -13,19 +13,19 @@ export interface Layout {
   readonly names: readonly string[]
   /** The last line before the data. It is 0 if the input starts with data. */
   readonly headerLine: number
-  /** Whether text above the header is skipped although the user did not ask for that. */
+  /** Whether text above the header is skipped automatically, rather than at the user's request. */
   readonly hasTitle?: boolean
 }
 
-/** The layout is detected in this many rows. */
+/** The number of rows that are sampled to detect the layout. */
 export const SAMPLE_ROWS = 100
 
 const separators = [',', ';', '\t', '|']
-/** Excel reads the separator from such a first line. */
+/** Matches Excel's `sep=` first line, which declares the separator. */
 const separatorLine = /^"?sep=(.)"?[,;\t]*\s*$/i
 
 /**
- * Finds the separator and the header in the first rows of the input. Throws if the rows allow several readings. Returns
+ * Finds the separator and the header in the first rows of the input. Throws if the layout is ambiguous. Returns
  * undefined if all rows are empty. `isField` recognizes the column names that a schema expects.
  */
 export function layoutOf(
@@ -77,7 +77,7 @@ function separatorOf(rows: readonly RowText[]): string {
       if (width > 1) rowsByWidth.set(width, (rowsByWidth.get(width) ?? 0) + 1)
     }
     const most = Math.max(0, ...rowsByWidth.values())
-    // In a file with one column, a few cells may contain another separator.
+    // Ignore a separator that splits only a few rows, because it may just be part of the text in a single-column file.
     return most * 4 < filledRows ? 0 : most
   })
   const best = Math.max(...scores)

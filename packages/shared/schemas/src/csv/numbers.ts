@@ -36,12 +36,12 @@ export class NumberReader {
     return this.#mark !== undefined
   }
 
-  /** The first number that is valid with only one of the marks determines the file's mark. */
+  /** The first number that is valid with only one of the two decimal marks determines the file's decimal mark. */
   learnFrom(cell: string): void {
     if (this.knowsMark || !/[.,]/.test(cell)) return
     const [point, comma] = [read(cell, 'point'), read(cell, 'comma')]
     if ((point === undefined) !== (comma === undefined)) this.#mark = point === undefined ? 'comma' : 'point'
-    // Spreadsheets use the comma as a separator only where the point is the decimal mark.
+    // Spreadsheets separate cells with commas only in locales that use a decimal point.
     else if (point !== undefined && this.#separator === ',' && cell.includes('.')) this.#mark = 'point'
   }
 
@@ -50,7 +50,7 @@ export class NumberReader {
     const mark = this.#mark ?? 'point'
     const [number, other] = [read(cell, mark), read(cell, mark === 'point' ? 'comma' : 'point')]
     if (number === undefined)
-      return err(other === undefined ? 'is not a number' : `is not a number in a file that has a decimal ${mark}`)
+      return err(other === undefined ? 'is not a number' : `is not a number in a file that uses a decimal ${mark}`)
     if (this.knowsMark || other === undefined || other === number) return ok(number)
     return err(`could be ${number} or ${other}; add <decimalMark> point or <decimalMark> comma`)
   }

@@ -1,9 +1,11 @@
 const placeholders = ['headerLine', 'separator', 'columns', 'ignoreColumn', 'decimalMark', 'readAsJson'] as const
 
-/** What a front end calls the options that fix a problem, such as its flags or its config keys. */
+/** The caller's names for the options that fix a problem, such as CLI flags or config keys. */
 export type OptionNames = Readonly<Record<(typeof placeholders)[number], string>>
 
-/** Input that is malformed or ambiguous. The message names options with placeholders, such as `<separator>`. */
+/**
+ * Thrown for malformed or ambiguous input. The message refers to options through placeholders such as `<separator>`.
+ */
 export class CsvProblem extends Error {
   override readonly name = 'CsvProblem'
 

@@ -20,7 +20,7 @@ export class RowChecker {
     this.#unnamed = layout.names.flatMap((name, index) => (name === '' ? index : []))
   }
 
-  /** If the user has stated the layout, every row is data. */
+  /** Whether to look for rows that are not data. If the user has specified the layout, every row is treated as data. */
   get #distrustsRows(): boolean {
     return (this.#options.headerLine ?? this.#options.columns) === undefined
   }

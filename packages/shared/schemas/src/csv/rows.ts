@@ -27,7 +27,8 @@ export const cellsOf = ({ text }: RowText, separator: string): string[] | undefi
 
 /** Returns the cells of each row, or undefined for a row whose quotes are not valid. */
 export function splitRows(rows: readonly RowText[], separator: string): (string[] | undefined)[] {
-  // Rows without quotes need no parser, and the others are parsed together. Both are several times faster.
+  // Split rows without quotes directly, and parse all other rows in one call. Each is several times faster than parsing
+  // row by row.
   const quoted = rows.filter(({ text }) => text.includes('"'))
   const all = quoted.length === 0 ? [] : parsed(quoted.map(({ text }) => text).join('\n'), separator)
   const together = all?.length === quoted.length ? all : []

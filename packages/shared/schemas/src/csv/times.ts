@@ -11,7 +11,8 @@ const dateAndTime =
 export function timeJson(cell: string, kind: TimeKind | 'timestamp-text'): Result<string, string> {
   const isTimeOfDay = kind === 'time-millis' || kind === 'time-micros'
   const digits = fractionDigits[kind.split('-').at(-1) as keyof typeof fractionDigits] ?? 9
-  // A smaller number could be seconds, or the serial number that a spreadsheet uses for a date.
+  // Accept an epoch timestamp only if it has the expected number of digits. A smaller number could be in seconds, or
+  // could be a spreadsheet's serial date.
   if (/timestamp-(?!text)/.test(kind) && /^[1-9]\d*$/.test(cell) && [9, 10].includes(cell.length - digits))
     return ok(cell)
   const [, year, month = '', day = '', hour, rest, written = '', zone] =
@@ -23,9 +24,12 @@ export function timeJson(cell: string, kind: TimeKind | 'timestamp-text'): Resul
     return err('is not a time such as 14:30:00')
   if (kind === 'date') {
     const isDay = typeof ms === 'number' && ms % DAY_MS === 0 && fraction === '' && zone === undefined
-    return isDay ? ok(String(ms / DAY_MS)) : err('is not a date in the form 2026-01-31; give the column that format')
+    return isDay
+      ? ok(String(ms / DAY_MS))
+      : err('is not a date in the form 2026-01-31; change the column to that format')
   }
-  if (typeof ms !== 'number') return err('is not a time in the form 2026-01-31 14:30:00; give the column that format')
+  if (typeof ms !== 'number')
+    return err('is not a time in the form 2026-01-31 14:30:00; change the column to that format')
   if (fraction.length > digits) return err(`is more precise than ${kind}`)
   if (kind.startsWith('local-') && zone !== undefined) return err(`has a time zone, but ${kind} has none`)
   if (kind === 'timestamp-text') return ok(`"${new Date(ms).toISOString().slice(0, 19)}${fraction && `.${fraction}`}Z"`)

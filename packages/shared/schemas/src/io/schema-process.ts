@@ -26,7 +26,7 @@ const LIMITS: PoolLimits = { slowMs: 250, deadlineMs: 10_000, waitMs: 20_000, id
 const workerFile = (): URL =>
   new URL(`./schema-worker.${import.meta.url.endsWith('.cjs') ? 'cjs' : 'js'}`, import.meta.url)
 
-/** Tasks wait for each other only if they apply the same operation to the same schema. */
+/** Tasks share a lane, and so wait for each other, only if they apply the same operation to the same schema. */
 const laneOf = ({ text, references }: SchemaSource, { method }: SchemaTask): string =>
   references
     .reduce((hash, reference) => hash.update(reference.text), createHash('sha256').update(method + text))
@@ -45,7 +45,7 @@ export class SchemaProcess implements SchemaService {
   }
 
   check(question: CompatibilityQuestion): Promise<Outcome<Verdict>> {
-    // All candidates for a subject are compared with the same version, so they share a lane.
+    // All candidate schemas for a subject are compared with its latest version, so they share one queue (lane).
     return this.#one(question.earlier.at(-1)?.schema ?? question.candidate, { method: 'check', args: [question] })
   }
 

@@ -4,7 +4,7 @@ import type { Outcome } from '../types.ts'
 import { BoundedWorker, BUSY, CLOSED, type WorkerLimits } from './bounded-worker.ts'
 
 export interface PoolLimits extends WorkerLimits {
-  /** A task that runs for longer than this is slow, and other tasks stop waiting for it. */
+  /** A task that runs for longer than this is considered slow, and other tasks no longer wait for it. */
   readonly slowMs: number
 }
 
@@ -113,7 +113,7 @@ export class WorkerPool<Task extends Serializable> {
     const isSlow = again.length > 0 || performance.now() - startedAt > SLOW_LANE_FACTOR * this.#limits.slowMs
     if (isSlow || this.#wasSlow.get(lane)) this.#wasSlow.set(lane, isSlow)
     this.#running.delete(lane)
-    // Move the lane behind the other lanes.
+    // Move the lane to the back of the queue.
     const jobs = [...again, ...(this.#waiting.get(lane) ?? [])]
     this.#waiting.delete(lane)
     if (jobs.length > 0) this.#waiting.set(lane, jobs)

@@ -48,7 +48,7 @@ function readDeclared(reader: Shape, writers: readonly Shape[], walk: Walk): Fin
 
 function unknownToOpenWriter({ path }: Shape, name: string, { readerName, writerName }: Walk): Finding {
   const text =
-    `At ${path}, ${readerName} has the property "${name}" and ${writerName} does not. Its content model is open, so its data ` +
+    `At ${path}, ${readerName} has the property "${name}" and ${writerName} does not. The latter has an open content model, so its data ` +
     `may contain any value under this name. Use "additionalProperties": false starting with the first version, ${OR_LENIENT}`
   return { code: 'PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL', text }
 }
@@ -95,7 +95,7 @@ function readDependents(reader: Shape, writers: readonly Shape[], walk: Walk): F
   return [...(reader.dependentSchemas ?? [])].flatMap(([name, dependent]) => {
     if (writtenProperty(writers, name).some(allowsNothing)) return []
     const given = writers.map((writer) => writer.dependentSchemas?.get(name))
-    // A dependent schema for another type never matches the object, but Confluent's registry still compares such
+    // A dependent schema that requires a non-object type can never match, but Confluent's registry still compares such
     // schemas with each other.
     const neverMatches = (shapes: (Shape | undefined)[]) => !writtenBy(flatten(shapes)).kinds.includes('object')
     return walk.read(

@@ -36,7 +36,7 @@ export function readKinds(reader: Shape, written: Written, walk: Walk): Finding[
   const code = written.kinds.some((kind) => allowed.includes(kind)) ? 'TYPE_NARROWED' : 'TYPE_CHANGED'
   const text =
     `At ${reader.path}, ${walk.writerName} allows ${describeKinds(written.kinds)}, but ${walk.readerName} allows ` +
-    `${describeKinds(allowed)}. Keep the type, or use a new property for the new type.`
+    `${describeKinds(allowed)}. Keep the old type, or add a new property with the new type.`
   return [{ code, text }]
 }
 

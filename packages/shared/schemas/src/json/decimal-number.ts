@@ -45,7 +45,8 @@ export function compareDecimals(a: DecimalNumber, b: DecimalNumber): number {
 /** Returns whether the exact quotient is an integer. The divisor must not be 0. */
 export function isMultiple(number: DecimalNumber, divisor: DecimalNumber): boolean {
   if (number.digits === '') return true
-  // More zeros cannot change the result, because each digit of the divisor adds fewer than four factors of 2 or 5.
+  // Cap the number of zeros. The divisor has fewer than four factors of 2 or 5 per digit, so more zeros cannot change
+  // the result.
   const zeros = Math.min(number.exponent - divisor.exponent, 4 * divisor.digits.length)
   return zeros >= 0 && BigInt(number.digits + '0'.repeat(zeros)) % BigInt(divisor.digits) === 0n
 }

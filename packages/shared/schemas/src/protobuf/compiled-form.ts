@@ -95,12 +95,12 @@ function canonical(file: ProtoFile, symbols: Symbols, omit: (member: Member) => 
     rewrite('Field', fieldsOf(scope), name)
     rewrite('Enum', scope.enums, name)
     for (const { values } of scope.enums) rewrite('EnumValue', values, name)
-    // Printing groups extensions by the spelling of their extendee, so their order is not preserved.
+    // Sort the extensions, because the printer groups them by the extendee name as written and so loses their order.
     scope.extensions = sortedBy(scope.extensions, (extension) => extension.name)
     if (!('fields' in scope)) continue
     rewrite('Message', [scope], scopeOf(name))
     rewrite('Oneof', scope.oneofs, name)
-    // In a MessageSet, `max` compiles to a number above the limit for fields.
+    // In a MessageSet, `max` compiles to a number above the maximum field number.
     const capped = ([first, last]: Range): Range => [first, Math.min(last, Math.max(first, FIELD_NUMBER_MAX))]
     scope.extensionRanges = scope.extensionRanges.map(capped)
     scope.reservedRanges = scope.reservedRanges.map(capped)

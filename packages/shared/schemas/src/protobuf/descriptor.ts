@@ -19,7 +19,7 @@ const optionSchemas = {
 } satisfies Record<string, GenMessage<Message>>
 
 export type OptionOwner = keyof typeof optionSchemas
-/** Custom options are unknown fields of this message. */
+/** A descriptor's options message. Custom options are stored in it as unknown fields. */
 export type OptionsMessage<Owner extends OptionOwner = OptionOwner> = MessageShape<(typeof optionSchemas)[Owner]>
 
 export const ownerOf = ({ $typeName }: OptionsMessage) => shortName($typeName).replace('Options', '') as OptionOwner

@@ -89,7 +89,7 @@ class Restorer {
       reservedRanges: message.reservedRange.map(closed),
       reservedNames: [...message.reservedName]
     })
-    // The client has computed its message indexes from this descriptor.
+    // Preserve the message indexes, because the client computed them from this descriptor.
     collapseMaps(restored, scope, { keepIndexes: true })
     return restored
   }

@@ -28,7 +28,7 @@ export const protobuf: Language<ProtoSchema> = {
     const collapses = normalize && skipsMapEntries && !schema.isDescriptor
     if (collapses) collapseAllMaps(absolute)
     const text = printProto(normalize ? absolute : schema.file)
-    // A file without a syntax line gets one in `content`.
+    // Compare only the suffix, because `content` has a syntax line even if the original file does not.
     const isQualified = normalize || content.endsWith(text)
     return {
       text,

@@ -37,7 +37,7 @@ export function linkProto({ text, references }: SchemaSource, strict: boolean): 
 
 class Linker {
   readonly imported = new Map<string, ProtoFile>()
-  /** Only a lenient linker continues after an unknown import. The registry uses one to look up a schema. */
+  /** Only a lenient linker continues after an unknown import. The registry uses a lenient linker for schema lookups. */
   readonly unknownImports: string[] = []
   readonly #seen = new Set<string>()
   readonly #references: ReadonlyMap<string, string>

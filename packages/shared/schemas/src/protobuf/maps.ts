@@ -26,15 +26,18 @@ export function collapseAllMaps(file: ProtoFile): void {
 
 const declaredIn = (message: Message): Message[] => messagesOf(message).filter((nested) => !isMapEntry(nested))
 
-/** Returns the only message nested in `outer` at any depth. A record can mean no other message, whatever its index. */
+/**
+ * If exactly one message is nested in `outer`, at any depth, returns it. Any nested index in a record must then refer
+ * to that message.
+ */
 function onlyNested(outer: Message): Message | undefined {
   const [first, second] = declaredIn(outer)
   return first !== undefined && second === undefined && declaredIn(first).length === 0 ? first : undefined
 }
 
 /**
- * Returns the full name of each message by its dot-separated indexes. Some serializers count map entries and others do
- * not, so both indexes are listed where they are unambiguous.
+ * Returns the full name of each message, keyed by its dot-separated indexes. Some serializers count map entries and
+ * others do not, so both indexes are listed where they are unambiguous.
  */
 export function messageNamesOf(file: ProtoFile): Map<string, string> {
   const messages = allMessages(file)
@@ -48,7 +51,10 @@ export function messageNamesOf(file: ProtoFile): Map<string, string> {
   return names
 }
 
-/** Returns the same text for two forms of a file if the indexes of each form can be resolved with the other form. */
+/**
+ * Describes the layout of a file's message indexes. Two forms of a file get the same string if their message indexes
+ * are interchangeable.
+ */
 export const indexLayoutOf = (file: ProtoFile): string =>
   allMessages(file)
     .filter(({ message }) => declaredIn(message).length > 0 && onlyNested(message) === undefined)

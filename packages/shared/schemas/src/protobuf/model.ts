@@ -10,7 +10,7 @@ export const scalarTypes = new Set(fieldTypes.filter((type) => !['group', 'messa
 export const labels = ['optional', 'required', 'repeated'] as const
 /** The visibilities in the order of their descriptor numbers, which start at 1. */
 export const visibilities = ['local', 'export'] as const
-/** The imports of edition 2024 that are marked `option` provide only custom options. */
+/** In edition 2024, an import that is marked `option` provides only custom options. */
 export const importModifiers = ['public', 'weak', 'option'] as const
 
 export const FIELD_NUMBER_MAX = 2 ** 29 - 1

@@ -58,8 +58,8 @@ export class OptionCodec {
   }
 
   /**
-   * Returns one spelling for all option lists that compile to the same values, without the members that `omit` selects.
-   * Options that cannot be compiled are kept as they are written.
+   * Returns the canonical form of an option list, so lists that compile to the same values become identical. Members
+   * that match `omit` are left out. Options that cannot be compiled are kept as they are written.
    */
   canonical(
     owner: OptionOwner,
@@ -101,7 +101,7 @@ export class OptionCodec {
       const inner = merged(this.#read(type, protobufjs.Reader.create(content.value.bytes)))
       return [url!, { ...content, value: { bytes: Buffer.from(write(this.#canonical(inner, omit))) } }]
     } catch {
-      // protoc does not check bytes that were written as a string literal.
+      // The bytes may be invalid, because protoc does not validate bytes that were written as a string literal.
       return entries
     }
   }

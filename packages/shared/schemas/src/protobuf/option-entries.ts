@@ -40,7 +40,7 @@ export function merged(entries: readonly Entry[]): Entry[] {
   })
 }
 
-/** Sorts fields by number and maps by key. If a map has a key twice, the last value is used. */
+/** Sorts fields by number, and sorts map entries by key. If a map has a duplicate key, the last value wins. */
 export function inOrder(entries: readonly Entry[]): Entry[] {
   const keyOf = (entry: Entry) => JSON.stringify(entriesIn(entry).find(({ field }) => field.number === 1)?.value ?? '')
   return byField(byNumber(entries)).flatMap((parts) =>

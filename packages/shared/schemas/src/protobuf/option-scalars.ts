@@ -47,7 +47,7 @@ export function readScalar(reader: Reader, type: ScalarType): OptionValue {
   return { word: String(value).replace('Infinity', 'inf').replace('NaN', 'nan') }
 }
 
-/** Returns one spelling for all literals that have the same value, such as `16` for `0x10`. */
+/** Returns the canonical spelling of a literal, such as `16` for `0x10`. */
 export function canonicalScalar(type: ScalarType, value: OptionValue): OptionValue {
   if (!fits(type, value)) return value
   const writer = protobufjs.Writer.create()

@@ -31,7 +31,7 @@ const featuresOf2024 = ['default_symbol_visibility', 'enforce_naming_style']
 
 /**
  * Applies protoc's rules for editions (https://protobuf.dev/editions/features) to a new schema. The naming style is not
- * checked, because protoc removes the option that turns that check off from descriptors.
+ * checked, because the option that disables that check is missing from the descriptors that protoc generates.
  */
 export function validateEdition(schema: ProtoSchema): void {
   const { file, symbols } = schema
@@ -101,14 +101,14 @@ function validateFeatures(kind: string, owner: ProtoFile | Declaration, { syntax
   const subject = 'name' in owner ? `The ${kind} ${owner.name}` : 'The file'
   for (const { name, value } of featuresOf(owner)) {
     if (!isEdition(syntax)) invalid(`${subject} sets features.${name}, but only editions have features.`)
-    // The features of a programming language are extensions.
+    // Skip language-specific features, which are extensions.
     if (!/^\w+$/.test(name)) continue
     const { message, name: scope } = standardSymbols().find('google.protobuf.FeatureSet') as MessageType
     const field = message.fields.find((one) => one.name === name)
     const type = field && standardSymbols().find(field.type, scope)
     if (type?.kind !== 'enum' || (syntax === '2023' && featuresOf2024.includes(name)))
       invalid(`${subject} sets features.${name}, which edition ${syntax} does not have.`)
-    // The first value means "unknown", and only a single field can be required.
+    // Skip the first enum value, which means "unknown". LEGACY_REQUIRED may be set only on an individual field.
     const values = type.enum.values.slice(1).filter((one) => kind === 'field' || one.name !== 'LEGACY_REQUIRED')
     const allowed = values.map((one) => one.name)
     if (!values.some((one) => 'word' in value && [one.name, String(one.number)].includes(value.word)))
@@ -149,7 +149,7 @@ function faultOfField(field: Field, type: Type, file: ProtoFile): string | undef
 function isLocal(type: Exclude<Type, { kind: 'scalar' }>, { isDescriptor }: ProtoSchema): boolean {
   const { visibility } = type.kind === 'message' ? type.message : type.enum
   if (visibility !== undefined) return visibility === 'local'
-  // protoc has already checked a descriptor, and has removed the default visibility from the files that it imports.
+  // Skip descriptors. protoc has already validated them, and it strips the default visibility from imported files.
   if (isDescriptor || type.file.syntax !== '2024') return false
   const byDefault = featureOf('default_symbol_visibility', type.file) ?? 'EXPORT_TOP_LEVEL'
   return byDefault === 'EXPORT_TOP_LEVEL' ? scopeOf(type.name) !== type.file.package : byDefault !== 'EXPORT_ALL'

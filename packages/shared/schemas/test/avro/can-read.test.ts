@@ -42,7 +42,7 @@ describe('Avro compatibility', () => {
     ],
     ['widen the item type', 'yes / no', { type: 'array', items: 'int' }, { type: 'array', items: 'long' }],
     ['widen a recursive type', 'yes / no', list('int'), list('long')]
-  ])('the change "%s" has this backward / forward compatibility: %s', (_, expected, old, candidate) => {
+  ])('for the change "%s", backward / forward compatibility is %s', (_, expected, old, candidate) => {
     expect(directions(avro(old), avro(candidate))).toBe(expected)
   })
 

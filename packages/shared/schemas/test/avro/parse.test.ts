@@ -60,7 +60,7 @@ describe('Avro schemas', () => {
     expect([...valueOf(codecOf(source).encode('{}')).bytes]).toEqual(bytes)
   })
 
-  test('an enum field may have an unknown symbol as its default, but then a record must include the field', () => {
+  test('an enum field may have an unknown symbol as its default, but the field then cannot be omitted from a record', () => {
     const source = avro(field(state, { default: 'B' }))
     expect(factsOf(source).text).toBe(source.text)
     expect(faultOf(codecOf(source).encode('{}')).message).toBe(

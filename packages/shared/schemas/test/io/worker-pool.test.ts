@@ -19,7 +19,7 @@ describe('a worker pool', () => {
     expect([order.join(''), new Set(ids.map(valueOf)).size]).toEqual(['abcaa', 1])
   })
 
-  test('runs a quick task even if more lanes are slow than it has workers, and keeps the interrupted tasks', async () => {
+  test('runs a quick task even if there are more slow lanes than workers, without dropping the interrupted tasks', async () => {
     start({ slowMs: 5 })
     let ended = 0
     const slow = Array.from('aabc', (lane) => pool.ask(lane, 'hang').finally(() => ended++))

@@ -96,7 +96,7 @@ describe('JSON Schema compatibility', () => {
     ['title and $id', 'yes / yes', { ...a, title: 'A', $id: 'a' }, { ...a, title: 'B', $id: 'b' }],
     ['change description and default', 'yes / yes', a, { ...a, description: 'd', default: '' }],
     ['widen a recursive type', 'yes / no', tree(b), tree({ type: 'number' })]
-  ])('the change "%s" has this backward / forward compatibility: %s', (_, expected, old, candidate) => {
+  ])('for the change "%s", backward / forward compatibility is %s', (_, expected, old, candidate) => {
     expect(directions(json(old), json(candidate))).toBe(expected)
   })
 

@@ -45,7 +45,7 @@ describe('Protobuf compatibility', () => {
     ['map<string, int32>', 'map<string, N>', 'no / no'],
     ['optional int32', 'repeated int32', 'no / no'],
     ['optional string', 'repeated string', 'yes / yes']
-  ])('changing %s to %s has this backward / forward compatibility: %s', (old, candidate, expected) => {
+  ])('for a change from %s to %s, backward / forward compatibility is %s', (old, candidate, expected) => {
     expect(directions(holding(`${old} a = 1;`), holding(`${candidate} a = 1;`))).toBe(expected)
   })
 

@@ -68,7 +68,7 @@ describe('base64 descriptors', () => {
     expect(factsOf(proto(stored)).messageNames.get('0.1')).toBe('A.B')
   })
 
-  test('a normalized text has no map entries if its sender does not count them in message indexes', () => {
+  test('normalization removes map entry messages if the sender does not count them in message indexes', () => {
     const entry = 'message MEntry { option map_entry = true; bool key = 1; A value = 2; }'
     const source = proto3(`message A { repeated MEntry m = 1; ${entry} message B {} message C {} }`)
     const stored = factsOf(source, { normalize: true, skipsMapEntries: true }).text

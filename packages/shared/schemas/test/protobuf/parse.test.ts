@@ -55,7 +55,7 @@ describe('Protobuf schemas', () => {
     expect(refusalOf(proto3(body))).toContain(reason)
   })
 
-  test('a lookup names the unknown import that may define a missing type', () => {
+  test('if a type is missing in a lookup, the error names the unknown import that might define it', () => {
     expect(inspectSchema(proto3('import "b.proto"; message A { B b = 1; }'), { stored: true })).toMatchObject({
       error: { message: expect.stringContaining('The import "b.proto" is unknown') }
     })

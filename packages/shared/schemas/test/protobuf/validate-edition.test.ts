@@ -65,7 +65,7 @@ describe('edition 2024', () => {
     ['needs edition = "2024"', 'syntax = "proto3"; import option "a.proto";'],
     ['edition 2023 does not have', 'edition = "2023"; option features.enforce_naming_style = STYLE2024;'],
     ['only editions have features', 'syntax = "proto3"; option features.enum_type = OPEN;']
-  ])('its additions are rejected elsewhere with the error "%s"', (reason, text) => {
+  ])('its new syntax is rejected in earlier editions and syntaxes with the error "%s"', (reason, text) => {
     expect(refusalOf(proto(text))).toContain(reason)
   })
 })

@@ -3,7 +3,9 @@ import type { BucketStep } from '../world/sim-bucket.ts'
 
 export type Step = QueueStep | BucketStep | 'revoke'
 
-/** Delays each fault until a queue client, a stream thread or a request to the bucket next reaches a given step. */
+/**
+ * Delays each fault until the next time that a queue client, a stream thread or a bucket request reaches a given step.
+ */
 export class Steps {
   readonly #waiting = new Map<Step, (nodeId: number) => void>()
 

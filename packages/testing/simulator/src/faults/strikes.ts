@@ -101,7 +101,7 @@ const strikes: Record<FaultKind, (context: FaultContext) => boolean> = {
       for (const node of site) powerCutAndBoot(context, node)
       return true
     }
-    // The site is permanently lost. New machines with empty disks take its place when the run heals.
+    // The site is permanently lost. New machines with empty disks take its place when the faults end.
     cluster.lostSite = cluster.sites![site[0]!.id - 1]
     for (const node of site) {
       node.powerCut()
@@ -237,7 +237,7 @@ function failDisk<Key extends keyof typeof diskFaultMs>(
   later(random.skewed(leastMs, mostMs), () => (storage.faults[key] = workingDisk()[key]))
 }
 
-/** The leaders of these topics are the share and group coordinators and the brokers that receive dead letters. */
+/** The brokers that lead these topics act as share or group coordinators, or receive dead letters. */
 const topicsBehindQueues = ['__share_group_state', '__share_group_state', '__consumer_offsets', queueTopics.deadLetters]
 
 /** Clients can still reach the node, so it keeps acting as leader until it learns that it was replaced. */

@@ -6,8 +6,8 @@ import type { SeedResult, SeedTask } from './seed-messages.ts'
 const SEED_MS_MAX = 900_000
 const worker = fileURLToPath(new URL('./seed-worker.js', import.meta.url))
 /**
- * Most objects of a run die in a young generation of this size. Full collections should be rare, because each one also
- * discards the optimized code that refers to earlier runs.
+ * With a young generation of this size, most of a run's objects are collected before they are promoted. Full
+ * collections should be rare, because each one also discards the optimized code that refers to earlier runs.
  */
 export const workerFlags = ['--max-semi-space-size=256', '--initial-old-space-size=1024', '--single-threaded-gc']
 

@@ -9,7 +9,7 @@ export const linkFaultKinds = ['killManager', 'cutLink', 'cutLinkOneWay', 'cutLi
 export type SwitchKind = 'promote' | 'failover'
 export type LinkDraw = ReturnType<typeof drawLinkRun>
 
-/** The faults that hit one cluster. None of them destroys data, so that every loss is the fault of the link. */
+/** The faults that hit one cluster. None of them destroys data, so any data loss must be caused by the link. */
 const clusterFaultKinds: readonly FaultKind[] = [
   'kill',
   'killLeader',
@@ -34,13 +34,15 @@ export function drawLinkRun(seed: number) {
   const wayBack = pick<SwitchKind>('promote', 'promote', 'failover')
   const forwardsWrites = random.chance(0.3)
   return {
-    /** Each switch is followed by a reverse. */
+    /** The link is reversed after each switchover. */
     switches: [firstSwitch, wayBack].slice(0, pick(0, 1, 1, 2, 2, 2)),
     topics: drawTopics(random),
     forwardsWrites,
-    /** Whether the second cluster gives out a producer id before the link exists. The first cluster has the same id. */
+    /**
+     * Whether the second cluster assigns a producer id before the link exists, so that both clusters use the same id.
+     */
     hasAmbiguousId: !forwardsWrites && random.chance(0.3),
-    /** A low limit makes the mirror lag, and lets compaction overtake the first copy. */
+    /** A low limit makes the mirror lag, so compaction at the source can overtake the initial copy. */
     bytesPerSecond: random.chance(0.2) ? 8_192 : undefined,
     isJobTransactional: random.chance(0.6),
     oneWayMs: pick(1, 15, 40, 100),
@@ -49,7 +51,7 @@ export function drawLinkRun(seed: number) {
     disk: { ...drawDisk(random), writeMs: { least: 0, most: 0 } },
     clusterFaults: [clusterFaults(), clusterFaults()],
     linkFaults: rates(linkFaultKinds, 0.35, 20),
-    /** The probability that a fault follows a change of a mirror's state, or an incident. */
+    /** The probability of injecting a fault right after a mirror changes state or the link reports an incident. */
     stepFaultChance: pick(0, 0.2, 0.5),
     wallOffsetsMs: Array.from({ length: 6 }, () => (random.chance(0.7) ? 0 : random.between(-300, 300))),
     properties: [

@@ -4,12 +4,12 @@ import type { SwitchKind } from './draw-link-run.ts'
 import type { KnownPartition, TopicName } from './topics.ts'
 
 /**
- * A term is the time in which one cluster is the primary, and accepts writes. The first cluster is the primary in term
- * 0, and each switch begins the next term.
+ * A term is a period during which one cluster is the primary and accepts writes. The first cluster is the primary in
+ * term 0, and each switchover starts a new term.
  */
 export interface Origin {
   readonly term: number
-  /** True if the request went to the mirror before the switch. */
+  /** True if the request was sent to the mirror before the switchover, so that the mirror had to forward it. */
   readonly isForwarded: boolean
 }
 
@@ -30,29 +30,32 @@ export interface Sent extends KnownPartition {
 
 export interface Switch {
   readonly kind: SwitchKind
-  /** True for a promotion that began after the clients had left the source. Nothing may then be lost or repeated. */
+  /**
+   * True for a promotion that began after the clients had stopped using the source. In that case, no record may be lost
+   * or duplicated.
+   */
   isClean: boolean
-  /** For each topic, the time before which the link has claimed to have every acknowledged record. */
+  /** For each topic, the link claims to have copied every record that was acknowledged before this time. */
   readonly completeUntilMs: Map<string, number>
 }
 
-/** What the clients have sent and read, and what the link has promised. */
+/** What the clients have sent and read, and the guarantees that the link has reported. */
 export class Ledger {
   readonly sent: Sent[] = []
-  /** The switch with index N has ended term N. */
+  /** Element N is the switchover that ended term N. */
   readonly switches: Switch[] = []
   /** The ids of the records that the consumer group has processed. */
   readonly consumed = new Set<string>()
-  /** The offsets that the groups have reached, as `positionText`. */
+  /** The offsets that the groups have reached, formatted by `positionText`. */
   readonly positions = new Set<string>()
   /** The requests to delete records of the topic `trimmed`. */
   readonly trims: { readonly offset: number; readonly term: number }[] = []
-  /** The ids of records that the mirror was seen to have, before the source lost or deleted them. */
+  /** The ids of the records that were observed in the mirror before the source lost or deleted them. */
   readonly mirrored = new Map<TopicName, readonly string[]>()
-  /** The terms in which the link has reported that it empties the mirror `compacted`, to copy it again. */
+  /** The terms in which the link reported that it was emptying the `compacted` mirror in order to re-copy it. */
   readonly emptiedTerms = new Set<number>()
 
-  /** When the topic `recreated` had been replaced at the source. */
+  /** The time at which the `recreated` topic was replaced at the source. */
   recreatedMs = Infinity
 
   get term(): number {
@@ -75,7 +78,7 @@ export class Ledger {
   }
 }
 
-/** The id is a header, because a tombstone has no value. */
+/** The id is stored in a header, because a tombstone has no value. */
 export const recordOf = ({ id, key, isTombstone }: Sent, timestamp: number): NewRecord => ({
   key: key === undefined ? null : Buffer.from(key),
   value: isTombstone ? null : Buffer.from(id.padEnd(40, '.')),

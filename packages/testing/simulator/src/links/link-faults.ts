@@ -43,7 +43,10 @@ export class LinkFaults {
     this.#active = undefined
   }
 
-  /** May kill a partition leader of either cluster, the controller or the link's manager, just after a step. */
+  /**
+   * Called after a mirror state change or an incident. May take down the controller, the link manager, or a partition
+   * leader in either cluster.
+   */
   afterStep(cluster: SimCluster): void {
     const { random, draw, clusters } = this.#world
     if (!random.chance(draw.stepFaultChance)) return
@@ -81,7 +84,7 @@ export class LinkFaults {
     })
   }
 
-  /** A frozen node continues its work afterwards, although another node may have taken its role. */
+  /** A frozen node later resumes where it left off, even though another node may have taken over its role. */
   #takeOut(node: SimNode | undefined): void {
     const { random } = this.#world
     if (node === undefined) return
@@ -114,7 +117,10 @@ export class LinkFaults {
   }
 }
 
-/** Returns a node that believes that it manages the cluster's links, and prefers one with the newest metadata. */
+/**
+ * Returns the link manager according to the cluster's newest metadata, provided that the node is running and its own
+ * metadata agrees.
+ */
 export function managerOf(cluster: SimCluster): SimNode | undefined {
   const image = imageOf(cluster)
   const node = image && cluster.nodes.find(({ id }) => id === linkManagerOf(image))

@@ -24,7 +24,10 @@ export function dialFrom(process: SimProcess, connections: ClientConnections, ti
   }
 }
 
-/** Gives a node links. They need the HTTP service only for the client with which a broker calls its own cluster. */
+/**
+ * Enables cluster links on a node. Links need the HTTP service only because it provides the client that a broker uses
+ * to call its own cluster.
+ */
 export function linkPlatform(process: SimProcess, connections: ClientConnections): Partial<Platform> {
   return {
     openHttp: async (parts) => {

@@ -10,20 +10,20 @@ import { LINK_NAME as name } from './topics.ts'
 import { addressesOf } from './two-clusters.ts'
 
 const RETRY_MS = 400
-/** Less than the shortest time for which a promotion requires the source's ends to stand still. */
+/** A promotion always requires the source's end offsets to stay unchanged for longer than this. */
 const QUIET_MS = 300
 
 const isRefusal = (result: LinkResult): result is Refusal => 'refusal' in result
 
-/** Runs the link's commands, moves the clients, and notes in the ledger what the link has promised. */
+/** Runs the link's commands, moves the clients, and records the link's reported guarantees in the ledger. */
 export class Operator {
-  /** The last refusal of a command, for the message of a run that makes no progress. */
+  /** Why a command was last rejected. This is included in the error message if the run stalls. */
   lastRefusal = ''
   readonly #scene: Scene
-  /** For each topic, the latest time that a recovery point has shown in this term. */
+  /** For each topic, the latest recovery point that was reported in this term, as a timestamp. */
   #completeUntilMs = new Map<string, number>()
   readonly #enteredMs = new Map<MirrorState, number>()
-  /** Since when no client has used the source directly. */
+  /** The time at which the last client stopped using the source directly. */
   #quietSinceMs = Infinity
 
   constructor(scene: Scene) {
@@ -38,14 +38,14 @@ export class Operator {
     return this.#scene.world.clusters[(this.#scene.ledger.term + 1) % 2]!
   }
 
-  /** Called when the mirrors have entered a state. A writable state begins the next term. */
+  /** Called when the mirrors have entered a state. The next term begins when the mirrors become writable. */
   entered(state: MirrorState): void {
     const { world, ledger } = this.#scene
     this.#enteredMs.set(state, world.nowMs)
     if (state !== 'promoted' && state !== 'failed-over') return
     const kind = state === 'promoted' ? 'promote' : 'failover'
     const completeUntilMs = this.#completeUntilMs
-    // A promotion reads the source's ends once more after it has closed the mirrors.
+    // A promotion reads the source's end offsets again after it has closed the mirrors.
     if (kind === 'promote') {
       const closedMs = this.#enteredMs.get('closing') ?? 0
       for (const topic of world.draw.topics) completeUntilMs.set(topic.name, closedMs)
@@ -74,12 +74,15 @@ export class Operator {
     const link = result === undefined || isRefusal(result) ? undefined : result.links[0]
     if (term !== ledger.term || cluster !== this.standby) return link
     for (const { topic, recoveryPointSeconds: seconds } of link?.mirrors ?? [])
-      // A compacted mirror may be emptied later, to be copied again.
+      // Skip the compacted mirror, because it may later be emptied and re-copied.
       if (seconds !== null && topic !== 'compacted') raise(this.#completeUntilMs, topic, askedMs - seconds * 1_000)
     return link
   }
 
-  /** Sometimes the clients are stopped too late, so that the promotion must notice their writes. */
+  /**
+   * Promotes the mirrors. Some runs deliberately stop the clients late, to test that the promotion detects their
+   * writes.
+   */
   async promote({ all, forwardable }: Clients): Promise<void> {
     const { world, ledger } = this.#scene
     const { standby } = this

@@ -120,7 +120,7 @@ class LinkRun {
     for (; ; await world.sleep(world.random.between(200, 1_500))) await this.#operator.status()
   }
 
-  /** Waits until every client has succeeded once more, and the groups have processed all records. */
+  /** Waits until every client has completed another unit of work, and the groups have processed all records. */
   async #finishWork({ all, consumers }: Clients): Promise<void> {
     const { world } = this.#scene
     const healedMs = world.nowMs
@@ -132,7 +132,10 @@ class LinkRun {
     await this.#operator.pause(consumers)
   }
 
-  /** Runs a step during faults. If they keep it from finishing, they end until the next step. */
+  /**
+   * Runs a step while faults are injected. If the step does not finish in time, the faults are suspended until the next
+   * step.
+   */
   async #step(name: string, task: () => Promise<unknown>): Promise<void> {
     const { world } = this.#scene
     world.note(`operator: ${name} begins`)

@@ -14,7 +14,10 @@ async function noteMirrored({ world, ledger }: Scene, topic: TopicName): Promise
   ledger.mirrored.set(topic, records.map(idOf))
 }
 
-/** Lets the leader of the topic `unclean` accept writes alone, and then replaces it by its outdated follower. */
+/**
+ * Lets the leader of the `unclean` topic accept writes as the only in-sync replica, and then elects its out-of-sync
+ * follower.
+ */
 export async function electUncleanly(scene: Scene): Promise<void> {
   const { world } = scene
   const [source] = world.clusters
@@ -41,7 +44,7 @@ export async function fillRecreated(scene: Scene, batches: number): Promise<void
   })
 }
 
-/** Replaces the topic `recreated` by a new topic with the same name, whose log may be shorter or longer. */
+/** Replaces the topic `recreated` with a new topic with the same name, whose log may be shorter or longer. */
 export async function recreateTopic(scene: Scene): Promise<void> {
   const { world } = scene
   const [source, target] = world.clusters

@@ -6,8 +6,8 @@ export const LINK_NAME = 'standby'
 export const GROUPS = { consumer: 'readers', job: 'job' } as const
 
 /**
- * Every run has `orders`, and the `results` that a job derives from them. The other topics are named after what happens
- * to them at the source.
+ * Every run has an `orders` topic, and a `results` topic that a job derives from it. The other topics are named after
+ * what happens to them at the source.
  */
 export type TopicName = 'orders' | 'results' | 'compacted' | 'trimmed' | 'unclean' | 'recreated'
 

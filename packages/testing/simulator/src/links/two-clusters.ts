@@ -107,7 +107,7 @@ export class TwoClusters {
     }
   }
 
-  /** Repeats a task with a new client until no request fails. */
+  /** Retries a task, each time with a new client, until it completes without a failed request. */
   async persist<Value>(target: SimCluster, task: (client: ClientContext) => Promise<Value>): Promise<Value> {
     for (; ; await this.sleep(300)) {
       const client = this.connect(target)

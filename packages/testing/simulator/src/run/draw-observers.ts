@@ -3,8 +3,8 @@ import { perfectClock } from '../world/sim-process.ts'
 import type { Draw } from './drawn.ts'
 
 /**
- * Half of the runs use `gregor.version` 4, and some of those keep lowering and raising the level. One run in eight
- * also has brokers that are not voters, to which the voters relay the metadata.
+ * Half of the runs use `gregor.version` 4, and some of those repeatedly lower and raise that feature level. One run in
+ * eight also has brokers that are not voters, to which the voters relay the metadata.
  */
 export function withObservers(draw: Draw, seed: number): Draw {
   const random = new SeededRandom(seed ^ 0x0b5e)

@@ -67,7 +67,8 @@ export function withSites(draw: Draw, seed: number): Draw {
     minInsyncReplicas: random.pick([1, 2, 2])!
   }))
   const usual = new Map([...draw.faults].filter(([kind]) => !diskLosses.includes(kind)))
-  // The client that reassigns partitions expects the replicas to stay in the order that it chose.
+  // Do not set a preferred leader rack if the run has reassignments, because that client expects the replica order to
+  // stay as it requested.
   const leaders =
     random.chance(0.5) && draw.moves === undefined ? [`gregor.leader.racks=${rackOf(1 + random.int(2))}`] : []
   return {

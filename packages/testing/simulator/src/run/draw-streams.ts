@@ -2,7 +2,10 @@ import { withFault } from '../faults/rates.ts'
 import { SeededRandom } from '../world/random.ts'
 import type { Draw } from './drawn.ts'
 
-/** Mutation testing uses the seeds up to this one. They must not change, since only one seed catches some mutants. */
+/**
+ * Mutation testing uses the seeds up to this one. Their runs must not change, because some mutants are caught by only a
+ * single seed.
+ */
 const MUTANT_SEEDS = 600
 
 /** A streams group takes the place of two other workloads, so that the average run does not take longer. */

@@ -23,12 +23,15 @@ type Figures = Record<string, number>
 const PARTITIONS_PER_TOPIC = 100
 const TOPICS_PER_REQUEST = 50
 const IDLE_SECONDS = 10
-/** About twice the size of a partition's record, so that creating the topics does not trigger a snapshot. */
+/** About twice the size of a partition's metadata record, so that creating the topics does not trigger a snapshot. */
 const SNAPSHOT_INTERVAL_BYTES_PER_PARTITION = 100
-/** The number of equally large changes that fill the snapshot interval. */
+/** The number of equal-sized metadata changes needed to fill the snapshot interval. */
 const CHANGES_PER_INTERVAL = 320
 
-/** Measures the control plane while it is idle, takes snapshots, admits a broker, and loses a broker and a controller. */
+/**
+ * Measures the control plane in these phases: idle, taking snapshots, adding a broker, losing a broker, and losing a
+ * controller.
+ */
 export async function measureScale(options: ScaleOptions): Promise<Figures> {
   const { brokers, partitions, level, collectGarbage } = options
   const meter = new Meter(options.cpuMs)

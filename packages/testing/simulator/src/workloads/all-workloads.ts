@@ -35,7 +35,7 @@ export interface WorkloadDraw {
   readonly moves: MovesSettings | undefined
   /** Undefined if no broker is drained. */
   readonly drain?: DrainSettings
-  /** Undefined if `gregor.version` is raised only as far as the other workloads need. */
+  /** Undefined if `gregor.version` stays at the lowest level that the other workloads need. */
   readonly levels?: LevelsSettings
   /** Overrides the randomly chosen producer and consumer settings. */
   readonly log?: Partial<LogWorkloadSettings>

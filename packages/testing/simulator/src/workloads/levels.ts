@@ -5,7 +5,7 @@ import type { ClientWorld, Workload } from '../types.ts'
 import { ClientProcess } from './client/client-process.ts'
 
 export interface LevelsSettings {
-  /** If set, the level is lowered and raised again at this interval. */
+  /** If set, the `gregor.version` level is lowered and raised again at this interval. */
   readonly togglesEveryMs: number | undefined
 }
 
@@ -49,7 +49,9 @@ export class LevelsWorkload implements Workload {
     return { levelChanges: this.#changes }
   }
 
-  /** The checkers verify that all nodes have the same metadata at either level. */
+  /**
+   * Nothing to check here. The checkers already verify that all nodes have the same metadata at both feature levels.
+   */
   async check(): Promise<void> {}
 
   async #set(maxVersionLevel: number, upgradeType: number): Promise<boolean> {

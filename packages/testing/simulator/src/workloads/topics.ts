@@ -128,7 +128,7 @@ export class TopicsWorkload implements Workload {
     this.#client.close()
   }
 
-  /** Other checks report a broker that does not respond at all. */
+  /** Ignores a broker that does not respond at all, because other checks report such brokers. */
   #checkBroker(nodeId: number): Promise<void> {
     let attemptsLeft = ATTEMPTS_MAX
     let silencesLeft = SILENCES_MAX

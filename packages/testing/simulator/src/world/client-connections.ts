@@ -212,7 +212,8 @@ class Connection implements ClientConnection, Conversation {
     if (this.#serverOver || this.listener.process.dead) return
     const frame = Buffer.concat(chunks).subarray(FRAME_SIZE_BYTES)
     this.#memory?.responseQueued(frame.length)
-    // The simulated network accepts the response immediately, even if the response is dropped later.
+    // Mark the response as sent right away, because the simulated network accepts it immediately, even if it is dropped
+    // later.
     this.#memory?.responseSent(frame.length)
     this.#toClient.send(`response ${frame.length}`, () => {
       if (!this.#clientOver) this.#options.handlers.onFrame(frame)

@@ -30,7 +30,10 @@ export interface Conversation {
   breakNow(): void
 }
 
-/** How long a silent connection counts as alive. The RPC keepalive ping is sent within 4 s and has a 4 s timeout. */
+/**
+ * How long it takes to detect that a silent connection is dead. The RPC keepalive ping is sent within 4 s and has a 4 s
+ * timeout.
+ */
 export const keepaliveMs = { least: 4_000, most: 8_500 }
 
 /** The retransmission interval for unacknowledged messages. */
@@ -155,7 +158,10 @@ export class SimNetwork {
     this.time.plan({ delayMs: this.delayMs(from, to.host), process: to, label, run: deliver })
   }
 
-  /** Resends a message until it arrives. This models the way TCP replies to every new packet with another reset. */
+  /**
+   * Resends a message until it arrives. This models TCP resets, which are effectively resent, because a host replies to
+   * each packet on a dead connection with another RST.
+   */
   carryEventually(from: number, to: SimProcess, message: Message): void {
     if (to.dead) return
     if (this.passes(from, to.host)) return this.carry(from, to, message)

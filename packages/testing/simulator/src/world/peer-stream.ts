@@ -133,7 +133,7 @@ export interface StreamOptions {
   readonly scatter?: EndOptions['scatter']
 }
 
-/** Both ends of a stream. The server is given its end of the stream when the request to open the stream arrives. */
+/** Both ends of a stream. The server gets its end when the open request arrives. */
 export class SimStream implements Conversation {
   readonly hosts: readonly [number, number]
   readonly near: StreamEndpoint

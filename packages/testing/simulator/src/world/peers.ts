@@ -187,7 +187,7 @@ export class PeerWorld {
     const { network, onRaftSent } = this.#options
     const { random, profile } = network
     for (const message of batch) if (message.type !== 'snapshotChunk') onRaftSent(process, message)
-    // An empty batch acknowledges a snapshot. Snapshots use an ordinary, reliable connection.
+    // An empty batch is a snapshot acknowledgement. Deliver it reliably, because snapshots use an ordinary connection.
     if (
       batch.length === 0 ||
       (profile.raftLoss === 0 && profile.raftDuplication === 0 && profile.raftReordering === 0)
@@ -196,7 +196,7 @@ export class PeerWorld {
       return
     }
     for (const message of batch) {
-      // Snapshot chunks stay in order only because their connection preserves the order.
+      // Never drop or reorder snapshot chunks, because they rely on their connection to preserve the order.
       if (message.type === 'snapshotChunk') {
         deliver([message], undefined)
         continue

@@ -210,7 +210,7 @@ export class SimCluster implements ObservedCluster {
   }
 }
 
-/** A site has the name of a rack, so that the clients' `client.rack` selects a replica in a site. */
+/** Each site is named like a rack, so that a client can use `client.rack` to select a replica in that site. */
 function locationOf(id: number, sites: SiteLayout | undefined): string[] {
   const site = sites?.ofNodes[id - 1]
   if (site === undefined) return [`broker.rack=${rackOf(id)}`]

@@ -51,7 +51,7 @@ export class SimNode implements ObservedNode {
   supervised = true
   /** Called on each start to edit the lines of the node's server.properties. */
   editConfig = (lines: string[]): string[] => lines
-  /** The minimum and maximum clock skew that the node has had, in whole milliseconds. */
+  /** The minimum and maximum clock skew seen on this node so far, in whole milliseconds. */
   readonly clockRange: { leastMs: number; mostMs: number }
 
   constructor(id: number, environment: NodeEnvironment, random: SeededRandom) {

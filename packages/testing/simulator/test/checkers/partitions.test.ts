@@ -115,7 +115,7 @@ describe('the partition checker accepts', () => {
     expect(outcome).toBe('none')
   })
 
-  test('a commit of records that a follower flushed just as its disk failed', () => {
+  test('a commit of records that a follower flushed just before its disk failed', () => {
     const outcome = ends((scenario) => {
       scenario.leads(1, 0).logs([1, 2], (log) => log.append(0, 'a'))
       scenario.log(3, (log) => Object.assign(log.append(0, 'a'), { failure: new Error('EIO') }))

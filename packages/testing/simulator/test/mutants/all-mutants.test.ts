@@ -11,7 +11,7 @@ describe('the planted bugs', () => {
     expect(allMutants.filter(({ outside }) => outside === undefined).length).toBeGreaterThanOrEqual(45)
   })
 
-  test('each mutant states what it breaks and which invariants detect it, and a mutant with a dedicated test also states why it needs one', () => {
+  test('each mutant states what it breaks, which invariants detect it and, if it has a dedicated test, why', () => {
     for (const { breaks, violates, outside } of allMutants) {
       expect(breaks).toMatch(/^[^ ].*\.$/)
       expect(violates.length).toBeGreaterThan(0)

@@ -299,7 +299,7 @@ export const questions: Readonly<Record<string, Question>> = {
   },
   DescribeLogDirs: {
     ask: () => ({ topics: null }),
-    // Simulated disks have no size limit, and none is cordoned. Only brokers receive the used bytes.
+    // Simulated disks have no size limit, and none is cordoned. `usedBytes` is returned only to other brokers.
     empty: ['results.totalBytes', 'results.usableBytes', 'results.isCordoned', 'results.usedBytes']
   },
   CreatePartitions: { ask: () => ({ topics: [{ name, count: 6, assignments: null }], timeoutMs, validateOnly: true }) },
@@ -470,7 +470,8 @@ export const questions: Readonly<Record<string, Question>> = {
   },
   StreamsGroupHeartbeat: {
     ask: () => ({ ...streamsJoin }),
-    // The group has no status to report, its description is stored, and another member has the warm-up task.
+    // The group has no status to report, its topology description is already stored, and another member has the warm-up
+    // task.
     empty: ['acceptableRecoveryLagLegacy', 'status', 'warmupTasks', 'topologyDescriptionRequired']
   },
   StreamsGroupDescribe: {

@@ -41,10 +41,13 @@ const threadOf = (memberId: string): StreamsThread =>
     clientTags: [{ key: 'zone', value: memberId }]
   })
 
-/** A member that joins again gets all its tasks in the response. */
+/** A member that rejoins gets all its tasks in the response. */
 export const streamsJoin = threadOf('a').joinRequest()
 
-/** Two version 0 members share the tasks at once. The warm-up tasks of a third member never catch up. */
+/**
+ * Two members use version 0 heartbeats and split the tasks immediately. A third member gets warm-up tasks, which never
+ * catch up.
+ */
 export async function fillStreamsGroup(coordinatorOf: (groupId: string) => Promise<Link>): Promise<void> {
   const coordinator = await coordinatorOf(groupId)
   const offsets = (offset: number) => [{ subtopologyId: '1', partition: 1, offset }]

@@ -76,7 +76,7 @@ const allVote = ({ cluster }: Stage): boolean =>
   cluster.nodes.every(({ running }) => running!.controller.quorumStatus!.confState.voters.length === 3)
 
 test.each(['were stopped', 'kept running'])(
-  'when nodes %s, quorum recovery keeps their records, logs and epochs',
+  'if the other nodes %s, quorum recovery keeps their records, logs and epochs',
   async (how) => {
     const stage = await survivorBehind()
     const { cluster } = stage

@@ -45,7 +45,7 @@ describe('a run with tiered storage', () => {
 
 describe('a run with two clusters', () => {
   test('passes, and produces the same trace when it is repeated', async () => {
-    // This is one of the shortest seeds. Those that switch sides take several seconds.
+    // This is one of the shortest seeds. Seeds that switch over to the other cluster take several seconds.
     const { failure, counts, traceHash } = await runSeed(48, { links: true })
     expect(failure).toBeUndefined()
     expect(counts.get('acknowledged')).toBeGreaterThan(0)
@@ -56,7 +56,7 @@ describe('a run with two clusters', () => {
 describe('the random run parameters', () => {
   const siteFaults: readonly (typeof faultKinds)[number][] = ['cutSites', 'loseSite']
 
-  test('place about one run in 40 in three sites, and enable the faults of sites in exactly these runs', () => {
+  test('use three sites in about one run in 40, and enable site faults in exactly those runs', () => {
     const draws = Array.from({ length: 1_000 }, (_, seed) => drawRun(seed))
     const withSites = draws.filter(({ sites }) => sites !== undefined)
     expect(withSites.length).toBeGreaterThan(15)
@@ -64,14 +64,14 @@ describe('the random run parameters', () => {
     for (const kind of siteFaults) expect(draws.filter(({ faults }) => faults.has(kind))).toEqual(withSites)
   })
 
-  test('give a streams group and strikeRevocation to about one in eight of the seeds above 600', () => {
+  test('enable a streams group and the strikeRevocation fault for about one in eight seeds above 600', () => {
     const draws = Array.from({ length: 1_000 }, (_, index) => drawRun(601 + index))
     const having = draws.filter(({ faults }) => faults.has('strikeRevocation')).length
     expect(having).toBeGreaterThan(100)
     expect(having).toBeLessThan(160)
   })
 
-  test('enable each other kind of fault for a minority of seeds', () => {
+  test('enable each remaining kind of fault for only some of the seeds', () => {
     const draws = Array.from({ length: 500 }, (_, seed) => drawRun(seed))
     for (const kind of faultKinds.filter((one) => !siteFaults.includes(one) && one !== 'strikeRevocation')) {
       const having = draws.filter(({ faults }) => faults.has(kind)).length

@@ -38,7 +38,7 @@ describe('relaying', () => {
     { level: 4, observersMin: 7, members: 8 },
     { level: 3, observersMin: 6, members: 8 }
   ])(
-    'gregor.quorum.relay.observers.min: at $observersMin and level $level, the controller serves $members members',
+    'gregor.quorum.relay.observers.min: with the value $observersMin and feature level $level, the controller replicates directly to $members members',
     async (given) => {
       const { cluster, meter } = await start(given.level, {
         'gregor.quorum.relay.observers.min': String(given.observersMin)
@@ -50,7 +50,7 @@ describe('relaying', () => {
     }
   )
 
-  test('the controller knows how far each observer is, and each observer knows the controller', async () => {
+  test('the controller knows the match index of each observer, and each observer knows which node is the controller', async () => {
     const { cluster } = await start()
     const { lastIndex, members } = cluster.nodes.get(cluster.activeId)!.quorumStatus!
     expect(members.map(({ matchIndex }) => matchIndex)).toEqual(ids.map(() => lastIndex))
@@ -62,18 +62,22 @@ describe('relaying', () => {
     expect(await elapsedMs(killAndAwaitFencing(cluster, role === 'relay' ? relay : cluster.activeId))).toBeLessThan(30)
   })
 
-  test.each(['frozen', 'cut off from its observer'])('a relay that is %s delays a change briefly', async (fault) => {
-    const { cluster, relay, elapsedMs } = await start()
-    const observer = cluster.nodes.get(relay + 3)!
-    if (fault === 'frozen') cluster.processes.get(relay)!.frozen = true
-    else cluster.network.cut(relay, relay + 3)
-    cluster.kill(cluster.activeId + 3)
-    const { brokers } = observer.image
-    const leaders = new Set<number>()
-    const learns = (): boolean => leaders.add(observer.leaderId) && brokers.get(BrokerId(cluster.activeId + 3))!.fenced
-    expect(await elapsedMs(cluster.until(learns))).toBeLessThanOrEqual(800)
-    expect([...leaders]).toEqual([cluster.activeId])
-  })
+  test.each(['frozen', 'cut off from its observer'])(
+    'a relay that is %s delays a metadata change only briefly',
+    async (fault) => {
+      const { cluster, relay, elapsedMs } = await start()
+      const observer = cluster.nodes.get(relay + 3)!
+      if (fault === 'frozen') cluster.processes.get(relay)!.frozen = true
+      else cluster.network.cut(relay, relay + 3)
+      cluster.kill(cluster.activeId + 3)
+      const { brokers } = observer.image
+      const leaders = new Set<number>()
+      const learns = (): boolean =>
+        leaders.add(observer.leaderId) && brokers.get(BrokerId(cluster.activeId + 3))!.fenced
+      expect(await elapsedMs(cluster.until(learns))).toBeLessThanOrEqual(800)
+      expect([...leaders]).toEqual([cluster.activeId])
+    }
+  )
 })
 
 describe('lowering gregor.version from 4', () => {
@@ -96,7 +100,7 @@ describe('lowering gregor.version from 4', () => {
   })
 })
 
-test('nodes take their snapshots after different entries, and a new broker catches up from a snapshot', async () => {
+test('nodes take their snapshots at different log indexes, and a new broker catches up from a snapshot', async () => {
   const { cluster } = await start(4, { 'metadata.log.max.record.bytes.between.snapshots': '6400' })
   await triggerSnapshots(cluster, 32_000)
   const indexes = ids.map((id) => cluster.disks.get(id)!.content.snapshot!.index)

@@ -122,7 +122,7 @@ describe('a leader that can reach neither the controller nor its followers', () 
     expect(writer.errorCodes).toContain(ErrorCode.NOT_LEADER_OR_FOLLOWER)
   })
 
-  test('serves committed records but returns NOT_LEADER_OR_FOLLOWER at the end of its log', async () => {
+  test('serves committed records but returns NOT_LEADER_OR_FOLLOWER for a fetch at the high watermark', async () => {
     const sites = await Sites.start()
     const [leader, follower] = sites.others
     await sites.write([leader!, follower!, sites.controller], { gapMs })

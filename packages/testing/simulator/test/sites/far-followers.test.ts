@@ -33,7 +33,7 @@ describe('a write to a partition with a distant follower', () => {
   })
 })
 
-test('the leader sends one push per disk sync to a nearby follower that has a slow disk', async () => {
+test('if a nearby follower has a slow disk, the leader sends it one push per disk sync', async () => {
   const sites = await Sites.start()
   sites.stage.cluster.node(3).storage.faults.slowMs = 50
   await sites.write([1, 2, 3], { gapMs: 10, inFlightMax: 1_000 })

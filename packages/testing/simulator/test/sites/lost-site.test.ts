@@ -6,7 +6,7 @@ const leadersInSite2 = { 'gregor.leader.racks': 'rack-2,rack-1' }
 const isController = (sites: Sites, id: number): boolean =>
   sites.stage.cluster.node(id).running?.controller.isActive === true
 
-test('writes pause for less than 5 s if the site of the leader and the controller is cut off, and the leader moves back', async () => {
+test('if the site with both the leader and the controller is cut off, writes pause for less than 5 s and leadership returns afterwards', async () => {
   const sites = await Sites.stretched(100, leadersInSite2)
   await sites.stage.until(() => isController(sites, 2), 12_000)
   const writer = await sites.write([2, 5, 1, 3], { gapMs })
@@ -19,7 +19,7 @@ test('writes pause for less than 5 s if the site of the leader and the controlle
   await sites.stage.until(() => sites.partition.leader === 2, 3_000)
 })
 
-test('the other site has every acknowledged record if it fell out of the ISR before the first site was lost', async () => {
+test('a remote replica that left the ISR before the main site was lost still has every acknowledged record', async () => {
   const sites = await Sites.stretched(30, { 'replica.lag.time.max.ms': '2000' })
   const writer = await sites.write([1, 4, 5], { gapMs, inFlightMax: 1_000 })
   const { nowMs } = sites

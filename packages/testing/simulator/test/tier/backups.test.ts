@@ -36,7 +36,7 @@ async function withMistake(nodes = 1, configs: Record<string, string> = shortLoc
   const stage = await startTiered({}, nodes)
   await stage.createTopic('t', configs, nodes)
   await write(stage, named('early', 3))
-  // This record is still on the brokers when the backup is taken. It is uploaded after the backup, so the upload is
+  // This record has not been uploaded yet when the backup is taken. It is uploaded after the backup, so the upload is
   // part of the history that the restore discards.
   await write(stage, ['last'], 0)
   await stage.pass(1000)
@@ -71,7 +71,7 @@ test.each([1, 3])(
 )
 
 test.each(['this', 'an earlier'])(
-  'objects uploaded by %s version are replaced with the records written during a bucket outage, even if the leader changes',
+  'records written during a bucket outage replace the discarded objects that %s version uploaded, even if the leader changes',
   async (version) => {
     const { stage, restore } = await withMistake(3)
     await restore(() => {

@@ -80,7 +80,8 @@ export async function restoreElsewhere(stage: Stage): Promise<Stage> {
 }
 
 /**
- * Converts the bucket to the older format, which has neither object stamps nor history notes. Returns the object keys.
+ * Converts the bucket to the older format, which has no stamps in its object keys and no `history-` objects. Returns
+ * the object keys.
  */
 export function asEarlierVersion({ cluster: { bucket } }: Stage): string[] {
   for (const [key, bytes] of Array.from(bucket.objects)) {

@@ -31,7 +31,7 @@ async function timed<Value>(stage: Stage, work: () => Promise<Value>): Promise<{
 }
 
 describe('a fetch', () => {
-  test('can read from offset 0 through the tiered records and on into the local records', async () => {
+  test('can read continuously from offset 0, across tiered and local records', async () => {
     const stage = await twoTiers(await startTiered())
     const responses = await consume(stage, 5)
     expect(responses.flatMap(offsetsIn)).toEqual([0, 1, 2, 3, 4])
@@ -163,7 +163,7 @@ describe('ListOffsets', () => {
     expect(await offsetsAt(stage, [...times, -3])).toEqual([0, 1, 2, 3, -1, 4])
   })
 
-  test('includes the bucket in the search for the largest timestamp (-3), and fails instead of returning a wrong result', async () => {
+  test('searches the bucket for the largest timestamp (-3), and fails if the bucket is unreachable', async () => {
     const stage = await startTiered()
     await stage.createTopic('t', { ...shortLocally, 'local.retention.ms': '-2', 'local.retention.bytes': '1' })
     await fill(stage, 't', [2 * hour, hour, 3 * hour])

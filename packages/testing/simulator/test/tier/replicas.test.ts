@@ -47,7 +47,7 @@ test('followers delete a local segment only after it has been uploaded', async (
 })
 
 test.each(['new', 'wiped'])(
-  'a %s replica copies only the records that are not in the bucket, but has the full log and producer state as leader',
+  'a %s replica copies only the records that are not in the bucket, but serves the full log with its producer state once it becomes leader',
   async (kind) => {
     const stage = await startTiered({ 'min.insync.replicas': 1 }, 3)
     await stage.createTopic('t', tiered, kind === 'new' ? 1 : 3)

@@ -176,7 +176,7 @@ describe('undelete', () => {
     expect(await read(stage)).toEqual(['0 old', '1 old', '2 old', '3 new'])
   })
 
-  test('the records that precede a gap are discarded only on request', async () => {
+  test('the records that precede a gap are discarded only if acceptLoss is set', async () => {
     const { stage, topicId } = await withTopic()
     await remove(stage)
     stage.cluster.bucket.objects.delete(keysOf(stage, `${topicId}/0/`)[1]!)
@@ -231,7 +231,7 @@ describe('restore', () => {
     expect(await read(stage)).toEqual(uploaded)
   })
 
-  test("takes over a live cluster's prefix only if the restore is forced", async () => {
+  test("takes over a live cluster's bucket prefix only if the restore is forced", async () => {
     const { stage: old } = await withTopic()
     const stage = await successor(old)
     const refused = begin(stage).catch((error: Error) => error.message)

@@ -1,7 +1,7 @@
 // Tests the repair of a cluster in which the brokers and the internal topics disagree about where keys belong. The
-// brokers use masked hashes to look up keys, but the keys in the internal topics are partitioned the way Kafka
-// partitions them. test/interop/placement.test.ts tests the same repair with real Kafka and the second release. That
-// test uses one node and no faults.
+// brokers look up keys by masked hash, but the internal topics were written with Kafka's partitioning.
+// test/interop/placement.test.ts tests the same repair with real Kafka and Gregor's second release. That test uses one
+// node and no faults.
 import { LeaderEpoch, type Random } from '@gregor/base'
 import { partitionFor } from '@gregor/coordinator'
 import { coordinatorVersion, finalizedLevel, internalTopics } from '@gregor/metadata'
@@ -32,8 +32,8 @@ afterEach(() => {
 
 const SEEDS = Number(process.env['RELOCATION_SEEDS'] ?? 1)
 /**
- * Most of these 6 partitions swap their keys with another partition, which is also what happens with 50 partitions. Two
- * of the 6 keep their keys.
+ * With 6 partitions, four swap their keys with another partition when the hash changes, and two keep their keys. Most
+ * partitions also swap keys when there are 50.
  */
 const settings = {
   'offsets.topic.num.partitions': 6,
@@ -85,7 +85,10 @@ async function raiseEpochs(stage: Stage): Promise<void> {
 type Relocation = RunningNode['groups']['relocation']
 const relocationPrototype = (stage: Stage) => Object.getPrototypeOf(stage.node().groups.relocation) as Relocation
 
-/** Each crash follows a request that releases state. At that point, some state has been copied but not yet deleted. */
+/**
+ * Each crash happens right after a request that releases state. At that point, some state has been copied but not yet
+ * deleted.
+ */
 async function upgradeWithCrashes(stage: Stage, random: Random): Promise<void> {
   const { mock } = jest.spyOn(relocationPrototype(stage), 'serve')
   const releaseCount = (): number => mock.calls.filter(([{ releases }]) => releases.length > 0).length
@@ -125,7 +128,7 @@ test.each(Array.from({ length: SEEDS }, (_, index) => index + 1))(
     await stage.pass(15_000)
     expect(await workload.hasNoDuplicates()).toBe(true)
 
-    // The state is stored where the second release expects it, so the cluster can be rolled back.
+    // The state is stored where Gregor's second release expects it, so the cluster can be rolled back.
     expect(finalizedLevel(stage.node().controller.image, coordinatorVersion)).toBe(0)
     await restartAs(stage, 'second')
     await workload.checkAll()

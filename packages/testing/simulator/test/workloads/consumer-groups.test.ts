@@ -23,7 +23,7 @@ const assign = (
 }
 
 describe('member epochs (C1)', () => {
-  test("a joining member's epoch is never lower than earlier epochs, and is higher if the member is new", () => {
+  test("a joining member's epoch is never lower than earlier epochs, and is strictly higher if the member is new", () => {
     const history = newHistory()
     history.joined('a', { epoch: 4, before: 0, isNew: true })
     expect(() => history.joined('b', { epoch: 4, before: history.highestEpoch, isNew: false })).not.toThrow()

@@ -101,7 +101,7 @@ describe('during the run, the history', () => {
     expect(violation(() => scenario.read([send], { at: 0 }))).toMatchObject(breaks('P4'))
   })
 
-  test('rejects a write that is reported to have definitely failed after its batch has already been read (P4)', () => {
+  test('rejects a definite failure for a write whose batch has already been read (P4)', () => {
     const scenario = new Scenario()
     const send = scenario.send('all')
     scenario.read([send], { at: 0 })

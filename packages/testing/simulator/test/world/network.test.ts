@@ -73,7 +73,7 @@ describe('a process', () => {
     expect(did).toEqual(['at 100'])
   })
 
-  test('is reported if it keeps scheduling events while time stands still', async () => {
+  test('is reported if it keeps scheduling events without simulated time advancing', async () => {
     const { time, receiver } = world()
     const again = (): void => receiver.defer(again)
     again()

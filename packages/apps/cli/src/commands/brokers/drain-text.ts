@@ -26,7 +26,7 @@ export function drainText(status: DrainStatus): string {
     return `Broker ${broker} has no replicas left: ${stop}run \`gregor brokers remove ${broker}\`.`
   }
   const left = `${count(replicas, 'replica')} (${sizeText(status.bytes)})`
-  if (state === 'not draining') return `Broker ${broker} keeps its ${left}, because its drain was stopped.`
+  if (state === 'not draining') return `Broker ${broker} still has ${left}, because its drain was stopped.`
   const now =
     moving > 0 ? `Moving ${moving} of them now.` : stuck.length < replicas ? 'Moves will start within seconds.' : ''
   return [`Broker ${broker} has ${left} left to move. ${now}`.trimEnd(), ...stuckText(stuck)].join('\n')

@@ -17,7 +17,7 @@ export async function readConfigInput(session: Input, words: readonly string[], 
     throw new InvalidInputError(`to read the config from a file, write --file ${name}`)
   const pairs = words.slice(name === undefined ? 0 : 1).map((word, index) => {
     const equals = word.indexOf('=')
-    // The word is not quoted, because it may be a part of a password.
+    // The error message does not repeat the argument, because it may be part of a password.
     if (equals < 1) throw new InvalidInputError(`setting ${index + 1} is not of the form key=value`)
     return [word.slice(0, equals), word.slice(equals + 1)] as const
   })
@@ -43,7 +43,8 @@ async function readConfigFile(session: Input, file: string): Promise<ConfigInput
   }
   const config = new Map<string, string>()
   for (const { key, value, line } of parseProperties(text)) {
-    if (config.has(key)) session.remark(printable(`warning: line ${line} of ${source} replaces an earlier ${key}`))
+    if (config.has(key))
+      session.remark(printable(`warning: line ${line} of ${source} overrides an earlier value of ${key}`))
     config.set(key, value)
   }
   return { config: Object.fromEntries(config) }

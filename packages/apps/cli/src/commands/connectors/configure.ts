@@ -9,7 +9,10 @@ import type { ConfigInput } from './json-config.ts'
 import { type ClientOptions, ConnectClient, connectorPath } from './connect-client.ts'
 import { awaitState, type WaitOptions, warn } from './lifecycle.ts'
 
-/** Commander passes the optional name and the settings separately, although the name may be a setting. */
+/**
+ * Commander passes the optional name and the settings separately, but the first argument may actually be a setting
+ * rather than a name.
+ */
 const withInput =
   <Options extends ClientOptions>(
     run: (session: TerminalSession, client: ConnectClient, input: ConfigInput, options: Options) => Promise<Report>
@@ -35,7 +38,9 @@ function requireClass(config: ConnectorConfig): void {
     throw new InvalidInputError('the config needs connector.class; `gregor connectors plugins` lists the classes')
 }
 
-/** A name without a class selects the stored config of that connector, with the given settings on top. */
+/**
+ * If a name is given without a class, validates the stored config of that connector, overridden by the given settings.
+ */
 export const validate = withInput(async (_, client, input, { file }: ClientOptions & { readonly file?: string }) => {
   const isStored = file === undefined && 'name' in input.config && !('connector.class' in input.config)
   const stored =

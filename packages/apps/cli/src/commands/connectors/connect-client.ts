@@ -11,7 +11,7 @@ export interface ClientOptions {
   readonly timeout: number
 }
 
-/** Before it responds to a change, a broker may connect to the other system and wait for a process to exit. */
+/** Before it responds to a change, a broker may connect to the external system and wait for a process to exit. */
 const CHANGE_MS = 60_000
 
 export const connectorPath = (name: string): string => `/connectors/${encodeURIComponent(name)}`
@@ -51,7 +51,7 @@ export class ConnectClient {
     const { message = `${where} sent an unexpected response with HTTP status ${status}` } = parsed ?? {}
     const listing = path.startsWith('/connectors/') ? 'list' : 'plugins'
     const hint = status === 404 ? `${message.endsWith('.') ? '' : '.'} See \`gregor connectors ${listing}\`.` : ''
-    // Connect repeats an error that concerns two keys, and refers to a URL that is of no use here.
+    // Connect reports an error twice if it concerns two keys, and adds a URL that is of no use to CLI users.
     const lines = new Set(message.split('\n').filter((line) => !line.startsWith('You can also find the above list')))
     throw new CommandError(printableLines([...lines].join('\n')) + hint)
   }

@@ -15,10 +15,16 @@ export interface WaitOptions extends ClientOptions {
 }
 
 const POLL_MS = 200
-/** A task that fails on its first record is running for a moment, so that state must last to count as a success. */
+/**
+ * A task that fails on its first record is briefly in the running state. It must therefore stay running this long to
+ * count as a success.
+ */
 const SETTLE_MS = 1000
 
-/** Waits until the connector is in one of the `wanted` states. The report is unhealthy if it fails or takes too long. */
+/**
+ * Waits until the connector is in one of the `wanted` states. The report is unhealthy if the connector fails or the
+ * wait times out.
+ */
 export async function awaitState(
   session: Session,
   client: ConnectClient,
@@ -39,7 +45,7 @@ export async function awaitState(
     const isSettled = runningSinceMs === undefined || nowMs - runningSinceMs >= SETTLE_MS
     if (wanted.includes(state) && (isSettled || isLate)) return report(true)
     if (state === 'failed' && wanted.includes('running')) {
-      const advice = `It is started again automatically. If its config is the cause, run \`gregor connectors update\`.`
+      const advice = `The connector will be restarted automatically. If its config is the cause, run \`gregor connectors update\`.`
       return report(false, `. ${error}\n${advice}`)
     }
     if (wait === 0) return report(true)
@@ -85,7 +91,10 @@ interface DeleteOptions extends ClientOptions {
   readonly keepSlot?: boolean
 }
 
-/** The question comes first, because only the connector's config has the login that can drop the slot. */
+/**
+ * Asks whether to drop the replication slot before deleting the connector, because only the connector's config has the
+ * credentials to drop it.
+ */
 export async function remove(
   confirm: (question: string) => Promise<boolean>,
   session: Session,
@@ -96,14 +105,18 @@ export async function remove(
   const { leavesBehind } = (await client.status(name)).gregor
   if (dropSlot && leavesBehind === null) throw new InvalidInputError(printable(`${name} has no replication slot`))
   const cost = 'Postgres keeps its write-ahead log for an unused slot, which can fill its disk.'
-  const question = printable(`Deleting ${name} leaves ${leavesBehind}. ${cost} Drop the slot and delete the offsets?`)
+  const question = printable(
+    `Deleting ${name} leaves behind ${leavesBehind}. ${cost} Drop the slot and delete the offsets?`
+  )
   const cleansUp = dropSlot || (leavesBehind !== null && !keepSlot && (await confirm(question)))
   const path = connectorPath(name) + (cleansUp ? '?cleanup=true' : '')
   const { message } = await client.call<{ readonly message?: string }>('DELETE', path)
   const remains = cleansUp ? null : leavesBehind
   if (remains !== null) {
-    const advice = 'Drop it with pg_drop_replication_slot() unless another connector will use it.'
-    warn(session, [`${name} leaves ${remains}. ${cost} ${advice} Next time, --drop-slot does this for you.`])
+    const advice = 'Drop the slot with pg_drop_replication_slot() unless another connector will use it.'
+    warn(session, [
+      `Deleting ${name} left behind ${remains}. ${cost} ${advice} Next time, --drop-slot does this for you.`
+    ])
   }
   return {
     json: { name, remains, message },

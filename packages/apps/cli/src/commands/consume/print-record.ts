@@ -13,7 +13,7 @@ export interface PrintOptions {
 }
 
 interface PrintedRecord extends KafkaRecord {
-  /** The schemas of the fields that were decoded. The bytes of such a field are JSON. */
+  /** The schemas of the fields that were decoded. A decoded field contains JSON instead of its original bytes. */
   readonly schemas?: { readonly key: object | undefined; readonly value: object | undefined }
 }
 

@@ -37,7 +37,7 @@ export async function offsetRanges(
 ): Promise<{ readonly starts: FetchPosition[]; readonly ends: FetchPosition[] }> {
   if (parseSpan(to) !== undefined)
     throw new InvalidInputError(
-      `--to ${to} could count from now or from --from; write -${to} for ${to} ago, or give a time`
+      `--to ${to} could be relative to the current time or to --from; write -${to} for ${to} ago, or give a time`
     )
   const first = await parsePosition(context, partitions, from)
   const last = await parsePosition(context, partitions, to)

@@ -17,7 +17,7 @@ export type CsvOptions = Omit<RowOptions, 'outlines' | 'nullValue'>
 
 type Context = Pick<ClientContext, 'clock' | 'pause' | 'remark'>
 
-/** If the input is idle for this long, the layout is detected in the rows that have arrived. */
+/** If the input is idle for this long, the CSV layout is inferred from the rows received so far. */
 const IDLE_MS = 1000
 
 const flags = {

@@ -32,7 +32,7 @@ export class RowConverter {
   readonly #options: RowOptions
   readonly #columns: Columns
   readonly #numbers: NumberReader
-  /** A row that looks like totals. It is data only if more rows follow. */
+  /** A row that looks like a totals row. It is treated as data only if more rows follow. */
   #total: Row | undefined
 
   constructor(layout: Layout, options: RowOptions) {

@@ -7,8 +7,9 @@ import { encodingAdvice } from '../produce/input-lines.ts'
 const OPEN_ROW_LENGTH_MAX = 16 << 20
 
 /**
- * Joins the lines of each row. A row can be parsed as soon as it is complete, and its first line is known. The stream
- * parser of csv-parse offers neither: it waits for the next row, and it reports the last line of a row.
+ * Joins lines into CSV rows, so that each row can be parsed as soon as it is complete and the number of its first line
+ * is known. The stream parser of csv-parse allows neither: it waits for the next row, and it reports the last line of a
+ * row.
  */
 export class RowJoiner {
   readonly #firstLine: number

@@ -11,7 +11,10 @@ const OVERHEAD_BYTES = 200
 export interface Destination {
   readonly fileSystem: FileSystem
   readonly folder: string
-  /** Only one row group is in memory at a time. A file ends with the row group that makes it reach `fileBytes`. */
+  /**
+   * Only one row group is in memory at a time. A file is closed after the row group that brings its size to
+   * `fileBytes`.
+   */
   readonly limits?: { readonly rowGroupBytes: number; readonly fileBytes: number }
 }
 

@@ -48,12 +48,13 @@ export function notesOn(id: string, partitions: readonly PartitionLag[]): string
     ),
     ...note(
       (at) => at.committedOffset === null && !at.isUpperBound && at.lag,
-      (names) => `No offset has been committed in ${names}. The lag is counted from where the consumer started.`
+      (names) =>
+        `No offset has been committed in ${names}. The lag is measured from the position at which the consumer started.`
     ),
     ...note(
       (at) => at.committedOffset === null && at.isUpperBound,
       (names) =>
-        `No offset has been committed in ${names}. The lag is smaller if the consumer starts at the latest offset.`
+        `No offset has been committed in ${names}. The actual lag is smaller if the consumer starts at the latest offset.`
     ),
     ...note(
       (at) => at.committedOffset !== null && at.countedFrom !== undefined,
@@ -61,7 +62,7 @@ export function notesOn(id: string, partitions: readonly PartitionLag[]): string
     ),
     ...note(
       (at) => at.expired,
-      (names) => `Records of ${names} were deleted before the group read them.`
+      (names) => `Records in ${names} were deleted before the group read them.`
     ),
     ...Array.from(
       dropped,

@@ -12,7 +12,7 @@ const nothingToDo = (name: string): string =>
   `None of these topics is a read-only mirror. \`gregor link status ${name}\` shows their states.`
 
 const wayBack = (name: string): string =>
-  `If the old source is a Gregor cluster, \`gregor link reverse ${name}\` there makes it a mirror of this cluster.`
+  `If the old source is a Gregor cluster, run \`gregor link reverse ${name}\` against it to make it a mirror of this cluster.`
 
 export async function promote(
   session: Session,
@@ -23,11 +23,12 @@ export async function promote(
   const input = { ...selection(name, topics, options), fence: options.fence, waitMs: options.wait }
   const json = await promoteLink.run(session, input)
   if (json.topics.length === 0) return changeReport(json, nothingToDo(name))
-  if (json.dryRun) return changeReport(json, `Link ${name} has caught up, and would promote ${topicsText(json)}.`)
+  if (json.dryRun)
+    return changeReport(json, `Link ${name} has caught up. The command would promote ${topicsText(json)}.`)
   return changeReport(
     json,
     `Promoted ${topicsText(json)}. This cluster has all of the source's records, and accepts writes.`,
-    json.fenced ? 'The source now denies Write on these topics to everyone except super users.' : '',
+    json.fenced ? 'The source now denies the Write permission on these topics to everyone except super users.' : '',
     `Point the clients of these topics at this cluster. ${wayBack(name)}`
   )
 }
@@ -61,7 +62,7 @@ function lossText({ lostSeconds, completeUntilMs }: Failover): string {
 
 function transactionLines({ transactions, dryRun }: Failover): string[] {
   if (transactions.length === 0) return []
-  // Torn transactions come first, because the list may be shortened.
+  // Partially committed transactions come first, because the list may be shortened.
   const lines = transactions
     .toSorted((a, b) => b.committedIn.length - a.committedIn.length)
     .map(({ producerId, producerEpoch, abortedIn, committedIn }) => {

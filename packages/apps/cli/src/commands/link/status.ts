@@ -9,7 +9,7 @@ import { namesText, problemText } from './shared.ts'
 type LinkStatus = ResultOf<typeof describeLinks>['links'][number]
 type Mirror = LinkStatus['mirrors'][number]
 
-/** `--json` lists all problems and incidents. */
+/** Limits only the text output. `--json` lists all problems and incidents. */
 const PROBLEMS_MAX = 10
 
 export async function status(session: Session, name: string | undefined): Promise<Report> {
@@ -41,8 +41,9 @@ export function linkText(link: LinkStatus, listsTopics: boolean): string {
     isCopying && `lag: ${link.lag === null ? 'unknown' : count(link.lag, 'record')}`,
     isCopying && link.copiedGroups > 0 && `group offsets: ${count(link.copiedGroups, 'group')}, ${age}`,
     localGroups.length > 0 &&
-      `groups that are not copied, because they have had members here: ${namesText(localGroups)}`,
-    missingUsers.length > 0 && `users without a password here: ${namesText(missingUsers)} (see \`gregor users add\`)`
+      `groups that are not copied, because they have had members in this cluster: ${namesText(localGroups)}`,
+    missingUsers.length > 0 &&
+      `users that have no password in this cluster: ${namesText(missingUsers)} (see \`gregor users add\`)`
   ]
   const problems = link.problems.map((problem) => {
     const unnamed = problem.topics.some((topic) => problem.message.includes(topic)) ? [] : problem.topics

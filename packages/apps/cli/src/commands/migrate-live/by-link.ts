@@ -12,7 +12,7 @@ type LinkStatus = ResultOf<typeof describeLinks>['links'][number]
 export interface LinkOptions {
   readonly name: string
   readonly bootstrap: readonly string[]
-  /** The entry of the brokers' `gregor.link.clients`. */
+  /** The name of an entry in the brokers' `gregor.link.clients`. */
   readonly client: string | undefined
   readonly dryRun: boolean
 }
@@ -50,7 +50,7 @@ async function start(session: Session, { name, bootstrap, client, dryRun }: Link
   const { text } = changeReport(
     created,
     `Link ${name} ${dryRun ? 'would copy' : 'copies'} ${topicsText(created)} from Kafka, with the same offsets.`,
-    'It also copies topic configs, ACLs, schemas and group offsets, and forwards writes to Kafka until you promote it.',
+    'It also copies topic configs, ACLs, schemas and group offsets, and forwards writes to Kafka until you promote the link.',
     'Passwords, quotas, and broker and group configs are not copied. Set them in Gregor before you move the clients.',
     dryRun ? '' : '\nNext: run this command again to see the progress.'
   )
@@ -61,7 +61,10 @@ type Stage = 'copying' | 'moving' | 'promoted'
 
 const isRecent = (ageSeconds: number | null): boolean => (ageSeconds ?? Infinity) < CAUGHT_UP_SECONDS
 const hasRecords = (link: LinkStatus): boolean => link.mirrors.length === 0 || isRecent(link.recoveryPointSeconds)
-/** An open transaction delays the offsets, and a group that moved without them would skip or repeat records. */
+/**
+ * An open transaction delays the copying of group offsets. A group that moved before its offsets arrived would skip or
+ * repeat records.
+ */
 const hasOffsets = (link: LinkStatus): boolean => !link.copiesGroups || isRecent(link.offsetsAgeSeconds)
 
 function stageOf(link: LinkStatus): Stage {
@@ -93,7 +96,7 @@ function steps(link: LinkStatus, stage: Stage): string {
       ]
     : ['Stop the producers. This link does not forward writes.']
   const all = [
-    'Move each consumer group: stop all of its members in Kafka, wait 5 seconds, and start them in Gregor if this command still shows these steps.',
+    'Move each consumer group: stop all of its members in Kafka, wait 5 seconds, and run this command again. If it still shows these steps, start the members in Gregor.',
     ...producers,
     `Run \`gregor link promote ${name}\`. If anything still writes directly to Kafka, it says so and changes nothing.`,
     'Start the stopped producers in Gregor.'

@@ -83,7 +83,7 @@ function endLines(alias: string, { bootstrap, client }: MirrorEnd): string {
     .join('\n')
 }
 
-/** Java reads the file as Latin-1. */
+/** Escapes non-ASCII characters, because Java reads the file as Latin-1. */
 const line = (key: string, value: string): string =>
   `${key}=${value
     .replaceAll('\\', '\\\\')

@@ -45,7 +45,7 @@ export async function migrateLive(sides: Sides, options: MirrorOptions): Promise
   const json = { path, file, leftBehind: notes }
   if (!copies.has(positionsTopic)) {
     const taken = topics.map(({ name }) => copyName(name)).filter((name) => copies.has(name))
-    const warning = `These topics already exist in Gregor, so the copied records will be appended to them: ${some(taken)}. If a link copies them, do not start MirrorMaker.`
+    const warning = `These topics already exist in Gregor, so the copied records will be appended to them: ${some(taken)}. If a link is already copying these topics, do not start MirrorMaker.`
     const text = [head, ...(taken.length > 0 ? [warning] : []), left, steps(path), linkHint].join('\n\n')
     return { json: { ...json, started: false, caughtUp: false, existingTopics: taken }, text }
   }

@@ -24,7 +24,7 @@ export function progressText(progress: Progress): string {
 function nextStep({ runsInKafka, runsInGregor, missingOffsets, lagInKafka, lagInGregor }: GroupProgress): string {
   if (runsInGregor) return runsInKafka ? 'running in both clusters: stop it in one' : 'has moved'
   if (missingOffsets > 0)
-    return `no offset in Gregor for ${count(missingOffsets, 'partition')}: wait, or let it catch up in Kafka`
+    return `no offset in Gregor for ${count(missingOffsets, 'partition')}: wait, or let the group catch up in Kafka`
   if (runsInKafka) return 'stop it in Kafka'
   const again = lagInGregor - lagInKafka
   return `start it in Gregor${again > 0 ? `; it will reread about ${count(again, 'record')}` : ''}`

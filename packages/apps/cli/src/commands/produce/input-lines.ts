@@ -14,7 +14,7 @@ interface Reading extends InputForm {
 
 const LINE_FEED = 0x0a
 const CARRIAGE_RETURN = 0x0d
-/** If this much input has no line feed, its carriage returns may be line ends. */
+/** If this many bytes of input contain no line feed, carriage returns may be the line terminators. */
 const FIRST_LINE_BYTES_MAX = 1 << 20
 
 /** Splits the input into lines, whichever system saved it. */
@@ -68,7 +68,7 @@ function returnReplacer(): (chunk: Buffer) => Buffer {
   }
 }
 
-/** Text lines may contain any bytes, so they only cause a remark. */
+/** Plain text input may contain any bytes, so an unexpected format causes a warning rather than an error. */
 function checkFormat(start: Buffer, { lines, remark }: Reading): void {
   const utf16 = unmarkedUtf16(start)
   const format = containerOf(start)
@@ -84,5 +84,5 @@ function checkFormat(start: Buffer, { lines, remark }: Reading): void {
 
 /** Shows how Windows-1252 would read the line, so that the user can see whether that is the right encoding. */
 export function encodingAdvice(line: Buffer): string {
-  return `if "${wordInWindows1252(line)}" is spelled correctly, add --encoding windows-1252, and otherwise name the right encoding`
+  return `if "${wordInWindows1252(line)}" looks correct, add --encoding windows-1252; otherwise specify the actual encoding`
 }

@@ -157,7 +157,7 @@ export class LineParser {
   }
 }
 
-/** Most lines start with another character, so this check rarely looks at more than one byte. */
+/** Most lines start with a non-whitespace character, so this check rarely looks at more than one byte. */
 const isBlank = (line: Buffer): boolean =>
   line.length === 0 || (line[0]! <= 0x20 && line.every((byte) => byte === 0x20 || byte === 0x09 || byte === 0x0d))
 

@@ -38,7 +38,9 @@ async function namedLetters(reader: Reader, names: readonly string[]): Promise<D
   const malformed = names.find((name) => !/^.+-\d+@\d+$/.test(name))
   const listing = `\`gregor queue dead ${reader.group}\``
   if (malformed !== undefined)
-    throw new InvalidInputError(`${malformed} is not a record such as mail-0@17; ${listing} lists the records`)
+    throw new InvalidInputError(
+      `${malformed} is not a record reference such as mail-0@17; ${listing} lists the records`
+    )
   const wanted = new Set(names)
   const pending: DeadLetter[] = []
   const isPending = new Map<string, boolean>()

@@ -22,10 +22,12 @@ export async function listDead(session: Session, group: string, options: DeadOpt
   )
   const abridged = letters.find(({ error }) => error !== null && /\n.*\n|.{100}/s.test(error))
   if (abridged !== undefined)
-    lines.push(`To see a complete error, run for example \`gregor why ${recordText(abridged)} --group ${group}\`.`)
+    lines.push(
+      `To see the full text of an error, run a command such as \`gregor why ${recordText(abridged)} --group ${group}\`.`
+    )
   if (!allHaveCopies)
     lines.push(
-      'Some dead letters have no copy of their job. Those jobs are lost once retention deletes the original records. Run `gregor queue setup` to enable copies.'
+      'Some dead letters do not contain a copy of the original job. Those jobs are lost once retention deletes the original records. Run `gregor queue setup` to enable copies.'
     )
   return { json, text: lines.join('\n') }
 }

@@ -37,5 +37,5 @@ function headerVariables({ headers }: Delivery): Record<string, string> {
   return variables
 }
 
-/** A NUL byte would truncate the variable. */
+/** A NUL byte would truncate the environment variable. */
 const isText = (bytes: Buffer): boolean => isUtf8(bytes) && !bytes.includes(0)

@@ -160,7 +160,9 @@ class Redrive {
     if (isComplete || this.#deadLetters.checkpoints.length === 0) await this.#progress.finish()
   }
 
-  /** Marks nothing if the dead letter of a rejected job cannot be requeued, because later runs would skip it. */
+  /**
+   * Marks nothing if the dead letter of a rejected job cannot be requeued, because later runs would then skip that job.
+   */
   async #markInOrder(chunk: readonly Planned[]): Promise<boolean> {
     if (!(await this.#requeueRejected(chunk))) return false
     await this.#deadLetters.markRedriven(chunk.map(({ letter }) => letter))
@@ -170,7 +172,8 @@ class Redrive {
   /** Returns false if the dead-letter topic does not accept the markers. */
   async #markEach(chunk: readonly Planned[]): Promise<boolean> {
     const { clock, remark } = this.#session
-    // A duplicate of a rejected job is marked too. The job remains pending through its first dead letter.
+    // A duplicate of a rejected job is marked too. The job remains pending, because its first dead letter is not
+    // marked.
     const markers = chunk
       .filter(({ skipped }) => skipped === undefined || skipped === 'sentBefore' || skipped === 'twice')
       .map(({ letter }) => redriveMarker(letter, clock.wallMs()))
@@ -198,12 +201,15 @@ class Redrive {
     this.#hasSeenAll = this.#chosen === undefined
   }
 
-  /** A resent job is not transactional, so resending a job of an aborted transaction would commit it for every group. */
+  /**
+   * A resent job is not transactional. If a job from an aborted transaction were resent, every group would see it as
+   * committed.
+   */
   async #obstacleOf({ source }: DeadLetter, job: FoundJob | undefined): Promise<Planned['skipped']> {
     if (job === undefined) return 'gone'
     const transaction = job.from === 'source' ? await this.#sources.uncommittedState(source) : undefined
     if (transaction !== 'open') return transaction
-    this.totals.rejection ??= `the transaction of ${recordText(source)}, or an earlier one, is still open`
+    this.totals.rejection ??= `the transaction that wrote ${recordText(source)}, or an earlier transaction, is still open`
     return 'refused'
   }
 

@@ -51,7 +51,7 @@ function settingsText({ group, topics }: Queue, values: Values): string {
 
 function transactionsText(group: string, values: Values): string {
   if (values[isolationKey] === 'read_committed') return 'only committed jobs run'
-  return `aborted jobs run too; to skip them, run \`gregor configs set group ${group} ${isolationKey}=read_committed\``
+  return `jobs from aborted transactions also run; to skip them, run \`gregor configs set group ${group} ${isolationKey}=read_committed\``
 }
 
 function backoffText(values: Values): string {

@@ -50,7 +50,7 @@ export async function work(
   try {
     await consumer.join()
     if (options.quiet !== true)
-      session.remark(`working on ${topics.join(', ')} in group ${queue.group}; press Ctrl-C to stop`)
+      session.remark(`processing jobs from ${topics.join(', ')} in group ${queue.group}; press Ctrl-C to stop`)
     await worker.run()
   } finally {
     await consumer.close()

@@ -45,7 +45,10 @@ const results = { accept: 'accepted', release: 'released', reject: 'rejected' } 
 const IDLE_CHECK_MS = 500
 /** The number of renewals per lock duration. Renewing this often keeps the lock even if one renewal is late. */
 const RENEWALS_PER_LOCK = 3
-/** Even a long lock is renewed this often, because a new leader waits only briefly for the holders of locks. */
+/**
+ * Even a lock with a long duration is renewed this often, because a new leader waits only briefly for workers to
+ * reclaim their locks.
+ */
 const RENEWAL_MS_MAX = 5000
 
 /** Acquires only as many jobs as it can run concurrently, and renews their locks while they run. */
@@ -173,7 +176,8 @@ export class Worker {
       else if (!wasRefused)
         remark(`${attemptText(delivery)}: its lock was not renewed, so another worker may get the job: ${outcome.why}`)
       wasRefused ||= outcome.status === 'lost'
-      // If renewals are disabled, the lock is still valid, and a later renewal may have to claim it at a new leader.
+      // If renewals are disabled, the lock is still valid, and a later renewal may be needed to reclaim it from a new
+      // leader.
       if (wasRefused && this.#parts.allowsRenewals) return
     }
   }

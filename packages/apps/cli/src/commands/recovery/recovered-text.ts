@@ -20,9 +20,9 @@ export const remarkLines = ({ name, remarks }: RecoveredTopic): string[] =>
   remarks.map((remark) => printable(`${name}: ${remark}`))
 
 export const missingTail =
-  'any records at or after the next offset: they were not uploaded, and new records will reuse their offsets'
+  'any records from the next offset onward: they were not uploaded, and new records will reuse their offsets'
 export const missingOffsets =
-  'the offsets of groups: set them with `gregor groups reset-offsets` before consumers start'
+  'committed group offsets: set them with `gregor groups reset-offsets` before consumers start'
 
 export const missingText = (missing: readonly string[]): string =>
   ['Missing:', ...missing.map((what) => `- ${printable(what)}`)].join('\n')

@@ -45,10 +45,10 @@ export async function check(
   }>('POST', path, { body, query: { ...queryOf(options), verbose: 'true' } })
   const level = await levelOf(registry, subject)
   const versions = (await versionsOf(registry, subject)).length
-  // A misspelled subject has no versions, so "compatible" would mislead.
+  // A misspelled subject has no versions, so reporting "compatible" would be misleading.
   const verdict =
     compatible && versions === 0
-      ? `the schema is valid, but nothing was compared: ${subject} has no versions`
+      ? `the schema is valid, but there is nothing to compare it with: ${subject} has no versions`
       : `${compatible ? 'compatible' : 'not compatible'} with ${subject} (level ${level})`
   const text = [verdict, ...bullets(messages)].map(printable).join('\n')
   return { json: { subject, compatible, level, versions, messages }, text, healthy: compatible }

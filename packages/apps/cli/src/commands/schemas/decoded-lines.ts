@@ -52,7 +52,10 @@ export class DecodedLines {
     yield { bytes: await this.#printed(place, group), records: group.length, nextOffset }
   }
 
-  /** Keys do not make the command fail, because a key that is a binary number often looks like a schema id. */
+  /**
+   * A key that cannot be decoded does not fail the command, because a binary number in a key often looks like a schema
+   * id.
+   */
   throwIfIncomplete(): void {
     if (this.#failedValues > 0) throw new CommandError(`${count(this.#failedValues, 'value')} could not be decoded`)
   }

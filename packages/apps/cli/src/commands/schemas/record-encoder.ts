@@ -15,7 +15,7 @@ type Options = Pick<LineForm, 'lines' | 'schema' | 'keySchema'> & { readonly mes
 
 /** Replaces the JSON in keys and values with the bytes that a Kafka serializer would write. */
 export class RecordEncoder {
-  /** The types in the schemas that the options specify. */
+  /** The types described by the schemas that are given in the command-line options. */
   readonly outlines: Partial<Record<Field, ValueOutline>> = {}
   readonly #schemas: RemoteSchemas
   readonly #decoder = new Decoder(() => this.#schemas)
@@ -91,7 +91,7 @@ export class RecordEncoder {
     return records.map((record) => (encoded.has(record) ? { ...record, [field]: encoded.get(record) } : record))
   }
 
-  /** Returns the stored bytes of the lines that contain them, unless the JSON of a line was edited. */
+  /** Returns the original bytes for each line that includes them, unless that line's JSON was edited. */
   async #unedited(
     records: readonly LineRecord[],
     field: Field,

@@ -93,7 +93,7 @@ export class RegistryClient {
     return this.call('GET', `${subjectPath(subject)}/versions/${version}`, { query: { deleted: String(deleted) } })
   }
 
-  /** `subject` determines the context of the id. */
+  /** `subject` selects the schema context in which the id is looked up. */
   async withId(id: number, subject?: string): Promise<SchemaVersion> {
     return { ...(await this.call<SchemaVersion>('GET', `/schemas/ids/${id}`, { query: { subject } })), id }
   }

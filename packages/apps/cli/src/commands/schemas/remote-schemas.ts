@@ -30,7 +30,7 @@ export interface LinkedSchema extends SchemaVersion {
 /** `latest` is the latest version of the topic's subject. Any other text is an id or the name of a subject. */
 export type SchemaName = string
 
-/** Provides the decoder and encoder of the HTTP interface with schemas from the registry of a cluster. */
+/** Fetches schemas from a cluster's registry for the HTTP interface's decoder and encoder. */
 export class RemoteSchemas implements SchemaLookup {
   readonly formats = inlineSchemaService()
   readonly #registry: RegistryClient

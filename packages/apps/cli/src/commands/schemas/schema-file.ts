@@ -21,13 +21,13 @@ export async function readSchemaFile(session: TerminalSession, file: string, opt
   if (schema.trim() === '') throw new CommandError(`${name} is empty`)
   const schemaType = options.type?.toUpperCase() ?? typeOf(file, schema)
   if (schemaType === undefined)
-    throw new InvalidInputError(`the schema type of ${name} is not clear; add --type avro, protobuf or json`)
+    throw new InvalidInputError(`cannot detect the schema type of ${name}; add --type avro, protobuf or json`)
   return { schema, schemaType, references: options.reference }
 }
 
 /**
- * Avro schemas are often saved as `.json` too, and `{"type":"string"}` is valid as both types.
- * Throws if the text is malformed JSON.
+ * Avro schemas are often saved as `.json` too, and `{"type":"string"}` is valid both as Avro and as JSON Schema. Throws
+ * if the text is malformed JSON.
  */
 export function typeOf(file: string, text: string): SchemaType | undefined {
   if (/\.(?:avsc|avro)$/i.test(file)) return 'AVRO'

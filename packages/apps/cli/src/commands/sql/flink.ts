@@ -37,10 +37,10 @@ export async function flink(
   const isQuery = options.select === undefined
   if (isQuery && (await describeJob.run(session, { job: name })).state === 'paused')
     throw new CommandError(
-      `${name} is paused, so a Flink job may already have continued it. If none has, run \`gregor jobs resume ${name}\` first`
+      `${name} is paused, so a Flink job may already have taken over from it. If not, run \`gregor jobs resume ${name}\` first`
     )
   const hasOffsets = await offsetCheck(session, draft)
-  // Offsets from an earlier job would look like a checkpoint of this one.
+  // Use a group without committed offsets. Offsets from an earlier job would be mistaken for a checkpoint of this job.
   let group = groupName
   for (let number = 2; await hasOffsets(group); number++) group = `${groupName}-${number}`
   const query = {
@@ -61,7 +61,7 @@ export async function flink(
     : ''
   return {
     json: { jobId, group },
-    text: `The Flink job ${jobId} now writes ${name}, and commits its offsets to the group ${group}.${next}`
+    text: `The Flink job ${jobId} now writes to ${name}, and commits its offsets to the group ${group}.${next}`
   }
 }
 

@@ -13,9 +13,9 @@ export class GatewayRejection extends CommandError {}
 export interface HandOver {
   readonly name: string
   readonly gateway: Gateway
-  /** Returns the statements of the job with the current offsets. The last one starts it. */
+  /** Returns the job's statements, using the current offsets. The last statement starts the job. */
   readonly translate: () => Promise<readonly string[]>
-  /** Undefined if no query on Gregor writes the topic. `pause` resolves when the query has stopped. */
+  /** Undefined if no query on Gregor writes to the topic. `pause` resolves when the query has stopped. */
   readonly query: { readonly pause: () => Promise<unknown>; readonly resume: () => Promise<unknown> } | undefined
   /** Flink commits offsets to its group after each checkpoint, which proves that it can use the brokers. */
   readonly hasCheckpoint: () => Promise<boolean>
@@ -32,7 +32,7 @@ async function jobsIn(gateway: Gateway): Promise<{ id: string; name: string; sta
   return rows.map(([id, name, state]) => ({ id: String(id), name: String(name), state: String(state) }))
 }
 
-/** Starts the job on Flink, and returns its id. At no time do both Gregor and Flink write the topic. */
+/** Starts the job on Flink, and returns its id. Gregor and Flink never write to the topic at the same time. */
 export async function handOver(steps: HandOver): Promise<string> {
   const { name, gateway, query, translate, status } = steps
   status('Checking the job on Flink')

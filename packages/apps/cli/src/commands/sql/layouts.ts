@@ -30,7 +30,9 @@ export function csvLayout(columns: readonly Column[], { terminal }: { readonly t
   return { add, flush: () => add([]) }
 }
 
-/** The widths of the columns are taken from this many rows. A wider value in a later row widens its column. */
+/**
+ * The number of rows that are sampled to determine the column widths. A wider value in a later row widens its column.
+ */
 const MEASURED_ROWS = 1000
 /** A longer value is printed in full, but does not push the other rows' values to the right. */
 const PADDED_WIDTH_MAX = 80

@@ -57,7 +57,8 @@ async function completeLine(completer: Completer, earlierLines: string, line: st
   const text = earlierLines + line
   const { start, choices } = await completer.complete(text, text.length)
   const typed = text.slice(start)
-  // The line editor inserts the common prefix of the words, so keywords take the case in which the user types.
+  // The line editor inserts the common prefix of the completions, so keywords must match the case that the user is
+  // typing in.
   const isLowerCase = /[a-z]/.test(typed)
   const words = choices.map(({ text: word, detail }) =>
     detail === 'keyword' && isLowerCase ? word.toLowerCase() : word

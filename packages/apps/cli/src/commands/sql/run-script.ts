@@ -6,7 +6,7 @@ import { withCaret } from './layouts.ts'
 import { runStatement, type SqlContext } from './run-statement.ts'
 
 interface ScriptOptions {
-  /** The file that messages name. */
+  /** The file name to show in error messages. */
   readonly file?: string | undefined
   /** Applies to the last statement, if it is a query. */
   readonly follow: boolean

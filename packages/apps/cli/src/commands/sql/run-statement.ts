@@ -91,7 +91,7 @@ class RejectionWarnings {
   }
 }
 
-/** Tells whether a row of a followed result replaces the earlier row with its key, or removes it. */
+/** When a result is followed, this column shows whether a row replaces or deletes the earlier row with the same key. */
 const deletedColumn: Column = { name: '_deleted', type: 'BOOLEAN' }
 
 class PrintedResult {

@@ -57,7 +57,7 @@ class BrokerWatch {
   readonly #lost = new AbortController()
   readonly #stopped = new AbortController()
   #responses = 0
-  /** Aborts with the error of a request to which the broker did not respond. */
+  /** Aborted if the broker does not respond to a request. The abort reason is that request's error. */
   readonly lost = this.#lost.signal
 
   constructor(session: TerminalSession, server: AdminServer) {

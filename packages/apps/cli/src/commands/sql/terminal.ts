@@ -8,7 +8,7 @@ export interface PromptOptions {
 export interface Prompt {
   /** Resolves with the next line, or with the key that the user pressed instead: Ctrl-C or Ctrl-D. */
   read(label: string): Promise<{ readonly line: string } | 'interrupted' | 'closed'>
-  /** Adds an entry to the history, also for later runs. */
+  /** Adds an entry to the history, which is saved for later runs. */
   remember(entry: string): void
   close(): void
 }

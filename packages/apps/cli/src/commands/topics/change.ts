@@ -35,7 +35,7 @@ export async function remove(session: Session, names: readonly string[]): Promis
   const { topics = [], forMs = 0 } = json.undeletable ?? {}
   const hints = topics.map(
     (name) =>
-      `For ${duration(forMs)}, \`gregor topics undelete ${name}\` can restore the records that are in the bucket.`
+      `For the next ${duration(forMs)}, \`gregor topics undelete ${name}\` can restore the records that are in the bucket.`
   )
   return { json, text: [`deleted: ${json.deleted.join(', ')}`, ...hints].join('\n') }
 }

@@ -36,7 +36,8 @@ function queueLines({ group, members, partitions, offsetReset, findings }: Queue
   const isKnown = !hasProblem || (partitions.length > 0 && partitions.every(({ lag }) => lag !== null))
   const unfinished = isKnown ? count(totalLag(partitions), 'record') : 'an unknown number of records'
   const head = `group ${group}: ${count(members.length, 'worker')}, ${unfinished} not done`
-  if (partitions.length === 0) return hasProblem ? [head] : [head, 'No worker of the group has fetched yet.']
+  if (partitions.length === 0)
+    return hasProblem ? [head] : [head, 'No worker in the group has sent a fetch request yet.']
   const rows = partitions.map((at) => {
     const { acquired, available, scheduled, backoff, blocked, archiving } = at.report?.counts ?? {}
     return [partitionText(at), at.startOffset, at.lag, acquired, available, scheduled, backoff, blocked, archiving]

@@ -34,7 +34,7 @@ test('lets the arguments override the file', async () => {
   expect(result).toEqual({ ...config, name: 'copy', 'tasks.max': '3', topics: '' })
 })
 
-test('keeps every digit of a number, and the initial state', async () => {
+test('preserves the initial state and every digit of a large number', async () => {
   const result = await read('{"config":{"n":9007199254740993},"initial_state":"STOPPED"}')
   expect(result).toMatchObject({ config: { n: '9007199254740993' }, initialState: 'STOPPED' })
 })

@@ -5,7 +5,7 @@ import { type RangeReader, type RecordMark, startOfLast } from '../../../src/com
 const END = 300
 const at = (offset: number) => (_: unknown, partition: number) => ({ topic: 't', partition, offset })
 
-/** Returns the records that a consumer gets from the offsets that the search finds. */
+/** Searches for the start offsets, and returns the records that a consumer would read from there. */
 async function lastOf(logs: readonly RecordMark[][], count: number, inEachPartition: boolean) {
   const read: RangeReader = async (ranges, found) => {
     for (const range of ranges)
@@ -23,7 +23,7 @@ const logs = fc
 const times = (all: readonly RecordMark[][]) =>
   all.flatMap((log) => log.map(({ timestamp }) => timestamp)).sort((a, b) => a - b)
 
-test('finds exactly the last records, whichever offsets have no record', async () => {
+test('finds exactly the last records, regardless of gaps in the offsets', async () => {
   await fc.assert(
     fc.asyncProperty(logs, fc.integer({ min: 1, max: 40 }), async (all, count) => {
       expect(await lastOf(all, count, true)).toEqual(all.map((log) => log.slice(-count)))

@@ -113,7 +113,7 @@ describe('CSV without a schema', () => {
     expect((await valuesOf('a\nb\nc;d\ne\nf\n'))[1]).toBe('{"a":"c;d"}')
   })
 
-  test('treats a row labelled Total as data if other rows follow, or if the header line is stated', async () => {
+  test('treats a row labelled Total as data if other rows follow, or if the header line is specified', async () => {
     expect(await valuesOf('a,b\nTotal,1\nShell,2\n')).toHaveLength(2)
     expect(await valuesOf('a,b\nShell,2\nTotal,1\n', { headerLine: 1 })).toHaveLength(2)
   })
@@ -220,7 +220,7 @@ describe('CSV with a schema', () => {
     await expect(converted(type, cell)).rejects.toThrow(new RegExp(`^line 2, column "v": .*${problem}`))
   })
 
-  test('takes the decimal mark from the other numbers of the file, and rejects a mixture', async () => {
+  test('infers the decimal separator from the other numbers in the file, and rejects mixed separators', async () => {
     const schema = avro({ name: 'a', type: 'double' }, { name: 'b', type: 'double' })
     expect(await valuesOf('a;b\n1.234;1\n2;2,5\n', schema)).toEqual(['{"a":1234,"b":1}', '{"a":2,"b":2.5}'])
     expect(await valuesOf('a,b\n1.234,1\n', schema)).toEqual(['{"a":1.234,"b":1}'])
@@ -239,7 +239,7 @@ describe('CSV with a schema', () => {
     await expect(valuesOf('n\n1\n', schema)).rejects.toThrow('has no column for "order_id"')
   })
 
-  test('takes the types from a JSON Schema, through references and alternatives', async () => {
+  test('takes the types from a JSON Schema, resolving references and unions', async () => {
     const properties = {
       id: { $ref: '#/$defs/id' },
       ok: { anyOf: [{ type: 'boolean' }, { type: 'null' }] },

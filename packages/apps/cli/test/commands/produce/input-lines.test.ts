@@ -31,7 +31,7 @@ test.each([
   expect(await read(input)).toEqual({ values, remarks: '' })
 })
 
-test('keeps bytes that are not UTF-8 and empty lines, and reports the first of each', async () => {
+test('keeps empty lines and invalid UTF-8, and reports the first occurrence of each', async () => {
   const { values, remarks } = await read(latin1('a\nb\nZürich\n\nGenève\n\n'))
   expect(values).toEqual(['a', 'b', 'Zürich', '', 'Genève', ''])
   expect(remarks).toMatch(/^line 3 is not UTF-8.*"Zürich".*--encoding windows-1252.*\nline 4 is empty.*lines$/)
@@ -66,6 +66,6 @@ test.each([
   ['{"value":0}\n{"value":1},', /^line 2 .*comma/],
   ['```json\n{}', /^line 1 .*code fence/],
   ['// export\n{}', /^line 1 .*comment/]
-])('names the reason why %j is not JSON lines', async (input, message) => {
+])('explains why %j is not valid JSON Lines', async (input, message) => {
   await expect(read(input, { lines: 'json' })).rejects.toThrow(message)
 })

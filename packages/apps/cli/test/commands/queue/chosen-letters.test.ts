@@ -23,7 +23,7 @@ test.each([
   ['dlq.mail-0@3', [3]],
   ['mail-0@8 dlq.mail-0@0', [0, 2, 4, 1]],
   ['mail-0@7', [0, 2, 4, 3]]
-])('naming %s chooses every dead letter of the same jobs', async (names, expected) => {
+])('selecting %s also selects all other dead letters for the same jobs', async (names, expected) => {
   const reader = {
     group: 'mail',
     topic: 'dlq.mail',

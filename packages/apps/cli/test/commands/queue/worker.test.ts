@@ -143,7 +143,7 @@ describe('Worker', () => {
     expect(queue).toMatchObject({ taken: 1, said: ['renew 0', 'renew 0', 'renew 0', 'accept 0'], end: 'ended' })
   })
 
-  test('keeps trying to renew if renewals are disabled, so that it can claim its lock at a new leader', async () => {
+  test('keeps trying to renew if renewals are disabled, so that it can reclaim its lock from a new leader', async () => {
     const { queue, pass } = working([{ ms: 3500 }], { quiet: true }, false)
     queue.outcomeOf = () => ({ status: 'lost', why: 'renewals are disabled' })
     await pass(3400)

@@ -15,6 +15,6 @@ test.each([
   expect(typeOf(file, text)).toBe(type)
 })
 
-test('malformed JSON is reported with its position, and not as an unclear type', () => {
+test('malformed JSON is reported as a syntax error with its position, not as an ambiguous schema type', () => {
   expect(() => typeOf('a.json', '{\n"type":"object",}')).toThrow(/not valid JSON: .*line 2/)
 })

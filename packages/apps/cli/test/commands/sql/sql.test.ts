@@ -102,7 +102,7 @@ async function run(script: string | undefined, options: SqlOptions = {}, scene: 
   return outcome
 }
 
-describe('the output keeps every digit, and keeps records from being interpreted', () => {
+describe('the output preserves every digit and escapes unsafe characters', () => {
   test('as a table', async () => {
     expect(await run('values')).toEqual({
       stdout: lines(
@@ -139,7 +139,7 @@ describe('the output keeps every digit, and keeps records from being interpreted
   })
 })
 
-test('a script stops at the first error, and shows its place', async () => {
+test('a script stops at the first error, and shows where the error is', async () => {
   const { error } = await run(undefined, { file: 'q.sql' })
   expect(error).toBe('q.sql:3: Syntax error.\n    FORM t;\n         ^\n2 later statements were not run.')
   expect(received).toEqual(['one', 'SELECT\n\tFORM t'])
@@ -158,7 +158,7 @@ test.each<[string, SqlOptions, string]>([
   expect(await run(script, options)).toEqual({ stdout: '', stderr: '', error: expect.stringMatching(message) })
 })
 
-test('rows are printed before the query ends, and stopping it is a failure unless the pipe was closed', async () => {
+test('rows are printed while the query runs, and stopping the query early is an error unless the output pipe was closed', async () => {
   const onPrint = (stop: () => void) => stop()
   expect(await run('endless', {}, { onPrint })).toMatchObject({ error: 'The query was cancelled.' })
   await endlessClosed
@@ -199,12 +199,12 @@ test('the prompt joins lines, and continues after an error, a cancelled query an
 describe('a broker that sends nothing', () => {
   const probe: Scene['probe'] = (...call) => adminHttp({ timeoutMs: 200 }, ...call)
 
-  test.each(['silent', 'stalled'])('fails the statement after the timeout if it is frozen: %s', async (script) => {
+  test.each(['silent', 'stalled'])('causes the statement to time out if the broker is frozen: %s', async (script) => {
     const { error } = await run(script, {}, { probe })
     expect(error).toMatch(/^the SQL service at 127.0.0.1:\d+ did not respond: timed out after 200 ms$/)
   })
 
-  test('may take any time for a statement while it responds to other requests', async () => {
+  test('does not cause a timeout as long as it still responds to other requests', async () => {
     let probes = 0
     const respond = async () => {
       if (++probes === 3) finishSlow!()

@@ -8,7 +8,7 @@ test('does not display the remote size as zero when the size is unknown', () => 
   expect(sizesText(state, 2)).toMatch(/not been listed yet.*of 1 partition only/)
 })
 
-test('does not present the size of some partitions as the size of the topic', () => {
+test('does not report a partial sum as the topic size if some partition sizes are unknown', () => {
   const textOf = (...sizes: (number | null)[]) => totalText(sizes.map((sizeBytes) => ({ sizeBytes })))
   expect(textOf(1024, 1024)).toBe('2.0 KiB on the leaders')
   expect(textOf(1024, null)).toBe('at least 1.0 KiB on the leaders (unknown for 1 partition)')

@@ -24,8 +24,8 @@ export interface Host {
 export async function joinHost(): Promise<Host | undefined> {
   if (process.send === undefined) return undefined
   const send = (message: FromProcess): void => void process.send?.(message)
-  // If the host process is killed with kill -9, it may be restarted immediately. This process must therefore release
-  // its ports and directories.
+  // A host process that is killed with kill -9 may be restarted immediately, so this process must exit at once to
+  // release its ports and directories.
   const onOrphaned = (): void => void process.kill(process.pid, 'SIGKILL')
   process.on('disconnect', onOrphaned)
   const { file, properties } = await new Promise<Extract<ToProcess, { type: 'start' }>>((resolve) => {

@@ -150,7 +150,8 @@ export function configChange(
   if (!consequences.ok) return consequences
   const sites = sitesOf(state, resource, new Map([...values].filter(([key, value]) => before.get(key) !== value)))
   if (!sites.ok) return sites
-  // The tier and the sites may both raise gregor.version. The record with the higher level must come last.
+  // Tiered storage configs and site configs may both raise gregor.version. The record with the higher level must come
+  // last.
   const records = [...consequences.value, ...sites.value]
   for (const [key, value] of values) {
     if (before.get(key) !== value) records.push({ type: 'config', resourceType, resourceName, key, value })

@@ -105,7 +105,7 @@ function createTopic(state: ControllerState, topic: CreatableTopic, context: Top
   const records = [
     ...tier.value,
     ...sites.value,
-    // This comes last, because the records above may raise gregor.version to a lower level.
+    // This comes last, because the records above may set gregor.version to a level below the one that jobs need.
     ...jobs.value,
     { type: 'topic' as const, topicId, name },
     ...assignment.value.map((replicas, partition) => newPartition(state, { topicId, partition, replicas })),

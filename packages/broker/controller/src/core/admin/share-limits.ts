@@ -5,7 +5,10 @@ import { raiseFeature } from '../feature-levels.ts'
 import type { ControllerState } from '../state.ts'
 import type { Consequences } from '../tier/tier-configs.ts'
 
-/** Accepts group configs beyond Kafka's limits only if every node applies them, and then raises the feature level. */
+/**
+ * Accepts group configs that exceed Kafka's limits only if every node supports them. In that case, it also raises the
+ * feature level.
+ */
 export function shareLimitsOfGroup(
   state: ControllerState,
   _group: string,
@@ -22,7 +25,7 @@ export function whatNeedsShareLimits({ image, config }: ControllerState): string
   for (const { type, name, values } of image.configResources()) {
     const key = type === ConfigResourceType.group ? configBeyondKafkaLimits(values, config.values) : undefined
     if (key !== undefined)
-      return `Group ${name} has ${key}=${values.get(key)}, which that version would not apply. Change that config first.`
+      return `Group ${name} has ${key}=${values.get(key)}, which the target version would not apply. Change that config first.`
   }
   return undefined
 }

@@ -113,7 +113,7 @@ function changeOf(state: ControllerState, update: FeatureUpdateKey): readonly Me
   const final = whyLevelIsFinal(state.image, feature)
   if (final !== undefined) return final
   if (feature === gregorVersion && level < 2 && state.image.reassignments.size > 0) {
-    return 'Partition reassignments are in progress, which that version does not support. Wait for them to finish, or cancel them.'
+    return 'Partition reassignments are in progress, and the target version does not support them. Wait for them to finish, or cancel them.'
   }
   const ofJobs = feature === gregorVersion ? whyJobsLevelIsFixed(state, level) : undefined
   if (ofJobs !== undefined) return ofJobs
@@ -126,7 +126,7 @@ function changeOf(state: ControllerState, update: FeatureUpdateKey): readonly Me
   const offline = feature === gregorVersion && level < LARGE_CLUSTER_LEVEL ? whyLogsAreUnreadable(state) : undefined
   if (offline !== undefined) return offline
   if (feature === aclVersion && level === 0 && [...state.image.acls.values()].some(({ host }) => isHostRange(host))) {
-    return 'There are ACLs for address ranges, which that version would not enforce. Remove them first.'
+    return 'There are ACLs for address ranges, which the target version would not enforce. Remove them first.'
   }
   const limited = feature === shareLimitsVersion && level === 0 ? whatNeedsShareLimits(state) : undefined
   if (limited !== undefined) return limited

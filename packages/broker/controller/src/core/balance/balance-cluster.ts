@@ -61,12 +61,13 @@ function bytesToCome({ image }: ControllerState, { loads }: BalanceKnowledge): R
   return coming
 }
 
-/** `recovering`: some brokers of the site are up, but none has been up for as long as a broker may stay down. */
+/** `recovering` means that some of the site's brokers are up, but none has been up for `replaceAfterMs` yet. */
 type SiteState = 'down' | 'recovering' | 'up'
 
 /**
- * Returns the state of each broker's site. Rebuilding a whole site in the other sites would fill their disks and links,
- * so only an operator starts that, with a drain. A rack that names no site is always considered up.
+ * Returns the state of each broker's site. Rebuilding a whole site in the other sites would fill their disks and
+ * saturate their network links, so it happens only if an operator starts a drain. A rack whose name does not include a
+ * site is always considered up.
  */
 function siteStates(
   { image, sessions }: ControllerState,

@@ -31,10 +31,13 @@ import { disownedAcl } from './link-rules.ts'
 import { moveMirrors, raiseEpochs } from './mirror-states.ts'
 import { addMirror, updateMirror } from './mirror-topics.ts'
 
-/** A link keeps its newest incidents. The brokers' logs have all of them. */
+/** A link stores only this many recent incidents. The broker logs contain all of them. */
 const INCIDENTS_MAX = 100
 
-/** The response is undefined on success. A broker resends a change if the response is lost, so each is idempotent. */
+/**
+ * The response is undefined on success. A broker resends a change if the response is lost, so every change is
+ * idempotent.
+ */
 export function changeLinks(change: LinkChange): Operation<Refusal | undefined> {
   return (state, context) => {
     const decided = decide(state, change, context)

@@ -31,7 +31,8 @@ export function copyAcls(state: ControllerState, link: Link, acls: readonly Acl[
     { type: 'removeAcl', acl },
     ownedAclRecord(link.name, aclText(acl), false)
   ]
-  // If the records need more than one entry, no state in between allows more than the old or the new ACLs do.
+  // The records may span several log entries. This order ensures that no intermediate state grants more access than the
+  // old or the new ACLs.
   return ok([
     ...raised,
     ...missing.filter(isDeny).flatMap(add),

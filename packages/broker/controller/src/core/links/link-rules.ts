@@ -24,9 +24,12 @@ import type { ControllerState } from '../state.ts'
 /** Returns the reason why `gregor.version` cannot be lowered below `LINK_LEVEL`, if there is one. */
 export function whatNeedsLinks({ image }: ControllerState): string | undefined {
   const [link] = linksOf(image)
-  if (link !== undefined) return `That version does not support links. Delete link ${link.name} first.`
+  if (link !== undefined) return `The target version does not support links. Delete link ${link.name} first.`
   const copied = [...image.topics.values()].find(({ id }) => mirrorOf(image, id) !== undefined)
-  return copied && `Topic ${copied.name} was copied by a link, and that version cannot replicate its log.`
+  return (
+    copied &&
+    `Topic ${copied.name} was copied by a link, and the target version cannot replicate the log of such a topic.`
+  )
 }
 
 /** Rejects a change that only the source can make. `what` completes the sentence "Change … at the source". */
@@ -35,11 +38,11 @@ export function mirrorRefusal({ image }: ControllerState, topic: TopicImage, wha
   if (!isReadOnly(mirror)) return undefined
   return refusal(
     ErrorCode.POLICY_VIOLATION,
-    `Topic ${topic.name} is a mirror of link ${mirror.link}. Change ${what} in the source cluster, and the link copies the change`
+    `Topic ${topic.name} is a mirror of link ${mirror.link}. Change ${what} in the source cluster, and the link will copy the change`
   )
 }
 
-/** The link would undo a local change of a copied config within seconds. */
+/** Rejects a local change to a config that the link copies, because the link would undo the change within seconds. */
 export function copiedConfigRefusal(
   state: ControllerState,
   name: string,
@@ -74,7 +77,10 @@ export function beforeMirrorRemoval({ image }: ControllerState, { id, partitions
   return [deletedEpochRecord(id, epoch), removeRecoveryPointRecord(mirror.link, id), mirrorRecord(id, undefined)]
 }
 
-/** A leader that was neither in sync nor eligible may lack records that its topic's stored recovery point covers. */
+/**
+ * Removes a topic's stored recovery point if a new leader was neither in sync nor eligible, because that leader may be
+ * missing records that the recovery point covers.
+ */
 export function voidedRecoveryPoints({ image }: ControllerState, records: readonly MetadataRecord[]): MetadataRecord[] {
   if (!hasLinks(image)) return []
   const topicIds = new Set<TopicId>()

@@ -48,7 +48,8 @@ export const highestEpochOf = (topic: TopicImage | undefined): number =>
 
 /**
  * Treats the partitions that are added to a former mirror as if they had been promoted while empty. The old source may
- * have partitions with the same numbers, and a reverse could not tell their records apart if they had the same epochs.
+ * have partitions with the same numbers, and if both sides used the same epochs, their records could not be told apart
+ * when the link is reversed.
  */
 export function asPromoted(
   { image }: ControllerState,
@@ -111,6 +112,7 @@ export function moveMirrors(
     for (const partition of topic.partitions)
       epochs.push(withEpoch(partition, partition.leaderEpoch + PROMOTION_EPOCHS))
   }
-  // If the records need more than one entry, no topic becomes writable before its epochs are raised.
+  // The records may span several log entries. This order ensures that no topic becomes writable before its epochs are
+  // raised.
   return ok([...epochs, ...states, ...(linkState ? [linkRecord(link.name, { ...link, state: linkState })] : [])])
 }

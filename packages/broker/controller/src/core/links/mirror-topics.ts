@@ -60,7 +60,7 @@ export function addMirror(
   if (isSameTopic && hasSourceId && topic.adoptsTopic === true && !isReadOnly(mirror)) {
     const configs = copyConfigs(state, link, name, topic.configs)
     if (!configs.ok) return configs
-    // The new epoch makes every replica take its role again, this time as a mirror.
+    // The new epoch makes every replica reapply its leader or follower role, this time as a mirror.
     const epochs = existing.partitions.map((partition) =>
       withEpoch(partition, Math.max(partition.leaderEpoch + 1, epochAheadOf(sourceEpochs, partition.partition)))
     )
@@ -94,7 +94,7 @@ const archiveConfigs = Object.entries({ 'retention.ms': '-1', 'retention.bytes':
 const epochAheadOf = (sourceEpochs: NewMirror['sourceEpochs'], partition: number): number =>
   Math.max(0, sourceEpochs?.[partition] ?? 0) + EPOCH_HEADROOM
 
-/** The default of `default.replication.factor` is 1, which would defeat the purpose of a copy for emergencies. */
+/** The default of `default.replication.factor` is 1, which would defeat the purpose of a disaster recovery copy. */
 function mirrorFactor({ image, config }: ControllerState): number {
   const configured = config.values['default.replication.factor']
   return configured > 1 ? configured : Math.min(3, image.brokers.size)
@@ -147,7 +147,7 @@ function newPartitions(
   })
   if (!assigned.ok) return assigned
   const unusedEpoch = (deletedEpochOf(state.image, topicId) ?? -1) + 1
-  // A source that was a mirror itself starts an added partition at the topic's highest epoch.
+  // If the source topic was once a mirror itself, its new partitions start at the topic's highest epoch.
   const lowestEpoch = Math.max(unusedEpoch, highestEpochOf(state.image.topics.get(topicId)))
   return ok(
     assigned.value.map((replicas, index): MetadataRecord => ({

@@ -31,8 +31,9 @@ export function raiseForSites(state: ControllerState, configs: Configs): Consequ
 }
 
 /**
- * Rejects values of `min.insync.racks` and `gregor.leader.racks` that could have no effect. `changed` has the new values
- * of a topic or of the cluster-wide default. Returns the record that raises `gregor.version`, if one is needed.
+ * Rejects values of `min.insync.racks` and `gregor.leader.racks` that cannot take effect. `changed` contains the new
+ * config values for a topic or for the cluster-wide default. Returns the record that raises `gregor.version`, if one is
+ * needed.
  */
 export function sitesOfConfigs(state: ControllerState, changed: Configs): Consequences {
   const raised = raiseForSites(state, changed)
@@ -101,8 +102,8 @@ function describeSites(sites: readonly string[]): string {
 }
 
 /**
- * Returns the records that make this controller's `min.insync.racks` from server.properties the value of all nodes, or
- * the reason why the value cannot apply yet.
+ * Returns the records that apply this controller's `min.insync.racks` value from server.properties to all nodes, or the
+ * reason why the value cannot be applied yet.
  */
 export function shareDefault(state: ControllerState): readonly MetadataRecord[] | Refusal {
   const { type: resourceType, name: resourceName, key } = sharedDefault
@@ -123,7 +124,7 @@ export function whatNeedsSites({ image }: ControllerState): string | undefined {
   for (const { type, name, values } of image.configResources()) {
     const key = type in owners ? [minKey, leaderKey].find((one) => usesKey(values, one)) : undefined
     if (key !== undefined)
-      return `${owners[type]!(name)} sets ${key}, which that version would ignore. Remove it first.`
+      return `${owners[type]!(name)} sets ${key}, which the target version would ignore. Remove it first.`
   }
   return undefined
 }

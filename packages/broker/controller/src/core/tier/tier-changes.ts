@@ -118,7 +118,8 @@ function restore(
   if (!configs.ok) return invalid(configs.error.message)
   const tier = tierOfTopic(state, name, configs.value.values)
   if (!tier.ok) return tier
-  // The topic is restored even if this cluster has other sites. The health checks report a placement that falls short.
+  // The topic is restored even if this cluster's sites differ from the original ones. The health checks report any
+  // placement that does not meet the topic's requirements.
   const sites = raiseForSites(state, configs.value.values)
   if (!sites.ok) return sites
   const rules = rulesOfConfigs(configs.value.values, defaultSources(image, state.config))
@@ -144,7 +145,10 @@ function restore(
   ])
 }
 
-/** A former mirror may contain ids from its source's range. This cluster must not start giving out ids in that range. */
+/**
+ * A former mirror may contain producer ids from its source cluster's range. This cluster must not start allocating ids
+ * in that range.
+ */
 function mustSkipProducerIds(image: ControllerState['image'], nextProducerId: number): boolean {
   const rangeOf = (id: number): number => Math.floor(id / PRODUCER_ID_RANGE)
   const isForeign =

@@ -118,10 +118,10 @@ export function tierOfDefaults(state: ControllerState, broker: string, configs: 
 export function whatNeedsTier(state: ControllerState): string | undefined {
   const [name] = tieredNames(state)
   if (name !== undefined) {
-    return `Topic ${name} keeps records in a bucket, which that version cannot read. Disable remote.storage.enable for the topic first.`
+    return `Topic ${name} keeps records in a bucket, which the target version cannot read. Disable remote.storage.enable for the topic first.`
   }
   if (leftovers(state.image).size === 0) return undefined
-  return 'The bucket contains objects of deleted topics. That version would never remove these objects. Set gregor.tier.undelete.ms=0, and wait 15 minutes.'
+  return 'The bucket contains objects of deleted topics. The target version would never remove these objects. Set gregor.tier.undelete.ms=0, and wait 15 minutes.'
 }
 
 const problemsWith = (sources: BrokerConfigSources): ((overrides: Configs) => { problem: string | undefined }) =>

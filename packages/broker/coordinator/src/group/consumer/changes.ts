@@ -41,7 +41,8 @@ function onChangeStored(
   if (soft.pendingResponses === responses) soft.pendingResponses = undefined
   const group = context.state.consumerGroups.get(groupId)
   if (errorCode !== ErrorCode.NONE) {
-    // The rollback may have undone the last topic check. It may also have restored members, which need timers.
+    // The rollback may have undone the result of the last check for topic changes. It may also have restored members,
+    // which need timers.
     soft.topicChangesSeen = -1
     soft.changedTopics = undefined
     if (group !== undefined) {

@@ -30,7 +30,10 @@ export const NEW_ASSIGNMENT: MemberAssignment = {
 
 interface Owner {
   readonly memberId: string
-  /** The member's epoch in the first record that gave it the partition. Compaction can only make this epoch later. */
+  /**
+   * The member epoch in the first record that assigned the partition to this member. After log compaction, this epoch
+   * may be higher than the original one, but never lower.
+   */
   readonly sinceEpoch: number
 }
 
@@ -108,7 +111,7 @@ export class ConsumerGroup {
     return this.owners.get(ownerKey(topicId, partition))?.memberId
   }
 
-  /** Whether the member has owned the partition without interruption since it had this epoch. */
+  /** Whether the member has owned the partition continuously since the given member epoch. */
   hasOwnedSince(memberId: string, epoch: number, topicId: string, partition: number): boolean {
     const owner = this.owners.get(ownerKey(topicId, partition))
     return owner?.memberId === memberId && owner.sinceEpoch <= epoch

@@ -12,7 +12,7 @@ import { chooseAssignor } from './target.ts'
 /** The default value of authorizedOperations. The request handler replaces it if the client requested the field. */
 export const OPERATIONS_NOT_REQUESTED = -(2 ** 31)
 
-/** The request that describes each type of group other than classic groups. */
+/** The name of the describe API for each non-classic group type. */
 export const describedBy = {
   consumer: 'ConsumerGroupDescribe',
   share: 'ShareGroupDescribe',

@@ -159,7 +159,10 @@ function updatedMember(
   }
 }
 
-/** Includes the assignment if it has changed, or if the member sent a full request and may have lost it. */
+/**
+ * Builds a successful response. It includes the assignment if the assignment has changed, or if the member is joining
+ * or has resent all its fields, because such a member may have lost its assignment.
+ */
 function success(
   context: GroupContext,
   request: ConsumerGroupHeartbeatRequest,

@@ -29,8 +29,8 @@ export function checkCommitOfMember(
 }
 
 /**
- * An older epoch is valid for partitions that the member has owned since then (KIP-1251). Otherwise every rebalance
- * would fail the commits and transactions that are in progress.
+ * A commit may use an older member epoch if the member has owned the partitions ever since that epoch (KIP-1251).
+ * Otherwise every rebalance would fail the commits and transactions that are in progress.
  */
 export function hasValidEpoch({ cluster }: GroupContext, group: ConsumerGroup, commit: Commit): boolean {
   const { memberId, generationIdOrMemberEpoch: epoch, topics } = commit

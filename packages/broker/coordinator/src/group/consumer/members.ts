@@ -71,7 +71,10 @@ function identifyJoining(
   return { member: group.members.get(owner), current: { ...NEW_ASSIGNMENT, assigned }, replaces: owner }
 }
 
-/** A member that missed an epoch bump may use its previous epoch, provided that it claims only assigned partitions. */
+/**
+ * A member that missed an epoch bump may use its previous epoch, provided that every partition that it reports as owned
+ * is assigned to it.
+ */
 function checkEpoch(
   current: MemberAssignment,
   { memberEpoch, topicPartitions }: ConsumerGroupHeartbeatRequest

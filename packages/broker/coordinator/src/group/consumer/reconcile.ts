@@ -30,7 +30,10 @@ export function reconcile(input: ReconcileInput): MemberAssignment {
   return nextStep(input)
 }
 
-/** A member loses the topics that it unsubscribes from at once, even during an earlier revocation (KAFKA-19431). */
+/**
+ * When a member unsubscribes from a topic, the topic's partitions are revoked immediately, even if an earlier
+ * revocation is still in progress (KAFKA-19431).
+ */
 function revokeUnsubscribed({ current, subscribed }: ReconcileInput): MemberAssignment {
   if (subscribed === undefined) return current
   const assigned = filterPartitions(current.assigned, (topicId) => () => subscribed.has(topicId))

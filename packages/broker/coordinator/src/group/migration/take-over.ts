@@ -10,7 +10,10 @@ import type { GroupContext } from '../context.ts'
 import { dissolveClassicGroup } from './dissolve.ts'
 import { downgradeGroup, shouldDowngrade } from './downgrade.ts'
 
-/** True if the joining static classic member would replace the last consumer-protocol member, causing a downgrade. */
+/**
+ * True if this JoinGroup comes from a static member that would replace the last consumer-protocol member, causing a
+ * downgrade.
+ */
 export function takesOverFromLast(context: GroupContext, group: ConsumerGroup, request: JoinGroupRequest): boolean {
   const owner = ownerOf(group, request)
   if (owner === undefined || group.members.get(owner)!.classicMemberMetadata !== null) return false

@@ -65,7 +65,10 @@ export function convertClassicGroup(
   return { records }
 }
 
-/** Members with an assignment come first, because an assignment takes precedence over what others claim to own. */
+/**
+ * Members with an assignment come first, because an assignment takes precedence over the partitions that other members
+ * report as owned.
+ */
 const assignedFirst = ({ members }: ClassicGroup): readonly Member[] =>
   [...members.values()].sort((left, right) => Number(right.assignment.length > 0) - Number(left.assignment.length > 0))
 

@@ -6,9 +6,10 @@ import { groupStateOf, groupTypeOf, protocolTypeOf } from '../groups.ts'
 import { appendTombstones } from '../tombstones.ts'
 
 /**
- * Decides whether a link may set a group's offsets. A link leaves a group alone once the group has had members here.
- * After a reverse, the members from before `adoptedAtMs` do not count. Their group loses its record and keeps its
- * offsets, so that it looks like a group that has never had members, and its offsets expire by their commit times.
+ * Decides whether a cluster link may set a group's offsets. A link may not do so once the group has had members in this
+ * cluster. After the link has been reversed, members from before `adoptedAtMs` are ignored. In that case, the group
+ * record is deleted but the offsets are kept. The group then looks as if it never had members, so its offsets expire
+ * based on their commit times.
  */
 export function admitLinkCommit(context: GroupContext, groupId: string, adoptedAtMs: number | undefined): ErrorCode {
   const { state } = context
@@ -26,7 +27,9 @@ export function admitLinkCommit(context: GroupContext, groupId: string, adoptedA
   return ErrorCode.NONE
 }
 
-/** The link's own commits count too, so a group loses its record at most once after a reverse. */
+/**
+ * Commits made by the link are included, so a group's record is deleted at most once after the link has been reversed.
+ */
 function hasCommittedSince({ state }: GroupContext, groupId: string, timeMs: number): boolean {
   for (const [, partitions] of state.offsets.topics(groupId))
     for (const [, offset] of partitions.entries()) if (offset.commitTimestampMs > timeMs) return true

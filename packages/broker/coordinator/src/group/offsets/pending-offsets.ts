@@ -18,7 +18,7 @@ interface PendingOffset {
  */
 export class PendingOffsets {
   private readonly byProducer: VersionedMap<number, readonly PendingOffset[]>
-  /** The number of pending offsets by group and partition. Most commits need only this lookup. */
+  /** The number of pending offsets by group and partition. Most offset commits only need to check this map. */
   private readonly counts: VersionedMap<string, ReadonlyMap<string, number>>
   private nextOrder = 1
 

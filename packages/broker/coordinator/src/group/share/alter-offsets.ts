@@ -16,7 +16,7 @@ import { openEmptyShareGroup } from './open-group.ts'
 import type { CallOutcome } from './state-calls.ts'
 import { startJob, waitForJob } from './state-jobs.ts'
 
-/** A topic in the request. For each partition, it holds either an index into the start offsets or an error. */
+/** A topic in the request. Each of its partitions has either an error or an index into the list of start offsets. */
 interface PlannedTopic {
   readonly topicName: string
   readonly topicId: string

@@ -47,7 +47,10 @@ function poolsOf(members: readonly ShareAssignorMember[], partitions: Assignment
   return pools.values()
 }
 
-/** Spreads the partitions across the members, or the other way around if there are more members than partitions. */
+/**
+ * Spreads the partitions across the members. If there are more members than partitions, spreads the members across the
+ * partitions instead.
+ */
 function pair({ members, partitions: topics }: Pool): (readonly [ShareAssignorMember, Partition])[] {
   const partitions: readonly Partition[] = [...partitionsIn(topics)]
   const indexes = new Map(partitions.map((partition, index) => [partition.join(), index]))

@@ -6,7 +6,7 @@ import { shareConfigOf } from './config.ts'
 import type { ShareRecord } from './records.ts'
 import type { ShareGroup } from './share-group.ts'
 
-/** The maximum number of assigned partitions per append. A single batch can easily hold this many partitions. */
+/** The maximum number of assigned partitions per append. An assignment of this size easily fits in one record batch. */
 const PARTITIONS_PER_APPEND_MAX = 50_000
 const RETRY_MS_MIN = 250
 const RETRY_MS_MAX = 10_000
@@ -49,7 +49,10 @@ function split(records: readonly ShareRecord[]): readonly (readonly ShareRecord[
   return parts
 }
 
-/** The rollback may have restored members and share state. Restart their sessions and check the state again. */
+/**
+ * The rollback may have restored members and share state. Restart the members' sessions and check the share state
+ * again.
+ */
 function onRejected(context: GroupContext, groupId: string, errorCode: number): void {
   const group = context.state.shareGroups.get(groupId)
   if (group === undefined) return

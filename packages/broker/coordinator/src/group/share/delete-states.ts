@@ -15,7 +15,10 @@ interface Deletion {
 
 type FinishedDeletion = Deletion & { readonly outcomes: readonly CallOutcome[] }
 
-/** Returns the records and calls that delete all share state for these topics. The records do not list partitions. */
+/**
+ * Returns the records and calls that delete all share state for these topics. The records mark entire topics as being
+ * deleted, rather than individual partitions.
+ */
 export function deletionOf(context: GroupContext, group: ShareGroup, topicIds: ReadonlySet<string>): Deletion {
   const { topics } = context.cluster
   const partitions = partitionsOfTopics(topics, namesOf(topics, topicIds))

@@ -45,7 +45,8 @@ export function isOutdated(context: GroupContext, group: ShareGroup): boolean {
   if (group.targetEpoch < group.epoch) return true
   const soft = context.shareSoftStateOf(group.groupId)
   const assignor = assignorOf(shareConfigOf(context, group.groupId))
-  // This check lets most heartbeats skip looking at the other members.
+  // If these inputs are unchanged since the last check, skip the scan of all members. This is the case for most
+  // heartbeats.
   const inputs = `${group.epoch} ${context.state.topicChanges} ${assignor}`
   if (soft.checkedInputs === inputs) return false
   if (hashOf(assignor, assignorInput(context, group, {}).partitions) !== group.metadataHash) return true

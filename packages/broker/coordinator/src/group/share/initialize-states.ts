@@ -33,7 +33,7 @@ export function initializationOf(
   return { records, calls: starts.map(({ startOffset, ...key }) => ({ ...key, start: { stateEpoch, startOffset } })) }
 }
 
-/** If a partition's state now exists, marks the partition as initialized and assigns it. */
+/** Returns the records that mark the successfully initialized partitions as initialized and assign them to members. */
 export function recordsAfterInitialization(
   context: GroupContext,
   group: ShareGroup,

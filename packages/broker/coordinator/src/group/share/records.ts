@@ -14,7 +14,10 @@ export interface ShareAssignment {
 
 /** The partitions for which a group has state on the share coordinators. The three sets are disjoint. */
 export interface StatePartitions {
-  /** The partitions whose state may not exist yet, excluding those that were added after the group subscribed. */
+  /**
+   * The partitions whose share state may not exist yet. Partitions that were added to a topic after the group
+   * subscribed are not included.
+   */
   readonly initializing: Assignment
   /** The partitions whose share state exists. Only these partitions are assigned to members. */
   readonly initialized: Assignment

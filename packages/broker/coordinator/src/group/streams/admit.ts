@@ -23,7 +23,7 @@ import { firstDifference } from './topology/difference.ts'
 import { sizeTopology } from './topology/sizing.ts'
 import { requiredTopics, type Topology } from './topology/topology.ts'
 
-/** A heartbeat that the group accepts. `group` does not reflect it until `records` have been appended. */
+/** A heartbeat that has been accepted. Its changes are not visible in `group` until `records` have been appended. */
 export interface Heartbeat {
   readonly input: StreamsHeartbeatInput
   readonly group: StreamsGroup
@@ -37,7 +37,7 @@ export interface Heartbeat {
   /** The tasks that the member says it holds, or null if they are unchanged. */
   readonly owned: Tasks | null
   readonly checked: CheckedTopology
-  /** Each step adds the records for its changes. */
+  /** The records to append. Each step in handling the heartbeat adds its own records. */
   readonly records: GroupRecord[]
 }
 

@@ -4,13 +4,19 @@ import type { GroupContext } from '../context.ts'
 
 export const ASSIGNOR_NAME = 'sticky'
 
-/** Kafka does not store the number of warm-ups. The default is omitted, so that a migrated group does not rebalance. */
+/**
+ * Kafka does not store the number of warm-up replicas. Gregor stores it only if it differs from this default, so that a
+ * group migrated from Kafka does not rebalance.
+ */
 const DEFAULT_WARMUPS = 2
 
 export const streamsConfigOf = ({ cluster, settings }: GroupContext, groupId: string): StreamsGroupConfig =>
   resolveStreamsGroupConfig(cluster.overrides(groupId), cluster.liveSettings?.() ?? settings)
 
-/** The configs whose change requires a new target assignment, under the names that Kafka stores. */
+/**
+ * Returns the configs that require a new target assignment when they change. The keys are the ones that Kafka uses in
+ * its records.
+ */
 export function assignmentConfigsOf(config: StreamsGroupConfig): KeyValue[] {
   const tags = config['streams.rack.aware.assignment.tags']
   const warmups = config['streams.num.warmup.replicas']

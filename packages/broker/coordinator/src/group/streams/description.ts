@@ -8,10 +8,13 @@ import { checkMembership } from './members.ts'
 import { noStreamsGroup } from './responses.ts'
 
 const DESCRIPTION_BYTES_MAX = 1024 * 1024
-/** Counted for each string in addition to its bytes, so that the limit also covers many empty strings. */
+/** Added to the size of each string, so that a description with many empty strings still hits the size limit. */
 const STRING_OVERHEAD_BYTES = 8
 
-/** All members have the same description, so only one of them is asked in each heartbeat interval. */
+/**
+ * All members have the same topology description, so the coordinator requests it from only one member per heartbeat
+ * interval.
+ */
 export function asksForDescription(context: GroupContext, { group, member, checked, config }: Heartbeat): boolean {
   const soft = context.streamsSoftStateOf(group.groupId)
   const { monotonicMs } = context.now
@@ -39,7 +42,7 @@ function keep(context: GroupContext, request: DescriptionInput['request']): Reje
   if (stranger !== undefined) return stranger
   const epoch = group.header.topology?.epoch
   if (topologyEpoch !== epoch) {
-    const message = `The description is for topology epoch ${topologyEpoch}, but the group runs epoch ${epoch}: describe that topology`
+    const message = `The description is for topology epoch ${topologyEpoch}, but the group is at topology epoch ${epoch}: send a description of the current topology`
     return rejection(ErrorCode.INVALID_REQUEST, message)
   }
   const fits = sizeOf(topologyDescription) <= DESCRIPTION_BYTES_MAX

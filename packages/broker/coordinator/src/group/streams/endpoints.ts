@@ -18,7 +18,10 @@ interface Host {
   readonly assignments: Tasks[]
 }
 
-/** Returns the partitions behind each endpoint for interactive queries, including the changes of this heartbeat. */
+/**
+ * Returns the partitions that each interactive query endpoint serves. The result reflects the changes made by this
+ * heartbeat.
+ */
 export function endpointsOf(context: GroupContext, heartbeat: Heartbeat, current: StreamsAssignment): Endpoints {
   if (heartbeat.records.length > 0) return computeEndpoints(context, heartbeat, current)
   return (context.streamsSoftStateOf(heartbeat.group.groupId).endpoints ??= computeEndpoints(
@@ -28,7 +31,10 @@ export function endpointsOf(context: GroupContext, heartbeat: Heartbeat, current
   ))
 }
 
-/** Clients only echo the epoch. It is a hash of the content, so it means the same to every coordinator. */
+/**
+ * The endpoint information epoch is a hash of the endpoints, so every coordinator computes the same value. A hash works
+ * because clients only echo the epoch back.
+ */
 function computeEndpoints(context: GroupContext, heartbeat: Heartbeat, current: StreamsAssignment): Endpoints {
   const { group, checked } = heartbeat
   const soft = context.streamsSoftStateOf(group.groupId)

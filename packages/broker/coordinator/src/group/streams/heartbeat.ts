@@ -30,7 +30,7 @@ export function streamsHeartbeat(context: GroupContext, input: StreamsHeartbeatI
   const current = reconcileTasks(heartbeat, target)
   if (current !== group.current.get(memberId)) cancelRebalanceTimer(context, groupId, memberId)
   watchRevocation(context, groupId, { memberId, member, current })
-  // An assignment that is in the log but not committed is written again, because the response must wait for a commit.
+  // If the assignment has been appended but not yet committed, write it again, so that the response waits for a commit.
   if (current !== group.current.committed(memberId) || current !== group.current.get(memberId))
     records.push({ type: 'streams-current', group: groupId, member: memberId, value: current })
   const result = heartbeatResult(context, heartbeat, { target, current })
@@ -93,13 +93,14 @@ function updateSoftState(context: GroupContext, { group, memberId, config, isJoi
   const soft = context.streamsSoftStateOf(group.groupId)
   if (group.members.size === 0)
     soft.delayedUntilMs = context.now.monotonicMs + config['streams.initial.rebalance.delay.ms']
-  // Static members stay in the group while they are stopped, so a restart does not always find the group empty.
+  // Static members stay in the group while they are stopped, so the group is not always empty when the application
+  // restarts.
   if (
     isJoin &&
     [...group.members.keys()].every((id) => group.currentOf(id).memberEpoch === MemberEpoch.leavingTemporarily)
   ) {
     soft.shutdownBy = undefined
-    // The processors may have changed even if the topics have not.
+    // The topology's processors may have changed even if its topics have not.
     soft.description = undefined
     soft.askForDescriptionAtMs = -Infinity
   }

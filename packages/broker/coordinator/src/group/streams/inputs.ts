@@ -13,7 +13,7 @@ export interface StreamsHeartbeatResult {
   /** Set if internal topics are missing. The caller creates them, because that requires the client's permissions. */
   readonly missing?: {
     readonly topics: readonly MissingTopic[]
-    /** How long a failed creation is remembered before it is tried again. */
+    /** How long to wait before retrying a failed topic creation. */
     readonly retryMs: number
   }
 }

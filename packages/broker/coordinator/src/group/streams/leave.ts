@@ -55,7 +55,8 @@ function removeMember(
 ): void {
   const records = [...dropMember(context, group, memberId, cause), nextEpochRecord(group)]
   if (group.members.size === 1) {
-    // The target of an empty group is already known, so its epoch follows the group's, as in Kafka.
+    // An empty group has nothing to assign, so its assignment epoch is bumped together with the group epoch, as in
+    // Kafka.
     const value = { assignmentEpoch: group.epoch + 1, assignmentTimestamp: 0 }
     records.push({ type: 'streams-target-epoch', group: group.groupId, value })
     context.emit({ type: 'became-empty', group: group.groupId, generation: group.epoch + 1 })

@@ -15,7 +15,10 @@ export const leftoverKey = (record: GroupLevelRecord): string =>
     'member' in record ? record.member : 'regex' in record ? record.regex : ''
   ])
 
-/** If `record` writes a group whose id belongs to a group of another type, returns the tombstones for the latter. */
+/**
+ * If `record` writes a group whose id is already used by a group of another type, returns the tombstones for that
+ * existing group.
+ */
 export function displacedBy(state: GroupsState, { type, group, value }: GroupLevelRecord): readonly GroupLevelRecord[] {
   if (value === null) return []
   if (type === 'group' || type === 'consumer-group' || type === 'share-group') {

@@ -38,7 +38,10 @@ export function formerIdOf(group: StreamsGroup, { memberId, instanceId }: Identi
   return rejection(ErrorCode.UNRELEASED_INSTANCE_ID, message)
 }
 
-/** A member that missed an epoch bump may use its previous epoch, provided that it claims only assigned tasks. */
+/**
+ * A member that missed an epoch bump may use its previous epoch, provided that every task that it reports as owned is
+ * assigned to it.
+ */
 export function checkMemberEpoch(
   current: StreamsAssignment,
   memberEpoch: number,
@@ -91,7 +94,7 @@ const NEW_MEMBER = {
   clientTags: []
 }
 
-/** Whether two members are interchangeable for the assignor, apart from their processes. */
+/** Whether two members are interchangeable for the assignor, ignoring their process ids. */
 export const samePlacement = (left: StreamsMember, right: StreamsMember): boolean =>
   left.rackId === right.rackId &&
   left.topologyEpoch === right.topologyEpoch &&

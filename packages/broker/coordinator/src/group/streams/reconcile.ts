@@ -67,7 +67,7 @@ function mustRelease(owned: Tasks | null, { assigned, pendingRevocation }: Revoc
   return intersect(inAnyRole(owned), without(inAnyRole(pendingRevocation), inAnyRole(assigned))).size > 0
 }
 
-/** A task that the member keeps also keeps the epoch in which it was assigned. */
+/** If the member keeps a task, the task's assignment epoch does not change. */
 function epochsOf(active: TaskSet, current: StreamsAssignment, epoch: number): ReadonlyMap<string, number> {
   const epochs = new Map<string, number>()
   for (const task of partitionsIn(active)) epochs.set(taskKey(...task), epoch)

@@ -9,7 +9,7 @@ export interface StreamsGroupValue {
   readonly epoch: number
   /** The hash of the topology's topics at this epoch. */
   readonly metadataHash: number
-  /** The epoch of the topology if tasks can be assigned for it, otherwise NOT_VALIDATED. */
+  /** The topology epoch, or NOT_VALIDATED if the topology is not ready for task assignment. */
   readonly validatedTopologyEpoch: number
   readonly lastAssignmentConfigs: readonly KeyValue[] | null
 }

@@ -10,7 +10,10 @@ import { BLANK_RESPONSE } from './responses.ts'
 import type { MemberTarget } from './target.ts'
 import { listsOfRoles } from './task-sets.ts'
 
-/** Conditions that a successful heartbeat reports, because most error codes are fatal to the stream thread. */
+/**
+ * Status codes for a successful heartbeat response. These conditions are not reported as errors, because most error
+ * codes are fatal to the stream thread.
+ */
 export const StreamsStatus = {
   staleTopology: 0,
   missingSourceTopics: 1,
@@ -21,7 +24,10 @@ export const StreamsStatus = {
   missingClientTags: 6
 } as const
 
-/** From this version on, clients send descriptions (KIP-1331) and know the status for missing tags (KAFKA-20744). */
+/**
+ * From this version on, clients send topology descriptions (KIP-1331) and understand the status code for missing client
+ * tags (KAFKA-20744).
+ */
 const DESCRIPTIONS_VERSION = 1
 /** The heartbeat interval of a member that waits for tasks. */
 const WAITING_INTERVAL_MS = 500
@@ -46,7 +52,8 @@ export function heartbeatResult(
     memberId,
     memberEpoch: current.memberEpoch,
     heartbeatIntervalMs: intervalMs(heartbeat, progress),
-    // The progress of a warm-up decides its handover, so it is reported with every heartbeat.
+    // A task is handed over based on the progress of its warm-up, so a member with warm-up tasks must report its
+    // offsets in every heartbeat.
     taskOffsetIntervalMs:
       current.assigned.warmup.size > 0 ? INTERVAL_MS_MIN : config['streams.task.offset.interval.ms'],
     acceptableRecoveryLag: config['streams.acceptable.recovery.lag'],
@@ -61,8 +68,9 @@ export function heartbeatResult(
 }
 
 /**
- * The tasks are sent on a join and when they change. A client lists its tasks after a failed request, so if that list
- * differs from the assignment, the member may have missed the response that changed it.
+ * The tasks are sent on a join and when they change. They are also sent if the tasks that the member reports differ
+ * from its assignment. A client reports its tasks after a failed request, so a difference means that it may have missed
+ * a response.
  */
 function needsTasks({ group, memberId, isJoin, owned }: Heartbeat, { assigned }: StreamsAssignment): boolean {
   return (
@@ -74,7 +82,8 @@ function needsTasks({ group, memberId, isJoin, owned }: Heartbeat, { assigned }:
 
 function intervalMs({ config, checked: { problem } }: Heartbeat, { target, current }: Progress): number {
   const usualMs = config['streams.heartbeat.interval.ms']
-  // A client fails after two intervals without its source topics, so a short interval would make it give up sooner.
+  // A client fails if its source topics are still missing after two heartbeat intervals, so a shorter interval would
+  // make it give up sooner.
   if (problem?.statusCode === StreamsStatus.missingSourceTopics) return usualMs
   const waitingMs = Math.min(usualMs, WAITING_INTERVAL_MS)
   if (target.delay !== undefined)

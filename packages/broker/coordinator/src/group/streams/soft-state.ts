@@ -33,7 +33,7 @@ export interface CheckedTopology extends SizedTopology {
   readonly metadataHash: number
 }
 
-/** The partitions behind one endpoint, with the values that they were computed from. */
+/** The partitions that one endpoint serves, along with the inputs from which they were computed. */
 export interface EndpointEntry {
   readonly checked: CheckedTopology
   readonly assignments: readonly Tasks[]

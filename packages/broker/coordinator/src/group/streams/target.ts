@@ -25,8 +25,8 @@ export function updateTarget(context: GroupContext, heartbeat: Heartbeat): Membe
   const { group, formerId, input } = heartbeat
   const epoch = updateEpoch(context, heartbeat)
   const tasks = group.target.get(formerId) ?? NO_TASKS
-  // A new coordinator may plan warm-ups for a member before it learns that the member uses version 0. The next target
-  // replaces them.
+  // A new coordinator may plan warm-up tasks for a member before it learns that the member uses heartbeat version 0.
+  // Omit those tasks until the next target assignment replaces them.
   const stored = {
     epoch: group.header.assignmentEpoch,
     tasks: input.version === 0 ? { ...tasks, warmup: NO_TASKS.warmup } : tasks
@@ -54,7 +54,10 @@ function updateEpoch(context: GroupContext, heartbeat: Heartbeat): number {
   return header.epoch + 1
 }
 
-/** If a new target is already pending, it will hand the task over, and the epoch does not need another bump. */
+/**
+ * Returns false if a new target assignment is already pending. That assignment will hand over the task, so the group
+ * epoch does not need another bump.
+ */
 function hasWarmedUp(context: GroupContext, { group, memberId, config }: Heartbeat): boolean {
   const { epoch, assignmentEpoch } = group.header
   const { warmup } = group.target.get(memberId) ?? NO_TASKS
@@ -70,8 +73,9 @@ function runningTasksOf({ group, memberId, isJoin }: Heartbeat, id: string): Tas
 }
 
 /**
- * A static member that returns keeps its tasks without a rebalance, even if it has a new address, or a new process id
- * because its state directory is gone. The exception is a process that would then hold a task twice.
+ * A static member that returns keeps its tasks without a rebalance, even if its address or process id has changed. (It
+ * gets a new process id if its state directory is gone.) A rebalance is still needed if the member's process would end
+ * up with two copies of a task.
  */
 function memberNeedsAssignment({ group, memberId, formerId, member }: Heartbeat): boolean {
   const stored = group.members.get(formerId)
@@ -92,12 +96,15 @@ function delayOf(context: GroupContext, { group, config }: Heartbeat): MemberTar
   if (initialMs > 0) return { remainingMs: initialMs, config: 'streams.initial.rebalance.delay.ms' }
   const { assignmentTimestamp } = group.header
   const remainingMs = assignmentTimestamp + config['streams.assignment.interval.ms'] - wallMs
-  // A timestamp in the future comes from a clock that was ahead of this one.
+  // Ignore a timestamp that is in the future. It was written by a broker whose clock was ahead of this broker's.
   const isRecent = assignmentTimestamp > 0 && assignmentTimestamp <= wallMs && remainingMs > 0
   return isRecent ? { remainingMs, config: 'streams.assignment.interval.ms' } : undefined
 }
 
-/** Computes the target of every member, and returns this member's. A group that is not ready assigns no tasks. */
+/**
+ * Computes the target assignment for the whole group, and returns this member's tasks. A group that is not ready
+ * assigns no tasks.
+ */
 function assign(context: GroupContext, heartbeat: Heartbeat, epoch: number): Tasks {
   const { group, memberId, formerId, member, checked, config, records } = heartbeat
   const { groupId } = group
@@ -125,7 +132,7 @@ function assign(context: GroupContext, heartbeat: Heartbeat, epoch: number): Tas
     if (!sameTasks(previous, tasksOf(id)))
       records.push({ type: 'streams-target', group: groupId, member: id, value: tasksOf(id) })
   }
-  // An assignment without tasks does not start the assignment interval, so that it does not delay the next one.
+  // An assignment without tasks does not start the assignment interval, so that the next assignment is not delayed.
   const assignmentTimestamp = result === undefined ? 0 : context.now.wallMs
   records.push({ type: 'streams-target-epoch', group: groupId, value: { assignmentEpoch: epoch, assignmentTimestamp } })
   if (result === undefined) return NO_TASKS

@@ -41,7 +41,7 @@ export type InputOf<Type> = Extract<ShareInput, { type: Type }>
 
 export type ShareEffect = Effect<ShareStateRecord, ShareInput, never>
 
-/** A position in the log. All snapshots written in this round or later are at or above `offset`. */
+/** A position in the log. All snapshots written in pruning round `round` or later are at or above `offset`. */
 export interface Mark {
   readonly round: number
   readonly offset: number

@@ -3,7 +3,10 @@ import type { InputOf, Mark, Pruning, ShareContext, ShareEffect, ShareShard } fr
 import type { ShareStateRecord } from './record-codec.ts'
 import { snapshotOf, weightOf } from './stored-state.ts'
 
-/** The number of state batches written per step (about 200 KB). A state with more batches gets a step of its own. */
+/**
+ * The number of state batches written per step (about 200 KB). A share partition with more batches than this is written
+ * in a separate step.
+ */
 const STEP_WEIGHT = 10_000
 
 const STEP_TIMER = 1

@@ -6,8 +6,8 @@ export type Ranges = readonly number[]
 const WIDTH = 3
 
 /**
- * If the number of ranges exceeds this limit, adjacent completed ranges are merged. The states and counts of completed
- * ranges do not matter.
+ * If the number of ranges exceeds this limit, adjacent completed ranges are merged. Their delivery states and delivery
+ * counts no longer matter.
  */
 const EXACT_RANGES_MAX = 1000
 
@@ -89,7 +89,10 @@ function overlay(left: Ranges, right: Ranges, startOffset: number): number[] {
   }
 }
 
-/** Returns the end of the range at index `at` if it contains `offset`, or else the end of the gap before that range. */
+/**
+ * Returns the last offset of the range at index `at`. If `offset` is before that range, returns the offset just before
+ * the range instead.
+ */
 function sameUntil(ranges: Ranges, at: number, offset: number): number {
   const first = ranges[at] ?? Infinity
   return offset < first ? first - 1 : ranges[at + 1]!

@@ -78,7 +78,7 @@ describe('the uniform assignor', () => {
     expect(plan(uniform(before))).toEqual({ a: { t: [4, 5] }, b: { t: [0, 2] }, c: { t: [1, 3] } })
   })
 
-  test('lets a member keep one extra partition', () => {
+  test('lets a member keep its extra partition if the partitions do not divide evenly', () => {
     const before = input({ t: 3 }, ['a', 'b'], { previous: { b: { t: [0, 1] }, a: { t: [2] } } })
     expect(plan(uniform(before))).toEqual({ a: { t: [2] }, b: { t: [0, 1] } })
   })

@@ -143,22 +143,25 @@ describe('member epochs', () => {
   test.each([
     ['names', { subscribedTopicNames: ['t'] }],
     ['a regular expression', { subscribedTopicNames: [], subscribedTopicRegex: 't' }]
-  ])('a member that is revoking partitions at once loses a topic that it drops by %s', (_, subscription) => {
-    const story = withTopics(new GroupStory(), { t: 2, u: 1 })
-    const [first, second] = [new StoryConsumer('a'), new StoryConsumer('b')]
-    first.join(story, { subscribedTopicNames: ['t', 'u'] })
-    second.join(story)
-    first.beat(story)
-    expect(first.owned).toEqual(['t-0', 'u-0'])
-    first.beat(story, { ...subscription, topicPartitions: null })
-    expect([first.epoch, first.owned]).toEqual([1, ['t-0']])
-    second.beat(story, { subscribedTopicNames: ['t', 'u'] })
-    expect(second.owned).toEqual([])
-    for (const member of [first, second]) member.beat(story)
-    expect([first.owned, second.owned]).toEqual([['t-0'], ['t-1', 'u-0']])
-  })
+  ])(
+    'a member immediately loses a topic that it unsubscribes from, even during a revocation (subscribed by %s)',
+    (_, subscription) => {
+      const story = withTopics(new GroupStory(), { t: 2, u: 1 })
+      const [first, second] = [new StoryConsumer('a'), new StoryConsumer('b')]
+      first.join(story, { subscribedTopicNames: ['t', 'u'] })
+      second.join(story)
+      first.beat(story)
+      expect(first.owned).toEqual(['t-0', 'u-0'])
+      first.beat(story, { ...subscription, topicPartitions: null })
+      expect([first.epoch, first.owned]).toEqual([1, ['t-0']])
+      second.beat(story, { subscribedTopicNames: ['t', 'u'] })
+      expect(second.owned).toEqual([])
+      for (const member of [first, second]) member.beat(story)
+      expect([first.owned, second.owned]).toEqual([['t-0'], ['t-1', 'u-0']])
+    }
+  )
 
-  test('an unchanged assignment is returned only in response to a full heartbeat', () => {
+  test('an unchanged assignment is returned only if the heartbeat resends all fields', () => {
     const { story, first } = pair()
     expect(first.beat(story).assignment).toBeNull()
     const full = { rebalanceTimeoutMs: 60_000, subscribedTopicNames: ['t'] }

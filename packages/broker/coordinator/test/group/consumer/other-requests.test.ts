@@ -30,7 +30,7 @@ describe('offsets of a consumer group', () => {
     })).errorCode!
   }
 
-  test('are committed with an older epoch only for a partition that the member has owned since then', () => {
+  test('can be committed with an older member epoch only if the member has owned the partition since that epoch', () => {
     const { story, member: a } = withMember()
     const b = new StoryConsumer('b')
     const codes = (memberId: string, generationIdOrMemberEpoch: number) =>

@@ -40,7 +40,7 @@ describe.each(Object.entries(protocols))("a link's commit to a %s group", (_, jo
     expect(copy(story, 5)).toBe(ErrorCode.NONE)
   })
 
-  test('ignores the members from before a reverse, but not those that join later', () => {
+  test('ignores members from before the link was reversed, but is rejected if a member joins afterwards', () => {
     const story = new GroupStory()
     story.commitOffsets({ t: [9], local: [4] })
     const leave = join(story)
@@ -56,7 +56,7 @@ describe.each(Object.entries(protocols))("a link's commit to a %s group", (_, jo
     expect(story.offsets()).toEqual({ 't-0': 3, 'local-0': 4 })
   })
 
-  test('keeps the offsets from expiring after a reverse', () => {
+  test('keeps the offsets from expiring after the link is reversed', () => {
     const story = new GroupStory({ 'offsets.retention.check.interval.ms': DAY_MS })
     join(story)()
     const adoptedAtMs = story.now.wallMs

@@ -52,7 +52,7 @@ test('the assignment stays balanced after any change, and either each partition 
   fc.assert(property)
 })
 
-test('when a member joins, only the partitions that it receives are moved, and when a member leaves, at most one other member is reassigned', () => {
+test('a join moves only the partitions that the new member receives, and a leave reassigns at most one other member', () => {
   const property = fc.property(memberCount, topics, (count, partitions) => {
     const before = assignEqual(count, partitions)
     expect(assignEqual(count, partitions, before)).toEqual(before)

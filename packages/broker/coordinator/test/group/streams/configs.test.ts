@@ -68,15 +68,15 @@ describe('defaults and overrides', () => {
     expect(bothWays('assignment.interval.ms', 4000, delayMs('a', 'b'))).toEqual([4000, 4000])
   })
 
-  test('group.streams.num.standby.replicas, streams.num.standby.replicas: sets the copies of a stateful task', () => {
+  test('group.streams.num.standby.replicas, streams.num.standby.replicas: sets the number of standbys per stateful task', () => {
     expect(bothWays('num.standby.replicas', 2, standbysPerTask)).toEqual([2, 2])
   })
 
-  test('group.streams.num.warmup.replicas, streams.num.warmup.replicas: limits the tasks that warm up at once', () => {
+  test('group.streams.num.warmup.replicas, streams.num.warmup.replicas: limits the number of concurrent warm-up tasks', () => {
     expect(bothWays('num.warmup.replicas', 1, warmups)).toEqual([1, 1])
   })
 
-  test('a running group follows a change of the number of warm-ups', () => {
+  test('a change to the number of warm-up replicas takes effect in a running group', () => {
     const story = overridden('num.warmup.replicas', 1)
     for (const name of ['in', 'log']) story.createTopic(name, 6)
     const [a] = story.start(thread('a'))
@@ -97,7 +97,7 @@ describe('defaults and overrides', () => {
     expect(bothWays('task.offset.interval.ms', 20_000, taskOffsetMs)).toEqual([20_000, 20_000])
   })
 
-  test('group.streams.rack.aware.assignment.tags, streams.rack.aware.assignment.tags: puts a copy in each zone', () => {
+  test('group.streams.rack.aware.assignment.tags, streams.rack.aware.assignment.tags: spreads the copies of a task across zones', () => {
     const tasksInOtherZone: Observer = (story) => {
       story.overrides.set('streams.num.standby.replicas', '1')
       const threads = ['a', 'b', 'c', 'd'].map((id) =>
@@ -110,7 +110,7 @@ describe('defaults and overrides', () => {
     expect(bothWays('rack.aware.assignment.tags', ['zone'], tasksInOtherZone)).toEqual([2, 2])
   })
 
-  test('group.streams.assignors, streams.assignor.name: accept only the assignor that groups use', () => {
+  test('group.streams.assignors, streams.assignor.name: accept only the sticky assignor', () => {
     const story = new StreamsStory()
     story.start(thread('a'))
     const names = [story.describeStreams().assignorName!, 'range']
@@ -128,34 +128,34 @@ describe('limits', () => {
       })
     )
 
-  test('group.streams.min.session.timeout.ms, group.streams.max.session.timeout.ms: limit an override', () => {
+  test('group.streams.min.session.timeout.ms, group.streams.max.session.timeout.ms: clamp the value that a group sets', () => {
     expect(beyond('min', 'session.timeout.ms', 10_000, sessionMs)).toBe(10_000)
     expect(beyond('max', 'session.timeout.ms', 70_000, sessionMs)).toBe(70_000)
   })
 
-  test('group.streams.min.heartbeat.interval.ms, group.streams.max.heartbeat.interval.ms: limit an override', () => {
+  test('group.streams.min.heartbeat.interval.ms, group.streams.max.heartbeat.interval.ms: clamp the value that a group sets', () => {
     expect(beyond('min', 'heartbeat.interval.ms', 2000, heartbeatMs)).toBe(2000)
     expect(beyond('max', 'heartbeat.interval.ms', 9000, heartbeatMs)).toBe(9000)
   })
 
-  test('group.streams.min.assignment.interval.ms, group.streams.max.assignment.interval.ms: limit an override', () => {
+  test('group.streams.min.assignment.interval.ms, group.streams.max.assignment.interval.ms: clamp the value that a group sets', () => {
     expect(beyond('min', 'assignment.interval.ms', 2000, delayMs('a', 'b'))).toBe(2000)
     expect(beyond('max', 'assignment.interval.ms', 3000, delayMs('a', 'b'))).toBe(3000)
   })
 
-  test('group.streams.max.standby.replicas: limits an override', () => {
+  test('group.streams.max.standby.replicas: caps the value that a group sets', () => {
     expect(beyond('max', 'num.standby.replicas', 1, standbysPerTask)).toBe(1)
   })
 
-  test('group.streams.max.warmup.replicas: limits an override', () => {
+  test('group.streams.max.warmup.replicas: caps the value that a group sets', () => {
     expect(beyond('max', 'num.warmup.replicas', 1, warmups)).toBe(1)
   })
 
-  test('group.streams.min.task.offset.interval.ms: limits an override', () => {
+  test('group.streams.min.task.offset.interval.ms: is a lower bound on the value that a group sets', () => {
     expect(beyond('min', 'task.offset.interval.ms', 2000, taskOffsetMs)).toBe(2000)
   })
 
-  test('group.streams.max.size: refuses one more member', () => {
+  test('group.streams.max.size: a full group rejects new members', () => {
     const story = new StreamsStory({ 'group.streams.max.size': 2 })
     const codes = ['a', 'b', 'c'].map((id) => story.enter(thread(id)).errorCode)
     expect(codes).toEqual([ErrorCode.NONE, ErrorCode.NONE, ErrorCode.GROUP_MAX_SIZE_REACHED])

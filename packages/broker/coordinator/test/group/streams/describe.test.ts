@@ -67,7 +67,7 @@ describe('endpoints for interactive queries', () => {
     { topic: 'in', partitions: tasks.map((task) => Number(task.at(-1))) }
   ]
 
-  test('are an empty list if no member has one', () => {
+  test('are an empty list if no member has an endpoint', () => {
     expect(new StreamsStory().enter(thread('a')).partitionsByUserEndpoint).toEqual([])
   })
 
@@ -104,7 +104,7 @@ describe('endpoints for interactive queries', () => {
     })
   })
 
-  test('merge the threads of an instance, and omit partitions that a smaller topic does not have', () => {
+  test('merge the threads of an instance, and list only the partitions that exist in each source topic', () => {
     const story = new StreamsStory()
     story.createTopic('small', 1)
     const fields = { ...at('x'), topology: topologyOf({ sourceTopics: ['in', 'small'] }) }
@@ -152,7 +152,7 @@ describe('the topology description', () => {
     return story.ask<Rejection>((requestId) => ({ type: 'streams-description', requestId, request })).errorCode
   }
 
-  test('is requested from one version 1 member per heartbeat interval until it arrives', () => {
+  test('is requested once per heartbeat interval from a member that uses v1, until it arrives', () => {
     const story = new StreamsStory()
     const [a, b] = [thread('a'), thread('b')]
     const asked = [story.enter(thread('old'), {}, 0), story.enter(a), story.enter(b)]
@@ -170,7 +170,7 @@ describe('the topology description', () => {
     expect(story.describeStreams(false)).toMatchObject({ topologyDescription: null, topologyDescriptionStatus: 0 })
   })
 
-  test('is kept after the members leave, and is requested again by a new coordinator and after a restart', () => {
+  test('is kept after the members leave, but is requested again after a failover or an application restart', () => {
     const story = new StreamsStory()
     const [a] = story.start(thread('a'))
     push(story)
@@ -180,7 +180,7 @@ describe('the topology description', () => {
     expect(story.enter(a).topologyDescriptionRequired).toBe(true)
   })
 
-  test('is rejected for an unknown member or epoch, and is rejected and not requested again above 1 MiB', () => {
+  test('is rejected if the member or epoch is unknown or if it exceeds 1 MiB, and an oversized one is not requested again', () => {
     const story = new StreamsStory()
     const [a] = story.start(thread('a'))
     expect(push(story, { groupId: 'other' })).toBe(ErrorCode.GROUP_ID_NOT_FOUND)

@@ -13,7 +13,7 @@ test('a new coordinator describes a stable group as stable before any heartbeat,
   expect(story.log).toHaveLength(length)
 })
 
-test('a new coordinator continues a revocation, and enforces the rebalance timeout and the sessions', () => {
+test('a new coordinator continues a revocation, and enforces the rebalance and session timeouts', () => {
   const first = new StreamsStory()
   const [a] = first.start(thread('a'))
   const b = thread('b')
@@ -28,7 +28,7 @@ test('a new coordinator continues a revocation, and enforces the rebalance timeo
   expect(story.describeStreams().groupState).toBe('Empty')
 })
 
-test('a load that briefly sees two owners of a task ends with the right one', () => {
+test('a task ends up with the right owner even if it briefly has two owners while the log is being loaded', () => {
   const first = new StreamsStory()
   const [a] = first.start(thread('a'))
   const head = [...first.log]
@@ -42,7 +42,7 @@ test('a load that briefly sees two owners of a task ends with the right one', ()
   expect([...a.active, ...b.active].sort()).toEqual(['0_0', '0_1'])
 })
 
-test('a member in a state that this version does not know is fenced, and recovers by joining again', () => {
+test('a member whose stored state is unknown to this version is fenced, and recovers by rejoining', () => {
   const first = new StreamsStory()
   const [a] = first.start(thread('a'))
   const value = { ...first.core.state.streamsGroups.get('g')!.currentOf('a'), state: 0 }
@@ -51,7 +51,7 @@ test('a member in a state that this version does not know is fenced, and recover
   expect(story.start(a)[0].active).toHaveLength(2)
 })
 
-test('neither a response nor a description shows an assignment before it is committed', () => {
+test('an assignment does not appear in heartbeat or describe responses until it is committed', () => {
   const story = new StreamsStory()
   const [a, b] = story.start(thread('a'), thread('b'))
   story.beat(b, { memberEpoch: -1 })
@@ -73,7 +73,7 @@ test('neither a response nor a description shows an assignment before it is comm
 test.each([
   [ErrorCode.NOT_ENOUGH_REPLICAS, ErrorCode.COORDINATOR_NOT_AVAILABLE, ''],
   [ErrorCode.MESSAGE_TOO_LARGE, ErrorCode.UNKNOWN_SERVER_ERROR, 'raise max.message.bytes']
-])('a first join that the log rejects with %i leaves nothing behind', (logError, errorCode, message) => {
+])('if the log rejects the first join with error %i, no state is left behind', (logError, errorCode, message) => {
   const story = new StreamsStory()
   story.holdAppends()
   const join = story.send(thread('a').joinRequest())
@@ -82,7 +82,7 @@ test.each([
   expect([story.list(), story.core.state.streamsSoftState.size, story.timerCount]).toEqual([[], 0, 1])
 })
 
-test('a member whose removal the log rejected gets a new session', () => {
+test('a member gets a new session if the log rejects its removal', () => {
   const story = new StreamsStory()
   story.start(thread('a'))
   story.holdAppends()

@@ -34,7 +34,7 @@ describe('a stateful task that moves to another process', () => {
     expect(story.describeStreams().groupEpoch).toBe(groupEpoch + 1)
   })
 
-  test('is handed over by a new coordinator, which first keeps the warm-up through a rebalance', () => {
+  test('keeps its warm-up through a failover and a rebalance, and is then handed over by the new coordinator', () => {
     const { story: before, a, b } = scaledOut()
     const story = before.reload()
     story.beat(a, { rackId: 'moved' })
@@ -48,7 +48,7 @@ describe('a stateful task that moves to another process', () => {
   test.each([
     ['stand still', 0, 10],
     ['keep growing quickly', 10_001, 600]
-  ])('is handed over although its end offset stays unknown, if its offsets %s', (_, step, seconds) => {
+  ])('is eventually handed over if its end offset stays unknown and its offsets %s', (_, step, seconds) => {
     const { story, a, b } = scaledOut()
     const taskEndOffsets = [{ subtopologyId: '0', partition: 1, offset: 2 ** 63 }]
     for (let second = 0; second <= seconds; second += 10) {
@@ -81,7 +81,7 @@ describe('a stateful task that moves to another process', () => {
     expect([a.active, b.active]).toEqual([['0_0'], ['0_1']])
   })
 
-  test('gets a full measuring period after the new owner first reports it', () => {
+  test('is not handed over until its progress has been measured for a full period after the new owner first reports it', () => {
     const { story, a, b } = scaledOut()
     story.beat(b)
     story.advance(30_000)
@@ -94,7 +94,7 @@ describe('a stateful task that moves to another process', () => {
     expect(b.active).toEqual(['0_1'])
   })
 
-  test('is never a warm-up of a member with version 0, even if a new coordinator has not heard from it yet', () => {
+  test('is never sent as a warm-up task to a member that uses v0, even if a new coordinator does not know its version yet', () => {
     const settings = { 'group.streams.num.warmup.replicas': 2, 'group.streams.assignment.interval.ms': 1000 }
     const before = new StreamsStory(settings)
     const [a] = before.start(thread('a'))
@@ -113,7 +113,7 @@ describe('a stateful task that moves to another process', () => {
     expect([a.active, b.active]).toEqual([['0_0'], ['0_1']])
   })
 
-  test('moves at once if the new owner uses version 0, which cannot report its lag', () => {
+  test('moves immediately if the new owner uses heartbeat v0 and therefore cannot report its lag', () => {
     const { a, b } = scaledOut(0)
     expect([a.active, b.warmup]).toEqual([['0_0'], []])
   })

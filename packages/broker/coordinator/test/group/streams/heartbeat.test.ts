@@ -90,7 +90,7 @@ describe('membership', () => {
     expect(story.log).toHaveLength(length)
   })
 
-  test('an unknown group, an unknown member and a full group each get their error', () => {
+  test('an unknown group, an unknown member and a full group each cause the appropriate error', () => {
     const story = new StreamsStory({ 'group.streams.max.size': 1 })
     for (const memberEpoch of [1, -1])
       expect(story.beat(thread('a'), { memberEpoch }).errorCode).toBe(ErrorCode.GROUP_ID_NOT_FOUND)
@@ -175,13 +175,13 @@ describe('reconciliation', () => {
     expect(story.describeStreams().groupState).toBe('Stable')
   })
 
-  test('a revocation whose response was lost is sent again', () => {
+  test('a revocation is sent again if the response that carried it was lost', () => {
     const { story, a, revocation } = revoking()
     expect(taskNames(revocation.activeTasks!)).toHaveLength(1)
     expect(story.beat(a).activeTasks).toEqual(revocation.activeTasks)
   })
 
-  test('a member that does not revoke within its rebalance timeout is removed, despite its heartbeats', () => {
+  test('a member that does not revoke its tasks within its rebalance timeout is removed, even if it keeps sending heartbeats', () => {
     const { story, a, b } = revoking()
     story.advance(29_999)
     expect(story.beat(a, NO_LISTS).errorCode).toBe(ErrorCode.NONE)
@@ -191,7 +191,7 @@ describe('reconciliation', () => {
     expect(b.active).toEqual(['0_0', '0_1'])
   })
 
-  test('a member that has revoked in time stays', () => {
+  test('a member that revokes its tasks in time stays in the group', () => {
     const { story, a, revocation } = revoking()
     a.receive(revocation)
     story.beat(a)
@@ -204,7 +204,7 @@ describe('reconciliation', () => {
     roles.flatMap((wanted) => [true, false].map((sameProcess) => ({ held, wanted, sameProcess })))
   )
   test.each(cases)(
-    'a task held as $held and wanted as $wanted, in the same process: $sameProcess',
+    'a member gets a $wanted task only if it does not conflict with the $held copy on another member (same process: $sameProcess)',
     ({ held, wanted, sameProcess }) => {
       const first = new StreamsStory()
       const [, b] = first.start(thread('a', { processId: 'p' }), thread('b', { processId: sameProcess ? 'p' : 'q' }))
@@ -229,7 +229,7 @@ describe('reconciliation', () => {
 })
 
 describe('the group epoch', () => {
-  test('rises when a member, a topic or an assignment config changes, but not for an unrelated topic', () => {
+  test('is bumped when a member, a topic or an assignment config changes, but not for an unrelated topic', () => {
     const story = new StreamsStory()
     const [a] = story.start(thread('a', { topology: topologyOf({ sourceTopics: ['in'] }) }))
     const rises = (fields: HeartbeatFields = {}): number => -a.epoch + story.beat(a, fields).memberEpoch
@@ -246,7 +246,7 @@ describe('the group epoch', () => {
     expect(rises()).toBe(1)
   })
 
-  test('standbys follow the group config, with a warning while there are too few processes', () => {
+  test('the number of standbys follows the group config, and a warning is reported if there are too few processes', () => {
     const story = new StreamsStory()
     story.overrides.set('streams.num.standby.replicas', '1')
     const [a, b] = story.start(thread('a'), thread('b'))
@@ -254,7 +254,7 @@ describe('the group epoch', () => {
     expect(story.events.filter(({ type }) => type === 'standbys-missing')).toMatchObject([{ count: 2 }])
   })
 
-  test('a restarted application gets the tasks whose state it reports', () => {
+  test('after an application restart, each member gets the tasks for which it reports local state', () => {
     const story = new StreamsStory({ 'group.streams.initial.rebalance.delay.ms': 3000 })
     const reporting = (id: string, partition: number) =>
       thread(id, { taskOffsets: [{ subtopologyId: '0', partition, offset: 9 }] })
@@ -268,7 +268,7 @@ describe('the group epoch', () => {
 })
 
 describe('delays', () => {
-  test('a group that was empty waits for the initial delay, each time', () => {
+  test('the initial rebalance delay applies every time that a member joins an empty group', () => {
     const story = new StreamsStory({ 'group.streams.initial.rebalance.delay.ms': 3000 })
     for (const a of [thread('a'), thread('b')]) {
       const joined = story.enter(a)
@@ -283,7 +283,7 @@ describe('delays', () => {
     }
   })
 
-  test('a new target waits for the assignment interval, and the members keep their tasks meanwhile', () => {
+  test('a new target assignment is delayed until the assignment interval has passed, and the members keep their tasks meanwhile', () => {
     const story = new StreamsStory({ 'group.streams.assignment.interval.ms': 1000 })
     const [a] = story.start(thread('a'))
     const b = thread('b')
@@ -297,7 +297,7 @@ describe('delays', () => {
     expect(b.active).toHaveLength(1)
   })
 
-  test('an assignment time from a clock that was ahead does not delay the group', () => {
+  test('an assignment timestamp in the future does not delay the next assignment', () => {
     const first = new StreamsStory({ 'group.streams.assignment.interval.ms': 1000 })
     first.advance(100_000)
     first.start(thread('a'))
@@ -334,7 +334,7 @@ describe('statuses', () => {
     expect(a.active).toHaveLength(2)
   })
 
-  test('a source that outgrows its changelog is reported as wrongly partitioned, and the tasks are revoked', () => {
+  test('if a source topic gets more partitions than its changelog, the status reports incorrect partitioning and the tasks are revoked', () => {
     const story = new StreamsStory()
     const [a] = story.start(thread('a'))
     story.createTopic('in', 3)
@@ -355,7 +355,7 @@ describe('statuses', () => {
     expect(story.enter(a).status).toEqual([])
   })
 
-  test('only a version 1 member gets the status for missing client tags', () => {
+  test('only a member that uses heartbeat v1 gets the status for missing client tags', () => {
     const story = new StreamsStory({ 'group.streams.rack.aware.assignment.tags': ['zone'] })
     expect(story.enter(thread('a'), {}, 0).status).toEqual([])
     expect(story.enter(thread('b')).status).toEqual([
@@ -381,7 +381,7 @@ describe('a static member', () => {
     return { story, a, b, active, epoch }
   }
 
-  test('returns to its tasks without a rebalance, even with a new process id', () => {
+  test('gets its tasks back without a rebalance, even with a new process id', () => {
     const { story, a, b, active, epoch } = away()
     expect(story.beat(b)).toMatchObject(NO_LISTS)
     const next = thread('a2', { instanceId: 'i', processId: 'new' })

@@ -15,7 +15,7 @@ function startClassic(story: StreamsStory): string {
 }
 
 describe('changing the protocol', () => {
-  test('an empty classic group becomes a streams group and back, and keeps its offsets through compaction', () => {
+  test('an empty classic group can be converted to a streams group and back, and its offsets survive compaction', () => {
     let story = new StreamsStory()
     story.leave(startClassic(story))
     story.commitOffsets({ in: [7] })
@@ -81,7 +81,7 @@ describe('changing the protocol', () => {
 describe('changing the topology', () => {
   const changed = topologyOf({ sourceTopics: ['in'] }, { sourceTopics: ['log'] })
 
-  test('a group with members rejects a changed topology, and names the difference and the next step', () => {
+  test('a group with members rejects a changed topology, and the error explains what differs and what to do', () => {
     const story = new StreamsStory()
     story.start(thread('a'))
     expect(story.enter(thread('b', { topology: changed }))).toMatchObject({
@@ -124,12 +124,15 @@ describe('a log in which two kinds of groups have the same id, without tombstone
     ['streams', 'consumer'],
     ['classic', 'streams'],
     ['consumer', 'streams']
-  ] as const)('%s followed by %s: the later one wins, and the earlier one gets tombstones once', (earlier, later) => {
-    const story = new StreamsStory({}, [...logs[earlier], ...logs[later]])
-    expect(story.list()).toMatchObject([{ groupType: later, groupState: 'Stable' }])
-    expect(compacted(story.log)).toEqual(compacted(logs[later]))
-    expect(story.reload().log).toHaveLength(story.log.length)
-  })
+  ] as const)(
+    '%s followed by %s: the later group wins, and the tombstones for the earlier group are written only once',
+    (earlier, later) => {
+      const story = new StreamsStory({}, [...logs[earlier], ...logs[later]])
+      expect(story.list()).toMatchObject([{ groupType: later, groupState: 'Stable' }])
+      expect(compacted(story.log)).toEqual(compacted(logs[later]))
+      expect(story.reload().log).toHaveLength(story.log.length)
+    }
+  )
 
   test('tombstones that the log rejected are written by the next sweep, except for keys that are in use again', () => {
     const story = new StreamsStory({ 'offsets.retention.check.interval.ms': 20_000 })
@@ -149,7 +152,7 @@ describe('a log in which two kinds of groups have the same id, without tombstone
   })
 })
 
-test('a group in the wrong partition is handed over empty, with its topology and offsets', () => {
+test('a group in the wrong partition is relocated with its topology and offsets, but without its members', () => {
   const story = new StreamsStory()
   story.commitOffsets({ in: [7] })
   story.start(thread('a'))

@@ -34,7 +34,7 @@ function commit(story: StreamsStory, memberId: string, epoch: number, { task = '
 const accepted = [NONE, NONE]
 const stale = [STALE_MEMBER_EPOCH, ILLEGAL_GENERATION]
 
-test('a commit needs a member, its epoch and OffsetCommit version 9', () => {
+test('a commit requires a known member id, the current member epoch and OffsetCommit v9', () => {
   const story = new StreamsStory()
   const [a] = story.start(thread('a'))
   expect(commit(story, 'a', a.epoch)).toEqual(accepted)
@@ -53,7 +53,7 @@ test('an admin client can commit only while the group is empty, but a producer w
   expect(commit(story, '', -1)).toEqual(accepted)
 })
 
-test('an older epoch is accepted only for a task that the member has run since then, also on a new coordinator', () => {
+test('an older epoch is accepted only if the member has owned the task since that epoch, even after a failover', () => {
   const first = new StreamsStory()
   const [a] = first.start(thread('a'))
   const before = a.epoch
@@ -101,7 +101,7 @@ test('a member fetches offsets with its epoch', () => {
   ])
 })
 
-test('a group and the offsets of its input topics can be deleted only when it is empty, and nothing remains', () => {
+test('a group and its input topic offsets can be deleted only if the group is empty, and the deletion leaves no state behind', () => {
   const story = new StreamsStory()
   story.commitOffsets({ in: [1, 2], log: [3] })
   const [a] = story.start(thread('a'))

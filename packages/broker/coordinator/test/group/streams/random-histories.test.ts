@@ -1,5 +1,6 @@
-// Covers what the simulator does not: changes of protocol, and internal topics that the application may not create.
-// The test also knows exactly who is a member, so it checks the owners across changes of coordinator.
+// Covers cases that the simulator does not: protocol changes, and internal topics that the application is not allowed
+// to create. This test also knows the exact group membership, so it can check task ownership across coordinator
+// failovers.
 import { expect, test } from '@jest/globals'
 import { ErrorCode } from '@gregor/protocol'
 import fc from 'fast-check'
@@ -174,7 +175,7 @@ const steps = fc.array(fc.tuple(fc.constantFrom(...names), fc.constantFrom(...SL
   maxLength: 120
 })
 
-test('in any history, a task has one owner, a process holds it once, and the group ends with all tasks assigned', () => {
+test('in any sequence of events, no task has two owners or two copies in one process, and all tasks are eventually assigned', () => {
   const property = fc.property(fc.nat(2), fc.nat(2), steps, (standbys, warmups, history) => {
     const application = new Application(standbys, warmups)
     for (const [name, slot] of history) {

@@ -85,12 +85,12 @@ test.each<[StreamsRecord, string, string]>([
   expect(groupRecordCodec.decode(bytes(key), null)).toEqual({ ...record, value: null })
 })
 
-test("a group record with Kafka's 64-bit hash and description epochs keeps its epoch and readiness", () => {
+test('the group epoch and validated topology epoch are decoded from a Kafka record that has a 64-bit hash and description epochs', () => {
   const value = bytes('0000000000078123456789abcdef03000400000000010602026b023100020400000000')
   expect(groupRecordCodec.decode(bytes('0011 000167'), value)?.value).toEqual({ ...groupValue, metadataHash: 0 })
 })
 
-test('an active task without a stored epoch counts as assigned in the member epoch', () => {
+test('an active task without a stored assignment epoch defaults to the member epoch', () => {
   const value = bytes('0000 00000007 00000006 01 02 0230 02 00000003 00 01 01 01 01 01 00')
   expect(groupRecordCodec.decode(bytes('0016 000167 00016d'), value)?.value).toMatchObject({
     activeSince: new Map([['0_3', 7]])
@@ -101,6 +101,6 @@ test('member states are stored as 1, 2 and 3, unlike those of consumer groups, w
   const stored = [TaskState.stable, TaskState.unrevoked, TaskState.unreleased].map((state) =>
     groupRecordCodec.encode({ type: 'streams-current', group, member, value: { ...current, state } })
   )
-  // The state follows the version and two epochs.
+  // The state is stored after the version field and two epoch fields.
   expect(stored.map(({ value }) => value![10])).toEqual([1, 2, 3])
 })

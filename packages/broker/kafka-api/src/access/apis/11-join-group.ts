@@ -3,8 +3,8 @@ import { allOf, onOne } from '../access.ts'
 import { group, topic } from '../permissions.ts'
 
 /**
- * In a consumer group, the join of a classic member may match the other members' patterns against new topics. As in
- * Kafka, they then match only topics that the joining client is allowed to describe.
+ * When a classic member joins a consumer group, the other members' subscription patterns may be re-evaluated against
+ * new topics. As in Kafka, the patterns then match only topics that the joining client is allowed to describe.
  */
 export const joinGroupAccess = allOf<JoinGroupRequest, JoinGroupResponseInput>(
   onOne(JoinGroupApi, group.read, ({ groupId }) => groupId),

@@ -85,7 +85,10 @@ function assignedTopics({ members }: AssignedGroup): readonly string[] {
     .flatMap(({ topicPartitions }) => topicPartitions.map(({ topicName }) => topicName))
 }
 
-/** The description also names output topics and the topics of global stores, which the topology omits. */
+/**
+ * Includes the output topics and global store topics, which appear in the topology description but not in the topology
+ * itself.
+ */
 function topicsOfTopology({
   groupId,
   topology,
@@ -97,7 +100,7 @@ function topicsOfTopology({
   ]
   const known = new Set(topicsOfSubtopologies(topology?.subtopologies ?? []))
   const described = nodes.flatMap(({ sourceTopics, sinkTopic }) => [...sourceTopics, ...(sinkTopic ? [sinkTopic] : [])])
-  // A description names repartition topics without the prefix that the client adds to them.
+  // The topology description lists repartition topics without the group id prefix that the client adds to their names.
   return [...known, ...described.filter((name) => !known.has(`${groupId}-${name}`))]
 }
 

@@ -15,7 +15,9 @@ export const topicsOfSubtopologies = (subtopologies: readonly SubtopologyInput[]
     ...[...repartitionSourceTopics, ...stateChangelogTopics].map(({ name }) => name)
   ])
 
-/** A member that may not create the internal topics can still join, and waits until someone else creates them. */
+/**
+ * A member without permission to create the internal topics can still join. It waits until someone else creates them.
+ */
 const topologyAccess: Access<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponseInput> = {
   needs: [
     { permissions: [topic.describe], when: 'every topic of the topology' },

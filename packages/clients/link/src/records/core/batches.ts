@@ -35,7 +35,8 @@ const hasAllRecords = (records: Buffer, at = 0): boolean =>
 
 /**
  * Finds the fetched batches that can be appended. A broker that loses its leadership during a fetch can return batches
- * of a newer epoch than the request had, which may not follow the batches copied so far (KAFKA-18723).
+ * with a newer epoch than the one in the request. Those may not be a continuation of the batches copied so far
+ * (KAFKA-18723).
  */
 export function scanBatches(records: Buffer, fetchOffset: number, epochMax: number): ScannedBatches {
   let at = 0
@@ -89,7 +90,7 @@ export function compareBatches(own: BatchIdentity, source: BatchIdentity | undef
   return own.crc === undefined || source.crc === undefined || own.crc === source.crc ? 'same' : 'different'
 }
 
-/** Brokers differ in how compaction rewrites a batch, but one that still has all of its records keeps their timestamps. */
+/** Brokers differ in how compaction rewrites a batch, but a batch that has lost no records keeps its timestamps. */
 export function compareCompacted(own: BatchIdentity, source: BatchIdentity | undefined): BatchMatch {
   if (own.crc === undefined || source?.crc === undefined) return 'unknown'
   return own.maxTimestamp === source.maxTimestamp ? 'same' : 'different'

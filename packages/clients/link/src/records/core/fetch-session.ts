@@ -10,15 +10,20 @@ export interface SessionRequest<Member> {
   readonly sessionEpoch: number
   readonly listed: readonly (readonly [Member, FetchPosition])[]
   readonly forgotten: readonly Member[]
-  /** False if a member is waiting for the next request. */
+  /** False if some changed partition had to be deferred to the next request. */
   readonly isComplete: boolean
 }
 
 const EPOCH_MAX = 0x7fff_ffff
 
-/** The client's side of a fetch session (KIP-227). The work for a request does not depend on the idle members. */
+/**
+ * The client's side of a fetch session (KIP-227). Idle members (partitions) add no work to an incremental fetch
+ * request.
+ */
 export class FetchSession<Member> {
-  /** The members that received records most recently are last, so that full requests serve every member in turn. */
+  /**
+   * The members that received records most recently are last, so that full fetch requests serve every member in turn.
+   */
   readonly members = new Set<Member>()
   readonly #changed = new Set<Member>()
   readonly #forgotten = new Set<Member>()
@@ -51,7 +56,7 @@ export class FetchSession<Member> {
     return this.#sent.has(member)
   }
 
-  /** Makes the next request a full one, which also closes the current session on the broker. */
+  /** Makes the next request a full fetch request, which also closes the current session on the broker. */
   reset(): void {
     this.#needsFullRequest = true
   }

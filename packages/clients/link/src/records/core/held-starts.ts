@@ -1,7 +1,8 @@
 /**
- * The source's log start offsets of a repartition topic, each of which waits for group offsets that were read later.
- * This cluster's offsets are older than the source's, so after a failover Kafka Streams reads purged records again. If
- * the mirror had deleted them too, the application would skip them, although their output may be lost with the source.
+ * The log start offsets of a repartition topic at the source. Each is held back until newer group offsets are applied.
+ * This cluster's group offsets are older than the source's, so after a failover Kafka Streams reads purged records
+ * again. If the mirror had deleted them too, the application would skip them, although their output may be lost with
+ * the source.
  */
 export class HeldStarts {
   #held: readonly { readonly offset: number; readonly seenMs: number }[] = []

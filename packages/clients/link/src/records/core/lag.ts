@@ -5,7 +5,7 @@ const STALE_MS = 5000
 
 type Position = Pick<PartitionReport, 'sourceEndOffset' | 'committedOffset' | 'recoveryPointMs'>
 
-/** A partition that seems level with a source that it has not heard from lately may lag by any amount. */
+/** If a partition looks caught up but has not heard from the source recently, its lag is unknown. */
 export function lagOf({ sourceEndOffset, committedOffset, recoveryPointMs = Infinity }: Position): number | undefined {
   if (sourceEndOffset === undefined) return undefined
   if (sourceEndOffset > committedOffset) return sourceEndOffset - committedOffset

@@ -15,7 +15,7 @@ export class PartitionCopy {
   sourceEndOffset: number | undefined
   /** The size of the appended batches that are not yet committed. */
   heldBytes = 0
-  /** True once the log has been emptied, which voids the recovery points of earlier leaders. */
+  /** True once the log has been emptied, which invalidates the recovery points of earlier leaders. */
   isCopiedAgain = false
   #recovery = new RecoveryPoint()
   #held: { readonly endOffset: number; readonly bytes: number }[] = []
@@ -24,9 +24,9 @@ export class PartitionCopy {
   /** The source has no batches from `nextOffset` to this offset. */
   #gapEndOffset = 0
   readonly #gap = new Suspicion()
-  /** When copying into an empty log began. */
+  /** The time at which the copy into an empty log began. */
   #passStartMs: number | undefined
-  /** What to do if compaction overtakes the copy before the mirror has caught up. */
+  /** What to do if compaction removes uncopied records before the mirror has caught up. */
   #nextRemedy: 'copy-again' | 'report' | undefined = 'copy-again'
 
   get endOffset(): number {
@@ -37,7 +37,7 @@ export class PartitionCopy {
     return this.sourceEndOffset !== undefined && this.endOffset < this.sourceEndOffset
   }
 
-  /** When the newest fetch was sent whose high watermark is committed here. */
+  /** The send time of the newest fetch whose high watermark is committed here. */
   get recoveryMs(): number | undefined {
     return this.#recovery.sentMs
   }
@@ -68,7 +68,10 @@ export class PartitionCopy {
     if (!this.isBehind) this.#nextRemedy = 'copy-again'
   }
 
-  /** Notes a response without records below the high watermark. Returns true once that looks like a gap in the log. */
+  /**
+   * Call this when a fetch below the high watermark returns no records. Returns true once that looks like a gap in the
+   * log.
+   */
   suspectsEndGap(nowMs: number): boolean {
     if (!this.isBehind || this.sourceEndOffset! - this.nextOffset > END_GAP_OFFSETS_MAX) return false
     return this.#gap.observe(this.sourceEndOffset!, nowMs, END_GAP_MS)
@@ -105,8 +108,9 @@ export class PartitionCopy {
 
   /**
    * Decides what to do about offsets that compaction has removed before they were copied. They were all written after
-   * the recovery point, so they can include tombstones and markers only if that is older than delete.retention.ms.
-   * `storedRecoveryMs` is the recovery point that an earlier leader had reached, or else when this leader took over.
+   * the recovery point, so they can include tombstones and markers only if the recovery point is older than
+   * delete.retention.ms. `storedRecoveryMs` is the recovery point that an earlier leader had reached, or else the time
+   * at which this leader took over.
    */
   remedyForGaps(
     deleteRetentionMs: number,
@@ -120,7 +124,7 @@ export class PartitionCopy {
     return this.#nextRemedy
   }
 
-  /** A pass that is too slow would be too slow again, so the log is copied again only once until it has caught up. */
+  /** The log is copied again at most once before it catches up, because another pass would be just as slow. */
   appliedRemedy(remedy: 'copy-again' | 'report'): void {
     this.#nextRemedy = remedy === 'copy-again' ? 'report' : undefined
     if (remedy === 'report') return

@@ -6,7 +6,9 @@ interface Mark {
 
 const MARKS_MAX = 256
 
-/** Finds the newest fetch whose high watermark is committed in the mirror. Every approximation makes it older. */
+/**
+ * Finds the newest fetch whose high watermark is committed in the mirror. Any approximation errs toward an older fetch.
+ */
 export class RecoveryPoint {
   /** When that fetch was sent, or undefined if there has been none. */
   sentMs: number | undefined

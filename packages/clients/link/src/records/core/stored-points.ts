@@ -22,7 +22,10 @@ export class StoredPoints {
   /** The newest recovery points, which may not be stored yet. */
   #known = new Map<TopicId, StoredRecoveryPoint>()
 
-  /** `askedMs` is the wall time before the reports were requested. Returns all points to store, if that is due. */
+  /**
+   * `askedMs` is the wall time before the reports were requested. Returns all recovery points if it is time to store
+   * them.
+   */
   update(topics: readonly TopicProgress[], askedMs: number): StoredRecoveryPoint[] | undefined {
     const known = new Map<TopicId, StoredRecoveryPoint>()
     let isDue = false

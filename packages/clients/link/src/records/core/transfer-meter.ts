@@ -1,11 +1,14 @@
 /** Linux doubles Kafka's default send buffer of 100 KiB. */
 const SMALL_WINDOW_BYTES = 256 << 10
 const SAMPLE_BYTES_MIN = 512 << 10
-/** At a shorter distance, even a small window carries more than 10 MB/s. */
+/** With a shorter round-trip time, even a small TCP window carries more than 10 MB/s. */
 const FAR_MS = 10
 const SAMPLES_MIN = 3
 const SAMPLES_VALID_MS = 30_000
-/** Between two responses, a connection is idle for one round trip. This many windows make that pause negligible. */
+/**
+ * Between two responses, a connection is idle for one round trip. The pause is negligible if a response fills this many
+ * TCP windows.
+ */
 const WINDOWS_PER_RESPONSE = 16
 const RESPONSE_BYTES_MIN = 1 << 20
 
@@ -26,7 +29,7 @@ export class TransferMeter {
     return Math.max(RESPONSE_BYTES_MIN, this.isFar ? this.#windowBytes * WINDOWS_PER_RESPONSE : 0)
   }
 
-  /** The bytes in each round trip, if the last transfers were all as slow as a small socket buffer makes them. */
+  /** Returns the bytes per round trip if all recent transfers appear to be limited by a small socket buffer. */
   limitingWindowBytes(nowMs: number): number | undefined {
     return this.#smallWindows >= SAMPLES_MIN && nowMs - this.#sampledMs < SAMPLES_VALID_MS
       ? this.#windowBytes

@@ -26,8 +26,9 @@ export function verdictOf(comparison: Comparison): Verdict {
   const { logEndOffset, lastEpoch, sourceEpoch, commonEnd, match, hasSourceId } = comparison
   if (match === 'different' || (sourceEpoch >= 0 && sourceEpoch < lastEpoch)) return 'other-log'
   if (commonEnd >= logEndOffset) return 'equal'
-  // An election starts a new epoch, so a source that has lost records of its current one was restored from a backup.
-  // Its next records would have the offsets and the epoch of the cut ones, and tiered storage would confuse the two.
+  // An election starts a new epoch, so a source that has lost records from its current epoch was restored from a
+  // backup. Its next records would have the offsets and the epoch of the truncated records, and tiered storage would
+  // confuse the two.
   if (sourceEpoch >= 0 && sourceEpoch === lastEpoch) return 'other-log'
   // Without topic ids, a re-created topic also looks truncated. Only a common batch proves that it is the same topic.
   return hasSourceId || match === 'same' ? 'diverged' : 'other-log'
@@ -35,12 +36,15 @@ export function verdictOf(comparison: Comparison): Verdict {
 
 /**
  * Returns the offset beyond which an adopted log cannot agree with the cluster that took over. That cluster's epochs no
- * longer show this offset once its log start has passed it. The limit ends with the first batch that it has written.
+ * longer show this offset once its log start has passed it. The limit no longer applies once the log contains a batch
+ * written by that cluster.
  */
 export const takeoverLimit = (point: PromotionPoint | undefined, lastEpoch: number): number =>
   point !== undefined && lastEpoch >= 0 && lastEpoch < point.sourceEpoch + PROMOTION_EPOCHS ? point.offset : Infinity
 
-/** The source can hold this many elections while the controller raises the epoch, without a pause in copying. */
+/**
+ * This many leader elections can happen at the source while the controller raises the epoch, without pausing the copy.
+ */
 const EPOCH_MARGIN = 20
 
 export const needsHigherEpoch = (ownEpoch: number, sourceEpoch: number): boolean =>

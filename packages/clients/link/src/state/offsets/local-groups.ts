@@ -71,7 +71,7 @@ export async function commitAsLink(
   const [rejected] = await sendCommit(coordinator, group, { offsets, identity })
   if (rejected?.errorCode === ErrorCode.NON_EMPTY_GROUP) return false
   if (rejected?.errorCode === ErrorCode.OFFSET_METADATA_TOO_LARGE) {
-    const message = `group ${group} has offset metadata that is longer than offset.metadata.max.bytes, so raise that config`
+    const message = `group ${group} has offset metadata that is longer than offset.metadata.max.bytes; raise that config`
     throw new KafkaError(message, { code: rejected.errorCode })
   }
   checked(rejected?.errorCode ?? ErrorCode.NONE, `group ${group}`)

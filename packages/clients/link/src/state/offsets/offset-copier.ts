@@ -10,7 +10,10 @@ import { type GroupOffsets, readOffsets } from './read-offsets.ts'
 import { applicableOffsets, type Progress, type Reading, whatDelays, withReading } from './readings.ts'
 import { readTopicStates } from './source-ends.ts'
 
-/** Under load, the records of a reading arrive just after it. One more look then saves a whole interval. */
+/**
+ * Under load, the records that a reading refers to arrive just after the reading. Checking again after this delay
+ * avoids waiting a whole interval.
+ */
 const SECOND_LOOK_MS = 250
 /** Shorter delays and failures are normal, for example while a transaction is open or a coordinator moves. */
 const DELAY_REPORTED_MS = 30_000
@@ -119,7 +122,7 @@ export class OffsetCopier implements Task {
     return failures.find(({ retriable }) => !retriable) ?? failures[0]
   }
 
-  /** Applies the newest reading whose records have arrived. Returns what delays the next one, if any is left. */
+  /** Applies the newest reading whose records have arrived. If a newer reading is still waiting, returns the reason. */
   async #applyNewest({ link, source }: Round): Promise<string | undefined> {
     if (this.#waiting.length === 0) return undefined
     const reports = await this.#context.partitionReports(link.name)

@@ -34,7 +34,7 @@ export class OffsetWriter {
     this.#shareGroups = new ShareGroupOwner(ports)
   }
 
-  /** Looks at this cluster's groups. Call this at the start of each round. */
+  /** Refreshes the list of this cluster's groups. Call this at the start of each round. */
   async survey(
     link: Link,
     mirrors: ReadonlyMap<string, MirrorTopic>,
@@ -62,7 +62,10 @@ export class OffsetWriter {
     await this.#shareGroups.update(link, shareGroups, groups, this.#adoptedAtMs !== undefined)
   }
 
-  /** Whether the group is known to have had members here. The coordinator has the last word on the other groups. */
+  /**
+   * Whether the group is known to have had members here. For any other group, the coordinator may still reject the
+   * link's commit.
+   */
   isLocal({ group, isShareGroup }: GroupOffsets): boolean {
     const listed = this.#listed.get(group)
     if (isShareGroup) return listed !== undefined && !this.#shareGroups.owns(this.#link, group)

@@ -15,7 +15,7 @@ export interface GroupOffsets {
 export interface OffsetQuery {
   readonly isGroupWanted: (group: string) => boolean
   readonly isTopicWanted: (topic: string) => boolean
-  /** Makes an offset that a transaction may still change a retriable error (KIP-447). */
+  /** If true, an offset that a transaction may still change is reported as a retriable error (KIP-447). */
   readonly requiresStable: boolean
 }
 
@@ -38,7 +38,7 @@ interface GroupResponse {
 
 const GROUPS_PER_REQUEST = 500
 const STABLE_VERSION = 7
-/** From this version on, OffsetFetch takes several groups (KIP-709). The next version but one has no topic names. */
+/** From this version on, OffsetFetch takes several groups (KIP-709). Version 10 no longer has topic names. */
 const BATCH_VERSION = 8
 
 export const isShareGroup = ({ protocolType }: ListedGroup): boolean => protocolType === 'share'

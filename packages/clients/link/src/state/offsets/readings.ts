@@ -6,7 +6,7 @@ import type { MirrorTopic } from '../task.ts'
 import type { GroupOffsets } from './read-offsets.ts'
 import type { SourceTopicState } from './source-ends.ts'
 
-/** The offsets of all groups at one time, and the source's ends just after that time. */
+/** A snapshot of the offsets of all groups, together with the source's end offsets just after the snapshot. */
 export interface Reading {
   readonly atMs: number
   readonly groups: ReadonlyMap<string, GroupOffsets>
@@ -47,8 +47,9 @@ function stateOf({ topics }: Reading, { mirror, topic }: MirrorTopic): SourceTop
 }
 
 /**
- * Names a partition that has not yet reached the source's end of the reading. A job writes its output before it commits
- * its input, so applying the reading earlier could mark input as done whose output a failover would lose.
+ * Describes a partition that has not yet reached the source's end offset in the reading. A job writes its output before
+ * it commits its input offsets. Applying the reading earlier could therefore mark input as processed, although a
+ * failover would lose its output.
  */
 export function whatDelays(reading: Reading, { atMs, mirrors, reports, isAwaited }: Progress): string | undefined {
   for (const [topic, found] of mirrors) {
@@ -59,7 +60,7 @@ export function whatDelays(reading: Reading, { atMs, mirrors, reports, isAwaited
       const name = partitionText({ topic, partition })
       const report = reports.get(name)
       if (end === Infinity) return `the source did not return the end of ${name}`
-      // The skipped records were input of a job that, in this reading, may not have processed them yet.
+      // The skipped records were a job's input, and the job may not have processed them when this reading was taken.
       if (atMs - reading.atMs > (report?.skippedPurgedAgeMs ?? Infinity))
         return `the source has purged records of ${name} before they were copied`
       if (end === 0 || (report?.isVerified === true && report.stableOffset >= end)) continue
@@ -89,9 +90,11 @@ export function applicableOffsets(
     const report = progress.reports.get(partitionText(committed))
     const end = isRunning(found.mirror) ? sourceEnd : report && Math.min(sourceEnd, report.stableOffset)
     if (end === undefined) return []
-    // The metadata and the epoch describe the original position, so they do not apply to the end.
+    // The metadata and the epoch describe the original position, so they are dropped when the offset is clamped to the
+    // end offset.
     if (committed.offset > end) return [{ ...committed, offset: end, leaderEpoch: -1, metadata: '' }]
-    // A client can commit any number. Following it would use up the partition's epochs.
+    // A client can commit an arbitrary leader epoch. Raising the partition's epoch to match could exhaust the epoch
+    // range.
     const isInvented = committed.leaderEpoch > Math.max(local.leaderEpoch, state.leaderEpochs[committed.partition]!)
     return [isInvented ? { ...committed, leaderEpoch: -1 } : committed]
   })

@@ -18,7 +18,10 @@ export class ShareGroupOwner {
     this.#ports = ports
   }
 
-  /** Takes the source's groups that do not exist here. After a reverse, also takes this cluster's empty groups, once. */
+  /**
+   * Takes ownership of the source's groups that do not exist here. After a reverse, it also takes ownership of this
+   * cluster's empty groups, but only once.
+   */
   async update(
     link: Link,
     sourceGroups: readonly string[],

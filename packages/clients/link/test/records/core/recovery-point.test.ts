@@ -19,7 +19,7 @@ test('is the newest fetch whose high watermark is committed', () => {
   expect(fc.check(property, { seed: 1, numRuns: 30 }).counterexample).toBeNull()
 })
 
-test('is never too new after it has dropped fetches to save memory, and recovers completely', () => {
+test('is never too recent after fetches were dropped to save memory, and becomes exact again in the end', () => {
   const point = new RecoveryPoint()
   for (let offset = 1; offset <= 2000; offset++) point.observe(offset, offset)
   const excess = Array.from({ length: 2000 }, (_, index) => {

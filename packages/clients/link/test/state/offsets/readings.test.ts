@@ -49,21 +49,24 @@ test.each<[Reading, Progress, string | undefined]>([
   expect(whatDelays(reading, progress)).toBe(expected)
 })
 
-test.each([1, 30, 3600])('with a steady lag of %i seconds, the applied offsets are at most twice as old', (lag) => {
-  let waiting: { atMs: number }[] = []
-  let applied = 0
-  let [oldest, longest] = [0, 0]
-  for (let now = 1; now < 4 * lag + 10; now++) {
-    waiting = withReading(waiting, { atMs: now })
-    const index = waiting.findLastIndex(({ atMs }) => atMs <= now - lag)
-    applied = waiting[index]?.atMs ?? applied
-    waiting = waiting.slice(index + 1)
-    oldest = Math.max(oldest, now - applied)
-    longest = Math.max(longest, waiting.length)
+test.each([1, 30, 3600])(
+  'with a steady lag of %i seconds, the age of the applied offsets is at most twice the lag',
+  (lag) => {
+    let waiting: { atMs: number }[] = []
+    let applied = 0
+    let [oldest, longest] = [0, 0]
+    for (let now = 1; now < 4 * lag + 10; now++) {
+      waiting = withReading(waiting, { atMs: now })
+      const index = waiting.findLastIndex(({ atMs }) => atMs <= now - lag)
+      applied = waiting[index]?.atMs ?? applied
+      waiting = waiting.slice(index + 1)
+      oldest = Math.max(oldest, now - applied)
+      longest = Math.max(longest, waiting.length)
+    }
+    expect(oldest).toBeLessThanOrEqual(2 * lag)
+    expect(longest).toBeLessThanOrEqual(12)
   }
-  expect(oldest).toBeLessThanOrEqual(2 * lag)
-  expect(longest).toBeLessThanOrEqual(12)
-})
+)
 
 describe('the offset that is stored', () => {
   function stored(offset: number, leaderEpoch: number, state: Mirror['state'], sourceEnd: number) {

@@ -16,7 +16,8 @@ export const secretSources = (directory: string): SecretSources => ({
     })
     if (!file.startsWith(root.endsWith(sep) ? root : root + sep)) throw missing
     const found = await stat(file)
-    if (!found.isFile() || found.size > FILE_BYTES_MAX) throw new Error('it is not a file of at most 1 MiB')
+    if (!found.isFile() || found.size > FILE_BYTES_MAX)
+      throw new Error('it is not a regular file, or is larger than 1 MiB')
     return readFile(file, 'utf8')
   }
 })

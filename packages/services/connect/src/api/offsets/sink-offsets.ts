@@ -42,7 +42,7 @@ export function sinkOffsets(request: HttpRequest, connector: Connector): OffsetS
       if (isQueue && removed.length > 0) {
         throw new HttpError(
           400,
-          'A share group cannot remove the offset of one partition. Set it to a number, or reset all offsets.'
+          'In a share group, the offset of a single partition cannot be removed. Set the offset to a number, or reset all offsets.'
         )
       }
       if (isQueue) await checkEnds(request, set)
@@ -73,7 +73,7 @@ async function checkEnds(request: HttpRequest, offsets: readonly KafkaOffset[]):
   const { topic, partition, offset } = beyond
   throw new HttpError(
     400,
-    `Partition ${partition} of topic ${topic} ends at offset ${offset}. Choose an offset up to that one.`
+    `Partition ${partition} of topic ${topic} ends at offset ${offset}. Choose that offset or a lower one.`
   )
 }
 
@@ -91,5 +91,5 @@ function changeOf({ node }: HttpRequest, given: SourceOffset): TopicPartition & 
 function countIn(fields: OffsetFields, name: string): number {
   const text = String(fields[name])
   if (/^\d{1,15}$/.test(text)) return Number(text)
-  throw new HttpError(400, `A sink's offset needs ${name}, as a whole number that is not negative.`)
+  throw new HttpError(400, `A sink's offset needs ${name}, which must be a non-negative integer.`)
 }

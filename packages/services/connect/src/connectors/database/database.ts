@@ -69,7 +69,9 @@ export interface Database {
   literal(cell: Cell, column?: Column): string
   /** The clause that ends a CREATE TABLE statement. */
   readonly tableOptions: string
-  /** Begins the clause of an INSERT that lists the assignments for an existing row with the same key. */
+  /**
+   * Returns the start of an INSERT's conflict clause. The caller appends the assignments that update the existing row.
+   */
   onConflict(key: string): string
   query(sql: string): Promise<{ readonly rows: readonly Cell[][]; readonly count: number }>
   describe(name: TableName): Promise<Table | undefined>

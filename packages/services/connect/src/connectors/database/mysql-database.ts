@@ -24,9 +24,12 @@ const kinds: readonly (readonly [RegExp, ColumnKind])[] = [
   [/^json$/, 'json']
 ]
 
-/** The SQLSTATE classes of data errors, of constraints, and of the errors that a trigger signals by convention. */
+/** The SQLSTATE classes for data errors, constraint violations, and the errors that triggers conventionally signal. */
 const ROW_STATES = /^(?:22|23|45)/
-/** Errors about a row with another SQLSTATE. 1643 and 1644 are the default numbers of a trigger's SIGNAL. */
+/**
+ * Errors that are caused by a row, but whose SQLSTATE is not in `ROW_STATES`. 1643 and 1644 are the default numbers of
+ * a trigger's SIGNAL.
+ */
 const rowErrors = new Set([1118, 1265, 1364, 1366, 1369, 1526, 1643, 1644, 3819])
 /** Even in strict mode, MySQL reports some truncations and conversions of a value only as warnings or notes. */
 const lossWarnings = new Set(['1264', '1265', '1292', '1366'])
@@ -117,7 +120,7 @@ export class MysqlDatabase implements Database {
     }
     const keys = new Map<Cell, string[]>()
     for (const [, isNonUnique, index, , column, , , prefix] of (await this.#show(`SHOW INDEX FROM ${quoted}`)).rows) {
-      // An index on a prefix or an expression does not identify a row by the column.
+      // A unique index on a prefix or an expression is not treated as a unique key on the column.
       if (isNonUnique === '0') keys.set(index!, [...(keys.get(index!) ?? []), prefix === null ? (column ?? '') : ''])
     }
     const columns = described.rows.map(([column, type, collation, , , , extra]) => ({
@@ -165,7 +168,8 @@ export class MysqlDatabase implements Database {
     const nameOf = (column: number): string => this.quote(table.columns[column]!.name)
     const assign = (column: number): string => `${nameOf(column)} = VALUES(${nameOf(column)})`
     const first = nameOf(key[0]!)
-    // A conflict in another unique index would update that other row. The subquery turns this into an error.
+    // A conflict on another unique index would update a row with a different key. The subquery turns this into an
+    // error.
     const guard =
       table.uniqueKeys.length > 1
         ? `IF(${key.map(assign).join(' AND ')}, ${first}, (SELECT ${first} UNION ALL SELECT ${first}))`

@@ -82,7 +82,8 @@ export class StoredOffsets {
       const [, , epoch, offset, storedId] = stored.get(`${topicId} ${partition}`)!
       this.#claims.set(`${topic} ${partition}`, { topicId, epoch: epoch! })
       const ofGroup = inGroup.get(`${topic} ${partition}`)
-      // If the group has no offset, it has either expired or been reset. A reset also changes the connector's id.
+      // If the group has no offset, the offset has either expired or been reset. A reset also changes the connector's
+      // id.
       const isCurrent = ofGroup === undefined ? storedId === id : ofGroup.isExternal !== true
       return offset === null || !isCurrent ? [] : [{ topic, partition, offset: Number(offset) }]
     })

@@ -66,8 +66,8 @@ const UNIQUE_KEYS = `SELECT (SELECT json_agg(attname) FROM pg_attribute
  */
 const ROW_CODES = /^(?:22|23|21000|44000|27000|38000|P000)/
 /**
- * A trigger can RAISE any SQLSTATE, including its own. It rejects the row unless it chooses one that describes the
- * connection, the transaction, the permissions or the server.
+ * A trigger can RAISE any SQLSTATE, including a custom one. The error counts as a rejection of the row, unless its
+ * SQLSTATE concerns the connection, the transaction, the permissions or the server.
  */
 const TARGET_CODES = /^(?:08|25|28|40|42501|5[3578]|XX)/
 /**

@@ -40,7 +40,7 @@ export class Tables {
     const steps: Step[] = []
     const idOf = ({ table }: Change): string => cached(this.#ids, table, () => JSON.stringify(table))
     for (const [id, ofTable] of groupBy(changes, idOf)) {
-      // If the records have changed, a column's type may have changed too, and the old type could round its values.
+      // If the records have a new shape, a column's type may have changed too, and the old type could round its values.
       if (ofTable.some(({ shape }) => !this.#seenShapes.has(shape))) {
         this.#targets.delete(id)
         for (const { shape } of ofTable) this.#seenShapes.add(shape)
@@ -148,7 +148,8 @@ export class Tables {
   }
 
   /**
-   * Returns the DEFAULT clause for an added column. Existing rows need it, because the source sends no events for them.
+   * Returns the DEFAULT clause for an added column. Existing rows need the default, because the source sends no events
+   * for them.
    */
   #defaultOf({ schema, type }: NewColumn): string {
     if (schema?.default === undefined || schema.default === null) return ''

@@ -52,7 +52,7 @@ export class DatabaseWriter implements SinkWriter {
 
   static async open(context: SinkContext, settings: Settings, database: Database): Promise<DatabaseWriter> {
     const { id, name, task } = context
-    // A frozen predecessor may be in the middle of a transaction, whose locks would block this task.
+    // A previous instance of this task may be hung in the middle of a transaction, whose locks would block this task.
     const digest = createHash('sha256').update(`${id} ${task}`).digest('hex').slice(0, 32)
     await database.replaceSession(`gregor-sink-${digest}`)
     if (await database.isReadOnly()) throw new Error('The database is read-only.')
@@ -111,7 +111,7 @@ export class DatabaseWriter implements SinkWriter {
     if (step.action === 'truncate') await database.deleteAll(step.table)
     else if (step.action === 'update') counts.unmatchedUpdates += (await database.update(step.set)).length
     else if (step.action === 'patch') {
-      // An upsert would fail if a column that it leaves out is NOT NULL, even if the row exists.
+      // An upsert that omits a NOT NULL column would fail, even if the row exists.
       const rows = this.#isUpsert ? await database.update(step.set) : step.set.rows
       if (rows.length > 0) await database[this.#isUpsert ? 'upsert' : 'insert']({ ...step.set, rows })
       counts.incompleteRows += rows.length

@@ -103,7 +103,7 @@ export const confluentKeys: readonly ConfigKey[] = [
     group: 'Format',
     default: 'fail',
     choices: ['fail', 'ignore'],
-    doc: 'With fail, a tombstone is a bad record. With ignore, it is skipped and counted in the status.'
+    doc: 'If set to fail, a tombstone is treated as a bad record. If set to ignore, it is skipped and counted in the status.'
   },
   ...fixed,
   {
@@ -178,14 +178,14 @@ export const confluentKeys: readonly ConfigKey[] = [
     type: 'LONG',
     group: 'Closing files',
     default: '-1',
-    doc: 'Objects are closed before a record whose time is this much later than that of their first record.'
+    doc: 'An object is closed when the timestamp of the next record is this much later than the timestamp of the first record in the object.'
   },
   {
     name: 'rotate.schedule.interval.ms',
     type: 'LONG',
     group: 'Closing files',
     default: '-1',
-    doc: 'Objects are closed at multiples of this interval since midnight. Without it, they are closed after 10 minutes, or after rotate.interval.ms if that is longer.'
+    doc: 'Objects are closed at multiples of this interval since midnight. If this is not set, objects are closed after 10 minutes, or after rotate.interval.ms if that is longer.'
   },
   spoolKey
 ]

@@ -122,7 +122,7 @@ export function checkConfluent(config: Config): Problem[] {
     demand(
       Boolean(config.optional('timezone')),
       'timezone',
-      'is required for directories by time and for rotate.schedule.interval.ms.'
+      'is required for time-based directories and for rotate.schedule.interval.ms.'
     )
   }
   // A digit in the delimiter could give two files the same name.

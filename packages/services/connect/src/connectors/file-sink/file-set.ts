@@ -124,7 +124,10 @@ export class PlannedSet implements FileSet {
     this.#fileOf = fileFinder(plan)
   }
 
-  /** Whether a previous task has dealt with this offset, by writing its file or by leaving it out of the plan. */
+  /**
+   * Whether a previous task has already handled this offset, either by writing its file or by excluding the offset from
+   * the plan.
+   */
   isDone(offset: number): boolean {
     if (offset >= this.plan.end) return false
     const planned = this.#fileOf(offset)

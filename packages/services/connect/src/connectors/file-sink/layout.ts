@@ -73,7 +73,7 @@ export class Layout {
   }
 }
 
-/** Percent-encodes, as Hive does, any character that would keep the text from being exactly one path segment. */
+/** Percent-encodes, as Hive does, any character that is unsafe in a single path segment. */
 function safeName(text: string): string {
   // The round trip replaces unpaired surrogates, which a URL cannot contain.
   const name = Buffer.from(text)

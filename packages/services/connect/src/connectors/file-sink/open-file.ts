@@ -31,7 +31,10 @@ export class OpenFile {
     this.#spooled = spool.create()
   }
 
-  /** `start` is the row's offset if the previous record went to another file. Returns the size of the row. */
+  /**
+   * `start` is the row's offset. It is passed only if the previous record went to another file. Returns the size of the
+   * row.
+   */
   add({ schema, value }: Row, start?: number): number {
     const signature = signatureOf(schema)
     let index = this.#schemaIndexes.get(signature)

@@ -29,8 +29,8 @@ export interface Plan {
 /** A partition's entry in the connector's state. */
 export interface Progress {
   /**
-   * The connector's id and the topic's id. They change if the offsets are altered or the topic is recreated, and the
-   * entry is then ignored.
+   * The connector's id and the topic's id. The entry is ignored if either id changes, which happens when the offsets
+   * are altered or the topic is recreated.
    */
   readonly owner: string
   /** All records before this offset have been written. */
@@ -44,7 +44,7 @@ const mapStarts = (plan: Plan, change: (starts: readonly number[]) => number[]):
   files: plan.files.map((file) => ({ ...file, starts: change(file.starts) }))
 })
 
-/** A plan is compressed, because it has many starts if records alternate between files. */
+/** A plan is compressed, because it has many start offsets if records alternate between files. */
 export function printProgress({ plan, ...rest }: Progress): string {
   const compact = plan && mapStarts(plan, (starts) => starts.map((start, at) => start - (starts[at - 1] ?? 0)))
   return JSON.stringify({ ...rest, plan: compact && deflateRawSync(JSON.stringify(compact)).toString('base64') })
@@ -68,7 +68,7 @@ export function fileFinder({ files, gaps = [] }: Plan): (offset: number) => Plan
     ...gaps.map((start) => ({ start, file: undefined }))
   ].sort((a, b) => a.start - b.start)
   let at = 0
-  // The search continues from the previous result, which is near. It goes back when a batch is bisected.
+  // The search starts from the previous result, which is usually close. It moves backward when a batch is bisected.
   return (offset) => {
     while (at > 0 && runs[at]!.start > offset) at--
     while ((runs[at + 1]?.start ?? Infinity) <= offset) at++

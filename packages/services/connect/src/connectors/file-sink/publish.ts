@@ -6,7 +6,7 @@ import type { EncodedFile, Target } from './ports.ts'
 import { type Plan, type PlannedFile, printProgress } from './progress.ts'
 
 export interface ClosedSet {
-  /** The key and the owner of the partition's entry in the state. */
+  /** The key and the `owner` field of the partition's entry in the connector's state. */
   readonly key: string
   readonly owner: string
   readonly set: FileSet
@@ -38,8 +38,8 @@ export async function publish(
   for (const { key, owner, set, end } of closed) {
     plans.set(key, printProgress({ owner, next: set.first, plan: { ...(await encode(set, uploads)), end, tag } }))
   }
-  // Connect before committing the plans. A committed plan cannot be changed, so config changes that are made while the
-  // target is down would not apply to it.
+  // Connect before committing the plans. A committed plan cannot be changed, so it would miss any config changes that
+  // are made while the target is down.
   const target = await connect()
   await state.put(plans)
   await eachAtOnce(target, uploads, async ({ file, encoded }) => {

@@ -83,7 +83,7 @@ const forms: readonly (readonly [key: string, pattern: RegExp, expected: string]
   [
     'topics.dir',
     /^(?!(?:.*\/)?\.\.?(?:\/|$))[^\p{Cc}\p{Cs}]{0,200}$/u,
-    'a path of at most 200 characters, without . or .. as a name'
+    'a path of at most 200 characters, with no . or .. segments'
   ]
 ]
 

@@ -38,7 +38,7 @@ const keys: readonly ConfigKey[] = [
       type: 'INT',
       default: '5000',
       min: 10,
-      doc: 'The pause between two listings. A file is read once its size and time have stayed the same for this long.'
+      doc: 'The pause between two directory listings. A file is read once its size and modification time have stayed the same for this long.'
     },
     {
       name: 'after.read',
@@ -90,7 +90,7 @@ const keys: readonly ConfigKey[] = [
     {
       name: 'csv.columns',
       type: 'LIST',
-      doc: 'The column names for files without a header. With `csv.header.line`, they replace the header.'
+      doc: 'The column names for files without a header. If `csv.header.line` is also set, these names replace the ones in the header.'
     },
     {
       name: 'csv.decimal.mark',
@@ -102,7 +102,7 @@ const keys: readonly ConfigKey[] = [
       name: 'csv.date.order',
       type: 'STRING',
       choices: ['dmy', 'mdy'],
-      doc: 'Whether the day or the month comes first in typed dates that end with the year, such as 01/02/2026.'
+      doc: 'Whether the day or the month comes first in dates that end with the year, such as 01/02/2026. Applies to columns with a date or timestamp type.'
     }
   ])
 ]
@@ -143,7 +143,7 @@ function check(config: Config): Problem[] {
   if (isSet('csv.separator') && !/^(?:tab|\\t|[^"\p{L}\p{N}])$/iu.test(config.string('csv.separator')))
     report('csv.separator', 'Expected one punctuation character, or tab.')
   if (config.given.get('csv.separator')?.trim() === '' && config.given.get('csv.separator') !== '')
-    report('csv.separator', 'Write a tab as tab. A space cannot be the separator.')
+    report('csv.separator', 'For a tab, write the word "tab". A space cannot be the separator.')
   const types = parseColumnTypes(config.list('csv.column.types'))
   if (!types.ok)
     report(

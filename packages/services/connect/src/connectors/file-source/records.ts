@@ -17,7 +17,7 @@ export function recordMaker(config: Config, file: string): (row: GoodRow) => Con
   return ({ schema, value, line, next }) => {
     const key = keyField === undefined ? { schema: null, value: null } : fieldOf(schema, value, keyField)
     if (key === undefined) {
-      const problem = `line ${line} has no field ${JSON.stringify(keyField)}, which key.field names`
+      const problem = `line ${line} has no field ${JSON.stringify(keyField)}, which is specified in key.field`
       return { line, next, problem, bytes: Buffer.from(plainJson(schema, value)) }
     }
     const headers = [nameHeader, lineHeader(line)]

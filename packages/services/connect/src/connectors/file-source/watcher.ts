@@ -5,11 +5,11 @@ import { isSameVersion, offsetOf, type Progress, progressOf } from './progress.t
 import { type Reading, readFile, wholeFile } from './read-file.ts'
 import { StableFile } from './stable-file.ts'
 
-/** The names under which editors, browsers and transfer programs write a file before they rename it. */
+/** The temporary names that editors, browsers and transfer programs use while they are writing a file. */
 const unfinishedName = /^\.|^~\$|\.(?:tmp|part|filepart|partial|crdownload)$/i
 /**
  * The offset of a missing file is kept this long. A network share that is briefly unmounted lists no files, and without
- * their offsets, all files would be read again when it returns.
+ * the offsets, all files would be read again once the share is back.
  */
 const FORGET_AFTER_MS = 600_000
 const FILES_PER_COMMIT = 200

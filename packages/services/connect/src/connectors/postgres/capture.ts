@@ -21,7 +21,7 @@ const beginSnapshot = 'BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY'
 export class Capture {
   readonly #context: TaskContext
   readonly #mode: string
-  /** The application name by which a successor recognizes this task's connections. */
+  /** The application name by which the next instance of this task recognizes these connections. */
   readonly #name: string
   readonly #sessions: Session[] = []
 
@@ -120,7 +120,7 @@ export class Capture {
     if (slot?.isLost) await dropSlot(database, this.#context.config)
     await publish(database, this.#context.config, plan)
     const hasSlot = slot?.isLost === false
-    // A slot cannot decode changes that are older than its publication.
+    // A slot cannot decode changes that were made before the publication was created.
     const isContinued = hasSlot && plan.publication && !this.#hasSnapshots
     const lsn = isContinued ? slot.confirmedLsn! : await this.#importSnapshot(database, hasSlot)
     if (!this.#hasSnapshots) await database.rows('COMMIT')
@@ -170,7 +170,7 @@ export class Capture {
       const records = await reader.read(messages)
       const { position } = reader
       const nowMs = clock.monotonicMs()
-      // A server that is shutting down waits until its whole log is confirmed.
+      // A server that is shutting down waits until the client has confirmed all of its WAL.
       const isUrgent = messages.some((message) => message.tag === 'keepalive' && message.wantsReply)
       const isDue = position.lsn > yieldedLsn && (isUrgent || nowMs - yieldedMs >= QUIET_COMMIT_INTERVAL_MS)
       if (records.length > 0 || isDue) {

@@ -127,7 +127,7 @@ export class Catalog {
 
   /**
    * The Relation message lists the columns as they were at the time of the change. Nullability, defaults and the key
-   * come from the current catalog, as far as it still has these columns.
+   * come from the current catalog, for the columns that still exist.
    */
   async describeRelation({ oid, schema, name, columns, hasFullIdentity }: Relation): Promise<TableShape> {
     const current = new Map((await attributesOf(this.#database, oid)).map((column) => [column.name, column]))

@@ -86,7 +86,8 @@ export class ChangeReader {
 
   /**
    * PostgreSQL streams a transaction as soon as its commit is flushed, which can be before other sessions see its
-   * changes to the catalog. The wait is limited, because the commit may be waiting for this connector as a standby.
+   * changes to the catalog. The wait is limited, because the commit may be waiting for this connector to confirm it as
+   * a synchronous standby.
    */
   async #awaitVisibility(): Promise<void> {
     const txId = this.#transaction?.txId ?? null

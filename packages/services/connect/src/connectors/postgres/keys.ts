@@ -81,7 +81,7 @@ export function postgresKeys(isDebezium: boolean): ConfigKey[] {
     ),
     records(
       'decimal.handling.mode',
-      'The form of `numeric` and `money` values. `precise` cannot represent NaN or infinity.',
+      'The representation of `numeric` and `money` values. `precise` cannot represent NaN or infinity.',
       {
         choices: ['precise', 'string', 'double'],
         default: isDebezium ? 'precise' : 'string'
@@ -102,10 +102,10 @@ export function postgresKeys(isDebezium: boolean): ConfigKey[] {
     records('hstore.handling.mode', 'The form of `hstore` values.', oneOf('json', 'map')),
     records(
       'include.unknown.datatypes',
-      'Writes the text of other types. Otherwise the status lists these columns as skipped.',
+      'Whether columns of unknown types are written as text. If false, these columns are skipped and listed in the status.',
       flag(!isDebezium)
     ),
-    records('unavailable.value.placeholder', 'Stands for a large value that an update did not change.', {
+    records('unavailable.value.placeholder', 'The placeholder for a large value that an update did not change.', {
       default: '__debezium_unavailable_value'
     })
   ]

@@ -12,7 +12,7 @@ const plugin = (name: string, doc: string, isDebezium: boolean): Plugin => ({
   fixedKeys: postgresFixedKeys,
   renamedKeys: postgresRenamedKeys,
   exclusive: slotClaimOf,
-  // A timestamp is an integer, and only its schema has the unit.
+  // A timestamp is written as an integer, and only its schema specifies the unit.
   needsSchemas: true,
   isSingleTask: true,
   leavesBehind: 'its replication slot',

@@ -10,7 +10,7 @@ export interface PartialTransaction {
 }
 
 export interface SnapshotProgress {
-  /** The OIDs of the tables that remain. Undefined in Debezium's offsets, and then all tables are read. */
+  /** The OIDs of the tables that remain to be read. If undefined, as in Debezium's offsets, all tables are read. */
   readonly tables: readonly number[] | undefined
   /** The key of the last row written from the first of these tables, by column name. */
   readonly key?: Readonly<Record<string, string>> | undefined

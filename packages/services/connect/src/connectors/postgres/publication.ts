@@ -10,7 +10,7 @@ export interface Publication {
   readonly comment: string | null
 }
 
-/** A table with the column list and row filter that the publication has for it. */
+/** A table, together with its column list and row filter in the publication. */
 export interface PublishedTable extends Table {
   readonly columns?: readonly string[] | null
   readonly rowFilter?: string | null
@@ -88,7 +88,7 @@ export async function planTables(database: Database, config: Config): Promise<Ta
     if (isPublished(table)) return undefined
     if (!table.isLogged) return 'is unlogged'
     if (table.isPartitioned && !isViaRoot)
-      return 'is published under the names of its partitions: choose those, or set publish.via.partition.root'
+      return 'is published under the names of its partitions: include the partitions instead, or set publish.via.partition.root'
     if (table.isPartition && isViaRoot && !isFiltered)
       return 'is published under the name of its parent: choose that table'
     if (!isFiltered)

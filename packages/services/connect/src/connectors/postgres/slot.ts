@@ -79,7 +79,8 @@ export function lossOf(config: Config, slot: Slot | undefined, { lsn, partial }:
     'To continue with a new snapshot, stop the connector, reset its offsets and resume it.'
   if (!slot) return describe('no longer exists')
   if (slot.isLost) return describe('was invalidated by PostgreSQL (see max_slot_wal_keep_size)')
-  if (slot.currentLsn < lsn) return describe('is on a server with an older log, such as a restored backup')
+  if (slot.currentLsn < lsn)
+    return describe('is on a server whose write-ahead log is behind, such as one restored from a backup')
   if (slot.confirmedLsn! > Math.max(lsn, partial?.lsn ?? 0))
     return describe(`was created again or read by another client, and is now at ${lsnText(slot.confirmedLsn!)}`)
   return undefined

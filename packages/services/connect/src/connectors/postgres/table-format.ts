@@ -23,7 +23,7 @@ export interface TableShape extends TableName {
 interface Field extends ColumnType {
   readonly name: string
   readonly index: number
-  /** The value for a NULL. */
+  /** The value that is written in place of NULL. */
   readonly absent: Value
   readonly placeholder: Value | undefined
 }
@@ -42,7 +42,7 @@ function fieldOf(config: Config, { name, type, isOptional, defaultExpression }: 
 /** Turns the rows of one version of a table into records. */
 export class TableFormat {
   readonly shape: TableShape
-  /** The chosen columns that are left out because of their types. */
+  /** The columns that the config includes, but that are skipped because of their types. */
   readonly skippedColumns: readonly string[]
   readonly #topic: string
   readonly #prefix: string
@@ -90,7 +90,7 @@ export class TableFormat {
     this.#valueSchema = envelopeSchema(`${name}.Envelope`, struct('Value', this.#fields, true))
   }
 
-  /** Returns a change for a dead letter. It has null instead of the values of excluded columns. */
+  /** Returns a copy of the change for a dead letter, with the values of excluded columns set to null. */
   withoutExcluded(change: RowChange): RowChange {
     const chosen = (row: Tuple | null) => row?.map((text, index) => (this.#isChosen[index] ? text : null)) ?? null
     return { ...change, before: chosen(change.before), after: chosen(change.after) }

@@ -108,14 +108,15 @@ function tableProblems(config: Config, { all, tables, skipped, problems: refusal
   const problems = unmatchedPatterns(config, all).map((pattern) =>
     warning(key, `No table matches ${pattern}. Patterns are matched against SCHEMA.TABLE, such as public.orders.`)
   )
-  // A table that only matches a pattern is no error, because a table that someone creates later must not block updates.
+  // An unreadable table is an error only if it is listed by name. Otherwise, a new table that matches a pattern would
+  // block config updates.
   const names = config.list(key).map((pattern) => `${pattern.replaceAll('\\', '')} `)
   const named = skipped.filter((text) => names.some((name) => text.startsWith(name)))
   const isRefused = named.length > 0 && config.string('publication.autocreate.mode') === 'filtered'
   if (refusals.length === 0 && skipped.length > 0)
     problems.push(isRefused ? unpublishable(named) : warning(key, `Some tables are not read. ${abridged(skipped)}.`))
   else if (tables.length + skipped.length + problems.length === 0)
-    problems.push(warning(key, 'None of the existing tables is chosen.'))
+    problems.push(warning(key, 'The table filter matches none of the existing tables.'))
   problems.push(...keyConflicts(config, tables).map((message) => warning(key, message)))
   if (['no_data', 'never'].includes(config.string('snapshot.mode'))) return problems
   const restricted = tables.filter(({ hasPolicies }) => hasPolicies).map(fullName)
@@ -151,7 +152,7 @@ async function columnProblems(config: Config, database: Database, { tables }: Ta
     problems.push(
       warning(
         'include.unknown.datatypes',
-        `Columns of unknown types are omitted unless this is true: ${abridged(unknown)}.`
+        `Columns of unknown types are omitted unless include.unknown.datatypes is true: ${abridged(unknown)}.`
       )
     )
   if (generated.length > 0)

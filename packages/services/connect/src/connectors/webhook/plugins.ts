@@ -15,7 +15,7 @@ const keys: readonly ConfigKey[] = [
     name: 'webhook.secret',
     type: 'PASSWORD',
     group,
-    doc: 'The key that signs requests as Standard Webhooks specifies: `whsec_`, followed by at least 24 bytes in Base64. Without it, requests are not signed.'
+    doc: 'The key for signing requests, in the Standard Webhooks format: `whsec_`, followed by at least 24 bytes in Base64. Without it, requests are not signed.'
   },
   {
     name: 'webhook.authorization',
@@ -61,7 +61,7 @@ const keys: readonly ConfigKey[] = [
     group: 'Error handling',
     default: 'all',
     choices: ['none', 'all'],
-    doc: 'Whether a bad record stops the task (`none`) or goes to the dead letter topic (`all`). A receiver that is down is always retried.'
+    doc: 'Whether a bad record stops the task (`none`) or goes to the dead letter topic (`all`). If the receiver is down, the connector always retries.'
   },
   {
     name: 'errors.deadletterqueue.topic.name',
@@ -73,7 +73,7 @@ const keys: readonly ConfigKey[] = [
 
 /** Config keys of other sinks that this sink does not support, each with the explanation for the error message. */
 const unsupported: Readonly<Record<string, string>> = {
-  'topics.regex': 'A share group reads a fixed list of topics. Set topics instead.',
+  'topics.regex': 'This connector uses a share group, which needs a fixed list of topics. Set topics instead.',
   'consumer.override.auto.offset.reset': "Set share.auto.offset.reset for the connector's group instead.",
   'errors.deadletterqueue.context.headers.enable':
     "Its dead letters always have the share group's `__dlq.errors.*` headers."

@@ -10,7 +10,7 @@ export interface WebhookRequest {
   readonly body: Uint8Array
 }
 
-/** Standard Webhooks forbids dots in an id, because they separate the signed parts. */
+/** The Standard Webhooks specification forbids dots in an id, because they separate the signed parts. */
 const webhookId = ({ topic, partition, offset }: KafkaOffset): string =>
   `${topic.replaceAll('.', '%2E')}-${partition}-${offset}`
 

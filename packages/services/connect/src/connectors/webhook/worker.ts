@@ -9,9 +9,12 @@ const HELD_RECORDS_MAX = 512
 const HELD_BYTES_MAX = 16 << 20
 const TAKE_BYTES_MAX = 1 << 20
 const ROUND_MS = 1000
-/** A shorter outage of the share group, such as an election, does not count as a failure. */
+/** A share group outage that is shorter than this, such as a leader election, does not count as a failure. */
 const OBSTACLE_MS = 5000
-/** While it is unknown whether the receiver or a record causes the failures, one more record is sent per interval. */
+/**
+ * While it is unclear whether the receiver or a record is causing the failures, one additional record is sent at this
+ * interval.
+ */
 const PROBE_MS = 5000
 
 export type WorkerContext = Pick<
@@ -58,7 +61,7 @@ export class Worker {
     while (!stopping.aborted && this.#failures.length === 0) {
       this.#renewLocks()
       this.#reportProblem()
-      // The held records are delivered first, because they may have been deleted from the topic too.
+      // Deliver the held records before reporting the data loss, because they may have been deleted from the topic too.
       if (this.#loss !== undefined && this.#held.size === 0) throw this.#loss
       const recordsMax = this.#wanted()
       this.#alarm.reset()

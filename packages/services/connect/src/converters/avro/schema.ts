@@ -24,7 +24,10 @@ const logicalNames = new Map<string | undefined, string>([
   [logicalTypes.timestamp, 'timestamp-millis']
 ])
 
-/** Confluent's converter gives only Connect's own types a logical type, so other readers see Debezium's as integers. */
+/**
+ * Confluent's converter assigns Avro logical types only to Kafka Connect's own types, so other readers see Debezium's
+ * time types as plain integers.
+ */
 function nativeLogicalName(schema: Schema): string | undefined {
   const temporal = temporalOf(schema)
   if (temporal === undefined || temporal.kind === 'date') return temporal?.kind
@@ -47,7 +50,7 @@ const object = (members: Readonly<Record<string, string | undefined>>): string =
     .flatMap(([name, json]) => (json === undefined ? [] : `${JSON.stringify(name)}:${json}`))
     .join(',')}}`
 
-/** Returns undefined for undefined. */
+/** `JSON.stringify` returns undefined if the value is undefined. */
 const json = (value: unknown): string | undefined => JSON.stringify(value)
 
 /** Prints the Avro schema that Confluent's AvroConverter registers for a schema. */

@@ -12,8 +12,7 @@ import { JsonSchemaMapper } from './schema.ts'
 const LONG_NUMBER = /[\d.]{16}|\d[eE]\d{3}/
 
 /**
- * A record that does not fit the mapped struct without loss, such as one with an undeclared property, is read without a
- * schema.
+ * A record is read without a schema if mapping it to the struct would lose data, such as an undeclared property.
  */
 export function jsonSchemaReader(source: SchemaSource, { isNative, replacesNull }: FormatOptions): FormatReader {
   const root = parseJson(source.text)

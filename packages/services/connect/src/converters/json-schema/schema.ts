@@ -20,7 +20,7 @@ function indexOf(json: Json): number {
   return index instanceof JsonNumber ? index.value : Number.MAX_SAFE_INTEGER
 }
 
-/** The schemas of SQL queries allow these strings as an alternative to a number, and the float reader accepts them. */
+/** The schemas of SQL query output allow strings for non-finite numbers, and the float reader accepts those strings. */
 function isNotFinite(branch: JsonObject): boolean {
   const values = listOf(branch.get('enum'))
   return values.length === NOT_FINITE.length && values.every((value) => NOT_FINITE.includes(value))

@@ -7,7 +7,10 @@ import { jsonWriters, type WriteOptions, writeUntyped } from './write.ts'
 
 export interface JsonOptions extends WriteOptions {
   readonly hasSchemas: boolean
-  /** Kafka writes a null that has a schema as JSON, which does not delete the key from a compacted topic. */
+  /**
+   * Kafka's converter writes a null value with a schema as JSON instead of as a tombstone, so compaction does not
+   * delete the key.
+   */
   readonly isNullTombstone?: boolean
   /** The schema of all records, which then have no envelope (KIP-1054). */
   readonly schemaContent?: string | undefined

@@ -29,7 +29,8 @@ export const isEnvelope = (json: Json): json is JsonObject =>
 export function parseBytes(bytes: Buffer): Json {
   const json = isUtf8(bytes) ? parseJson(bytes.toString().replace(/^\uFEFF/, '')) : undefined
   if (json?.ok) return json.value
-  const advice = bytes[0] === 0 ? ' It seems to use the schema registry. Choose the converter of its format.' : ''
+  const advice =
+    bytes[0] === 0 ? ' It seems to use the schema registry. Choose the converter that matches its format.' : ''
   throw new RecordError(`The data is not JSON: ${json?.error ?? 'it is not valid UTF-8'}.${advice}`)
 }
 
@@ -43,7 +44,7 @@ export class JsonDecoder {
     this.#readerOf = jsonReaders({ replacesNull })
   }
 
-  /** Reads an envelope without parsing its schema. Returns undefined if the bytes do not begin with a known one. */
+  /** Reads an envelope without parsing its schema. Returns undefined if the bytes do not begin with a known schema. */
   readRepeated(topic: string, bytes: Buffer): TypedValue | undefined {
     let known = this.#latestOfTopic.get(topic)
     if (known === undefined || !startsWith(bytes, known.prefix)) {
@@ -69,7 +70,8 @@ export class JsonDecoder {
   }
 
   compile(schemaJson: Json): KnownSchema {
-    // The copy keeps the cache from holding on to the whole record, of which the strings in `schemaJson` are slices.
+    // The strings in `schemaJson` are slices of the record's text. Copy them, so that the cache does not retain the
+    // whole record.
     const schemaBytes = Buffer.from(printJson(schemaJson))
     const text = schemaBytes.toString()
     let known = this.#byText.get(text)

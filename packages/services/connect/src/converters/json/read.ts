@@ -42,7 +42,10 @@ function exactNumberOf(json: unknown): JsonNumber | undefined {
   return typeof digits === 'string' && /^-?\d+$/.test(digits) ? new JsonNumber(digits) : undefined
 }
 
-/** Returns the reader of each schema. Unlike Kafka's JsonConverter, a reader never truncates a value to make it fit. */
+/**
+ * Returns a function that provides the reader for a schema. Unlike Kafka's JsonConverter, a reader never truncates a
+ * value to make it fit.
+ */
 export function jsonReaders({ replacesNull, isLossless = false }: ReadOptions): (schema: Schema) => JsonReader {
   const readerOf = perSchema((schema): JsonReader => {
     const read = compile(schema, readerOf, isLossless)

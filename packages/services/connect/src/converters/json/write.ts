@@ -57,7 +57,10 @@ const writePairs = (map: ReadonlyMap<Value, Value>, writeKey: JsonWriter, write:
 const writeEntries = (map: ReadonlyMap<Value, Value>, writeKey: JsonWriter, write: JsonWriter): string =>
   `[${Array.from(map, ([key, item]) => `{"key":${writeKey(key)},"value":${write(item)}}`).join(',')}]`
 
-/** Returns the writer of each schema. Its output is the payload that Kafka's JsonConverter writes. */
+/**
+ * Returns a function that provides the writer for a schema. A writer's output is the payload that Kafka's JsonConverter
+ * writes.
+ */
 export function jsonWriters({
   hasNumericDecimals,
   replacesNull,

@@ -97,7 +97,7 @@ class ProtoMapper {
         return { name: `${name}_${index}`, schema, convert: (message) => (isSet(message) ? convert(message) : null) }
       })
       const others = type.fieldsArray.filter(({ partOf }) => partOf === null || !oneofs.includes(partOf))
-      // The library's order depends on how it has loaded the schema.
+      // Sort by field number, because the library's field order depends on how it loaded the schema.
       others.sort((a, b) => a.id - b.id)
       return structOf(type.name, [...unions, ...others.map((field) => this.#field(field))])
     })
@@ -202,6 +202,6 @@ class ProtoMapper {
 function int64Of(decoded: unknown): Value {
   const value = bigintOf(decoded)
   if (value >= 2n ** 63n)
-    throw new RecordError('An unsigned integer does not fit in an int64. Use the converter protobuf.')
+    throw new RecordError('An unsigned integer does not fit in an int64. Set the converter to protobuf.')
   return Number.isSafeInteger(Number(value)) ? Number(value) : value
 }

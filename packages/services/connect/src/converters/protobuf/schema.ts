@@ -101,7 +101,7 @@ export class ProtoPrinter {
   #metaOf({ type, name, parameters }: Schema): string {
     // Confluent's converter drops the names of Debezium's types, so a sink would mistake a date for an integer.
     const typeName = this.#options.isNative && name?.startsWith('io.debezium.') ? name : undefined
-    // It also drops their parameters, such as the scale of a decimal string.
+    // Confluent's converter also drops schema parameters, such as the scale of a decimal string.
     const own = Object.entries((this.#options.isNative && parameters) || {}).map(
       ([key, value]) => [PARAMETER + key, value] as const
     )

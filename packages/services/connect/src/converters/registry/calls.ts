@@ -11,8 +11,8 @@ export interface Registration {
 }
 
 /**
- * The registry calls of a connector's process. A call rejects for a failure that an operator can fix, as opposed to a
- * bad record.
+ * The registry calls that a connector's process makes. A call rejects if an operator can fix the failure, but not if a
+ * record is bad.
  */
 export interface RegistryCalls {
   /** Returns null if there is no such schema, or an error if records with this schema cannot be decoded. */

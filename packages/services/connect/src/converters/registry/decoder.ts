@@ -35,12 +35,12 @@ export function registryDecoder(options: DecoderOptions, call: Call): Converter[
     if (bytes === null) return tombstone
     const header = headers.findLast(({ key }) => key === schemaHeaders[part])?.value
     const tag = readSchemaTag(bytes, header)
-    // Binary data, such as a small 64-bit integer, can begin like a reference to a schema by chance.
+    // Binary data, such as a small 64-bit integer, can start with bytes that happen to look like a schema id.
     const detect = typeof accepts === 'function' && !header ? accepts : undefined
     if (detect && (tag === undefined || ('id' in tag && tag.id <= 0))) return detect(topic, bytes)
     if (tag === undefined)
       throw new RecordError(
-        `The ${part} does not refer to a schema in the registry. Choose the converter of its format.`
+        `The ${part} does not refer to a schema in the registry. Choose the converter that matches its format.`
       )
     const name = 'id' in tag ? tag.id : tag.guid
     const read = (lookup: Lookup): TypedValue => {

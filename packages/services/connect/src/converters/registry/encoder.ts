@@ -42,7 +42,7 @@ export function registryEncoder(schemaType: SchemaType, options: EncoderOptions,
   const encode: Converter['encode'] = (topic, schema, value) => {
     if (value === null) return null
     if (schema === null)
-      throw new RecordError(`The ${options.part} has no schema that could be registered. Use the converter json.`)
+      throw new RecordError(`The ${options.part} has no schema that could be registered. Set the converter to json.`)
     const entry = registered.get(schema)
     const id = entry?.idOfTopic.get(topic)
     if (id === undefined) return register(topic, schema).then(() => encode(topic, schema, value))

@@ -4,8 +4,8 @@ import type { TypedValue } from '../../values/index.ts'
 
 export interface FormatOptions {
   /**
-   * Set if the converter is selected by its short name. Types that Confluent's converters would truncate or wrap then
-   * keep their meaning.
+   * Set if the converter is selected by its short name. The converter then preserves the types that Confluent's
+   * converters would truncate or wrap.
    */
   readonly isNative: boolean
   readonly replacesNull: boolean
@@ -34,7 +34,10 @@ export interface Format {
 /** Kafka Connect's schemas cannot express this schema. Its records are then read as JSON without a schema. */
 export class NoConnectSchema extends Error {}
 
-/** Stops the mapping of a schema that is recursive, or that uses its types in so many places that it becomes huge. */
+/**
+ * Stops the mapping of a schema that is recursive, or that reuses its types so often that the expanded schema would be
+ * huge.
+ */
 export function expansionLimit(): <Result>(expand: () => Result) => Result {
   let [depthLeft, typesLeft] = [32, 10_000]
   return (expand) => {

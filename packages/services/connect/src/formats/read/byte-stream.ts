@@ -54,7 +54,7 @@ export class ByteStream {
   }
 }
 
-/** Runs a synchronous decoder. Its failure is a fault of the file, and not of the connection. */
+/** Runs a synchronous decoder. A failure is attributed to the file, not to the connection. */
 export function decoding<Value>(part: string, decode: () => Value): Value {
   try {
     return decode()

@@ -41,8 +41,8 @@ export interface BadRow extends RowBase {
 export type FileRow = GoodRow | BadRow
 
 /**
- * Yields groups of rows of bounded size. Errors of `file.read` pass through unchanged. `onTitle` gets the line of the
- * header if text above it is skipped.
+ * Yields groups of rows of bounded size. Errors of `file.read` pass through unchanged. If text above the header is
+ * skipped, `onTitle` is called with the header's line number.
  */
 export type FileReader = (
   file: InputFile,

@@ -30,14 +30,14 @@ export function csvFormat({ delimiter, isForSpreadsheets }: CsvSettings): FileFo
   }
   return {
     prepare(row) {
-      // Printing throws for a malformed logical value.
+      // Serializing the row validates it, because `plainJson` throws for a malformed value of a logical type.
       if (row.schema !== null) plainJson(row.schema, row.value)
       return tableRow(row)
     },
     async *encode(rows) {
       const { schema, chunks } = await tableOf(rows)
       const cells = schema.fields.map((field) => cellOf(field.schema))
-      // Readers skip an empty line, so the null of a single column is written like an empty string.
+      // Readers skip an empty line, so if there is only one column, a null is written like an empty string.
       const absent = cells.length === 1 ? '' : null
       // Excel reads UTF-8 only after a byte order mark.
       yield Buffer.from((isForSpreadsheets ? '\ufeff' : '') + lines([schema.fields.map(({ name }) => protect(name))]))

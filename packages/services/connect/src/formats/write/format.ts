@@ -14,8 +14,8 @@ export interface Rows {
 
 export interface FileFormat {
   /**
-   * Returns what `encode` needs of a record's value. It throws a RecordError for every value that `encode` would fail
-   * on, because a bad record can no longer be set aside once it is part of a file.
+   * Converts a record's value to the form that `encode` needs. It throws a RecordError for every value that `encode`
+   * would fail on, because a bad record can no longer be set aside once it is part of a file.
    */
   prepare(row: Row): Row
   /** The output is deterministic: the same rows always produce the same bytes. */

@@ -4,7 +4,7 @@ import { unscaledBytes } from '../../values/index.ts'
 import { decimalOf, decimalSchema, PRECISION_MAX, textOf } from './leaves.ts'
 import { isGroup, orNull } from './merge-schemas.ts'
 
-/** An object that exceeds a limit probably has data in its keys. It is stored as JSON text. */
+/** An object that exceeds one of these limits probably uses data as its keys. It is stored as JSON text. */
 const ROOT_FIELDS_MAX = 1000
 const NESTED_FIELDS_MAX = 200
 const ALL_FIELDS_MAX = 5000

@@ -90,7 +90,7 @@ function decimalLeaf({ precision, scale }: DecimalType): Leaf {
 }
 
 function microsOf(text: string): bigint {
-  // PostgreSQL has these two timestamps, and DuckDB stores them in Parquet in the same way.
+  // PostgreSQL supports infinite timestamps. They are stored with the same values that DuckDB uses in Parquet.
   if (text === 'infinity' || text === '-infinity') return text === 'infinity' ? INT64_MAX : -INT64_MAX
   const [, sign = '', year = '', rest, fraction = '', zone] =
     /^([+-]?)(\d{4,6})(-\d\d-\d\dT[\d:]+)(?:\.(\d{1,6})0*)?(Z|[+-]\d\d:\d\d)$/.exec(text) ?? []

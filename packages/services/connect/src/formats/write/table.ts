@@ -18,7 +18,7 @@ const VALUE = 'value'
 const CHUNK_CELLS = 50_000
 /**
  * A Parquet writer keeps metadata in memory for each column of each row group, and the number of row groups grows with
- * the number of cells. This limit on cells times columns allows about 30,000 entries.
+ * the number of cells. This limits the product of cells and columns, which allows about 30,000 metadata entries.
  */
 const SPARSE_COST_MAX = 1e10
 
@@ -33,7 +33,7 @@ export function tableRow(row: Row): Row {
   return wrapped(schema) === schema ? row : { schema: wrapped(schema), value: [value] }
 }
 
-/** Like `tableRow`, and throws a RecordError if a typed column cannot store one of the values. */
+/** Like `tableRow`, but also throws a RecordError if a typed column cannot store one of the values. */
 export function typedRow(row: Row): Row {
   if (row.schema !== null) checkOf(row.schema)(row.value)
   return tableRow(row)

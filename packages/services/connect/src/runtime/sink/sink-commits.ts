@@ -5,7 +5,10 @@ import type { PlacedRecord } from '../output-topics.ts'
 import type { StateRecord } from '../stored-offsets.ts'
 import type { TaskParts } from '../task-parts.ts'
 
-/** An offset's metadata names its topic's id, so that it is never applied to a new topic with the same name. */
+/**
+ * The metadata of a committed offset contains the topic id, so that the offset is never applied to a new topic with the
+ * same name.
+ */
 const TOPIC_ID_PREFIX = 'topicId='
 /** The group has no members, so an offset expires unless it is committed again within `offsets.retention.minutes`. */
 const REFRESH_INTERVAL_MS = 30_000

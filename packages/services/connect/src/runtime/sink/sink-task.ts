@@ -103,8 +103,8 @@ export class SinkTask {
     const committed = await this.#commits.load(partitions)
     const ofTarget = await writer.assign(partitions, committed)
     const known = [...ofTarget, ...without(committed, ofTarget)]
-    // `latest` applies only to a topic that is new to the connector when it starts. Otherwise a partition without an
-    // offset was added or created again in the meantime, and all of its records are new.
+    // `latest` applies only to a topic that is new to the connector when it starts. Any other partition without an
+    // offset was added or re-created later, so all of its records are new.
     const isLatest = isFirst && context.config.optional('consumer.override.auto.offset.reset') === 'latest'
     const unknown = without(partitions, known)
     const atEnd = isLatest ? unknown.filter(({ topic }) => !stored.topics.includes(topic)) : []

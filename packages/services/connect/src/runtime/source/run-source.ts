@@ -12,7 +12,7 @@ export async function runSource(source: Source, parts: TaskParts): Promise<void>
   const { kafka, producer, stored } = parts
   const queue = new BatchQueue(kafka.pause)
   const failures: unknown[] = []
-  // The batches that were read before a failure are still committed, so that the task restarts at the failure.
+  // The batches that were read before a failure are still committed, so that the task restarts at the point of failure.
   const fail = (error: unknown): void => {
     failures.push(error)
     queue.close()

@@ -3,7 +3,7 @@ import { type Producer, unlessFailed } from '@gregor/client'
 import { offsetRecord, type StateRecord, topicRecord } from '../stored-offsets.ts'
 import type { BatchQueue, EncodedBatch } from './batch-queue.ts'
 
-/** Under load, a transaction is committed at this age. */
+/** Under load, a transaction is committed once it has been open this long. */
 const TRANSACTION_MS = 100
 /** A transaction is also committed if the source has been quiet for this long. */
 const QUIET_MS = 5

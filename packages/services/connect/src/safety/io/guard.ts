@@ -7,7 +7,7 @@ import { type AddressPorts, allowedAddress } from '../addresses.ts'
 import { allowedPath } from '../paths.ts'
 import type { SafetySettings } from '../settings.ts'
 
-/** The limit of Linux. */
+/** The maximum number of symbolic links that Linux follows in one path. */
 const LINKS_MAX = 40
 
 const addressPorts: AddressPorts = {

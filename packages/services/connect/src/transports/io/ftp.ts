@@ -88,7 +88,7 @@ export class FtpTransport implements Transport {
     })
   }
 
-  /** FTP cannot rename on condition that the target is missing, so the check and the rename are two steps. */
+  /** FTP has no rename that fails if the target exists, so the check and the rename are separate steps. */
   rename(from: string, to: string): Promise<boolean> {
     return this.#run(`rename ${from} to ${to}`, async (client) => {
       if ((await versionOf(client, to)) !== undefined) return false

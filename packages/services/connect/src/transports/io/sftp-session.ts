@@ -67,7 +67,7 @@ export class SftpSession {
         const problem = accepted.length === 0 ? 'is required' : 'does not match'
         throw new SettingError(
           fingerprintKey,
-          `${fingerprintKey} ${problem}. The host key of ${server} has the fingerprint ${presented}. Confirm it with the server's operator, and then set it.`
+          `${fingerprintKey} ${problem}. The host key of ${server} has the fingerprint ${presented}. Confirm it with the server's operator, and then set this config.`
         )
       }
       if ((error as { level?: string }).level === 'client-authentication')

@@ -128,7 +128,7 @@ describe('tombstones', () => {
     expect(String(world.files.get('orders/_tombstones/orders+0+0000000001.json'))).toBe('{"key":"gone","offset":1}\n')
   })
 
-  test("are bad records under Confluent's class name", async () => {
+  test("are bad records if the connector uses Confluent's class name", async () => {
     const world = new World()
     await directoriesOf(confluent, records, world)
     expect(world.rejected).toEqual([expect.stringContaining('behavior.on.null.values')])

@@ -57,7 +57,7 @@ test.each([
   ['path.format', 'year=YYYY', timeBased],
   ['partition.duration.ms', '-1', timeBased],
   ['timezone', '', timeBased]
-])('rejects %s=%s by name', (key, value, config) => {
+])('rejects %s=%s and names the key', (key, value, config) => {
   expect(problemsOf({ ...config, [key]: value })).toEqual([key])
 })
 

@@ -25,7 +25,7 @@ test.each([
   ['table.include.list', 'public.('],
   ['table.include.list', '\\Qpublic.orders\\E'],
   ['schema.exclude.list', 'audit']
-])('rejects %s=%s by name', (key, value) => {
+])('rejects %s=%s and names the key', (key, value) => {
   expect(check({ [key]: value })).toEqual([{ key, message: expect.any(String) }])
 })
 
@@ -37,7 +37,7 @@ test.each([
   [{}, true],
   [{ 'value.converter': 'json' }, false],
   [{ 'value.converter.schemas.enable': 'false' }, false]
-])('under the short name with %j, values have schemas: %s', (more, expected) => {
+])('with the short connector name and %j, schemas.enable is %s', (more, expected) => {
   const { config } = configOf({ ...required, 'connector.class': 'postgres-source', ...more })
   expect(config.boolean('value.converter.schemas.enable')).toBe(expected)
 })

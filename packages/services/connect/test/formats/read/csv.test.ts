@@ -56,7 +56,7 @@ describe.each<[string, string | Buffer, Record<string, string>?]>([
   })
 })
 
-test('Windows-1252 is read if it is configured or unmistakable, and is otherwise named as the likely cause', async () => {
+test('Windows-1252 is decoded if it is configured or unambiguous, and otherwise the error suggests it', async () => {
   const content = Buffer.from('Größe,unit\nMüller,\u0080\nMichèle,x\nÄé,x\n', 'latin1')
   expect((await textsOf(content, { 'file.encoding': 'windows-1252' }))[1]).toBe('{"Größe":"Michèle","unit":"x"}')
   expect(await textsOf(content)).toEqual([
@@ -88,7 +88,7 @@ test.each<[string, string[], Record<string, string>?]>([
   ['see above|none|1,2', ['see above', 'none', '1,2']],
   ['0,5|1,2,3', ['0,5', '1,2,3']],
   ['1.234|007', ['1.234', '007']]
-])('a column without a type that has %s gives %j', async (cells, values, given = {}) => {
+])('an untyped column with the cells %s is read as %j', async (cells, values, given = {}) => {
   const content = `a;b\nx;${cells.replaceAll('|', '\nx;')}\n`
   expect(await textsOf(content, given)).toEqual(values.map((b) => JSON.stringify({ a: 'x', b })))
 })

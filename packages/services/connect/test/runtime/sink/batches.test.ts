@@ -14,7 +14,7 @@ const fetched = (partition: number, count: number, bytes: number) => {
   return { place: { topic: 'orders', partition }, records, nextOffset: count + 1 }
 }
 
-test('rawBatches limits records and bytes, and gives each batch the offsets after it', () => {
+test('rawBatches limits records and bytes, and reports the end offsets of each batch', () => {
   const batches = [...rawBatches([fetched(0, 3000, 1), fetched(1, 3, 1 << 20)])]
   expect(
     batches.map(({ origins, ends }) => [origins.length, ends.map(({ partition, offset }) => `${partition}@${offset}`)])

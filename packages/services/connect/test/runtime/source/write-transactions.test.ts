@@ -57,7 +57,7 @@ describe('writeTransactions', () => {
     expect(events.filter((event) => event.startsWith('{'))).toEqual([25, 51, 59].map((at) => `{"position":${at}}`))
   })
 
-  test('aborts after a failed write, does not notify the source, and keeps it suspended', async () => {
+  test('aborts after a failed write, and leaves the source suspended without notifying it', async () => {
     const { queue, events, done, advance } = start(() => Promise.reject(new Error('fenced')))
     const outcome = done.catch((error: Error) => error.message)
     await queue.put(batchAt(1n))

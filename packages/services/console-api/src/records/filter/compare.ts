@@ -14,7 +14,7 @@ import { periodTest, timeIn, timeOf } from './times.ts'
 
 type Fits = (json: Json) => boolean
 
-/** Returns a test for one value of a field. For `!=` it tests equality, and the caller negates the result. */
+/** Returns a predicate for one value of a field. For `!=` it tests equality, and the caller negates the result. */
 export function valueTest(operator: Operator, operand: Operand): Fits {
   if (operator === '=' || operator === '!=') return equalityTest(operand)
   if (operator === 'contains') {
@@ -69,7 +69,7 @@ function fitsWildcards(text: string, parts: readonly string[]): boolean {
   return text.slice(at).endsWith(parts.at(-1)!)
 }
 
-/** The returned function gives -1, 0 or 1, or undefined if the value is of another kind than the operand. */
+/** The returned function gives -1, 0 or 1, or undefined if the value and the operand are of different types. */
 function orderTo(text: string): (json: Json) => number | undefined {
   const [number, timeMs, folded] = [parseDecimal(text), timeOf(text), fold(text)]
   return (json) => {

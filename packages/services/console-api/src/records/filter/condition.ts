@@ -37,7 +37,10 @@ export interface Comparison {
 
 export type Condition =
   | Comparison
-  /** `literal` is a whole filter that was also read as comparisons. It never matches the start of a JSON number. */
+  /**
+   * `literal` is the text of a whole filter that was also parsed as comparisons. It never matches just a prefix of a
+   * JSON number.
+   */
   | { readonly kind: 'text' | 'literal'; readonly text: string }
   | { readonly kind: 'pattern'; readonly source: string; readonly flags: string }
   | { readonly kind: 'not'; readonly part: Condition }

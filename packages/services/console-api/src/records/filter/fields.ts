@@ -59,7 +59,7 @@ function visitMembers(json: Json, visit: (member: Json) => void): void {
   }
 }
 
-/** Whether any string or field name in the document fits. */
+/** Whether any string or field name in the document satisfies `fits`. */
 export function hasString(json: Json, fits: (text: string) => boolean): boolean {
   if (isJsonArray(json)) return json.some((item) => hasString(item, fits))
   if (isJsonObject(json)) return [...json].some(([name, member]) => fits(name) || hasString(member, fits))

@@ -23,7 +23,10 @@ const conditionLike = new RegExp(
   'iu'
 )
 
-/** A filter that is read as conditions also matches its own text, because URLs and log lines can look like conditions. */
+/**
+ * A filter that is parsed as conditions is also searched for as literal text, because URLs and log lines can look like
+ * conditions.
+ */
 export function parseFilter(typed: string): ParsedFilter {
   const search = typed.trim()
   const [, source, flags = ''] = /^\/(.+)\/(i?)$/.exec(search) ?? []

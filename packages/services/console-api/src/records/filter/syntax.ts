@@ -1,7 +1,7 @@
 import type { FieldPath, Operand, Operator } from './condition.ts'
 import { unescapeJson } from './text.ts'
 
-/** Phones and word processors replace straight quotes, in the style of the user's language. */
+/** Phones and word processors replace straight quotes with the typographic quotes of the user's language. */
 const doubleQuotes = '"“”„«»'
 const singleQuotes = "'‘’‚`"
 const between = (open: string, close: string): string => String.raw`[${open}](?:[^${close}\\]|\\.)*[${close}]`

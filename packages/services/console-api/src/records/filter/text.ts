@@ -7,7 +7,7 @@ const ESCAPE_LEVELS_MAX = 3
 export const unescapeJson = (text: string): string =>
   text.includes('\\') ? text.replaceAll(escapes, (run) => JSON.parse(`"${run}"`) as string) : text
 
-/** The letters for which `toLowerCase` does not give the same result as their other case does. */
+/** The letters whose uppercase and lowercase forms still differ after `toLowerCase`. */
 const caseVariants: Readonly<Record<string, string>> = { ß: 'ss', ς: 'σ', ı: 'i', 'i\u0307': 'i' }
 
 /** Returns the form in which texts are compared. It ignores case and the differences between NFC and NFD. */
@@ -32,13 +32,16 @@ export function spellingsOf(typed: string): string[] {
   return [...new Set([typed, unescapeJson(typed), straight, typed.replaceAll("'", '’')].map(fold))]
 }
 
-/** Returns a test for whether a text contains the typed text, regardless of case, normalization and JSON escapes. */
+/**
+ * Returns a predicate that tests whether a string contains the search text, regardless of case, normalization and JSON
+ * escapes.
+ */
 export function containsText(typed: string): (text: string) => boolean {
   const tests = spellingsOf(typed).map(spellingTest)
   return tests.length === 1 ? tests[0]! : (text) => tests.some((test) => test(text))
 }
 
-/** Unescaping and normalizing are slow, so a text must first contain the longest ASCII part of `wanted`. */
+/** Unescaping and normalizing are slow, so first check that the text contains the longest ASCII part of `wanted`. */
 function spellingTest(wanted: string): (text: string) => boolean {
   const anchor = wanted.split(/[^ -~]/).reduce((longest, part) => (part.length > longest.length ? part : longest))
   // These lowercase characters become ASCII letters in `fold`.

@@ -29,7 +29,10 @@ function epochMs(value: number): number {
   return Math.floor(value / (magnitude < 3e17 ? 1e3 : 1e6))
 }
 
-/** Returns a test for the whole day, minute or second that `text` names, or undefined if `text` is not a time. */
+/**
+ * Returns a predicate that matches any time within the day, minute or second that `text` specifies, or undefined if
+ * `text` is not a time.
+ */
 export function periodTest(text: string): ((json: Json) => boolean) | undefined {
   const startMs = timeOf(text)
   if (startMs === undefined) return undefined

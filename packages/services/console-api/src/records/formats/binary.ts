@@ -11,7 +11,10 @@ interface Guess {
 
 const uuidText = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i
 
-/** The bytes of a number or UUID can form a document by chance, but rarely one with a word or a list of counts. */
+/**
+ * The bytes of a number or UUID can be valid MessagePack or CBOR by chance, but the result rarely contains a word or a
+ * list of integers.
+ */
 const ordinaryDocument = /^(?!\{"tag":)(?=[[{]).*"\p{L}[\p{L}\w -]*"|^"[ -~]+"$|^\[\d+(?:,\d+)+\]$/u
 
 export function readBinary(format: BinaryFormat, data: Buffer): Result<string, string> {
@@ -23,7 +26,7 @@ export function readBinary(format: BinaryFormat, data: Buffer): Result<string, s
   return data.length === bytes ? ok(read(data)) : err(`expected ${bytes} bytes, but found ${data.length}`)
 }
 
-/** Guesses the format of data that is not text. A document must use up all of the bytes. */
+/** Guesses the format of data that is not text. A MessagePack or CBOR document must span all of the bytes. */
 export function guessBinary(data: Buffer): Guess | undefined {
   const document = guessDocument(data)
   const format = guessJavaFormat(data)

@@ -93,7 +93,7 @@ class CborReader extends Tokenizer {
     return this.next()
   }
 
-  /** The library cannot read strings that are written in chunks, as Jackson writes long strings. */
+  /** The library cannot read strings that are written in chunks, which is how Jackson writes long strings. */
   #take(byte: number): boolean {
     if (this.data[this.pos()] !== byte) return false
     // oxlint-disable-next-line no-underscore-dangle

@@ -50,7 +50,9 @@ export function encodeJava(format: JavaFormat, text: string): Buffer | undefined
   return isSameNumber || read(data).toLowerCase() === text.toLowerCase() ? data : undefined
 }
 
-/** The bytes do not identify their serializer, so this function picks the format that gives the more ordinary value. */
+/**
+ * The bytes do not identify their serializer, so this function picks the format that gives the more plausible value.
+ */
 export function guessJavaFormat(data: Buffer): JavaFormat | undefined {
   switch (data.length) {
     case 2:

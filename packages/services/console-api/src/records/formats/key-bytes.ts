@@ -3,7 +3,7 @@ import type { JavaFormat, ReadAs } from '../responses.ts'
 import { encodeJava, isJavaFormat, javaCodecs } from './java.ts'
 
 /**
- * Returns each sequence of bytes that a typed key can stand for. Returns undefined for MessagePack and CBOR, which
+ * Returns every possible encoding of a key that the user entered. Returns undefined for MessagePack and CBOR, which
  * have many encodings for the same value.
  */
 export function keyBytes(key: string, readAs: ReadAs): Buffer[] | undefined {

@@ -4,7 +4,7 @@ import { bytesJson, limits, nameJson, numberJson, problems, timeJson } from './j
 
 const options = {
   useBigInt64: true,
-  // Quoted names keep their order in an object, even if they look like integers.
+  // Keys are quoted so that they keep their order in a JavaScript object, even if they look like integers.
   mapKeyConverter: (key: unknown) => nameJson(jsonOf(key, 0)),
   // The default codec would round timestamps to milliseconds.
   extensionCodec: { tryToEncode: () => null, decode: (data: Uint8Array, type: number) => new ExtData(type, data) }

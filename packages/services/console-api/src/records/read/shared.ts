@@ -16,7 +16,9 @@ export const shared: Part<Shared> = { open: () => new Shared(), close: ({ worker
 /** A scan needs a slot only after it has read this many bytes, so browsing never waits for other users' searches. */
 export const SLOTLESS_BYTES = 8 << 20
 
-/** Returns the scan slot of a request. `claim` takes the bytes read so far, and returns why the scan must stop. */
+/**
+ * Returns the scan slot of a request. `claim` takes the bytes read so far, and returns a reason if the scan must stop.
+ */
 export function slotOf(request: HttpRequest) {
   const { node, caller } = request
   const { slots } = node.part(shared)

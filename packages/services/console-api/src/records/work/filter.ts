@@ -20,7 +20,9 @@ import type { Coverage, ReadAs } from '../responses.ts'
 import type { Decode } from './decode.ts'
 import { type SearchedDatum, SearchedRecord } from './searched-record.ts'
 
-/** For a rejected record, notes in `coverage` which of the fields the record has, and whether it was decoded. */
+/**
+ * If the record does not match, notes in `coverage` which of the filter's fields it has, and whether it was decoded.
+ */
 export type Matches = (record: KafkaRecord, partition: number, coverage: Coverage) => boolean
 
 type Test = (record: SearchedRecord) => boolean
@@ -83,7 +85,7 @@ function testOf(condition: Condition): Test {
       return (record) => !test(record)
     }
     case 'pattern':
-      throw new TypeError('a pattern is always the whole filter')
+      throw new TypeError('a pattern cannot be combined with other conditions')
     default: {
       const tests = condition.parts.map(testOf)
       if (condition.kind === 'or') return (record) => tests.some((test) => test(record))
@@ -106,7 +108,10 @@ function textTest(search: string): Test {
   return (record) => record.some(fits, contains)
 }
 
-/** `"id": 1` must not match `"id": 12`, so in JSON, text that ends in a digit must end a number or be in a string. */
+/**
+ * `"id": 1` must not match `"id": 12`, so in JSON, search text that ends in a digit matches only at the end of a number
+ * or inside a string.
+ */
 function literalTest(text: string): Test {
   const contains = containsText(text)
   const endings = /\d$/.test(text) ? [',', '}', ']'].map((next) => containsText(text + next)) : [contains]

@@ -42,7 +42,7 @@ export function savedLine({ topic, partition, format }: SavedSource, record: Kaf
 /** Uses the notation of `gregor consume --json`, which `gregor produce --lines json` converts to the same bytes. */
 const exactly = (data: Buffer | null) => data && (isUtf8(data) ? data.toString() : { base64: data.toString('base64') })
 
-/** Text with a note was forced to be read as text, which replaces invalid bytes. */
+/** If text has a note, it was forcibly decoded as text, and any invalid bytes were replaced. */
 const isBinary = ({ format, note, data }: Decoded): boolean =>
   format === 'hex' || (format === 'text' && note !== undefined && (!isUtf8(data) || data.includes(0)))
 
@@ -53,7 +53,10 @@ function labelOf(decoded: Decoded): string {
 
 const cellOf = (decoded: Decoded): string => (isBinary(decoded) ? decoded.data.toString('base64') : decoded.text)
 
-/** Deeper JSON is saved as a string, because one such line would stop `jq` or Python from reading the file. */
+/**
+ * JSON that is nested deeper than this is saved as a string, because one such line would stop `jq` or Python from
+ * reading the file.
+ */
 const EMBEDDED_DEPTH_MAX = 120
 
 /** JSON is embedded as it is written, so that numbers keep all of their digits. */

@@ -20,7 +20,7 @@ export class SearchedDatum {
     this.text = decoded.format === 'hex' ? decoded.data.toString() : decoded.text
   }
 
-  /** Data that is not a JSON document is a string. */
+  /** Data that is not a JSON document is treated as a string. */
   get json(): Json {
     return (this.#json ??= this.decoded.format === 'null' ? null : (documentOf(this.text) ?? this.text))
   }
@@ -58,7 +58,7 @@ export class SearchedRecord {
     return (this.#value ??= new SearchedDatum(this.#options.decode(this.#record, 'value')))
   }
 
-  /** Whether any data or header name within the scope fits. */
+  /** Whether any key, value, header value or header name within the search scope matches. */
   some(fits: (datum: SearchedDatum) => boolean, fitsName: (name: string) => boolean): boolean {
     const { key, value, headers } = this.#record
     if (this.#covers('key') && key !== null && fits(this.key)) return true

@@ -30,7 +30,7 @@ test.each([
   expect(encodeJava(format, text)).toEqual(hex(digits))
 })
 
-test('a chosen format is not a guess, and data that does not fit the format says why', () => {
+test('an explicit format is not marked as a guess, and a note explains why data does not fit it', () => {
   expect(decodeAs(Buffer.from('abcd'))).toMatchObject({ format: 'text' })
   expect(decodeAs(Buffer.from('abcd'), 'Integer')).toEqual({
     format: 'Integer',

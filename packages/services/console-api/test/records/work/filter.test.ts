@@ -52,7 +52,10 @@ type Data = string | Buffer | null
 const hex = (digits: string): Buffer => Buffer.from(digits, 'hex')
 const bytesOf = (data: Data): Buffer | null => (typeof data === 'string' ? Buffer.from(data) : data)
 
-/** Returns the indexes of the matching records. A record is a value, or a key, a value and a `trace-id` header. */
+/**
+ * Returns the indexes of the matching records. Each record is either a value, or an array of key, value and `trace-id`
+ * header.
+ */
 function find(search: string, records: readonly (Data | readonly Data[])[], coverage = noCoverage()): number[] {
   const matches = compileFilter({ search, scope: 'all' }, decode)
   if (!matches.ok) throw new Error(matches.error)
@@ -229,7 +232,7 @@ describe('conditions', () => {
     expect(find('at = 2026-01-31T14:30:00.500Z', values)).toEqual([1])
   })
 
-  test('a name from a .proto file finds the JSON name of the field, unless the record has both names', () => {
+  test('a field name from a .proto file matches its JSON name, unless the record has both names', () => {
     const values = ['{"shipTo":{"zipCode":"7"},"id":1}', '{"ship_to":{"zip_code":8},"shipTo":{"zipCode":7},"_id":1}']
     const coverage = noCoverage()
     expect(find('ship_to.zip_code = 7', values)).toEqual([0])

@@ -76,7 +76,7 @@ describe('opening a record', () => {
   })
 })
 
-test('a header name that is not UTF-8 keeps its bytes when the record is resent, and is not offered to the form', async () => {
+test('a header name that is not UTF-8 keeps its bytes when the record is resent, and the record cannot be loaded into the form', async () => {
   const headers = [{ key: '\ufffd', rawKey: hex('ff'), value: null }]
   const slice = sliceOf(batchOf([{ offset: 0, headers }]))
   expect((await run([hex('')], { slice, job: { kind: 'copy' } })).result).toMatchObject(ok({ headers }))

@@ -8,7 +8,7 @@ import { type Draft, entryOf, useDraft } from './use-draft.ts'
 
 interface ConfigFormProps {
   readonly act: string
-  /** A config with a name belongs to an existing connector, whose name cannot be changed. */
+  /** If this config has a name, it belongs to an existing connector, and the name cannot be changed. */
   readonly initial: ConnectorConfig
   readonly onSave: (config: ConnectorConfig, initial: ConnectorConfig) => Promise<void>
   readonly onCancel: () => void
@@ -25,7 +25,7 @@ export function ConfigForm({ act, onSave, onCancel, ...props }: ConfigFormProps)
     for (const field of invalid) field.closest('details')?.setAttribute('open', '')
     invalid[0]?.focus()
   }, [verdict])
-  // A rejected change has one message for all keys. A validation assigns the errors to the fields.
+  // A rejected save returns one message for all keys, so run a validation to get the errors for each field.
   const save = (): Promise<void> =>
     onSave(draft.config, initial).catch(async (error: unknown) => {
       if (asApiError(error).status !== 400 || (await draft.check()).error_count === 0) throw error
@@ -78,7 +78,7 @@ function Fields({ draft, validation, initial }: FieldsProps) {
     added.value.includes(key) || key === 'connector.class' || (key === 'name' && key in initial)
   const entriesIn = (group: string | undefined): Entry[] =>
     validation.configs.filter(({ definition, value }) => definition?.group === group && !isElsewhere(value.name))
-  // The order and the open groups are chosen once, so that no field moves while the user types in it.
+  // The field order and the expanded groups are chosen only once, so that no field moves while the user types in it.
   const [start] = useState(() => ({
     first: validation.configs.flatMap(({ definition }) => (definition?.required ? definition.group : [])),
     open: validation.groups.filter((group) => entriesIn(group).some(({ value }) => value.name in initial)),

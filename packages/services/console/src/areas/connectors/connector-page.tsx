@@ -82,7 +82,10 @@ const configText = (config: ConnectorConfig): string =>
     .map((key) => `${key}=${config[key]}`)
     .join('\n')
 
-/** Each connector reports its own figures, so their labels come from their names: `slotRetainedBytes` is a size. */
+/**
+ * Each connector reports different details, so the label and format are derived from the name. For example,
+ * `slotRetainedBytes` is shown as a size.
+ */
 function detailFact([name, value]: readonly [string, string | number | null]) {
   const isSize = name.endsWith('Bytes')
   const label = capitalized(name.replace(/Bytes$/, '').replaceAll(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`))

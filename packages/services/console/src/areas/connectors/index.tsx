@@ -20,7 +20,7 @@ import { CreatePage, EditPage } from './config-pages.tsx'
 import { ConnectorPage } from './connector-page.tsx'
 import { connectorsLink, useDenied } from './parts.ts'
 
-// Pages that are not about one connector have three segments, so that a connector can have any name.
+// The paths for creating a connector have three segments, so that they cannot collide with a connector's name.
 export const pages: Pages = {
   '/connectors': Connectors,
   '/connectors/:name': ConnectorPage,
@@ -109,7 +109,7 @@ const isJavaName = (plugin: PluginInfo): number => Number(plugin.class.includes(
 
 function Plugins() {
   const resource = useResource<readonly PluginInfo[]>('/connect/connector-plugins', { everyMs: 0 })
-  const summary = 'Choose a class. The Java class names accept configs that were written for Kafka Connect.'
+  const summary = 'Choose a class. Classes with Java names accept configs that were written for Kafka Connect.'
   return (
     <Page title="Create connector" parent={connectorsLink} summary={summary}>
       <Loaded resource={resource}>

@@ -24,7 +24,7 @@ export function KeyField({ name, entry, warning, onChange, ...field }: KeyFieldP
     const options = [['', preset ? `Default: ${preset}` : 'Not set'] as const, ...values]
     return <Select {...field} label={label} hint={hint} options={options} onChange={onChange} />
   }
-  // An input of one line would remove the line breaks of a pasted key or certificate.
+  // A single-line input would remove the line breaks of a pasted key or certificate.
   const hasLines =
     name.endsWith('.private.key') || /\bPEM\b(?! file)/.test(documentation ?? '') || field.value.includes('\n')
   const isReference = /^\$\{(?:file|env):/.test(field.value)

@@ -5,6 +5,9 @@ export const connectorsLink = { label: 'Connectors', href: '#/connectors' }
 
 export const connectorPath = (name: string): string => path`/connect/connectors/${name}`
 
-/** Returns the missing permission. A change to any connector needs the same one as a change to another user's job. */
+/**
+ * Returns the missing permission, if any. Changing a connector requires the same permission as changing another user's
+ * job.
+ */
 export const useDenied = (): string | undefined =>
   useResource<JobPermissions>('job-permissions').data?.denied.changeOthers

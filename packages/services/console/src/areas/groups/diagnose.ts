@@ -73,14 +73,14 @@ function uncommitted({ partitions }: Observed): Reason | undefined {
 function unplaced({ partitions }: Observed): Reason | undefined {
   const found = partitions.filter(({ committed, isUpperBound }) => committed === null && isUpperBound)
   if (found.length === 0) return undefined
-  const text = `The group has no committed offset in ${named(found)}, so the lag counts the whole log. A consumer with \`auto.offset.reset=latest\` skips these records.`
+  const text = `The group has no committed offset in ${named(found)}, so the lag covers the whole log. A consumer with \`auto.offset.reset=latest\` skips these records.`
   return { tone: 'info', title: 'The position of the group is unknown.', text }
 }
 
 function unfetched({ partitions }: Observed): Reason | undefined {
   const found = partitions.filter(({ isUpperBound }) => isUpperBound)
   if (found.length === 0) return undefined
-  const text = `No worker has fetched from ${named(found)} yet, so the lag counts the whole log. \`share.auto.offset.reset\` determines where the group starts.`
+  const text = `No worker has fetched from ${named(found)} yet, so the lag covers the whole log. \`share.auto.offset.reset\` determines where the group starts.`
   return { tone: 'info', title: 'The position of the group is unknown.', text }
 }
 
@@ -89,7 +89,7 @@ function deserted(group: Observed, nowMs: number): Reason | undefined {
   const left = group.history?.events.find(({ what }) => what === 'left')
   const text =
     left === undefined
-      ? 'Only consumers that assign their partitions manually may still be reading.'
+      ? 'Consumers that assign their partitions manually are not members, and may still be reading.'
       : `The last member left ${durationText(Math.max(1000, nowMs - left.atMs))} ago${left.detail === 'left' ? '' : `: ${left.detail}`}.`
   return { tone: 'info', title: 'This group has no members.', text }
 }

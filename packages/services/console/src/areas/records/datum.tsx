@@ -30,7 +30,8 @@ function withNames(json: string) {
 
 /** Set `labelsGuess` if no other column shows the format. */
 export function DatumLine({ datum, labelsGuess = false }: { readonly datum: Datum; readonly labelsGuess?: boolean }) {
-  // For a guess, the note says why the bytes are not schema data. Only the opened record shows that note.
+  // If the format was guessed, the note says why the bytes could not be decoded with a schema. That note is shown only
+  // when the record is opened.
   const note = datum.isGuess ? labelsGuess && formatLabel(datum) : datum.note
   return (
     <>

@@ -59,7 +59,7 @@ function Part({ name, datum, draft, href }: PartProps) {
   const facts = [formatLabel(datum), schemaId !== undefined && `schema ${schemaId}`, sizeText(bytes), note].filter(
     Boolean
   )
-  // JSON is indented for display, but is copied with its own whitespace.
+  // JSON is indented for display, but is copied with its original whitespace.
   const copied = format === 'JSON' ? draft?.text : text
   return (
     <div class="field">

@@ -28,7 +28,7 @@ const hints: Readonly<Record<SaveFormat, string>> = {
   jsonl: 'Keys and values are decoded as on this page, and are never truncated.',
   exact: 'The command gregor produce --lines json can write these records again.',
   csv: apostrophe,
-  'csv-semicolon': `For Excel in countries that write a decimal comma. ${apostrophe}`
+  'csv-semicolon': `For Excel in countries that use a decimal comma. ${apostrophe}`
 }
 
 export function SaveButton(props: Props) {

@@ -30,7 +30,7 @@ export function PartitionWarning({ from, to }: { readonly from: string; readonly
   return (
     <Message
       tone="warn"
-      value={`Topic ${to} has ${plural(target, 'partition')}, and this topic has ${source}. A copy may land in a different partition than other records with its key.`}
+      value={`Topic ${to} has ${plural(target, 'partition')}, and this topic has ${source}. A copy may land in a different partition than other records with the same key.`}
     />
   )
 }

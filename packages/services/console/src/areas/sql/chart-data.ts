@@ -59,7 +59,7 @@ export const peakOf = (values: readonly (number | null)[]): number =>
 
 /**
  * Rows are labelled by the columns that are neither numbers nor times. If these do not tell the rows apart, the first
- * numeric column is taken to be an id, and is added.
+ * numeric column is assumed to be an id and is added to the label.
  */
 function labeller(columns: readonly Column[], rows: readonly Row[], value: number, time: number | undefined) {
   const texts = indexesOf(columns, (column) => !isNumeric(column) && !isTime(column))

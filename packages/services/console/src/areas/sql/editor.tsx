@@ -8,7 +8,7 @@ interface EditorProps {
   readonly onChange: (value: string) => void
   readonly onRun: () => void
   readonly completer: Completer
-  /** The index of an error. The editor marks it and moves the cursor there. */
+  /** The position of an error in the text. The editor marks that position and moves the cursor there. */
   readonly errorAt: number | undefined
 }
 
@@ -28,7 +28,7 @@ export function Editor({ value, onChange, onRun, completer, errorAt }: EditorPro
 
   function accept({ text }: Choice): void {
     area.current!.setSelectionRange(offered!.start, offered!.end)
-    // Unlike a change of the value, this command keeps the browser's undo history.
+    // Unlike assigning to `value`, this command keeps the browser's undo history.
     document.execCommand('insertText', false, text)
     suggestions.close()
   }
@@ -99,7 +99,7 @@ export function Editor({ value, onChange, onRun, completer, errorAt }: EditorPro
 function useSuggestions(completer: Completer) {
   const offered = useSignal<Completion | undefined>(undefined)
   const active = useSignal<number | undefined>(undefined)
-  /** Columns arrive late, so a response is dropped if the user has typed since the request. */
+  /** Column names load asynchronously, so a response is dropped if the user has typed since the request was sent. */
   const requests = useRef(0)
   function close(): void {
     requests.current++

@@ -17,14 +17,17 @@ const newCompleter = (): Completer =>
     run: (sql) => runSql(sql, false)
   })
 
-/** The address holds the statements, so that they can be shared. Opening a link never runs them: they may say DROP. */
+/**
+ * The URL contains the statements, so that they can be shared. Opening a link never runs them, because they may include
+ * a DROP.
+ */
 function Sql() {
   const script = useSignal('')
   const isLive = useSignal(false)
   const run = useSignal<ScriptRun | undefined>(undefined)
   const completer = useMemo(newCompleter, [])
   useSignalEffect(() => {
-    // A text area has only line feeds, and the places of errors must match its text.
+    // A text area converts all line breaks to line feeds. Do the same here, so that error positions match its text.
     script.value = (query.value.get('q') ?? '').replaceAll(/\r\n?/g, '\n')
     isLive.value = query.value.has('live')
   })

@@ -1,7 +1,7 @@
 import type { Column, Row } from '@gregor/sql/client'
 
 export const ROWS_MAX = 100_000
-/** A live result is drawn again several times a second. */
+/** The limit is lower for a live result, because it is redrawn several times a second. */
 export const LIVE_ROWS_MAX = 10_000
 const CHARACTERS_MAX = 50_000_000
 
@@ -13,7 +13,7 @@ export interface KeyedRow {
 /** The rows that the page keeps. In a live result, a row replaces the earlier row that has the same key. */
 export class ResultRows {
   readonly columns: readonly Column[]
-  /** True if rows were left out: the last ones of a query that ends, or the oldest ones of a live result. */
+  /** True if rows were left out: the last rows of a finite result, or the oldest rows of a live result. */
   isCut = false
   readonly #key: readonly number[] | undefined
   readonly #isLive: boolean

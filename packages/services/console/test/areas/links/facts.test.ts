@@ -14,7 +14,7 @@ test.each([
   expect(secondsText(seconds)).toBe(text)
 })
 
-test('a failover has lost as much as its worst topic, and the loss is unknown if the loss of one topic is', () => {
+test('the loss of a failover is that of its worst topic, and is unknown if the loss of any topic is unknown', () => {
   const mirrors = [mirror('promoted'), mirror('failed-over', 7), mirror('failed-over', 2), mirror('copying')]
   expect(failoverOf({ mirrors })).toEqual({ topics: 2, lostSeconds: 7 })
   expect(failoverOf({ mirrors: [...mirrors, mirror('failed-over')] })).toEqual({ topics: 3, lostSeconds: null })

@@ -16,7 +16,7 @@ test('a live row replaces or removes the row with its key, even if the keys diff
 test.each([
   [false, ROWS_MAX, '0'],
   [true, LIVE_ROWS_MAX, String(LIVE_ROWS_MAX)]
-])('a result (live: %s) says that it keeps only %d rows', (isLive, max, first) => {
+])('a result (live: %s) keeps only %d rows and reports that it was truncated', (isLive, max, first) => {
   const rows = new ResultRows({ columns }, isLive)
   rows.apply(Array.from({ length: max }, (_, id) => change(String(id), '1')))
   expect(rows.isCut).toBe(false)

@@ -22,8 +22,8 @@ export class PlanBuilder {
   }
 
   /**
-   * Evaluates expressions for rows that are about to be held back. If one fails now, the task can reject the record. If
-   * it failed only when the row is released, every later step would fail too.
+   * Evaluates expressions for rows that are about to be buffered. If an expression fails now, the task can reject the
+   * record. If it failed only when the row is emitted, every later step would fail too.
    */
   check(rows: string, columns: readonly Id[], expressions: readonly string[]): void {
     const own = expressions.filter((sql) => !isId(sql) && idsIn(sql).length > 0 && readsOnly(sql, columns))

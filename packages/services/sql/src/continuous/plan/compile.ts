@@ -10,7 +10,10 @@ import { lastValuesOf, recordsOf } from './stages/scan.ts'
 import { windowFunction } from './stages/top-rows.ts'
 import { fixedWindows, sessions } from './stages/windows.ts'
 
-/** Where a relation is used: only filters and projections lie between it and the `output`, or the `versions` of an ASOF JOIN. */
+/**
+ * How a relation is used, ignoring filters and projections: as the query's `output`, as the `versions` (right side) of
+ * an ASOF JOIN, or in some other way.
+ */
 type Use = 'output' | 'versions' | 'other'
 
 export function compile(plan: PlanBuilder, relation: Relation, use: Use = 'other'): Stage {

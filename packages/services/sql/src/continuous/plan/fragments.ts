@@ -5,7 +5,7 @@ import { STEP_TIMES } from './plan.ts'
 
 export const PREVIOUS_WATERMARK = `(SELECT previous_watermark FROM ${STEP_TIMES})`
 
-/** The watermark for rows that lag behind it by `delay` microseconds. */
+/** The watermark minus `delay` microseconds, for rows whose times lag by that much. */
 export const watermark = (delay: number): string => `(SELECT ${plus('watermark', -delay)} FROM ${STEP_TIMES})`
 
 export const isBeforeWatermark = (time: string): string => `${time} < ${PREVIOUS_WATERMARK}`
@@ -20,7 +20,7 @@ export const allTrue = (conditions: readonly Condition[]): string =>
 export const sameValues = (columns: readonly string[]): string =>
   columns.length > 0 ? columns.map((column) => `a.${column} IS NOT DISTINCT FROM b.${column}`).join(' AND ') : 'true'
 
-/** The rows of `rows` that agree with some row of `others` in `columns`. */
+/** Selects the rows in `rows` that match some row in `others` on `columns`. */
 export const matching = (rows: string, others: string, columns: readonly string[]): string =>
   `(SELECT a.* FROM ${rows} a SEMI JOIN ${others} b ON ${sameValues(columns)})`
 

@@ -8,7 +8,9 @@ import { type Stage, union, within, without } from './stage.ts'
 
 const NO_ORIGIN = 'NULL::TIMESTAMP AS __timestamp, NULL::VARCHAR AS __key, NULL::INTEGER AS __partition'
 
-/** The text of a key does not show whether its backslashes are escapes, so a text key gets them escaped too. */
+/**
+ * Escapes the backslashes in a plain-text key, so that they cannot be confused with the byte escapes in a binary key.
+ */
 const escaped = (key: Id, isEscaped: Id): string =>
   String.raw`CASE WHEN ${isEscaped} THEN ${key} ELSE replace(${key}, '\', '\x5C') END`
 
@@ -19,7 +21,8 @@ export function streamOutput(plan: PlanBuilder, stage: Stage, columns: readonly 
       'The rows of this query change after they are written, and a stream can only append. Use CREATE MATERIALIZED VIEW. For a stream, group by the window_start of tumble(…), read a compacted topic with history(topic), or remove duplicates with SELECT DISTINCT ON (key) and no ORDER BY.'
     )
   const { origin } = stage
-  // A step may close many windows. They are written in order, so that a query that reads them finds none late.
+  // A step may close many windows. They are written in order, so that a downstream query does not treat any of them as
+  // late.
   const selected = union(columns.map(({ id }) => id))
   const bounds = within(
     selected,
@@ -81,7 +84,7 @@ function withKey(
   if (!key)
     throw new SqlError(
       'invalid',
-      'A view keeps one row for each key, but this query only appends rows. Use CREATE STREAM. For a view, add GROUP BY, or QUALIFY row_number() OVER (PARTITION BY key ORDER BY _timestamp DESC) = 1.'
+      'A view keeps one row for each key, but this query only appends rows. Use CREATE STREAM. To create a view instead, add either GROUP BY or QUALIFY row_number() OVER (PARTITION BY key ORDER BY _timestamp DESC) = 1.'
     )
   const missing = missingFrom(key)
   const addable = (name: string, ids: readonly Id[]): NamedColumn[] =>

@@ -46,7 +46,7 @@ export async function planQuery(
       : viewOutput(plan, stage, columns, (id) => analyzer.readable(id))
   if (analyzer.volatile && plan.state.length > 0)
     throw unsupported(
-      `A query that keeps state cannot use ${analyzer.volatile.name}, because its value changes while the rows stay the same. For the time of a record, use _timestamp.`,
+      `A query that keeps state cannot use ${analyzer.volatile.name}, because its value can change even if the rows do not. To get the time of a record, use _timestamp.`,
       analyzer.volatile.position
     )
   if (query.retentionMs !== undefined && !plan.usesRetention)

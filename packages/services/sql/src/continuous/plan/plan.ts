@@ -16,14 +16,17 @@ export interface PlanInput {
   readonly role: 'stream' | 'table'
   /** A TIMESTAMP expression over `columns`. Only inputs that have one determine the watermark. */
   readonly eventTime?: string
-  /** A condition over `columns`, which reads the previous watermark itself. The task rejects the matching records as late. */
+  /** A condition over `columns` and the previous watermark. The task rejects the matching records as late. */
   readonly isLate?: string
 }
 
 export interface StateTable {
   /** This name and the order of the columns are part of the format of the state topic. */
   readonly name: string
-  /** Optional columns come last. Earlier versions ignore them, and they are NULL in the rows that those versions saved. */
+  /**
+   * Optional columns come last. Earlier releases ignore them, and they are NULL in rows that were saved by those
+   * releases.
+   */
   readonly columns: readonly (Column & { readonly isOptional?: boolean })[]
   /** The names of the columns that identify a row. Their values may be NULL. */
   readonly key: readonly string[]
@@ -38,7 +41,7 @@ export interface PlanOutput {
   readonly columns: readonly Column[]
   /** The names of the columns that identify a row of a view. Empty for a stream, and for a view with a single row. */
   readonly key: readonly string[]
-  /** Whether the last column is a row number that the select list lacks. */
+  /** Whether the last column is a row number that was added because it is not in the select list. */
   readonly addsRank: boolean
   /**
    * Selects the results of the step that has just run: `columns`, followed by `__deleted` (BOOLEAN), `__timestamp`

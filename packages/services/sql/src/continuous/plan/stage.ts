@@ -1,10 +1,13 @@
 import type { Id } from '../../syntax/analysis/relation.ts'
 
-/** The SQL of a stage. Each text can follow FROM, and has at least the columns that were requested. */
+/**
+ * The SQL of a stage. Each field is a table expression for a FROM clause, and has at least the columns that were
+ * requested.
+ */
 export interface Flow {
   /**
    * The rows of this step. In an updating stage they have the column `__old`, which is true for a row that has left the
-   * result. A change is an old row and a new row.
+   * result. An update is represented as an old row plus a new row.
    */
   readonly rows: string
   /** Only in an updating stage: its whole result after this step. */
@@ -18,7 +21,7 @@ export interface WindowColumn {
   readonly twin: Id
   /** What to add to the column to get the end of the window. It is undefined for the start of a session. */
   readonly toEnd: number | undefined
-  /** Only for sessions: the columns that have separate sessions. */
+  /** Only for sessions: the key columns by which sessions are partitioned. */
   readonly sessionKeys?: readonly Id[]
   /** Whether all rows of a window arrive in the same step. Any SQL within such a window needs no state. */
   readonly isClosed: boolean
@@ -45,18 +48,20 @@ export interface Stage {
   readonly isUpdating: boolean
   /** Whether all its topics are read as tables. */
   readonly isTable: boolean
-  /** Each entry identifies a row. An updating stage has at least one. */
+  /**
+   * The unique keys, each of which is a set of columns that identifies a row. An updating stage has at least one key.
+   */
   readonly keys: readonly (readonly Id[])[]
   readonly windows: readonly WindowColumn[]
   readonly origin: Origin | undefined
   /**
-   * Makes `time` the event time of the topics that it comes from. Returns how far the times of new rows can be behind
-   * the previous watermark, or undefined if the watermark says nothing about this expression.
+   * Uses the expression `time` as the event time of its source topics. Returns how far the times of new rows can be
+   * behind the previous watermark, or undefined if the watermark says nothing about this expression.
    */
   readonly trackTime: (time: string, isLate: LateRule | undefined) => number | undefined
   /**
-   * Adds the state and the statements of this stage and its inputs to the plan. It is called once. `later` has the
-   * expressions that later stages evaluate for each row, which a stage that holds rows back passes to `check`.
+   * Adds the state and the statements of this stage and its inputs to the plan. It is called once. `later` contains the
+   * expressions that later stages evaluate for each row. A stage that buffers rows passes these expressions to `check`.
    */
   readonly emit: (needed: readonly Id[], later?: readonly string[]) => Flow
 }

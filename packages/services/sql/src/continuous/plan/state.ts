@@ -63,7 +63,7 @@ export class State {
     return taken
   }
 
-  /** Returns a table with the stored rows that agree with a row of `touched` in `columns`. */
+  /** Returns a table with the stored rows that match a row of `touched` on `columns`. */
   read(touched: string, columns: readonly Id[]): string {
     return this.#plan.table(`FROM ${matching(this.name, touched, columns)}`)
   }

@@ -1,6 +1,6 @@
 import type { PlanInput, StateTable } from '../plan/plan.ts'
 
-/** State rows have JSON arrays as keys, so the two kinds of keys cannot collide. */
+/** State rows have JSON arrays as keys, so a checkpoint key cannot collide with them. */
 export const checkpointKey = (task: number): string => `checkpoint ${task}`
 
 export interface SavedPartition {

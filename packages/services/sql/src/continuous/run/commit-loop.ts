@@ -12,11 +12,11 @@ import { saveCache } from './state-cache.ts'
 import { StateTables } from './state-tables.ts'
 import type { Stepper } from './stepper.ts'
 
-/** Steps share a commit for this long while there is a backlog, or while they produce no output. */
+/** While there is a backlog or no output, steps are batched into one commit for up to this long. */
 const COMMIT_INTERVAL_MS = 1000
 const REPORT_INTERVAL_MS = 1000
 const CACHE_INTERVAL_MS = 30_000
-/** The file is only rewritten if that saves a restore from reading at least this many records. */
+/** The local cache file is rewritten only if a restore would otherwise have to read at least this many records. */
 const UNCACHED_RECORDS_MIN = 50_000
 
 export interface LoopParts {
@@ -84,7 +84,7 @@ export class CommitLoop {
       await this.#state.settle()
       this.#parts.checkState(this.#state.bytes)
       await this.#query.reader.start()
-      // The first commit fixes the start offsets, and gives the group a lag.
+      // The first commit records the start offsets, so that the group's lag can be measured.
       if (this.#checkpoint === undefined) await this.#commit({ isForced: true })
       while (!this.#context.stopping.aborted) await this.#turn()
       await this.#commit({ isForced: finiteOrNull(this.#query.watermark.currentMs) !== this.#checkpoint!.watermarkMs })

@@ -112,7 +112,10 @@ async function planToFollow(
   return planned.plan.output.addsRank ? planAs('stream').catch(() => planned) : planned
 }
 
-/** The rows of a view while its history is read. The caller only gets the last version of each. */
+/**
+ * Collects a view's rows while the existing records are read, so that the caller gets only the last version of each
+ * row.
+ */
 class FirstResult {
   readonly #lines = new Map<string, string>()
 

@@ -2,7 +2,10 @@ import type { FetchedRecords, TopicPartition } from '@gregor/client'
 import type { BatchHeader } from '@gregor/protocol'
 import type { PlanInput } from '../plan/plan.ts'
 
-/** Consecutive records from one fetch. The first and the last batch may extend beyond the offsets. */
+/**
+ * Consecutive records from one fetch. The first and the last batch may include records outside the slice's offset
+ * range.
+ */
 interface Slice {
   readonly place: TopicPartition
   readonly records: Pick<FetchedRecords, 'bytes' | 'batches' | 'fromOffset'>
@@ -36,7 +39,7 @@ export class InputPartition {
   endSeenAtMs = -Infinity
   /** Everything that was written before this monotonic time has been processed. */
   caughtUpAtMs = -Infinity
-  /** Whether the last fetch left records behind. */
+  /** Whether the last fetch stopped before the end of the partition. */
   isCutShort = true
   bufferedBytes = 0
   /** The number of the last step that read from this partition. */
@@ -57,7 +60,7 @@ export class InputPartition {
     return this.position < this.fetchOffset
   }
 
-  /** If the response had records of other partitions, it may have had no space left for this one. */
+  /** A response that contained records may have been too full to include this partition's records. */
   accept(fetch: Fetch, { startedAtMs, hadRecords }: { startedAtMs: number; hadRecords: boolean }): void {
     const isEmpty = fetch.nextOffset === this.fetchOffset
     this.isCutShort = hadRecords && fetch.nextOffset < fetch.highWatermark

@@ -28,7 +28,7 @@ const METADATA_AGE_MS = 1000
 
 export interface ReaderOptions {
   readonly inputs: readonly PlanInput[]
-  /** Returns the first offset, or undefined if another task reads the partition. Throws if the topic is not the same. */
+  /** Returns the first offset, or undefined if another task reads the partition. Throws if the topic was recreated. */
   readonly startOf: (input: PlanInput, topicId: string, partition: number) => number | 'earliest' | undefined
   readonly onPartition: (partition: InputPartition) => void
   /** Called when records have arrived, and after a failure. */
@@ -37,7 +37,7 @@ export interface ReaderOptions {
 
 /**
  * Keeps the buffers of all input partitions filled, and notices new partitions. Unlike `Consumer`, it lets the caller
- * leave single partitions unread, and tells when a partition was last seen at its end.
+ * leave individual partitions unread, and it reports when a fetch last reached the end of each partition.
  */
 export class InputReader {
   readonly partitions: InputPartition[] = []

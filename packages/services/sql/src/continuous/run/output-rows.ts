@@ -10,7 +10,8 @@ export function recordsSelect(plan: Plan, kind: QueryKind): string {
   const value = jsonObjectOf(plan.output.columns)
   const time = 'CASE WHEN isfinite(__timestamp) AND epoch_ms(__timestamp) >= 0 THEN epoch_ms(__timestamp) END'
   if (kind === 'stream') return `SELECT __key, ${value}, ${time}, __partition FROM (${plan.output.select})`
-  // A view's records get the time of writing. Event times would make the order of a key's versions ambiguous.
+  // A view's records are timestamped when they are written. Event times would make the order of a key's versions
+  // ambiguous.
   return `SELECT ${viewKey(plan)}, CASE WHEN NOT __deleted THEN ${value} END, NULL, NULL FROM (${plan.output.select})`
 }
 

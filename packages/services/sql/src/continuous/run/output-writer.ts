@@ -5,7 +5,7 @@ import type { PackedRows } from './packed-rows.ts'
 import { logEnds, readCommitted } from './read-committed.ts'
 import { FUTURE_MS_MAX } from './watermark.ts'
 
-/** Leaders refuse timestamps that are an hour ahead. Half of that leaves space for differences between clocks. */
+/** Leaders refuse timestamps that are an hour ahead. Using half of that limit allows for clock skew. */
 const TIMESTAMP_AHEAD_MS_MAX = FUTURE_MS_MAX / 2
 
 /** Turns the results of steps into records of the output topic. */
@@ -25,7 +25,7 @@ export class OutputWriter {
 
   write(rows: PackedRows): void {
     const { partitions, schemaId } = this.#config.output
-    // Keeping the source's partition also keeps its order of event times, on which a windowed reader depends.
+    // Keeping the source partition number preserves the event-time order, which downstream windowed queries depend on.
     const keepsPartitions = this.#config.options.partitions === undefined
     const nowMs = this.#context.clock.wallMs()
     const keyless = this.#writes++ % partitions

@@ -6,7 +6,7 @@ const ZERO = 0x30
 export interface PackedRow {
   readonly key: Uint8Array | null
   readonly value: Uint8Array | null
-  /** -1 stands for NULL in both numbers. */
+  /** In `timestamp` and `partition`, -1 means NULL. */
   readonly timestamp: number
   readonly partition: number
 }
@@ -23,7 +23,7 @@ export class PackedRows {
   readonly #bytes: Uint8Array
 
   private constructor(bytes: Uint8Array, count: number, bytesMax: number) {
-    // A plain Uint8Array makes views faster than a Buffer does.
+    // Creating subarrays is faster on a plain Uint8Array than on a Buffer.
     this.#bytes = new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length)
     this.count = count
     this.bytesMax = bytesMax

@@ -1,9 +1,9 @@
 import type { InputPartition, Portion } from './input-partition.ts'
 
 /**
- * An offset for each partition. Stream records before their offset may be processed once every table partition has
- * reached its offset. The tables' offsets are looked up after those stream records were fetched, so a join finds every
- * row that was written before the record.
+ * A barrier offset for each partition. Once every table partition has reached its barrier offset, each stream partition
+ * may be processed up to its own. The tables' offsets are looked up after those stream records were fetched, so a join
+ * finds every row that was written before the record.
  */
 export type TableBarrier = ReadonlyMap<InputPartition, number>
 
@@ -43,7 +43,8 @@ export function firstHalfOf(portions: readonly Portion[]): readonly Portion[] {
 }
 
 function share(partitions: InputPartition[], limit: number, untilOf: (partition: InputPartition) => number): Portion[] {
-  // Small buffers go first and leave the rest of their share to the others. If shares are tiny, partitions take turns.
+  // Partitions with small buffers go first, so that the others can use what remains of their share. If the shares are
+  // tiny, the least recently read partitions go first.
   const order = limit >= 10 * partitions.length ? 'bufferedBytes' : 'servedIn'
   const portions: Portion[] = []
   let left = limit

@@ -29,7 +29,7 @@ export interface Restored {
   readonly checkpoint: Checkpoint | undefined
   readonly topicId: string
   readonly end: number
-  /** The offset up to which the local file was current. */
+  /** The state topic offset up to which the local cache file was up to date. */
   readonly cachedOffset: number
 }
 
@@ -46,7 +46,8 @@ export async function restore(
   for (const start of cache === undefined ? [undefined] : [cache, undefined]) {
     if (start === undefined) for (const { name, columns } of state) await database.run(emptyTable(name, columns))
     const checkpoint = await replay(context, database, { ...options, start, end })
-    // Compaction removes old tombstones, so an old file can miss deletions. It then has too many rows.
+    // Compaction removes old tombstones, so a restore from an old cache file can miss deletions. The state then has
+    // more rows than the checkpoint says.
     if (await hasRowsOf(database, state, checkpoint))
       return { checkpoint, topicId, end, cachedOffset: start?.offset ?? 0 }
   }
@@ -104,5 +105,5 @@ async function hasRowsOf(
 const unusable = (reason: string): SqlError =>
   new SqlError(
     'invalid',
-    `The query's state ${reason}. Run its statement again with CREATE OR REPLACE to compute it again.`
+    `The query's state ${reason}. To rebuild the state, run the statement again with CREATE OR REPLACE.`
   )

@@ -45,7 +45,10 @@ export class RunningQuery {
   readonly #alarm: Alarm
   readonly #silence: SilenceWatch | undefined
   #barrier: TableBarrier | undefined
-  /** Halved when a step fails and doubled when it succeeds, so that it stays near the distance between failures. */
+  /**
+   * The maximum number of records per step. It is halved when a step fails and doubled when one succeeds, so that it
+   * stays close to the number of records between failures.
+   */
   #limit = STEP_RECORDS_MAX
   /** The unprocessed records of a failed step. The next steps bisect them to find the record that caused the failure. */
   #failed: readonly Portion[] = []
@@ -71,7 +74,8 @@ export class RunningQuery {
 
   /** Runs the next step when it is due. Returns undefined after a short wait if there is nothing to do. */
   async next(): Promise<Progress | undefined> {
-    // The first step has no records. It gives the first row of a view such as `count(*)`, and shows that the plan runs.
+    // The first step has no records. It produces the initial row of a view such as `count(*)`, and verifies that the
+    // plan can run.
     if (this.#steps === 0) return this.#run([], { movesWatermark: false })
     if (this.#nextStepAtMs > this.#nowMs()) await this.#context.pause(this.#nextStepAtMs - this.#nowMs())
     this.#alarm.reset()
@@ -110,7 +114,8 @@ export class RunningQuery {
   async #stepWith(portions: readonly Portion[]): Promise<Progress> {
     const count = countOf(portions)
     const isBisecting = this.#failed.length > 0
-    // A suspect record runs without moving the watermark, so that it is not blamed for a window that fails to close.
+    // A record that may have caused a failure is processed without advancing the watermark, so that it is not blamed
+    // for a window that fails to close.
     const isSuspect = count === 1 && (isBisecting || this.#limit === 1)
     try {
       const progress = await this.#run(portions, { movesWatermark: !isSuspect })
@@ -125,7 +130,8 @@ export class RunningQuery {
       if (error.blame === undefined) throw error
       const portion = this.#failed[0]!
       const { bytes, batches, fromOffset } = portion.slices[0]!.records
-      // The batch's header does not tell the offset, because compaction may have removed its first and last records.
+      // The record's offset cannot be taken from the batch header, because compaction may have removed the batch's
+      // first and last records.
       const [first] = new FetchedRecords(bytes, batches, fromOffset)
       const { offset } = first!
       return this.#advance(portions, PackedRows.none, [{ portion, offset, cause: error.blame, message: error.message }])

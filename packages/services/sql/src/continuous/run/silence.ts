@@ -7,8 +7,8 @@ import type { Watermark } from './watermark.ts'
 const IN_TRANSIT_MS = 2000
 
 /**
- * Tells the watermark which partitions are silent. The output of another query is only silent while that query is up
- * to date. If it is paused or behind, its rows are still to come, and must not find their windows closed.
+ * Reports idle partitions to the watermark. The output of an upstream query counts as idle only while that query is up
+ * to date. If it is paused or lagging, more rows will follow, and their windows must stay open.
  */
 export class SilenceWatch {
   readonly #context: ChildContext
@@ -43,7 +43,10 @@ export class SilenceWatch {
     }
   }
 
-  /** The response may need another broker, so steps do not wait for it. Until it arrives, no silence is confirmed. */
+  /**
+   * The request may involve another broker, so steps do not wait for it. Until the response arrives, the topic does not
+   * count as idle.
+   */
   #ask(topic: string): void {
     const unknown = { isCurrent: false, watermarkMs: null }
     this.#upstream.set(topic, { ...unknown, atMs: Infinity })

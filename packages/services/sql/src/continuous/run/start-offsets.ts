@@ -18,8 +18,8 @@ export const savedPartition = (
   )
 
 /**
- * Returns where a task continues in a partition. CREATE OR REPLACE records the current topics and their first offsets,
- * which is how a user accepts that input was lost.
+ * Returns the offset at which a task resumes in a partition. After input has been lost, a user can skip it with CREATE
+ * OR REPLACE, which records the current topics and their first offsets.
  */
 export function startOffset(
   config: QueryConfig,

@@ -5,7 +5,7 @@ import { type Checkpoint, hasLayout } from './checkpoint.ts'
 
 const NOTE_TABLE = 'cache_note'
 
-/** The cached tables equal the state topic up to `offset`. */
+/** The cached tables reflect the state topic up to `offset`. */
 export interface CacheNote {
   readonly topicId: string
   readonly offset: number

@@ -6,14 +6,16 @@ import { keyText, valueText } from './state-format.ts'
 import { changesOf, emptyChangedKeys } from './tables.ts'
 
 const SAMPLE_ROWS = 1000
-/** Deleted rows keep their memory until the table is rewritten. This many are always tolerated. */
+/**
+ * Deleted rows use memory until their table is rewritten. A table is rewritten only after at least this many changes.
+ */
 const DEAD_ROWS_MIN = 20_000
 
 /** The state tables of a plan, as seen between steps. */
 export class StateTables {
   readonly #database: Database
   readonly #tables: readonly StateTable[]
-  /** The changed keys of each table since it was last rewritten. */
+  /** The number of keys that have changed in each table since it was last rewritten. */
   readonly #changes: number[]
   /** The size of each table when its average row size was last estimated, and that estimate. */
   readonly #samples: { rows: number; changes: number; rowBytes: number }[]

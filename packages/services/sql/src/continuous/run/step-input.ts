@@ -55,7 +55,7 @@ export class StepInput {
     this.#cause = checks.length === 0 ? undefined : `CASE ${checks.join(' ')} END`
   }
 
-  /** Event times after `futureMs` are accepted, but are left out of the admission's times. */
+  /** Records whose event time is after `futureMs` are accepted, but do not advance the watermark. */
   async load(all: readonly Portion[], futureMs: number, admission: Admission): Promise<void> {
     const own = all.filter(({ partition, slices }) => partition.input === this.#input && slices.length > 0)
     if (own.length === 0) return

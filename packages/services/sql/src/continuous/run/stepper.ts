@@ -34,10 +34,13 @@ export interface StepperOptions {
   readonly rowBytesMax: number
 }
 
-/** The same failure would occur with any other record. */
+/** Matches engine errors that are not caused by a particular record. */
 const ENGINE_FAILURE = /\b(?:IO|INTERNAL|FATAL|INTERRUPT|Binder|Catalog|Parser|TransactionContext) Error:/
 
-/** DuckDB quotes the value that an expression failed for. That value may itself be an error message, as in a log. */
+/**
+ * DuckDB's errors quote the offending value. Ignore the quoted part, because it may itself be an error message, such as
+ * a log line.
+ */
 const beforeQuotes = (message: string): string => message.split(/['"]/, 1)[0]!
 
 export const isOutOfMemory = (error: unknown): boolean =>
@@ -104,7 +107,7 @@ function classified(error: unknown): unknown {
   return new StepError(isOutOfMemory(error) ? undefined : 'expression', userText(message))
 }
 
-/** Leaves out the plan's names for columns, and advice about settings that users cannot change. */
+/** Removes generated column names from an error message, as well as advice about settings that users cannot change. */
 const userText = (message: string): string =>
   message
     .replace(/ when casting from source column __c\d+/, '')

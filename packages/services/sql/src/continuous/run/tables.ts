@@ -14,7 +14,7 @@ export const emptyChangedKeys = (table: StateTable): string =>
 
 /**
  * A FROM clause with each changed key as `c` and its current row, if any, as `s`. It leaves out rows that were inserted
- * and deleted again since the last commit, which under a backlog are most rows of sessions and joins.
+ * and deleted again since the last commit. While there is a backlog, that applies to most rows of sessions and joins.
  */
 export function changesOf(table: StateTable): string {
   const keys = table.key.map(quoteName)

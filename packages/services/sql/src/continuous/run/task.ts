@@ -75,7 +75,7 @@ async function run(context: TaskContext<QueryConfig>, database: AppendableDataba
   const checkState = (bytes: number): void => {
     if (bytes <= stateBytesMax) return
     const sizes = `${sizeText(bytes)}, and sql.state.max.bytes allows ${sizeText(stateBytesMax)}`
-    const ways = `Raise that setting, keep less with a window or a retention, or hand the query over with \`gregor sql flink ${name}\`.`
+    const ways = `Raise that setting, limit the state with a window or the retention option, or move the query to Flink with \`gregor sql flink ${name}\`.`
     throw new SqlError('limit', `The query's state has grown to ${sizes}. ${ways}`)
   }
   try {
@@ -95,7 +95,7 @@ async function run(context: TaskContext<QueryConfig>, database: AppendableDataba
   }
 }
 
-/** A view only writes changes, so it would stay incomplete in a new topic. */
+/** Fails if a view's topic was recreated. A view writes only changes, so the new topic would stay incomplete. */
 async function checkOutput(context: TaskContext<QueryConfig>): Promise<void> {
   const { name, config } = context.job
   if (config.kind !== 'view') return

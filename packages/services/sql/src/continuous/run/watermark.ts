@@ -1,6 +1,9 @@
-/** Times further ahead of the wall clock do not move the watermark. */
+/** Event times that are more than this far ahead of the wall clock do not advance the watermark. */
 export const FUTURE_MS_MAX = 3_600_000
-/** A partition may always run this far ahead, so that partitions that are nearly level do not take turns. */
+/**
+ * A partition may always run this far ahead of the others, so that partitions with similar event times are not
+ * constantly paused and resumed.
+ */
 const LEAD_MS_MIN = 1000
 
 export interface TimeRules {
@@ -13,7 +16,7 @@ interface PartitionTime {
   /** When the partition last had a record with a usable time. This and `silentUntilMs` are monotonic times. */
   heardAtMs: number
   silentUntilMs: number
-  /** For the output of another query: that query's first and latest watermark during the current silence. */
+  /** For the output of another query: that query's first and latest watermark since the partition became idle. */
   upstream: { readonly firstMs: number; readonly latestMs: number } | undefined
 }
 
@@ -26,7 +29,10 @@ export class Watermark<Partition> {
   readonly #idleMs: number
   readonly #partitions = new Map<Partition, PartitionTime>()
   #currentMs: number
-  /** When any partition was last active, and the watermark at that time. The clock continues from here. */
+  /**
+   * When any partition was last active, and the watermark at that time. While all partitions are idle, the watermark
+   * advances from this point in real time.
+   */
   #lastActivity: { readonly atMs: number; readonly watermarkMs: number }
 
   constructor({ latenessMs, idleMs }: TimeRules, savedMs = -Infinity) {
@@ -50,7 +56,7 @@ export class Watermark<Partition> {
     return this.#partitions.get(partition)?.newestMs ?? -Infinity
   }
 
-  /** Restarts the silence of the partition. */
+  /** Resets the partition's idle timer. */
   noteActivity(partition: Partition, nowMs: number): void {
     const time = this.#partitions.get(partition)!
     time.heardAtMs = time.silentUntilMs = nowMs
@@ -58,9 +64,9 @@ export class Watermark<Partition> {
   }
 
   /**
-   * Records that the partition had been read to its end at `untilMs`. Only such confirmed silence counts, so a frozen
-   * process or an unavailable leader closes no window. If another query writes the partition, the watermark of that
-   * query replaces the clock.
+   * Records that the partition had been read to its end at `untilMs`. Only idle time that is confirmed in this way
+   * counts, so a frozen process or an unavailable leader does not cause windows to close. If another query writes the
+   * partition, that query's watermark is used instead of the clock.
    */
   noteSilence(partition: Partition, untilMs: number, upstreamMs?: number): void {
     const time = this.#partitions.get(partition)!
@@ -71,7 +77,7 @@ export class Watermark<Partition> {
     time.silentUntilMs = untilMs
   }
 
-  /** Returns the watermark after a step with these times. Partitions in `unread` are not idle, however old they are. */
+  /** Returns the watermark after a step with these times. A partition that has unread records never counts as idle. */
   after(times: StepTimes<Partition>, unread: (partition: Partition) => boolean): number {
     let leastMs = Infinity
     for (const [partition, time] of this.#partitions) {
@@ -102,7 +108,10 @@ export class Watermark<Partition> {
     return new Set([...this.#partitions.keys()].filter((partition) => this.newestOf(partition) > limitMs))
   }
 
-  /** Event time continues at the pace of the clock. Jumping to the wall clock would make all replayed data late. */
+  /**
+   * While all partitions are idle, event time advances at the rate of the clock. Jumping to the current wall-clock time
+   * would make all replayed data late.
+   */
   #byClock(): number {
     const { atMs, watermarkMs } = this.#lastActivity
     let startMs = watermarkMs

@@ -22,6 +22,6 @@ export function checkOptions({ kind, optionPositions, options }: CreateStatement
 export function checkTaskCount({ options, optionPositions }: CreateStatement, starts: readonly InputStart[]): void {
   const partitions = Math.max(...starts.map(({ offsets }) => offsets.length))
   if ((options.tasks ?? 1) <= partitions) return
-  const message = `Each task needs an input partition, so tasks can be at most ${partitions}.`
+  const message = `Each task needs an input partition, so the tasks option can be at most ${partitions}.`
   throw new SqlError('invalid', message, optionPositions.tasks)
 }

@@ -46,7 +46,8 @@ export async function createQuery(
   })
   await checkExistingTopics(context, statement, previous?.config)
   const hasState = plan.state.length > 0
-  // A view's rows are its state: those of the old definition must not remain.
+  // A view is never continued in place, because its output rows are state, and the rows of the old definition must be
+  // removed.
   const continued = kind === 'stream' && !hasState && previous?.config.hasState === false ? previous : undefined
   const starts = await inputStarts(context, plan, options, continued?.config)
   if (previous === null) checkTaskCount(statement, starts)
@@ -95,7 +96,7 @@ function checkReplacing(
   if (previous.kind !== kind)
     throw new SqlError(
       'invalid',
-      `${name} is a ${existing}, and its topic does not suit a ${kindText(kind)}. Choose another name.`,
+      `${name} is a ${existing}, and its topic cannot be used for a ${kindText(kind)}. Choose another name.`,
       namePosition
     )
   const tasks = previous.options.tasks ?? 1

@@ -67,7 +67,9 @@ async function dropQuery(
   const topics = `${name} and ${rejectedTopicOf(name)}`
   return {
     message: `Dropped the ${actual} ${name}. The topics ${topics} are kept; \`gregor topics delete\` removes them.`,
-    warnings: readers.map((reader) => `The query ${reader.name} reads ${name}, and gets no more records from it.`)
+    warnings: readers.map(
+      (reader) => `The query ${reader.name} reads ${name}, and will receive no more records from it.`
+    )
   }
 }
 

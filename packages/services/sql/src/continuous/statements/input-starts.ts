@@ -36,7 +36,7 @@ export function inputStarts(
   return Promise.all(starts)
 }
 
-/** Describes the input that a query gives up when it continues in place with `starts`. */
+/** Returns warnings about the input that a query will skip if it resumes from `starts`. */
 export async function skippedInput(
   context: ClientContext,
   previous: { readonly groupId: string; readonly config: QueryConfig },

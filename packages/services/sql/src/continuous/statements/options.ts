@@ -44,7 +44,7 @@ export type OptionName = keyof typeof syntaxes
 
 export interface ParsedOptions {
   readonly options: QueryOptions
-  /** Where the statement names each option. */
+  /** The position of each option in the statement. */
   readonly optionPositions: Partial<Record<OptionName, number>>
 }
 

@@ -20,7 +20,10 @@ export interface OutputTopic {
   readonly partitions: number
 }
 
-/** Returns the output topic if it exists. Throws if that topic or the one for rejected records belongs to others. */
+/**
+ * Returns the output topic if it exists. Throws if the output topic or the rejected-records topic is already used for
+ * something else.
+ */
 export async function checkExistingTopics(
   context: ChildContext,
   { name, kind, options, namePosition, optionPositions }: CreateStatement,
@@ -46,7 +49,7 @@ export async function checkExistingTopics(
   if (!isOwn && (await firstRecord(context, name)) !== undefined)
     throw refuse(name, 'has records, which would mix with the results')
   if (!isOwn && (await ask(context, 'sql.topic', { topic: name })).isCompacted !== (kind === 'view'))
-    throw refuse(name, `is ${kind === 'view' ? 'not ' : ''}compacted, which does not suit a ${kindText(kind)}`)
+    throw refuse(name, `is ${kind === 'view' ? 'not ' : ''}compacted, so it cannot be used for a ${kindText(kind)}`)
   if (options.partitions === undefined || options.partitions === existing.partitions) return existing
   const message = `Topic ${name} already exists, and its partition count is ${existing.partitions}. Use that number, or remove the option.`
   throw new SqlError('invalid', message, optionPositions.partitions)
@@ -84,7 +87,7 @@ export async function createTopics(
   return output
 }
 
-/** A stream without windows keeps each record in the partition with the same number. */
+/** A stream without windows gets as many partitions as its input, so that each record keeps its partition number. */
 async function defaultPartitions(
   context: ChildContext,
   kind: CreateStatement['kind'],

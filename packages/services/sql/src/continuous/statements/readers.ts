@@ -12,11 +12,11 @@ export async function readersOf(context: ChildContext, topic: string) {
   )
 }
 
-/** Returns a warning for each column that queries over the topic see under another name, such as `_offset_1`. */
+/** Returns a warning for each column that downstream queries will see under a different name, such as `_offset_1`. */
 export function renamedColumns(topic: string, { columns, key }: Pick<PlanOutput, 'columns' | 'key'>): string[] {
   const read = declaredColumns(columns).columns
   return columns.flatMap(({ name }, index) => {
-    // If `_key` is the whole key of a view, the metadata column has the same values.
+    // No warning is needed if `_key` is a view's only key column, because the metadata column then has the same values.
     if (
       metadataColumns.every((column) => column.name !== name.toLowerCase()) ||
       (name === '_key' && key.length === 1 && key[0] === name)
@@ -26,7 +26,7 @@ export function renamedColumns(topic: string, { columns, key }: Pick<PlanOutput,
   })
 }
 
-/** Returns a warning for each query that knows a column which the topic's new records lack, or have with another type. */
+/** Returns a warning for each downstream query that expects a column that was removed or has changed type. */
 export async function outdatedReaders(
   context: ChildContext,
   topic: string,
@@ -36,6 +36,6 @@ export async function outdatedReaders(
   return (await readersOf(context, topic)).flatMap((reader) => {
     const changed = reader.columns.filter(({ name, type }) => types.get(name) !== type).map(({ name }) => name)
     if (changed.length === 0) return []
-    return `The query ${reader.name} reads ${topic}, in which these columns were removed or changed: ${changed.join(', ')}. If it uses them, replace it too.`
+    return `The query ${reader.name} reads ${topic}, in which these columns were removed or changed: ${changed.join(', ')}. If that query uses these columns, replace the query too.`
   })
 }

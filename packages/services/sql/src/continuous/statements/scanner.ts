@@ -11,7 +11,7 @@ const SPACE = /(?:\s|--[^\n]*|\/\*[^]*?\*\/)*/y
 /** A word may contain dots and single dashes, as topic names do. */
 const TOKEN = /(\w(?:[\w.]|-(?!-))*)|"((?:[^"]|"")*)"|'((?:[^']|'')*)'|([^])/uy
 
-/** Splits the head of a statement into tokens. The SELECT that follows the head is left to DuckDB. */
+/** Tokenizes the part of a statement that precedes its SELECT. The SELECT itself is parsed by DuckDB. */
 export class Scanner {
   readonly #text: string
   #end = 0
@@ -28,7 +28,7 @@ export class Scanner {
     return token
   }
 
-  /** Takes the given keywords or symbols if all of them come next. */
+  /** Consumes the given keywords or symbols if the next tokens match all of them. */
   accept(...expected: readonly string[]): boolean {
     const [next, end] = [this.next, this.#end]
     for (const value of expected) {

@@ -5,7 +5,7 @@ import { type Member, parseType, type SqlType } from '../../engine/types.ts'
 export function valueSchemaOf(name: string, columns: readonly Column[]): string {
   const properties = propertiesOf(columns.map(({ name, type }) => ({ name, type: parseType(type) })))
   const head = { $schema: 'http://json-schema.org/draft-07/schema#', title: name }
-  // A closed object can gain columns without becoming incompatible.
+  // With `additionalProperties: false`, adding a column later is a compatible schema change.
   return JSON.stringify({ ...head, type: 'object', properties, additionalProperties: false })
 }
 

@@ -19,13 +19,13 @@ class FollowedQueries {
     this.#node = node
   }
 
-  /** Ends when the client leaves, or with a failure. */
+  /** Runs until the client disconnects or the query fails. */
   async run({ caller, sql, signal, write }: Omit<QueryRun, 'usesPushdown'>): Promise<QueryFailure | undefined> {
     const node = this.#node
     const countMax = node.config.values['sql.max.followed.queries']
     if (this.#running >= countMax) {
       const problem = `This broker is already following as many queries as sql.max.followed.queries allows (${countMax})`
-      throw new SqlError('limit', `${problem}. End one, use another broker, or raise that setting.`)
+      throw new SqlError('limit', `${problem}. Stop one of those queries, use another broker, or raise that setting.`)
     }
     const memoryBytes = node.config.values['sql.query.memory.max.bytes']
     const handlers = { ...tableHandlers(node, caller), ...runHandlers(node, caller), lines: write }

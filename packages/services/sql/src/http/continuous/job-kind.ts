@@ -5,7 +5,8 @@ import { runHandlers } from './run-handlers.ts'
 
 export const sqlJobKind: JobKind = {
   entry: entryFile('query-task'),
-  // Steps run on changing threads of Node's pool. With an arena for each thread, each would keep the memory of a step.
+  // Steps can run on any thread in Node's pool. With one malloc arena per thread, every arena would retain a step's
+  // worth of memory.
   environment: { MALLOC_ARENA_MAX: '1', DUCKDB_JE_MALLOC_CONF: 'narenas:1,dirty_decay_ms:500,muzzy_decay_ms:0' },
   handlers: ({ node, owner }) => ({ ...tableHandlers(node, owner), ...runHandlers(node, owner) })
 }

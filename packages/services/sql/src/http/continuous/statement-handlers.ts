@@ -60,7 +60,7 @@ async function checkCycles(node: HttpNode, name: string, topics: readonly string
   const inputs = new Map(queries.map((query) => [query.name, query.config.tables.map(({ topic }) => topic)]))
   const cycle = cycleOf(name, topics, (query) => inputs.get(query))
   if (cycle === undefined) return
-  // The queries in between may belong to others, so they are not named.
+  // The other queries in the cycle may belong to other users, so the message does not name them.
   const through = cycle.length > 1 ? `, through ${cycle[0]}` : ''
   throw new SqlError(
     'invalid',

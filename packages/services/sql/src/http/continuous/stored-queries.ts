@@ -19,7 +19,7 @@ export async function queryStatuses(node: HttpNode, caller: Caller): Promise<Que
 
 /** Returns the columns of a topic that a query writes. They are exact, and known before the topic has any record. */
 export async function declaredColumns(node: HttpNode, topic: string): Promise<readonly Column[] | undefined> {
-  // Each query has this topic, so most lookups need not read the jobs.
+  // Every query has a rejected-records topic, so checking for it avoids reading the job definitions in most lookups.
   if (node.metadata.image.topicByName(rejectedTopicOf(topic)) === undefined) return undefined
   return (await storedQuery(node, topic))?.config.output.columns
 }

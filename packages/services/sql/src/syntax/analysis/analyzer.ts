@@ -7,13 +7,13 @@ import type { FunctionKinds } from './functions.ts'
 import { ColumnTypes, isId } from './ids.ts'
 import type { Id, Relation } from './relation.ts'
 
-/** What the analysis of one query shares between its clauses. */
+/** The state that is shared while the clauses of one query are analyzed. */
 export class Analyzer {
   readonly db: Database
   readonly tables: ReadonlyMap<string, TableDefinition>
   readonly functions: FunctionKinds
   readonly types = new ColumnTypes()
-  /** How the query writes each column, for messages. */
+  /** Each column's name as written in the query, for use in messages. */
   readonly labels = new Map<Id, string>()
   /** The first construct whose result may differ when it is evaluated again, such as `now()`. */
   volatile: { readonly name: string; readonly position: number | undefined } | undefined

@@ -37,7 +37,7 @@ export async function conditionsOf(
   for (const written of conjunctsOf(condition)) {
     const whole = await printScalar(analyzer, written, clause)
     await analyzer.typeOf(whole, written.query_location)
-    // Splitting evaluates the operand twice.
+    // Splitting a BETWEEN evaluates its operand twice, so do not split it if the operand is volatile.
     const parts =
       written.class === 'BETWEEN' && !isVolatile(analyzer, written.input)
         ? [
@@ -84,7 +84,10 @@ export function asTimestamp(sql: string, type: string): string {
   return type === 'TIMESTAMP' ? sql : `CAST(${sql} AS TIMESTAMP)`
 }
 
-/** Filters a relation. Conditions move into joins, which find their bounds there and then keep fewer rows. */
+/**
+ * Filters a relation. Conditions are pushed down into joins, so that a join can derive time bounds from them and keep
+ * fewer rows.
+ */
 export function filtered(relation: Relation, conditions: readonly Condition[]): Relation {
   return conditions.reduce(withFilter, relation)
 }
@@ -92,7 +95,7 @@ export function filtered(relation: Relation, conditions: readonly Condition[]): 
 const withFilter = (input: Relation, condition: Condition): Relation =>
   pushDown(input, condition) ?? { kind: 'filter', input, condition }
 
-/** Returns undefined if nothing below has a use for the condition. */
+/** Returns undefined if the condition cannot be pushed down into the relation. */
 function pushDown(relation: Relation, condition: Condition): Relation | undefined {
   if (relation.kind === 'join') {
     if (relation.type !== 'FULL' && readsOnly(condition.sql, idsOf(relation.left)))

@@ -31,19 +31,19 @@ export async function analyzeFrom(analyzer: Analyzer, from: TableRef, subqueries
       position
     )
   if (from.type === 'BASE_TABLE' && from.at_clause)
-    throw unsupported('A topic has no versions for AT. Use ASOF JOIN.', position)
+    throw unsupported('Topics do not support the AT clause. Use ASOF JOIN.', position)
   const use = topicUseOf(from, subqueries.commonTables)
   if (use) return scan(analyzer, use, from)
   if (from.type === 'TABLE_FUNCTION') {
     if (isWindowed(from)) return analyzeWindows(analyzer, from, subqueries)
-    const reason = `A continuous query cannot read from ${from.function.function_name}(). Read a topic, or unnest a list of its records.`
+    const reason = `A continuous query cannot read from ${from.function.function_name}(). Read a topic, or unnest a list field of its records.`
     throw unsupported(reason, position)
   }
   const name = from.type === 'BASE_TABLE' ? from.table_name : 'unnamed_subquery'
   const selection = await (from.type === 'SUBQUERY'
     ? subqueries.analyze(from.subquery.node)
     : subqueries.commonTables.get(name.toLowerCase())?.())
-  if (!selection) throw new Error(`${name} is neither a topic nor a common table`)
+  if (!selection) throw new Error(`${name} is neither a topic nor a common table expression`)
   return { relation: selection.relation, scope: scopeOf(from.alias || name, selection.columns, from.column_name_alias) }
 }
 
@@ -71,7 +71,7 @@ async function analyzeWindows(analyzer: Analyzer, call: TableFunction, subquerie
   if (taken)
     throw new SqlError(
       'invalid',
-      `The table of ${spec.kind} already has a column ${taken.name}. Rename it in a subquery.`,
+      `The input table of ${spec.kind}() already has a column ${taken.name}. Rename that column in a subquery.`,
       call.query_location
     )
   const [written = '', ...keySql] = await Promise.all(
@@ -79,7 +79,7 @@ async function analyzeWindows(analyzer: Analyzer, call: TableFunction, subquerie
   )
   const type = await analyzer.typeOf(written, time.query_location)
   if (!/^(?:TIMESTAMP[\w ]*|DATE|VARCHAR)$/.test(type)) {
-    const message = `The time of ${spec.kind} has the type ${type}. Convert it to a TIMESTAMP, for example with epoch_ms(${analyzer.readable(written)}).`
+    const message = `The time argument of ${spec.kind}() has the type ${type}. Convert it to a TIMESTAMP, for example with epoch_ms(${analyzer.readable(written)}).`
     throw new SqlError('invalid', message, time.query_location)
   }
   let [input, timeId] = await analyzer.withColumn(source.relation, asTimestamp(written, type))

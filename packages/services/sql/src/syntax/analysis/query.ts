@@ -61,7 +61,8 @@ async function analyzeUnion(analyzer: Analyzer, union: SetOperation, subqueries:
   const sources = selections.map(({ columns }) =>
     names.map((name, index) => (isByName ? columns.find((column) => sameName(column.name, name)) : columns[index])?.id)
   )
-  // DuckDB chooses the common types, and it converts more freely for UNION than for any function.
+  // Let DuckDB choose the common types from a real UNION, because it allows more implicit casts there than in any
+  // function.
   const united = sources.map(
     (ids) => `SELECT ${ids.map((id) => (id ? `NULL::${analyzer.types.of(id)}` : 'NULL')).join(', ')}`
   )

@@ -16,7 +16,7 @@ export interface Names {
   readonly parameters?: readonly string[]
 }
 
-/** These functions name a member after the column that is passed for it. */
+/** These functions name each struct member after the column that is passed as its value. */
 const structBuilders = new Set(['struct_pack', 'struct_insert', 'struct_update', 'union_value'])
 
 export const memberOf = (struct: Expression, name: string): Expression => ({
@@ -73,9 +73,13 @@ function resolveColumn(analyzer: Analyzer, reference: ColumnRef, { scope, aliase
   if (column) return column.fields.reduce(memberOf, { ...reference, column_names: [column.id] })
   const aliased = aliases?.get(first)
   if (aliased) {
-    // An alias stands for one value, but its expression would be evaluated twice.
+    // Reject an alias of a volatile expression, because each use of the alias would evaluate the expression again.
     if (isVolatile(analyzer, aliased))
-      throw new SqlError('invalid', `The value of ${first} changes at each use. Compute it in a subquery.`, position)
+      throw new SqlError(
+        'invalid',
+        `The value of ${first} changes each time it is evaluated. Compute it in a subquery.`,
+        position
+      )
     return path.slice(1).reduce(memberOf, aliased)
   }
   if (path.length > 1 || !clockKeywords.has(first)) throw unknownColumn(scope, path, position)

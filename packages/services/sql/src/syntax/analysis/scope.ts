@@ -7,7 +7,7 @@ export interface ScopeColumn extends NamedColumn {
   readonly table: string
   /** A metadata column, which `*` leaves out. */
   readonly isHidden?: boolean
-  /** The second column of a pair in USING, which only its qualified name reaches. */
+  /** The right side's copy of a USING column, which is accessible only by its qualified name. */
   readonly isMerged?: boolean
 }
 

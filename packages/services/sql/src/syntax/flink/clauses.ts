@@ -12,8 +12,8 @@ export interface Output {
 }
 
 /**
- * Flink recognizes a top N only as a filter on a column of a subquery. This adds what QUALIFY needs to `columns`, and
- * returns the conditions on them.
+ * Flink recognizes a top N only as a filter on a column of a subquery. This function adds the expressions in QUALIFY to
+ * `columns`, and returns the conditions on those columns.
  */
 export async function qualifyConditions(
   scope: Scope,

@@ -145,7 +145,7 @@ async function typeOf(
   return column!.type
 }
 
-/** `written` is the expression as DuckDB accepts it, if that is an operator. */
+/** If the call represents an operator, `written` is the operator expression in the form that DuckDB accepts. */
 async function callOf(
   scope: Scope,
   node: FunctionCall,
@@ -201,7 +201,7 @@ async function caseOf(scope: Scope, node: Case): Promise<Value> {
   return derived(operands, `CASE ${parts.join(' ')} END`, await typeOf(scope, node, children, operands))
 }
 
-/** Flink recognizes an operator as working on windows only if it is keyed by both bounds. */
+/** Flink recognizes an operator as windowed only if it is keyed by both the window start and the window end. */
 export function keysOf({ context, from }: Scope, values: readonly Value[]): { keys: string[]; isWindowed: boolean } {
   const { window_start: start, window_end: end } = from.carried
   const isWindowed = start !== undefined && end !== undefined && values.some(({ windowBound }) => windowBound)
@@ -214,7 +214,7 @@ async function rankOf(scope: Scope, node: WindowCall): Promise<Value> {
     throw untranslatable(`${node.function_name}() OVER (…)`, node.query_location)
   const partitions = await translateAll(scope, node.partitions)
   const { window_start: start, window_end: end } = scope.from.carried
-  // A second copy of a bound would hide the window from Flink.
+  // Use the original window bound columns, because Flink would not recognize the window through a copy of them.
   const bounds = { start, end }
   const own = partitions.map((value) => ({
     ...value,

@@ -70,7 +70,7 @@ export function afterWatermark({ progress, findings }: Context, time: string, co
   return watermarkMs === null ? 'TRUE' : `(${time} ${comparison} ${timestampLiteral(watermarkMs)})`
 }
 
-/** Makes Flink derive the watermark of the value's topic from it. */
+/** Makes Flink use this value as the event time of its topic, from which the watermark is derived. */
 export function markEventTime({ origin, type }: Value, what: string): void {
   if (origin === undefined || familyOf(type) !== 'timestamp') throw untranslatable(`${what} on a computed time`)
   origin.source.setEventTime({ column: origin.column, expression: quoteName(origin.name) })

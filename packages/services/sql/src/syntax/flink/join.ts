@@ -172,13 +172,14 @@ function asOfJoin(sides: Sides): Joined {
     !isPlain ||
     links.length < conditions.length
   )
-    throw untranslatable('an ASOF JOIN that does not compare columns of a topic with = and >=')
+    throw untranslatable('an ASOF JOIN whose condition does not use = and >= to compare topic columns')
   source.role = 'versions'
   source.versionKey = keys.map((link) => link.right.origin!.column)
   markEventTime(time.left, 'an ASOF JOIN')
   markEventTime(time.right, 'an ASOF JOIN')
   context.findings.reachesMs.push(0)
-  // A record waits for the watermark, because an earlier version of the row may still arrive.
+  // Gregor buffers a record until the watermark passes it, because an earlier version of the right row may still
+  // arrive.
   const isNew = left.carried.is_new && {
     is_new: `(${left.carried.is_new} OR ${afterWatermark(context, time.left.sql, '>=')})`
   }
@@ -215,7 +216,7 @@ function symmetricJoin({ context, keyword, left, right, links, conditions }: Sid
   const { key, timestamp } = a
   const carried = { ...(key && { key }), ...(timestamp && { timestamp }) }
   if (a.is_new === undefined || b.is_new === undefined) return { sql, carried }
-  // Gregor writes a pair when its second record arrives, and a row without a partner when its interval has passed.
+  // Gregor writes a matched pair when its second record arrives, and an unmatched row when its interval has passed.
   const end = bound && `${bound.time} + ${intervalLiteral(bound.toMs)}`
   const isPartnerNew =
     keyword === 'JOIN' || end === undefined ? b.is_new : `COALESCE(${b.is_new}, ${afterWatermark(context, end, '>=')})`

@@ -29,7 +29,7 @@ export interface Field {
   readonly value: () => Value
 }
 
-/** Expressions that pass through each subquery without being selected. */
+/** Expressions that are carried through every subquery, even though the query does not select them. */
 export interface Carried {
   readonly key?: string
   readonly timestamp?: string
@@ -55,7 +55,7 @@ export interface Relation {
   readonly window?: { readonly text: string; readonly spanMs: number }
 }
 
-/** How far Gregor's query has come. */
+/** The progress of the query on Gregor. */
 export interface Progress {
   /** The next offset of each partition, by topic. */
   readonly offsets: ReadonlyMap<string, readonly number[]>
@@ -64,7 +64,7 @@ export interface Progress {
 
 interface Findings {
   readonly sources: Source[]
-  /** For each operator with state, how far before the watermark it needs its input. Infinity means all input. */
+  /** For each stateful operator, how far back from the watermark its input must be read. Infinity means all input. */
   readonly reachesMs: number[]
   /** The number of aliases that were generated. */
   aliases: number
@@ -79,7 +79,7 @@ export interface Context {
   readonly keyColumns: ReadonlyMap<string, readonly string[]>
   readonly kind: 'stream' | 'view'
   readonly retentionMs: number | undefined
-  /** Without it, `is_new` is not carried. */
+  /** If this is undefined, `is_new` is not carried. */
   readonly progress: Progress | undefined
   readonly commonTables: readonly CommonTable[]
   readonly findings: Findings

@@ -16,7 +16,10 @@ interface Result extends Pick<Relation, 'sql' | 'carried' | 'isTable' | 'window'
   readonly outputs: readonly Output[]
 }
 
-/** Translates a whole query. `columns` may include a first `_key` and a last `_rank` that Gregor has added to a view. */
+/**
+ * Translates a whole query. `columns` may include a leading `_key` and a trailing `_rank` that Gregor has added to a
+ * view.
+ */
 export async function resultRelation(
   context: Context,
   query: Query,
@@ -44,7 +47,7 @@ function rankOf(select: Select): Expression {
   const [rank, other] = windowsIn(select)
   if (rank && !other && windowsIn(qualify).includes(rank)) return rank
   if (rank && !other && inner.includes(rank) && rank.alias !== '') return columnRef(rank.alias)
-  throw untranslatable('this top N without its row number in the select list')
+  throw untranslatable('this top-N query without its row number in the select list')
 }
 
 /** Translates a query into a subquery of a FROM clause, to which the outer query refers as `label`. */

@@ -9,7 +9,7 @@ export interface ColumnPlace {
   /** For error messages, such as `address.zip`. */
   readonly name: string
   readonly type: string
-  /** If false, the values are only checked, and may not be stored. */
+  /** If false, the values are only checked, and do not need to be stored. */
   readonly isKept: boolean
   /** Values in this form are accepted in addition to the usual form. */
   readonly encoding?: Encoding | undefined

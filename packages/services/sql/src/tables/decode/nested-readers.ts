@@ -123,7 +123,7 @@ export class StructReader extends ColumnReader {
       let field = previous.next
       if (field === undefined || !cursor.accept(field.token)) field = previous.next = this.#lookUp(cursor.text())
       cursor.colon()
-      // If a name is repeated, the last value counts.
+      // If a name is repeated, the last value wins.
       if (field.seenIn === object) field.reader?.setNull(row)
       field.seenIn = object
       if (field.reader === undefined) cursor.skipValue()

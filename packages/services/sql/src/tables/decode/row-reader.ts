@@ -8,8 +8,8 @@ import { readerFor, StructReader } from './nested-readers.ts'
 import { StringVector } from './vector.ts'
 
 /**
- * Stores text as it is. In other data, each byte that is not printable ASCII is written as `\xNN`, as in a BLOB, and the
- * result is true.
+ * Stores valid UTF-8 unchanged. For other data, escapes each byte that is not printable ASCII as `\xNN`, as in a BLOB.
+ * Returns true if the data was escaped.
  */
 export function setPrintable(vector: StringVector, row: number, bytes: Buffer, start: number, end: number): boolean {
   let allBits = 0
@@ -25,7 +25,7 @@ export function setPrintable(vector: StringVector, row: number, bytes: Buffer, s
 
 /** Converts the value of a record to the columns of its table. */
 export class RowReader {
-  /** Whether the last value had null in place of the row that its envelope should contain. */
+  /** Whether the last value was an envelope whose row was null. */
   isDeletion = false
   readonly #table: TableDefinition
   readonly #root: ColumnReader | StringVector

@@ -6,7 +6,10 @@ import { ask } from '../calls.ts'
 
 /** Binary data can look like a different schema id in every record, so the number of lookups is limited. */
 const FAILED_LOOKUPS_MAX = 1000
-/** More failures than this suggest binary data rather than a schema that is still missing. */
+/**
+ * Failed lookups are not retried if there are more than this many, because that suggests binary data rather than a
+ * missing schema.
+ */
 const RETRIED_LOOKUPS_MAX = 10
 
 export const schemaHeaderNames = { key: Buffer.from(schemaHeaders.key), value: Buffer.from(schemaHeaders.value) }
@@ -25,7 +28,7 @@ export class SchemaDecoder {
     this.#subject = subject
   }
 
-  /** Returns undefined if the data names no schema. If it returns a tag, call `load` and try again. */
+  /** Returns undefined if the data does not refer to a schema. If it returns a tag, call `load` and try again. */
   decode(data: Buffer, header: Buffer | null | undefined): Result<Buffer, string> | SchemaTag | undefined {
     const tag = readSchemaTag(data, header)
     // An eight-byte number often looks like schema id 0, which is never valid.
@@ -55,7 +58,10 @@ export class SchemaDecoder {
     )
   }
 
-  /** Makes the next record look up its schema again, which may have been imported or made readable since it failed. */
+  /**
+   * Clears the failed lookups so that they are retried. A schema may have been imported or made readable in the
+   * meantime.
+   */
   retryLookups(): void {
     if (this.#failedLookups.size > RETRIED_LOOKUPS_MAX) return
     for (const name of this.#failedLookups) this.#codecs.delete(name)

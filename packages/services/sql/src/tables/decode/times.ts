@@ -56,7 +56,7 @@ export function parseTimeOfDay(bytes: Uint8Array, start: number, end: number): n
   return Number.isNaN(micros) && END_OF_DAY.equals(bytes.subarray(start, end)) ? DAY_MICROS : micros
 }
 
-/** Accepts nothing, `Z`, `+02`, `+0200` and `+02:00`. */
+/** Parses a UTC offset, which may be empty or have the form `Z`, `+02`, `+0200` or `+02:00`. */
 function offsetMinutes(bytes: Uint8Array, start: number, end: number): number {
   const length = end - start
   if (length === 0 || (length === 1 && (bytes[start]! | 0x20) === 0x7a)) return 0
@@ -85,7 +85,7 @@ export function isTimestamp(text: string): boolean {
 }
 
 /**
- * `max` is about the largest value that DuckDB can print. Debezium writes PostgreSQL's infinite values as counts of at
+ * `max` is about the largest value that DuckDB can print. Debezium writes PostgreSQL's infinite values as numbers of at
  * least `infiniteFrom`, and DuckDB stores them as `infinity`.
  */
 const dateLimits = { max: 10n ** 8n, infiniteFrom: 2_146_000_000n, infinity: 2n ** 31n - 1n }

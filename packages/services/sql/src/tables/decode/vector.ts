@@ -11,7 +11,10 @@ export class Vector {
     this.data = new DataView(new ArrayBuffer(CHUNK_ROWS_MAX * width))
   }
 
-  /** Makes room for the row with this index. Only the elements of lists can exceed the initial capacity. */
+  /**
+   * Ensures that there is space for the row with this index. Only the elements of lists can exceed the initial
+   * capacity.
+   */
   reserve(row: number): void {
     if (row < this.#validity.length * 8) return
     this.#validity = doubled(this.#validity)

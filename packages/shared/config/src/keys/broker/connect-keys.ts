@@ -11,7 +11,7 @@ export const connectKeys = configKeys({
   'connect.secrets.dir': stringKey({
     defaultValue: '',
     own: true,
-    doc: 'The directory whose files connector configs can refer to with ${file:PATH:KEY}. Empty = none.'
+    doc: 'The directory for secret files. Connector configs can refer to these files with ${file:PATH:KEY}. Empty = none.'
   }),
   'connect.allowed.hosts': listKey({
     defaultValue: [],

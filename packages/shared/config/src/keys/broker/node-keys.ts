@@ -24,7 +24,7 @@ export const nodeKeys = configKeys({
     min: 1,
     max: PROCESSES_MAX,
     own: true,
-    doc: 'The number of broker processes that `gregor server` starts on this host, up to one per core. The first process is the node that this file configures. Each additional process gets the next id and the next ports. It keeps its data in brokers/ID inside the log dirs. `gregor server --check` lists the processes.'
+    doc: 'The number of broker processes that `gregor server` starts on this host, up to one per core. The first process is the node that this file configures. Each additional process gets the next node id and the next port numbers, and keeps its data in brokers/ID inside the log dirs. `gregor server --check` lists the processes.'
   }),
   'gregor.processes.id.step': intKey({
     defaultValue: 1,
@@ -36,7 +36,7 @@ export const nodeKeys = configKeys({
   'broker.rack': optional(
     stringKey({
       defaultValue: '',
-      doc: 'The rack, zone or host of this broker. Gregor spreads the replicas of a partition across racks, and first across sites if the value has the form site/zone. If gregor.processes is above 1, the rack defaults to the advertised host.'
+      doc: 'The rack, zone or host of this broker. Gregor spreads the replicas of a partition across racks. If the value has the form site/zone, replicas are spread across sites first. If gregor.processes is above 1, the rack defaults to the advertised host.'
     })
   ),
   listeners: listKey({
@@ -67,7 +67,7 @@ export const nodeKeys = configKeys({
     defaultValue: 'PLAINTEXT',
     allowed: securityProtocols,
     ignored: true,
-    doc: 'Accepted for compatibility, without effect: brokers communicate over gRPC, on the port of controller.listener.names.'
+    doc: 'Accepted for compatibility, without effect: brokers communicate over gRPC, on the port of the listener in controller.listener.names.'
   }),
   'log.dir': listKey({
     defaultValue: ['/tmp/kafka-logs'],
@@ -132,7 +132,7 @@ export const nodeKeys = configKeys({
     defaultValue: 4 * 1024 ** 3,
     min: 1024 ** 2,
     own: true,
-    doc: 'The disk space that this broker may use for the compacted topics that it serves by key (/v1/tables). Lookups in a topic that does not fit fail.'
+    doc: 'The disk space that this broker may use for the compacted topics that it serves by key (/v1/tables). If a topic does not fit, lookups in that topic fail.'
   }),
   'sql.query.max.bytes': longKey({
     defaultValue: 1024 ** 3,

@@ -34,7 +34,7 @@ export const quorumKeys = configKeys({
     defaultValue: 6,
     min: 1,
     own: true,
-    doc: 'If the cluster has at least this many nodes that are not voters, all voters share the work of sending metadata to them. Otherwise, only the active controller sends it. Sharing requires gregor.version 4.'
+    doc: 'If the cluster has at least this many nodes that are not voters, all voters share the work of sending metadata to those nodes. Otherwise, only the active controller sends metadata. Sharing the work requires gregor.version 4.'
   }),
   'broker.heartbeat.interval.ms': intKey({
     defaultValue: 2000,
@@ -59,7 +59,7 @@ export const quorumKeys = configKeys({
   'metadata.log.max.record.bytes.between.snapshots': longKey({
     defaultValue: 20_971_520,
     min: 1,
-    doc: 'The maximum number of bytes of metadata records between snapshots. Each node takes its snapshot up to a quarter earlier, so that the nodes do not all take one at the same time.'
+    doc: 'The maximum number of bytes of metadata records between snapshots. Each node takes its snapshot up to 25% before this limit, so that the nodes do not all take one at the same time.'
   }),
   'metadata.log.max.snapshot.interval.ms': longKey({
     defaultValue: 3_600_000,

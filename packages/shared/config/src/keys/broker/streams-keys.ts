@@ -50,7 +50,7 @@ export const streamsKeys = configKeys({
   'group.streams.max.standby.replicas': limit('upper', 'num.standby.replicas', 2, 0),
   'group.streams.rack.aware.assignment.tags': listKey({
     defaultValue: [],
-    doc: 'The client tags over whose values a streams group spreads the copies of each task.'
+    doc: 'The client tags for rack-aware assignment. A streams group spreads the copies of each task across clients with different values for these tags.'
   }),
   'group.streams.num.warmup.replicas': intKey({
     defaultValue: 2,
@@ -61,7 +61,7 @@ export const streamsKeys = configKeys({
   'group.streams.acceptable.recovery.lag': longKey({
     defaultValue: 10_000,
     min: 0,
-    doc: 'The number of changelog records by which a warm-up task may lag and still become active.'
+    doc: 'The maximum lag, in changelog records, at which a warm-up task can become active.'
   }),
   'group.streams.task.offset.interval.ms': intKey({
     defaultValue: 60_000,

@@ -43,7 +43,8 @@ export const describeLogDirs = api({
         int64('totalBytes', '4+', { default: -1, ignorable: true }),
         int64('usableBytes', '4+', { default: -1, ignorable: true }),
         bool('isCordoned', '5+', { default: false, ignorable: true }),
-        // Only brokers receive this field. It excludes reserved blocks, which totalBytes minus usableBytes includes.
+        // Only brokers receive this field. Unlike totalBytes minus usableBytes, it does not count the blocks that the
+        // file system reserves.
         int64('usedBytes', '4+', { tag: FIRST_OWN_TAG, default: -1, ignorable: true })
       ])
     )

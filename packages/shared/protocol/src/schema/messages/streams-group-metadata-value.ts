@@ -2,7 +2,7 @@ import { array, data, int32, int64, string, struct } from '../schema.ts'
 
 const config = struct('LastAssignmentConfig', [string('key', '0+'), string('value', '0+')])
 
-/** A streams group's epoch, and the inputs that it was last bumped for. */
+/** A streams group's epoch, and the metadata hash, topology epoch and assignment configs as of the last epoch bump. */
 export const streamsGroupMetadataValue = data({
   name: 'StreamsGroupMetadataValue',
   versions: '0',

@@ -10,9 +10,15 @@ import { translate } from './translate.ts'
 export type Matcher = (text: string) => boolean
 
 const BACKTRACKING_MS_MAX = 1000
-/** Once a match has timed out, the other records of the batch get less time, so that the whole task can finish. */
+/**
+ * Once a match has timed out, matches on the rest of the batch use this shorter timeout, so that the whole task can
+ * finish.
+ */
 const AFTER_TIMEOUT_MS_MAX = 100
-/** A timer costs more than most matches do. The task's own deadline limits the matches that exceed this number. */
+/**
+ * Only this many matches per task get their own timer, because a timer costs more than most matches do. Later matches
+ * are limited only by the task's deadline.
+ */
 const TIMED_MATCHES_PER_TASK = 500
 const ONE_PASS_LENGTH_MAX = 1000
 const matchers = new LruMap<Matcher>(200)
@@ -33,7 +39,7 @@ export function matcherOf(pattern: string): Matcher | undefined {
 
 export const isPattern = (text: string): boolean => (nativePattern(text, 'u') ?? expressionOf(text)) !== undefined
 
-/** JSON Schema specifies ECMA-262, but Confluent's validator uses Java's engine, so schemas are written for both. */
+/** JSON Schema specifies ECMA-262, but Confluent's validator uses Java's engine, so real schemas use either syntax. */
 function expressionOf(pattern: string): RegExp | undefined {
   try {
     return new RegExp(translate(pattern, nativePattern(pattern, 'u') === undefined ? 'java' : 'ecma'), 'u')

@@ -19,7 +19,7 @@ function conforms(name: keyof typeof fullFormats, text: string): boolean {
 /** RFC 3339 requires the colon and the minutes in an offset, but ajv-formats does not. */
 const hasOffset = (text: string): boolean => /(?:z|[+-]\d\d:\d\d)$/i.test(text.slice(-6))
 
-/** Confluent's validator accepts international addresses, so each of their characters is checked as a letter. */
+/** Confluent's validator accepts international addresses, so non-ASCII characters are treated as letters. */
 const ascii = (text: string): string => text.replaceAll(/[^\0-\x7f\s\p{Cc}]/gu, 'a')
 
 /** Java also accepts brackets in a query or fragment, as in `?ids[]=1`. */

@@ -87,7 +87,7 @@ export function intendedProblems(failures: readonly Failure[], json: Json): read
     : [{ ...mismatch('matches none of the allowed alternatives'), alternatives }]
 }
 
-/** Returns the paths of the properties whose values are listed in more than one branch. */
+/** Returns the paths of the properties that have an `enum` or `const` in more than one branch. */
 function tagsOf(failures: readonly Failure[]): string[] {
   const counts = new Map<string, number>()
   for (const { branch } of failures) {

@@ -19,9 +19,11 @@ import { StandIns } from './stand-ins.ts'
 import { unevaluatedMembers } from './unevaluated.ts'
 import { type Check, valueChecks } from './value-checks.ts'
 
-/** Further problems of a value are dropped, because a message names only a few. */
+/** The maximum number of problems kept per value. An error message lists only a few of them. */
 const PROBLEMS_MAX = 200
-/** A result that took fewer steps is computed again, because storing every result would take too much memory. */
+/**
+ * Only results that took at least this many steps are cached, because caching every result would use too much memory.
+ */
 const STORED_STEPS_MIN = 100
 const inlinedKeywords = ['additionalProperties', 'propertyNames', 'items', 'not', 'if', 'then', 'else'] as const
 

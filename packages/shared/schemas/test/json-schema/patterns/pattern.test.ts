@@ -9,7 +9,7 @@ const sequence = (parts: string[], maxLength: number) =>
   fc.array(fc.constantFrom(...parts), { maxLength }).map((chosen) => chosen.join(''))
 
 describe('a pattern', () => {
-  test("that is valid in ECMA-262 matches the same texts as in JavaScript's engine", () => {
+  test("that is valid in ECMA-262 matches the same strings as in JavaScript's engine", () => {
     const tokens = raw`a . \s \S \w \d \b ^ $ | * + ? {2} {01,2} *? [^a\s] [\b-\r] [] [^] \u{1F600} \ud83d\ude00 \cJ \0 \P{L} (a|b) (?<n>.) \k<n> \1 (?=a) (?<!a)`
     const texts = fc.sample(sequence(Array.from('ab1 \n\r\v\u2028\xa0\ufeff😀é\0'), 3), runs(12))
     const patterns = fc.sample(sequence(tokens.split(' '), 4), runs(200)).filter((one) => nativePattern(one, 'u'))
@@ -58,7 +58,7 @@ describe('a pattern', () => {
     expect(codec.encode('"aa"').ok).toBe(true)
   })
 
-  test('that is invalid is reported as a fault of the schema', () => {
+  test('that is invalid is reported as a schema error', () => {
     expect(faultOf(codecOf(json({ anyOf: [{ pattern: '(' }] })).encode('"a"'))).toEqual({
       kind: 'schema',
       message: expect.stringContaining('The pattern "(" is invalid')

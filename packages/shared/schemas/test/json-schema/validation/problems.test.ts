@@ -57,6 +57,6 @@ test.each<[object, unknown, string]>([
     'The value must not have the property "a".'
   ],
   [nullable({ format: 'date' }), 'now', 'The value must have the format "date", as in "2026-02-03", but is "now".']
-])('a rejection names its cause: %j, %j', (schema, value, message) => {
+])('a validation error names its cause: %j, %j', (schema, value, message) => {
   expect(faultOf(codecOf(json(schema)).encode(JSON.stringify(value)))).toEqual({ kind: 'payload', message })
 })

@@ -78,7 +78,7 @@ describe('formats', () => {
     ['http://json-schema.org/draft-04/schema#', ['email']],
     ['http://json-schema.org/draft-07/schema#', ['email', 'date', 'uri']],
     ['https://json-schema.org/draft/2020-12/schema', []]
-  ])('%s checks only %j', ($schema, checked) => {
+  ])('under the meta-schema %s, only the formats %j are checked', ($schema, checked) => {
     const rejects = (format: string) => !codecOf(json({ $schema, format })).encode('"x"').ok
     expect(['email', 'date', 'uri'].filter(rejects)).toEqual(checked)
   })

@@ -4,7 +4,7 @@ import { type Checker, type ObservedCluster, type ObservedNode, Violation } from
 import { nameOf } from '../partitions/history.ts'
 import { eventually } from './eventually.ts'
 
-/** Recently deleted files may stay open for a short time after they are deleted. */
+/** A deleted file may stay open for a short time. */
 const REMOVED_FILES_MAX = 16
 
 /**
@@ -26,7 +26,8 @@ export class AllHealed implements Checker {
   async #check(): Promise<void> {
     const { nodes } = this.#cluster
     const indexes = new Set(nodes.map(appliedIndexOf))
-    if (indexes.size > 1) throw new Violation('L1', `nodes have applied the metadata up to ${[...indexes].join(', ')}`)
+    if (indexes.size > 1)
+      throw new Violation('L1', `nodes have applied the metadata up to different indexes: ${[...indexes].join(', ')}`)
     const image = nodes[0]!.running!.controller.image
     const fenced = nodes.find(({ id }) =>
       [...image.brokers.values()].some((broker) => broker.id === id && broker.fenced)

@@ -8,7 +8,10 @@ import { eventually } from './eventually.ts'
 /** A re-elected leader may learn of its new epoch up to this long after the first node does. */
 const HANDOVER_MS = 500
 
-/** O4: after the faults end, the bucket has all closed segments from the log start onward. O5: it has no older ones. */
+/**
+ * O4: after the faults end, the bucket has all closed segments from the log start onward. O5: the bucket has no
+ * segments below the log start offset.
+ */
 export class TierAtRest implements Checker {
   readonly #cluster: ObservedCluster
   /** Maps each existing object's key to the upload that created the object. */
@@ -61,8 +64,8 @@ export class TierAtRest implements Checker {
   }
 
   /**
-   * A leader can discover unknown objects only by listing the bucket. That listing happens after 15 minutes, which is
-   * longer than a simulation run.
+   * Whether the leader must know about the object. A leader can discover other objects only by listing the bucket. That
+   * listing happens after 15 minutes, which is longer than a simulation run.
    */
   #isKnown(objectKey: string, partitionKey: string, leaderId: number): boolean {
     const { nodeId, sentMs, arrivedMs, isLate } = this.#arrivals.get(objectKey)!

@@ -56,7 +56,7 @@ function checkStep({ before, after, original, is, image }: Step): void {
     if (after.replicas.join() === replicasWhileMoving(is).join()) return
     throw violation(
       after,
-      `moves from [${original.join()}] to [${is.target.join()}], but has [${after.replicas.join()}]`
+      `is moving from [${original.join()}] to [${is.target.join()}], but has the replicas [${after.replicas.join()}]`
     )
   }
   const { replicas, isr } = after

@@ -45,7 +45,7 @@ export class BatchFollower implements PartitionRule {
 
   #append(hosted: HostedLog, from: number): void {
     const { copy, log, logEnd, localStart } = hosted
-    // The log was restarted at an offset past its old end.
+    // The log was fully truncated, and now starts beyond its previous end offset.
     if (localStart > from) copy.batches = tieredBatches(hosted)
     const start = Offset(Math.max(from, localStart))
     if (start >= logEnd) return
@@ -67,7 +67,8 @@ export class BatchFollower implements PartitionRule {
     for (let index = batches.length - 1; index >= 0; index--) {
       const batch = batches[index]!
       if (batch.lastOffset >= highWatermark) continue
-      // A restarted log has nothing below its start offset, regardless of what it contained before.
+      // A log that was reset to a new offset has nothing below its start offset, regardless of what it contained
+      // before.
       if (batch.lastOffset < Math.max(from, logStart)) return
       if (leaderEpoch < 0) this.#identity.believed(hosted, batch)
       else this.#identity.committed(hosted, batch)
@@ -75,7 +76,7 @@ export class BatchFollower implements PartitionRule {
   }
 }
 
-/** If a log starts after the tiered data, it must still track the transactions in the tiered batches. */
+/** Returns the batches that exist only in tiered storage. A replica must still track the transactions in them. */
 function tieredBatches({ history, logStart, localStart }: HostedLog): Batch[] {
   return [...history.uploaded.values()]
     .filter(({ lastOffset }) => lastOffset >= logStart && lastOffset < localStart)

@@ -35,7 +35,8 @@ export class BatchIdentity {
     // the tiered data.
     const mayLead = [...history.state.isr, ...history.state.elr].some((broker) => broker === hosted.node.id)
     if (history.uploaded.has(batch.baseOffset) && hosted.logEnd === hosted.logStart && !mayLead) return
-    // A replica of a mirror drops what it copied as a deposed leader, even if its successor has copied the same batches.
+    // A deposed leader of a mirror partition discards the batches that it copied, even if the new leader has copied the
+    // same batches.
     if (!mayLead && hosted.log.mirror.history.terms.length > 0) return
     const gone = `the batch at ${batch.baseOffset} of epoch ${batch.epoch}, which is committed`
     throw new Violation('P11', `${whereOf(hosted)} truncated ${gone}`)

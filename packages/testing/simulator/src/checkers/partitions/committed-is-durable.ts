@@ -34,8 +34,8 @@ export class CommittedIsDurable implements PartitionRule {
       throw new Violation('P5', `${whereOf(hosted)}: the high watermark moved to ${highWatermark} ${members}`)
     }
     if (!history.strict) return
-    // Until a leader learns that a replica was removed, the leader still counts on the data that the removed replica
-    // had flushed.
+    // Until a leader learns that a replica was removed, the leader still counts the offset that the removed replica had
+    // flushed.
     const isStale = leaderEpoch < history.state.leaderEpoch
     const mayBeGone = (member: number): boolean => isStale && mayHaveBeenRecreated(this.#cluster.node(member), history)
     const holders = led.maximalIsr.filter((member) => !mayBeGone(member))

@@ -33,7 +33,7 @@ function check(hosted: HostedLog): void {
     // An epoch without records starts at the log end offset.
     const inOrder = older.endOffset < newer.endOffset || (isLast && older.endOffset === newer.endOffset)
     if (older.epoch >= newer.epoch || !inOrder) {
-      const epochs = `epoch ${older.epoch} ends at ${older.endOffset}, epoch ${newer.epoch} at ${newer.endOffset}`
+      const epochs = `epoch ${older.epoch} ends at ${older.endOffset}, but epoch ${newer.epoch} ends at ${newer.endOffset}`
       throw new Violation('P11', `${whereOf(hosted)}: ${epochs}`)
     }
     newer = older

@@ -72,7 +72,7 @@ export function keyOf(topicId: TopicId, partition: PartitionIndex): string {
   return `${topicId} ${partition}`
 }
 
-/** A snapshot may already have revealed a later state. */
+/** Records the leader of an epoch, unless that epoch is already known from a later state in a snapshot. */
 function noteLeader({ leaders }: PartitionHistory, { leaderEpoch, leader }: PartitionImage): void {
   if (!leaders.has(leaderEpoch)) leaders.set(leaderEpoch, leader)
 }

@@ -56,7 +56,7 @@ export interface PartitionHistory {
   readonly left: Set<number>
   /**
    * True if the topic has never allowed unclean elections and has never allowed writes to be acknowledged before they
-   * are flushed, and if no link has reset its log. In that case, committed records must survive.
+   * are flushed, and if no cluster link has reset the partition's log. In that case, committed records must survive.
    */
   strict: boolean
 }
@@ -96,7 +96,7 @@ export function mayHaveBeenRecreated(
   return (damaged || lostDir || left.has(id)) && ![...state.isr, ...state.elr].some((broker) => broker === id)
 }
 
-/** Returns the entry of the leader that exposed the highest end offset in any epoch before `leaderEpoch`. */
+/** Returns the `Exposure` with the highest end offset among the epochs before `leaderEpoch`. */
 export function exposedBefore({ exposures }: PartitionHistory, leaderEpoch: number): Exposure | undefined {
   let most: Exposure | undefined
   for (const exposure of exposures.values()) {

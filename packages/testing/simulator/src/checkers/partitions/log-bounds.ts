@@ -9,7 +9,7 @@ import type { PartitionRule } from './rule.ts'
 export class LogBounds implements PartitionRule {
   opened(hosted: HostedLog, left: { readonly durable: number; readonly logStart: number } | undefined): void {
     this.#checkOrder(hosted)
-    // An empty log has no records to lose. The broker may have been about to restart the log at another offset.
+    // An empty log has no records to lose. The broker may have been about to reset the log to a different offset.
     if (left === undefined || left.durable <= left.logStart || !hosted.history.strict) return
     // A damaged or failed log is never truncated. The log is discarded once the replica is out of the ISR and ELR.
     const isRecreated = hosted.logEnd === 0 && mayHaveBeenRecreated(hosted.node, hosted.history)

@@ -150,7 +150,7 @@ export class PartitionChecker implements Checker {
     const before = { logStart, localStart, highWatermark, flushed, logEnd }
     if (isMirrorReset(hosted, before)) {
       hosted.history.strict = false
-      // The high watermark of a restarted log begins at the log start, which commits no record.
+      // After a log is reset, its high watermark jumps to the log start offset. That jump does not commit any records.
       before.highWatermark = Math.max(Math.min(highWatermark, hosted.highWatermark), hosted.logStart)
       before.logStart = Math.min(logStart, hosted.logStart)
     }

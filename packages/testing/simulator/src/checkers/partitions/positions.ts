@@ -27,7 +27,9 @@ export function hasMoved({ log, logEnd, highWatermark, flushed, logStart, localS
   )
 }
 
-/** Whether a link has cut the log of a mirror's leader, or has restarted that log beyond its end. */
+/**
+ * Whether a cluster link has truncated the log on a mirror's leader, or has reset that log to an offset beyond its end.
+ */
 export function isMirrorReset(
   { node, history, leaderEpoch, logStart, logEnd }: HostedLog,
   before: LogPosition

@@ -9,7 +9,8 @@ import type { PartitionRule } from './rule.ts'
 export class StableOffset implements PartitionRule {
   moved(hosted: HostedLog, before: LogPosition): void {
     const { copy, log, logStart, highWatermark, serves } = hosted
-    // Only the leader of a mirror cuts its log, and it rejects fetches until it has reloaded the transactions.
+    // A leader truncates its log only if the topic is a mirror. It then rejects fetches until it has reloaded the
+    // transaction state.
     if (hosted.logEnd < before.logEnd) return
     if (!serves || copy.batches === undefined || copy.batches[0]?.baseOffset !== logStart) return
     const expected = stableEnd(copy.batches, highWatermark)

@@ -3,8 +3,8 @@ import { type HostedLog, type LogPosition, type PartitionHistory, whereOf } from
 import type { PartitionRule } from './rule.ts'
 
 /**
- * P18: with `min.insync.racks`, the loss of any one site loses no committed record. This rule checks that at every
- * moment, for every site. When a run does destroy a site, P3 and P7 check the records that remain.
+ * P18: with `min.insync.racks`, committed records survive the loss of any one site. This rule checks that property
+ * continuously, for every site. When a run does destroy a site, P3 and P7 check the records that remain.
  */
 export class SurvivesSiteLoss implements PartitionRule {
   readonly #cluster: ObservedCluster
@@ -13,7 +13,7 @@ export class SurvivesSiteLoss implements PartitionRule {
     this.#cluster = cluster
   }
 
-  /** P5 checks that the members of the ISR have flushed the records. */
+  /** Checks only that the ISR spans enough sites. P5 checks that the ISR members have flushed the records. */
   moved(hosted: HostedLog, before: LogPosition): void {
     const { node, history, leaderEpoch, highWatermark, learned } = hosted
     if (this.#cluster.sites === undefined || leaderEpoch < 0 || highWatermark <= before.highWatermark || learned) return
@@ -23,7 +23,10 @@ export class SurvivesSiteLoss implements PartitionRule {
     throw new Violation('P18', `${whereOf(hosted)}: the high watermark moved to ${highWatermark} ${members}`)
   }
 
-  /** P6 checks that the electable replicas have the records. A canceled reassignment may remove such a replica. */
+  /**
+   * Checks only that the electable replicas span enough sites, since P6 checks that they have the records. The check is
+   * skipped once a replica has been removed, which a canceled reassignment may do.
+   */
   changed({ name, state: { isr, elr }, committedEnd, strict, left }: PartitionHistory): void {
     const { sites, lostSite } = this.#cluster
     if (sites === undefined || lostSite !== undefined || committedEnd === 0 || !strict || left.size > 0) return

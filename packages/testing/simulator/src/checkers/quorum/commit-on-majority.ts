@@ -68,7 +68,7 @@ export class CommitOnMajority implements QuorumRule {
     for (const voters of [confState.voters, confState.votersOutgoing]) {
       const holders = voters.filter((voter) => this.#holds(voter, commitIndex, term))
       if (voters.length === 0 || holders.length > voters.length / 2) continue
-      const disks = `it is on disk only on [${holders.join(', ')}] of the voters [${voters.join(', ')}]`
+      const disks = `of the voters [${voters.join(', ')}], only [${holders.join(', ')}] have it on disk`
       throw new Violation('R7', `node ${node.id} committed entry ${commitIndex} of term ${term}: ${disks}`)
     }
   }

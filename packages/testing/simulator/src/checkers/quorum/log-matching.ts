@@ -36,6 +36,9 @@ export class LogMatching implements QuorumRule {
     const where = `entry ${index} of term ${term} on nodes ${known.node} and ${node.id}`
     if (known.digest !== digest) throw new Violation('R3', `${where} has different content`)
     if (known.previousTerm === undefined || previousTerm === undefined || known.previousTerm === previousTerm) return
-    throw new Violation('R3', `${where} follows entries of terms ${known.previousTerm} and ${previousTerm}`)
+    throw new Violation(
+      'R3',
+      `${where} is preceded by entries with different terms (${known.previousTerm} and ${previousTerm})`
+    )
   }
 }

@@ -34,7 +34,7 @@ export class OneLeaderPerTerm implements QuorumRule {
     }
     if (leader.id !== id) throw new Violation('R1', `nodes ${leader.id} and ${id} both lead in term ${term}`)
     if (leader.incarnation === incarnation) return
-    const processes = `in process ${incarnation} as it did in process ${leader.incarnation}`
+    const processes = `in process ${incarnation} but already led that term in process ${leader.incarnation}`
     throw new Violation('R11', `node ${id} leads in term ${term} ${processes}`)
   }
 }

@@ -8,7 +8,10 @@ export interface Member {
   readonly node: ObservedNode
   /** The log on the member's disk. It is replaced after a wipe. */
   readonly log: StoredLog
-  /** The number of times that the node has lost its log, with or without its disk. This identifies the current log. */
+  /**
+   * The number of times that the node has lost its log, whether or not it also lost its disk. This number identifies
+   * the current log.
+   */
   readonly wipes: number
   readonly incarnation: number
   /** The status when this process was last observed, or undefined if it has not been observed yet. */

@@ -23,7 +23,7 @@ const read = (
   end = 0
 ): Promise<ReadLog> => world.persist(cluster, (client) => readLog(client, place, end))
 
-/** Compares the clusters below the promotion points of the last switch. */
+/** Compares the two clusters' logs up to the offsets at which the mirrors were last promoted or failed over. */
 export async function checkPromotionPoints(scene: Scene, { primary, standby }: Operator): Promise<void> {
   const { world, ledger } = scene
   const { completeUntilMs } = ledger.switches.at(-1)!
@@ -33,7 +33,7 @@ export async function checkPromotionPoints(scene: Scene, { primary, standby }: O
     return id && mirrorOf(image, id)
   }
   const compare = async (place: KnownPartition): Promise<void> => {
-    // Without a recovery point, a reversed mirror may still have the records that it should have cut.
+    // Without a recovery point, a reversed mirror may still contain records that it should have truncated.
     if (place.topic === 'unclean' || (ledger.term > 1 && !completeUntilMs.has(place.topic))) return
     await world.until(() => mirrorOfTopic('orders')?.promotionPoints !== undefined)
     const end = mirrorOfTopic(place.topic)?.promotionPoints?.[place.partition]?.offset
@@ -86,7 +86,7 @@ async function readDiverged(scene: Scene): Promise<Set<string>> {
   return new Set((await Promise.all(logs)).flatMap(({ records }) => records.map(idOf)))
 }
 
-/** K6: the mirror of a re-created topic keeps its records, and receives none of the new topic. */
+/** K6: the mirror of a re-created topic keeps its records, and receives no records from the new topic. */
 async function checkRecreated(scene: Scene): Promise<void> {
   const { world, ledger } = scene
   const before = ledger.mirrored.get('recreated')

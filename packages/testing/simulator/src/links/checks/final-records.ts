@@ -6,7 +6,7 @@ import type { ReadLog } from './read-log.ts'
 
 /** What the clusters contain at the end of a run. */
 export interface Outcome {
-  /** The logs of the last primary cluster. */
+  /** The logs of the cluster that is the primary at the end of the run. */
   readonly logs: readonly ReadLog[]
   /** The ids of the records in the `.diverged` topics of both clusters. */
   readonly diverged: ReadonlySet<string>
@@ -46,10 +46,12 @@ export class FinalRecords {
       .get('unclean')
       ?.find((id) => !this.#offsets.has(id) && !this.#outcome.diverged.has(id))
     if (lost !== undefined)
-      throw new Violation('K6', `${lost} was cut from the mirror of unclean-0 without being saved`)
+      throw new Violation('K6', `${lost} was truncated from the mirror of unclean-0 without being saved`)
   }
 
-  /** K5: each group has processed every record. An exactly-once job repeats nothing, unless there was a failover. */
+  /**
+   * K5: each group has processed every record. An exactly-once job produces no duplicates, unless there was a failover.
+   */
   checkGroups(isJobTransactional: boolean): void {
     const ledger = this.#ledger
     const visible = ledger.sent.filter(({ id }) => this.#visible.has(id))
@@ -81,7 +83,10 @@ export class FinalRecords {
       throw new Violation('K3', `${describe(sent)} is neither in the log nor in ${topic}.diverged`)
   }
 
-  /** Whether a later failover has come while the compacted mirror was being copied again, and has reported that. */
+  /**
+   * Whether a later failover happened while the compacted mirror was being re-copied, and reported that the mirror
+   * might lack this record.
+   */
   #wasIncompleteLater(ack: NonNullable<Sent['ack']>): boolean {
     const { switches, emptiedTerms } = this.#ledger
     return switches.some(
@@ -100,7 +105,10 @@ export class FinalRecords {
     return topic === 'trimmed' && this.#ledger.trims.some(({ offset, term }) => ack.offset < offset && ack.term <= term)
   }
 
-  /** Whether compaction may have removed the record. If `isPromised`, only a record that survived can replace it. */
+  /**
+   * Whether compaction may have removed the record. If `isPromised` is true, a later record with the same key
+   * supersedes it only if that record is still in the log or is a tombstone.
+   */
   #isReplaced(sent: Sent, isPromised: boolean): boolean {
     const later = this.#ledger.sent.slice(this.#ledger.sent.indexOf(sent) + 1).filter(({ key }) => key === sent.key)
     const survives = ({ id }: Sent): boolean => this.#visible.has(id) || (!isPromised && this.#outcome.diverged.has(id))

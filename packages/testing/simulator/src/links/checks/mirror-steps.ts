@@ -2,7 +2,9 @@ import { incidentsOf, type LinkIncident, type MetadataImage, type MirrorState, m
 import type { Checker, ObservedNode } from '../../types.ts'
 import { LINK_NAME } from '../topics.ts'
 
-/** Reports each state of the mirror `orders` and each incident, when the first node of a cluster learns of it. */
+/**
+ * Reports each state change of the `orders` mirror and each link incident, as soon as any node in the cluster sees it.
+ */
 export class MirrorSteps implements Checker {
   readonly #onStep: (step: MirrorState | LinkIncident) => void
   readonly #incidents = new Set<string>()

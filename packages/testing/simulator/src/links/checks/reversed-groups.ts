@@ -8,8 +8,9 @@ import { GROUPS, placesOf } from '../topics.ts'
 import { imageOf } from '../two-clusters.ts'
 
 /**
- * K5: directly after a reverse, an offset beyond the promotion point must be one that the group has reached in the new
- * primary. Any other offset refers to records that are cut, and the group would skip their successors after a failover.
+ * K5: right after a link is reversed, a committed offset may be beyond the promotion point only if the group reached
+ * that offset on the new primary. Otherwise the offset refers to truncated records, and after a failover the group
+ * would skip the records that replaced them.
  */
 export async function checkReversedGroups({ world, ledger }: Scene, oldSource: SimCluster): Promise<void> {
   const partitions = placesOf(world.draw.topics, 'orders')
@@ -24,8 +25,8 @@ export async function checkReversedGroups({ world, ledger }: Scene, oldSource: S
     for (const position of offsets) {
       const point = takeoverPoints()?.[position.partition]?.offset ?? Infinity
       if (position.offset <= point || ledger.positions.has(positionText(ledger.term, group, position))) continue
-      const kept = `offset ${position.offset} in ${partitionText(position)}, which is cut at ${point}`
-      throw new Violation('K5', `after the reverse, group ${group} has kept ${kept}`)
+      const kept = `offset ${position.offset} in ${partitionText(position)}, which was truncated at ${point}`
+      throw new Violation('K5', `after the link was reversed, group ${group} has kept ${kept}`)
     }
   }
   await Promise.all(Object.values(GROUPS).map((group) => world.persist(oldSource, (client) => check(client, group))))

@@ -10,7 +10,7 @@ export interface Pair {
   readonly mirror: ReadLog
 }
 
-/** K1: below `end`, each offset has the same record in both clusters. Each cluster compacts its log by itself. */
+/** K1: below `end`, each offset has the same record in both clusters. Each cluster compacts its log independently. */
 export function checkSameRecords({ place, source, mirror }: Pair, end: number): void {
   for (let offset = Math.max(source.start, mirror.start); offset < end; offset++) {
     const [original, copy] = [source.entries.get(offset), mirror.entries.get(offset)]
@@ -21,8 +21,8 @@ export function checkSameRecords({ place, source, mirror }: Pair, end: number): 
 }
 
 /**
- * Describes how a mirror differs from its idle source for a consumer with `read_committed`, if it does.
- * `ownStart` is the offset below which the mirror's cluster has deleted records while it was the primary.
+ * Describes any difference that a `read_committed` consumer would see between a mirror and its idle source. `ownStart`
+ * is the offset below which the mirror's cluster has deleted records while it was the primary.
  */
 export function differenceOf(
   { place, source, mirror }: Pair,
@@ -46,7 +46,7 @@ export function differenceOf(
   return `a consumer of ${name} gets [${missing.join()}] only from the source, and [${extra.join()}] only from the mirror`
 }
 
-/** Returns the id of the last record of each key that is not deleted. */
+/** Returns the id of the latest record for each key, skipping deleted keys. */
 function latestValues({ visible }: ReadLog): string[] {
   const latest = new Map(visible.map((record) => [String(record.key), record]))
   return [...latest.values()].filter(({ value }) => value !== null).map(idOf)

@@ -28,7 +28,7 @@ export function startClients(scene: Scene, ambiguousId: number | undefined): Cli
   return { all: [...forwardable, ...consumers, ...others], forwardable, consumers }
 }
 
-/** Moves the log start of the topic `trimmed`, often up to the end of the log. */
+/** Advances the log start offset of the `trimmed` topic, often all the way to the end of the log. */
 const trimmer =
   ({ world, ledger }: Scene): Behavior =>
   async (session) =>

@@ -9,23 +9,29 @@ export interface Scene {
 }
 
 export interface Session extends ClientContext {
-  /** Describes a request that is sent now. */
+  /** Returns the `Origin` for a request that is sent at this moment. */
   readonly origin: () => Origin
 }
 
-/** Starts a session, and returns a function that does one unit of work. That function returns true if it found none. */
+/**
+ * Starts a session, and returns a function that does one unit of work. That function returns true if there was nothing
+ * to do.
+ */
 export type Behavior = (session: Session) => Promise<() => Promise<boolean | void>>
 
 /** Runs a client. The client begins a new session after each failure, and when it is moved to the other cluster. */
 export class ClientLoop {
-  /** The term whose primary cluster the client uses. If that term has not begun, its writes are forwarded. */
+  /**
+   * The client connects to the primary cluster of this term. If the term has not begun yet, that cluster is still the
+   * mirror and forwards the client's writes.
+   */
   term = 0
   isPaused = false
   /** The term of the unit of work that is in progress. */
   busyIn: number | undefined
-  /** When the last unit of work began that succeeded. */
+  /** The start time of the last successful unit of work. */
   succeededMs = -1
-  /** When the last unit of work began that found nothing to do. */
+  /** The start time of the last unit of work that found nothing to do. */
   caughtUpMs = -1
   readonly #scene: Scene
   readonly #process: SimProcess

@@ -16,7 +16,7 @@ import { GROUPS, type KnownPartition } from '../topics.ts'
 import type { Behavior, Scene, Session } from './client-loop.ts'
 import { commit, openTransactional, send } from './producers.ts'
 
-/** A group's positions in its input. Each session continues at the committed offsets. */
+/** A group's positions in its input partitions. Each session resumes from the committed offsets. */
 class GroupInput {
   readonly group: string
   readonly #scene: Scene
@@ -30,7 +30,7 @@ class GroupInput {
     this.#places = places
   }
 
-  /** The offsets to commit. A partition of which nothing was read has no offset. */
+  /** The offsets to commit. Partitions from which nothing has been read are omitted. */
   get offsets(): CommittedOffset[] {
     return this.#positions.filter(({ offset }) => offset > 0)
   }
@@ -50,7 +50,10 @@ class GroupInput {
     throw new Violation('K5', `a promotion moved group ${this.group} back ${moved}`)
   }
 
-  /** Returns the ids of the next committed records, and whether the group had already reached the ends. */
+  /**
+   * Returns the ids of the next committed records, and whether the group had already reached the end of every
+   * partition.
+   */
   async poll({ cluster, origin }: Session): Promise<{ readonly ids: string[]; readonly isAtEnd: boolean }> {
     const options = { bytesMax: 1 << 20, readCommitted: true }
     const fetched = await Promise.all(this.#positions.map((position) => fetchAt(cluster, position, options)))
@@ -103,7 +106,9 @@ export function groupConsumer(scene: Scene, places: readonly KnownPartition[]): 
   }
 }
 
-/** Writes one result for each record that it reads, and then commits its offsets. Its group has no members. */
+/**
+ * Writes one result for each record that it reads, and then commits its offsets. It commits without joining its group.
+ */
 export function job(scene: Scene, places: readonly KnownPartition[]): Behavior {
   const { world, ledger } = scene
   const { isJobTransactional } = world.draw

@@ -64,8 +64,8 @@ export async function newProducerId({ cluster }: ClientContext): Promise<number>
 }
 
 /**
- * Keeps its producer id and its unacknowledged batch when it is moved, like an application that is left running. With an
- * `ambiguousId`, each switch replaces the application instead, and the application of term 1 has that id.
+ * Keeps its producer id and its unacknowledged batch when it moves to the other cluster, like an application that keeps
+ * running. If `ambiguousId` is set, the producer instead restarts at each switchover, and uses that id in term 1.
  */
 export function idempotentProducer(
   scene: Scene,
@@ -100,7 +100,7 @@ export function idempotentProducer(
       const batch = `the batch of producer ${producerId} with ${pending.records[0]!.id}`
       throw new Violation('K2', `${partitionText(pending.place)}: ${batch} is out of order, although nothing was lost`)
     }
-    // Some responses are ignored, so that retries also cross a switch at which no request has failed.
+    // Ignore some responses and resend the batch, so that some retries span a switchover even if no request failed.
     if (isInOrder && world.random.chance(0.25)) return
     pending = undefined
     if (!isInOrder || world.random.chance(0.08)) identity = undefined

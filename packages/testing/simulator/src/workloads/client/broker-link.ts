@@ -86,7 +86,10 @@ export class BrokerLink {
     for (const { fail } of lost.values()) fail()
   }
 
-  /** One timer checks the deadlines of all requests. After each check, it is set to the earliest deadline. */
+  /**
+   * One timer checks the deadlines of all requests. After each check, the timer is rescheduled for the earliest
+   * remaining deadline.
+   */
   #watch(delayMs: number): void {
     this.#timer ??= this.#world.scheduler.after(delayMs, () => {
       this.#timer = undefined

@@ -66,7 +66,9 @@ export class ConfigWriter {
     })
   }
 
-  /** Checks that every broker has either the last acknowledged value or that of a write whose outcome is unknown. */
+  /**
+   * Checks that every broker has either the last acknowledged value or the value from a write whose outcome is unknown.
+   */
   async check(): Promise<void> {
     if (this.#last !== undefined) {
       await Promise.all(this.#world.brokerIds.map((nodeId) => this.#checkBroker(nodeId, this.#last!)))
@@ -89,7 +91,12 @@ export class ConfigWriter {
           }
           const value = Number(text)
           if (value === last || this.#unknown.has(value)) return resolve()
-          reject(new Violation('R4', `node ${nodeId} has ${key}=${value}, though ${last} was acknowledged after it`))
+          reject(
+            new Violation(
+              'R4',
+              `node ${nodeId} has ${key}=${value}, although a later change to ${last} was acknowledged`
+            )
+          )
         })
       poll()
     })

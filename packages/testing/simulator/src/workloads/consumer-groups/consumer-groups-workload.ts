@@ -72,7 +72,7 @@ export class ConsumerGroupsWorkload implements Workload {
 
   #begin(slot: number): void {
     if (!this.#running) return
-    // Every second slot has a static member.
+    // The odd-numbered slots hold static members.
     const instanceId = slot % 2 === 0 ? null : `instance-${slot}`
     const member = this.#create(`consumer-${slot}-${this.#started++}`, {
       instanceId,

@@ -41,7 +41,7 @@ export type ConsumerCounts = ReturnType<typeof newCounts>
 const STEPS = { commit: 45, read: 12, staleCommit: 4, strangerCommit: 3, leave: 3, crash: 3 } as const
 const LEAVING = -1
 const LEAVING_TEMPORARILY = -2
-/** This factor allows for a coordinator clock that runs slightly fast. */
+/** Only this fraction of a timeout is guaranteed, because the coordinator's clock may run slightly fast. */
 const SESSION_SHARE = 0.9
 
 /** A process that is a member of a KIP-848 consumer group. It sends one request at a time. */
@@ -155,8 +155,8 @@ export class ConsumerMember implements Holder {
     this.#intervalMs = response.heartbeatIntervalMs
     this.#sendsAllFields = false
     this.#sendsOwned = false
-    // The next response may revoke partitions and then get lost. In that case, the member is only guaranteed to stay in
-    // the group until the rebalance timeout expires.
+    // The next response may revoke partitions but never reach the member. In that case, the member is only guaranteed
+    // to stay in the group until the rebalance timeout expires.
     const leaseMs = Math.min(this.#options.sessionTimeoutMs, rebalanceTimeoutMs) * SESSION_SHARE
     this.lease = { nodeId, untilMs: sentMs + leaseMs }
     this.#takeEpoch(response, { joins, before, isNew })
@@ -216,7 +216,10 @@ export class ConsumerMember implements Holder {
     return this.process.pause()
   }
 
-  /** A static member's replacement inherits its partitions with epoch 0, so none of its epochs is known to be stale. */
+  /**
+   * Static members commit normally instead. A restarted static member inherits its partitions with epoch 0, so no epoch
+   * is known to be stale for it.
+   */
   #commitInOldEpoch(): Promise<void> {
     if (this.#options.instanceId !== null) return this.#commit()
     const { owners } = this.#history
@@ -226,7 +229,7 @@ export class ConsumerMember implements Holder {
     )
   }
 
-  /** `other` replaces the member id or the epoch, so that the commit must be rejected. */
+  /** `other` overrides the member id or the epoch, to produce a commit that the coordinator must reject. */
   async #commit(other?: (partition: string) => Partial<MemberIdentity>, rejectedBecause?: string): Promise<void> {
     const { random } = this.process.world
     const partition = [...this.owned][random.int(Math.max(1, this.owned.size))]

@@ -11,7 +11,7 @@ export interface Holder {
   readonly lease: { readonly nodeId: number; readonly untilMs: number }
 }
 
-/** Checks that partitions, or the tasks of a streams group, have one owner among a set of members. */
+/** Checks that each partition (or each task of a streams group) is owned by only one member at a time. */
 export class Owners {
   readonly holders = new Set<Holder>()
   /** The owner of each partition, by member epoch. */

@@ -3,7 +3,10 @@ import { Violation } from '../../types.ts'
 export interface CommitAttempt {
   readonly offset: number
   readonly generation: number
-  /** Set for a member whose commits stay valid in later generations while it keeps the partition (KIP-1251). */
+  /**
+   * Set for a member whose commits stay valid in later generations for as long as the member keeps the partition
+   * (KIP-1251).
+   */
   readonly memberId: string | undefined
   /** The coordinator that the request was sent to. */
   readonly nodeId: number
@@ -62,8 +65,8 @@ export class Commits {
     if (!this.#mayBe(offset, snapshot.there)) throw this.#regress(offset, snapshot.there)
     if (!this.#mayBe(offset, snapshot.anywhere)) return 'stale'
     const attempt = this.#attempts[offset - 1]
-    // A delayed commit can overwrite a newer one. If a read then returns the delayed commit, the acknowledged position
-    // must not move backward.
+    // A delayed commit can overwrite a newer one. If a read then returns the delayed commit, this checker must not move
+    // its last acknowledged commit backward.
     if (attempt !== undefined && !this.#isBeforeLast(attempt)) this.acknowledged(attempt, snapshot.nodeId)
     return 'current'
   }

@@ -29,9 +29,8 @@ export class GroupHistory {
   }
 
   /**
-   * Checks C1. Call this when the leader's SyncGroup request for a generation succeeds on the first attempt. The
-   * coordinator stored this assignment later than the one for generation `before`, so `generation` must be greater than
-   * `before`.
+   * Checks C1. Call this when the leader's SyncGroup request for a generation succeeds on the first attempt. Generation
+   * `before` was stored earlier, so `generation` must be greater than `before`.
    */
   stored(generation: number, options: { readonly leader: string; readonly before: number }): void {
     const { leader, before } = options

@@ -29,8 +29,8 @@ export function createGroupsWorkload(worldOf: WorldOf, shape: WorkloadShape): Wo
       })
     })
   const members = create('member', true)
-  // The group waits for a dead static member twice. The first wait is in the join phase. The second lasts until the
-  // member's SyncGroup request arrives or its session expires.
+  // A dead static member can delay the group twice: first in the join phase, and then while the group waits for the
+  // member's SyncGroup request until the member's session expires.
   const settleMs = rebalanceTimeoutMs + (isStatic ? sessionTimeoutMs : 0)
   return {
     name: 'groups',

@@ -120,8 +120,8 @@ const EXPECTED_CODES = {
   ShareSession: [E.SHARE_SESSION_NOT_FOUND, E.INVALID_SHARE_SESSION_EPOCH],
   ShareFetch: [...LEADER],
   // COORDINATOR_NOT_AVAILABLE: the acknowledgements are not saved yet. COORDINATOR_LOAD_IN_PROGRESS: a new leader has
-  // inherited the lock on an ordered record but has not read the record yet. The Java share consumer retries both
-  // errors, as it does for any retriable error.
+  // inherited the lock on a record in a key-ordered group, but has not read the record yet. The Java share consumer
+  // retries both errors, as it does for any retriable error.
   ShareAcknowledge: [...LEADER, E.INVALID_RECORD_STATE, E.COORDINATOR_NOT_AVAILABLE, E.COORDINATOR_LOAD_IN_PROGRESS],
   AlterShareGroupOffsets: [...COORDINATOR, E.NON_EMPTY_GROUP],
   DescribeShareGroupOffsets: [...COORDINATOR]

@@ -34,7 +34,10 @@ function checkNothingLost(history: PartitionHistory, { start, end }: FinalRange)
     }
     const gone = places.find((place) => !isAt(history, place, { send, end }))
     if (gone === undefined) continue
-    throw new Violation('P13', `${history.name} ends at ${end}; ${describeSend(send)} had been read at ${gone}`)
+    throw new Violation(
+      'P13',
+      `${history.name} ends at ${end} and has lost ${describeSend(send)}, which had been read at offset ${gone}`
+    )
   }
 }
 

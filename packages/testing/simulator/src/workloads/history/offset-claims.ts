@@ -6,7 +6,10 @@ interface Acked {
   readonly end: number
 }
 
-/** A leader's response whose end offset is below an offset that was acknowledged before the request was sent. */
+/**
+ * A response in which a leader reported an end offset lower than an offset that had already been acknowledged when the
+ * request was sent.
+ */
 interface Shortfall extends Claim {
   readonly missing: readonly Acked[]
 }

@@ -154,7 +154,7 @@ export class PartitionHistory {
   }
 
   /**
-   * Returns the offsets of a batch, except those that may have been deleted. If a replica restarted its log at a later
+   * Returns the offsets of a batch, except those that may have been deleted. If a replica reset its log to a later
    * offset, it has no state for the producer. If the producer then retries an unacknowledged batch, that replica
    * appends the batch a second time.
    */

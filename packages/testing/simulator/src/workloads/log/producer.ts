@@ -30,7 +30,9 @@ interface RequestBatch {
   readonly batch: QueuedBatch
 }
 
-/** One time in N, the producer gets a new id, as it would after a restart. Otherwise, it bumps its epoch. */
+/**
+ * With a probability of 1 in N, the producer gets a new id (as it would after a restart) instead of bumping its epoch.
+ */
 const NEW_ID_ONE_IN = 3
 const RECORDS_MAX = 5
 const BROKER_TIMEOUT_MS = 1500
@@ -101,8 +103,8 @@ export class Producer {
   #mayMake(queue: BatchQueue): boolean {
     if (queue.batches.length >= IN_FLIGHT_MAX) return false
     if (this.#options.kind !== 'idempotent') return true
-    // A leader remembers only the last five batches, so the producer never gets more than five batches ahead, counting
-    // from its oldest unacknowledged batch.
+    // A leader remembers only the last five batches, so the producer keeps a window of at most five batches, starting
+    // at its oldest unacknowledged batch.
     const oldest = queue.batches[0]?.send.number ?? queue.made
     return this.#identity !== undefined && !this.#draining && queue.made - oldest < IN_FLIGHT_MAX
   }

@@ -43,10 +43,10 @@ export function ask(
 
 /**
  * Checks a fetch response for one partition and advances the position. The leader's epoch is at least as high as that
- * of any leader that this consumer used before, so the position cannot diverge (P13). The position cannot be out of
- * range either, unless records were deleted (B32). A follower must never report either condition. Returns false if a
- * bit flip on the broker's disk has caused a bad checksum. In that case, the consumer fetches the batch again, as a
- * real client would.
+ * of any leader that this consumer used before, so the leader cannot report a diverging epoch (P13). The position
+ * cannot be out of range either, unless records were deleted (B32). A follower must never report either condition.
+ * Returns false if a bit flip on the broker's disk has caused a bad checksum. In that case, the consumer fetches the
+ * batch again, as a real client would.
  */
 export function advance(position: ReadPosition, asked: Asked, data: PartitionData): boolean {
   const { history } = position
@@ -66,7 +66,7 @@ export function advance(position: ReadPosition, asked: Asked, data: PartitionDat
   if (errorCode !== ErrorCode.NONE) return true
   if (divergingEpoch.endOffset >= 0) {
     const { epoch, endOffset } = divergingEpoch
-    const message = `${where} received a response saying that epoch ${epoch} ends at ${endOffset}, but it had read epoch ${asked.lastEpoch}`
+    const message = `${where} received a response saying that epoch ${epoch} ends at ${endOffset}, but it had already read records of epoch ${asked.lastEpoch}`
     throw new Violation('P13', message)
   }
   const claim = { leaderEpoch: asked.leaderEpoch, claimed: highWatermark, who: asked.who }

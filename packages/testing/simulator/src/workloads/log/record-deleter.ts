@@ -18,7 +18,7 @@ export class RecordDeleter extends PeriodicClient {
 
   /**
    * Call this after the faults have ended. It repeats every requested deletion, in case a replica missed one. It
-   * rejects with a Violation unless the leader confirms the new start offset for all replicas.
+   * rejects with a Violation unless the leader confirms that all replicas have the new log start offset.
    */
   async settle(): Promise<void> {
     for (const partition of this.history.partitions) {

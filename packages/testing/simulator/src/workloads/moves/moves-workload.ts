@@ -46,8 +46,8 @@ const PARTITIONS_MAX = 3
 const REDIRECT_ONE_IN = 2
 const REDIRECT_MS_MAX = 25
 /**
- * The number of requests out of every ten that are cancellations. The first request uses a different rate than later
- * requests do.
+ * The number of requests out of every ten that are cancellations. `first` applies to the initial request, and `second`
+ * applies to follow-up requests.
  */
 const CANCELLATIONS_OF_10 = { first: 1, second: 5 }
 const ROLLBACKS_OF_10 = 1

@@ -47,8 +47,8 @@ export const queueSteps = ['join', 'fetch', 'delivered', 'acknowledge', 'reject'
 export type QueueStep = (typeof queueSteps)[number]
 
 /**
- * The range of possible offsets between a wall clock and the clients' clock. A clock that is behind the clients' clock
- * has a negative offset.
+ * The minimum and maximum skew of a wall clock relative to the clients' clock. The skew is negative if the wall clock
+ * is behind.
  */
 export interface ClockRange {
   readonly leastMs: number

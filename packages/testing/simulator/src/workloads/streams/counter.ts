@@ -16,8 +16,9 @@ export function logOf(task: string): TransactionLog {
 }
 
 /**
- * Counts records as a thread does with `exactly_once_v2`: each transaction advances the offset of one active task by
- * one, on behalf of the member. The thread releases tasks only between transactions. Returns if the producer is fenced.
+ * Counts records like a stream thread that uses `exactly_once_v2`: each transaction advances the offset of one active
+ * task by one, on behalf of the member. The thread releases tasks only between transactions. Returns if the producer is
+ * fenced.
  */
 export async function count(thread: StreamThread, history: StreamsHistory): Promise<void> {
   const { process, coordinator: groupCoordinator, memberId, positions } = thread
@@ -38,7 +39,8 @@ export async function count(thread: StreamThread, history: StreamsHistory): Prom
     const source = { groupId: STREAMS_GROUP, groupCoordinator, log: logOf(task) }
     if (position.offset === undefined) {
       const stored = await stableOffset(process, source)
-      // A stale coordinator may lack the previous owner's commits, so use only the one that confirmed the assignment.
+      // A stale coordinator may lack the previous owner's commits, so accept the offset only from the coordinator that
+      // confirmed the assignment.
       if ((await groupCoordinator.node()) !== thread.confirmedBy) continue
       position.offset = Math.max(stored, 0)
     }

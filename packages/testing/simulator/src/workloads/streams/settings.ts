@@ -9,10 +9,10 @@ export interface StreamsSettings {
 }
 
 export const STREAMS_GROUP = 'streams-0'
-/** The source of the stateless subtopology. It gets more partitions during the run. */
+/** The source topic of the stateless subtopology. Partitions are added to this topic during the run. */
 export const GROWING_TOPIC = 'clicks'
 
-/** Each subtopology has the name of its source topic, so a task has the name of the partition that it reads. */
+/** Each subtopology is named after its source topic, so each task has the same name as the partition that it reads. */
 export function topologyOver(statefulSource: string): Topology {
   const changelog = { name: `${STREAMS_GROUP}-changelog`, partitions: 0, replicationFactor: 3, topicConfigs: [] }
   const stateful = { ...reading(statefulSource), stateChangelogTopics: [changelog] }

@@ -26,7 +26,7 @@ export interface ThreadOptions extends StreamsSettings {
   readonly onRevoke: (nodeId: number) => void
 }
 
-/** This factor allows for a coordinator clock that runs slightly fast. */
+/** Only this fraction of a timeout is guaranteed, because the coordinator's clock may run slightly fast. */
 const SESSION_SHARE = 0.9
 /** With these values, a restoring task is within the default `acceptable.recovery.lag` after two heartbeats. */
 const CHANGELOG_END = 40_000
@@ -45,7 +45,7 @@ export class StreamThread {
   /** A thread that is frozen sends no heartbeats. */
   frozenUntilMs = 0
   tasks = NO_TASKS
-  /** The assignment that replaces `tasks` once the thread has released the tasks that are not in it. */
+  /** The next assignment. It replaces `tasks` once the thread has released its revoked tasks. */
   #pending: TaskLists | undefined
   #reported = NO_TASKS
   readonly #restored = new Map<string, number>()

@@ -9,7 +9,7 @@ import { inAnyRole, namesOf, STREAMS_GROUP } from './settings.ts'
 export const violation = (invariant: string, message: string): Violation =>
   new Violation(invariant, `group ${STREAMS_GROUP}: ${message}`)
 
-/** A transaction that counts one record of a task: it raises the committed offset from `offset` by one. */
+/** A transaction that counts one record for a task, by advancing the committed offset from `offset` to `offset` + 1. */
 interface Increment {
   readonly task: string
   readonly offset: number
@@ -17,7 +17,7 @@ interface Increment {
 }
 
 export class StreamsHistory {
-  /** C2 for the active tasks. */
+  /** Checks C2: each active task has only one owner. */
   readonly owners = new Owners((message) => violation('C2', message))
   readonly transactions = new TransactionHistory({ topics: [] })
   readonly increments: Increment[] = []
@@ -31,7 +31,7 @@ export class StreamsHistory {
     streamsCommits: 0
   }
 
-  /** C7: the committed offset of a task is the number of its committed transactions. */
+  /** C7: the committed offset of a task equals the number of committed transactions for that task. */
   checkCount(task: string, committedOffset: number): void {
     const byOffset = groupBy(
       this.increments.filter((one) => one.task === task && one.transaction.outcome !== 'aborted'),
@@ -52,17 +52,17 @@ export class StreamsHistory {
   }
 }
 
-/** C2 and C6 in any state. C5: a stable group runs all `tasks`. */
+/** Checks C2 and C6 in every group state. If the group is stable, also checks that all `tasks` are assigned (C5). */
 export function checkDescription({ groupState, members }: DescribedGroup, tasks: readonly string[]): void {
   const active = members.flatMap(({ assignment }) => namesOf(assignment.activeTasks))
   const twice = repeatedIn(active)
   if (twice !== undefined) throw violation('C2', `${twice} is described with two owners`)
   for (const [processId, threads] of groupBy(members, (member) => member.processId)) {
     const held = repeatedIn(threads.flatMap(({ assignment }) => inAnyRole(assignment)))
-    if (held !== undefined) throw violation('C6', `${held} is described twice in process ${processId}`)
+    if (held !== undefined) throw violation('C6', `${held} is listed twice in the description of process ${processId}`)
   }
   const idle = groupState === 'Stable' ? tasks.find((task) => !active.includes(task)) : undefined
-  if (idle !== undefined) throw violation('C5', `it is described as stable, but nobody runs ${idle}`)
+  if (idle !== undefined) throw violation('C5', `it is described as stable, but no member runs ${idle}`)
 }
 
 const repeatedIn = (names: readonly string[]): string | undefined =>

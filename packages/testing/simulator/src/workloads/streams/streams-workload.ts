@@ -15,7 +15,7 @@ import { GROWING_TOPIC, namesOf, STREAMS_GROUP, type StreamsSettings, topologyOv
 import { StreamThread } from './stream-thread.ts'
 import { checkDescription, StreamsHistory, violation } from './streams-history.ts'
 
-/** The number of threads of each instance. The second instance is static. */
+/** The number of threads in each instance. The second instance uses static membership. */
 const THREADS = [2, 1, 1]
 const STATIC_SLOT = 1
 const LIFE_MS_MAX = 6000
@@ -76,7 +76,9 @@ export class StreamsWorkload implements Workload {
     return this.#history.counts
   }
 
-  /** New instances must reach a complete assignment, also after a source topic has grown. */
+  /**
+   * Checks that all tasks get assigned to new instances, both before and after partitions are added to a source topic.
+   */
   async check(): Promise<void> {
     const threads = [0, 1].flatMap((slot) => this.#startInstance(slot, { isFaulty: false }))
     await this.#untilAssigned(threads, 1)
@@ -99,7 +101,7 @@ export class StreamsWorkload implements Workload {
     })
   }
 
-  /** A frozen instance keeps counting after its sessions have expired, so the coordinator has to fence it. */
+  /** A frozen instance keeps processing records after its sessions have expired, so the coordinator has to fence it. */
   #end(slot: number, threads: readonly StreamThread[]): void {
     const fate = this.#worlds[slot]!.random.int(4)
     for (const thread of threads) {
@@ -155,7 +157,10 @@ export class StreamsWorkload implements Workload {
     return group
   }
 
-  /** C5: the threads, which are in two processes, run all tasks and hold their standbys. No warm-up is left. */
+  /**
+   * C5: waits until all active and standby tasks are assigned to the threads, which run in two processes, and no
+   * warm-up tasks remain.
+   */
   async #untilAssigned(threads: readonly StreamThread[], partitions: number): Promise<void> {
     const { sessionTimeoutMs, rebalanceTimeoutMs, standbys } = this.#settings
     const deadlineMs = this.#admin.nowMs + Math.max(sessionTimeoutMs, rebalanceTimeoutMs) + GRACE_MS
@@ -170,7 +175,7 @@ export class StreamsWorkload implements Workload {
       if (isComplete && (await this.#describe())?.groupState === 'Stable') return
       if (this.#admin.nowMs > deadlineMs) {
         const held = JSON.stringify({ state: (await this.#describe())?.groupState, active, standby, warmup })
-        throw violation('C5', `its assignment is not complete in time: ${held}`)
+        throw violation('C5', `its assignment was not completed in time: ${held}`)
       }
       await this.#admin.sleep(POLL_INTERVAL_MS)
     }

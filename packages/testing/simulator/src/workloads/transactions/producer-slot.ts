@@ -15,8 +15,8 @@ export interface ProducerSlotOptions extends TransactionalClientOptions {
 }
 
 /**
- * The percentage of transactions during which the process is killed, and the percentage during which a second process
- * is started with the same id.
+ * The percentage of transactions during which the process is killed. The next constant is the percentage during which a
+ * second process starts with the same transactional id.
  */
 const KILLED_OF_100 = 8
 const RIVAL_OF_100 = 6
@@ -25,7 +25,10 @@ const RESTART_MS_MAX = 1500
 /** When the workload stops, one in N processes is killed. The coordinator must end any transactions left open. */
 const ABANDON_ONE_IN = 3
 
-/** A transactional id that is used by a series of processes. Sometimes two of them both believe that they own it. */
+/**
+ * A transactional id that is used by a series of processes. Sometimes two processes believe that they own the id at the
+ * same time.
+ */
 export class ProducerSlot {
   readonly options: ProducerSlotOptions
   readonly #world: ClientWorld

@@ -45,7 +45,10 @@ export class TransactionHistory {
     return this.#ofSend.get(send)!
   }
 
-  /** Registers an InitProducerId request. The result is used to detect whether another producer sent one later. */
+  /**
+   * Registers an InitProducerId request. Returns its sequence number, which is used to detect whether another producer
+   * sent a later request.
+   */
   asksFor(transactionalId: string): number {
     const { asked, unanswered } = this.#takeovers.get(transactionalId) ?? { asked: 0, unanswered: 0 }
     this.#takeovers.set(transactionalId, { asked: asked + 1, unanswered: unanswered + 1 })

@@ -139,7 +139,8 @@ export class TransactionalClient implements ProducerState {
 /** These errors mean that a transaction has definitely failed, unless an earlier request had already ended it. */
 const rejections: ReadonlyMap<number, Step> = new Map<number, Step>([
   [ErrorCode.PRODUCER_FENCED, 'fenced'],
-  // The transaction timed out. The coordinator aborted it and bumped the epoch, as the producer's EndTxn would have.
+  // The transaction timed out. The coordinator aborted it and bumped the epoch, just as it would have done for an
+  // EndTxn request.
   [ErrorCode.INVALID_TXN_STATE, 'fenced'],
   [ErrorCode.TRANSACTION_ABORTABLE, 'abort']
 ])

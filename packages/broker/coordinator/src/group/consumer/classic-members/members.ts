@@ -32,8 +32,8 @@ export function findClassicMember(
 
 /**
  * Whether a request's generation is the member's current epoch. Between JoinGroup and SyncGroup, the previous epoch is
- * also valid, because the member may not have received the JoinGroup response yet. By then, the member has already
- * revoked the partitions that it lost.
+ * also valid, because the member may not have received the JoinGroup response yet. At that point, the member has
+ * already revoked any partitions that were taken away from it.
  */
 export function isCurrentEpoch(
   context: GroupContext,
@@ -47,7 +47,10 @@ export function isCurrentEpoch(
   return generation === previousMemberEpoch && classicDeadlines.get(memberId)?.step === 'sync'
 }
 
-/** Whether the member must rejoin to get a newer group epoch. The member must finish any pending revocation first. */
+/**
+ * Whether the member must rejoin to get a newer group epoch. Returns false while the member still has partitions to
+ * revoke.
+ */
 export const isBehind = (group: ConsumerGroup, memberId: string): boolean => {
   const { memberEpoch, state } = group.currentOf(memberId)
   return group.epoch > memberEpoch && state !== MemberState.unrevoked
@@ -74,7 +77,8 @@ function haveTopicsChanged(context: GroupContext, group: ConsumerGroup): boolean
   const soft = context.softStateOf(group.groupId)
   if (soft.topicChangesSeen === context.state.topicChanges) return false
   if (hashTopics(context.cluster.topics, topicsOfGroup(group)) !== group.metadataHash) return true
-  // A regular expression is checked only when a member that uses it sends a heartbeat.
+  // Do not mark the changes as seen if the group has regular expressions. An expression is re-evaluated only when a
+  // member that uses it sends a heartbeat.
   if (group.regexes.size === 0) soft.topicChangesSeen = context.state.topicChanges
   return false
 }

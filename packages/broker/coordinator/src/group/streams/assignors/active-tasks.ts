@@ -4,7 +4,7 @@ import { addLoad, leastLoadedThread, type Model, type Task, type Thread } from '
 /** Gives every task an owner. The numbers of active tasks of any two members differ by at most one. */
 export function placeActiveTasks({ tasks, threads, processes }: Model): void {
   const quota = Math.floor(tasks.length / threads.length)
-  // The number of threads that may still take one task more than the quota.
+  // The number of threads that may still exceed the quota by one task.
   let extras = tasks.length % threads.length
 
   const place = (open: readonly Task[], choose: (task: Task) => Thread | undefined): Task[] =>
@@ -17,10 +17,10 @@ export function placeActiveTasks({ tasks, threads, processes }: Model): void {
       return false
     })
 
-  // Sorting by partition makes a member above its quota lose tasks evenly from all subtopologies, instead of only from
-  // the last one.
+  // Sort by partition, so that a member that is over its quota loses tasks evenly from all subtopologies, and not just
+  // from the last one.
   let open = tasks.filter(hasHistory).sort((left, right) => left.partition - right.partition)
-  // A member that is warming up a task gets that task first.
+  // A member that is already warming up a task has the highest priority for that task.
   open = place(open, (task) => task.formerWarmup)
   open = place(open, (task) => task.formerOwner)
   open = place(open, (task) => task.runner)
@@ -40,7 +40,10 @@ export function placeActiveTasks({ tasks, threads, processes }: Model): void {
 const hasHistory = (task: Task): boolean =>
   (task.formerOwner ?? task.formerWarmup ?? task.runner ?? task.formerStandbys[0] ?? task.reports[0]) !== undefined
 
-/** The threads whose process has up-to-date state of a task on its disk, or else the most recent state. */
+/**
+ * Returns the threads that have recent state for a task: those that reported the highest offset, and those that
+ * previously held the task as an active, standby or warm-up task.
+ */
 function withRecentState({ stateful, formerOwner, formerWarmup, formerStandbys, reports }: Task): Thread[] {
   if (!stateful) return []
   const newest = reports.filter(({ offset }) => offset === reports[0]!.offset).map(({ thread }) => thread)

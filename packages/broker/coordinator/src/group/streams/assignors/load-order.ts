@@ -1,6 +1,9 @@
 import { addLoad, leastLoadedThread, type Process, type Thread } from './model.ts'
 
-/** Keeps the least loaded thread of every process in order of load, so that placing a task does not scan the group. */
+/**
+ * A list of each process's least loaded thread, sorted by load. It lets the assignor place a task without scanning the
+ * whole group.
+ */
 export class LoadOrder {
   /** One thread per process, the least loaded first. */
   readonly threads: Thread[]
@@ -15,13 +18,15 @@ export class LoadOrder {
     const { threads } = this
     const { process } = thread
     const listed = this.#listed[process.rank]!
-    // A thread usually moves from the front to the end. Unlike `splice`, `shift` and `push` do not allocate an array.
+    // A thread usually moves from the front of the list to the end. Prefer `shift` and `push`, because `splice`
+    // allocates an array.
     if (threads[0] === listed) threads.shift()
     else threads.splice(threads.indexOf(listed), 1)
     addLoad(thread, change)
     const least = leastLoadedThread(process)
     this.#listed[process.rank] = least
-    // A process that got a task usually belongs near the end, so the search starts there.
+    // A process that has just been assigned a task usually belongs near the end of the list, so the search starts
+    // there.
     let low = 0
     let high = threads.length
     for (let probe = high - 1; low < high; probe = (low + high) >>> 1) {
@@ -33,7 +38,9 @@ export class LoadOrder {
   }
 }
 
-/** Compares the threads' loads, then the loads per thread of their processes, and then the member ids. */
+/**
+ * Compares two threads by their own load, then by the average thread load of their processes, and then by member id.
+ */
 export function compareLoad(left: Thread, right: Thread): number {
   if (left.load !== right.load) return left.load - right.load
   const first = left.process

@@ -11,7 +11,9 @@ export interface StickyMember {
   /** The active tasks that the member runs now. They differ from `previous` until the member has reconciled. */
   readonly running?: TaskSet
   readonly offsets: TaskOffsets
-  /** Undefined for a member with version 0 of the heartbeat, which cannot report its lag and gets no warm-ups. */
+  /**
+   * Undefined if the member uses heartbeat version 0. Such a member cannot report its lag and gets no warm-up tasks.
+   */
   readonly endOffsets?: TaskOffsets | undefined
   /** Whether a warm-up task counts as caught up although its lag is unknown. */
   readonly hasFinishedWarmup?: (subtopologyId: string, partition: number) => boolean
@@ -21,7 +23,10 @@ export interface StickyInput {
   readonly members: readonly StickyMember[]
   readonly subtopologies: ReadonlyMap<string, SizedSubtopology>
   readonly standbyReplicas: number
-  /** The keys of the client tags to spread the copies of a task over, the most important first. */
+  /**
+   * The client tag keys for rack-aware assignment, most important first. A task's copies are spread across the values
+   * of these tags.
+   */
   readonly rackAwareTags: readonly string[]
   /** If undefined, tasks move immediately, without a warm-up. */
   readonly warmups?: WarmupSettings
@@ -35,12 +40,12 @@ export interface WarmupSettings {
 
 /** An instance of the application. Its threads share a state directory. */
 export interface Process {
-  /** The position in the order of member ids, which breaks ties. */
+  /** The position of the process when sorted by member id. Used to break ties. */
   readonly rank: number
   readonly threads: Thread[]
   /** The value of each rack-aware tag. */
   readonly tags: readonly (string | undefined)[]
-  /** The number of tasks of all threads, in any role. */
+  /** The total number of active, standby and warm-up tasks across the process's threads. */
   load: number
 }
 
@@ -58,7 +63,10 @@ export interface Task {
   formerOwner: Thread | undefined
   formerWarmup: Thread | undefined
   readonly formerStandbys: Thread[]
-  /** One thread of each process that has state of this task on its disk, the most recent state first. */
+  /**
+   * The processes that have local state for this task, each represented by one of its threads. Sorted by offset,
+   * highest first.
+   */
   readonly reports: { readonly thread: Thread; readonly offset: number }[]
   /** The result: the thread of the active task, followed by the threads of its standbys. */
   copies: Thread[]
@@ -130,7 +138,10 @@ function addHistory(thread: Thread, tasksById: ReadonlyMap<string, readonly Task
   if (running !== undefined) each(running, (task) => (task.runner ??= thread))
 }
 
-/** Every thread reports the whole state directory of its process, so only the longest report is used. */
+/**
+ * Every thread reports offsets for the whole state directory of its process, so only the report with the most entries
+ * is used.
+ */
 function addReports({ threads }: Process, tasksById: ReadonlyMap<string, readonly Task[]>): void {
   const thread = threads.reduce((most, next) => (next.member.offsets.length > most.member.offsets.length ? next : most))
   thread.member.offsets.forEach(({ subtopologyId, partition, offset }) => {

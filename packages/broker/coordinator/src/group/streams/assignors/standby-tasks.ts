@@ -33,7 +33,7 @@ function keepStandbys({ copies, formerOwner, formerWarmup, formerStandbys, repor
   if (copies.length <= replicas) reports.forEach(({ thread }) => keep(leastLoadedThread(thread.process)))
 }
 
-/** Whether a process has one of the copies, apart from the copy at `ignored`. */
+/** Whether a process holds any copy of the task, not counting the copy at index `ignored`. */
 function holds(process: Process, copies: readonly Thread[], ignored: number): boolean {
   for (let index = 0; index < copies.length; index++) {
     if (index !== ignored && copies[index]!.process === process) return true
@@ -73,7 +73,9 @@ class Placement {
     return true
   }
 
-  /** The least loaded of the threads that add the most tag values to the other copies. */
+  /**
+   * Finds the threads that would spread the task's copies across the most tag values, and returns the least loaded one.
+   */
   #best(copies: readonly Thread[], ignored: number, limit: number): Thread {
     const { threads } = this.#order
     let best: Thread | undefined
@@ -88,7 +90,7 @@ class Placement {
     return best!
   }
 
-  /** An upper bound for `spreadOf`. It has a bit for each tag that has a value that none of the copies uses yet. */
+  /** An upper bound for `spreadOf`. A tag's bit is set if some value of that tag is not yet used by any copy. */
   #spreadLimit(copies: readonly Thread[], ignored: number): number {
     let limit = 0
     for (let tag = 0; tag < this.#valueCounts.length; tag++) {
@@ -102,7 +104,10 @@ class Placement {
   }
 }
 
-/** One bit for each tag in which a process differs from all copies. The first tag is the highest bit. */
+/**
+ * Returns a bit mask with one bit per tag. A bit is set if the process's value for that tag differs from that of every
+ * copy. The first tag is the highest bit.
+ */
 function spreadOf({ tags }: Process, copies: readonly Thread[], ignored: number): number {
   let spread = 0
   for (let tag = 0; tag < tags.length; tag++) {

@@ -1,7 +1,10 @@
 import type { TaskIds, TaskOffset } from '@gregor/protocol/messages/streams-group-heartbeat'
 import { type Assignment, assignmentOf, NO_PARTITIONS, sameAssignment } from '../../consumer/assignment.ts'
 
-/** Sorted partition numbers by subtopology id. The set operations of a consumer group's assignment apply to it. */
+/**
+ * Sorted partition numbers by subtopology id. This is the same type as a consumer group assignment, so the same set
+ * operations can be used.
+ */
 export type TaskSet = Assignment
 
 export interface Tasks {

@@ -31,9 +31,9 @@ export function isHandoverDue(warmup: TaskSet, reports: Reports, acceptableLag: 
 function isColdMove(task: Task, acceptableLag: number): boolean {
   const { runner, formerOwner, formerWarmup, subtopologyId, partition } = task
   const owner = task.copies[0]!
-  // A process cannot hold a task twice, so a move inside a process cannot be warmed up.
+  // A process cannot hold two copies of a task, so a task that moves within a process gets no warm-up.
   if (!task.stateful || runner === undefined || runner.process === owner.process) return false
-  // If the previous target had the same owner, the handover is already in progress.
+  // If the previous target assignment already gave the task to this owner, the handover is already in progress.
   if (owner === formerOwner || owner.member.endOffsets === undefined) return false
   const isCaughtUp = ({ process, member }: Thread): boolean =>
     process === owner.process && lagOf(member, subtopologyId, partition) <= acceptableLag

@@ -29,7 +29,8 @@ export function copartition(
         ...group.sourceTopics.map((index) => sourceTopics[index]!),
         ...repartitioned.filter((name) => fixed.has(name))
       ]
-      // The classic protocol does not apply a fixed size from outside, and the topics that it created must stay valid.
+      // If the topics already exist, ignore a fixed size from outside this copartition group. The classic protocol does
+      // not apply such a size, and the topics that it created must stay valid.
       const fromOutside = repartitioned.every((name) => existingSize(name) !== undefined) ? undefined : commonFixedSize
       const size = first === undefined ? (fromOutside ?? largest(repartitioned.map(sizeOf))) : sizeOf(first)
       const differing = others.filter((name) => sizeOf(name) !== size)

@@ -1,9 +1,10 @@
 import { inputTopics, type Subtopology } from './topology.ts'
 
 /**
- * Returns the partition count of each repartition topic before copartitioning. This is the count that the topology
- * specifies, or else that of the largest input of the subtopology that writes to the topic. As in Kafka, inputs whose
- * count is not known yet are ignored. The result omits a topic that has no writer, or whose only input is a cycle.
+ * Returns the partition count of each repartition topic before copartitioning. If the topology does not specify a
+ * count, the topic gets the largest partition count among the input topics of the subtopology that writes to it. As in
+ * Kafka, inputs whose count is not known yet are ignored. The result omits a topic that has no writer, or whose only
+ * input is a cycle.
  */
 export function repartitionSizes(
   subtopologies: readonly Subtopology[],

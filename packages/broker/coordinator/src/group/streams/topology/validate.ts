@@ -87,8 +87,8 @@ function unknownSizeProblem({ subtopologies }: Topology): string | undefined {
   const written = new Set(subtopologies.flatMap(({ repartitionSinkTopics }) => repartitionSinkTopics))
   const unwritten = unsized.find((name) => !written.has(name))
   return unwritten === undefined
-    ? `The sizes of the repartition topics ${summarize(unsized)} cannot be derived, because they depend on a loop ` +
+    ? `The partition counts of the repartition topics ${summarize(unsized)} cannot be derived, because they depend on a loop ` +
         'without a source topic. Set the partition count of a topic in the loop.'
-    : `The size of repartition topic ${unwritten} cannot be derived, because no subtopology writes to it. Write to ` +
+    : `The partition count of repartition topic ${unwritten} cannot be derived, because no subtopology writes to it. Write to ` +
         'the topic, or set its partition count.'
 }

@@ -21,7 +21,7 @@ describe('active tasks', () => {
     expect(activeOf(groupOf(2, members))).toEqual({ a1: ['0_0'], a2: [], b1: ['0_1'], b2: [] })
   })
 
-  test('move to a new member from every subtopology', () => {
+  test('are taken from every subtopology when a new member joins', () => {
     const subtopologies = new Map(['0', '1'].map((id) => [id, { taskCount: 2, stateful: true }]))
     const members = [member('a', { active: ['0_0', '0_1', '1_0', '1_1'] }), member('b')]
     expect(activeOf(groupOf(0, members, { subtopologies }))).toEqual({ a: ['0_0', '1_0'], b: ['0_1', '1_1'] })
@@ -60,7 +60,7 @@ describe('standby tasks', () => {
     expect(assignSticky(input).missingStandbys).toBe(4)
   })
 
-  test('stay with a later candidate if the first one has become the owner (kafka#23096)', () => {
+  test('stay on the second of two previous standby members if the first becomes the active owner (kafka#23096)', () => {
     const members = [member('a', { standby: ['0_0'] }), member('b'), member('c', { standby: ['0_0'] })]
     expect(held(reconciled(groupOf(1, members, { standbyReplicas: 1 })), 'standby')).toEqual({
       a: [],
@@ -101,7 +101,7 @@ describe('after any change of members', () => {
     })
   })
 
-  test('active tasks are balanced, and no member both loses and gains one', () => {
+  test('active tasks are balanced, and no member both loses and gains a task', () => {
     forChangedGroups((group) => {
       const after = activeOf(group)
       const counts = Object.values(after).map(({ length }) => length)
@@ -136,7 +136,7 @@ describe('after any change of members', () => {
   })
 })
 
-test('1,000 tasks with two standbys are spread evenly over 100 members, and one more member moves only its share', () => {
+test('1,000 tasks with two standbys each are spread evenly over 100 members, and adding a member moves only the tasks that it needs', () => {
   const create = (index: number): StickyMember =>
     member(`member-${index}`, {}, { processId: `process-${index >> 2}`, ...inZone(`zone-${(index >> 2) % 5}`) })
   const members = Array.from({ length: 100 }, (_, index) => create(index))

@@ -31,7 +31,7 @@ describe('warm-up tasks', () => {
     expect(held(group, 'warmup')).toEqual({ a: [], b: ['0_2'] })
   })
 
-  test('become active at the acceptable lag, and the next task starts to warm up', () => {
+  test('become active once their lag is acceptable, which lets the next task start warming up', () => {
     const withLag = (lag: number) => next(4, [runsAll, member('b', { warmup: ['0_2'] }, behindBy(lag, '0_2'))])
     expect(held(withLag(101), 'active')['b']).toEqual([])
     expect([held(withLag(100), 'active')['b'], held(withLag(100), 'warmup')['b']]).toEqual([['0_2'], ['0_3']])
@@ -42,7 +42,7 @@ describe('warm-up tasks', () => {
     expect(held(group, 'warmup')).toEqual({ a: [], b: [], c: ['0_0'] })
   })
 
-  test('leave the standbys of waiting tasks in place', () => {
+  test('do not displace the standbys of tasks that are waiting to move', () => {
     const members = [runsAll, member('b', { standby: ['0_0', '0_1', '0_2', '0_3'] }), member('c')]
     const standbys = holders(next(4, members, { standbyReplicas: 1 }), 'standby', 'warmup')
     expect([...standbys.keys()].sort()).toEqual(['0_0', '0_1', '0_2', '0_3'])
@@ -69,7 +69,7 @@ describe('warm-up tasks', () => {
     expect(holders(group, 'warmup').size).toBe(0)
   })
 
-  test('are ready for a handover only if the lag is known and acceptable, or the member cannot report it', () => {
+  test('are ready for a handover only if their lag is known and acceptable, or if the member cannot report lag at all', () => {
     const { warmup } = member('b', { warmup: ['0_1'] }).previous
     const unknown = offsetsOf({ '0_1': 2 ** 63 })
     const reports = [
@@ -92,7 +92,7 @@ describe('warm-up tasks', () => {
     ])
   })
 
-  test('lead any group to balance, without a task stopping for a restore or being held twice by a process', () => {
+  test('eventually balance any group, and no task ever stops to restore state or has two copies in one process', () => {
     forChangedGroups((changed) => {
       let group: StickyInput = { ...changed, warmups: { ...warmups, replicas: 2 } }
       for (let roundsLeft = 80; ; roundsLeft--) {

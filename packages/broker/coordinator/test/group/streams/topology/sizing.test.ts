@@ -77,7 +77,7 @@ describe('sizing a topology', () => {
     })
   })
 
-  test('follows a long chain that is listed backwards', () => {
+  test('handles a long chain of repartition topics that is listed in reverse order', () => {
     const links = Array.from({ length: 200 }, (_, index) => ({
       repartitionSourceTopics: [topicInfo(`r${index + 1}`)],
       repartitionSinkTopics: [`r${index}`]
@@ -108,18 +108,18 @@ describe('copartitioning', () => {
     expect(counts(joinWithSource(0), { a: 8, b: 3 })).toEqual({ r: 3, log: 3 })
   })
 
-  test('uses the largest size if only repartition topics are joined, unless one is fixed', () => {
+  test('uses the largest partition count if only repartition topics are joined, unless one of them has a fixed count', () => {
     expect(counts(joinOfRepartitions(0, 0), { a: 2, b: 6 })).toEqual({ left: 6, right: 6 })
     expect(counts(joinOfRepartitions(4, 0), { a: 2, b: 6 })).toEqual({ left: 4, right: 4 })
   })
 
-  test('applies a fixed size from outside the join, as Kafka does, unless there are several', () => {
+  test('applies the fixed partition count of a topic outside the join, as Kafka does, unless there are several different counts', () => {
     const fixed = (name: string, partitions: number) => ({ repartitionSourceTopics: [topicInfo(name, { partitions })] })
     expect(counts(joinOfRepartitions(0, 0, fixed('x', 9)), { a: 2, b: 6 })).toMatchObject({ left: 9, right: 9 })
     expect(counts(joinOfRepartitions(0, 0, fixed('x', 9), fixed('y', 1)), { a: 2, b: 6 })).toMatchObject({ left: 6 })
   })
 
-  test('accepts joined topics that the classic protocol has sized without a fixed size from outside', () => {
+  test('accepts existing joined topics from the classic protocol, even if a topic outside the join has a different fixed partition count', () => {
     const topology = joinOfRepartitions(0, 0, { repartitionSourceTopics: [topicInfo('x', { partitions: 9 })] })
     expect(size(topology, { a: 2, b: 6, left: 6, right: 6, x: 9 }).problem).toBeUndefined()
   })

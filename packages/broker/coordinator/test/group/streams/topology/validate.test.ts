@@ -60,7 +60,7 @@ describe('topology validation', () => {
     })
   })
 
-  test('accepts a loop that has a fixed size', () => {
+  test('accepts a cycle if its partition count is fixed', () => {
     expect(topologyProblem(loop(4))).toBeUndefined()
   })
 })

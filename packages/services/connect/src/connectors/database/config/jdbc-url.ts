@@ -9,7 +9,7 @@ export interface JdbcUrl {
   readonly tlsMode: TlsMode
   readonly user: string | undefined
   readonly password: string | undefined
-  /** The Postgres schema of tables whose name has none. */
+  /** The Postgres schema for unqualified table names. */
   readonly schema: string | undefined
   /** The path of a PEM file with trusted certificates. */
   readonly caFile: string | undefined
@@ -55,7 +55,7 @@ export function parseJdbcUrl(url: string): JdbcUrl {
   const ignored = [...parameters.keys()].filter((key) => !implemented[engine].includes(key))
   const unknown = ignored.find((key) => !tuning[engine].test(`${key}=${parameters.get(key)}`))
   if (unknown !== undefined) {
-    // If the password has an unescaped `&`, its rest looks like the name of a parameter.
+    // If the password has an unescaped `&`, the rest of the password looks like a parameter name.
     const problem = parameters.has('password')
       ? 'The URL has an unsupported parameter, or its password is not percent-encoded'
       : `The URL parameter ${unknown} is not supported`

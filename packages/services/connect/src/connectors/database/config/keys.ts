@@ -29,12 +29,12 @@ const keyMode = writes('pk.mode', "The source of a row's key. kafka uses the top
 })
 const keyFields = writes(
   'pk.fields',
-  'The fields of the primary key, or all fields if empty. For a key that is not a struct, the name of its column.',
+  'The fields that make up the primary key. If empty, all fields are used. If the record key is not a struct, set this to the name of the key column.',
   { type: 'LIST' }
 )
 const DELETES = "Whether tombstones and Debezium's delete events delete rows, which needs the key mode record_key."
 const TRUNCATES = "Whether Debezium's truncate events delete all rows."
-const UNSET = 'If false, they are skipped. If not set, they are bad records.'
+const UNSET = 'If false, such records are skipped. If not set, they are treated as bad records.'
 const placeholder = writes(
   'unavailable.value.placeholder',
   'The text that the source writes for a large value that has not changed. The sink does not update such a column.',
@@ -55,7 +55,7 @@ const timeZone = (name: string): ConfigKey =>
 
 const nameFormat = tables(
   'table.name.format',
-  'TABLE or SCHEMA.TABLE. ${topic} is the topic with underscores for dots, and ${source.table} or ${source.schema} is a field of a change event.',
+  'TABLE or SCHEMA.TABLE. ${topic} is the topic name with dots replaced by underscores, and ${source.table} or ${source.schema} is a field of a change event.',
   { default: '${topic}' }
 )
 const autoKeys = [
@@ -136,10 +136,10 @@ export const confluentKeys: readonly ConfigKey[] = [
   timeZone('db.timezone'),
   {
     ...nameFormat,
-    doc: 'TABLE or SCHEMA.TABLE. ${topic} is the topic, whose dots also separate a schema from a table.'
+    doc: 'TABLE or SCHEMA.TABLE. ${topic} is the topic name. A dot in the topic name also separates the schema from the table.'
   },
   ...autoKeys,
-  tables('quote.sql.identifiers', 'With never, names in Postgres are converted to lowercase.', {
+  tables('quote.sql.identifiers', 'If set to never, names in Postgres are converted to lowercase.', {
     default: 'always',
     choices: ['always', 'never']
   })

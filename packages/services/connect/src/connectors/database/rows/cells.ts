@@ -83,7 +83,10 @@ function isJsonText(schema: Schema | null, text: string): boolean {
   }
 }
 
-/** The largest float is printed in full, because its shortest decimal form is slightly larger and MySQL rejects it. */
+/**
+ * The maximum float value is printed in full, because its shortest decimal form is slightly larger and MySQL rejects
+ * that form.
+ */
 const floatText = (float: number): string => String(Math.abs(float) === FLOAT_MAX ? float : shortestFloat(float))
 
 function textEncoder(schema: Schema | null, engine: Engine): Encoder {

@@ -67,7 +67,7 @@ export class ChangeReader {
       return this.#change(record, 'write', valueSchema, value, false)
     }
     const action = actions.get(op!.value)
-    if (action === undefined) throw new RecordError('The op of the change event is not c, r, u, d or t.')
+    if (action === undefined) throw new RecordError('The op field of the change event is not c, r, u, d or t.')
     if (action === 'create' || action === 'write') return this.#change(record, action, after.schema, after.value, true)
     if (!this.#isApplied(action)) return 'skipped'
     if (action === 'delete') return this.#change(record, action, null, null, true)

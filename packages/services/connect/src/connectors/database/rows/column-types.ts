@@ -67,7 +67,7 @@ export function columnType(engine: Engine, schema: Schema | null, sample: Value,
 
 function typesOfSchema(schema: Schema): Types {
   const time = temporalOf(schema)
-  // The original sinks store Connect's own timestamp without a zone.
+  // Debezium's and Confluent's sinks store Kafka Connect's timestamp type without a time zone.
   if (time !== undefined)
     return isInstant(schema) && schema.name !== logicalTypes.timestamp ? instant : temporal[time.kind]
   if (schema.name === logicalTypes.decimal) {

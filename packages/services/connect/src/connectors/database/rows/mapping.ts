@@ -17,7 +17,7 @@ export function columnIndex(columns: readonly Pick<Column, 'name'>[], name: stri
 
 export interface MappedRow {
   readonly row: Row
-  /** A column is left out because the record has the placeholder for an unchanged value. */
+  /** True if a column is omitted because the record has Debezium's placeholder for an unchanged value. */
   readonly isPartial: boolean
 }
 
@@ -87,8 +87,8 @@ export class Mapping {
 }
 
 /**
- * The value cannot be copied from the row with the old key, because that row's delete may be in another partition and
- * may already have been applied.
+ * After a key change, a missing large value cannot be copied from the row with the old key, because that row's delete
+ * may be in another partition and may already have been applied.
  */
 const VALUE_OF_OTHER_KEY =
   "The row's key has changed, and the source did not send this large value. Set REPLICA IDENTITY FULL on the source table, and update the row there so that all its values are sent again. Then skip this record."

@@ -50,7 +50,7 @@ export class TableChanges {
       entry.written = undefined
     } else if (written === undefined) entry.written = mapped
     else {
-      // A column that the later change leaves out keeps the value of the earlier one.
+      // A column that the later change leaves out keeps its value from the earlier change.
       const row = mapped.row.map((cell, index) => (cell === undefined ? written.row[index] : cell))
       entry.written = { row, isPartial: mapped.isPartial && written.isPartial }
     }

@@ -25,7 +25,7 @@ export const fileStreamSource: Source = { validate: (context) => validateFile(co
 
 function savedPosition(filename: string, offsets: readonly SourceOffset[]): number {
   const offset = offsets.find(({ partition }) => partition['filename'] === filename)?.offset
-  // Like Kafka's connector, the task starts at 0 without a position, although the offsets API requires one.
+  // As in Kafka's connector, a missing position defaults to 0. The offsets API, however, requires a position.
   return positionIn({ position: offset?.['position'] ?? 0 })
 }
 
@@ -71,7 +71,7 @@ async function readChunk(context: TaskContext, start: number, length: number) {
   }
 }
 
-/** `chunkStart` is the position in the file to which the lines' indexes refer. */
+/** The indexes in the lines are relative to the file position `chunkStart`. */
 async function* batchesOf(
   { config, clock, reject }: TaskContext,
   lines: ReturnType<typeof completeLines>,

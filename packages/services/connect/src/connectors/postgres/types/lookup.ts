@@ -84,7 +84,7 @@ function knownType(config: Config, { name, modifier, labels, element }: Postgres
     case 'json':
     case 'jsonb':
     case 'uuid':
-      // Debezium's empty string is not a valid value of these types, so a sink could not store it.
+      // Debezium's fallback is an empty string, which is not valid for these types, so a sink could not store it.
       return { ...fixedTypes.get(name)!, zero: hasDebeziumSchemas(config) ? '' : name === 'uuid' ? NIL_UUID : '{}' }
     default:
       return fixedTypes.get(name)

@@ -4,7 +4,9 @@ import { decimalBytes, scaleOf } from '../../../values/index.ts'
 import type { ColumnType } from './column-type.ts'
 import { NIL_UUID, type PostgresType } from './lookup.ts'
 
-/** The types whose defaults Debezium puts in schemas, each with the text that stands for a computed default. */
+/**
+ * The types for which Debezium includes the default in the schema, each with the text that replaces a computed default.
+ */
 const computedDefaults = new Map([
   ...['int2', 'int4', 'int8', 'float4', 'float8', 'varbit', 'bit'].map((name) => [name, '0'] as const),
   ...['text', 'varchar', 'bpchar', 'xml'].map((name) => [name, ''] as const),
@@ -34,7 +36,7 @@ export function defaultOf(type: PostgresType, column: ColumnType, expression: st
   const { schema } = column
   if (schema.type === 'struct' || !(type.labels || computedDefaults.has(type.name))) return undefined
   const text = defaultText(type, expression)
-  // PostgreSQL rounds a default such as 1.5 for an integer only when it inserts a row.
+  // An integer column can have a default such as 1.5, which PostgreSQL rounds only when it inserts a row.
   if (text === undefined || (/^int\d/.test(type.name) && text.includes('.'))) return undefined
   if (schema.name === logicalTypes.decimal) return decimalBytes(text, scaleOf(schema))
   if (type.name === 'numeric' && schema.type === 'string' && type.modifier >= 0 && /\d$/.test(text)) {

@@ -16,7 +16,7 @@ const COMMA_DOUBT =
 
 export interface TextSample {
   readonly separator: string
-  /** The decimal mark of the config or of the typed columns. */
+  /** The decimal mark that is configured, or that was detected in the typed columns. */
   readonly mark: DecimalMark | undefined
   readonly columns: readonly Column[]
   readonly rows: readonly (readonly string[])[]
@@ -67,7 +67,7 @@ export function decimalColumns({ separator, mark, columns, rows }: TextSample): 
   ])
 }
 
-/** Codes such as 1.234 would all have a point, but amounts below a thousand have none. */
+/** In a column of codes such as 1.234, every cell has a point. In a column of amounts, values below 1,000 have none. */
 const hasThousandsPoints = (cells: readonly string[]): boolean =>
   cells.some((cell) => cell.includes('.')) && cells.some((cell) => /^-?\d{1,3}$/.test(cell))
 

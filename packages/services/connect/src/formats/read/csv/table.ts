@@ -78,7 +78,7 @@ export function tableOf(
     if ((columns ?? headerLine) === undefined && fields.length === 0) checkDetectedHeader(layout, sample)
     return new Table(layout, columnsOf(layout, { outlines: { value: outline } }).value, sample, options, mark)
   } catch (error) {
-    // A line that is too long has no text, so the layout would be misjudged without it.
+    // An overlong line has no text, which can break the layout detection. Report that line as the cause.
     const cause =
       error instanceof CsvProblem ? sample.find(({ text, problem }) => text === '' && problem)?.problem : undefined
     throw error instanceof UnreadableFile ? error : new UnreadableFile(cause ?? describe(error))
@@ -105,7 +105,7 @@ export class Table {
     const absent = [...options.types.keys()].find((name) => !columns.some(({ field }) => field === name))
     if (absent !== undefined)
       throw new UnreadableFile(
-        `it has no column ${JSON.stringify(absent)}, which csv.column.types names; it has ${JSON.stringify(layout.names)}`
+        `it has no column ${JSON.stringify(absent)}, which is listed in csv.column.types; its columns are ${JSON.stringify(layout.names)}`
       )
     this.layout = layout
     this.#columns = columns.map((column) => ({ ...column, type: options.types.get(column.field!) ?? stringType }))
@@ -117,12 +117,16 @@ export class Table {
     this.#checker = new RowChecker(layout, options)
     this.#numbers = new NumberReader(layout.separator, options.decimalMark ?? mark)
     this.#dateOrder = options.dateOrder
-    // A task that continues in the middle of a file must compare rows with the same first row as its predecessor.
+    // A task that resumes in the middle of a file must check rows against the same first row that the previous task
+    // used.
     this.convert(sample, false)
     this.#rewriters = this.#decimalColumns(sample, options)
   }
 
-  /** `held` is a last row that looks like totals. It is data if more rows follow, so the caller passes it again. */
+  /**
+   * `held` contains the last row if it looks like a totals row. The caller passes it in again, because it is ordinary
+   * data if more rows follow.
+   */
   convert(lines: readonly Line[], isEnd: boolean): { readonly rows: FileRow[]; readonly held: Line[] } {
     const below = lines.filter(({ line }) => line > this.layout.headerLine)
     const split = splitRows(below, this.layout.separator)

@@ -78,7 +78,9 @@ export function assemblerOf(root: SchemaTree, bytesMax: number): Assembler {
   return struct([root])
 }
 
-/** Returns a function that reports whether the node is null or empty here, and that skips its entry if so. */
+/**
+ * Returns a function that tests whether the node is null or empty at the current position and, if so, skips its entry.
+ */
 function absence(path: Path, { columns }: Assembler): () => boolean {
   const level = definitionLevel(path)
   return () => {

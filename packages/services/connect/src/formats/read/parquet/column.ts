@@ -98,7 +98,7 @@ export class Column {
       const header = await this.#stream.header(this.#bytesMax, (bytes) => {
         const reader = readerOf(bytes)
         const parsed = parquetHeader(reader)
-        // The parser also stops at the end of its input.
+        // The parser does not throw at the end of its input, so the header may be incomplete.
         if (reader.offset >= bytes.length && parsed.compressed_page_size !== 0) throw new Error('incomplete')
         return [parsed, reader.offset]
       })

@@ -34,7 +34,7 @@ function rangeOf(chunk: ColumnMetaData, fileSize: number): readonly [number, num
     ...[chunk.dictionary_page_offset, chunk.data_page_offset].map(Number).filter((offset) => offset > 0)
   )
   const end = start + Number(chunk.total_compressed_size)
-  if (!(end <= fileSize)) throw new UnreadableFile('its footer points beyond its end')
+  if (!(end <= fileSize)) throw new UnreadableFile('its footer points beyond the end of the file')
   return [start, end]
 }
 

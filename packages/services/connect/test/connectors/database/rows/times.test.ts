@@ -6,14 +6,14 @@ import { RecordError } from '../../../../src/kit/index.ts'
 const [millis, micros] = ['1767323045000', '1767323045000000']
 const read = (text: string, scale: number) => untypedTemporal(text, { kind: 'timestamp', scale } as Column, true)
 
-test("a timestamp in a change event without a schema has the unit of the column's precision", () => {
+test("in a change event without a schema, the column's precision determines the unit of a timestamp", () => {
   expect([read(millis, 3), read(micros, 6)]).toEqual(Array(2).fill(expect.stringMatching(/^2026-01-02T03:04:05/)))
 })
 
 test.each([
   [millis, 6],
   [micros, 3]
-])('%s is rejected for the precision %i, because it has the other unit', (text, scale) => {
+])('%s is rejected for precision %i, because its unit does not match that precision', (text, scale) => {
   expect(() => read(text, scale)).toThrow(RecordError)
 })
 
@@ -23,7 +23,7 @@ test.each([
   ['2026-01-31 12:00:00+01', '2026-01-31T11:00:00'],
   ['2026-01-31 12:00:00 UTC', '2026-01-31 12:00:00'],
   ['2026-01-31 01:00:00 PM', '2026-01-31 01:00:00 PM']
-])('a column without a zone gets %s as %s', (text, stored) => expect(withoutZone(text)).toBe(stored))
+])('in a column without a time zone, %s is stored as %s', (text, stored) => expect(withoutZone(text)).toBe(stored))
 
 test.each(['20260131T120000+0100', '2026-01-31 12:00:00 EST', '2026-01-31 12:00 Europe/Berlin'])(
   '%s is rejected, because Postgres would ignore its zone',

@@ -15,6 +15,6 @@ test.each([
   expect(intervalOf(text, false)).toBe(micros)
 })
 
-test("truncates an interval as Debezium does under Debezium's class name", () => {
+test("truncates an interval as Debezium does if the connector uses Debezium's class name", () => {
   expect(intervalOf('PT1.001S', true)).toBe(1_000_999)
 })

@@ -8,7 +8,9 @@ import { keyOf, mergeAggregates, operandsOf } from './merged-aggregate.ts'
 import { isMergeable, MERGEABLE_NAMES } from './partials.ts'
 import { boundsOf, closed, keysWithOneBound, untilClosed, windowAmong } from './windows.ts'
 
-/** `isLast` says that only filters and projections follow, so that a view can show windows that are still open. */
+/**
+ * `isLast` is true if only filters and projections follow. In that case, a view can show windows that are still open.
+ */
 export function aggregate(plan: PlanBuilder, input: Stage, { groups, calls }: Aggregate, isLast: boolean): Stage {
   const stage = (isUpdating: boolean, emit: (used: readonly AggregateCall[]) => Flow): Stage => ({
     ...derived,
@@ -30,7 +32,7 @@ export function aggregate(plan: PlanBuilder, input: Stage, { groups, calls }: Ag
     const emits = calls.length > 0 ? 'changes' : 'new'
     return {
       ...stage(emits === 'changes', (used) => mergeAggregates(plan, input, { groups, calls: used, window, emits })),
-      // DISTINCT passes a row on in the step in which it arrives.
+      // DISTINCT emits a new row in the same step in which the row arrives.
       trackTime: emits === 'new' ? input.trackTime : derived.trackTime
     }
   }
@@ -60,7 +62,10 @@ const groupedSql = (
 ): string =>
   `SELECT ${[...keyItems, ...calls.map(({ id, sql }) => `${sql} AS ${id}`), 'count(*) AS __count'].join(', ')} FROM ${from}${groupBy(groups)}`
 
-/** A minimum cannot be corrected when its row changes, so each touched group is computed again from its rows. */
+/**
+ * An aggregate such as min cannot be updated incrementally when a row changes, so each affected group is recomputed
+ * from its rows.
+ */
 function recompute(plan: PlanBuilder, input: Stage, groups: readonly Id[], calls: readonly AggregateCall[]): Flow {
   const { rows, snapshot } = input.emit(columnsFor(groups, calls))
   const key = keyOf(plan, groups)
@@ -80,5 +85,5 @@ function whyNotMergeable({ name, isOrdered }: AggregateCall): string {
   if (name === 'first' || name === 'last')
     return `${what} Use arg_min(value, _timestamp) or arg_max(value, _timestamp).`
   if (name === 'approx_count_distinct') return `${what} Use count(DISTINCT value).`
-  return `${what} Group by the window_start of tumble or hop, or by the window_end of session. Without a window, these work: ${MERGEABLE_NAMES}.`
+  return `${what} Group by the window_start of tumble or hop, or by the window_end of session. These aggregates work without a window: ${MERGEABLE_NAMES}.`
 }

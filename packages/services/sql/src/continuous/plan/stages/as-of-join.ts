@@ -12,7 +12,7 @@ export function asOfJoin(plan: PlanBuilder, sides: Sides, conditionCount: number
   const { type, left, right, on, comparisons } = sides
   if (left.stage.isUpdating || right.stage.isUpdating)
     throw unsupported(
-      'ASOF JOIN needs all versions of a row, but a compacted topic is read as its last values. Write history(topic).'
+      'ASOF JOIN needs all versions of a row, but only the latest value of each key is read from a compacted topic. Use history(topic).'
     )
   const equalities = comparisons.filter(({ operator }) => operator === '=')
   const [leftTime, rightTime] = comparisons.find(({ operator }) => operator.startsWith('>'))?.times ?? []
@@ -39,7 +39,7 @@ export function asOfJoin(plan: PlanBuilder, sides: Sides, conditionCount: number
       const versionKey = union(keyColumns, idsIn(rightTime.time))
       const { rows } = right.stage.emit(rightColumns)
       const versions = new State(plan, 'versions', versionKey, rightColumns)
-      // Of two versions with the same time, the later record wins.
+      // If two versions have the same time, the later record wins.
       const order = arrival.length > 0 ? ` ORDER BY ${arrival.join()} DESC` : ''
       const added = plan.table(
         `FROM ${rows} WHERE ${rightTime.time} IS NOT NULL QUALIFY row_number() OVER (${partitionBy(versionKey)}${order}) = 1`

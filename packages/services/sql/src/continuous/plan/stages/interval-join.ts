@@ -16,10 +16,12 @@ interface Bound {
   readonly upper: number
 }
 
-/** Joins two streams. Each side keeps a row until the watermark shows that no partner can follow. */
+/** Joins two streams. Each side keeps a row until the watermark shows that no matching row can still arrive. */
 export function intervalJoin(plan: PlanBuilder, written: Sides): Stage {
   if (written.type !== 'INNER' && written.type !== 'LEFT')
-    throw unsupported(`Two streams cannot have a ${written.type} JOIN. Use JOIN, or LEFT JOIN and a test for NULL.`)
+    throw unsupported(
+      `A ${written.type} JOIN between two streams is not supported. Use JOIN, or LEFT JOIN and a test for NULL.`
+    )
   const { sides, bound } = boundedJoin(plan, written)
   const { left, right } = sides
   const leftDelay = trackTime(left.stage, bound.left, isBeforeWatermark)
@@ -76,13 +78,17 @@ export function intervalJoin(plan: PlanBuilder, written: Sides): Stage {
   }
 }
 
-/** Finds the time bound in the condition. Otherwise the retention becomes a bound on the records' timestamps. */
+/**
+ * Finds the time bound in the join condition. If there is none, the `retention` option limits the difference between
+ * the records' timestamps.
+ */
 function boundedJoin(plan: PlanBuilder, sides: Sides): { sides: Sides; bound: Bound } {
   const bounds = new Map<string, Bound>()
   const isWindowBound = (sql: string): boolean =>
     [...sides.left.stage.windows, ...sides.right.stage.windows].some(({ id }) => id === sql)
   for (const { operator, times } of sides.comparisons) {
-    // Equal dates are more likely a join key than the event time, and most records would then be rejected as late.
+    // Ignore an equality between dates, which is more likely a join key than an event time. Using it as the event time
+    // would reject most records as late.
     if (!times || (operator === '=' && !times.some(({ time }) => isWindowBound(time)))) continue
     const [{ time: left, offset: leftOffset }, { time: right, offset: rightOffset }] = times
     const known = bounds.get(`${left} ${right}`) ?? { left, right, lower: -Infinity, upper: Infinity }

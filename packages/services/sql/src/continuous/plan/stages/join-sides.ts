@@ -17,7 +17,7 @@ export interface Sides {
   readonly left: Side
   readonly right: Side
   readonly on: string
-  /** The conditions that compare the sides, each turned so that its left operand reads the left side. */
+  /** The conditions that compare the two sides, normalized so that the left operand refers to the left side. */
   readonly comparisons: readonly Comparison[]
 }
 
@@ -64,8 +64,8 @@ export function joinKeys(sides: Sides): (readonly Id[])[] {
   if (type === 'SEMI' || type === 'ANTI') return [...left.stage.keys]
   if (type === 'FULL') return []
   const equalities = sides.comparisons.filter(({ operator }) => operator === '=')
-  // Columns of one side that the other side determines add nothing to a key. A comparison that converts a key column
-  // does not determine it, because '1' and '01' both equal 1.
+  // A column that the join equates with the other side is redundant in a key. This does not hold if the comparison
+  // casts the column, because '1' and '01' both equal 1.
   const determined = (key: 'left' | 'right'): Id[] =>
     equalities.filter((equality) => isId(equality[key]) && equality.hasSameTypes).map((equality) => equality[key])
   return left.stage.keys

@@ -8,14 +8,14 @@ import { intervalJoin } from './interval-join.ts'
 import { columnsOf, joinKeys, joinSql, type Sides, swapped } from './join-sides.ts'
 import { boundsOf, closed, untilClosed } from './windows.ts'
 
-/** Chooses how to keep a join current, by what its sides are. */
+/** Chooses the join strategy, depending on the kind of input on each side. */
 export function join(plan: PlanBuilder, sides: Sides): Stage {
   const { type, left, right } = sides
   const windows = sharedWindow(sides)
   if (windows) return windowJoin(plan, sides, windows)
   if (type === 'FULL')
     throw unsupported(
-      'A FULL JOIN can only be kept current between windows with the same window_end. Use JOIN or LEFT JOIN.'
+      'A continuous query supports FULL JOIN only between windows with the same window_end. Use JOIN or LEFT JOIN.'
     )
   if (!left.stage.isUpdating && !right.stage.isUpdating) return intervalJoin(plan, sides)
   if (left.stage.isUpdating && right.stage.isUpdating) return tableJoin(plan, sides)
@@ -36,7 +36,8 @@ function lookupJoin(plan: PlanBuilder, sides: Sides): Stage {
   const stream = left.stage
   return {
     ...stream,
-    // A row of the table may match different records over time, so its key alone identifies nothing.
+    // A row of the table may match different records over time, so the table's key alone does not identify a result
+    // row.
     keys: joinKeys(sides).filter((key) => stream.keys.some((own) => own.every((id) => key.includes(id)))),
     origin: stream.origin && { ...stream.origin, isInOrder: false },
     trackTime: (time, isLate) => (readsOnly(time, left.ids) ? stream.trackTime(time, isLate) : undefined),
@@ -56,7 +57,10 @@ function lookupJoin(plan: PlanBuilder, sides: Sides): Stage {
   }
 }
 
-/** Joins the left rows again that have changed, or that match the old or new version of a changed right row. */
+/**
+ * Recomputes the join for each left row that has changed, or that matches the old or new version of a changed right
+ * row.
+ */
 function tableJoin(plan: PlanBuilder, sides: Sides): Stage {
   const { left, right, on } = sides
   const keys = joinKeys(sides)
@@ -86,7 +90,7 @@ function tableJoin(plan: PlanBuilder, sides: Sides): Stage {
   }
 }
 
-/** Returns the window columns that the join equates, if equal values close in the same step. */
+/** Returns the window columns that the join equates, provided that matching windows close in the same step. */
 function sharedWindow({ left, right, comparisons }: Sides): [WindowColumn, WindowColumn] | undefined {
   for (const comparison of comparisons) {
     const a = left.stage.windows.find(({ id }) => id === comparison.left)
@@ -100,7 +104,7 @@ function sharedWindow({ left, right, comparisons }: Sides): [WindowColumn, Windo
 function windowJoin(plan: PlanBuilder, sides: Sides, [a, b]: [WindowColumn, WindowColumn]): Stage {
   const left = untilClosed(plan, sides.left.stage, a)
   const right = untilClosed(plan, sides.right.stage, b)
-  // The bounds of a side that may be padded with NULL no longer identify a window.
+  // In an outer join, a side may be padded with NULLs, so its window bounds no longer identify a window.
   const windows = [
     ...(sides.type === 'FULL' ? [] : boundsOf(left, a)),
     ...(sides.type === 'INNER' ? boundsOf(right, b) : [])

@@ -12,7 +12,10 @@ export interface Merging {
   readonly calls: readonly AggregateCall[]
   /** A group leaves the state when this window closes. */
   readonly window: WindowColumn | undefined
-  /** `changes` updates groups at each step. The others append each group once, when it is `new` or has `closed`. */
+  /**
+   * With `changes`, a group is emitted whenever it changes. Otherwise it is emitted once: when it first appears
+   * (`new`), or when its window closes (`closed`).
+   */
   readonly emits: 'changes' | 'new' | 'closed'
 }
 
@@ -42,7 +45,7 @@ export function mergeAggregates(plan: PlanBuilder, input: Stage, merging: Mergin
       return split.parts
     })
     parts.push(...own)
-    // Without groups, the count makes this an aggregate, which has one row even in a step without records.
+    // Without GROUP BY, `count(*)` makes this an aggregate query, so it returns one row even in a step without records.
     const items = [...groups, ...own.map(({ id, partial }) => `${partial} AS ${id}`), 'count(*) AS __count']
     return `SELECT ${items.join(', ')} FROM ${source.rows}${groupBy(groups)}`
   })

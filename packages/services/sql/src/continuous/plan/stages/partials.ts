@@ -1,7 +1,7 @@
 import type { ColumnTypes } from '../../../syntax/analysis/ids.ts'
 import type { AggregateCall, Id } from '../../../syntax/analysis/relation.ts'
 
-/** A stored value from which an aggregate can be continued. */
+/** A stored partial result of an aggregate, into which new rows can be merged. */
 export interface Part {
   readonly id: Id
   /** Aggregates the new rows of a group. */
@@ -59,7 +59,7 @@ export function splitAggregate(types: ColumnTypes, { id, name, operands, filter 
   const sum = (own: Id): string => `sum(${own})`
   const extreme = extremes.get(name)
   if (extreme) {
-    // Except in the variants that end in _null, a row whose value is NULL does not compete.
+    // Rows whose value is NULL are ignored, except by the functions whose names end in _null.
     const competes = name.endsWith('_null') ? undefined : `(${value}) IS NOT NULL`
     const best = part(operands[1]?.type ?? '', over(`${extreme}(${order})`, competes), (own) => `${extreme}(${own})`)
     const chosen = part(types.of(id), over(`${name}(${value}, ${order})`), (own) => `${name}(${own}, ${best.id})`)
@@ -76,7 +76,7 @@ export function splitAggregate(types: ColumnTypes, { id, name, operands, filter 
     const total = part(type === 'FLOAT' || type === 'DOUBLE' ? 'DOUBLE' : exact, over(`sum(${value})`), sum)
     return { parts: [total, count], result: `(${total.id}::DOUBLE / nullif(${count.id}, 0))` }
   }
-  // This is Chan's formula for merging two variances. A sum of squares would lose the digits of a small spread.
+  // This is Chan's formula for merging two variances. A sum of squares would lose precision if the variance is small.
   const n = count.id
   const mean = part('DOUBLE', over(`avg(${value})`), (own) => `sum(${own} * ${n}) / nullif(sum(${n}), 0)`)
   const between = `pow(max(${mean.id}) - min(${mean.id}), 2) * product(${n}) FILTER (${n} > 0) / nullif(sum(${n}), 0)`

@@ -5,7 +5,7 @@ import { list, onlyIf } from '../fragments.ts'
 import { appended, mapFlow, type Stage, union, without } from '../stage.ts'
 
 export function filter(plan: PlanBuilder, input: Stage, { sql, comparison }: Condition): Stage {
-  // After `rank = 1`, the rank is not needed to identify a row.
+  // After a filter such as `rank = 1`, the rank is not needed to identify a row.
   const fixed =
     comparison?.operator === '=' &&
     isId(comparison.left) &&
@@ -46,7 +46,7 @@ export function extend(input: Stage, items: readonly Computed[]): Stage {
   }
 }
 
-/** Computes the items that a later stage reads, and those that multiply rows. */
+/** Computes the items that a later stage reads, and those that expand one row into several (`unnest`). */
 export function withColumns(input: Stage, items: readonly Computed[]): Stage {
   return {
     ...input,

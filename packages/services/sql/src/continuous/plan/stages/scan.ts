@@ -48,8 +48,8 @@ export function recordsOf(plan: PlanBuilder, topic: Scan, role: Input['role']): 
 }
 
 /**
- * The last value of each key. If a key is in several partitions, the newest of their last records wins. A tombstone is
- * therefore kept for a day: an older value may still be read from another partition.
+ * The last value of each key. If a key is in several partitions, the last records of those partitions are compared, and
+ * the newest wins. A tombstone is kept for a day, because an older value may still be read from another partition.
  */
 export function lastValuesOf(plan: PlanBuilder, scan: Scan): Stage {
   const input = plan.inputs.of(scan.table, 'table')

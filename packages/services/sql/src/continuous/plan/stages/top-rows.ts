@@ -62,7 +62,7 @@ function firstArrivals(plan: PlanBuilder, input: Stage, { id, partition }: Over)
   }
 }
 
-/** Stores the top rows of each partition, and ranks the partitions again that a step touches. */
+/** Stores the top rows of each partition, and re-ranks the partitions that a step changes. */
 function topRows(plan: PlanBuilder, input: Stage, { id, partition, orders }: Over, limit: number): Stage {
   // Timestamps often tie. Then the later record should win if the order is descending, and otherwise the earlier one.
   const direction = orders[0]?.isDescending ? 'DESC' : 'ASC'

@@ -15,7 +15,10 @@ export function trackTime(input: Stage, time: string, isLate: LateRule): number 
   )
 }
 
-/** Adds the bounds of tumbling or hopping windows. This needs no state until a later stage waits for their end. */
+/**
+ * Adds the bounds of tumbling or hopping windows. This needs no state until a later stage waits for the windows to
+ * close.
+ */
 export function fixedWindows(
   plan: PlanBuilder,
   input: Stage,
@@ -73,11 +76,12 @@ export function sessions(plan: PlanBuilder, input: Stage, { time, keys, start, e
         columns,
         later
       )
-      // Only a key with a row whose gap the watermark has just passed can have a session that closes now.
+      // A key's session can close in this step only if the watermark has just passed the time of one of its rows plus
+      // the gap.
       const gapEnd = plus(time, gap + delay)
       const due = `(FROM ${state.name} WHERE ${gapEnd} < ${watermark(0)} AND ${gapEnd} >= ${PREVIOUS_WATERMARK})`
-      // Rows in the same slice of one gap share a session. So only the first and last time of each slice are sorted,
-      // which keeps a step cheap while a long session is open.
+      // Time is divided into slices that are one gap long. All rows in a slice share a session, so only the first and
+      // last time of each slice are sorted, which keeps a step cheap while a long session is open.
       const slice = `${firstWindowStart({ kind: 'tumble', size: gap }, time)} AS __slice`
       const sliceKey = [...keys, '__slice']
       const edges = `(SELECT ${[...keys, slice].join(', ')}, unnest(list_distinct([min(${time}), max(${time})])) AS __edge
@@ -112,7 +116,7 @@ export function storeRows(
   return state
 }
 
-/** Returns the window that rows share if they agree in `columns`. */
+/** Returns the window that `columns` identify, if there is one. */
 export const windowAmong = (stage: Stage, columns: readonly Id[]): WindowColumn | undefined =>
   stage.windows.find(
     ({ id, toEnd, sessionKeys }) =>
@@ -122,7 +126,10 @@ export const windowAmong = (stage: Stage, columns: readonly Id[]): WindowColumn 
 /** The condition under which the tumbling or hopping window of a row has closed. */
 export const hasClosed = ({ id, toEnd = 0, track }: WindowColumn): string => `${id} <= ${watermark(track() + toEnd)}`
 
-/** The properties of a stage that emits each window at once. The bounds of these windows can serve as an event time. */
+/**
+ * The properties of a stage that emits all rows of a window in the same step. The bounds of these windows can serve as
+ * an event time.
+ */
 export function closed(windows: readonly WindowColumn[]): Pick<Stage, 'windows' | 'trackTime'> {
   return {
     windows: windows.map((window) => ({ ...window, isClosed: true })),

@@ -43,7 +43,7 @@ export class LogCopy {
     }
   }
 
-  /** Sends one request that deletes all copied records except for the last `kept` records. */
+  /** Sends one request that deletes the records copied so far from the partition, except for the last `kept`. */
   async deleteAllBut(kept: number): Promise<void> {
     const process = this.#process
     const offset = this.endOffset - kept
@@ -62,7 +62,8 @@ export class LogCopy {
   /** Resolves with the high watermark, or Infinity if it is unknown. */
   async #fetch(): Promise<number> {
     const process = this.#process
-    // If the request had no epoch, a former leader would respond as a follower and report a stale high watermark.
+    // Send the leader epoch. If the request had no epoch, a former leader would respond as a follower and report a
+    // stale high watermark.
     const { leaderId, leaderEpoch: currentLeaderEpoch } = this.#leadership
     if (leaderId < 0) return Infinity
     const partitions = [

@@ -68,8 +68,8 @@ export class ShareSession {
     const held = response.responses.flatMap(({ partitions }) =>
       partitions.flatMap((data) => {
         this.#takeOutcome(sent, { ...data, errorCode: data.acknowledgeErrorCode })
-        // A deposed leader does not return records to a group that is ordered by key, even though it may already have
-        // persisted their delivery.
+        // Count this as an unanswered fetch. A deposed leader returns no records to a key-ordered group, even though it
+        // may already have persisted their delivery.
         const history = histories[data.partitionIndex]!
         if (data.errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER && history.group.orderedByKey)
           history.unansweredFetches++

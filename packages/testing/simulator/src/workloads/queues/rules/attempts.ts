@@ -48,7 +48,7 @@ function checkNextAttempt(evidence: Evidence, before: Delivery, next: Delivery):
   if (saved !== undefined && saved.verdict !== 'release') fail('Q2', `, whose ${saved.verdict} was confirmed`)
   const lockedUntilMs = heldUntilMs(evidence, before)
   if (isSameLeader && next.fetch.respondedMs < lockedUntilMs) fail('Q5', `, locked until ${timeOf(lockedUntilMs)}`)
-  // The next leader counts a delivery only if its outcome was saved.
+  // After a leader change, the delivery count includes the previous delivery only if its outcome was persisted.
   const isCounted = isSameLeader || saved !== undefined
   if (next.count < before.count + (isCounted ? 1 : 0)) fail('Q4', '')
   if (isSameLeader && saved !== undefined) {

@@ -9,7 +9,7 @@ export interface Evidence {
   readonly records: ReadonlyMap<number, LogRecord>
   /** The records of the dead-letter topic, by partition. */
   readonly deadLetters: readonly (readonly LogRecord[])[]
-  /** Maps each node id to the range of that node's clock offset. */
+  /** Maps each node id to the minimum and maximum skew of that node's clock. */
   readonly clocks: ReadonlyMap<number, ClockRange>
 }
 
