@@ -17,7 +17,7 @@ function diskEnvironment(usedGib: number, freeGib: number): Record<string, strin
   }
 }
 
-const refused = { status: 409, text: expect.stringContaining('below the disk usage limit of 80 %') }
+const refused = { status: 409, text: expect.stringContaining('without exceeding the disk usage limit of 80 %') }
 
 test.each([
   ['proceeds if most blocks are reserved and df would show 79%', 79, 21, { status: 200 }],

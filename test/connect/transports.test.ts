@@ -97,7 +97,7 @@ describe.each(transports)('%s', (name) => {
   test('rejects paths that leave the directory or contain a command', async () => {
     const transport = await opened(servers[name])
     for (const path of ['../a', '/a', 'a/../../b', '..\\a', 'a\r\nDELE b'])
-      await expect(transport.write(path, [])).rejects.toThrow('could leave the directory')
+      await expect(transport.write(path, [])).rejects.toThrow('could point outside the directory')
   })
 
   test('reports a missing file and a missing directory', async () => {
@@ -115,7 +115,7 @@ test('a local transport follows no link out of its directory', async () => {
   writeFileSync(join(dirname(directory), 'private'), 'secret')
   symlinkSync(dirname(directory), join(directory, 'up'))
   symlinkSync(join(dirname(directory), 'private'), join(directory, 'link'))
-  await expect(transport.write('up/new/a', [])).rejects.toThrow('leaves the directory')
+  await expect(transport.write('up/new/a', [])).rejects.toThrow('points outside the directory')
   await expect(buffer(transport.read('link', 0, 6))).rejects.toThrow('ELOOP')
   await transport.write('link', [Buffer.from('new')])
   expect(readFileSync(join(dirname(directory), 'private'), 'utf8')).toBe('secret')

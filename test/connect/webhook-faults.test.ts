@@ -66,7 +66,7 @@ test(
     const killTask: Fault = ({ pids }) => pids.forEach((pid) => signalTask(pid, 'SIGKILL'))
     const killDuringOutage: Fault = async (target) => {
       isDown = true
-      await api.until('hook', ({ tasks }) => tasks[0]!.trace?.includes('is not delivered yet') === true)
+      await api.until('hook', ({ tasks }) => tasks[0]!.trace?.includes('has not been delivered yet') === true)
       await killTask(target)
       isDown = false
     }

@@ -35,7 +35,7 @@ test('validates a schema as the user types, and compares schema versions', async
   await sees(page, 'Registered version 1 of orders-value, with id 1.')
 
   await press(page, 'New version')
-  await sees(dialog, 'This is the schema of version 1.')
+  await sees(dialog, 'This schema is already registered as version 1.')
   await enter(dialog, 'Schema', order({ name: 'currency', type: 'string' }))
   await sees(dialog, 'Not compatible under BACKWARD.')
   expect(await dialog.getByRole('alert').innerText()).toContain('currency')

@@ -87,7 +87,7 @@ const deniedTopics = async (cluster: TestCluster): Promise<boolean> =>
 
 test('create refuses an unusable source, and stores nothing', async () => {
   const create = (input: object) => link(west, 'create', { bootstrap: [east.bootstrap], ...input })
-  await expect(create({ bootstrap: west.bootstrap.split(',') })).rejects.toThrow(/409.*this very cluster/)
+  await expect(create({ bootstrap: west.bootstrap.split(',') })).rejects.toThrow(/409.*belongs to this cluster/)
   await expect(create({ bootstrap: ['east'] })).rejects.toThrow(/400.*expected host:port/)
   await expect(create({ client: 'east' })).rejects.toThrow(/409.*no client file named east.*Correct the settings/)
   await expect(create({ topics: ['ordres'] })).rejects.toThrow(/409.*do not exist at the source.*ordres/)
@@ -188,7 +188,7 @@ test('a failover reports lost records and a partially copied transaction, and re
   expect(stdout).toMatch(/aborted in orders-0, but COMMITTED in payments-0/)
   await write(east, 'orders', 'd')
 
-  await expect(link(east, 'reverse')).rejects.toThrow(/409.*took these topics over last/)
+  await expect(link(east, 'reverse')).rejects.toThrow(/409.*was the last to take over these topics/)
   const reset = { topics: ['orders'], target: { kind: 'latest' }, execute: true }
   for (const group of ['billing', 'audit'])
     expect(await callOperation(west, 'groups reset-offsets', { group, ...reset })).toMatchObject({ status: 200 })

@@ -53,7 +53,7 @@ test('creates a link, and prints the next steps once records and group offsets h
     caughtUp: false
   })
   const says = (text: string) => async () => (await migrate()).stdout.includes(text)
-  await until('the offsets are awaited', says('wait for the group offsets'), WAIT_MS)
+  await until('the offsets are awaited', says('wait until the group offsets'), WAIT_MS)
   await transaction.commit()
   await producer.disconnect()
   await until('the link has caught up', says('Point the producers at Gregor'), WAIT_MS)

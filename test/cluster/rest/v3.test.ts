@@ -71,8 +71,8 @@ describe('writing', () => {
     expect(
       (await write('traps', { records: [{ value: 1 }] }, { value: [1, 2] }, [{}, {}])).map(({ message }) => message)
     ).toEqual([
-      expect.stringMatching(/"records" belongs to v2.* \/topics\/traps /),
-      expect.stringMatching(/"value" must be an object.*is one record.*records:batch/),
+      expect.stringMatching(/"records" is a field of the v2 API.* \/topics\/traps /),
+      expect.stringMatching(/"value" must be an object.*is written as a single record.*records:batch/),
       expect.stringMatching(/is a list.*records:batch/)
     ])
   })

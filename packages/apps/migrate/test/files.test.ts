@@ -314,7 +314,7 @@ describe('the migration explains the problem and changes nothing when it finds',
     [
       'a directory that was formatted but never used',
       () => rm(host.path('data', '__cluster_metadata-0'), { recursive: true }),
-      'Kafka has never run on it'
+      'Kafka has never used this directory'
     ],
     [
       'a copy taken while Kafka was running',
@@ -438,7 +438,7 @@ describe('a repeated migration', () => {
 
   test('rebuilds the outdated directories if Kafka has run since the previous migration but Gregor has not', async () => {
     await again(kafkaRuns)
-    await expect(start()).rejects.toThrow('Apache Kafka has run on')
+    await expect(start()).rejects.toThrow('Apache Kafka has used')
     expect((await host.migrate()).notes).toContain('Kafka has run since the last attempt')
     expect((await start())?.metadata).toMatchObject({ endOffset: 6 })
   })

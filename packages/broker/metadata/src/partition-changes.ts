@@ -74,7 +74,7 @@ export function completeRecord(before: PartitionImage | undefined, change: Chang
   const { partition, partitionEpoch } = change
   invariant(
     before !== undefined && before.partitionEpoch + 1 === partitionEpoch,
-    'a partition change does not follow the current state of the partition',
+    'a partition change does not directly follow the current partition epoch',
     { topic: before?.topic, partition, partitionEpoch, currentEpoch: before?.partitionEpoch }
   )
   return {

@@ -89,6 +89,6 @@ describe('records that carry only changes', () => {
     const image = imageAt(4)
     const [short] = withOnlyChanges(image, [[partitionOf(0, 0, next)]])
     image.replay(2, short!)
-    expect(() => image.replay(3, short!)).toThrow('does not follow the current state')
+    expect(() => image.replay(3, short!)).toThrow('does not directly follow the current partition epoch')
   })
 })

@@ -44,7 +44,7 @@ describe('acks=all', () => {
     expect(appended.outcome).toMatchObject({
       errorCode: ErrorCode.REQUEST_TIMED_OUT,
       errorMessage:
-        'orders-0: the records up to offset 0 were appended, but in-sync replicas [1, 2, 3] did not confirm them in time'
+        'orders-0: the records up to offset 0 were appended, but in-sync replicas [1, 2, 3] did not acknowledge them in time'
     })
     cluster.freeDisk(3)
     await cluster.settle()
@@ -156,7 +156,7 @@ describe('acks=all', () => {
     cluster.deliverMetadata(cluster.node(1))
     expect(appended.outcome).toMatchObject({
       errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER,
-      errorMessage: 'This broker does not lead orders-0: broker 2 does, in epoch 1',
+      errorMessage: 'This broker does not lead orders-0: the leader in epoch 1 is broker 2',
       leaderHint: { leaderId: 2, leaderEpoch: 1 }
     })
     cluster.freeDisk(1)
@@ -212,7 +212,7 @@ describe('acks=1', () => {
     const appended = cluster.append(1, ['a'], { acks: 1, timeoutMs: 500 })
     await cluster.advance(600)
     expect(appended.outcome?.errorCode).toBe(ErrorCode.REQUEST_TIMED_OUT)
-    expect(appended.outcome?.errorMessage).toContain("the leader's disk did not confirm")
+    expect(appended.outcome?.errorMessage).toContain("the leader's disk did not acknowledge")
   })
 })
 
@@ -241,7 +241,7 @@ describe('a broker that cannot accept records', () => {
     const cluster = await SimCluster.start()
     expect(cluster.append(2, ['a']).outcome).toMatchObject({
       errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER,
-      errorMessage: 'This broker does not lead orders-0: broker 1 does, in epoch 0',
+      errorMessage: 'This broker does not lead orders-0: the leader in epoch 0 is broker 1',
       leaderHint: { leaderId: 1, leaderEpoch: 0 }
     })
   })

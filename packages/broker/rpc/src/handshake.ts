@@ -68,7 +68,7 @@ export function checkGreeting(greeting: Greeting | undefined, self: LocalIdentit
   }
   if (toNodeId !== self.nodeId && toNodeId !== ANY_NODE) {
     return err(
-      `node ${fromNodeId} expected node ${toNodeId} at an address where node ${self.nodeId} listens: ` +
+      `node ${fromNodeId} tried to connect to node ${toNodeId}, but reached node ${self.nodeId} at that address: ` +
         `unless a DNS update is still propagating, either correct that node's address in controller.quorum.voters or correct that node's advertised listener`
     )
   }

@@ -6,7 +6,7 @@ const LIMITS = {
   locks:
     "The group's workers hold the maximum number of records. Acknowledge some of them, or raise share.partition.max.record.locks",
   'waiting-records':
-    'The maximum number of records are scheduled, blocked by their key or waiting for a retry. Send jobs with long delays to a separate topic, or raise group.share.partition.max.waiting.records',
+    'The limit on waiting records (scheduled, blocked by their key or waiting for a retry) has been reached. Send jobs with long delays to a separate topic, or raise group.share.partition.max.waiting.records',
   memory:
     'The leader has no memory left for the records of share groups. Reduce the number of waiting records, or raise gregor.memory.max.bytes'
 }

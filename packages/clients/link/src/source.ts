@@ -97,7 +97,7 @@ async function checkBroker(
   if (expectedId === undefined || id === expectedId) return id
   // A broker that uses ZooKeeper can respond without a cluster id while it starts.
   if (id === '') throw new KafkaError(`${place} has no cluster id yet`)
-  if (id === ownId) throw new ThisClusterError(`${place} belongs to this very cluster, and not to the link's source`)
+  if (id === ownId) throw new ThisClusterError(`${place} belongs to this cluster, not to the link's source`)
   throw new OtherClusterError(`${place} belongs to cluster ${id}, but the link's source is cluster ${expectedId}`)
 }
 

@@ -7,7 +7,7 @@ export const jobMetrics = defineMetrics({
   failing: {
     name: 'gregor_job_failing',
     type: 'gauge',
-    help: 'Whether the job has failed and has not run for 10 seconds since, or does not respond',
+    help: 'Whether the job is unresponsive, or has failed and has not yet run for 10 seconds since the failure',
     labels: ['name']
   },
   lag: {

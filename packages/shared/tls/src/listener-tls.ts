@@ -159,7 +159,7 @@ async function load(options: ListenerTlsOptions, state: string): Promise<Loaded>
   }
   if (values['ssl.client.auth'] !== 'none' && trusted === undefined) {
     throw new StoreError(
-      `it requests client certificates (ssl.client.auth=${values['ssl.client.auth']}), and therefore needs ssl.truststore.location with their issuers`
+      `it requests client certificates (ssl.client.auth=${values['ssl.client.auth']}), and therefore needs a trust store (ssl.truststore.location) that contains their issuers`
     )
   }
   const parameters = tlsParameters(certificates, values)

@@ -170,7 +170,7 @@ describe('listener certificates', () => {
     [
       'a missing trust store',
       { 'ssl.keystore.location': '/own.pem', 'ssl.client.auth': 'required' },
-      '(ssl.client.auth=required), and therefore needs ssl.truststore.location'
+      '(ssl.client.auth=required), and therefore needs a trust store (ssl.truststore.location)'
     ],
     ['an unknown cipher', { ...settings, 'ssl.cipher.suites': 'NONE' }, 'TLS cannot use ssl.cipher.suites'],
     [

@@ -108,7 +108,7 @@ async function checkInterpreter(path: string): Promise<void> {
   const interpreter = /^#![ \t]*([^ \t\n]+)/.exec(head)?.[1]
   if (interpreter !== undefined && !(await isExecutable(interpreter)))
     throw new CommandError(
-      `${path} cannot be run: its first line names ${JSON.stringify(interpreter)}, which is not an executable program`
+      `${path} cannot be run: its shebang line specifies ${JSON.stringify(interpreter)}, which is not an executable program`
     )
 }
 

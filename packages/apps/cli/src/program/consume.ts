@@ -21,7 +21,7 @@ export function addConsume(program: Command): void {
     .addOption(
       new Option(
         '--last <records|duration>',
-        'only the newest records of all partitions together (10), or the records of the most recent period (1h)'
+        'print only the newest records: either a total count across all partitions (10) or a time span (1h)'
       )
         .argParser(countOrSpan)
         .conflicts(['from', 'group'])

@@ -6,8 +6,8 @@ const commands = () => import('../commands/jobs.ts')
 const ofOneJob = {
   describe: "show a job's state, last error, lag and definition",
   pause: 'stop a job, and wait until it can no longer write',
-  resume: 'start a paused job at the position where it stopped',
-  restart: 'start a job in a new process now, at the position where it stopped',
+  resume: 'resume a paused job from where it stopped',
+  restart: 'restart a job immediately in a new process, continuing from where it stopped',
   delete: 'delete a job with its state and offsets, but keep the topics that it has written'
 } as const
 

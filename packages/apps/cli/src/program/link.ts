@@ -9,7 +9,11 @@ const linkAction: typeof clusterAction = (load) =>
   clusterAction(async () => (await import('../commands/link/refusal.ts')).explainingRefusals(await load()))
 
 export function addLink(program: Command): void {
-  const link = family(program, 'link', 'copy topics from another cluster with the same offsets, and change sides')
+  const link = family(
+    program,
+    'link',
+    'copy topics from another cluster while preserving offsets, and switch between the clusters'
+  )
   const change = (name: string, description: string): Command =>
     clusterCommand(link, name, description)
       .argument('<name>', 'the name of the link')
@@ -45,9 +49,10 @@ export function addLink(program: Command): void {
       timeSpan({ maxMs: 480_000 })
     )
     .action(linkAction(async () => (await sides()).promote))
-  byTopic('failover', 'make mirrors writable without the source; loses the records that were not copied').action(
-    linkAction(async () => (await sides()).failover)
-  )
+  byTopic(
+    'failover',
+    'make mirrors writable when the source is unavailable; records that were not yet copied are lost'
+  ).action(linkAction(async () => (await sides()).failover))
   withSource(
     byTopic('reverse', 'make the old source a mirror of the cluster that took over; run it against the old source'),
     false

@@ -18,7 +18,7 @@ export function addSql(program: Command): void {
     )
     .option('--file <file>', 'read the statements from this file')
     .addOption(new Option('--csv', 'print CSV with a header line').conflicts('json'))
-    .option('-f, --follow', 'keep the result of the last statement current until Ctrl-C')
+    .option('-f, --follow', 'keep updating the result of the last statement until Ctrl-C')
     .addOption(adminOption())
     .action(
       clusterAction(async () => {

@@ -57,7 +57,7 @@ test('checks that the program can be started before it runs any job', async () =
   writeFileSync(script, '#!/bin/sh\n')
   await expect(open(script)).rejects.toThrow('chmod +x')
   writeFileSync(`${script}.dos`, '#!/bin/sh\r\n', { mode: 0o755 })
-  await expect(open(`${script}.dos`)).rejects.toThrow(String.raw`names "/bin/sh\r"`)
+  await expect(open(`${script}.dos`)).rejects.toThrow(String.raw`specifies "/bin/sh\r"`)
 })
 
 test('if the program has been deleted, reports that it could not be started rather than that the job failed', async () => {

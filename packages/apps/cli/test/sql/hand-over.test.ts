@@ -68,7 +68,12 @@ test.each<[string, Script, string, string]>([
     'INSERT final',
     'RESTARTING'
   ],
-  ['a job without a checkpoint', { hasCheckpoint: false }, 'INSERT final', 'no checkpoint within 2 minutes']
+  [
+    'a job without a checkpoint',
+    { hasCheckpoint: false },
+    'INSERT final',
+    'has not completed a checkpoint within 2 minutes'
+  ]
 ])('%s is reported, and Gregor and Flink never both write to the topic', async (_, script, lastStep, message) => {
   const { steps, outcome } = await run(script)
   expect([steps.at(-1), outcome]).toEqual([lastStep, expect.stringContaining(message)])

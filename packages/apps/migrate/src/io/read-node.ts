@@ -51,7 +51,7 @@ export async function readNode(
     )
   if (!existsSync(join(node.metadataDir, KAFKA_METADATA_DIRECTORY))) {
     refuse(
-      `${node.metadataDir} has no ${KAFKA_METADATA_DIRECTORY}: Kafka has never run on it, or metadata.log.dir is wrong`
+      `${node.metadataDir} has no ${KAFKA_METADATA_DIRECTORY}: Kafka has never used this directory, or metadata.log.dir is wrong`
     )
   }
   const logDirs = node.roles.broker ? node.logDirs : []

@@ -96,7 +96,7 @@ function checkAllPresent({ logDirs, metadataDir }: Directories, origin: Origin):
 function checkKafkaHasNotRun(metadataDir: string, origin: Origin, logger: Logger): void {
   const end = kafkaLogEnd(origin.kafkaMetadataDir)
   if (end === undefined || end === origin.kafkaLogEnd) return
-  const problem = `Apache Kafka has run on ${origin.kafkaMetadataDir} since \`gregor migrate\`, and Gregor has none of the records written since then`
+  const problem = `Apache Kafka has used ${origin.kafkaMetadataDir} since you ran \`gregor migrate\`, and Gregor has none of the records written since then`
   if (!hasRun(metadataDir)) throw new Error(`${problem}. Stop Kafka, and run \`gregor migrate\` again on all hosts`)
   logger.warn(
     {},

@@ -60,7 +60,7 @@ export const adminRoutes = {
     answer: ({ groupHistory }, url) => groupResponse(([group]) => groupHistory(group!), url)
   },
   '/groups/starts': {
-    doc: `Returns the offsets at which the members of \`?group=NAME\` started in partitions that have no committed offset. The parameter may be repeated for up to ${STARTS_GROUPS_MAX} groups. Served by the groups' coordinator.`,
+    doc: `For partitions without a committed offset, returns the offsets at which the members of \`?group=NAME\` started reading. The parameter may be repeated for up to ${STARTS_GROUPS_MAX} groups. Served by the groups' coordinator.`,
     answer: ({ groupStarts }, url) => groupResponse(groupStarts, url, STARTS_GROUPS_MAX)
   }
 } satisfies Record<string, AdminRoute>

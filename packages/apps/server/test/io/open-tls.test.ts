@@ -51,5 +51,7 @@ test('startup reports a certificate that other nodes would reject, and fails if 
   expect((await open(ownKey(forServers), trust)).told).toEqual([
     expect.stringMatching(/other nodes will reject the certificate of CONTROLLER: .* clientAuth/)
   ])
-  await expect(open(ownKey(own))).rejects.toThrow(/listener CONTROLLER: .* needs ssl\.truststore\.location/)
+  await expect(open(ownKey(own))).rejects.toThrow(
+    /listener CONTROLLER: .* needs a trust store \(ssl\.truststore\.location\)/
+  )
 })

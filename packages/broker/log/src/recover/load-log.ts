@@ -213,7 +213,10 @@ async function assemble(
   let kept = segments
   if (segments.length > 0 && segments.at(-1)!.nextOffset < logStartOffset) {
     const fields = { log: logName(options), logStartOffset, logEndOffset: segments.at(-1)!.nextOffset }
-    services.logger.warn(fields, 'the log ends before its start offset; resetting it to an empty log at that offset')
+    services.logger.warn(
+      fields,
+      'the log end offset is below the log start offset; resetting to an empty log at the start offset'
+    )
     for (const segment of segments.toReversed()) await removeSegment(services, segment)
     kept = []
   }

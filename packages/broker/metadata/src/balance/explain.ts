@@ -49,7 +49,7 @@ export function explainUnplaceable({ partition, reason }: Unplaceable): string {
     case 'hosts':
       return `${name} would be on fewer hosts${reason.host === undefined ? '' : `: no other broker on host ${reason.host} can take it`}`
     case 'disk':
-      return `${name} fits on no other broker: at most ${sizeText(reason.spaceBytes)} are free below the disk usage limit of ${percent(DISK_USE_MAX)}`
+      return `${name} does not fit on any other broker: none can take more than ${sizeText(reason.spaceBytes)} without exceeding the disk usage limit of ${percent(DISK_USE_MAX)}`
   }
 }
 

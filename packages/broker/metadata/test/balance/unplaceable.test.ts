@@ -45,7 +45,7 @@ describe('unplaceable', () => {
     const bytes = [3000, 4000, 2000, 2500]
     const partitions = bytes.map((size, index) => partition('orders', index, [1], { bytes: size }))
     expect(reasons(brokers, 1, ...partitions)).toEqual([
-      'orders-3 (2.4 KiB) fits on no other broker: at most 2.0 KiB are free below the disk usage limit of 80 %'
+      'orders-3 (2.4 KiB) does not fit on any other broker: none can take more than 2.0 KiB without exceeding the disk usage limit of 80 %'
     ])
   })
 

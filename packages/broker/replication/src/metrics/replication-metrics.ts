@@ -30,7 +30,7 @@ export const replicationMetrics = defineMetrics({
   underMinIsrPartitionCount: {
     name: 'kafka_server_replicamanager_underminisrpartitioncount',
     type: 'gauge',
-    help: 'Partitions that this broker leads and whose in-sync replicas are below min.insync.replicas or min.insync.racks. They reject writes with acks=all.'
+    help: 'Partitions led by this broker whose ISR does not satisfy min.insync.replicas or min.insync.racks. These partitions reject writes with acks=all.'
   },
   atMinIsrPartitionCount: {
     name: 'kafka_server_replicamanager_atminisrpartitioncount',

@@ -49,7 +49,7 @@ export function unconfirmedOutcome(acks: AppendRequest['acks'], partition: Parti
   if (lacking !== undefined) return refusedAppend(ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND, lacking)
   const isr = partition.leader?.isr.current ?? []
   const waitedFor = acks === -1 ? `in-sync replicas [${isr.join(', ')}]` : "the leader's disk"
-  const message = `${partition.name}: the records up to offset ${end - 1} were appended, but ${waitedFor} did not confirm them in time`
+  const message = `${partition.name}: the records up to offset ${end - 1} were appended, but ${waitedFor} did not acknowledge them in time`
   return refusedAppend(ErrorCode.REQUEST_TIMED_OUT, message)
 }
 
@@ -61,5 +61,5 @@ export function explainNotLeader(partition: Partition | undefined, errorCode: nu
   const { leader, leaderEpoch } = metadata
   if (leader === NO_BROKER) return `${name} currently has no leader`
   if (leader === state.self) return `This broker is about to lead ${name} in epoch ${leaderEpoch}: try again`
-  return `This broker does not lead ${name}: broker ${leader} does, in epoch ${leaderEpoch}`
+  return `This broker does not lead ${name}: the leader in epoch ${leaderEpoch} is broker ${leader}`
 }

@@ -31,7 +31,7 @@ describe('peer admission', () => {
     const { port } = await startNode({ nodeId: 1, handlers })
     const end = await collect(connectTo({ from: 2, to: 3, port }).session()).ended
     expect(end.kind).toBe('refused')
-    expect(end.message).toContain('node 2 expected node 3 at an address where node 1 listens')
+    expect(end.message).toContain('node 2 tried to connect to node 3, but reached node 1 at that address')
   })
 
   test.each([

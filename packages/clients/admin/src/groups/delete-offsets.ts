@@ -48,9 +48,12 @@ export const deleteOffsets = operation({
       const deleted = without(all, without(all, named))
       const unread = byTopic(named).find(({ name }) => !deleted.some(({ topic }) => topic === name))
       if (unread !== undefined)
-        throw new KafkaError(`nothing was deleted, because group ${group} has no such offsets in ${unread.name}`, {
-          code: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
-        })
+        throw new KafkaError(
+          `nothing was deleted, because group ${group} has no offsets for the requested partitions of ${unread.name}`,
+          {
+            code: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+          }
+        )
       if (isShare)
         await deleteShareOffsets(
           coordinator,

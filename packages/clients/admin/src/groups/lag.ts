@@ -19,7 +19,7 @@ export const partitionLagFields = {
   lagSeconds: s.nullable(s.integer('The age of the oldest unread record. 0 if there is no lag, null if unknown.')),
   countedFrom: s.optional(
     s.integer(
-      'Set if the committed offset is missing or beyond the end of the log. This is the offset at which the member started, or the log start offset if that is unknown.'
+      'Set if the committed offset is missing or beyond the end of the log. The lag is then counted from this offset, which is the offset at which the member started (if known) or else the log start offset.'
     )
   ),
   isUpperBound: s.optional(

@@ -129,7 +129,7 @@ export function checkReadiness(facts: Facts): CheckResult {
     const full = vitalsOf(facts, id)?.dirs.filter(({ isShort }) => isShort) ?? []
     return value.map((line, index): Observation | false => {
       const [detail, todo = `check the log of broker ${id}`] = splitAtColon(line)
-      const title = `broker ${id} is not ready for all clients`
+      const title = `broker ${id} is not ready to serve some clients`
       const isReported = full.some(({ path }) => line.includes(path))
       return !isReported && { condition: 'broker-not-ready', ...about(id, String(index)), title, detail, todo }
     })

@@ -38,7 +38,7 @@ export const conditions = {
   'leader-log-failed': see('log-failed', problem('critical', 'The leader of a partition cannot use its log.')),
   'under-min-isr': problemAlert(
     'critical',
-    'The in-sync replicas of a partition are below `min.insync.replicas` or `min.insync.racks`.'
+    'The ISR of a partition does not satisfy `min.insync.replicas` or `min.insync.racks`.'
   ),
   'quorum-at-risk': see(
     'broker-down',
@@ -140,7 +140,10 @@ export const conditions = {
   'mixed-versions': remark('info', 'Brokers support different API versions.'),
   'even-voters': remark('info', 'The quorum has an even number of voters.'),
   'no-spare-replica': remark('info', 'Writes with `acks=all` to a replicated partition need all of its replicas.'),
-  'one-site-suffices': remark('info', 'The replicas in one of several sites can acknowledge a write on their own.'),
+  'one-site-suffices': remark(
+    'info',
+    'The cluster spans several sites, but the replicas in a single site are enough to acknowledge a write.'
+  ),
   'sites-far-apart': remark('info', 'The round trip between two sites takes more than {} ms.', 120),
   'single-replica': remark('info', 'A partition has only one replica.'),
   'move-idle': remark('info', 'The target broker of a reassignment copied no data during the check.'),

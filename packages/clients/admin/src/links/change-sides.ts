@@ -35,7 +35,7 @@ export const promoteLink = operation({
 export const failOverLink = operation({
   ...common,
   name: 'link failover',
-  summary: 'Makes mirrors writable without the source. Records that were not copied are lost.',
+  summary: 'Makes mirrors writable without waiting for the source. Records that were not copied are lost.',
   route: 'POST /links/{name}/failover',
   input: s.object({ ...changeFields, ...selectionFields }),
   result: s.object({

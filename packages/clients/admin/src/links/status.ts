@@ -5,7 +5,9 @@ import { problemFields } from './fields.ts'
 
 const progressFields = {
   recoveryPointSeconds: s.nullable(
-    s.number('How much a failover would lose in the worst partition. Null if that is unknown, or nothing is read-only.')
+    s.number(
+      'How many seconds of writes a failover would lose in the partition that is furthest behind. Null if that is unknown, or if no mirror is read-only.'
+    )
   ),
   lag: s.nullable(s.integer("The source's offsets that are not committed here. Null if that is unknown."))
 }

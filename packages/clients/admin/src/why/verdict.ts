@@ -167,7 +167,7 @@ function whatToDo(facts: PartitionFacts, replicas: readonly ReplicaVerdict[]): s
       which.length > 0
         ? `bring back broker ${which.join(' or ')}: it has all acknowledged records and will become the leader immediately`
         : `no replica is known to have all records: if broker ${state.replicas.join(' or ')} has started without its volume, stop it, mount the volume and start it again`,
-      `only if ${which.length > 0 ? 'that broker is' : 'all complete replicas are'} permanently lost: an unclean election (kafka-leader-election --election-type UNCLEAN --topic ${topic} --partition ${state.partition}) elects another leader, and loses the records that the new leader does not have`
+      `only if ${which.length > 0 ? 'that broker is' : 'all complete replicas are'} permanently lost, run an unclean election (kafka-leader-election --election-type UNCLEAN --topic ${topic} --partition ${state.partition}); any records that the new leader does not have will be lost`
     )
   }
   if (leaderLogFailed === true)

@@ -135,12 +135,12 @@ describe('the broker check', () => {
     expect(check('readiness', { brokers })?.findings).toMatchObject([
       {
         level: 'problem',
-        what: 'broker 2 is not ready for all clients: records wait for /data',
+        what: 'broker 2 is not ready to serve some clients: records wait for /data',
         todo: 'free some space'
       },
       {
         level: 'problem',
-        what: 'broker 2 is not ready for all clients: new connections are rejected',
+        what: 'broker 2 is not ready to serve some clients: new connections are rejected',
         todo: 'raise the limit'
       }
     ])
@@ -202,7 +202,7 @@ describe('the disk check', () => {
     const shortages = ['records wait for /data: free some space', 'too many open files']
     expect(titles(withVitals({ dirs: [{ path: '/data', failure: null, isShort: true }], shortages }))).toEqual([
       'a log directory of broker 1 rejects records',
-      'broker 1 is not ready for all clients'
+      'broker 1 is not ready to serve some clients'
     ])
   })
 

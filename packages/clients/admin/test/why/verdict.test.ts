@@ -152,7 +152,7 @@ describe('the verdict on a partition', () => {
     expect(verdict.todo[0]).toBe(
       'bring back broker 2: it has all acknowledged records and will become the leader immediately'
     )
-    expect(verdict.todo[1]).toContain('loses the records that the new leader does not have')
+    expect(verdict.todo[1]).toContain('any records that the new leader does not have will be lost')
     expect(verdict.acksAll.accepted).toBe(false)
   })
 

@@ -75,6 +75,6 @@ const silent = problem(
 const thisCluster = ({ bootstrap }: SourceSettings): LinkProblem =>
   problem(
     'source-is-this-cluster',
-    `${bootstrap.join(',')} belongs to this very cluster, or to a cluster with the same id`,
+    `${bootstrap.join(',')} belongs to this cluster, or to another cluster with the same id`,
     'Run the command against the cluster that receives the copy (--bootstrap), and name the other cluster with --source.'
   )

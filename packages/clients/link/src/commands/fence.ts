@@ -129,5 +129,5 @@ export const fenceRemains = (topics: readonly string[]): LinkProblem[] =>
     topics,
     'fence-remains',
     'an unfinished promotion has added ACLs that deny Write on these topics at the source',
-    'The link removes these ACLs when the promotion has failed and the source responds.'
+    'If the promotion fails, the link removes these ACLs as soon as the source responds.'
   )

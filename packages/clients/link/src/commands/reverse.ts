@@ -193,7 +193,7 @@ function pairsOf(
     ...problemOf(
       namesWhere(({ here, there }) => (mirrorOf(image, here.id)?.reversals ?? 0) > (there.reversals ?? 0)),
       'took-over-last',
-      'this cluster took these topics over last, so it has the newer records',
+      'this cluster was the last to take over these topics, so it has the newer records',
       `Run \`gregor link reverse ${name}\` against the other cluster, and specify this cluster with --source.`
     ),
     ...problemOf(

@@ -19,7 +19,7 @@ export const logDiffers = (subject: Subject): LinkProblem => ({
 
 export const oldFormat = (subject: Subject, offset: number, usableOffset: number): LinkProblem => ({
   code: 'source-old-format',
-  message: `${partitionText(subject)} has records in the format from before Kafka 0.11 at offset ${offset}; copying could begin at offset ${usableOffset}`,
+  message: `${partitionText(subject)} has records at offset ${offset} in a format older than Kafka 0.11; copying can only begin at offset ${usableOffset}`,
   nextStep: `At the source, set message.format.version to 0.11 or later, and delete the records below offset ${usableOffset} with kafka-delete-records.sh or wait until they expire. Copying then continues.`
 })
 

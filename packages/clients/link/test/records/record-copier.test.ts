@@ -527,7 +527,7 @@ describe('retention and compaction', () => {
     // A message in the old format can be shorter than the header of a batch.
     broker.theirs.serve = (offset, records) => (offset < 13 ? Buffer.alloc(BATCH.MAGIC + 10, 1) : records)
     await broker.start().time.pass(500)
-    const problem = { code: 'source-old-format', message: expect.stringContaining('could begin at offset 13') }
+    const problem = { code: 'source-old-format', message: expect.stringContaining('can only begin at offset 13') }
     expect(broker.report()).toMatchObject({ state: 'stopped', endOffset: 0, problem })
     broker.theirs.deleteBefore(13)
     await broker.caughtUp()

@@ -83,7 +83,7 @@ export const connectRoutes: readonly Route[] = [
     ...route(
       'PUT /connector-plugins/{plugin}/config/validate',
       'validateConfig',
-      'Checks a config, and connects to the other system unless `?connect=false` is given.'
+      'Checks a config, and connects to the external system unless `?connect=false` is given.'
     ),
     isReadOnly: true
   }

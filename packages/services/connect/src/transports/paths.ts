@@ -6,10 +6,12 @@ export const isSafeName = (name: string): boolean => !/^\.{0,2}$|[/\\\p{Cc}\ufff
 
 export const isSafePath = (path: string): boolean => path.split('/').every(isSafeName)
 
-/** Joins a directory and a relative path. Throws if the path could leave the directory. */
+/** Joins a directory and a relative path. Throws if the path could point outside the directory. */
 export function pathIn(directory: string, path: string): string {
   if (!isSafePath(path))
-    throw new Error(`The path ${JSON.stringify(path)} could leave the directory, or contains a control character.`)
+    throw new Error(
+      `The path ${JSON.stringify(path)} could point outside the directory, or contains a control character.`
+    )
   return `${directory.replace(/\/+$/, '')}/${path}`
 }
 

@@ -59,7 +59,8 @@ async function outcomeOf(
   })
   const registry = new RegistryClient(request)
   const known = await registry.find<SubjectVersion>('POST', url`/subjects/${subject}`, schema)
-  if (known !== undefined) return { outcome: 'known', messages: [`This is the schema of version ${known.version}.`] }
+  if (known !== undefined)
+    return { outcome: 'known', messages: [`This schema is already registered as version ${known.version}.`] }
   if (!compatible) return { outcome: 'incompatible', messages }
   const versions = await registry.find('GET', url`/subjects/${subject}/versions?limit=1`)
   return { outcome: versions === undefined ? 'first' : 'compatible', messages: warnings }

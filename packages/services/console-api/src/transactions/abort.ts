@@ -27,7 +27,7 @@ export async function abortOrphan(request: HttpRequest): Promise<void> {
   if (orphan === undefined || leader === undefined)
     throw new HttpError(
       409,
-      `Nothing was aborted: offset ${offset} of ${name} is not the start of a transaction that has no coordinator.`
+      `Nothing was aborted: no orphaned transaction (one without a coordinator) starts at offset ${offset} of ${name}.`
     )
   const { producerId, producerEpoch } = orphan
   const topics = [{ name: place.topic, partitionIndexes: [place.partition] }]

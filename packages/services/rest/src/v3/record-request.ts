@@ -28,7 +28,7 @@ export function streamedRecord(document: Json, topic: string): RecordRequest {
   const fields = new Fields(document, RestCode.malformed)
   if (fields.json('records') !== undefined)
     throw errors.malformed(
-      `"records" belongs to v2: POST it to /topics/${topic} as application/vnd.kafka.json.v2+json. In v3, a record looks like {"value":{"type":"JSON","data":…}}.`
+      `"records" is a field of the v2 API: POST this body to /topics/${topic} as application/vnd.kafka.json.v2+json. In v3, a record looks like {"value":{"type":"JSON","data":…}}.`
     )
   return recordOf(fields.only(recordFields))
 }
@@ -55,7 +55,7 @@ function dataOf(record: Fields, field: 'key' | 'value'): Data | undefined {
   if (!isJsonObject(record.json(field)))
     throw record.wrong(
       field,
-      'an object, as in {"type":"JSON","data":…}. A list in "data" is one record. To write several records, send them one after the other, or use records:batch'
+      'an object, as in {"type":"JSON","data":…}. A list in "data" is written as a single record. To write several records, send them one after the other, or use records:batch'
     )
   const fields = record.object(field)!.only(['type', 'data', ...schemaFields])
   const type = fields.choice('type', ['BINARY', 'JSON', 'STRING', 'AVRO', 'JSONSCHEMA', 'PROTOBUF'])

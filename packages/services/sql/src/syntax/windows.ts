@@ -55,7 +55,7 @@ export async function readWindow(db: Database, call: TableFunction): Promise<Win
   if (kind === 'session') return { ...windowed, keys: rest, spec: { kind, gap: length } }
   if (!rest[0]) return { ...windowed, keys: [], spec: { kind: 'tumble', size: length } }
   const size = await duration(rest[0])
-  if (size < length) fail('The slide of hop is longer than its size.')
+  if (size < length) fail('The slide of hop() is longer than its window size.')
   if (size / length > MAX_WINDOWS_PER_RECORD)
     fail(`The window size of hop() is more than ${MAX_WINDOWS_PER_RECORD} times its slide.`)
   return { ...windowed, keys: [], spec: { kind: 'hop', slide: length, size } }

@@ -40,7 +40,7 @@ describe('statement heads', () => {
     ['CREATE STREAM a WITH (^constructor = 1) AS FROM b', 'There is no option constructor'],
     ['CREATE STREAM a WITH (tasks = 1, ^tasks = 2) AS FROM b', 'set twice'],
     ['CREATE STREAM a WITH (lateness = ^5) AS FROM b', 'a number and a unit'],
-    ["CREATE STREAM a WITH (idle = ^'0s') AS FROM b", 'more than zero'],
+    ["CREATE STREAM a WITH (idle = ^'0s') AS FROM b", 'a positive duration'],
     ['CREATE STREAM a WITH (tasks = ^0) AS FROM b', 'from 1 to 64'],
     ['CREATE STREAM a AS ^', 'the statement ends'],
     ['DROP STREAM ^"a', 'never closed'],

@@ -49,7 +49,7 @@ test.each([
   ["SELECT _key, regexp_split_to_table(g, ',') FROM c", 'cannot unnest a table'],
   ['FROM a, range(3)', 'range()'],
   ['WITH RECURSIVE r AS (SELECT k FROM a UNION SELECT k FROM r) FROM r', 'recursive'],
-  ['FROM session(c, t, INTERVAL 1 SECOND)', 'session needs a stream'],
+  ['FROM session(c, t, INTERVAL 1 SECOND)', 'session() needs a stream'],
   [
     'SELECT window_end, count(*) FROM tumble((SELECT c.t FROM a JOIN c USING (k)), t, INTERVAL 1 HOUR) GROUP BY 1',
     'joined table'
@@ -88,7 +88,7 @@ test.each<[QueryText['kind'], string, string]>([
   ['stream', 'FROM tumble(a, t, INTERVAL 1 MONTH)', 'without months'],
   ['stream', 'FROM tumble(a, t, 60)', 'positive INTERVAL'],
   ['stream', 'FROM tumble(a, t)', 'wrong number of arguments'],
-  ['stream', 'FROM hop(a, t, INTERVAL 1 HOUR, INTERVAL 1 MINUTE)', 'longer than its size']
+  ['stream', 'FROM hop(a, t, INTERVAL 1 HOUR, INTERVAL 1 MINUTE)', 'longer than its window size']
 ])('the error for a %s defined as %s says what to change', async (kind, select, advice) => {
   const failure = await failureOf({ kind, select })
   expect(failure).toMatchObject({ kind: 'invalid', message: expect.stringContaining(advice) })

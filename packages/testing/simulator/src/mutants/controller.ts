@@ -24,7 +24,7 @@ export const controllerMutants: readonly Mutant[] = [
     violates: ['P3', 'P6', 'P7'],
     outside: {
       suite: 'packages/broker/controller/test/core/alter-partition.test.ts',
-      why: 'A broker that was down is rarely still eligible, because enough other replicas remain in sync.'
+      why: 'A broker that was down rarely remains eligible for leadership, because enough other replicas remain in sync.'
     }
   },
   {
@@ -37,7 +37,7 @@ export const controllerMutants: readonly Mutant[] = [
     violates: ['P6', 'P7'],
     outside: {
       suite: 'packages/broker/controller/test/core/alter-partition.test.ts',
-      why: 'The leader would have to ask to add the damaged follower to the ISR just as that follower is withdrawn.'
+      why: 'The leader would have to request an ISR expansion for the damaged follower at the very moment when that follower loses its eligibility.'
     }
   },
   {

@@ -72,7 +72,7 @@ export const coordinatorMutants: readonly Mutant[] = [
     violates: ['C2'],
     outside: {
       suite: 'packages/broker/coordinator/test/group/rebalance.test.ts',
-      why: 'A failover must happen before the assignment is stored, and members must keep using both assignments.'
+      why: 'A failover must happen before the assignment is stored, and both the lost assignment and the new one must then be in use.'
     }
   }
 ]

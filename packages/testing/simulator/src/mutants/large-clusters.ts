@@ -14,7 +14,7 @@ export const largeClusterMutants: readonly Mutant[] = [
     in: 'leaderOf',
     find: 'message.leader ?? message.from',
     replace: 'message.from',
-    breaks: 'A broker takes the voter that relays the metadata for the active controller.',
+    breaks: 'A broker mistakes a voter that is relaying the metadata for the active controller.',
     violates: ['L1']
   },
   {
@@ -22,7 +22,8 @@ export const largeClusterMutants: readonly Mutant[] = [
     in: 'serveDirectly',
     find: 'progress.relay = noNode;',
     replace: '',
-    breaks: 'The leader never takes a broker back from a voter that has stopped relaying.',
+    breaks:
+      'When a voter stops relaying metadata to a broker, the leader never resumes sending to that broker directly.',
     violates: ['L1']
   },
   {
@@ -42,7 +43,7 @@ export const largeClusterMutants: readonly Mutant[] = [
     violates: ['R8'],
     outside: {
       suite: 'packages/broker/metadata/test/snapshot-codec.test.ts',
-      why: 'Simulated images fit in one slice, so a partition rarely changes during a snapshot that is later loaded.'
+      why: 'Simulated metadata images are encoded in a single step, so a partition rarely changes during the encoding of a snapshot that is later loaded.'
     }
   },
   {

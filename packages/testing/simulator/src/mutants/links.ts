@@ -14,7 +14,7 @@ const mutants: readonly Mutant[] = [
     in: 'saveDiverged',
     find: 'record.offset < range.from',
     replace: 'true',
-    breaks: 'Diverged records are cut from a mirror, but are not written to the `.diverged` topic.',
+    breaks: 'Diverged records are truncated from a mirror, but are not written to the `.diverged` topic.',
     violates: ['K3', 'K6']
   },
   {
@@ -22,7 +22,7 @@ const mutants: readonly Mutant[] = [
     in: 'addIncident',
     find: 'await ports.change(',
     replace: 'void (',
-    breaks: 'The status of a link does not show that a mirror was cut.',
+    breaks: 'The status of a link does not show that a mirror was truncated.',
     violates: ['K6']
   },
   {
@@ -71,7 +71,7 @@ const mutants: readonly Mutant[] = [
     in: 'completePromotion',
     find: 'ambiguousProducerIdsEnd(image) ?? 0',
     replace: '2 ** 52',
-    breaks: 'A retry that crosses a promotion is not recognized.',
+    breaks: 'A batch that is sent before a promotion and retried after it is not recognized as a duplicate.',
     violates: ['K2']
   },
   {
@@ -95,7 +95,8 @@ const mutants: readonly Mutant[] = [
     in: 'cutDiverged',
     find: 'compaction !== undefined && !compaction.isArchive',
     replace: 'false',
-    breaks: 'A compacted mirror that is cut lacks the keys whose last record was beyond the cut.',
+    breaks:
+      'After a compacted mirror is truncated, it lacks the keys whose last record was beyond the truncation point.',
     violates: ['K2', 'K4', 'K7']
   },
   {

@@ -10,7 +10,7 @@ export const logCompactionMutants: readonly Mutant[] = [
     violates: ['P15', 'C3'],
     outside: {
       suite: 'packages/broker/log/test/compaction.test.ts',
-      why: 'A run that lasts only a few seconds rarely compacts a log or loads a compacted one.'
+      why: 'A run that lasts only a few seconds rarely compacts a log or loads a compacted log.'
     }
   },
   {

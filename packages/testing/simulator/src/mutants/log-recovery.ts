@@ -22,7 +22,7 @@ export const logRecoveryMutants: readonly Mutant[] = [
     in: 'isGood',
     find: 'hasValidCrc(buffer, at) &&',
     replace: '',
-    breaks: 'A batch with lost sectors is considered valid.',
+    breaks: 'A batch whose disk sectors were partly lost is considered valid.',
     bug: 'B22',
     violates: ['P10', 'S1'],
     outside: {

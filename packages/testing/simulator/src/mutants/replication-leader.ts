@@ -92,7 +92,7 @@ export const replicationLeaderMutants: readonly Mutant[] = [
     find: 'if (!follower.joinWait.begin({ ...lag, lagMs: follower.lagMs(lag.nowMs) }))',
     replace: 'if (true)',
     breaks:
-      'The high watermark does not wait for a distant follower, which therefore rejoins only when producers pause.',
+      'The high watermark does not wait for a high-latency follower, so that follower rejoins the ISR only when producers pause.',
     violates: ['L3']
   },
   {

@@ -79,7 +79,7 @@ const mutants: readonly Mutant[] = [
     in: 'endTurn',
     find: "next?.state === 'blocked'",
     replace: "next?.state === 'blocked' && range.deliveryCount < 2",
-    breaks: 'After a record needs more than one delivery attempt, the next record with the same key waits forever.',
+    breaks: 'If a record takes more than one delivery attempt, the next record with the same key waits forever.',
     violates: ['Q10']
   },
   {
@@ -99,7 +99,7 @@ const mutants: readonly Mutant[] = [
     violates: ['Q2', 'Q4'],
     outside: {
       suite: 'packages/broker/coordinator/test/share-state/calls.test.ts',
-      why: 'This requires a deposed leader to reach the share coordinator before it learns that it has been replaced. Its worker must also still be waiting at that point.'
+      why: 'This requires a deposed leader to reach the share coordinator before learning of the new leader. The worker that sent the acknowledgement must also still be waiting for the response.'
     }
   },
   {

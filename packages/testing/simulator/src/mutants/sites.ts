@@ -6,7 +6,8 @@ export const siteMutants: readonly Mutant[] = [
     in: 'updateSiteRule',
     find: "settings['min.insync.racks']",
     replace: '1',
-    breaks: 'The leader commits records within one site, while the controller keeps the other sites eligible.',
+    breaks:
+      'The leader commits records that have reached only one site, while the controller still treats replicas in the other sites as eligible for leadership.',
     violates: ['P18', 'P5', 'P6'],
     sites: true
   },
@@ -15,7 +16,8 @@ export const siteMutants: readonly Mutant[] = [
     in: 'nextMembership',
     find: 'if (isEnoughInSync(isr, rules.minIsr, rules.sites))',
     replace: 'if (isEnoughInSync(isr, rules.minIsr, undefined))',
-    breaks: 'The last replica of another site leaves the ISR without staying eligible, so it cannot take over.',
+    breaks:
+      'The last in-sync replica in another site leaves the ISR without remaining eligible for leadership, so it cannot take over.',
     violates: ['P18', 'L1'],
     sites: true
   },

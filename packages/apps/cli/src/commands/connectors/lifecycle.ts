@@ -104,7 +104,7 @@ export async function remove(
   const client = new ConnectClient(session, options)
   const { leavesBehind } = (await client.status(name)).gregor
   if (dropSlot && leavesBehind === null) throw new InvalidInputError(printable(`${name} has no replication slot`))
-  const cost = 'Postgres keeps its write-ahead log for an unused slot, which can fill its disk.'
+  const cost = 'Postgres retains its write-ahead log for an unused replication slot, and that log can fill the disk.'
   const question = printable(
     `Deleting ${name} leaves behind ${leavesBehind}. ${cost} Drop the slot and delete the offsets?`
   )

@@ -51,7 +51,7 @@ export async function failover(
     ...transactionLines(json),
     dryRun
       ? ''
-      : `Point the clients of these topics at this cluster. ${wayBack(name)} It first saves the records that are missing here.`
+      : `Point the clients of these topics at this cluster. ${wayBack(name)} That command first saves any records that this cluster is missing.`
   )
 }
 
@@ -109,7 +109,7 @@ export async function reverse(
     ...(rows.length === 0
       ? ['No records have diverged.']
       : [
-          'Only this cluster has the following records. They are saved before the logs are cut:',
+          'Only this cluster has the following records. They are saved before the logs are truncated:',
           table(['topic', 'records', 'saved to'], rows)
         ]),
     json.dryRun ? '' : `To move the clients back, stop the producers and run \`gregor link promote ${name}\` here.`

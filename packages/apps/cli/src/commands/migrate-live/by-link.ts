@@ -86,7 +86,7 @@ function steps(link: LinkStatus, stage: Stage): string {
 2. Run \`gregor link delete ${name}\`, and shut down Kafka.`
   if (state === 'paused') return `Next: run \`gregor link resume ${name}\`.`
   if (stage === 'copying' && healthy && hasRecords(link))
-    return 'Next: wait for the group offsets, which an open transaction in Kafka can delay, and run this command again.'
+    return 'Next: wait until the group offsets have been copied, and run this command again. An open transaction in Kafka can delay the copy.'
   if (stage === 'copying')
     return `Next: ${healthy ? 'wait until the link has caught up' : 'resolve what is listed above'}, and run this command again.`
   const producers = forwardsWrites
@@ -98,7 +98,7 @@ function steps(link: LinkStatus, stage: Stage): string {
   const all = [
     'Move each consumer group: stop all of its members in Kafka, wait 5 seconds, and run this command again. If it still shows these steps, start the members in Gregor.',
     ...producers,
-    `Run \`gregor link promote ${name}\`. If anything still writes directly to Kafka, it says so and changes nothing.`,
+    `Run \`gregor link promote ${name}\`. If anything still writes directly to Kafka, that command reports it and changes nothing.`,
     'Start the stopped producers in Gregor.'
   ]
   return `The link has caught up. Next:\n${all.map((step, index) => `${index + 1}. ${step}`).join('\n')}`

@@ -179,7 +179,7 @@ class Redrive {
       .map(({ letter }) => redriveMarker(letter, clock.wallMs()))
     if ((await ifAllowed(this.#write(markers)))?.size === 0) return true
     remark(
-      `cannot write to ${this.#deadLetters.topic}, so the dead letters stay in the list; a later redrive skips them as long as their topic retains the resent jobs`
+      `cannot write to ${this.#deadLetters.topic}, so the dead letters are still listed as pending; a later redrive will skip them as long as the resent jobs are still in their topic`
     )
     return false
   }

@@ -94,5 +94,5 @@ async function problemOf({ gateway, hasCheckpoint, pause }: HandOver, id: string
     if (state !== undefined && (endedStates.has(state) || state === 'RESTARTING')) return `is in the state ${state}`
     await pause(POLL_MS)
   }
-  return `has completed no checkpoint within ${(POLLS_MAX * POLL_MS) / 60_000} minutes`
+  return `has not completed a checkpoint within ${(POLLS_MAX * POLL_MS) / 60_000} minutes`
 }

@@ -174,14 +174,14 @@ describe('gregor brokers drain', () => {
     fake.moves = false
     const place = { topic: 't', partition: 1 }
     fake.stuck = [
-      { ...place, broker: 3, text: 't-1 (9 B) fits on no other broker' },
+      { ...place, broker: 3, text: 't-1 (9 B) does not fit on any other broker' },
       { ...place, broker: 2, text: 'the replica of another broker' }
     ]
     const { text, healthy } = await fake.drain()
     expect(text.split('\n').slice(1)).toEqual([
       '2 replicas cannot be moved now:',
       '- t-0 has no leader: `gregor why t-0` shows which broker must come back',
-      '- t-1 (9 B) fits on no other broker',
+      '- t-1 (9 B) does not fit on any other broker',
       'The drain will continue automatically once these problems are fixed.'
     ])
     expect(healthy).toBe(false)

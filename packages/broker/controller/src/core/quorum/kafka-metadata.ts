@@ -33,7 +33,7 @@ export function chooseKafkaMetadata(
     const nodes = `${lacking.length === 1 ? 'node' : 'nodes'} ${lacking.join(', ')}`
     return {
       type: 'wait',
-      why: `there is no copy from ${nodes}. Stop Gregor there, run \`gregor migrate\`, and start it again`
+      why: `no copy of the Kafka metadata is available from ${nodes}. Stop Gregor there, run \`gregor migrate\`, and start it again`
     }
   }
   const [newest] = copies.toSorted(

@@ -111,7 +111,7 @@ function chooseTopology(
   const difference = differenceOf(stored, offered)
   if (difference === undefined) return stored
   if (isEmpty) return offered
-  const message = `The topology differs from the one that the members of streams group ${group.groupId} run: ${difference}. Stop all instances, wait until the group is empty, and then start the new version. The group keeps its offsets`
+  const message = `The topology differs from the one currently used by streams group ${group.groupId}: ${difference}. Stop all instances, wait until the group is empty, and then start the new version. The group keeps its offsets`
   return rejection(ErrorCode.INVALID_REQUEST, message)
 }
 

@@ -156,5 +156,5 @@ const delayProblem = (delay: string): Problem => ({
   code: 'offsets-delayed',
   message: `The offsets of groups cannot be applied yet, because ${delay}.`,
   nextStep:
-    'Offsets wait for the records of all running mirrors. Wait, or pause that topic. A job that writes to a paused topic may skip input after a failover.'
+    'Group offsets are applied only after all running mirrors have copied the corresponding records. Wait, or pause the topic that is causing the delay. A job that writes to a paused topic may skip input after a failover.'
 })

@@ -50,7 +50,7 @@ export const fileKeys = (format: string): ConfigKey[] => [
     type: 'BOOLEAN',
     group: 'Format',
     default: 'true',
-    doc: 'Whether a CSV file starts with a byte order mark, and has an apostrophe before text that a spreadsheet would run as a formula or convert. Turn it off if only programs read the files.'
+    doc: 'Whether CSV files are prepared for spreadsheets. If so, each file starts with a byte order mark, and text that a spreadsheet would convert or run as a formula is prefixed with an apostrophe. Turn it off if only programs read the files.'
   },
   {
     name: 'behavior.on.null.values',

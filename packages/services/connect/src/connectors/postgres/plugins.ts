@@ -25,6 +25,10 @@ const plugin = (name: string, doc: string, isDebezium: boolean): Plugin => ({
 })
 
 export const postgresPlugins: readonly Plugin[] = [
-  plugin('postgres-source', 'Reads the rows of PostgreSQL tables, and then every change, exactly once.', false),
+  plugin(
+    'postgres-source',
+    'Reads the existing rows of PostgreSQL tables and then all later changes, with exactly-once delivery.',
+    false
+  ),
   plugin('io.debezium.connector.postgresql.PostgresConnector', "The Postgres source with Debezium's defaults.", true)
 ]

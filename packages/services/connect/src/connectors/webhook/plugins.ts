@@ -83,7 +83,7 @@ export const webhookPlugins: readonly Plugin[] = [
   {
     name: 'webhook-sink',
     type: 'sink',
-    doc: 'Sends each record as a signed HTTP request, at least once and in order for its key.',
+    doc: 'Sends each record as a signed HTTP request, with at-least-once delivery. Records with the same key are sent in order.',
     keys,
     isSingleTask: true,
     isQueue: true,

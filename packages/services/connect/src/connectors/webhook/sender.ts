@@ -71,7 +71,7 @@ export class Sender {
         if (failures > 0 || this.#pausedUntilMs - clock.monotonicMs() > BACKOFF_MS_MAX) {
           this.#failing.set(
             request,
-            `Webhook ${request.headers['webhook-id']} is not delivered yet, and is retried. ${result.why}`
+            `Webhook ${request.headers['webhook-id']} has not been delivered yet, and will be retried. ${result.why}`
           )
         }
         await this.#sleep(Math.min(FIRST_BACKOFF_MS * 2 ** failures, BACKOFF_MS_MAX))

@@ -132,7 +132,7 @@ export class LocalTransport implements Transport {
     const parent = await this.#guard.path(dirname(file))
     if (!`${parent}/`.startsWith(directory.replace(/\/?$/, '/')))
       throw new Error(
-        `${dirname(file)} is a link that leaves the directory ${this.label}. Replace it with a directory.`
+        `${dirname(file)} is a symbolic link that points outside the directory ${this.label}. Replace it with a directory.`
       )
     return pathIn(parent, basename(file))
   }

@@ -87,7 +87,7 @@ describe('the webhook worker', () => {
     const { state, advance, accepted } = start(600, () => (isDown ? fail() : responseOf(200)))
     await advance(22)
     expect([state.taken, new Set(state.verdicts)]).toEqual([taken, new Set(['renew'])])
-    expect(state.details).toEqual({ error: expect.stringContaining('is not delivered yet') })
+    expect(state.details).toEqual({ error: expect.stringContaining('has not been delivered yet') })
     isDown = false
     await advance(12)
     expect([accepted(), state.details]).toEqual([600, { error: null }])

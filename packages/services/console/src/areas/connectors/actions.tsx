@@ -82,8 +82,8 @@ function DeleteConnector({ status: { name, gregor: details } }: Props) {
       {details.leavesBehind !== null && (
         <>
           <Callout tone="warn">
-            The connector leaves {details.leavesBehind}. Postgres keeps its write-ahead log for an unused slot, which
-            can fill its disk. Keep the slot only if another connector will continue from it.
+            The connector leaves {details.leavesBehind}. Postgres retains its write-ahead log for an unused replication
+            slot, and that log can fill the disk. Keep the slot only if another connector will continue from it.
           </Callout>
           <Checkbox label="Drop the replication slot and delete the offsets" {...bound(dropsSlot)} />
         </>

@@ -24,7 +24,7 @@ export const pages: Pages = { '/links': Links }
 function Links() {
   const resource = useResource<LinksResponse>('links')
   const summary =
-    'Topics that are copied from other clusters. The recovery point is what a failover would lose in the worst partition.'
+    'Topics that are copied from other clusters. The recovery point shows how much data a failover would lose in the partition that is furthest behind.'
   return (
     <Page title="Links" summary={resource.data?.links[0] && summary}>
       <Loaded resource={resource}>

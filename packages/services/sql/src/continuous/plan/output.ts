@@ -101,7 +101,7 @@ function withKey(
   if (needed.length === 0) return { columns: [...first, ...columns, ...last], key, addsRank: last.length > 0 }
   throw new SqlError(
     'invalid',
-    `The select list of a view must have the columns that identify a row, unchanged. Add ${needed.map(labelOf).join(', ')}.`
+    `The select list of a view must include the unmodified columns that identify a row. Add ${needed.map(labelOf).join(', ')}.`
   )
 }
 

@@ -78,7 +78,7 @@ export async function createQuery(
   const effect =
     kind === 'view'
       ? 'Its rows are deleted and computed again'
-      : 'Its results are computed again, and follow the earlier ones in the topic'
+      : 'Its results are computed again, and appended to the topic after the earlier results'
   return { message: `Replaced ${subject}. ${effect}.`, warnings }
 }
 

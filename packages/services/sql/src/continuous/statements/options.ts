@@ -30,10 +30,10 @@ const syntaxes = {
   lateness: { field: 'latenessMs', expected: spanWords, parse: (text) => (text === '0' ? 0 : parseSpan(text)) },
   idle: {
     field: 'idleMs',
-    expected: `'never', or more than zero with ${spanWords}`,
+    expected: `'never', or a positive duration given as ${spanWords}`,
     parse: (text) => (text.toLowerCase() === 'never' ? 'never' : positiveSpan(text))
   },
-  retention: { field: 'retentionMs', expected: `more than zero, with ${spanWords}`, parse: positiveSpan },
+  retention: { field: 'retentionMs', expected: `a positive duration given as ${spanWords}`, parse: positiveSpan },
   partitions: countUpTo('partitions', PARTITIONS_MAX),
   format: oneOf('format', 'json', 'json_schema'),
   start: oneOf('start', 'earliest', 'latest'),

@@ -168,7 +168,7 @@ export const nodeKeys = configKeys({
     defaultValue: 2,
     min: 1,
     own: true,
-    doc: 'How many SQL queries this broker runs at the same time. Another query waits up to 5 seconds, and then fails. Continuous queries do not count.'
+    doc: 'How many SQL queries this broker runs at the same time. An additional query waits up to 5 seconds for a free slot, and otherwise fails. Continuous queries do not count.'
   }),
   'metrics.partitions.max': intKey({
     defaultValue: 1_000,

@@ -108,7 +108,7 @@ export async function checkAtEnd(scene: Scene, operator: Operator): Promise<void
   const diverged = await readDiverged(scene)
   world.count('diverged', diverged.size)
   if (diverged.size > 0 && !world.counts.has('incident records-diverged'))
-    throw new Violation('K6', 'records were cut from a mirror without an incident')
+    throw new Violation('K6', 'records were truncated from a mirror, but no incident was reported')
   const missedTombstones = world.counts.has('incident tombstones-missed')
   const records = new FinalRecords(ledger, { logs: pairs.map(({ source }) => source), diverged, missedTombstones })
   records.checkProducers()

@@ -56,7 +56,7 @@ export function decimalColumns({ separator, mark, columns, rows }: TextSample): 
   const grouped = numeric.find(({ example, numbers }) => example === undefined && hasThousandsPoints(numbers))
   if (grouped !== undefined)
     throw new UnreadableFile(
-      `column ${JSON.stringify(grouped.title)} may have points between thousands; set csv.column.types to ${grouped.title}:integer or ${grouped.title}:string`
+      `column ${JSON.stringify(grouped.title)} may use a period as a thousands separator; set csv.column.types to ${grouped.title}:integer or ${grouped.title}:string`
     )
   // A column with only whole numbers in the sample can have fractions later. Only its cells with a comma are rewritten,
   // because a cell such as 1.234 may be a code.

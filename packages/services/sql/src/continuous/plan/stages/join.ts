@@ -26,7 +26,7 @@ export function join(plan: PlanBuilder, sides: Sides): Stage {
   if (right.stage.isUpdating) return lookupJoin(plan, sides)
   if (type === 'INNER') return lookupJoin(plan, swapped(sides))
   throw unsupported(
-    'This join keeps the rows of a table that no record of a stream matches, but a match may still arrive. Put the stream on the left side.'
+    'This join would return the table rows that have no match in the stream, but a matching record may still arrive. Put the stream on the left side.'
   )
 }
 

@@ -11,7 +11,7 @@ export function trackTime(input: Stage, time: string, isLate: LateRule): number 
   const delay = input.trackTime(time, isLate)
   if (delay !== undefined) return delay
   throw unsupported(
-    'The time of a window or a join must be computed from the record of a stream, or be the window_end of a closed window. This one comes from a joined table, an aggregate or an unnested list. Write the rows to a stream first, and query that.'
+    'The time used in a window or a join must be computed from a stream record, or be the window_end of a closed window. This one comes from a joined table, an aggregate or an unnested list. Write the rows to a stream first, and query that.'
   )
 }
 
@@ -56,7 +56,7 @@ export function fixedWindows(
 /** Keeps the rows of each session until no record can extend it. */
 export function sessions(plan: PlanBuilder, input: Stage, { time, keys, start, end }: Windows, gap: number): Stage {
   if (input.isUpdating)
-    throw unsupported('session needs a stream, but its table is compacted or aggregated. Use history(topic).')
+    throw unsupported('session() needs a stream, but its input is compacted or aggregated. Use history(topic).')
   const delay = trackTime(input, time, isBeforeWatermark)
   const common = { sessionKeys: keys, isClosed: true, track: () => delay }
   const windows = [
