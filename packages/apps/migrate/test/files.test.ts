@@ -359,7 +359,7 @@ describe('the migration explains the problem and changes nothing when it finds',
     [
       'a missing replica',
       () => rm(host.path('data', 't-0'), { recursive: true }),
-      'this broker has all records of t-0'
+      'this broker has a complete replica of t-0'
     ],
     ['a missing segment', () => rm(inLog(4, '.log')), 'shorter than it was when Kafka stopped'],
     ['a torn segment', () => appendFile(inLog(4, '.log'), 'torn'), 'although Kafka shut down cleanly'],

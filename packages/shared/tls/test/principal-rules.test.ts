@@ -49,7 +49,7 @@ describe('principal mapping rules', () => {
     ['RULE:CN=([a-z&&[^x]]+)/$1/', 'nested classes and &&'],
     ['RULE:CN=([[:alpha:]]+)/$1/', 'nested classes and &&'],
     ['RULE:(?U)CN=(.*)/$1/', 'the flag U is not supported'],
-    ['RULE:CN=(.*)*/$1/', '* repeats something that can be empty'],
+    ['RULE:CN=(.*)*/$1/', '* repeats an expression that can match the empty string'],
     [String.raw`RULE:CN=(.)\12/$1/`, String.raw`\1 is not supported`],
     ['RULE:^CN=(.*)$/$1', '"RULE:^CN=(.*)$/$1" is not a valid rule: use DEFAULT, or RULE:pattern/replacement/'],
     ['DEFAULT,RULE:(?=x)/a/', 'the pattern (?=x) cannot be used'],

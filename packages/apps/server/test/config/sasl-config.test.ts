@@ -151,8 +151,8 @@ describe('OAUTHBEARER', () => {
     ['sasl.oauthbearer.jwks.endpoint.url', '', 'is required for OAUTHBEARER: the URL of the identity provider'],
     ['sasl.oauthbearer.jwks.endpoint.url', 'keys.json', 'must be an https, http or file URL'],
     ['sasl.oauthbearer.jwks.endpoint.url', 'https://user:word@provider.example/keys', 'without a user name'],
-    ['sasl.oauthbearer.expected.issuer', '', 'is required for OAUTHBEARER: the iss'],
-    ['sasl.oauthbearer.expected.audience', '', 'is required for OAUTHBEARER: the aud']
+    ['sasl.oauthbearer.expected.issuer', '', 'is required for OAUTHBEARER: set it to the iss'],
+    ['sasl.oauthbearer.expected.audience', '', 'is required for OAUTHBEARER: set it to the aud']
   ])('%s=%s prevents startup (CVE-2026-33557, CVE-2026-110952)', (key, value, says) => {
     expect(problemOf(...linesOf({ [key]: value }))).toContain(says)
   })

@@ -136,7 +136,7 @@ describe('min.insync.racks', () => {
     const { errorMessage } = harness.ask((state) =>
       updateFeatures(state, { featureUpdates, timeoutMs: 0, validateOnly: false })
     )
-    expect(errorMessage).toContain('Topic t sets min.insync.racks, which that version would ignore')
+    expect(errorMessage).toContain('Topic t sets min.insync.racks, which the target version would ignore')
   })
 
   test('creating a tiered topic later in the same request does not lower gregor.version', () => {

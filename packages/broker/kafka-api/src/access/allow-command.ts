@@ -19,7 +19,7 @@ export function allowCommand(principal: string, permission: Permission, name: st
 export function denyingText({ principal, host, resourceName, patternType }: Acl): string {
   const pattern = patternType === AclPatternType.prefixed ? `names that start with ${resourceName}` : resourceName
   const where = host === wildcard ? '' : ` at ${host}`
-  return `An ACL denies this operation on ${pattern} for ${principal}${where}. Remove the ACL with kafka-acls --remove --deny-principal`
+  return `An ACL denies this operation to ${principal}${where} for ${pattern}. Remove the ACL with kafka-acls --remove --deny-principal`
 }
 
 function quoted(text: string): string {

@@ -143,12 +143,12 @@ describe('token validation', () => {
     [
       'that is signed with an unknown key',
       () => provider.token({}, { kid: 'new' }),
-      /no key "new" for "ES256" at http:.*\/keys/
+      /at http:.*\/keys has no key with the id "new" for the algorithm "ES256"/
     ],
     [
       'that specifies its own key location',
       () => stranger.token({}, { jku: stranger.url, kid: 'strange' }),
-      /no key "strange"/
+      /no key with the id "strange"/
     ],
     [
       'that has been tampered with',

@@ -7,7 +7,7 @@ const resourceNames: Record<Resource, string> = { replicas: 'replicas', bytes: '
 
 /**
  * Describes a move. For example: `orders-3 (2.1 GiB) from broker 1 to 4: broker 1 has 133 % of its fair share of
- * replicas, broker 4 is empty`.
+ * replicas, while broker 4 is empty`.
  */
 export function explainMove({ partition, from, to, reason }: Move): string {
   const { bytes, copyBytes = bytes } = partition

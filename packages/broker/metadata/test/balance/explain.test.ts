@@ -17,7 +17,7 @@ describe('balancer explanations', () => {
   test('describe a move to a new broker', () => {
     const brokers = [broker(1), broker(2), broker(3), broker(4)]
     expect(firstMove({ brokers, partitions: orders([1, 2, 3]) })).toBe(
-      'orders-0 (2.0 GiB) from broker 1 to 4: broker 1 has 133 % of its fair share of replicas, broker 4 is empty'
+      'orders-0 (2.0 GiB) from broker 1 to 4: broker 1 has 133 % of its fair share of replicas, while broker 4 is empty'
     )
   })
 

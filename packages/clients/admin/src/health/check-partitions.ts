@@ -69,7 +69,7 @@ function missedMinimums(partitions: readonly PartitionFacts[]): string {
   const missed = (noun: string, key: string, values: readonly number[]): string[] =>
     values.length === 0
       ? []
-      : [`fewer ${noun} are in sync than \`${key}\` requires (${[...new Set(values)].join(' or ')})`]
+      : [`fewer ${noun} are in sync than \`${key}\`, which is ${[...new Set(values)].join(' or ')}`]
   return [...missed('replicas', 'min.insync.replicas', replicas), ...missed('sites', 'min.insync.racks', sites)].join(
     '; '
   )

@@ -111,7 +111,7 @@ function stallFinding({ stall, counts, leader }: LeaderReport, stalled: string):
       )
     case 'waiting-records':
       return problem(
-        `${stalled}: ${waiting} records are scheduled, blocked by their key or waiting for a retry, so the limit has been reached`,
+        `${stalled}: ${waiting} records are scheduled, blocked by their key or waiting for a retry, which is the limit`,
         'send jobs with long delays to a separate topic, add partitions, or raise group.share.partition.max.waiting.records'
       )
     case 'memory':

@@ -68,7 +68,7 @@ test.each([
 test.each([
   [{ 'deliver-at': '5000' }, []],
   [{ 'deliver-at': '8000', 'expires-at': '10' }, ['without its expires-at', 'waits for its deliver-at']],
-  [{ 'deliver-at': '8001' }, ['runs immediately: its deliver-at is beyond the retention']],
+  [{ 'deliver-at': '8001' }, ['runs immediately: its deliver-at is beyond the retention period']],
   [{ 'deliver-at': 'tomorrow' }, ['runs immediately: its deliver-at cannot be parsed']]
 ])('when a job with the headers %j is redriven, the notes %j are shown', (headers, notes) => {
   expect(timeNotes(job('a', headers), 5000, 3000)).toEqual(notes)

@@ -117,7 +117,9 @@ describe('JSON Schema compatibility', () => {
 
   test('explains the open content model and suggests both fixes', () => {
     expect(verdictOf(json(open({ a })), json(open({ a, b }))).messages).toEqual([
-      expect.stringMatching(/"b".* is open.*"additionalProperties": false.*"compatibilityPolicy": "LENIENT"/)
+      expect.stringMatching(
+        /"b".* has an open content model.*"additionalProperties": false.*"compatibilityPolicy": "LENIENT"/
+      )
     ])
   })
 

@@ -42,7 +42,7 @@ test('preserves the initial state and every digit of a large number', async () =
 test('warns about a key that a properties file sets twice', async () => {
   expect(await read('a=1\na=2')).toEqual({
     config: { a: '2' },
-    remarks: ['warning: line 2 of f replaces an earlier a']
+    remarks: ['warning: line 2 of f overrides an earlier value of a']
   })
 })
 

@@ -81,15 +81,15 @@ describe('CSV without a schema', () => {
     ['a\nx\ny,z,w\n', /could be line 1, with one column, or line 3/],
     ['# name,city\nAnn,Graz\nBen,Linz\n', /could be line 1, which begins like a comment, or line 2/],
     ['# by Ann, Graz, May\n1,Ann,x\n2,Ben,y\n', /^line 2 does not look like a header/],
-    ['Contacts,May\n\nname,email\nAnn,a@b.at\nBen,\n', /^line 1 looks like a title, and line 3 like the header/],
+    ['Contacts,May\n\nname,email\nAnn,a@b.at\nBen,\n', /^line 1 looks like a title, and line 3 looks like the header/],
     ['a,b\nx,y,z\nu,v,w\n', /^line 2 has 3 cells, but the header in line 1 has 2/],
     ['a,b\n1,y,z\n2,v,w\n', /^line 2 has 3 cells, but the header in line 1 has 2/],
-    ['a,b\nx,y,z\nu,3\n', /^line 2 looks like units or a second header/],
-    ['sku,name,\nA1,Bolt,tbd\nA2,Nut,7\nA3,Pin,8\n', /^line 2 looks like units or a second header/],
-    ['name,city\nAnn,Graz,n/a\nBen,Linz,7\nCy,Wien,8\n', /^line 2 looks like units or a second header/],
+    ['a,b\nx,y,z\nu,3\n', /^line 2 looks like a row of units or a second header/],
+    ['sku,name,\nA1,Bolt,tbd\nA2,Nut,7\nA3,Pin,8\n', /^line 2 looks like a row of units or a second header/],
+    ['name,city\nAnn,Graz,n/a\nBen,Linz,7\nCy,Wien,8\n', /^line 2 looks like a row of units or a second header/],
     ['name,email,notes\nAnn,none\nBen,b@c.at\nCy,c@c.at\n', /^line 2 has 2 cells, but the header in line 1 has 3/],
     ['a,b;c\nx,y;z\n', /"," or by ";"/],
-    ['a,b\n,kg\nx,1\ny,2\n', /^line 2 looks like units/],
+    ['a,b\n,kg\nx,1\ny,2\n', /^line 2 looks like a row of units/],
     ['a,b\nx,1\nTotal,1\n\n', /^line 3 looks like a row of totals/],
     ['a,b\nx,y\n\ufeffa,b\nx,z\n', /^line 3 repeats the header/],
     ['a,b\n1,2\n', /has no column "id"; it has "a", "b"/, { keyColumn: 'id' }],
@@ -225,7 +225,7 @@ describe('CSV with a schema', () => {
     expect(await valuesOf('a;b\n1.234;1\n2;2,5\n', schema)).toEqual(['{"a":1234,"b":1}', '{"a":2,"b":2.5}'])
     expect(await valuesOf('a,b\n1.234,1\n', schema)).toEqual(['{"a":1.234,"b":1}'])
     await expect(valuesOf('a;b\n1,5;1\n2.5;2\n', schema)).rejects.toThrow(
-      'line 3, column "a": "2.5" is not a number in a file that has a decimal comma'
+      'line 3, column "a": "2.5" is not a number in a file that uses a decimal comma'
     )
   })
 

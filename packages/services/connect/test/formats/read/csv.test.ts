@@ -138,7 +138,7 @@ test('a byte that is not UTF-8 rejects only its row, also late in a large file',
 
 test.each<[string, string | Buffer, string]>([
   ['duplicate column names', 'a,b,a\n1,2,3\n', 'has the column "a" twice'],
-  ['no header', '1,2,3\n4,5,6\n', 'name the columns with csv.columns'],
+  ['no header', '1,2,3\n4,5,6\n', 'specify the column names with csv.columns'],
   [
     'export details that are as wide as the table',
     'Account;Main\nDate;2026-01-02\n;\nname;amount\nAnn;1,50\n',
