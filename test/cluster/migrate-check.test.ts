@@ -81,7 +81,7 @@ test(
       'group.consumer.min.heartbeat.interval.ms': '1'
     })
     const passed =
-      /check passed.* 3 topics, 101 log ends, 400 groups, (\d+) members?, 300 offsets, 200 transactional ids, 20 open transactions, 0 share partitions, 1 ACL from Kafka's files on this node\.(?: Another (\d+) changed)?/
+      /check passed.* 3 topics, 101 log ends, 400 groups, (\d+) members?, 300 offsets, 200 transactional ids, 20 open transactions, 0 share partitions, 1 ACL that came from Kafka's files on this node\.(?: Another (\d+) changed)?/
     expect(log).toMatch(passed)
     const { code, stdout } = await migrate()
     // A member's session may expire either before or after that member is checked.

@@ -193,7 +193,7 @@ test('a failover reports lost records and a partially copied transaction, and re
   for (const group of ['billing', 'audit'])
     expect(await callOperation(west, 'groups reset-offsets', { group, ...reset })).toMatchObject({ status: 200 })
   expect((await gregor(west, 'link reverse dr')).stdout).toMatch(
-    /orders +1 +orders\.diverged.*back to the start.*: billing\..*back to the cut: audit\./s
+    /orders +1 +orders\.diverged.*back to the start.*: billing\..*reset to the truncation point: audit\./s
   )
   expect([await offsetOf(west, 'billing'), await offsetOf(west, 'audit')]).toEqual(['0', '4'])
   await caughtUp(west)

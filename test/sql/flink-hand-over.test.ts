@@ -148,7 +148,7 @@ test.each(shapes)(
     await until('Gregor has written rows', async () => (await written(name)) > 0)
 
     const { code, stdout, stderr } = await gregorFlink(cluster, name, '--gateway', flink.gatewayUrl)
-    expect([code, code === 0 ? stdout : stderr]).toEqual([0, expect.stringContaining(`now writes ${name}`)])
+    expect([code, code === 0 ? stdout : stderr]).toEqual([0, expect.stringContaining(`now writes to ${name}`)])
     expect(await stateOf(name)).toBe('paused')
     const before = await written(name)
     await until('Flink has written rows', async () => (await flink.checkJobs(), (await written(name)) > before))
