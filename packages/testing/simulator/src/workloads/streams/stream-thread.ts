@@ -47,6 +47,7 @@ export class StreamThread {
   tasks = NO_TASKS
   /** The next assignment. It replaces `tasks` once the thread has released its revoked tasks. */
   #pending: TaskLists | undefined
+  #releasedMs = -Infinity
   #reported = NO_TASKS
   readonly #restored = new Map<string, number>()
   readonly #history: StreamsHistory
@@ -86,7 +87,9 @@ export class StreamThread {
   }
 
   release(): void {
-    if (this.#pending !== undefined) this.#hold(this.#pending)
+    if (this.#pending === undefined) return
+    this.#releasedMs = this.process.nowMs
+    this.#hold(this.#pending)
   }
 
   get #identity() {
@@ -172,8 +175,8 @@ export class StreamThread {
         onRevoke(nodeId)
       }
     }
-    // Heartbeats do not extend the rebalance timeout.
-    if (this.#pending !== undefined) return
+    // The rebalance timeout runs until a heartbeat reports the release, and earlier heartbeats do not extend it.
+    if (this.#pending !== undefined || sentMs <= this.#releasedMs) return
     const untilMs = sentMs + Math.min(sessionTimeoutMs, rebalanceTimeoutMs) * SESSION_SHARE
     this.#asRunner.lease = this.#asSibling.lease = { nodeId, untilMs }
   }
