@@ -28,6 +28,8 @@ test.each([
     cluster = await startTestCluster({ prepare: async () => diskEnvironment(usedGib, freeGib) })
     const topic = { topic: 'pair', partitions: 3, replicationFactor: 2 }
     expect((await callOperation(cluster, 'topics create', topic)).status).toBe(200)
+    // A new controller would otherwise ask the brokers for their disk sizes only after ten seconds.
+    expect((await callOperation(cluster, 'balance')).status).toBe(200)
     const { status, text } = await callOperation(cluster, 'brokers drain preview', { id: 3 })
     expect({ status, text }).toMatchObject(expected)
   },

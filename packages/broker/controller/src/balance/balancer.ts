@@ -41,6 +41,7 @@ export interface BalancerOptions {
 const REPORT_INTERVAL_MS = 300_000
 /** The maximum age of a report that is used for planning. */
 const REPORT_AGE_MAX_MS = 60_000
+const SLOW_REPORT_MS = 5000
 const ROUND_INTERVAL_MS = 10_000
 /** The delay between the end of a move and the next round. Moves that end close together share one round. */
 const FOLLOW_UP_DELAY_MS = 200
@@ -61,7 +62,7 @@ export class Balancer {
   readonly #ledger: MoveLedger
   readonly #sinceMs: number
   #reportedMs = Number.NEGATIVE_INFINITY
-  /** The brokers whose report request has completed, successfully or not. */
+  /** The brokers that have sent a report, or that are too slow to be asked again before all reports are due. */
   readonly #asked = new Set<BrokerId>()
   /** Planned moves that are waiting for other moves to finish. */
   #waiting: readonly Move[] = []
@@ -318,8 +319,9 @@ export class Balancer {
    */
   async #collectReports(ageMaxMs: number): Promise<void> {
     const { clock, logDirsOf, logger } = this.#options
-    const isDue = clock.monotonicMs() - this.#reportedMs >= ageMaxMs
-    if (isDue) this.#reportedMs = clock.monotonicMs()
+    const startMs = clock.monotonicMs()
+    const isDue = startMs - this.#reportedMs >= ageMaxMs
+    if (isDue) this.#reportedMs = startMs
     const brokers = [...this.#image.brokers.values()].filter(
       ({ id, fenced }) => !fenced && (isDue || !this.#asked.has(id))
     )
@@ -332,10 +334,12 @@ export class Balancer {
           const leads = (topic: string, partition: number): boolean =>
             this.#image.topicByName(topic)?.partitions[partition]?.leader === id
           this.#options.active.core.state.loads.note(id, { dirs, nowMs: clock.monotonicMs() }, leads)
+          this.#asked.add(id)
         } catch (error) {
           logger.debug({ broker: id, error }, 'A broker did not report its replica sizes')
+          // A broker that is still starting rejects the request immediately.
+          if (clock.monotonicMs() - startMs >= SLOW_REPORT_MS) this.#asked.add(id)
         }
-        this.#asked.add(id)
       })
     )
   }

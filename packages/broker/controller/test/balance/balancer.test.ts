@@ -19,14 +19,14 @@ afterEach(() => cluster.stop())
  */
 async function start(
   entries: Readonly<Record<string, string>> = {},
-  usedBytes: Readonly<Record<number, number>> = {}
+  usedBytesOf: (broker: number) => number = () => 0
 ): Promise<void> {
   cluster = new TestCluster([1, 2, 3], entries)
   cluster.logDirsOf = (broker) => [
     {
       totalBytes: 1e12,
-      usableBytes: 1e12 - (usedBytes[broker] ?? 0),
-      usedBytes: usedBytes[broker] ?? 0,
+      usableBytes: 1e12 - usedBytesOf(broker),
+      usedBytes: usedBytesOf(broker),
       replicas: partitions()
         .filter(({ replicas }) => replicas.includes(BrokerId(broker)))
         .map(({ partition }) => ({ topic: 't', partition, bytes: 100 * MiB }))
@@ -132,10 +132,22 @@ describe('a new broker', () => {
   })
 
   test('is left out of the first plan after it joins if its disk is nearly full', async () => {
-    await start({}, { 4: 9e11 })
+    await start({}, (broker) => (broker === 4 ? 9e11 : 0))
     await report()
     await cluster.add(4)
     await cluster.untilReady()
+    expect(await report()).toMatchObject({ moves: [] })
+  })
+
+  test('is asked for its disk usage again if it was still starting at the first request', async () => {
+    let requests = 0
+    await start({}, (broker) => {
+      if (broker === 4 && requests++ === 0) throw new Error('This broker is still starting')
+      return broker === 4 ? 9e11 : 0
+    })
+    await cluster.add(4)
+    await cluster.untilReady()
+    await report()
     expect(await report()).toMatchObject({ moves: [] })
   })
 
