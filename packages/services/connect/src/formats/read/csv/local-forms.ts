@@ -10,6 +10,7 @@ const commaNumber = /^[-+−]?(?:0|[1-9]\d*|[1-9]\d{0,2}([.\s'’])\d{3}(?:\1\d{
  * separator.
  */
 const certainDecimal = /^[-+−]?0,|,0\d?$|^[-−]\d+,\d\d?$|\d[.\s'’]\d{3},/
+const digitsAndMarks = /^[-+−]?\d[\d.,]*$/
 const cents = /,\d\d$/
 const COMMA_DOUBT =
   'may have a decimal comma; set csv.decimal.mark=comma to write such numbers with a point, or csv.decimal.mark=point to leave them unchanged'
@@ -38,7 +39,12 @@ export function decimalColumns({ separator, mark, columns, rows }: TextSample): 
   })
   // A column of numbers can have placeholders such as n/a, or be empty in the sample.
   const mixed = sampled.filter(({ cells, numbers }) => 2 * numbers.length >= cells.length)
-  const numeric = mixed.filter(({ cells, numbers }) => 2 * numbers.length > cells.filter((it) => /\d/.test(it)).length)
+  // A single cell such as 2.75 or 0,1,2 shows that the commas in its column may be something else.
+  const numeric = mixed.filter(
+    ({ cells, numbers }) =>
+      2 * numbers.length > cells.filter((cell) => /\d/.test(cell)).length &&
+      cells.every((cell) => !digitsAndMarks.test(cell) || commaNumber.test(cell))
+  )
   if (mark === undefined) {
     const doubtful = numeric.find(({ example }) => example !== undefined)
     if (doubtful === undefined)
