@@ -56,9 +56,14 @@ export interface QueryConfig {
 /** The minimum `gregor.version` level at which all brokers can run version 2 queries. */
 export const VERSION_2_LEVEL = 6
 
-/** Version 2 adds encoded fields and `_rank`. Other queries keep version 1, so that earlier brokers can run them. */
-export const versionOf = (tables: readonly TableDefinition[], { output }: Plan): QueryConfig['version'] =>
-  output.addsRank || tables.some(({ fields }) => fields?.some(({ encoding }) => encoding !== undefined)) ? 2 : 1
+/**
+ * Version 2 adds encoded fields, `_rank`, and UTC offsets in the text time of a window. Other queries keep version 1, so
+ * that earlier brokers can run them.
+ */
+export function versionOf(tables: readonly TableDefinition[], plan: Plan): QueryConfig['version'] {
+  const hasEncodings = tables.some(({ fields }) => fields?.some(({ encoding }) => encoding !== undefined))
+  return hasEncodings || plan.output.addsRank || plan.appliesUtcOffsets ? 2 : 1
+}
 
 export const rejectedTopicOf = (name: string): string => `${name}.rejected`
 
@@ -68,5 +73,10 @@ export const queryTextOf = ({
   options: { retentionMs }
 }: Pick<QueryConfig, 'kind' | 'select' | 'options'>): QueryText =>
   retentionMs === undefined ? { kind, select } : { kind, select, retentionMs }
+
+export const storedTextOf = (config: Pick<QueryConfig, 'version' | 'kind' | 'select' | 'options'>): QueryText => ({
+  ...queryTextOf(config),
+  ignoresUtcOffsets: config.version === 1
+})
 
 export const kindText = (kind: QueryKind): string => (kind === 'view' ? 'materialized view' : 'stream')

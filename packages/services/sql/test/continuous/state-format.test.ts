@@ -62,7 +62,7 @@ describe('the record key of a view', () => {
       addsRank: false,
       select: `SELECT *, false AS __deleted FROM (${values})`
     }
-    const plan = { shape: '', inputs: [], state: [], step: [], output }
+    const plan = { shape: '', inputs: [], state: [], step: [], appliesUtcOffsets: false, output }
     const keys: string[] = []
     ;(await PackedRows.read(database, recordsSelect(plan, 'view'))).forEach(({ key }) => keys.push(textOf(key!)))
     expect(keys).toEqual(expected)

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { planQuery } from '../../src/continuous/plan/plan-query.ts'
-import { versionOf } from '../../src/continuous/query-config.ts'
+import { storedTextOf, versionOf } from '../../src/continuous/query-config.ts'
 import { renamedColumns } from '../../src/continuous/statements/readers.ts'
 import { DuckDatabase } from '../../src/io/duckdb.ts'
 import { inferColumns } from '../../src/tables/infer.ts'
@@ -22,6 +22,8 @@ test.each([
   ['SELECT k, count(*) FROM a GROUP BY k', 1],
   ['SELECT k, row_number() OVER (ORDER BY v) AS place FROM a QUALIFY place <= 3', 1],
   ['SELECT k FROM a QUALIFY row_number() OVER (ORDER BY v) <= 3', 2],
+  ['SELECT window_start, count(*) FROM tumble(a, t, INTERVAL 1 HOUR) GROUP BY ALL', 1],
+  ['SELECT window_start, count(*) FROM tumble(a, g, INTERVAL 1 HOUR) GROUP BY ALL', 2],
   ['SELECT max(payload.day) FROM events', 2]
 ])('%s is stored with version %i', async (select, version) => {
   const table = select.endsWith('events')
@@ -29,6 +31,16 @@ test.each([
     : tables.get('a')!
   const plan = await planQuery(db, { kind: 'view', select }, new Map([[table.topic, table]]))
   expect(versionOf([table], plan)).toBe(version)
+})
+
+test.each([
+  [1, '2026-01-01 12:30:00'],
+  [2, '2026-01-01 10:30:00']
+] as const)('a stored query of version %i reads the text time 12:30+02:00 as %s', async (version, time) => {
+  const select = 'SELECT window_start, count(*) FROM tumble(a, g, INTERVAL 1 HOUR) GROUP BY ALL'
+  const { inputs } = await planQuery(db, storedTextOf({ version, kind: 'view', select, options: {} }), tables)
+  const record = "(SELECT '2026-01-01T12:30:00+02:00' AS g)"
+  expect(await db.rows(`SELECT (${inputs[0]!.eventTime})::VARCHAR FROM ${record}`)).toEqual([[time]])
 })
 
 test('the columns of a version 1 query ignore the Kafka Connect schema in a record', async () => {

@@ -36,7 +36,7 @@ export async function planQuery(
 ): Promise<Plan> {
   const tree = await parseSelect(db, query.select)
   checkSelect(tree)
-  const analyzer = new Analyzer(db, tables, await functionKinds(db))
+  const analyzer = new Analyzer(db, tables, await functionKinds(db), query)
   const { relation, columns } = await analyzeQuery(analyzer, tree)
   const plan = new PlanBuilder(query, analyzer.types)
   const stage = compile(plan, relation, 'output')
@@ -56,5 +56,6 @@ export async function planQuery(
     )
   const shape =
     [...plan.shapes].join(', ') || (stage.isUpdating ? 'filter and projection of a table' : 'filter and projection')
-  return { shape, inputs: plan.inputs.all.map((input) => input.describe()), state: plan.state, step: plan.step, output }
+  const inputs = plan.inputs.all.map((input) => input.describe())
+  return { shape, inputs, state: plan.state, step: plan.step, output, appliesUtcOffsets: analyzer.appliesUtcOffsets }
 }

@@ -61,6 +61,8 @@ export interface Plan {
   /** The statements of one step, which create their own temporary tables. They also run without new records if the watermark has advanced. */
   readonly step: readonly string[]
   readonly output: PlanOutput
+  /** Whether the time of a window is text, whose UTC offset is applied. */
+  readonly appliesUtcOffsets: boolean
 }
 
 export interface QueryText {
@@ -68,4 +70,6 @@ export interface QueryText {
   readonly select: string
   /** How long a join without a time bound keeps its rows. */
   readonly retentionMs?: number
+  /** Set for a stored query of version 1, whose windows and watermark must be the same on brokers of all releases. */
+  readonly ignoresUtcOffsets?: boolean
 }

@@ -6,7 +6,7 @@ import type { AppendableDatabase } from '../../engine/database.ts'
 import { SqlError } from '../../sql-error.ts'
 import { askBroker } from '../calls.ts'
 import { planQuery } from '../plan/plan-query.ts'
-import { type QueryConfig, queryTextOf, rejectedTopicOf } from '../query-config.ts'
+import { type QueryConfig, rejectedTopicOf, storedTextOf } from '../query-config.ts'
 import { CommitLoop } from './commit-loop.ts'
 import { Committer } from './committer.ts'
 import { InputLostError } from './input-errors.ts'
@@ -59,7 +59,7 @@ async function run(context: TaskContext<QueryConfig>, database: AppendableDataba
   const committer = new Committer(context, await bytesMaxOf(rejectedTopicOf(name)))
   const tables = new Map(config.tables.map((table) => [table.topic, table]))
   const [plan] = await Promise.all([
-    planQuery(database, queryTextOf(config), tables),
+    planQuery(database, storedTextOf(config), tables),
     committer.fence(),
     context.createStateTopic()
   ])

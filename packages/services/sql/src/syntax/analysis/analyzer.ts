@@ -17,8 +17,18 @@ export class Analyzer {
   readonly labels = new Map<Id, string>()
   /** The first construct whose result may differ when it is evaluated again, such as `now()`. */
   volatile: { readonly name: string; readonly position: number | undefined } | undefined
+  /** Whether the time of a window ignores the UTC offset if it is text. */
+  readonly ignoresUtcOffsets: boolean
+  /** Whether the query has a window whose time is text, and applies the UTC offset in that text. */
+  appliesUtcOffsets = false
 
-  constructor(db: Database, tables: ReadonlyMap<string, TableDefinition>, functions: FunctionKinds) {
+  constructor(
+    db: Database,
+    tables: ReadonlyMap<string, TableDefinition>,
+    functions: FunctionKinds,
+    { ignoresUtcOffsets = false } = {}
+  ) {
+    this.ignoresUtcOffsets = ignoresUtcOffsets
     this.db = db
     this.tables = tables
     this.functions = functions

@@ -1,6 +1,5 @@
 import type { Expression } from '../tree.ts'
 import { conjunctsOf } from '../walk.ts'
-import { timestampOfText } from '../window-sql.ts'
 import { microsOf } from '../windows.ts'
 import type { Analyzer } from './analyzer.ts'
 import { idsIn, readsOnly } from './ids.ts'
@@ -79,10 +78,8 @@ async function shiftedTime(analyzer: Analyzer, expression: Expression): Promise<
   return { time: asTimestamp(sql, type), offset: 0 }
 }
 
-export function asTimestamp(sql: string, type: string): string {
-  if (type === 'VARCHAR') return timestampOfText(sql)
-  return type === 'TIMESTAMP' ? sql : `CAST(${sql} AS TIMESTAMP)`
-}
+export const asTimestamp = (sql: string, type: string): string =>
+  type === 'TIMESTAMP' ? sql : `CAST(${sql} AS TIMESTAMP)`
 
 /**
  * Filters a relation. Conditions are pushed down into joins, so that a join can derive time bounds from them and keep

@@ -4,6 +4,7 @@ import { metadataColumns } from '../../tables/table.ts'
 import { columnRef } from '../build.ts'
 import { type TopicUse, topicUseOf } from '../topics.ts'
 import type { Join, Query, TableFunction, TableRef } from '../tree.ts'
+import { timestampOfText } from '../window-sql.ts'
 import { isWindowed, readWindow } from '../windows.ts'
 import type { Analyzer } from './analyzer.ts'
 import { asTimestamp, compare, conditionsOf, withJoinCondition } from './conditions.ts'
@@ -82,7 +83,10 @@ async function analyzeWindows(analyzer: Analyzer, call: TableFunction, subquerie
     const message = `The time argument of ${spec.kind}() has the type ${type}. Convert it to a TIMESTAMP, for example with epoch_ms(${analyzer.readable(written)}).`
     throw new SqlError('invalid', message, time.query_location)
   }
-  let [input, timeId] = await analyzer.withColumn(source.relation, asTimestamp(written, type))
+  const appliesOffset = type === 'VARCHAR' && !analyzer.ignoresUtcOffsets
+  analyzer.appliesUtcOffsets ||= appliesOffset
+  const timestamp = appliesOffset ? timestampOfText(written) : asTimestamp(written, type)
+  let [input, timeId] = await analyzer.withColumn(source.relation, timestamp)
   const keyIds: Id[] = []
   for (const sql of keySql) [input, keyIds[keyIds.length]] = await analyzer.withColumn(input, sql)
   const [start, end] = [analyzer.addColumn('TIMESTAMP', 'window_start'), analyzer.addColumn('TIMESTAMP', 'window_end')]
