@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals'
 import { casts, translations } from '../../packages/services/sql/src/flink/functions.ts'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { comparable, gregorFlink, isThorough, startTestFlink, type TestFlink, valuesOf } from './support/flink.ts'
@@ -126,6 +126,8 @@ const syntax = [
     ;[cluster, flink] = await Promise.all([startTestCluster({ brokers: 1 }), startTestFlink()])
     await fillTopic(cluster, 'samples', jsonValues(...records))
   })
+  // The local Flink has a single slot, so a job that keeps running would block the next one.
+  afterEach(() => flink.cancelJobs())
   afterAll(() => Promise.all([cluster.dispose(), flink.dispose()]))
 
   const labelled = (calls: readonly string[], rows: readonly unknown[][]): string[] =>
