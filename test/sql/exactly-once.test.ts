@@ -33,7 +33,8 @@ let cluster: TestCluster
 let context: ClientContext
 
 beforeAll(async () => {
-  cluster = await startTestCluster({ settings: patientQueries })
+  // Without this setting, the watchdog would kill a frozen broker, and its tasks could not wake up as zombies.
+  cluster = await startTestCluster({ settings: { ...patientQueries, 'stopped.process.kill.ms': '0' } })
   context = clientContext(cluster)
   const compacted = { partitions: PARTITIONS, configs: { 'cleanup.policy': 'compact' } }
   await Promise.all([
