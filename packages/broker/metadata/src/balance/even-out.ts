@@ -5,18 +5,21 @@ import type { ClusterLoad } from './cluster-load.ts'
 import { type InSlices, sortInSlices } from './in-slices.ts'
 import { type Candidate, isBetter, Pair } from './pair.ts'
 import type { Plan } from './plan.ts'
-import { isUneven, VALUE_MIN } from './value.ts'
+import { isOutsideTolerance, isUneven, VALUE_MIN } from './value.ts'
 
 /**
  * Moves replicas from heavily loaded brokers to lightly loaded ones. Each move lowers the total cost of all brokers, so
- * the loop terminates and no replica moves back and forth.
+ * the loop terminates and no replica moves back and forth. Each move also involves a broker that is outside the
+ * tolerance. Otherwise, one broker that cannot be balanced would cause all the others to exchange replicas.
  */
 export function* evenOut(load: ClusterLoad, plan: Plan): InSlices<void> {
   if (plan.full || !isUneven(load)) return
   const pairs = yield* pairsOf(load)
   const groups = new Map<BrokerLoad, SimilarPartitions[]>()
   while (!plan.full && isUneven(load)) {
-    const best = yield* bestMove(load, plan, pairs, groups)
+    const uneven = new Set(load.brokers.filter(isOutsideTolerance))
+    const eligible = pairs.filter(({ from, to }) => uneven.has(from) || uneven.has(to))
+    const best = yield* bestMove(load, plan, eligible, groups)
     if (best === undefined) return
     plan.add(best.partition, best.from, best.to, reasonOf(best))
     resetPairs(load, pairs, best)

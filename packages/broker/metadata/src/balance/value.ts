@@ -7,11 +7,13 @@ const TOLERANCE_MAX = 0.1
 export const VALUE_MIN = 0.1
 
 export function isUneven({ brokers }: ClusterLoad): boolean {
-  return brokers.some((broker) => {
-    if (broker.state !== 'live' && broker.state !== 'closed') return false
-    const off = resources.map((resource) => broker.load(resource) - 1)
-    return off.some((one) => one > TOLERANCE_MAX || (one < -TOLERANCE_MAX && broker.state === 'live'))
-  })
+  return brokers.some(isOutsideTolerance)
+}
+
+export function isOutsideTolerance(broker: BrokerLoad): boolean {
+  if (broker.state !== 'live' && broker.state !== 'closed') return false
+  const off = resources.map((resource) => broker.load(resource) - 1)
+  return off.some((one) => one > TOLERANCE_MAX || (one < -TOLERANCE_MAX && broker.state === 'live'))
 }
 
 /** The benefit of a move: the cost reduction on both brokers, divided by the replica's share of the mean load. */

@@ -1,7 +1,17 @@
 import { describe, expect, test } from '@jest/globals'
 import * as fc from 'fast-check'
 import { type BalanceBroker, finish, type Move, planMoves } from '../../src/index.ts'
-import { afterMove, broker, type Cluster, clusterOf, evenCluster, randomFrom, shapes, shuffled } from './clusters.ts'
+import {
+  afterMove,
+  broker,
+  type Cluster,
+  clusterOf,
+  evenCluster,
+  partition,
+  randomFrom,
+  shapes,
+  shuffled
+} from './clusters.ts'
 import { checkMove, crowding, takes } from './rules.ts'
 
 function plan(cluster: Cluster, movesMax = 200): Move[] {
@@ -148,8 +158,21 @@ describe('planMoves', () => {
         expect(got).toBeGreaterThan(0.85 * (size.racks === 0 ? share : shareOfRack))
         expect(bytesOf(moves)).toBeLessThanOrEqual(1.2 * share)
       }),
-      fewRuns
+      // In this example, the new broker lowers the mean enough to put brokers in other racks outside the tolerance.
+      { ...fewRuns, examples: [[{ brokers: 84, racks: 3, seed: 22 }]] }
     )
+  })
+
+  test('leaves brokers within the tolerance alone while another broker cannot be balanced', () => {
+    const sizes = [42, 38, 40]
+    const partitions = sizes.flatMap((count, at) =>
+      Array.from({ length: count }, (_, index) => partition(`topic-${at}`, index, [at + 1], { rate: 0 }))
+    )
+    const pinned = Array.from({ length: 40 }, (_, index) =>
+      partition('pinned', index, [4], { rate: 0, bytes: 1200, pinned: 'by hand' })
+    )
+    const brokers = [1, 2, 3, 4].map((id) => broker(id))
+    expect(texts(plan({ brokers, partitions: [...partitions, ...pinned] }))).toEqual([])
   })
 
   // A cluster that was barely within the tolerance may now exceed it and need several moves. Most clusters need no
