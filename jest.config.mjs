@@ -28,7 +28,7 @@ export default {
   setupFiles: ['<rootDir>/test/support/poison-buffers.ts'],
   extensionsToTreatAsEsm: ['.ts'],
   testMatch: ['<rootDir>/packages/*/*/test/**/*.test.ts', '<rootDir>/test/{cluster,deploy,tidy}/**/*.test.ts'],
-  moduleNameMapper: sourceOfImports(),
+  moduleNameMapper: { ...sourceOfImports(), '^fast-check$': '<rootDir>/test/support/fast-check.mjs' },
   modulePathIgnorePatterns: ['<rootDir>/packages/.*/dist', '<rootDir>/.tmp', '<rootDir>/deploy'],
   transform: { '^.+\\.ts$': '<rootDir>/test/support/transform.mjs' },
   // This timeout is only meant to catch hangs. A busy machine can be ten times slower than an idle one.

@@ -9,16 +9,14 @@ import base from '../jest.config.mjs'
 const root = fileURLToPath(new URL('..', import.meta.url))
 const oneByOne = { maxWorkers: 1 }
 
-/**
- * `npm test` runs each randomized test with a few seeds. `npm test -- search` uses all seeds.
- * test/support/short-searches.mjs makes fast-check run a tenth of its usual cases.
- */
+/** `npm test` runs each randomized test with a few seeds or cases. `npm test -- search` runs all of them. */
 const fewSeeds = {
   CHAOS_SEEDS: '8',
   COMPACTION_SEEDS: '3',
   CRASH_CUTS: '25',
   CRASH_SEEDS: '3',
   DAMAGE_STEP: '11',
+  PROPERTY_PERCENT: '10',
   QUORUM_SEEDS: '3',
   RAFT_RUNS: '60',
   SQL_QUERY_STEP: '4'
@@ -32,8 +30,7 @@ const suites = {
   unit: {
     config: {
       testMatch: base.testMatch,
-      testPathIgnorePatterns: ['/test/(?:cluster|deploy)/', '/log/test/power-cuts/(?!random)'],
-      moduleNameMapper: { ...base.moduleNameMapper, '^fast-check$': '<rootDir>/test/support/short-searches.mjs' }
+      testPathIgnorePatterns: ['/test/(?:cluster|deploy)/', '/log/test/power-cuts/(?!random)']
     },
     environment: fewSeeds
   },
