@@ -1,7 +1,8 @@
-// oxlint-disable no-underscore-dangle -- on Node 20, Module._compile is the only hook for how a file is compiled
+// oxlint-disable no-underscore-dangle -- on Node 20, Module._extensions is the only hook for how a file is loaded
 'use strict'
 
-const { mkdirSync, readFileSync, renameSync, writeFileSync } = require('node:fs')
+const { isAscii } = require('node:buffer')
+const { closeSync, fstatSync, mkdirSync, openSync, readSync, renameSync, writeFileSync } = require('node:fs')
 const nodeModule = require('node:module')
 const path = require('node:path')
 const { cachedDataVersionTag } = require('node:v8')
@@ -20,27 +21,58 @@ exports.cacheScripts = function cacheScripts(folder, role) {
   const name = [process.version, process.arch, cachedDataVersionTag().toString(16), role].join('-')
   const ofThisNode = path.join(folder, name)
   const unkept = []
-  const compile = nodeModule.prototype._compile
-  nodeModule.prototype._compile = function compileOrTake(text, file) {
-    if (path.dirname(file) !== merged) return compile.call(this, text, file)
+  nodeModule._extensions['.cjs'] = (loading, file) => {
+    if (path.dirname(file) !== merged) return nodeModule._extensions['.js'](loading, file)
     const kept = path.join(ofThisNode, path.basename(file))
-    const origin = originOf(text, file)
+    const source = readShared(file, ...nodeModule.wrapper)
+    const origin = originOf(source, file)
+    const text = source.toString(isAscii(source) ? 'latin1' : 'utf8')
     const cachedData = read(kept, origin)
-    const script = new vm.Script(nodeModule.wrap(text), { filename: file, cachedData })
+    const script = new vm.Script(text, { filename: file, cachedData })
     if (cachedData === undefined || script.cachedDataRejected) unkept.push({ kept, origin, script })
     const load = script.runInThisContext()
-    return load.call(this.exports, this.exports, nodeModule.createRequire(file), this, file, merged)
+    return load.call(loading.exports, loading.exports, nodeModule.createRequire(file), loading, file, merged)
   }
   return () => {
     for (const { kept, origin, script } of unkept.splice(0)) write(kept, origin, script.createCachedData())
   }
 }
 
+/** Large enough for the files that a broker loads at startup. */
+const sharedBytesMin = 2 * 1024 * 1024
+let shared
+
+/**
+ * Reads a file between two ASCII strings. The next call overwrites the result. A separate buffer for each file would
+ * keep about 6 MB in memory until the first full garbage collection.
+ */
+function readShared(file, prefix = '', suffix = '') {
+  const descriptor = openSync(file, 'r')
+  try {
+    const { size } = fstatSync(descriptor)
+    const needed = prefix.length + size + suffix.length
+    let buffer = shared?.deref()
+    if (buffer === undefined || buffer.length < needed) {
+      buffer = Buffer.allocUnsafeSlow(Math.max(needed, sharedBytesMin))
+      shared = new WeakRef(buffer)
+    }
+    const end = buffer.write(prefix) + size
+    for (let at = prefix.length; at < end;) {
+      const count = readSync(descriptor, buffer, at, end - at)
+      if (count === 0) throw new Error(`${file} was truncated while it was being read`)
+      at += count
+    }
+    return buffer.subarray(0, end + buffer.write(suffix, end))
+  } finally {
+    closeSync(descriptor)
+  }
+}
+
 /**
  * Covers what V8 does not check: it compares only the source's length, and stack traces show the path at compile time.
  */
-function originOf(text, file) {
-  return Buffer.concat([checksumOf(text), checksumOf(file)])
+function originOf(source, file) {
+  return Buffer.concat([checksumOf(source), checksumOf(file)])
 }
 
 function checksumOf(content) {
@@ -60,7 +92,7 @@ const flags = { start: 12, end: 16 }
  */
 function read(kept, origin) {
   try {
-    const bytes = readFileSync(kept)
+    const bytes = readShared(kept)
     const data = bytes.subarray(headerBytes)
     // Corrupt code could crash the process on every start.
     if (!bytes.subarray(0, headerBytes).equals(Buffer.concat([origin, checksumOf(data)]))) return undefined
