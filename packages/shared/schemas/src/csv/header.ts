@@ -1,7 +1,7 @@
 import { CsvProblem } from './problem.ts'
 import { cellsOf, filledCount, isNumeric, type Row, type RowText } from './rows.ts'
 
-interface SampleRow extends Row, RowText {
+export interface SampleRow extends Row, RowText {
   /**
    * False for a comment, and for a row whose quotes are not valid. Such a row has a single cell that contains the whole
    * text.
@@ -10,8 +10,8 @@ interface SampleRow extends Row, RowText {
   readonly followsGap: boolean
 }
 
-const isValue = (cell: string): boolean => isNumeric(cell) || /^\S+@\S+\.\w+$/.test(cell)
-const isComment = ({ text }: RowText): boolean => text.startsWith('# ')
+export const isValue = (cell: string): boolean => isNumeric(cell) || /^\S+@\S+\.\w+$/.test(cell)
+export const isComment = ({ text }: RowText): boolean => text.startsWith('# ')
 
 export const hasFieldNames = ({ cells }: Row, isField: (name: string) => boolean): boolean =>
   cells.filter(isField).length > Math.max(1, filledCount(cells) / 2)
@@ -25,13 +25,16 @@ const fits = ({ cells: names }: Row, { cells }: Row): boolean =>
 const mostFit = (header: Row, rows: readonly Row[]): boolean =>
   2 * rows.filter((row) => fits(header, row)).length > rows.length
 
-/** Whether the row has only text, and one of its cells is above a column of numbers, dates or email addresses. */
-const isAboveValues = ({ cells: names }: Row, below: readonly Row[]): boolean =>
-  !names.some(isValue) &&
-  names.some((name, at) => {
+/** If the row has only text, returns its cells that are above a column of numbers, dates or email addresses. */
+export function cellsAboveValues({ cells: names }: Row, below: readonly Row[]): string[] {
+  if (names.some(isValue)) return []
+  return names.filter((name, at) => {
     const column = below.map(({ cells }) => cells[at] ?? '').filter((cell) => cell !== '')
     return name !== '' && column.length > 0 && column.every(isValue)
   })
+}
+
+const isAboveValues = (row: Row, below: readonly Row[]): boolean => cellsAboveValues(row, below).length > 0
 
 /** Splits the first rows of the input, including the empty ones. */
 export function sampleRows(
@@ -76,7 +79,7 @@ function commentedHeader(
   )
 }
 
-export function headerByShape(filled: readonly SampleRow[]): Row {
+export function headerByShape(filled: readonly SampleRow[]): SampleRow {
   let header = firstWideRow(filled)
   for (;;) {
     const { line } = header
@@ -102,7 +105,7 @@ function isTitleAbove(title: Row, header: SampleRow, below: readonly SampleRow[]
 const isSetOff = (row: SampleRow, below: readonly SampleRow[]): boolean => row.followsGap && !below[0]?.followsGap
 
 /** Skips titles (one cell) and export metadata (rows of up to two cells, followed by an empty row). */
-function firstWideRow(filled: readonly SampleRow[]): Row {
+function firstWideRow(filled: readonly SampleRow[]): SampleRow {
   const widths = filled.map(({ cells }) => filledCount(cells))
   const widest = Math.max(...widths)
   const wideAt = widths.findIndex((width) => width > 2)
@@ -126,7 +129,7 @@ export function checkHeader(
   [first, ...others]: readonly SampleRow[],
   matchesSchema: boolean
 ): void {
-  const value = matchesSchema ? undefined : names.find((name) => isValue(name) || name.endsWith(':'))
+  const value = matchesSchema ? undefined : names.find((name) => isValue(name) || /:$|^```/.test(name))
   if (value !== undefined) {
     throw new CsvProblem(
       `line ${line} does not look like a header, because it contains ${JSON.stringify(value)}; specify the column names with <columns>, or the line number of the header with <headerLine>`

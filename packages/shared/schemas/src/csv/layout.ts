@@ -1,6 +1,7 @@
 import { checkHeader, hasFieldNames, headerByShape, sampleRows } from './header.ts'
+import { headerDoubt } from './header-doubt.ts'
 import { CsvProblem } from './problem.ts'
-import { cellsOf, filledCount, parseRows, type RowText } from './rows.ts'
+import { cellsOf, filledCount, parseRows, repeatsNames, type RowText } from './rows.ts'
 
 export interface LayoutOptions {
   readonly separator?: string
@@ -15,6 +16,8 @@ export interface Layout {
   readonly headerLine: number
   /** Whether text above the header is skipped automatically, rather than at the user's request. */
   readonly hasTitle?: boolean
+  /** Set if another line may be the real header. The caller must reject the input or warn the user. */
+  readonly doubt?: CsvProblem | undefined
 }
 
 /** The number of rows that are sampled to detect the layout. */
@@ -38,7 +41,10 @@ export function layoutOf(
   const firstLine = options.headerLine ?? (declared === undefined ? 1 : first!.line + 1)
   const texts = sample.filter(({ line }) => line >= firstLine)
   const separator = options.separator ?? declared ?? separatorOf(texts)
-  if (options.columns !== undefined) return { separator, names: options.columns, headerLine: firstLine - 1 }
+  if (options.columns !== undefined) {
+    const ownHeader = options.headerLine === undefined ? ownHeaderLine(texts, separator, options.columns) : undefined
+    return { separator, names: options.columns, headerLine: ownHeader ?? firstLine - 1 }
+  }
   if (options.headerLine !== undefined) {
     const [header] = parseRows(texts.slice(0, 1), separator)
     if (header?.line !== firstLine || filledCount(header.cells) === 0)
@@ -49,7 +55,8 @@ export function layoutOf(
   const filled = rows.filter(({ cells }) => filledCount(cells) > 0)
   if (filled.length === 0) return undefined
   const byNames = filled.find((row) => hasFieldNames(row, isField))
-  const { line } = byNames ?? headerByShape(filled)
+  const found = byNames ?? headerByShape(filled)
+  const { line } = found
   // A stray quote above the header could have swallowed other rows.
   parseRows(
     texts.filter((row) => row.line < line && row.text.includes('\n')),
@@ -59,12 +66,21 @@ export function layoutOf(
     texts.filter((row) => row.line === line),
     separator
   )[0]!
+  const below = filled.filter((row) => row.line > line)
   checkHeader(
     header,
-    filled.filter((row) => row.line > line && row.isSplit),
+    below.filter((row) => row.isSplit),
     byNames !== undefined
   )
-  return { separator, names: header.cells, headerLine: line, hasTitle: filled[0]!.line < line }
+  // A column name that the schema expects confirms the header.
+  const doubt = header.cells.some(isField) ? undefined : headerDoubt({ ...found, ...header }, below, separator)
+  return { separator, names: header.cells, headerLine: line, hasTitle: filled[0]!.line < line, doubt }
+}
+
+/** The input can have a header although the user has named its columns. That header must not become a record. */
+function ownHeaderLine(rows: readonly RowText[], separator: string, names: readonly string[]): number | undefined {
+  const first = rows.find((row) => filledCount(cellsOf(row, separator) ?? [row.text]) > 0)
+  return first !== undefined && repeatsNames(names, cellsOf(first, separator) ?? []) ? first.line : undefined
 }
 
 /** Chooses the separator that splits the most rows into the same number of cells. */

@@ -55,6 +55,11 @@ export const parseRows = (rows: readonly RowText[], separator: string): Row[] =>
 
 export const filledCount = (cells: readonly string[]): number => cells.filter((cell) => cell !== '').length
 
+/** Whether the cells are the given column names, ignoring case. */
+export const repeatsNames = (names: readonly string[], cells: readonly string[]): boolean =>
+  filledCount(cells) === filledCount(names) &&
+  names.every((name, at) => name.toLowerCase() === cells[at]?.toLowerCase())
+
 /** Whether a cell is a number, a date or a time, in any common notation. */
 export const isNumeric = (cell: string): boolean =>
   /^[-+−(]?\d[\d.,:/'’\s-]*(?:e[+-]?\d+|T[\d:.+-]+Z?)?\)?$/i.test(cell)

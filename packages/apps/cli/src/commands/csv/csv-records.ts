@@ -56,6 +56,9 @@ async function* recordsOf(
       table = { layout, converter: new RowConverter(layout, options) }
       if (layout.hasTitle === true)
         context.remark(`the header is in line ${layout.headerLine}; the text above the header is skipped`)
+      // A valid table can cause the same doubt, and scripts rely on the command to accept such tables.
+      if (layout.doubt !== undefined)
+        context.remark(`line ${layout.headerLine} is used as the header, but ${layout.doubt.describe(flags)}`)
     }
     const { separator, headerLine } = table.layout
     const timestamp = context.clock.wallMs()

@@ -13,10 +13,10 @@ const context = (remarks: string[]) => ({
   remark: (line: string) => void remarks.push(line)
 })
 
-async function recordsOf(input: string | Buffer, options: Options = {}, size?: number) {
+async function recordsOf(input: string | Buffer, options: Options = {}, size?: number, remarks: string[] = []) {
   const form = { lines: 'csv', outlines: {}, ...options } as const
   const records = []
-  for await (const block of csvRecords(context([]), blocksOf(input, form, [], size), form)) records.push(...block)
+  for await (const block of csvRecords(context(remarks), blocksOf(input, form, [], size), form)) records.push(...block)
   return records.map(({ key, value }) => [key, value].map((bytes) => bytes && Buffer.from(bytes).toString()))
 }
 
@@ -58,7 +58,8 @@ describe('CSV without a schema', () => {
     ['empty rows', `\n${clean.replace('2,Ben', ',,\n  \n2,Ben')},,\n\n`],
     ['an empty last column', clean.replaceAll(/(?<!two)\n/g, ',\n')],
     ['a stated header line', `5" disks,b,c\n${clean}`, { headerLine: 2 }],
-    ['no header', clean.slice(13), { columns: ['id', 'name', 'note'] }]
+    ['no header', clean.slice(13), { columns: ['id', 'name', 'note'] }],
+    ['a header that the options also name', clean.replace('id', 'ID'), { columns: ['id', 'name', 'note'] }]
   ])('reads the same records from a file with %s', async (_, input, options = {}) => {
     for (const size of [1, 7, 65_536]) expect(await valuesOf(input, options, size)).toEqual(expected)
   })
@@ -88,6 +89,8 @@ describe('CSV without a schema', () => {
     ['sku,name,\nA1,Bolt,tbd\nA2,Nut,7\nA3,Pin,8\n', /^line 2 looks like a row of units or a second header/],
     ['name,city\nAnn,Graz,n/a\nBen,Linz,7\nCy,Wien,8\n', /^line 2 looks like a row of units or a second header/],
     ['name,email,notes\nAnn,none\nBen,b@c.at\nCy,c@c.at\n', /^line 2 has 2 cells, but the header in line 1 has 3/],
+    ['# Exported: today\n# Source: shop\nname\nAnn\n', /^line 1 looks like a comment; .* --header-line$/],
+    ['```csv\nname\nAnn\n```\n', /^line 1 does not look like a header/],
     ['a,b;c\nx,y;z\n', /"," or by ";"/],
     ['a,b\n,kg\nx,1\ny,2\n', /^line 2 looks like a row of units/],
     ['a,b\nx,1\nTotal,1\n\n', /^line 3 looks like a row of totals/],
@@ -107,6 +110,29 @@ describe('CSV without a schema', () => {
     ['name,city\n\nAnn,Graz\n', '{"name":"Ann","city":"Graz"}']
   ])('finds the header of %j', async (input, value) => {
     expect(await valuesOf(input)).toEqual([value])
+  })
+
+  test.each([
+    ['Account;Main\nDate;2026-01-02\n;\nname;amount\nAnn;1,50\n', 'add --header-line 4 if it is the header'],
+    ['Account,Main\nBy,Ann\n\nShop,North\nRows,2\n\nname,n\nAnn,1\nBen,-\n', 'add --header-line 7 if'],
+    ['Account,Main\nRows,1\n\n# of items,price\n1,2\n', 'add --header-line 4 if'],
+    ['key,value\nhost,a\n\nuser,ann\nport,5432\n', 'or --header-line 1 if it is data'],
+    ['# name\nAnn\nBen\n', 'line 1 looks like a comment']
+  ])('reads %j, and warns that another line may be the header', async (input, warning) => {
+    const remarks: string[] = []
+    expect(await valuesOf(input, {}, undefined, remarks)).toEqual(await valuesOf(input, { headerLine: 1 }))
+    expect(remarks).toEqual([expect.stringContaining(warning)])
+  })
+
+  test.each([
+    '# of items\n3\n4\n',
+    'name,score\nAnn,1\n\nBen,2\n\nCy,n/a\nDi,3\n',
+    'name,score\n\nAnn,1\n\nBen,absent\n\nCy,3\n',
+    'name,city\nAnn,Graz\n\nBen,Linz\nCy,Wien\n'
+  ])('reads %j without a warning', async (input) => {
+    const remarks: string[] = []
+    expect(await valuesOf(input, {}, undefined, remarks)).toEqual(await valuesOf(input, { headerLine: 1 }))
+    expect(remarks).toEqual([])
   })
 
   test('reads a file with one column in which a cell contains a semicolon', async () => {

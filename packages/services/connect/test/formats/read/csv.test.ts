@@ -90,7 +90,8 @@ test.each<[string, string[], Record<string, string>?]>([
   ['950|1,200|1,234.50', ['950', '1,200', '1,234.50']],
   ['see above|none|1,2', ['see above', 'none', '1,2']],
   ['0,5|1,2,3', ['0,5', '1,2,3']],
-  ['1.234|007', ['1.234', '007']]
+  ['1.234|007', ['1.234', '007']],
+  ['1,50|01,5|,5|1.23.456,7|1E5', ['1.50', '01,5', ',5', '1.23.456,7', '1E5'], { 'csv.decimal.mark': 'comma' }]
 ])('an untyped column with the cells %s is read as %j', async (cells, values, given = {}) => {
   const content = `a;b\nx;${cells.replaceAll('|', '\nx;')}\n`
   expect(await textsOf(content, given)).toEqual(values.map((b) => JSON.stringify({ a: 'x', b })))
@@ -118,7 +119,8 @@ test('a date that ends with the year is read if its order is known', async () =>
 })
 
 test.each<[string, Record<string, string>?]>([
-  ['name,score\nAnn,1\n\nBen,n/a\nCy,3\n', { 'csv.header.line': '1' }],
+  ['name,score\nAnn,1\n\nBen,absent\nCy,3\n', { 'csv.header.line': '1' }],
+  ['name,score\nAnn,1\n\nBen,n/a\nCy,3\n'],
   ['name,score\nAnn,1\n\nBen,\nCy,3\n'],
   ['id,score\n1,1\n\n2,n/a\n3,3\n'],
   ['name,score\n\nAnn,1\n\nBen,n/a\n\nCy,3\n'],
@@ -147,6 +149,12 @@ test.each<[string, string | Buffer, string]>([
     'Account;Main\nDate;2026-01-02\n;\nname;amount\nAnn;1,50\n',
     'set csv.header.line=4 if it is the header, or csv.header.line=1 if it is data'
   ],
+  [
+    'two blocks of export details',
+    'Account,Main\nBy,Ann\n\nShop,North\nRows,2\n\nname,amount\nAnn,1\nBen,n/a\n',
+    'set csv.header.line=7 if it is the header, or csv.header.line=1 if it is data'
+  ],
+  ['a line that may be a comment above its only column', '# People\nname\nAnn\n', 'line 1 looks like a comment'],
   ['comments above its only column', '# Exported: today\n# Source: shop\nname\nAnn\n', 'line 1 looks like a comment'],
   ['an ambiguous separator', 'a,b;c\nd,e;f\n', 'choose one with csv.separator'],
   ['a header that is not UTF-8', Buffer.from('Ann\u00e9e pi\u00e8ce,b\nx,y\n', 'latin1'), 'line 1 is not UTF-8'],

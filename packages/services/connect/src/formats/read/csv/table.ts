@@ -23,7 +23,6 @@ import type { StructSchema, Value } from '../../../kit/index.ts'
 import type { Line, TextOptions } from '../lines.ts'
 import { type FileRow, UnreadableFile } from '../reader.ts'
 import { type ColumnType, hasDate, stringType } from './column-types.ts'
-import { checkDetectedHeader, withOwnHeader } from './header-checks.ts'
 import { type DateOrder, decimalColumns, type Rewriter, yearFirst } from './local-forms.ts'
 
 export interface CsvOptions extends LayoutOptions, TextOptions {
@@ -67,15 +66,14 @@ export function tableOf(
   try {
     // The given names replace the header if the file has one.
     const given = columns && headerLine !== undefined ? { ...options, headerLine: headerLine + 1 } : options
-    const found = layoutOf(sample, given, (name) => fieldNamed(name, outline) !== undefined)
-    const layout = found && columns && headerLine === undefined ? withOwnHeader(found, sample) : found
+    const layout = layoutOf(sample, given, (name) => fieldNamed(name, outline) !== undefined)
     const problem = sample.find(
       (row) => row.problem !== undefined && (layout === undefined || row.line === layout.headerLine)
     )
     if (problem !== undefined) throw new UnreadableFile(problem.problem)
     if (layout === undefined) return undefined
-    // Declared types confirm the header, because it must have their columns.
-    if ((columns ?? headerLine) === undefined && fields.length === 0) checkDetectedHeader(layout, sample)
+    // Nobody would see a warning before the records are written.
+    if (layout.doubt !== undefined) throw layout.doubt
     return new Table(layout, columnsOf(layout, { outlines: { value: outline } }).value, sample, options, mark)
   } catch (error) {
     // An overlong line has no text, which can break the layout detection. Report that line as the cause.

@@ -1,0 +1,50 @@
+import { cellsAboveValues, isComment, isValue, type SampleRow } from './header.ts'
+import { CsvProblem } from './problem.ts'
+import { cellsOf, filledCount, type Row, repeatsNames } from './rows.ts'
+
+/** Matches what people write for a missing value. Such a cell is neither a column name nor a sign of a text column. */
+const placeholder = /^(?:#?n\/?a|nan|null|none|unknown|tbd|[-–—?.]+)$/i
+
+const withoutPlaceholders = ({ line, cells }: Row): Row => ({
+  line,
+  cells: cells.map((cell) => (placeholder.test(cell) ? '' : cell))
+})
+
+/**
+ * Looks for signs that the detected header is text above the real one. The shape of such text does not reveal it if it
+ * has as many cells as the table. Throws if that is certain, and returns the problem if a valid table can look the same.
+ */
+export function headerDoubt(header: SampleRow, below: readonly SampleRow[], separator: string): CsvProblem | undefined {
+  // The real header may begin like a comment, so comments are split too.
+  const rows = below.map((row) => (row.isSplit ? row : { ...row, cells: cellsOf(row, separator) ?? row.cells }))
+  return commentDoubt(header, rows) ?? detailsDoubt(header, rows)
+}
+
+/** Above a single column, a comment has the shape of a header such as `# of items`. */
+function commentDoubt(header: SampleRow, [first]: readonly SampleRow[]): CsvProblem | undefined {
+  if (!isComment(header) || header.cells.length > 1) return undefined
+  const problem = new CsvProblem(
+    `line ${header.line} looks like a comment; specify the line number of the header with <headerLine>`
+  )
+  const isProse = header.text.includes(': ')
+  // A value cannot be the header, so no other line competes with this one.
+  if (first !== undefined && isValue(first.cells[0]!)) return isProse ? problem : undefined
+  if (first !== undefined && isProse) throw problem
+  return problem
+}
+
+/** Export details can consist of several blocks, so the real header can follow any empty row. */
+function detailsDoubt({ line, cells: names }: Row, rows: readonly SampleRow[]): CsvProblem | undefined {
+  for (const [at, row] of rows.entries()) {
+    if (!row.followsGap || filledCount(row.cells) !== filledCount(names) || repeatsNames(names, row.cells)) continue
+    const below = rows.slice(at + 1)
+    // In a double-spaced file, an empty row separates nothing.
+    if (below.every(({ followsGap }) => followsGap)) return undefined
+    const name = cellsAboveValues(withoutPlaceholders(row), below.map(withoutPlaceholders))[0]
+    if (name === undefined) continue
+    return new CsvProblem(
+      `line ${row.line} looks like a header, because it follows an empty row and has ${JSON.stringify(name)} above a column of numbers, dates or email addresses; add <headerLine> ${row.line} if it is the header, or <headerLine> ${line} if it is data`
+    )
+  }
+  return undefined
+}
