@@ -5,18 +5,21 @@ export type DecimalMark = 'point' | 'comma'
 /** Digits may be grouped in threes, or in the Indian way (12,34,567). */
 const notation = (mark: string, group: string): RegExp =>
   new RegExp(
-    String.raw`^([+-]?)(\d*|[1-9]\d{0,2}([${group}'’\s])(?:\d{2,3}\3)*\d{3})(?:[${mark}](\d+))?(e[+-]?\d{1,3})?$`,
+    String.raw`^([+−-]?)(\d*|[1-9]\d{0,2}([${group}'’\s])(?:\d{2,3}\3)*\d{3})(?:[${mark}](\d+))?(e[+-]?\d{1,3})?$`,
     'i'
   )
 const notations = { point: notation('.', ','), comma: notation(',', '.') }
 
-/** Returns the number in JSON's notation, with all its digits. */
-function read(cell: string, mark: DecimalMark): string | undefined {
-  const [, sign, whole = '', , fraction, exponent = ''] = notations[mark].exec(cell.replace('−', '-')) ?? []
+/** Removes the thousands separators and writes a decimal point. Returns undefined if the cell is not a number. */
+export function withDecimalPoint(cell: string, mark: DecimalMark): string | undefined {
+  const [, sign, whole = '', , fraction, exponent = ''] = notations[mark].exec(cell) ?? []
   if (whole === '' && fraction === undefined) return undefined
-  const digits = whole.replaceAll(/\D/g, '').replace(/^0+/, '') || '0'
-  return `${sign === '-' ? '-' : ''}${digits}${fraction === undefined ? '' : `.${fraction}`}${exponent}`
+  return `${sign}${whole.replaceAll(/\D/g, '') || '0'}${fraction === undefined ? '' : `.${fraction}`}${exponent}`
 }
+
+/** Returns the number in JSON's notation, with all its digits. */
+const read = (cell: string, mark: DecimalMark): string | undefined =>
+  withDecimalPoint(cell.replace('−', '-'), mark)?.replace(/^(?:\+|(-))?0*(?=\d)/, '$1')
 
 /** Reads the numbers of one file. `1.234` and `1,234` are read only if the file's decimal mark is known. */
 export class NumberReader {
@@ -32,13 +35,20 @@ export class NumberReader {
     return this.#mark
   }
 
-  get knowsMark(): boolean {
-    return this.#mark !== undefined
+  /** The first number that is valid with only one of the two decimal marks determines the file's decimal mark. */
+  learnFrom(
+    rows: readonly { readonly cells: readonly string[] | undefined }[],
+    columns: readonly { readonly index: number }[]
+  ): void {
+    for (const { index } of columns)
+      for (const { cells } of rows) {
+        if (this.#mark !== undefined) return
+        this.#learnFromCell(cells?.[index] ?? '')
+      }
   }
 
-  /** The first number that is valid with only one of the two decimal marks determines the file's decimal mark. */
-  learnFrom(cell: string): void {
-    if (this.knowsMark || !/[.,]/.test(cell)) return
+  #learnFromCell(cell: string): void {
+    if (!/[.,]/.test(cell)) return
     const [point, comma] = [read(cell, 'point'), read(cell, 'comma')]
     if ((point === undefined) !== (comma === undefined)) this.#mark = point === undefined ? 'comma' : 'point'
     // Spreadsheets separate cells with commas only in locales that use a decimal point.
@@ -51,7 +61,7 @@ export class NumberReader {
     const [number, other] = [read(cell, mark), read(cell, mark === 'point' ? 'comma' : 'point')]
     if (number === undefined)
       return err(other === undefined ? 'is not a number' : `is not a number in a file that uses a decimal ${mark}`)
-    if (this.knowsMark || other === undefined || other === number) return ok(number)
+    if (this.#mark !== undefined || other === undefined || other === number) return ok(number)
     return err(`could be ${number} or ${other}; add <decimalMark> point or <decimalMark> comma`)
   }
 }

@@ -45,8 +45,7 @@ export class RowConverter {
   convert(rows: readonly Row[]): RowRecord[] {
     const data = rows.filter(({ cells }) => filledCount(cells) > 0)
     const { key, value } = this.#columns
-    for (const { index } of [...value, ...(key ? [key] : [])].filter(isNumberType))
-      for (const { cells } of this.#numbers.knowsMark ? [] : data) this.#numbers.learnFrom(cells[index] ?? '')
+    this.#numbers.learnFrom(data, [...value, ...(key ? [key] : [])].filter(isNumberType))
     const records: RowRecord[] = []
     for (const row of data) {
       if (this.#total !== undefined) records.push(this.#recordOf(this.#total))

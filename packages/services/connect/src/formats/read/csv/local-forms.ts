@@ -1,13 +1,15 @@
 import { err, ok, type Result } from '@gregor/base'
-import type { Column, DecimalMark } from '@gregor/schemas/csv'
+import { type Column, type DecimalMark, withDecimalPoint } from '@gregor/schemas/csv'
 import { UnreadableFile } from '../reader.ts'
 
 export type DateOrder = 'dmy' | 'mdy'
 
-const commaNumber = /^[-+−]?(?:0|[1-9]\d*|[1-9]\d{0,2}([.\s'’])\d{3}(?:\1\d{3})*)(?:,\d+(?:[Ee][+-]?\d+)?)?$/
+/** A typed column accepts 007, `,5`, 1.23.456 and 1E5 as numbers. In an untyped column, they are more likely codes. */
+const codeLike = /^[-+−]?(?:0\d|,)|[.\s'’]\d\d[.\s'’]|^[^,]*e/i
+const isCommaNumber = (cell: string): boolean => withDecimalPoint(cell, 'comma') !== undefined && !codeLike.test(cell)
 /**
- * Unlike `1,2`, values that match this pattern can be neither a list of two numbers nor a number with a thousands
- * separator.
+ * Unlike `1,2`, values that match this pattern are taken as proof of a decimal comma. A list such as `0,1` matches too,
+ * because nothing in the file distinguishes it from the number.
  */
 const certainDecimal = /^[-+−]?0,|,0\d?$|^[-−]\d+,\d\d?$|\d[.\s'’]\d{3},/
 const digitsAndMarks = /^[-+−]?\d[\d.,]*$/
@@ -34,7 +36,7 @@ export function decimalColumns({ separator, mark, columns, rows }: TextSample): 
   if (mark === 'point' || (mark === undefined && separator === ',')) return new Map()
   const sampled = columns.map((column) => {
     const cells = rows.flatMap((row) => row[column.index] || [])
-    const numbers = cells.filter((cell) => commaNumber.test(cell))
+    const numbers = cells.filter(isCommaNumber)
     return { ...column, cells, numbers, example: numbers.find((cell) => cell.includes(',')) }
   })
   // A column of numbers can have placeholders such as n/a, or be empty in the sample.
@@ -43,7 +45,7 @@ export function decimalColumns({ separator, mark, columns, rows }: TextSample): 
   const numeric = mixed.filter(
     ({ cells, numbers }) =>
       2 * numbers.length > cells.filter((cell) => /\d/.test(cell)).length &&
-      cells.every((cell) => !digitsAndMarks.test(cell) || commaNumber.test(cell))
+      cells.every((cell) => !digitsAndMarks.test(cell) || isCommaNumber(cell))
   )
   if (mark === undefined) {
     const doubtful = numeric.find(({ example }) => example !== undefined)
@@ -80,10 +82,10 @@ const hasThousandsPoints = (cells: readonly string[]): boolean =>
 const rewriter =
   (needsChange: RegExp): Rewriter =>
   (cell) =>
-    ok(needsChange.test(cell) && commaNumber.test(cell) ? cell.replaceAll(/[.\s'’]/g, '').replace(',', '.') : cell)
+    ok(needsChange.test(cell) && !codeLike.test(cell) ? (withDecimalPoint(cell, 'comma') ?? cell) : cell)
 
 /** The sample has not shown the decimal mark, and one later cell cannot show it either. */
-const rejectComma: Rewriter = (cell) => (cell.includes(',') && commaNumber.test(cell) ? err(COMMA_DOUBT) : ok(cell))
+const rejectComma: Rewriter = (cell) => (cell.includes(',') && isCommaNumber(cell) ? err(COMMA_DOUBT) : ok(cell))
 
 /** Moves the year of a date such as 31.01.2026 to the front. An error continues the sentence "The cell …". */
 export function yearFirst(cell: string, order: DateOrder | undefined, separator: string): Result<string, string> {

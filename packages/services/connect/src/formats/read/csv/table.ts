@@ -126,13 +126,8 @@ export class Table {
    * data if more rows follow.
    */
   convert(lines: readonly Line[], isEnd: boolean): { readonly rows: FileRow[]; readonly held: Line[] } {
-    const below = lines.filter(({ line }) => line > this.layout.headerLine)
-    const split = splitRows(below, this.layout.separator)
-    const filled = below
-      .map((source, at) => ({ source, line: source.line, cells: split[at] }))
-      .filter(({ source, cells }) => source.problem !== undefined || cells === undefined || filledCount(cells) > 0)
-    for (const { index } of this.#columns.filter(isNumberType))
-      for (const { cells } of this.#numbers.knowsMark ? [] : filled) this.#numbers.learnFrom(cells?.[index] ?? '')
+    const filled = this.#filledRows(lines)
+    this.#numbers.learnFrom(filled, this.#columns.filter(isNumberType))
     const last = filled.at(-1)
     const total =
       last?.cells && last.source.problem === undefined && this.#checker.isTotal(last as Row) ? filled.pop() : undefined
@@ -144,18 +139,24 @@ export class Table {
     }
   }
 
+  /** Splits the rows below the header, and omits the empty ones. `cells` is undefined if the quotes are not valid. */
+  #filledRows(lines: readonly Line[]): { source: Line; line: number; cells: string[] | undefined }[] {
+    const below = lines.filter(({ line }) => line > this.layout.headerLine)
+    const split = splitRows(below, this.layout.separator)
+    return below
+      .map((source, at) => ({ source, line: source.line, cells: split[at] }))
+      .filter(({ source, cells }) => source.problem !== undefined || cells === undefined || filledCount(cells) > 0)
+  }
+
   /**
    * The result depends only on the sample, and not on a decimal mark that a previous task has learned from a later row.
    */
   #decimalColumns(sample: readonly Line[], { types, decimalMark }: CsvOptions): Map<number, Rewriter> {
-    const { separator, headerLine, names } = this.layout
-    const below = sample.filter(({ line }) => line > headerLine)
-    const rows = splitRows(below, separator).filter(
-      (cells): cells is string[] => cells !== undefined && cells.some((cell, at) => cell !== names[at])
-    )
+    const { separator, names } = this.layout
+    const filled = this.#filledRows(sample)
     const numbers = new NumberReader(separator, decimalMark)
-    for (const { index } of this.#columns.filter(isNumberType))
-      for (const cells of rows) numbers.learnFrom(cells[index] ?? '')
+    numbers.learnFrom(filled, this.#columns.filter(isNumberType))
+    const rows = filled.flatMap(({ cells }) => (cells?.some((cell, at) => cell !== names[at]) === true ? [cells] : []))
     const columns = this.#columns.filter(({ field }) => !types.has(field!))
     return decimalColumns({ separator, mark: numbers.mark, columns, rows })
   }
