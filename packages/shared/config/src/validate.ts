@@ -37,18 +37,28 @@ export function checkTopicConfigs(configs: ReadonlyMap<string, string>): ConfigC
 
 const RACK_AWARE_TAGS = 'streams.rack.aware.assignment.tags'
 
-/** Checks a group's config overrides against the broker's limits. */
-export function checkGroupConfigs(configs: ReadonlyMap<string, string>, broker: BrokerConfigValues): ConfigCheck {
+/**
+ * Checks a group's config overrides against the broker's limits. `stored` holds the group's current overrides. Earlier
+ * releases stored any assignment interval, and a heartbeat interval that is not below the session timeout. These are
+ * checked only when they change, so that they do not block changes to other configs.
+ */
+export function checkGroupConfigs(
+  configs: ReadonlyMap<string, string>,
+  broker: BrokerConfigValues,
+  stored: ReadonlyMap<string, string> = new Map()
+): ConfigCheck {
   const checked = checkAll(configs, { ...known(allGroupKeys), nearest: nearestGroupKey }, 'group')
   if (!checked.ok) return checked
-  const exceeded = exceededLimit(checked.value.values, limitedGroupKeys, broker)
+  const isChanged = (name: string): boolean => checked.value.values.get(name) !== stored.get(name)
+  const limited = [...limitedGroupKeys, ...ignoredIntervals.filter(({ name }) => isChanged(name))]
+  const exceeded = exceededLimit(checked.value.values, limited, broker)
   if (exceeded !== undefined) return wrong(exceeded)
   // Parsing removes duplicates from a list, so they are visible only in the original text.
   const tags = membersOf(configs.get(RACK_AWARE_TAGS) ?? '').map((tag) => tag.trim())
   if (new Set(tags).size < tags.length) return wrong(`${RACK_AWARE_TAGS} must not list a tag twice`)
   for (const kind of ['consumer', 'share', 'streams'] as const) {
     const names = [`${kind}.heartbeat.interval.ms`, `${kind}.session.timeout.ms`] as const
-    if (!names.some((name) => configs.has(name))) continue
+    if (!names.some((name) => configs.has(name)) || !names.some(isChanged)) continue
     const [intervalMs, timeoutMs] = names.map((name) =>
       Number(checked.value.values.get(name) ?? broker[`group.${name}`])
     )
@@ -83,8 +93,7 @@ const limitedGroupKeys = [
   limitsOf('consumer', 'session.timeout.ms'),
   limitsOf('consumer', 'heartbeat.interval.ms'),
   ...limitedShareSettings.map((name) => limitsOf('share', name)),
-  ...limitedStreamsKeys,
-  ...ignoredIntervals
+  ...limitedStreamsKeys
 ]
 
 const limitedDynamicKeys = [
@@ -95,7 +104,7 @@ const limitedDynamicKeys = [
 /** Describes the first value that is outside the broker's limits. */
 function exceededLimit(
   values: ReadonlyMap<string, string>,
-  keys: typeof limitedGroupKeys | typeof limitedDynamicKeys,
+  keys: readonly { readonly name: string; readonly least?: string | undefined; readonly most?: string | undefined }[],
   broker: BrokerConfigValues
 ): string | undefined {
   // The broker's values include an ignored key only if its file sets the key.

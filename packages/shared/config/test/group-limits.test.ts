@@ -29,6 +29,21 @@ describe.each(['consumer', 'share', 'streams'])('the assignment interval of %s g
   })
 })
 
+describe.each(['consumer', 'share'])('a stored config of a %s group that an earlier release accepted', (kind) => {
+  const { values } = parseBrokerConfig(mapOf({ [`group.${kind}.min.session.timeout.ms`]: 1000 })).config
+
+  test.each([
+    ['assignment.interval.ms', 20_000],
+    ['session.timeout.ms', 4000]
+  ])('is checked only when it changes: %s=%i', (name, value) => {
+    const stored = { [`${kind}.${name}`]: value }
+    const change = (changed: Record<string, string | number>) =>
+      codeOf(checkGroupConfigs(mapOf({ ...stored, ...changed }), values, mapOf(stored)))
+    expect(change({ 'share.auto.offset.reset': 'earliest' })).toBe('NONE')
+    expect(change({ [`${kind}.${name}`]: value + 1 })).toBe('INVALID_CONFIG')
+  })
+})
+
 test('a group cannot list a rack-aware tag twice', () => {
   const { values } = parseBrokerConfig(new Map()).config
   const check = (tags: string) => checkGroupConfigs(mapOf({ 'streams.rack.aware.assignment.tags': tags }), values)

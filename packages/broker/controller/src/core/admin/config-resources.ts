@@ -38,7 +38,7 @@ export interface ResourceKind {
   readonly keyOf: (name: string) => ConfigKey | undefined
   /** Returns the reason why the resource cannot have configs, or undefined if it can. */
   problem(state: ControllerState, name: string): Refusal | undefined
-  check(state: ControllerState, configs: Configs): ConfigCheck
+  check(state: ControllerState, configs: Configs, stored: Configs): ConfigCheck
   /** Returns the additional records that these validated configs require, or the reason for rejecting the configs. */
   readonly consequences?: (state: ControllerState, name: string, configs: Configs) => Consequences
   /** Returns the effective value, given the explicit configs. */
@@ -82,7 +82,7 @@ const kinds: ReadonlyMap<number, ResourceKind> = new Map<number, ResourceKind>([
       keyOf: (name) => allGroupKeys.get(name),
       // As in Kafka, the group need not exist yet.
       problem: (_, name) => nameless(name, 'A group'),
-      check: ({ config }, configs) => checkGroupConfigs(configs, config.values),
+      check: ({ config }, configs, stored) => checkGroupConfigs(configs, config.values, stored),
       consequences: shareLimitsOfGroup,
       resolve: ({ image, config }, key, configs) => resolveGroupEntry(key, configs, defaultSources(image, config))
     }
@@ -136,7 +136,7 @@ export function configChange(
   const changed = new Map([...after].filter(([key, value]) => before.get(key) !== value))
   // Each broker config is validated in isolation. For other resource types, the configs are also checked against each
   // other.
-  const checked = kind.check(state, resourceType === ConfigResourceType.broker ? changed : after)
+  const checked = kind.check(state, resourceType === ConfigResourceType.broker ? changed : after, before)
   if (!checked.ok) return reject(ErrorCode[checked.error.code], checked.error.message)
   const own = resourceType === ConfigResourceType.broker && resourceName !== ''
   const shared = own ? clusterWideKeys.find((name) => changed.has(name)) : undefined
