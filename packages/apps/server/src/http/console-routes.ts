@@ -48,6 +48,7 @@ async function vitalsOf(wiring: Wiring): Promise<Vitals> {
       path: dir.path,
       failure: dir.failure?.message ?? null,
       freeBytes: dir.freeBytes ?? null,
+      usedBytes: dir.usedBytes ?? null,
       totalBytes: dir.totalBytes ?? null,
       logs: dir.logs.length,
       logBytes: dir.logs.reduce((sum, log) => sum + log.sizeBytes, 0),

@@ -13,8 +13,9 @@ function disksOf(facts: Facts) {
   return facts.brokers.flatMap(({ id: broker, probe }) => {
     const vitals = vitalsOf(facts, broker)
     return (probe.value?.dirs ?? []).map((dir) => {
-      const { failure, isShort } = vitals?.dirs.find(({ path }) => path === dir.path) ?? {}
-      return { ...dir, broker, failure, isShort, leftMs: (vitals && fullInMs(vitals, dir.path)) ?? Infinity }
+      const { failure, isShort, usedBytes } = vitals?.dirs.find(({ path }) => path === dir.path) ?? {}
+      const leftMs = (vitals && fullInMs(vitals, dir.path)) ?? Infinity
+      return { ...dir, broker, failure, isShort, usedBytes, leftMs }
     })
   })
 }
@@ -31,7 +32,7 @@ export function checkDisks(facts: Facts): CheckResult {
 }
 
 function worstOf(disk: ReturnType<typeof disksOf>[number]): Observation | false {
-  const { broker, path, offline, failure, isShort, usableBytes, totalBytes, leftMs } = disk
+  const { broker, path, offline, failure, isShort, usableBytes, usedBytes, totalBytes, leftMs } = disk
   const found = (condition: ConditionId, state: string, detail: string, todo = freeSpace): Observation => {
     const title = `a log directory of broker ${broker} ${state}`
     return { condition, key: `${broker} ${path}`, title, detail, todo, subjects: [brokerSubject(broker)] }
@@ -42,7 +43,9 @@ function worstOf(disk: ReturnType<typeof disksOf>[number]): Observation | false 
   const free = `${path} has ${sizeText(usableBytes)} free${totalBytes === null ? '' : ` of ${sizeText(totalBytes)}`}`
   if (isShort) return found('disk-short', 'rejects records', `${free}, less than \`log.dir.reserved.bytes\``)
   if (usableBytes < thresholdOf('disk-low') * 2 ** 30) return found('disk-low', 'is low on space', free)
-  if (usableBytes * 100 < thresholdOf('disk-nearly-full') * (totalBytes ?? 0))
+  // As in `df`, the blocks that the file system reserves do not count. Only the vitals tell them apart from used blocks.
+  const capacityBytes = Math.min(totalBytes ?? 0, usableBytes + (usedBytes ?? Infinity))
+  if (usableBytes * 100 < thresholdOf('disk-nearly-full') * capacityBytes)
     return found('disk-nearly-full', 'is nearly full', free)
   const isFilling = leftMs < thresholdOf('disk-fills') * 3_600_000
   return isFilling && found('disk-fills', `will be full in ${roughly(leftMs)}`, free)

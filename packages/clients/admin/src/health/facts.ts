@@ -93,7 +93,13 @@ export interface BrokerStatus {
 export interface BrokerVitals extends BrokerStatus, RecentHistory {
   readonly id: number
   readonly isController: boolean
-  readonly dirs: readonly { readonly path: string; readonly failure: string | null; readonly isShort: boolean }[]
+  readonly dirs: readonly {
+    readonly path: string
+    readonly failure: string | null
+    readonly isShort: boolean
+    /** Excludes the blocks that the file system reserves. Older versions omit this field. */
+    readonly usedBytes?: number | null
+  }[]
   readonly memory: { readonly residentBytes: number; readonly limitBytes: number }
   readonly failedLogs: number
   /** The average time to commit a metadata change. */

@@ -198,6 +198,15 @@ describe('the disk check', () => {
     ])
   })
 
+  test.each([
+    [950, []],
+    [951, ['a log directory of broker 1 is nearly full']]
+  ])('ignores reserved blocks, as df does: %i GiB used and 50 GiB free of 2000 GiB', (usedGib, expected) => {
+    const { brokers } = withBroker(probe({ dirs: [{ ...dir, totalBytes: 2000 * GIB }] }))
+    const dirs = [{ path: dir.path, failure: null, isShort: false, usedBytes: usedGib * GIB }]
+    expect(titles({ ...withVitals({ dirs }), brokers })).toEqual(expected)
+  })
+
   test('does not report a directory twice when it rejects records, but still reports other shortages', () => {
     const shortages = ['records wait for /data: free some space', 'too many open files']
     expect(titles(withVitals({ dirs: [{ path: '/data', failure: null, isShort: true }], shortages }))).toEqual([

@@ -24,11 +24,13 @@ export function Roles({ isController, isDraining, replicas }: BrokerRow) {
 
 export const inSyncText = ({ inSync, replicas }: BrokerRow): string => `${countText(inSync)} of ${countText(replicas)}`
 
-export function DiskSpace({ failure, freeBytes, totalBytes, isShort }: BrokerDir) {
+export function DiskSpace({ failure, freeBytes, usedBytes, totalBytes, isShort }: BrokerDir) {
   if (failure !== null) return <Status tone="bad">Offline</Status>
   if (freeBytes === null || totalBytes === null) return <span class="muted">Unknown</span>
+  // As in `df`, the blocks that the file system reserves do not count.
+  const capacityBytes = freeBytes + (usedBytes ?? totalBytes - freeBytes)
   return (
-    <Meter share={1 - freeBytes / totalBytes} tone={isShort ? 'bad' : 'info'}>
+    <Meter share={1 - freeBytes / capacityBytes} tone={isShort ? 'bad' : 'info'}>
       {isShort && 'Only '}
       {sizeText(freeBytes)} free <span class="muted nowrap">of {sizeText(totalBytes)}</span>
     </Meter>
