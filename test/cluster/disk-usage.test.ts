@@ -11,10 +11,7 @@ afterEach(() => cluster?.dispose(), 60_000)
 
 function diskEnvironment(usedGib: number, freeGib: number): Record<string, string> {
   const [blocks, bfree, bavail] = [SIZE_GIB, SIZE_GIB - usedGib, freeGib].map((gib) => (gib * 2 ** 30) / BLOCK_BYTES)
-  return {
-    NODE_OPTIONS: `--import=${new URL('../support/fixed-disk.mjs', import.meta.url).href}`,
-    FIXED_DISK_BLOCKS: JSON.stringify({ bsize: BLOCK_BYTES, blocks, bfree, bavail })
-  }
+  return { FIXED_DISK_BLOCKS: JSON.stringify({ bsize: BLOCK_BYTES, blocks, bfree, bavail }) }
 }
 
 const refused = { status: 409, text: expect.stringContaining('without exceeding the disk usage limit of 80 %') }
@@ -28,7 +25,7 @@ test.each([
     cluster = await startTestCluster({ prepare: async () => diskEnvironment(usedGib, freeGib) })
     const topic = { topic: 'pair', partitions: 3, replicationFactor: 2 }
     expect((await callOperation(cluster, 'topics create', topic)).status).toBe(200)
-    // A new controller would otherwise ask the brokers for their disk sizes only after ten seconds.
+    // The drain check waits only two seconds for the disk sizes, which may be too short on a busy machine.
     expect((await callOperation(cluster, 'balance')).status).toBe(200)
     const { status, text } = await callOperation(cluster, 'brokers drain preview', { id: 3 })
     expect({ status, text }).toMatchObject(expected)
