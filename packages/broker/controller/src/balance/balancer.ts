@@ -1,4 +1,12 @@
-import { type BrokerId, type Clock, type Logger, yieldToEventLoop, type Scheduler, type Timer } from '@gregor/base'
+import {
+  type BrokerId,
+  type Clock,
+  type Logger,
+  yieldToEventLoop,
+  type Scheduler,
+  type Timer,
+  within
+} from '@gregor/base'
 import { brokerValues } from '@gregor/config'
 import {
   type BalanceCluster,
@@ -42,6 +50,8 @@ const REPORT_INTERVAL_MS = 300_000
 /** The maximum age of a report that is used for planning. */
 const REPORT_AGE_MAX_MS = 60_000
 const SLOW_REPORT_MS = 5000
+/** How long a drain request waits for reports. A broker that does not respond must not make the request time out. */
+const REFRESH_WAIT_MS = 2000
 const ROUND_INTERVAL_MS = 10_000
 /** The delay between the end of a move and the next round. Moves that end close together share one round. */
 const FOLLOW_UP_DELAY_MS = 200
@@ -93,11 +103,18 @@ export class Balancer {
   note(delta: MetadataDelta, image: MetadataImage): void {
     const { ended, foreign } = this.#ledger.note(delta, image)
     for (const { name } of delta.removedTopics) this.#options.active.core.state.loads.forgetTopic(name)
+    // A new broker may reuse the id of a removed one.
+    if (delta.brokers.length > 0) for (const id of this.#asked) if (!image.brokers.has(id)) this.#asked.delete(id)
     this.#hasEnded ||= ended
     if (foreign || delta.removedTopics.length + delta.brokers.length + delta.configs.length > 0) this.#isStale = true
     // The partition may now have too few in-sync replicas, which pauses moves.
     this.#isStale ||= delta.partitions.some(hasLostFollower)
     if (ended || delta.configs.length > 0) this.#roundAfter(FOLLOW_UP_DELAY_MS)
+  }
+
+  /** Requests the reports that are missing or too old for planning, and waits briefly for them. */
+  async refreshReports(): Promise<void> {
+    await within(this.#options.scheduler, REFRESH_WAIT_MS, this.#collectReports(REPORT_AGE_MAX_MS))
   }
 
   /** Reports the balancer's current activity and the moves that it would start next if nothing blocked it. */

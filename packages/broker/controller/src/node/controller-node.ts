@@ -207,7 +207,16 @@ class Node implements ControllerNode {
       adminPort: config.values['admin.port']
     })
     const prober = this.#prober
-    this.#service = new ControllerService({ active, leaderId, prober, quorumChanges, quorumAdmin, logger })
+    const refreshReports = (): Promise<void> | undefined => this.#balancer?.refreshReports()
+    this.#service = new ControllerService({
+      active,
+      leaderId,
+      prober,
+      quorumChanges,
+      quorumAdmin,
+      refreshReports,
+      logger
+    })
     const onRoundTrip = (peer: BrokerId, ms: number): void =>
       options.detector.measured(peer, ms, options.clock.monotonicMs())
     this.#sessions = new SessionServer({

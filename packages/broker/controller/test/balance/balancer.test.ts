@@ -5,6 +5,7 @@ import { ErrorCode } from '@gregor/protocol'
 import { AlterPartitionReassignmentsApi } from '@gregor/protocol/messages/alter-partition-reassignments'
 import { CreateTopicsApi } from '@gregor/protocol/messages/create-topics'
 import { IncrementalAlterConfigsApi } from '@gregor/protocol/messages/incremental-alter-configs'
+import { UnregisterBrokerApi } from '@gregor/protocol/messages/unregister-broker'
 import { afterEach, describe, expect, test } from '@jest/globals'
 import type { BalanceReport, ControllerNode } from '../../src/index.ts'
 import { TestCluster } from '../support/test-cluster.ts'
@@ -151,6 +152,22 @@ describe('a new broker', () => {
     expect(await report()).toMatchObject({ moves: [] })
   })
 
+  test('is asked for its disk usage even if it has the id of a removed broker', async () => {
+    let usedBytes = 0
+    await start({ 'gregor.balance.enable': 'false' }, (broker) => (broker === 4 ? usedBytes : 0))
+    await cluster.add(4)
+    await cluster.untilReady()
+    expect((await report()).moves).not.toEqual([])
+    await cluster.kill(4)
+    await cluster.time.until(() => active().image.brokers.get(BrokerId(4))!.fenced)
+    await cluster.finish(active().client.forward(UnregisterBrokerApi, 0, { brokerId: 4 }, options))
+    usedBytes = 9e11
+    cluster.wipe(4)
+    await cluster.start(4)
+    await cluster.untilReady()
+    expect(await report()).toMatchObject({ moves: [] })
+  })
+
   test('gregor.balance.enable: a new broker gets no replicas if balancing is disabled', async () => {
     await start({ 'gregor.balance.enable': 'false' })
     await cluster.add(4)
@@ -275,6 +292,22 @@ describe('gregor.drain: a draining broker', () => {
     await start()
     const refused = { errorCode: ErrorCode.INVALID_CONFIG }
     expect(await configure([2, 3], 'gregor.drain', 'true')).toMatchObject([refused, refused])
+  })
+
+  test('is not drained if the other disks are too full, even right after the controller was elected', async () => {
+    await start({}, () => 9e11)
+    expect(await drain(3)).toMatchObject({
+      errorCode: ErrorCode.INVALID_CONFIG,
+      errorMessage: expect.stringContaining('First free up disk space on other brokers')
+    })
+  })
+
+  test('is drained even if another broker does not report its disk usage', async () => {
+    cluster = new TestCluster([1, 2, 3])
+    cluster.logDirsOf = (broker) => (broker === 2 ? new Promise(() => {}) : [])
+    await cluster.start()
+    await cluster.untilReady()
+    expect(await drain(3)).toMatchObject({ errorCode: ErrorCode.NONE })
   })
 
   test('is not drained if its replicas cannot be placed elsewhere, and the error suggests what to do', async () => {

@@ -28,7 +28,7 @@ export class TestCluster {
   readonly #processes = new Map<number, DiskOfProcess>()
   readonly failures: Error[] = []
   /** Returns the log dirs that each broker reports. If unset, the balancer is disabled. */
-  logDirsOf: ((broker: number) => readonly ReportedDir[]) | undefined
+  logDirsOf: ((broker: number) => readonly ReportedDir[] | Promise<readonly ReportedDir[]>) | undefined
   ids: readonly number[]
   readonly #entries: Readonly<Record<string, string>>
   #starts = 0

@@ -2,7 +2,13 @@ import { BrokerId } from '@gregor/base'
 import { ConfigResourceType } from '@gregor/config'
 import { explainUnplaceable, type InSlices, type Unplaceable, unplaceable } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
-import type { AlterConfigsRequest, AlterConfigsResponseInput } from '@gregor/protocol/messages/alter-configs'
+import {
+  AlterConfigsApi,
+  type AlterConfigsRequest,
+  type AlterConfigsResponseInput
+} from '@gregor/protocol/messages/alter-configs'
+import { IncrementalAlterConfigsApi } from '@gregor/protocol/messages/incremental-alter-configs'
+import { decodeRequest } from '../admin/api-bytes.ts'
 import { type Operation, refusal, type Refusal } from '../outcome.ts'
 import type { ControllerState, OperationContext } from '../state.ts'
 import { balanceCluster } from './balance-cluster.ts'
@@ -20,11 +26,7 @@ const STEPS_PER_SLICE = 5
  * halfway. With thousands of partitions, the check takes several event-loop iterations.
  */
 export function checkingDrains(request: AlterConfigsRequest, alter: (refused: DrainRefusals) => Altering): Altering {
-  const brokers = request.resources.filter(
-    ({ resourceType, configs }) =>
-      resourceType === ConfigResourceType.broker &&
-      configs.some(({ name, value }) => name === 'gregor.drain' && value?.trim().toLowerCase() === 'true')
-  )
+  const brokers = request.resources.filter(isDrain)
   if (brokers.length === 0) return alter(new Map())
   const refused = new Map<string, Refusal>()
   return (first, context) => {
@@ -38,6 +40,17 @@ export function checkingDrains(request: AlterConfigsRequest, alter: (refused: Dr
     return next(first, context)
   }
 }
+
+/** Whether a forwarded request starts or previews a drain. Throws a ProtocolError if the bytes are malformed. */
+export function requestsDrain(apiKey: number, body: Uint8Array, version: number): boolean {
+  if (apiKey === AlterConfigsApi.key) return decodeRequest(AlterConfigsApi, body, version).resources.some(isDrain)
+  if (apiKey !== IncrementalAlterConfigsApi.key) return false
+  return decodeRequest(IncrementalAlterConfigsApi, body, version).resources.some(isDrain)
+}
+
+const isDrain = ({ resourceType, configs }: AlterConfigsRequest['resources'][number]): boolean =>
+  resourceType === ConfigResourceType.broker &&
+  configs.some(({ name, value }) => name === 'gregor.drain' && value?.trim().toLowerCase() === 'true')
 
 function* checkAll(
   state: ControllerState,
