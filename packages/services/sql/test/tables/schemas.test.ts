@@ -174,3 +174,15 @@ test('the output of a query can be read back with its declared columns', async (
   const rows = (await db.rows<[string]>(`SELECT ${jsonObjectOf(columns)} FROM (${select})`)).flat()
   expect(parsed(await load(db, declaredColumns(columns), rows))).toEqual([{ ...parsed(rows)[0], _error: null }])
 })
+
+test('the Avro time 24:00:00 is read in both units, and a later time is a bad record', async () => {
+  const schema = record({
+    ms: { type: 'int', logicalType: 'time-millis' },
+    us: { type: 'long', logicalType: 'time-micros' }
+  })
+  const { rows } = await read([schema, '{"ms":86400000,"us":86400000000}'], [schema, '{"ms":86400001,"us":0}'])
+  expect(parsed(rows)).toEqual([
+    { ms: '24:00:00', us: '24:00:00', _error: null },
+    { ms: null, us: '00:00:00', _error: expect.stringContaining('86400001') }
+  ])
+})

@@ -31,6 +31,8 @@ export function printTime({ kind, nanos }: TimeUnit, amount: number | bigint): s
   if (nanos !== 1n && (amount < 0 ? -amount : amount) >= infiniteFrom[kind])
     return amount < 0 ? '"-infinity"' : '"infinity"'
   const total = BigInt(amount) * nanos
+  // PostgreSQL allows this time, and Debezium writes it unchanged.
+  if (kind === 'time' && total === DAY) return '"24:00:00"'
   const fraction = ((total % SECOND) + SECOND) % SECOND
   const date = new Date(Number((total - fraction) / MILLI))
   const year = date.getUTCFullYear()
