@@ -32,7 +32,9 @@ export function replaceTopics(query: Query, hidden: readonly string[]): { query:
     const ref = { ...use, position: source!.query_location }
     const alias = table.alias || ref.topic
     if (table.type === 'TABLE_FUNCTION' && isWindowFunction(nameOf(table))) {
-      const operands = table.function.arguments.with(0, { name: '', expression: columnRef(add(ref)) })
+      // The other arguments may qualify their columns with the name of the topic.
+      const expression = { ...columnRef(add(ref)), alias: ref.topic }
+      const operands = table.function.arguments.with(0, { name: '', expression })
       return { ...table, alias, function: { ...table.function, arguments: operands } }
     }
     if (table.type === 'BASE_TABLE' && table.at_clause !== null)

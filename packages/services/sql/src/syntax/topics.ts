@@ -32,7 +32,7 @@ function nameIn(expression: Expression): string | undefined {
 export function tableArgument(expression: Expression): TableRef | undefined {
   const position = expression.query_location === undefined ? {} : { query_location: expression.query_location }
   const name = nameIn(expression)
-  if (name !== undefined) return { ...baseTable(name), ...position }
+  if (name !== undefined) return { ...baseTable(name, expression.alias), ...position }
   if (expression.class === 'SUBQUERY') return subqueryRef(expression.subquery.node, '')
   if (expression.class !== 'FUNCTION' || expression.is_operator) return undefined
   const call: TableFunction = {

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { DuckDatabase } from '../../src/io/duckdb.ts'
 import { parseSelect, sqlOf } from '../../src/syntax/parse.ts'
+import { replaceTopics } from '../../src/syntax/topic-refs.ts'
 import { expandWindows } from '../../src/syntax/windows.ts'
 
 let db: DuckDatabase
@@ -22,6 +23,20 @@ describe('a window in a query that ends', () => {
   ])('reads the time %s in UTC', async (time) => {
     const select = `SELECT window_start FROM tumble((SELECT ${time} AS t), t, INTERVAL 1 HOUR)`
     expect(await rows(select)).toEqual([[at('10:00')]])
+  })
+
+  test.each([
+    'SELECT t.window_start FROM session(t, t.d, INTERVAL 1 HOUR, t.k)',
+    'SELECT w.window_start FROM tumble(t, T.d, INTERVAL 1 HOUR) w',
+    'SELECT t.window_start FROM hop(history(t), t.d, INTERVAL 1 HOUR, INTERVAL 1 HOUR)',
+    'SELECT window_start FROM tumble("a-b", "a-b".d, INTERVAL 1 HOUR)',
+    'SELECT window_start FROM tumble(s, s.at_time, INTERVAL 1 HOUR)',
+    'WITH c AS (FROM t) SELECT window_start FROM tumble(c, c.d, INTERVAL 1 HOUR)'
+  ])('accepts arguments that are qualified with the name of the table: %s', async (select) => {
+    const { query, refs } = replaceTopics(await parseSelect(db, select), [])
+    await db.run(`CREATE OR REPLACE VIEW ${refs[0]!.view} AS
+      SELECT TIMESTAMP '2026-01-01 10:00' AS d, 1 AS k, {at_time: d} AS s`)
+    expect(await db.rows(await sqlOf(db, await expandWindows(db, query)))).toEqual([[at('10:00')]])
   })
 
   test('does not apply the time zone of one text to the next', async () => {
