@@ -160,6 +160,10 @@ export class Source {
   }
 }
 
+/** Converts the text time of a window. Flink's own cast accepts a date without a time, but no UTC offset. */
+export const windowTimestamp = (text: string): string =>
+  `COALESCE(${parsedTimestamp(text, 3)}, TRY_CAST(${text} AS TIMESTAMP(3)))`
+
 /** Accepts the notations that Gregor accepts: a T or a space before the time, and any UTC offset or none. */
 function parsedTimestamp(text: string, precision: number): string {
   const cast = (local: string): string => `TRY_CAST(REPLACE(${local}, 'T', ' ') AS TIMESTAMP(${precision}))`

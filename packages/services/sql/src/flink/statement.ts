@@ -121,6 +121,7 @@ async function existing(
     select,
     options,
     starts,
+    ignoresUtcOffsets: job.config.version === 1,
     tables: new Map(tables.map((table) => [table.topic, table])),
     key: kind === 'view' ? output.key : undefined,
     columns: output.columns,

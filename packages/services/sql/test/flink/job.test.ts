@@ -50,6 +50,38 @@ test('a top N gets the row number that Gregor has added to its view', async () =
   await expect(translate(hidden, view)).rejects.toThrow('without its row number')
 })
 
+describe('a window whose time is computed text', () => {
+  const select = 'SELECT window_start, count(*) AS n FROM tumble(bids, trim(note), INTERVAL 1 HOUR) GROUP BY ALL'
+
+  async function timesOf(query: Partial<FlinkQuery>): Promise<{ column: string; probed: unknown }> {
+    let expression = ''
+    const statements = await flinkStatements(
+      db,
+      { name: 'out', select, options: {}, key: undefined, tables, keyColumns: new Map(), progress, ...query },
+      {
+        bootstrapServers: '',
+        offsetsOf: ({ eventTime }) => Promise.resolve(((expression = eventTime!.expression), [0]))
+      }
+    )
+    const [row] = await db.rows(`SELECT (${expression})::VARCHAR FROM (SELECT '2026-01-01T12:30:00+02:00' AS note)`)
+    return { column: /`__time` AS .*/.exec(statements.join('\n'))![0], probed: row![0] }
+  }
+
+  test('applies the UTC offset', async () => {
+    expect(await timesOf({})).toEqual({
+      column: expect.stringContaining('TIMESTAMPADD'),
+      probed: '2026-01-01 10:30:00'
+    })
+  })
+
+  test('does not apply the UTC offset for a stored query that ignores it', async () => {
+    expect(await timesOf({ ignoresUtcOffsets: true })).toEqual({
+      column: expect.not.stringContaining('TIMESTAMPADD'),
+      probed: '2026-01-01 12:30:00'
+    })
+  })
+})
+
 describe('where the job starts', () => {
   const windows =
     'SELECT window_start, count(*) AS n FROM hop(bids, dateTime, INTERVAL 10 SECONDS, INTERVAL 1 MINUTE) GROUP BY ALL'

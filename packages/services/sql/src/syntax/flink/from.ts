@@ -8,12 +8,13 @@ import {
   timestampLiteral,
   untranslatable
 } from '../../flink/dialect.ts'
-import { Source } from '../../flink/source.ts'
+import { Source, windowTimestamp } from '../../flink/source.ts'
 import { SqlError } from '../../sql-error.ts'
 import { latestOf } from '../../tables/latest.ts'
 import { metadataColumns } from '../../tables/table.ts'
 import { sqlOfExpression } from '../parse.ts'
 import type { Expression, FunctionCall } from '../tree.ts'
+import { timestampOfText } from '../window-sql.ts'
 import { translate, translateAll } from './expression.ts'
 import type { Carried, Context, Field, Relation, Value } from './relation.ts'
 
@@ -124,8 +125,11 @@ async function windowTime(
     markEventTime(time, 'a window over a subquery')
     return bare(time.sql)
   }
-  const column = input.source.computeTime(bare(time.sql))
-  input.source.setEventTime({ column, expression: await sqlOfExpression(context.db, node) })
+  const appliesOffset = familyOf(time.type) === 'text' && !context.ignoresUtcOffsets
+  const column = input.source.computeTime(appliesOffset ? windowTimestamp(bare(time.sql)) : bare(time.sql))
+  const written = await sqlOfExpression(context.db, node)
+  const expression = appliesOffset ? timestampOfText(written) : `CAST(${written} AS TIMESTAMP)`
+  input.source.setEventTime({ column, expression })
   return column
 }
 
