@@ -104,6 +104,12 @@ test('for each key, the highest offset wins within a partition, and the newest t
   ])
 })
 
+test('a table does not return to the value in another partition when the timestamps of a key go backward', async () => {
+  const { step } = await start('view', 'SELECT g FROM c')
+  await step(0, ['c', 1, 5, 'replaced', 0], ['c', 1, 9, 'newest', 1])
+  expect(await step(0, ['c', 1, 2, 'last', 1])).toEqual([['1', 'last']])
+})
+
 test.each([
   'SELECT k, g FROM a QUALIFY row_number() OVER (PARTITION BY k ORDER BY t DESC) <= 2',
   'SELECT k, g FROM (SELECT *, row_number() OVER (PARTITION BY k ORDER BY t DESC) AS n FROM a) WHERE n <= 2'
