@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
-import { recordsSelect } from '../../src/continuous/run/output-rows.ts'
+import { linesSelect, recordsSelect } from '../../src/continuous/run/output-rows.ts'
 import { PackedRows, textOf } from '../../src/continuous/run/packed-rows.ts'
 import { decodedRows, keyText, valueText } from '../../src/continuous/run/state-format.ts'
 import { DuckDatabase } from '../../src/io/duckdb.ts'
@@ -55,16 +55,40 @@ describe('the record key of a view', () => {
     ["VALUES ('a', 1), (NULL, 2)", ['["a",1]', '[null,2]']],
     ["VALUES ('a', '-0.0'::DOUBLE)", ['["a",0.0]']]
   ])('for %s is %j', async (values, expected) => {
-    const columns = await database.columnsOf(values)
-    const output = {
-      columns,
-      key: columns.map(({ name }) => name),
-      addsRank: false,
-      select: `SELECT *, false AS __deleted FROM (${values})`
-    }
-    const plan = { shape: '', inputs: [], state: [], step: [], appliesUtcOffsets: false, output }
-    const keys: string[] = []
-    ;(await PackedRows.read(database, recordsSelect(plan, 'view'))).forEach(({ key }) => keys.push(textOf(key!)))
-    expect(keys).toEqual(expected)
+    expect(await keysOf(values, recordsSelect)).toEqual(expected)
+  })
+
+  test('is the same for JSON values of different types, unless they are cast to text', async () => {
+    const values = `VALUES ('1'::JSON), ('"1"'), ('null'), (NULL)`
+    expect(await keysOf(values, recordsSelect)).toEqual(['1', '1', '[null]', '[null]'])
+    expect(await keysOf(`SELECT col0::VARCHAR AS k FROM (${values})`, recordsSelect)).toEqual([
+      '1',
+      '"1"',
+      'null',
+      '[null]'
+    ])
   })
 })
+
+test.each([
+  `VALUES ('1'::JSON), ('"1"'), ('null'), (NULL)`,
+  `VALUES (1, 'null'::JSON), (1, NULL)`,
+  'VALUES ([NULL::INTEGER]), (NULL)'
+])('a followed query gives each row of %s its own key', async (values) => {
+  const keys = await keysOf(values, linesSelect)
+  expect([...new Set(keys)]).toEqual(keys)
+})
+
+async function keysOf(values: string, selectOf: typeof recordsSelect): Promise<string[]> {
+  const columns = await database.columnsOf(values)
+  const output = {
+    columns,
+    key: columns.map(({ name }) => name),
+    addsRank: false,
+    select: `SELECT *, false AS __deleted FROM (${values})`
+  }
+  const plan = { shape: '', inputs: [], state: [], step: [], appliesUtcOffsets: false, output }
+  const keys: string[] = []
+  ;(await PackedRows.read(database, selectOf(plan, 'view'))).forEach(({ key }) => keys.push(textOf(key!)))
+  return keys
+}

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { planQuery } from '../../src/continuous/plan/plan-query.ts'
-import { storedTextOf, versionOf } from '../../src/continuous/query-config.ts'
+import { storedTablesOf, storedTextOf, versionOf } from '../../src/continuous/query-config.ts'
+import { ambiguousKeys } from '../../src/continuous/run/output-rows.ts'
 import { renamedColumns } from '../../src/continuous/statements/readers.ts'
 import { DuckDatabase } from '../../src/io/duckdb.ts'
 import { inferColumns } from '../../src/tables/infer.ts'
@@ -55,4 +56,14 @@ test.each([
 ])('the view %s warns about the columns that are read back under other names', async (select, expected) => {
   const { output } = await planQuery(db, { kind: 'view', select }, tables)
   expect(renamedColumns('out', output)).toEqual(expected.map((text) => expect.stringContaining(text)))
+})
+
+test.each([
+  ["_value -> 'id'", 1],
+  ["{ids: [_value -> 'id']}", 1],
+  ["_value ->> 'id'", 0],
+  ["(_value -> 'id')::VARCHAR", 0]
+])('a view with the key %s gets %i warnings about keys that can collide', async (key, count) => {
+  const select = `SELECT ${key} AS id, any_value(_value::JSON) AS other FROM a GROUP BY id`
+  expect(ambiguousKeys((await planQuery(db, { kind: 'view', select }, tables)).output)).toHaveLength(count)
 })

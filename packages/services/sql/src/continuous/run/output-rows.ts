@@ -1,8 +1,10 @@
 import type { Column } from '../../engine/database.ts'
 import { quoteName } from '../../engine/quote.ts'
 import { jsonArrayOf, jsonObjectOf } from '../../engine/row-json.ts'
-import type { Plan } from '../plan/plan.ts'
+import { parseType, type SqlType } from '../../engine/types.ts'
+import type { Plan, PlanOutput } from '../plan/plan.ts'
 import type { QueryKind } from '../query-config.ts'
+import { keyText } from './state-format.ts'
 import { canonical, keyColumnsOf } from './tables.ts'
 
 /** Returns the SELECT for `PackedRows` that turns the results of a step into records. */
@@ -18,7 +20,25 @@ export function recordsSelect(plan: Plan, kind: QueryKind): string {
 /** Like `recordsSelect`, but each value is a line of the response to a `follow=true` request. */
 export function linesSelect(plan: Plan, kind: QueryKind): string {
   const line = `concat(if(__deleted, '{"deleted":', '{"row":'), ${jsonArrayOf(plan.output.columns)}, '}', chr(10))`
-  return `SELECT ${kind === 'view' ? viewKey(plan) : 'NULL::VARCHAR'}, ${line}, NULL, NULL FROM (${plan.output.select})`
+  // The client does not see this key, so it can have the format of the state, in which all keys are distinct.
+  const key = kind === 'view' ? keyText({ ...plan.output, name: '' }, '__output') : 'NULL::VARCHAR'
+  return `SELECT ${key}, ${line}, NULL, NULL FROM (${plan.output.select}) __output`
+}
+
+/** Returns a warning for each key column in which different values can produce the same record key. */
+export function ambiguousKeys(output: PlanOutput): string[] {
+  return keyColumnsOf(output)
+    .filter(({ type }) => containsJson(parseType(type)))
+    .map(
+      ({ name, type }) =>
+        `The key column ${name} has the type ${type}. Different JSON values, such as 1 and "1" or null and a missing field, can get the same record key, and their rows then overwrite each other. Extract text with ->>, or cast the value to VARCHAR.`
+    )
+}
+
+function containsJson(type: SqlType): boolean {
+  if (type.kind === 'scalar') return type.name === 'JSON'
+  if (type.kind === 'struct') return type.members.some((member) => containsJson(member.type))
+  return containsJson(type.kind === 'list' ? type.element : type.value)
 }
 
 function viewKey({ output }: Plan): string {

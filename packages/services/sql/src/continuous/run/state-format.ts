@@ -11,7 +11,7 @@ import { canonical, keyColumnsOf } from './tables.ts'
 
 const valueColumnsOf = ({ columns, key }: StateTable): Column[] => columns.filter(({ name }) => !key.includes(name))
 
-export function keyText(table: StateTable, relation: string): string {
+export function keyText(table: Omit<StateTable, 'changedKeys'>, relation: string): string {
   const parts = keyColumnsOf(table).map(({ name, type }) =>
     encoded(canonical(`${relation}.${quoteName(name)}`, type), parseType(type), 0)
   )

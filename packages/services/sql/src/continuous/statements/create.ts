@@ -6,7 +6,7 @@ import { askBroker } from '../calls.ts'
 import { planQuery } from '../plan/plan-query.ts'
 import type { Plan } from '../plan/plan.ts'
 import { kindText, type QueryConfig, queryTextOf, VERSION_2_LEVEL, versionOf } from '../query-config.ts'
-import { recordsSelect } from '../run/output-rows.ts'
+import { ambiguousKeys, recordsSelect } from '../run/output-rows.ts'
 import { StateTables } from '../run/state-tables.ts'
 import { Stepper } from '../run/stepper.ts'
 import { tablesOf } from '../tables-of.ts'
@@ -62,17 +62,14 @@ export async function createQuery(
   }
   const output = { ...(await createTopics(context, statement, plan)), columns, key, ...schema }
   const config: QueryConfig = { version, kind, select, options, tables, hasState, starts, output }
+  const columnWarnings = [...renamedColumns(name, plan.output), ...ambiguousKeys(plan.output)]
   if (previous === null) {
     await askBroker(context, 'sql.create', { name, config })
-    return { message: `Created ${subject}.`, warnings: renamedColumns(name, plan.output) }
+    return { message: `Created ${subject}.`, warnings: columnWarnings }
   }
   const skipped =
     (continued && (await unlessFailed(skippedInput(context, { ...continued, groupId: found!.groupId }, starts)))) ?? []
-  const warnings = [
-    ...skipped,
-    ...renamedColumns(name, plan.output),
-    ...(await outdatedReaders(context, name, columns))
-  ]
+  const warnings = [...skipped, ...columnWarnings, ...(await outdatedReaders(context, name, columns))]
   await askBroker(context, 'sql.replace', { previous, config, keepState: continued !== undefined })
   if (continued !== undefined) return { message: `Replaced ${subject}. It continues where it was.`, warnings }
   const effect =
