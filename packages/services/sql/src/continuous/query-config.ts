@@ -57,12 +57,15 @@ export interface QueryConfig {
 export const VERSION_2_LEVEL = 6
 
 /**
- * Version 2 adds encoded fields, `_rank`, and UTC offsets in the text time of a window. Other queries keep version 1, so
- * that earlier brokers can run them.
+ * Version 2 adds encoded fields, `_rank`, UTC offsets in the text time of a window, and the decoding of escape sequences
+ * in keys that have a schema. Other queries keep version 1, so that earlier brokers can run them.
  */
 export function versionOf(tables: readonly TableDefinition[], plan: Plan): QueryConfig['version'] {
   const hasEncodings = tables.some(({ fields }) => fields?.some(({ encoding }) => encoding !== undefined))
-  return hasEncodings || plan.output.addsRank || plan.appliesUtcOffsets ? 2 : 1
+  const decodesKeys = plan.inputs.some(
+    ({ table, columns }) => table.hasKeySchema && columns.some(({ name }) => name === '_key')
+  )
+  return hasEncodings || decodesKeys || plan.output.addsRank || plan.appliesUtcOffsets ? 2 : 1
 }
 
 export const rejectedTopicOf = (name: string): string => `${name}.rejected`
@@ -78,5 +81,12 @@ export const storedTextOf = (config: Pick<QueryConfig, 'version' | 'kind' | 'sel
   ...queryTextOf(config),
   ignoresUtcOffsets: config.version === 1
 })
+
+/** The keys in the state and output of a version 1 query must be the same on brokers of all releases. */
+export const storedTablesOf = ({
+  version,
+  tables
+}: Pick<QueryConfig, 'version' | 'tables'>): Map<string, TableDefinition> =>
+  new Map(tables.map((table) => [table.topic, { ...table, keepsKeyEscapes: version === 1 }]))
 
 export const kindText = (kind: QueryKind): string => (kind === 'view' ? 'materialized view' : 'stream')

@@ -18,6 +18,8 @@ export interface TableDefinition {
   readonly fields?: readonly FieldMapping[]
   /** Whether keys are decoded with their schema. Without a key schema, a binary key can resemble a schema id. */
   readonly hasKeySchema?: boolean
+  /** Whether a decoded string key stays JSON, with its quotes, if it has an escape sequence. See `storedTablesOf`. */
+  readonly keepsKeyEscapes?: boolean
 }
 
 export interface FieldMapping {

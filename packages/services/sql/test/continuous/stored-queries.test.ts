@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { framePayload } from '@gregor/schemas'
 import { planQuery } from '../../src/continuous/plan/plan-query.ts'
 import { storedTablesOf, storedTextOf, versionOf } from '../../src/continuous/query-config.ts'
 import { ambiguousKeys } from '../../src/continuous/run/output-rows.ts'
@@ -42,6 +43,26 @@ test.each([
   const { inputs } = await planQuery(db, storedTextOf({ version, kind: 'view', select, options: {} }), tables)
   const record = "(SELECT '2026-01-01T12:30:00+02:00' AS g)"
   expect(await db.rows(`SELECT (${inputs[0]!.eventTime})::VARCHAR FROM ${record}`)).toEqual([[time]])
+})
+
+test.each([
+  ['stream', 'SELECT v FROM a', 2],
+  ['view', 'SELECT v FROM latest(a)', 2],
+  ['view', 'SELECT k, count(*) FROM a GROUP BY k', 1]
+] as const)('with a key schema, the %s %s is stored with version %i', async (kind, select, version) => {
+  const table = { ...tables.get('a')!, hasKeySchema: true }
+  expect(versionOf([table], await planQuery(db, { kind, select }, new Map([['a', table]])))).toBe(version)
+})
+
+test.each([
+  [1, '"a\\"b"'],
+  [2, 'a"b']
+] as const)('a stored query of version %i reads a string key that contains a quote as %s', async (version, _key) => {
+  const stored = storedTablesOf({ version, tables: [{ ...tables.get('c')!, hasKeySchema: true }] })
+  const { inputs } = await planQuery(db, { kind: 'view', select: 'SELECT v FROM c' }, stored)
+  const key = framePayload(1, { bytes: Buffer.from('\u0006a"b') })
+  const schemas = [{ type: 'AVRO', text: '"string"', references: [] }] as const
+  expect(parsed(await load(db, inputs[0]!.table, [{ key }], { metadata: ['_key'], schemas }))).toMatchObject([{ _key }])
 })
 
 test('the columns of a version 1 query ignore the Kafka Connect schema in a record', async () => {

@@ -186,3 +186,32 @@ test('the Avro time 24:00:00 is read in both units, and a later time is a bad re
     { ms: null, us: '00:00:00', _error: expect.stringContaining('86400001') }
   ])
 })
+
+test.each([
+  ['AVRO', '"string"', ['"plain"', '"a\\"b"', '"C:\\\\x41"', '"a\\nb"', '"é😀"', '""']],
+  ['JSON', '{"type":"string"}', ['"\\u00e9\\ud83d\\ude00"', '"a\\/b"']]
+] as const)(
+  'a string key with a schema of type %s is the same text as that string in a value',
+  async (type, schema, texts) => {
+    const schemas = [source(type, schema)]
+    const codec = valueOf(compileCodec(schemas[0]!))
+    const records = texts.map((json) => ({
+      key: framePayload(1, type === 'JSON' ? { bytes: Buffer.from(json) } : valueOf(codec.encode(json))),
+      value: Buffer.from(`{"id":${json}}`)
+    }))
+    const table = { columns: [{ name: 'id', type: 'VARCHAR' }], hasKeySchema: true }
+    const ids = texts.map((json) => JSON.parse(json) as string)
+    expect(parsed(await load(db, table, records, { metadata: ['_key'], schemas }))).toEqual(
+      ids.map((id) => ({ id, _key: id }))
+    )
+  }
+)
+
+test('a key that is not the JSON string that its schema requires is kept as text', async () => {
+  const keys = ['"a\\q"', '"a\\"', '"a\\n" "b"']
+  const records = keys.map((text) => ({ key: framePayload(1, { bytes: Buffer.from(text) }) }))
+  const options = { metadata: ['_key'], schemas: [source('JSON', { type: 'string' })] }
+  expect(parsed(await load(db, { columns: [], hasKeySchema: true }, records, options))).toEqual(
+    keys.map((_key) => ({ _key }))
+  )
+})

@@ -6,7 +6,7 @@ import type { AppendableDatabase } from '../../engine/database.ts'
 import { SqlError } from '../../sql-error.ts'
 import { askBroker } from '../calls.ts'
 import { planQuery } from '../plan/plan-query.ts'
-import { type QueryConfig, rejectedTopicOf, storedTextOf } from '../query-config.ts'
+import { type QueryConfig, rejectedTopicOf, storedTablesOf, storedTextOf } from '../query-config.ts'
 import { CommitLoop } from './commit-loop.ts'
 import { Committer } from './committer.ts'
 import { InputLostError } from './input-errors.ts'
@@ -57,7 +57,7 @@ async function run(context: TaskContext<QueryConfig>, database: AppendableDataba
     (await askBroker(context, 'sql.messageBytesMax', { topic })) - RECORD_OVERHEAD_BYTES
   await checkOutput(context)
   const committer = new Committer(context, await bytesMaxOf(rejectedTopicOf(name)))
-  const tables = new Map(config.tables.map((table) => [table.topic, table]))
+  const tables = storedTablesOf(config)
   const [plan] = await Promise.all([
     planQuery(database, storedTextOf(config), tables),
     committer.fence(),

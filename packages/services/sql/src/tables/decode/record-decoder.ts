@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer'
 import type { Result } from '@gregor/base'
 import { type FetchedRecords, KafkaError, partitionText, type TopicPartition } from '@gregor/client'
 import type { ChildContext } from '@gregor/jobs'
@@ -14,7 +15,7 @@ import type { SchemaTag } from '@gregor/schemas'
 import { type Chunk, CHUNK_ROWS_MAX } from '../../engine/chunk.ts'
 import { escapedKeyColumn, type TableDefinition } from '../table.ts'
 import { HeadersVector } from './headers-vector.ts'
-import { QUOTE } from './json-cursor.ts'
+import { BACKSLASH, QUOTE } from './json-cursor.ts'
 import { RowReader, setPrintable } from './row-reader.ts'
 import { SchemaDecoder, schemaHeaderNames } from './schema-decoder.ts'
 import { StringVector, Vector } from './vector.ts'
@@ -166,8 +167,11 @@ export class RecordDecoder {
       return flags?.setValid(row)
     }
     const json = decoded.value
-    const isPlainString = json.length > 1 && json[0] === QUOTE && json.at(-1) === QUOTE && !json.includes('\\')
-    setPrintable(keys, row, json, isPlainString ? 1 : 0, json.length - (isPlainString ? 1 : 0))
+    const isQuoted = json.length > 1 && json[0] === QUOTE && json.at(-1) === QUOTE
+    if (isQuoted && !json.includes(BACKSLASH)) return void setPrintable(keys, row, json, 1, json.length - 1)
+    const text = isQuoted && this.#options.table.keepsKeyEscapes !== true ? stringIn(json) : undefined
+    if (text === undefined) setPrintable(keys, row, json, 0, json.length)
+    else keys.setText(row, text)
   }
 
   #setValue(row: number, batch: Buffer, record: SkimmedRecord, decoded: Decoded): string | undefined {
@@ -198,6 +202,15 @@ function decodeField(
   const header = headerOf(bytes, record, schemaHeaderNames[field])
   // A schema prefix starts with 0 or 1.
   return header == null && bytes[start]! > 1 ? undefined : schemas.decode(bytes.subarray(start, start + length), header)
+}
+
+/** Returns undefined for invalid JSON, which is possible because a key with a JSON Schema is not validated. */
+function stringIn(quoted: Buffer): string | undefined {
+  try {
+    return isUtf8(quoted) ? (JSON.parse(quoted.toString()) as string) : undefined
+  } catch {
+    return undefined
+  }
 }
 
 /** The timestamp -1 means that the record has none. */
