@@ -74,6 +74,8 @@ export class Balancer {
   #reportedMs = Number.NEGATIVE_INFINITY
   /** The brokers that have sent a report, or that are too slow to be asked again before all reports are due. */
   readonly #asked = new Set<BrokerId>()
+  /** The report requests that are in flight. */
+  readonly #pending = new Map<BrokerId, Promise<void>>()
   /** Planned moves that are waiting for other moves to finish. */
   #waiting: readonly Move[] = []
   /** Whether the cluster has changed in a way that invalidates the last plan. */
@@ -114,7 +116,8 @@ export class Balancer {
 
   /** Requests the reports that are missing or too old for planning, and waits briefly for them. */
   async refreshReports(): Promise<void> {
-    await within(this.#options.scheduler, REFRESH_WAIT_MS, this.#collectReports(REPORT_AGE_MAX_MS))
+    const reports = [this.#collectReports(REPORT_AGE_MAX_MS), ...this.#pending.values()]
+    await within(this.#options.scheduler, REFRESH_WAIT_MS, Promise.all(reports))
   }
 
   /** Reports the balancer's current activity and the moves that it would start next if nothing blocked it. */
@@ -335,8 +338,7 @@ export class Balancer {
    * that have joined since, so that no plan ignores the size of a new broker's disk.
    */
   async #collectReports(ageMaxMs: number): Promise<void> {
-    const { clock, logDirsOf, logger } = this.#options
-    const startMs = clock.monotonicMs()
+    const startMs = this.#options.clock.monotonicMs()
     const isDue = startMs - this.#reportedMs >= ageMaxMs
     if (isDue) this.#reportedMs = startMs
     const brokers = [...this.#image.brokers.values()].filter(
@@ -344,21 +346,31 @@ export class Balancer {
     )
     if (brokers.length === 0) return
     this.#isStale = true
-    await Promise.all(
-      brokers.map(async ({ id }) => {
-        try {
-          const dirs = await logDirsOf(id)
-          const leads = (topic: string, partition: number): boolean =>
-            this.#image.topicByName(topic)?.partitions[partition]?.leader === id
-          this.#options.active.core.state.loads.note(id, { dirs, nowMs: clock.monotonicMs() }, leads)
-          this.#asked.add(id)
-        } catch (error) {
-          logger.debug({ broker: id, error }, 'A broker did not report its replica sizes')
-          // A broker that is still starting rejects the request immediately.
-          if (clock.monotonicMs() - startMs >= SLOW_REPORT_MS) this.#asked.add(id)
-        }
-      })
-    )
+    // Two reports in quick succession would give a meaningless write rate, so a pending request is shared.
+    for (const { id } of brokers) {
+      if (this.#pending.has(id)) continue
+      this.#pending.set(
+        id,
+        this.#requestReport(id).finally(() => this.#pending.delete(id))
+      )
+    }
+    await Promise.all(brokers.map(({ id }) => this.#pending.get(id)!))
+  }
+
+  async #requestReport(id: BrokerId): Promise<void> {
+    const { clock, logDirsOf, logger } = this.#options
+    const startMs = clock.monotonicMs()
+    try {
+      const dirs = await logDirsOf(id)
+      const leads = (topic: string, partition: number): boolean =>
+        this.#image.topicByName(topic)?.partitions[partition]?.leader === id
+      this.#options.active.core.state.loads.note(id, { dirs, nowMs: clock.monotonicMs() }, leads)
+      this.#asked.add(id)
+    } catch (error) {
+      logger.debug({ broker: id, error }, 'A broker did not report its replica sizes')
+      // A broker that is still starting rejects the request immediately.
+      if (clock.monotonicMs() - startMs >= SLOW_REPORT_MS) this.#asked.add(id)
+    }
   }
 
   async #runInSlices<Result>(work: InSlices<Result>): Promise<Result> {

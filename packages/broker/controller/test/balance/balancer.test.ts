@@ -1,4 +1,4 @@
-import { BrokerId } from '@gregor/base'
+import { BrokerId, pause } from '@gregor/base'
 import { ConfigResourceType } from '@gregor/config'
 import type { PartitionImage } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
@@ -300,6 +300,25 @@ describe('gregor.drain: a draining broker', () => {
       errorCode: ErrorCode.INVALID_CONFIG,
       errorMessage: expect.stringContaining('First free up disk space on other brokers')
     })
+  })
+
+  test('is checked against the reports that another request is already waiting for', async () => {
+    let usedBytes = 0
+    await start({ 'gregor.balance.enable': 'false' }, () => usedBytes)
+    await report()
+    await cluster.time.pass(70_000)
+    usedBytes = 9e11
+    const logDirsOf = cluster.logDirsOf!
+    const asked: number[] = []
+    cluster.logDirsOf = async (broker) => {
+      asked.push(broker)
+      await pause(cluster.time, 500)
+      return logDirsOf(broker)
+    }
+    const reporting = active().balance()
+    expect(await drain(3)).toMatchObject({ errorCode: ErrorCode.INVALID_CONFIG })
+    await reporting
+    expect(asked).toEqual([1, 2, 3])
   })
 
   test('is drained even if another broker does not report its disk usage', async () => {

@@ -151,9 +151,8 @@ export class TestCluster {
     const { config } = parseBrokerConfig(new Map(Object.entries({ 'node.id': String(id), ...this.#entries })))
     const disk = new DiskOfProcess(this.disks.get(id)!)
     this.#processes.set(id, disk)
-    const { logDirsOf } = this
     self.node = createControllerNode({
-      ...(logDirsOf && { logDirsOf: (broker) => Promise.resolve(logDirsOf(broker)) }),
+      ...(this.logDirsOf && { logDirsOf: (broker) => Promise.resolve(this.logDirsOf!(broker)) }),
       nodeId: BrokerId(id),
       incarnationId,
       registers: !this.controllersOnly.has(id),
