@@ -2,7 +2,7 @@ import { cellsAboveValues, isComment, isValue, type SampleRow } from './header.t
 import { CsvProblem } from './problem.ts'
 import { cellsOf, filledCount, type Row, repeatsNames } from './rows.ts'
 
-/** Matches what people write for a missing value. Such a cell is neither a column name nor a sign of a text column. */
+/** Common placeholders for a missing value. They are treated as empty cells. */
 const placeholder = /^(?:#?n\/?a|nan|null|none|unknown|tbd|[-–—?.]+)$/i
 
 const withoutPlaceholders = ({ line, cells }: Row): Row => ({
@@ -11,8 +11,8 @@ const withoutPlaceholders = ({ line, cells }: Row): Row => ({
 })
 
 /**
- * Looks for signs that the detected header is text above the real one. The shape of such text does not reveal it if it
- * has as many cells as the table. Throws if that is certain, and returns the problem if a valid table can look the same.
+ * Checks whether the detected header is really a comment or export details that are as wide as the table. Returns a
+ * problem if it may be. A valid table can look the same.
  */
 export function headerDoubt(header: SampleRow, below: readonly SampleRow[], separator: string): CsvProblem | undefined {
   // The real header may begin like a comment, so comments are split too.
@@ -20,17 +20,14 @@ export function headerDoubt(header: SampleRow, below: readonly SampleRow[], sepa
   return commentDoubt(header, rows) ?? detailsDoubt(header, rows)
 }
 
-/** Above a single column, a comment has the shape of a header such as `# of items`. */
+/** In a single-column file, a comment looks the same as a header such as `# of items`. */
 function commentDoubt(header: SampleRow, [first]: readonly SampleRow[]): CsvProblem | undefined {
   if (!isComment(header) || header.cells.length > 1) return undefined
-  const problem = new CsvProblem(
+  // If the next row is a value, it cannot be the header. Then only a line such as `# Source: shop` is suspicious.
+  if (first !== undefined && isValue(first.cells[0]!) && !header.text.includes(': ')) return undefined
+  return new CsvProblem(
     `line ${header.line} looks like a comment; specify the line number of the header with <headerLine>`
   )
-  const isProse = header.text.includes(': ')
-  // A value cannot be the header, so no other line competes with this one.
-  if (first !== undefined && isValue(first.cells[0]!)) return isProse ? problem : undefined
-  if (first !== undefined && isProse) throw problem
-  return problem
 }
 
 /** Export details can consist of several blocks, so the real header can follow any empty row. */

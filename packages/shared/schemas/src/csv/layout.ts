@@ -16,6 +16,8 @@ export interface Layout {
   readonly headerLine: number
   /** Whether text above the header is skipped automatically, rather than at the user's request. */
   readonly hasTitle?: boolean
+  /** Whether the first row is skipped because it repeats the column names that the user has given. */
+  readonly repeatsColumns?: boolean
   /** Set if another line may be the real header. The caller must reject the input or warn the user. */
   readonly doubt?: CsvProblem | undefined
 }
@@ -43,7 +45,12 @@ export function layoutOf(
   const separator = options.separator ?? declared ?? separatorOf(texts)
   if (options.columns !== undefined) {
     const ownHeader = options.headerLine === undefined ? ownHeaderLine(texts, separator, options.columns) : undefined
-    return { separator, names: options.columns, headerLine: ownHeader ?? firstLine - 1 }
+    return {
+      separator,
+      names: options.columns,
+      headerLine: ownHeader ?? firstLine - 1,
+      repeatsColumns: ownHeader !== undefined
+    }
   }
   if (options.headerLine !== undefined) {
     const [header] = parseRows(texts.slice(0, 1), separator)

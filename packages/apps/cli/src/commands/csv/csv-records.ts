@@ -54,11 +54,7 @@ async function* recordsOf(
       const layout = layoutOf(rows.slice(0, SAMPLE_ROWS), options, isField)
       if (layout === undefined) continue
       table = { layout, converter: new RowConverter(layout, options) }
-      if (layout.hasTitle === true)
-        context.remark(`the header is in line ${layout.headerLine}; the text above the header is skipped`)
-      // A valid table can cause the same doubt, and scripts rely on the command to accept such tables.
-      if (layout.doubt !== undefined)
-        context.remark(`line ${layout.headerLine} is used as the header, but ${layout.doubt.describe(flags)}`)
+      explainHeader(context, layout)
     }
     const { separator, headerLine } = table.layout
     const timestamp = context.clock.wallMs()
@@ -98,4 +94,14 @@ async function* withSampleFirst({ pause }: Context, groups: AsyncGenerator<RowTe
   next.catch(() => {})
   yield sample
   for (let result = await next; result.done !== true; result = await groups.next()) yield result.value
+}
+
+function explainHeader(context: Context, { headerLine, hasTitle, repeatsColumns, doubt }: Layout): void {
+  if (hasTitle === true) context.remark(`the header is in line ${headerLine}; the text above the header is skipped`)
+  if (repeatsColumns === true)
+    context.remark(
+      `line ${headerLine} repeats the column names and is skipped; add --header-line ${headerLine} if it is data`
+    )
+  // Only warn, because a valid table can look the same and existing scripts must keep working.
+  if (doubt !== undefined) context.remark(`line ${headerLine} is used as the header, but ${doubt.describe(flags)}`)
 }

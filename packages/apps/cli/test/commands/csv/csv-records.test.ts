@@ -89,7 +89,6 @@ describe('CSV without a schema', () => {
     ['sku,name,\nA1,Bolt,tbd\nA2,Nut,7\nA3,Pin,8\n', /^line 2 looks like a row of units or a second header/],
     ['name,city\nAnn,Graz,n/a\nBen,Linz,7\nCy,Wien,8\n', /^line 2 looks like a row of units or a second header/],
     ['name,email,notes\nAnn,none\nBen,b@c.at\nCy,c@c.at\n', /^line 2 has 2 cells, but the header in line 1 has 3/],
-    ['# Exported: today\n# Source: shop\nname\nAnn\n', /^line 1 looks like a comment; .* --header-line$/],
     ['```csv\nname\nAnn\n```\n', /^line 1 does not look like a header/],
     ['a,b;c\nx,y;z\n', /"," or by ";"/],
     ['a,b\n,kg\nx,1\ny,2\n', /^line 2 looks like a row of units/],
@@ -117,7 +116,8 @@ describe('CSV without a schema', () => {
     ['Account,Main\nBy,Ann\n\nShop,North\nRows,2\n\nname,n\nAnn,1\nBen,-\n', 'add --header-line 7 if'],
     ['Account,Main\nRows,1\n\n# of items,price\n1,2\n', 'add --header-line 4 if'],
     ['key,value\nhost,a\n\nuser,ann\nport,5432\n', 'or --header-line 1 if it is data'],
-    ['# name\nAnn\nBen\n', 'line 1 looks like a comment']
+    ['# name\nAnn\nBen\n', 'line 1 looks like a comment'],
+    ['# Exported: today\n# Source: shop\nname\nAnn\n', 'line 1 looks like a comment']
   ])('reads %j, and warns that another line may be the header', async (input, warning) => {
     const remarks: string[] = []
     expect(await valuesOf(input, {}, undefined, remarks)).toEqual(await valuesOf(input, { headerLine: 1 }))
@@ -133,6 +133,13 @@ describe('CSV without a schema', () => {
     const remarks: string[] = []
     expect(await valuesOf(input, {}, undefined, remarks)).toEqual(await valuesOf(input, { headerLine: 1 }))
     expect(remarks).toEqual([])
+  })
+
+  test('reports that a first row with the given column names is skipped, and how to keep it', async () => {
+    const remarks: string[] = []
+    expect(await valuesOf('Word\nfoo\n', { columns: ['word'] }, undefined, remarks)).toEqual(['{"word":"foo"}'])
+    expect(remarks).toEqual(['line 1 repeats the column names and is skipped; add --header-line 1 if it is data'])
+    expect(await valuesOf('Word\nfoo\n', { columns: ['word'], headerLine: 1 })).toHaveLength(2)
   })
 
   test('reads a file with one column in which a cell contains a semicolon', async () => {
