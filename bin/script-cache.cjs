@@ -33,6 +33,8 @@ exports.cacheScripts = function cacheScripts(folder, role) {
     const load = script.runInThisContext()
     return load.call(loading.exports, loading.exports, nodeModule.createRequire(file), loading, file, merged)
   }
+  // Node would also try an enumerable extension when it resolves `require('./name')`.
+  Object.defineProperty(nodeModule._extensions, '.cjs', { enumerable: false })
   return () => {
     for (const { kept, origin, script } of unkept.splice(0)) write(kept, origin, script.createCachedData())
   }
@@ -43,8 +45,8 @@ const sharedBytesMin = 2 * 1024 * 1024
 let shared
 
 /**
- * Reads a file between two ASCII strings. The next call overwrites the result. A separate buffer for each file would
- * keep about 6 MB in memory until the first full garbage collection.
+ * Reads a file into a shared buffer, between an ASCII prefix and suffix. The next call overwrites the result. A separate
+ * buffer for each file would keep about 6 MB in memory until the first full garbage collection.
  */
 function readShared(file, prefix = '', suffix = '') {
   const descriptor = openSync(file, 'r')
