@@ -1,5 +1,5 @@
-// Replaces fast-check in all tests. Without a seed, fast-check generates other cases in each run, so the same commit
-// could pass once and fail the next time.
+// Replaces fast-check in all tests. Without a seed, fast-check generates different cases on each run, so the same
+// commit could pass once and fail the next time.
 import fastCheck from '../../node_modules/fast-check/lib/fast-check.js'
 
 export * from '../../node_modules/fast-check/lib/fast-check.js'

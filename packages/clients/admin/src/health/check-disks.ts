@@ -43,7 +43,7 @@ function worstOf(disk: ReturnType<typeof disksOf>[number]): Observation | false 
   const free = `${path} has ${sizeText(usableBytes)} free${totalBytes === null ? '' : ` of ${sizeText(totalBytes)}`}`
   if (isShort) return found('disk-short', 'rejects records', `${free}, less than \`log.dir.reserved.bytes\``)
   if (usableBytes < thresholdOf('disk-low') * 2 ** 30) return found('disk-low', 'is low on space', free)
-  // As in `df`, the blocks that the file system reserves do not count. Only the vitals tell them apart from used blocks.
+  // Exclude reserved blocks, as `df` does. Without the vitals, they count as used.
   const capacityBytes = Math.min(totalBytes ?? 0, usableBytes + (usedBytes ?? Infinity))
   if (usableBytes * 100 < thresholdOf('disk-nearly-full') * capacityBytes)
     return found('disk-nearly-full', 'is nearly full', free)

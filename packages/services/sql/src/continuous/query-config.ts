@@ -82,7 +82,7 @@ export const storedTextOf = (config: Pick<QueryConfig, 'version' | 'kind' | 'sel
   ignoresUtcOffsets: config.version === 1
 })
 
-/** The keys in the state and output of a version 1 query must be the same on brokers of all releases. */
+/** Version 1 queries keep the old key decoding, because their state and output already contain such keys. */
 export const storedTablesOf = ({
   version,
   tables

@@ -110,6 +110,9 @@ export class Source {
     const isTable = this.role === 'table'
     const watermark = this.#watermark(settings)
     if (isTable) this.#stored.set('`_key`', 'STRING')
+    // Flink would read the encoded bytes as the key, whereas Gregor decodes them.
+    if (this.table.hasKeySchema === true && this.#stored.has('`_key`'))
+      throw untranslatable(`the keys of ${this.table.topic}, which use the schema registry,`)
     // The JSON format needs at least one field.
     if (!this.table.columns.some(({ name }) => this.#stored.has(flinkName(name)))) this.#stored.set('`__none`', 'INT')
     const lines = [

@@ -50,8 +50,13 @@ test('a top N gets the row number that Gregor has added to its view', async () =
   await expect(translate(hidden, view)).rejects.toThrow('without its row number')
 })
 
-describe('a window whose time is computed text', () => {
-  const select = 'SELECT window_start, count(*) AS n FROM tumble(bids, trim(note), INTERVAL 1 HOUR) GROUP BY ALL'
+test('rejects a query that reads keys with a registered schema', async () => {
+  const keyed = new Map([['bids', { ...tables.get('bids')!, hasKeySchema: true }]])
+  await expect(translate('SELECT _key AS k FROM bids', { tables: keyed })).rejects.toThrow('the keys of bids')
+})
+
+describe.each(['trim(note)', 'note'])('a window whose time is the text %s', (time) => {
+  const select = `SELECT window_start, count(*) AS n FROM tumble(bids, ${time}, INTERVAL 1 HOUR) GROUP BY ALL`
 
   async function timesOf(query: Partial<FlinkQuery>): Promise<{ column: string; probed: unknown }> {
     let expression = ''

@@ -20,7 +20,7 @@ export function recordsSelect(plan: Plan, kind: QueryKind): string {
 /** Like `recordsSelect`, but each value is a line of the response to a `follow=true` request. */
 export function linesSelect(plan: Plan, kind: QueryKind): string {
   const line = `concat(if(__deleted, '{"deleted":', '{"row":'), ${jsonArrayOf(plan.output.columns)}, '}', chr(10))`
-  // The client does not see this key, so it can have the format of the state, in which all keys are distinct.
+  // The client never sees this key, so use the state's key format, which has no collisions.
   const key = kind === 'view' ? keyText({ ...plan.output, name: '' }, '__output') : 'NULL::VARCHAR'
   return `SELECT ${key}, ${line}, NULL, NULL FROM (${plan.output.select}) __output`
 }

@@ -121,11 +121,12 @@ async function windowTime(
   bare: (sql: string) => string
 ): Promise<string> {
   const time = await translate({ context, from: input, items: [] }, node)
-  if (input.source === undefined || time.origin?.shiftMs === 0) {
+  const isText = familyOf(time.type) === 'text'
+  if (input.source === undefined || (time.origin?.shiftMs === 0 && !isText)) {
     markEventTime(time, 'a window over a subquery')
     return bare(time.sql)
   }
-  const appliesOffset = familyOf(time.type) === 'text' && !context.ignoresUtcOffsets
+  const appliesOffset = isText && !context.ignoresUtcOffsets
   const column = input.source.computeTime(appliesOffset ? windowTimestamp(bare(time.sql)) : bare(time.sql))
   const written = await sqlOfExpression(context.db, node)
   const expression = appliesOffset ? timestampOfText(written) : `CAST(${written} AS TIMESTAMP)`
