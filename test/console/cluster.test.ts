@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { DeleteTopicsApi } from '@gregor/protocol/messages/delete-topics'
 import type { Page } from 'playwright-core'
+import { callOperation } from '../support/admin-api.ts'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { kafkaClient, withAdmin } from '../support/kafka.ts'
 import { rawClient } from '../support/raw-client.ts'
@@ -63,6 +64,11 @@ describe('a healthy cluster', () => {
     await page.getByText(cluster.layout.brokers[2]!.dataFolder).waitFor()
     await checkPage(page, 'broker')
 
+    // The dialog asks only once, and a broker that has just started may not have reported yet.
+    await until('all brokers have reported their disk usage', async () => {
+      const { status, text } = await callOperation(cluster, 'brokers drain preview', { id: 3 })
+      return status === 200 && !text.includes('"warning"')
+    })
     await press(page, 'Drain')
     await page.getByText('Other brokers have space for the 1 replica').waitFor()
     await page.getByText('gregor brokers drain 3').waitFor()

@@ -73,14 +73,14 @@ async function untilStill(): Promise<number> {
   return most
 }
 
-async function configure(brokers: readonly (number | '')[], name: string, value: string) {
+async function configure(brokers: readonly (number | '')[], name: string, value: string, validateOnly = false) {
   const configs = [{ name, configOperation: 0, value }]
   const resources = brokers.map((id) => ({
     resourceType: ConfigResourceType.broker,
     resourceName: String(id),
     configs
   }))
-  const request = { resources, validateOnly: false }
+  const request = { resources, validateOnly }
   const { responses } = await cluster.finish(active().client.forward(IncrementalAlterConfigsApi, 1, request, options))
   return responses
 }
@@ -326,7 +326,24 @@ describe('gregor.drain: a draining broker', () => {
     cluster.logDirsOf = (broker) => (broker === 2 ? new Promise(() => {}) : [])
     await cluster.start()
     await cluster.untilReady()
+    // The broker has no replicas, so the missing report does not matter.
+    expect(await configure([3], 'gregor.drain', 'true', true)).toMatchObject([{ errorMessage: null }])
     expect(await drain(3)).toMatchObject({ errorCode: ErrorCode.NONE })
+  })
+
+  test.each([
+    ['no broker', [], null],
+    ['a target broker', [2], 'The disk usage of broker 2 is unknown.'],
+    ['the broker that leads the replicas', [3], 'The disk usage of broker 3 is unknown.'],
+    ['several brokers', [1, 2], 'The disk usage of brokers 1, 2 is unknown.']
+  ])('gets the right dry-run warning if the report of %s is missing', async (_, silent: number[], errorMessage) => {
+    await start({}, (broker) => {
+      if (silent.includes(broker)) throw new Error('still starting')
+      return 0
+    })
+    const errorCode = ErrorCode.NONE
+    expect(await configure([3], 'gregor.drain', 'true', true)).toMatchObject([{ errorCode, errorMessage }])
+    expect(await drain(3)).toMatchObject({ errorCode, errorMessage: null })
   })
 
   test('is not drained if its replicas cannot be placed elsewhere, and the error suggests what to do', async () => {

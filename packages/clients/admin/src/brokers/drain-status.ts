@@ -15,7 +15,7 @@ const stuckReplica = s.object({
 
 export type StuckReplica = s.Infer<typeof stuckReplica>
 
-export const drainStatusSchema = s.object({
+const drainStatusFields = {
   broker: s.integer(),
   state: s.oneOf(['draining', 'drained', 'not draining']),
   up: s.boolean('False if the broker is fenced.'),
@@ -23,9 +23,20 @@ export const drainStatusSchema = s.object({
   bytes: s.number('The number of bytes left to copy, based on the log sizes that brokers report.'),
   moving: s.integer('The number of replicas that are being moved, excluding stuck replicas.'),
   stuck: s.array(stuckReplica, 'Replicas that currently cannot leave the broker.')
-})
+}
+
+export const drainStatusSchema = s.object(drainStatusFields)
 
 export type DrainStatus = s.Infer<typeof drainStatusSchema>
+
+export const drainPreviewSchema = s.object({
+  ...drainStatusFields,
+  warning: s.optional(
+    s.string('Names the brokers whose disk usage is unknown. If it is set, the replicas may not fit.')
+  )
+})
+
+export type DrainPreview = s.Infer<typeof drainPreviewSchema>
 
 interface LeftPartition extends TopicPartition {
   readonly leader: number

@@ -1,6 +1,6 @@
 import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
-import { drainStatus, drainStatusSchema } from './drain-status.ts'
+import { drainPreviewSchema, drainStatus, drainStatusSchema } from './drain-status.ts'
 import { isDraining, setDraining } from './draining.ts'
 import { brokerInput, knownBroker } from './known.ts'
 
@@ -29,12 +29,12 @@ export const previewDrain = operation({
   isReadOnly: true,
   permission: { cluster: ['Describe', 'AlterConfigs'] },
   input: brokerInput,
-  result: drainStatusSchema,
+  result: drainPreviewSchema,
   async run(session, { id }) {
     await knownBroker(session.cluster, id)
-    await setDraining(session.cluster, id, { draining: true, validateOnly: true })
+    const warning = await setDraining(session.cluster, id, { draining: true, validateOnly: true })
     // The controller has just found a target for every replica, so there are no stuck replicas to explain.
-    return drainStatus(session, id, () => Promise.resolve([]))
+    return { ...(await drainStatus(session, id, () => Promise.resolve([]))), warning }
   }
 })
 

@@ -22,12 +22,12 @@ export async function isDraining(cluster: Cluster, broker: KnownBroker): Promise
   return results[0]?.errorCode === ErrorCode.NONE && results[0].configs[0]?.value === 'true'
 }
 
-/** If the controller rejects the change, the error contains its reasons. */
+/** Resolves with the controller's warning, if any. If it rejects the change, the error contains its reasons. */
 export async function setDraining(
   cluster: Cluster,
   id: number,
   { draining, validateOnly = false }: { readonly draining: boolean; readonly validateOnly?: boolean }
-): Promise<void> {
+): Promise<string | undefined> {
   // Kafka's codes for setting and deleting a config (KIP-339).
   const change = draining ? { configOperation: 0, value: 'true' } : { configOperation: 1, value: null }
   const { responses } = await cluster.request(
@@ -39,6 +39,7 @@ export async function setDraining(
   // The controller's message lists each replica that has no target, and suggests a fix.
   if (errorCode === ErrorCode.INVALID_CONFIG && errorMessage !== null) throw new ConflictError(errorMessage)
   checked(errorCode, `broker ${id}`, errorMessage)
+  return errorMessage ?? undefined
 }
 
 /** Before the controller accepts a drain, it has to find a target broker for every replica. */

@@ -1,5 +1,11 @@
 export { drainBroker, previewDrain, undrainBroker } from './drain.ts'
-export { type DrainStatus, drainStatus, reasonsOfController, type StuckReplica } from './drain-status.ts'
+export {
+  type DrainPreview,
+  type DrainStatus,
+  drainStatus,
+  reasonsOfController,
+  type StuckReplica
+} from './drain-status.ts'
 export { listBrokers } from './list.ts'
 export { lossText, type LostRecords } from './lost-records.ts'
 export { describeQuorum } from './quorum.ts'

@@ -1,6 +1,7 @@
 import type { Session } from '@gregor/admin'
 import {
   drainBroker,
+  type DrainPreview,
   type DrainStatus,
   drainStatus,
   previewDrain,
@@ -45,10 +46,14 @@ export async function drain(session: TerminalSession, id: number, options: Drain
 }
 
 /** A partition without a leader cannot be copied, even if the controller has found a target for every replica. */
-function dryRunReport(status: DrainStatus): Report {
-  const { broker, replicas, stuck } = status
+function dryRunReport(status: DrainPreview): Report {
+  const { broker, replicas, stuck, warning } = status
   if (replicas === 0) return { json: status, text: `Broker ${broker} has no replicas to move.` }
-  const space = `Other brokers have space for the ${count(replicas, 'replica')} (${sizeText(status.bytes)}) on broker ${broker}.`
+  const toMove = `${count(replicas, 'replica')} (${sizeText(status.bytes)}) on broker ${broker}`
+  const space =
+    warning === undefined
+      ? `Other brokers have space for the ${toMove}.`
+      : `${warning} The ${toMove} may not fit on other brokers.`
   const text = [`${space} Nothing was changed.`, ...stuckText(stuck)].join('\n')
   return { json: status, text, healthy: stuck.length === 0 }
 }

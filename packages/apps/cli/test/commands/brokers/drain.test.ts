@@ -22,6 +22,7 @@ class FakeCluster {
   draining = false
   moves = true
   refusal: string | undefined
+  warning: string | null = null
   copied = 0
   replicas = [[3], [3]]
   nowMs = 0
@@ -96,7 +97,7 @@ class FakeCluster {
           return { responses: [{ errorCode: ErrorCode.INVALID_CONFIG, errorMessage: this.refusal }] }
         }
         this.draining = message.validateOnly !== true
-        return { responses: [{ errorCode: 0, errorMessage: null }] }
+        return { responses: [{ errorCode: 0, errorMessage: this.warning }] }
       case 'ListPartitionReassignments': {
         const move = { partitionIndex: moving, replicas: [1, 3], addingReplicas: [1], removingReplicas: [3] }
         return { errorCode: 0, topics: moving < 0 ? [] : [{ name: 't', partitions: [move] }] }
@@ -185,6 +186,16 @@ describe('gregor brokers drain', () => {
       'The drain will continue automatically once these problems are fixed.'
     ])
     expect(healthy).toBe(false)
+  })
+
+  test('--dry-run does not claim that there is space if the disk usage of a broker is unknown', async () => {
+    const fake = new FakeCluster()
+    fake.warning = 'The disk usage of broker 2 is unknown.'
+    expect(await fake.drain({ dryRun: true })).toMatchObject({
+      text: 'The disk usage of broker 2 is unknown. The 2 replicas (2.0 KiB) on broker 3 may not fit on other brokers. Nothing was changed.',
+      json: { replicas: 2, stuck: [], warning: fake.warning },
+      healthy: true
+    })
   })
 
   test('supports --dry-run and --json, and reports an error from the controller', async () => {

@@ -16,7 +16,7 @@ import { copiedConfigRefusal } from '../links/link-rules.ts'
 import { errorFields, type Operation, type Refusal, reject, REQUEST_RECORDS_MAX } from '../outcome.ts'
 import { inSlices } from '../slices.ts'
 import type { ControllerState } from '../state.ts'
-import { type Altering, checkingDrains } from '../balance/drain-check.ts'
+import { type Altering, checkingDrains, type DrainCheck } from '../balance/drain-check.ts'
 import { changeOf, valueless } from './config-operations.ts'
 import { configChange, kindOf, type ConfigChange, type ConfigResource, type ResourceKind } from './config-resources.ts'
 import { repeated } from './create-topics.ts'
@@ -47,18 +47,25 @@ function alterChecked<Resource extends Altered>(
   request: AlterRequest<Resource>,
   wantedOf: RequestedConfigsOf<Resource>
 ): Altering {
-  return checkingDrains(request, (refused) =>
-    alterAll(request, (state, resource, kind) => {
-      const problem =
-        resource.resourceType === ConfigResourceType.broker ? refused.get(resource.resourceName) : undefined
-      return problem === undefined ? wantedOf(state, resource, kind) : err(problem)
-    })
-  )
+  return checkingDrains(request, (checks) => {
+    const checkOf = ({ resourceType, resourceName }: Resource): DrainCheck | undefined =>
+      resourceType === ConfigResourceType.broker ? checks.get(resourceName) : undefined
+    return alterAll(
+      request,
+      (state, resource, kind) => {
+        const problem = checkOf(resource)?.refusal
+        return problem === undefined ? wantedOf(state, resource, kind) : err(problem)
+      },
+      // Brokers log every warning as a config that has no effect, which would be wrong for a drain that has started.
+      (resource) => (request.validateOnly ? checkOf(resource)?.warning : undefined)
+    )
+  })
 }
 
 function alterAll<Resource extends Altered>(
   request: AlterRequest<Resource>,
-  wantedOf: RequestedConfigsOf<Resource>
+  wantedOf: RequestedConfigsOf<Resource>,
+  warningOf: (resource: Resource) => string | undefined
 ): Altering {
   const nameOf = ({ resourceType, resourceName }: Resource): string => `${resourceType} ${resourceName}`
   const twice = repeated(request.resources.map(nameOf))
@@ -71,13 +78,16 @@ function alterAll<Resource extends Altered>(
         : alterOne(state, resource, wantedOf)
       const outcome = changed.ok && changed.value.records.length > recordsLeft ? tooMany : changed
       const { resourceType, resourceName } = resource
-      const warning = outcome.ok && { errorMessage: outcome.value.warning ?? null }
+      const warning = outcome.ok && { errorMessage: joined([warningOf(resource), outcome.value.warning]) }
       responses.push({ ...errorFields(outcome), ...warning, resourceType, resourceName })
       return outcome.ok && !request.validateOnly ? outcome.value.records : []
     },
     response: () => ({ responses })
   })
 }
+
+const joined = (warnings: readonly (string | undefined)[]): string | null =>
+  warnings.filter((warning) => warning !== undefined).join(' ') || null
 
 function alterOne<Resource extends Altered>(
   state: ControllerState,

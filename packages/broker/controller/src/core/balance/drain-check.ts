@@ -1,6 +1,6 @@
 import { BrokerId } from '@gregor/base'
 import { ConfigResourceType } from '@gregor/config'
-import { explainUnplaceable, type InSlices, type Unplaceable, unplaceable } from '@gregor/metadata'
+import { type BalanceBroker, explainUnplaceable, type InSlices, type Unplaceable, unplaceable } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import {
   AlterConfigsApi,
@@ -13,8 +13,16 @@ import { type Operation, refusal, type Refusal } from '../outcome.ts'
 import type { ControllerState, OperationContext } from '../state.ts'
 import { balanceCluster } from './balance-cluster.ts'
 
-/** The reason why each broker cannot be drained, by broker name. */
-type DrainRefusals = ReadonlyMap<string, Refusal>
+/** The result of checking the drain of one broker. */
+export interface DrainCheck {
+  /** Why the broker cannot be drained. */
+  readonly refusal?: Refusal
+  /** Why the replicas may not fit, even though the drain is accepted. */
+  readonly warning?: string | undefined
+}
+
+/** Keyed by broker name. */
+type DrainChecks = ReadonlyMap<string, DrainCheck>
 
 export type Altering = Operation<Required<Pick<AlterConfigsResponseInput, 'responses'>>>
 
@@ -25,15 +33,15 @@ const STEPS_PER_SLICE = 5
  * Checks up front that all replicas of a drained broker can be placed elsewhere, so that the drain does not get stuck
  * halfway. With thousands of partitions, the check takes several event-loop iterations.
  */
-export function checkingDrains(request: AlterConfigsRequest, alter: (refused: DrainRefusals) => Altering): Altering {
+export function checkingDrains(request: AlterConfigsRequest, alter: (checks: DrainChecks) => Altering): Altering {
   const brokers = request.resources.filter(isDrain)
   if (brokers.length === 0) return alter(new Map())
-  const refused = new Map<string, Refusal>()
+  const checks = new Map<string, DrainCheck>()
   return (first, context) => {
-    const check = checkAll(first, context, { names: brokers.map(({ resourceName }) => resourceName), refused })
+    const check = checkAll(first, context, { names: brokers.map(({ resourceName }) => resourceName), checks })
     const next: Altering = (state, now) => {
       for (let steps = 0; steps < STEPS_PER_SLICE; steps++) {
-        if (check.next().done === true) return alter(refused)(state, now)
+        if (check.next().done === true) return alter(checks)(state, now)
       }
       return { records: [], response: { responses: [] }, rest: next }
     }
@@ -55,7 +63,7 @@ const isDrain = ({ resourceType, configs }: AlterConfigsRequest['resources'][num
 function* checkAll(
   state: ControllerState,
   { nowMs, wallMs }: OperationContext,
-  { names, refused }: { readonly names: readonly string[]; readonly refused: Map<string, Refusal> }
+  { names, checks }: { readonly names: readonly string[]; readonly checks: Map<string, DrainCheck> }
 ): InSlices<void> {
   const cluster = balanceCluster(state, { loads: state.loads, nowMs, replaceAfterMs: -1, activeSinceMs: nowMs, wallMs })
   // Brokers that are drained together cannot take each other's replicas.
@@ -63,9 +71,29 @@ function* checkAll(
     names.includes(String(broker.id)) ? ({ ...broker, state: 'leaving' } as const) : broker
   )
   for (const name of names) {
-    const left = yield* unplaceable({ ...cluster, brokers }, BrokerId(Number(name)))
-    if (left.length > 0) refused.set(name, refusal(ErrorCode.INVALID_CONFIG, explain(name, left)))
+    const id = BrokerId(Number(name))
+    const left = yield* unplaceable({ ...cluster, brokers }, id)
+    if (left.length > 0) checks.set(name, { refusal: refusal(ErrorCode.INVALID_CONFIG, explain(name, left)) })
+    else checks.set(name, { warning: unknownUsageWarning(state, brokers, id) })
   }
+}
+
+/**
+ * Names the brokers whose reports the check lacked. Without a report, a possible target counts as having unlimited
+ * space, and the partitions of a leader count as empty.
+ */
+function unknownUsageWarning(
+  { image }: ControllerState,
+  brokers: readonly BalanceBroker[],
+  drained: BrokerId
+): string | undefined {
+  const leaders = new Set(Array.from(image.partitionsOf(drained), ({ leader }) => leader))
+  const unknown = brokers
+    .filter(({ id, state, diskBytes }) => diskBytes === undefined && (state === 'live' || leaders.has(id)))
+    .map(({ id }) => id)
+    .toSorted((a, b) => a - b)
+  if (leaders.size === 0 || unknown.length === 0) return undefined
+  return `The disk usage of ${unknown.length === 1 ? 'broker' : 'brokers'} ${unknown.join(', ')} is unknown.`
 }
 
 const EXAMPLES_MAX = 3

@@ -1,5 +1,5 @@
 import type { ResultOf } from '@gregor/admin'
-import type { DrainStatus, removeBroker } from '@gregor/admin/brokers'
+import type { DrainPreview, DrainStatus, removeBroker } from '@gregor/admin/brokers'
 import type { BrokerResponse } from '@gregor/console-api/responses'
 import {
   ActDialog,
@@ -51,12 +51,15 @@ function progressText({ broker, state, up, replicas, bytes, moving }: DrainStatu
   return `${left} ${state === 'draining' ? `${plural(moving, 'move')} in progress.` : 'Its drain was stopped.'}`
 }
 
-const previewText = ({ broker, replicas, bytes }: DrainStatus): string =>
-  `Other brokers have space for the ${plural(replicas, 'replica')} (${sizeText(bytes)}) of broker ${broker}.`
+function previewText({ broker, replicas, bytes, warning }: DrainPreview): string {
+  const toMove = `${plural(replicas, 'replica')} (${sizeText(bytes)}) of broker ${broker}`
+  if (warning === undefined) return `Other brokers have space for the ${toMove}.`
+  return `${warning} The ${toMove} may not fit on other brokers.`
+}
 
 const REASONS_MAX = 20
 
-function DrainCallout(props: Resource<DrainStatus> & { readonly textOf: (status: DrainStatus) => string }) {
+function DrainCallout(props: Resource<DrainPreview> & { readonly textOf: (status: DrainPreview) => string }) {
   const { data, error, textOf } = props
   const summary = error?.message ?? (data && textOf(data))
   if (summary === undefined) return <Loading />
@@ -64,11 +67,12 @@ function DrainCallout(props: Resource<DrainStatus> & { readonly textOf: (status:
   const reasons = stuck.slice(0, REASONS_MAX).map(({ reason }) => `\n- ${reason}`)
   const details =
     stuck.length === 0 ? '' : `\n${plural(stuck.length, 'replica')} cannot be moved now:${reasons.join('')}`
-  return <Message tone={error !== undefined || stuck.length > 0 ? 'warn' : 'info'} value={summary + details} />
+  const hasProblem = error !== undefined || stuck.length > 0 || data?.warning !== undefined
+  return <Message tone={hasProblem ? 'warn' : 'info'} value={summary + details} />
 }
 
 function DrainDialog({ id }: DialogProps) {
-  const preview = useResource<DrainStatus>(`${drainPath(id)}/preview`, { everyMs: 0, body: {} })
+  const preview = useResource<DrainPreview>(`${drainPath(id)}/preview`, { everyMs: 0, body: {} })
   async function drain(): Promise<void> {
     await api.put(drainPath(id))
     notify(`Broker ${id} is being drained.`, { undo: () => api.delete(drainPath(id)) })
