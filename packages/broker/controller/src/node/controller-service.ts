@@ -13,7 +13,6 @@ import type {
 import { adminOperations } from '../core/admin/admin-operations.ts'
 import { withAllowance } from '../core/admin/with-allowance.ts'
 import { alterPartition } from '../core/alter-partition.ts'
-import { requestsDrain } from '../core/balance/drain-check.ts'
 import { changeLinks } from '../core/links/change-links.ts'
 import { refusal, type Refusal } from '../core/outcome.ts'
 import { allocateProducerIds } from '../core/producer-ids.ts'
@@ -177,8 +176,8 @@ export class ControllerService {
       if (admin === undefined) {
         return this.refused(refusal(ErrorCode.INVALID_REQUEST, `API key ${apiKey} is not supported by the controller`))
       }
-      const operation = admin.decode(body, apiVersion, { requestId: requestId || undefined, principal })
-      if (requestsDrain(apiKey, body, apiVersion)) await this.#options.refreshReports()
+      const { operation, isDrain } = admin.decode(body, apiVersion, { requestId: requestId || undefined, principal })
+      if (isDrain) await this.#options.refreshReports()
       const allowance = active.core.mutationQuotas.allowanceOf(request)
       const awaited = notingBrokers(allowance === undefined ? operation : withAllowance(allowance, operation))
       const result = await active.run(awaited.operation)

@@ -62,11 +62,9 @@ describe('delegation tokens', () => {
     const { controller } = new Tokens()
     const writer = new Writer()
     CreateDelegationTokenApi.encodeRequest(writer, { renewers: [bob], maxLifetimeMs: -1 }, version)
-    const operation = adminOperations.get(CreateDelegationTokenApi.key)!
-    const response = operation.encode(
-      controller.ask(operation.decode(writer.toBuffer(), version, { principal: 'User:alice' })),
-      version
-    )
+    const admin = adminOperations.get(CreateDelegationTokenApi.key)!
+    const { operation } = admin.decode(writer.toBuffer(), version, { principal: 'User:alice' })
+    const response = admin.encode(controller.ask(operation), version)
     const { errorCode, hmac } = CreateDelegationTokenApi.decodeResponse(new Reader(response), version)
     expect([errorCode, hmac.length]).toEqual([0, 64])
   })

@@ -15,6 +15,7 @@ import { IncrementalAlterConfigsApi } from '@gregor/protocol/messages/incrementa
 import { RenewDelegationTokenApi } from '@gregor/protocol/messages/renew-delegation-token'
 import { UnregisterBrokerApi } from '@gregor/protocol/messages/unregister-broker'
 import { UpdateFeaturesApi } from '@gregor/protocol/messages/update-features'
+import { requestsDrain } from '../balance/drain-check.ts'
 import type { Operation, RequestOrigin } from '../outcome.ts'
 import { createAcls, deleteAcls } from './acls.ts'
 import { decodeRequest, encodeResponse } from './api-bytes.ts'
@@ -30,13 +31,19 @@ import { electLeaders } from './elect-leaders.ts'
 import { unregisterBroker } from './unregister-broker.ts'
 import { updateFeatures } from './update-features.ts'
 
+interface DecodedRequest {
+  readonly operation: Operation<unknown>
+  /** Whether the request starts or previews a drain, which is checked against the brokers' disk usage. */
+  readonly isDrain: boolean
+}
+
 /** A Kafka API that the active controller serves, with encoded request and response bodies. */
 export interface AdminOperation {
   /**
    * Decodes a request into an operation. Throws a ProtocolError if the bytes are malformed. `from.requestId` is the
    * same for all retries of a request, or undefined if unknown. `from.principal` identifies the client.
    */
-  decode(body: Uint8Array, version: number, from: RequestOrigin): Operation<unknown>
+  decode(body: Uint8Array, version: number, from: RequestOrigin): DecodedRequest
   encode(response: unknown, version: number): Buffer
 }
 
@@ -46,11 +53,11 @@ export const adminOperations: ReadonlyMap<number, AdminOperation> = new Map([
   served(DeleteTopicsApi, deleteTopics),
   served(CreateAclsApi, (request) => (state) => createAcls(state, request)),
   served(DeleteAclsApi, (request) => (state) => deleteAcls(state, request)),
-  served(AlterConfigsApi, alterConfigs),
+  served(AlterConfigsApi, alterConfigs, requestsDrain),
   served(AlterPartitionReassignmentsApi, (request) => alterPartitionReassignments(request, { byHand: true })),
   served(CreatePartitionsApi, createPartitions),
   served(ElectLeadersApi, electLeaders),
-  served(IncrementalAlterConfigsApi, incrementalAlterConfigs),
+  served(IncrementalAlterConfigsApi, incrementalAlterConfigs, requestsDrain),
   served(AlterClientQuotasApi, (request) => (state) => alterClientQuotas(state, request)),
   served(
     AlterUserScramCredentialsApi,
@@ -65,12 +72,16 @@ export const adminOperations: ReadonlyMap<number, AdminOperation> = new Map([
 
 function served<Request, RequestInput, Response, ResponseInput>(
   api: Api<Request, RequestInput, Response, ResponseInput>,
-  operationOf: (request: Request, from: RequestOrigin, version: number) => Operation<ResponseInput>
+  operationOf: (request: Request, from: RequestOrigin, version: number) => Operation<ResponseInput>,
+  isDrain: (request: Request) => boolean = () => false
 ): [number, AdminOperation] {
   return [
     api.key,
     {
-      decode: (body, version, from) => operationOf(decodeRequest(api, body, version), from, version),
+      decode(body, version, from) {
+        const request = decodeRequest(api, body, version)
+        return { operation: operationOf(request, from, version), isDrain: isDrain(request) }
+      },
       encode: (response, version) => encodeResponse(api, response as ResponseInput, version)
     }
   ]

@@ -2,13 +2,7 @@ import { BrokerId } from '@gregor/base'
 import { ConfigResourceType } from '@gregor/config'
 import { type BalanceBroker, explainUnplaceable, type InSlices, type Unplaceable, unplaceable } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
-import {
-  AlterConfigsApi,
-  type AlterConfigsRequest,
-  type AlterConfigsResponseInput
-} from '@gregor/protocol/messages/alter-configs'
-import { IncrementalAlterConfigsApi } from '@gregor/protocol/messages/incremental-alter-configs'
-import { decodeRequest } from '../admin/api-bytes.ts'
+import type { AlterConfigsRequest, AlterConfigsResponseInput } from '@gregor/protocol/messages/alter-configs'
 import { type Operation, refusal, type Refusal } from '../outcome.ts'
 import type { ControllerState, OperationContext } from '../state.ts'
 import { balanceCluster } from './balance-cluster.ts'
@@ -49,12 +43,8 @@ export function checkingDrains(request: AlterConfigsRequest, alter: (checks: Dra
   }
 }
 
-/** Whether a forwarded request starts or previews a drain. Throws a ProtocolError if the bytes are malformed. */
-export function requestsDrain(apiKey: number, body: Uint8Array, version: number): boolean {
-  if (apiKey === AlterConfigsApi.key) return decodeRequest(AlterConfigsApi, body, version).resources.some(isDrain)
-  if (apiKey !== IncrementalAlterConfigsApi.key) return false
-  return decodeRequest(IncrementalAlterConfigsApi, body, version).resources.some(isDrain)
-}
+/** Whether a request starts or previews a drain. */
+export const requestsDrain = ({ resources }: AlterConfigsRequest): boolean => resources.some(isDrain)
 
 const isDrain = ({ resourceType, configs }: AlterConfigsRequest['resources'][number]): boolean =>
   resourceType === ConfigResourceType.broker &&
