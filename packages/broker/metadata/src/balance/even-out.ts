@@ -5,7 +5,7 @@ import type { ClusterLoad } from './cluster-load.ts'
 import { type InSlices, sortInSlices } from './in-slices.ts'
 import { type Candidate, isBetter, Pair } from './pair.ts'
 import type { Plan } from './plan.ts'
-import { isOutsideTolerance, isUneven, VALUE_MIN } from './value.ts'
+import { unevenBrokers, VALUE_MIN } from './value.ts'
 
 /**
  * Moves replicas from heavily loaded brokers to lightly loaded ones. Each move lowers the total cost of all brokers, so
@@ -13,16 +13,17 @@ import { isOutsideTolerance, isUneven, VALUE_MIN } from './value.ts'
  * tolerance. Otherwise, one broker that cannot be balanced would cause all the others to exchange replicas.
  */
 export function* evenOut(load: ClusterLoad, plan: Plan): InSlices<void> {
-  if (plan.full || !isUneven(load)) return
+  let uneven = unevenBrokers(load)
+  if (plan.full || uneven.size === 0) return
   const pairs = yield* pairsOf(load)
   const groups = new Map<BrokerLoad, SimilarPartitions[]>()
-  while (!plan.full && isUneven(load)) {
-    const uneven = new Set(load.brokers.filter(isOutsideTolerance))
+  while (!plan.full && uneven.size > 0) {
     const eligible = pairs.filter(({ from, to }) => uneven.has(from) || uneven.has(to))
     const best = yield* bestMove(load, plan, eligible, groups)
     if (best === undefined) return
     plan.add(best.partition, best.from, best.to, reasonOf(best))
     resetPairs(load, pairs, best)
+    uneven = unevenBrokers(load)
     yield
   }
 }

@@ -10,7 +10,11 @@ export function isUneven({ brokers }: ClusterLoad): boolean {
   return brokers.some(isOutsideTolerance)
 }
 
-export function isOutsideTolerance(broker: BrokerLoad): boolean {
+export function unevenBrokers({ brokers }: ClusterLoad): ReadonlySet<BrokerLoad> {
+  return new Set(brokers.filter(isOutsideTolerance))
+}
+
+function isOutsideTolerance(broker: BrokerLoad): boolean {
   if (broker.state !== 'live' && broker.state !== 'closed') return false
   const off = resources.map((resource) => broker.load(resource) - 1)
   return off.some((one) => one > TOLERANCE_MAX || (one < -TOLERANCE_MAX && broker.state === 'live'))
