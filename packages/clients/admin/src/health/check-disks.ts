@@ -2,6 +2,7 @@ import { roughly, sizeText } from '@gregor/base/format'
 import { brokerSubject, type CheckResult, type Observation } from './check.ts'
 import { unprobed, vitalsOf } from './check-brokers.ts'
 import { type ConditionId, thresholdOf } from './conditions.ts'
+import { diskCapacity } from './disk-capacity.ts'
 import type { Facts } from './facts.ts'
 import { fullInMs } from './history.ts'
 
@@ -43,8 +44,7 @@ function worstOf(disk: ReturnType<typeof disksOf>[number]): Observation | false 
   const free = `${path} has ${sizeText(usableBytes)} free${totalBytes === null ? '' : ` of ${sizeText(totalBytes)}`}`
   if (isShort) return found('disk-short', 'rejects records', `${free}, less than \`log.dir.reserved.bytes\``)
   if (usableBytes < thresholdOf('disk-low') * 2 ** 30) return found('disk-low', 'is low on space', free)
-  // Exclude reserved blocks, as `df` does. Without the vitals, they count as used.
-  const capacityBytes = Math.min(totalBytes ?? 0, usableBytes + (usedBytes ?? Infinity))
+  const capacityBytes = diskCapacity({ freeBytes: usableBytes, usedBytes, totalBytes: totalBytes ?? 0 })
   if (usableBytes * 100 < thresholdOf('disk-nearly-full') * capacityBytes)
     return found('disk-nearly-full', 'is nearly full', free)
   const isFilling = leftMs < thresholdOf('disk-fills') * 3_600_000

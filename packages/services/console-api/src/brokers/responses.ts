@@ -16,6 +16,12 @@ export interface BrokerDir {
   readonly isCordoned: boolean
 }
 
+export interface DirReport extends BrokerDir {
+  /** The size of the disk without the blocks that the file system reserves. */
+  readonly capacityBytes: number | null
+  readonly fullInMs: number | null
+}
+
 interface MemoryShare {
   readonly usedBytes: number
   readonly bytesMax: number
@@ -36,7 +42,7 @@ export interface BrokerReport {
   readonly startedMs: number
   /** The clock offset relative to the broker that serves the console. 0 if it is within the measurement error. */
   readonly clockAheadMs: number
-  readonly dirs: readonly (BrokerDir & { readonly fullInMs: number | null })[]
+  readonly dirs: readonly DirReport[]
   readonly memory: BrokerMemoryUse
   /** The round trips to the nodes that the broker exchanges messages with, ordered by node id. */
   readonly roundTrips: readonly { readonly peer: number; readonly rack: string | null; readonly ms: number }[]

@@ -1,4 +1,4 @@
-import { fullInMs } from '@gregor/admin/health'
+import { diskCapacity, fullInMs } from '@gregor/admin/health'
 import { addressText, BrokerId, namesSite, siteOfRack } from '@gregor/base'
 import { ConfigResourceType } from '@gregor/config'
 import type { HttpNode } from '@gregor/http'
@@ -7,7 +7,7 @@ import type { QuorumView } from '../quorum/responses.ts'
 import { readQuorum } from '../quorum/read.ts'
 import { clusterVitals, type ReportedVitals } from '../vitals/index.ts'
 import type { LocalNode } from '../vitals/vitals.ts'
-import type { BrokerReport, BrokerRow, BrokerState } from './responses.ts'
+import type { BrokerDir, BrokerReport, BrokerRow, BrokerState } from './responses.ts'
 
 /** The result is not filtered by permissions. */
 export async function surveyBrokers(node: HttpNode, local: LocalNode): Promise<BrokerRow[]> {
@@ -54,13 +54,16 @@ function stateOf(broker: BrokerRegistration, heard: ReportedVitals | undefined, 
   return heard !== undefined || inQuorum === 'leading' || inQuorum === 'following' ? 'up' : 'silent'
 }
 
+const capacityOf = ({ freeBytes, usedBytes, totalBytes }: BrokerDir): number | null =>
+  freeBytes === null || totalBytes === null ? null : diskCapacity({ freeBytes, usedBytes, totalBytes })
+
 function reportOf(image: MetadataImage, vitals: ReportedVitals): BrokerReport {
   const { version, startedMs, clock, dirs, memory, roundTrips = [] } = vitals
   return {
     version,
     startedMs,
     clockAheadMs: Math.abs(clock.aheadMs) > clock.uncertainMs ? Math.round(clock.aheadMs) : 0,
-    dirs: dirs.map((dir) => ({ ...dir, fullInMs: fullInMs(vitals, dir.path) })),
+    dirs: dirs.map((dir) => ({ ...dir, capacityBytes: capacityOf(dir), fullInMs: fullInMs(vitals, dir.path) })),
     memory,
     roundTrips: roundTrips
       .map(([peer, ms]) => ({ peer, rack: image.brokers.get(BrokerId(peer))?.rack ?? null, ms }))

@@ -1,4 +1,4 @@
-import type { BrokerDir, BrokerRow, BrokerState } from '@gregor/console-api/responses'
+import type { BrokerRow, BrokerState, DirReport } from '@gregor/console-api/responses'
 import { Badge, countText, Meter, sizeText, Status, type Tone } from '../../ui/index.ts'
 
 const states: Readonly<Record<BrokerState, readonly [Tone, string]>> = {
@@ -24,11 +24,9 @@ export function Roles({ isController, isDraining, replicas }: BrokerRow) {
 
 export const inSyncText = ({ inSync, replicas }: BrokerRow): string => `${countText(inSync)} of ${countText(replicas)}`
 
-export function DiskSpace({ failure, freeBytes, usedBytes, totalBytes, isShort }: BrokerDir) {
+export function DiskSpace({ failure, freeBytes, capacityBytes, totalBytes, isShort }: DirReport) {
   if (failure !== null) return <Status tone="bad">Offline</Status>
-  if (freeBytes === null || totalBytes === null) return <span class="muted">Unknown</span>
-  // As in `df`, the blocks that the file system reserves do not count.
-  const capacityBytes = freeBytes + (usedBytes ?? totalBytes - freeBytes)
+  if (freeBytes === null || capacityBytes === null || totalBytes === null) return <span class="muted">Unknown</span>
   return (
     <Meter share={1 - freeBytes / capacityBytes} tone={isShort ? 'bad' : 'info'}>
       {isShort && 'Only '}
