@@ -77,9 +77,12 @@ export const queryTextOf = ({
 }: Pick<QueryConfig, 'kind' | 'select' | 'options'>): QueryText =>
   retentionMs === undefined ? { kind, select } : { kind, select, retentionMs }
 
+/** Version 1 queries keep ignoring the UTC offset in a text time, because their existing windows were computed that way. */
+export const ignoresUtcOffsets = ({ version }: Pick<QueryConfig, 'version'>): boolean => version === 1
+
 export const storedTextOf = (config: Pick<QueryConfig, 'version' | 'kind' | 'select' | 'options'>): QueryText => ({
   ...queryTextOf(config),
-  ignoresUtcOffsets: config.version === 1
+  ignoresUtcOffsets: ignoresUtcOffsets(config)
 })
 
 /** Version 1 queries keep the old key decoding, because their state and output already contain such keys. */

@@ -2,7 +2,7 @@ import { addressText } from '@gregor/base'
 import { retry } from '@gregor/client'
 import type { ChildContext } from '@gregor/jobs'
 import { askBroker } from '../continuous/calls.ts'
-import { DEFAULT_LATENESS_MS, type QueryConfig } from '../continuous/query-config.ts'
+import { DEFAULT_LATENESS_MS, ignoresUtcOffsets, type QueryConfig } from '../continuous/query-config.ts'
 import { committedProgress } from '../continuous/run/committed-progress.ts'
 import { Scanner } from '../continuous/statements/scanner.ts'
 import { tablesOf } from '../continuous/tables-of.ts'
@@ -121,7 +121,7 @@ async function existing(
     select,
     options,
     starts,
-    ignoresUtcOffsets: job.config.version === 1,
+    ignoresUtcOffsets: ignoresUtcOffsets(job.config),
     tables: new Map(tables.map((table) => [table.topic, table])),
     key: kind === 'view' ? output.key : undefined,
     columns: output.columns,

@@ -1,8 +1,7 @@
 import type { Column } from '../../engine/database.ts'
 import { quoteName } from '../../engine/quote.ts'
 import { jsonArrayOf, jsonObjectOf } from '../../engine/row-json.ts'
-import { parseType, type SqlType } from '../../engine/types.ts'
-import type { Plan, PlanOutput } from '../plan/plan.ts'
+import type { Plan } from '../plan/plan.ts'
 import type { QueryKind } from '../query-config.ts'
 import { keyText } from './state-format.ts'
 import { canonical, keyColumnsOf } from './tables.ts'
@@ -23,22 +22,6 @@ export function linesSelect(plan: Plan, kind: QueryKind): string {
   // The client never sees this key, so use the state's key format, which has no collisions.
   const key = kind === 'view' ? keyText({ ...plan.output, name: '' }, '__output') : 'NULL::VARCHAR'
   return `SELECT ${key}, ${line}, NULL, NULL FROM (${plan.output.select}) __output`
-}
-
-/** Returns a warning for each key column in which different values can produce the same record key. */
-export function ambiguousKeys(output: PlanOutput): string[] {
-  return keyColumnsOf(output)
-    .filter(({ type }) => containsJson(parseType(type)))
-    .map(
-      ({ name, type }) =>
-        `The key column ${name} has the type ${type}. Different JSON values, such as 1 and "1" or null and a missing field, can get the same record key, and their rows then overwrite each other. Extract text with ->>, or cast the value to VARCHAR.`
-    )
-}
-
-function containsJson(type: SqlType): boolean {
-  if (type.kind === 'scalar') return type.name === 'JSON'
-  if (type.kind === 'struct') return type.members.some((member) => containsJson(member.type))
-  return containsJson(type.kind === 'list' ? type.element : type.value)
 }
 
 function viewKey({ output }: Plan): string {
