@@ -32,7 +32,7 @@ export function addProduce(program: Command): void {
       wholeNumber({ min: 1 })
     )
     .addOption(
-      new Option('--columns <name,..>', 'CSV: the column names, for input that has no header')
+      new Option('--columns <name,..>', 'CSV: the column names; a first row with the same names is skipped')
         .argParser((text) => text.split(',').map((name) => name.trim()))
         .conflicts('headerLine')
     )
