@@ -21,7 +21,7 @@ const gregor = (line: string) =>
     environment: { GREGOR_BOOTSTRAP: cluster.bootstrap }
   })
 
-test('the HTTP worker, `queue setup`, `why`, `doctor` and the console name the config to change', async () => {
+test('HTTP, the CLI and the console report which config prevents the creation of the share state topic', async () => {
   const curl = new Curl(cluster)
   const advice = expect.stringContaining(key)
   await curl.createTopic('jobs')

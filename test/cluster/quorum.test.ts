@@ -124,7 +124,7 @@ describe('a broker that lost its data directory', () => {
     [
       'has a flipped bit',
       flipBit,
-      /is missing data that was written to it|the end of the metadata log was lost after it had been synced/
+      /is missing data that was written to it|the end of the metadata log is missing: write number/
     ]
   ])(
     'rejoins and keeps its records if its metadata log %s but its other data is intact',

@@ -40,7 +40,7 @@ test('a link shows its recovery point, and its mirror topics explain why they ca
   expect(await button(page, 'Edit retention.ms').getAttribute('title')).toMatch('Link dr copies this config')
   expect(await button(page, 'Edit min.insync.replicas').getAttribute('aria-disabled')).toBeNull()
   await follow(page, 'dr')
-  await sees(page, 'Take over if the source is lost')
+  await sees(page, 'Fail over if the source is lost')
 
   await goTo(page, '/brokers')
   await sees(page, /^Site west\s*1 of 1 broker up$/)

@@ -160,7 +160,7 @@ describe('statements', () => {
         'CREATE STREAM x AS FROM plane': 'Did you mean plain?',
         "CREATE STREAM x AS FROM read_text('notes.txt')": 'read_text',
         'CREATE STREAM plain AS FROM plain': 'would read its own output',
-        'CREATE STREAM taken AS FROM plain': 'contains records other than rejected ones',
+        'CREATE STREAM taken AS FROM plain': 'has other data, so it cannot store rejected records',
         'SHOW CREATE x': 'There is no continuous query x'
       }
       for (const [statement, message] of Object.entries(refusals))

@@ -80,7 +80,7 @@ try {
 }
 
 async function measure(args) {
-  // Redirect the output to a file. File writes are synchronous, so the probe sees them at once. Pipe writes are
+  // Redirect the output to a file. File writes are synchronous, so the probe sees them immediately. Pipe writes are
   // deferred.
   const output = await open(join(directory, 'output'), 'w+')
   const child = spawn(process.execPath, ['--require', probe, resolve(options.bin), ...args], {

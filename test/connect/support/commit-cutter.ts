@@ -45,7 +45,7 @@ export async function startCommitCutter(jdbcUrl: string) {
         fault = when
         onCut = () => resolve(first?.())
       }),
-    /** Closes new connections at once. */
+    /** Closes new connections immediately. */
     refuse: (isOn: boolean) => void (isRefusing = isOn),
     /** Withholds the next COMMIT, so that the transaction stays open. */
     holdNext: () => new Promise<void>((resolve) => (fault = resolve)),

@@ -39,7 +39,7 @@ export interface RunOptions extends ContextOptions {
   readonly crashesAt?: (batch: SourceBatch, run: SourceRun) => boolean | Promise<boolean>
 }
 
-/** Runs the Postgres source without a broker, and commits each batch at once. */
+/** Runs the Postgres source without a broker, and commits each batch immediately. */
 export class SourceRun {
   readonly context: TestContext
   readonly records: ConnectRecord[] = []

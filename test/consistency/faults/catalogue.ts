@@ -135,8 +135,8 @@ const faults: readonly SceneFault[] = [
   { kind: 'isolate the leader', strike: async (scene) => isolate(scene, await anyLeader(scene)) },
   { kind: 'isolate the controller', strike: async (scene) => isolate(scene, await scene.operator.activeController()) },
   {
-    // The health engine is not required to report this fault. Brokers reconnect at once, so no state lasts long enough
-    // to report.
+    // The health engine is not required to report this fault. Brokers reconnect immediately, so no state lasts long
+    // enough to report.
     kind: 'reset storm',
     async strike(scene) {
       for (let round = 0; round < 20; round++) {

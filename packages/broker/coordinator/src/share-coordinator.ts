@@ -125,7 +125,7 @@ export class ShareCoordinator implements ShareStates {
     )
   }
 
-  /** Prunes the partitions one at a time, so that their snapshots are not all written at once. */
+  /** Prunes the partitions one at a time, so that their snapshots are not all written at the same time. */
   async #prune(): Promise<void> {
     const { log } = this.#options
     for (const partition of Array.from(this.#runtime.activePartitions())) {

@@ -33,7 +33,7 @@ import type {
 /** How long `close` waits for disk space or descriptors. Acknowledged records are already durable. */
 const CLOSE_WAIT_MS = 5000
 
-/** How many logs per log dir can be opened or deleted at once. A higher limit would delay writes to other logs. */
+/** How many logs per log dir can be opened or deleted concurrently. A higher limit would delay writes to other logs. */
 const LOG_CONCURRENCY = 64
 
 /** Locks the log dirs, reads their checkpoints and lists their logs. It does not open any logs. */

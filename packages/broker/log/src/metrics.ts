@@ -47,7 +47,7 @@ export const logMetrics = defineMetrics({
   journalBytes: {
     name: 'gregor_log_journal_bytes_total',
     type: 'counter',
-    help: 'Bytes written to the journals of log dirs.'
+    help: 'Bytes written to the write-ahead journals. Each log directory has one journal.'
   },
   openFiles: { name: 'gregor_log_open_files', type: 'gauge', help: 'Number of open log files.' },
   cacheBytes: {

@@ -9,8 +9,9 @@ import type { MetadataImage } from './types.ts'
 const RECORDS_PER_SLICE = 1_000
 
 /**
- * Encodes the image as it is at the time of this call, even if the image changes between slices. Concatenated Protobuf
- * messages decode as a single message, so the result is an ordinary batch.
+ * Encodes the image incrementally. The result reflects the image at the time of this call, even if the image changes
+ * during encoding. Each step encodes one Protobuf message. Concatenated messages decode as a single message, so the
+ * result is an ordinary metadata batch.
  */
 export function encodeSnapshot(image: MetadataImage): InSlices<Buffer> {
   return encodeInSlices(imageRecords(image))

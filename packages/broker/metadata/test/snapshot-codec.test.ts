@@ -42,7 +42,7 @@ test('a snapshot encodes the initial state as one batch, even if the image chang
   expect(finish(work).equals(expected)).toBe(true)
 })
 
-test('a snapshot is loaded in slices, and replaces the image only at the end', () => {
+test('a snapshot is loaded incrementally, and replaces the image only at the end', () => {
   const bytes = encodeMetadataBatch(imageAt(2).toRecords())
   expect(Array.from(decodeSnapshot(bytes), ({ length }) => length)).toEqual([1_000, 1_000, 504])
   const image = imageAt(1)

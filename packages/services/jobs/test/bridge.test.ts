@@ -57,7 +57,7 @@ test("connections belong to the broker's current caller, and are closed when the
 })
 
 test.each([process.platform, 'darwin'] as const)(
-  'resident memory is measured correctly with the method for %s',
+  'residentBytes for the platform %s is within a factor of two of the RSS that Node reports',
   async (platform) => {
     const ratio = (await residentBytes(process.pid, platform)) / process.memoryUsage.rss()
     expect(Math.abs(Math.log2(ratio))).toBeLessThan(1)

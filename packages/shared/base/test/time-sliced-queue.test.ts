@@ -34,7 +34,7 @@ function worked(work: (item: number, clock: ManualTime) => void = () => {}): Wor
   return { items, done, idleTimes: () => idle, pass }
 }
 
-test('a short queue is processed immediately, while a long queue is processed in order over several slices', () => {
+test('a short queue is processed immediately, while a long queue is processed in order over several time slices', () => {
   const { items, done, idleTimes, pass } = worked()
   items.add(0)
   expect([done, items.idle]).toEqual([[0], true])
@@ -64,7 +64,7 @@ test('runNow processes a queued item immediately', () => {
   expect([done.length, idleTimes()]).toEqual([34, 1])
 })
 
-test('a slice processes as many slow items as time allows, but always at least one', () => {
+test('a time slice processes as many slow items as time allows, but always at least one', () => {
   const { items, done, pass } = worked((item, clock) => clock.advance(item))
   for (const item of [3, 3, 3, 50, 1, 2]) items.add(item)
   expect(done).toEqual([3, 3])

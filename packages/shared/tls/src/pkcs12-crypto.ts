@@ -82,7 +82,7 @@ function supported<Value>(table: Readonly<Record<string, Value>>, id: DerValue):
   const found = table[oidText(id.content)]
   if (found !== undefined) return found
   throw new StoreError(
-    `is encrypted with an unsupported algorithm (${oidText(id.content)}): convert it with keytool -importkeystore, or to PEM`
+    `is encrypted with an unsupported algorithm (${oidText(id.content)}): re-encrypt it with keytool -importkeystore, or convert it to PEM`
   )
 }
 

@@ -22,7 +22,10 @@ export type AlterPartitionResponse =
   | { readonly ok: true; readonly outcomes: readonly IsrChangeOutcome[] }
   | { readonly ok: false; readonly refusal: Refusal }
 
-/** Changes the ISR as requested, unless the broker has a stale view of the leader, the epochs or the members. */
+/**
+ * Changes the ISR as requested, unless the broker has a stale view of the leader, the epochs or the proposed ISR
+ * members.
+ */
 export function alterPartition(request: AlterPartitionRequest): Operation<AlterPartitionResponse> {
   const outcomes: IsrChangeOutcome[] = []
   const alter = inSlices<IsrChange, AlterPartitionResponse>({

@@ -8,7 +8,7 @@ export function checkIntact(seal: Seal | undefined, sum: number, end: LogEnd): v
   if (seal?.sum !== sum) throw new DamagedRaftLogError('the metadata log is missing data that was written to it')
   if (seal.sequence >= end.sequence) return
   throw new DamagedRaftLogError(
-    `the end of the metadata log was lost after it had been synced to disk: write ${end.sequence} (up to entry ${end.index}) is missing`
+    `the end of the metadata log is missing: write number ${end.sequence} (up to entry ${end.index}) was synced to disk, but is no longer in the log`
   )
 }
 

@@ -17,7 +17,7 @@ export interface QuorumSituation {
   /** Wall-clock milliseconds. */
   readonly nowMs: number
   readonly tickMs: number
-  /** `controller.listener.names`: the name of the members' listener. */
+  /** The name of the listener that the controller quorum uses, from `controller.listener.names`. */
   readonly listenerName: string
   /** The `admin.port` of this node, which is the active controller. Undefined if it has no admin server. */
   readonly adminPort: number | undefined

@@ -516,8 +516,8 @@ export class RaftDriver {
   }
 
   /**
-   * Loads the leader's snapshot in slices, so that this node keeps responding. The Raft core hands out no entries until
-   * the snapshot is installed. Returns the function that installs the snapshot.
+   * Loads the leader's snapshot incrementally, so that this node keeps responding. The Raft core hands out no entries
+   * until the snapshot is installed. Returns the function that installs the snapshot.
    */
   async #load({ index, term, data }: Snapshot): Promise<() => void> {
     invariant(index >= this.#appliedIndex, 'the snapshot is older than the applied state', { index })

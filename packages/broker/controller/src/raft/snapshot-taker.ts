@@ -26,7 +26,7 @@ const INTERVAL_SPREAD = 1 / 4
 const SPREAD_STEPS = 1_024
 const SLICE_PAUSE_MS = 1
 
-/** Decides when to take a snapshot, and encodes it in slices while the node continues to apply entries. */
+/** Decides when to take a snapshot, and encodes it incrementally while the node continues to apply entries. */
 export class SnapshotTaker {
   readonly #options: SnapshotTakerOptions
   #bytesLeft = 0

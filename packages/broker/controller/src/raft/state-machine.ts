@@ -6,6 +6,6 @@ export interface StateMachine {
   load(index: number, data: Uint8Array): InSlices<() => void>
   /** An entry without data only advances the applied index. */
   apply(index: number, data: Uint8Array): void
-  /** Encodes the state at the time of this call. Further entries may be applied between the slices. */
+  /** Encodes the state at the time of this call. Further entries may be applied while the encoding is in progress. */
   snapshot(): InSlices<Uint8Array>
 }

@@ -279,7 +279,7 @@ describe('a lost metadata log', () => {
     await rm(directory, { recursive: true })
     await rename(join(root, 'copy'), directory)
     expect(await loss()).toMatch(
-      /the end of the metadata log was lost after it had been synced to disk: write 3 \(up to entry 5\) is missing; .* or remove .*metadata\.end to continue .* after entry 4 will then be lost/
+      /the end of the metadata log is missing: write number 3 \(up to entry 5\) was synced to disk, but is no longer in the log; .* or remove .*metadata\.end to continue .* after entry 4 will then be lost/
     )
     // Follow the advice, as an operator would.
     await rm(`${directory}.end`)

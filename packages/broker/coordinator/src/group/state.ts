@@ -20,7 +20,10 @@ import type { Superseded } from './superseded.ts'
 export interface GroupsState {
   /** Hard state: the latest record of each classic group. */
   readonly groupMetadata: VersionedMap<string, GroupMetadataValue>
-  /** Hard state: the consumer groups (KIP-848). A classic group and a consumer group never have the same id at once. */
+  /**
+   * Hard state: the consumer groups (KIP-848). A classic group and a consumer group never have the same id at the same
+   * time.
+   */
   readonly consumerGroups: GroupStore<ConsumerRecord, ConsumerGroup>
   /** Hard state: the share groups (KIP-932). They have no committed offsets. No other group can have the same id. */
   readonly shareGroups: GroupStore<ShareRecord, ShareGroup>

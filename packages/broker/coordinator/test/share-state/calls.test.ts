@@ -125,10 +125,10 @@ describe('a write', () => {
   })
 })
 
-test.each(['at once', 'by the next coordinator'])('the states of a deleted topic are removed %s', async (when) => {
+test.each(['immediately', 'by the next coordinator'])('the states of a deleted topic are removed %s', async (when) => {
   const story = await ShareStateStory.inUse()
   story.topicExists = false
-  if (when === 'at once') story.coordinator.onTopicsDeleted()
+  if (when === 'immediately') story.coordinator.onTopicsDeleted()
   else await story.failOver()
   story.settle()
   expect(story.records.at(-1)).toEqual({ type: 'tombstone', key })

@@ -11,7 +11,7 @@ import type { RequestContext } from '../requests/request-context.ts'
 import { shareGroupStateSpec } from '../share-state/state-topic.ts'
 import { awaitImage, topicServes } from './await-image.ts'
 
-/** The maximum number of topics that are created at once. The rest are created when the client retries. */
+/** The maximum number of topics that are created at the same time. The rest are created when the client retries. */
 const CREATIONS_MAX = 1000
 
 /** How long to wait for the leaders of a new topic. After that, the client has to retry. */

@@ -39,8 +39,8 @@ export class ProducerStateManager {
   /** The first offset of each open transaction. The offsets ascend, because transactions are added in log order. */
   readonly #open = new SparseMap<ProducerId, Offset>()
   /**
-   * The rejected batches that will be retried. They are tracked only for producers whose next batch may have any
-   * sequence number.
+   * For each producer, the earliest batch that was rejected and will be retried. It is tracked only if the log does not
+   * know which sequence number to expect from the producer. See `postpone`.
    */
   readonly #postponed = new SparseMap<ProducerId, PostponedBatch & { seenMs?: number }>()
   readonly #unknownGuard: Offset

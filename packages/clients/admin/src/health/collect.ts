@@ -50,7 +50,8 @@ export async function collectFacts(prober: Prober, entry: Address, registered: r
   ])
   // If most brokers do not respond, the quorum is probably lost, and requests that need the controller would hang.
   const isMostlyDown = brokers.filter(isUnresponsive).length * 2 > brokers.length
-  // The first requests may have gone to a controller that has been replaced since. A new controller responds at once.
+  // The first requests may have gone to a controller that has been replaced since. A new controller responds
+  // immediately.
   if (quorum.failure !== undefined && !quorum.isUnknown)
     quorum = (await prober.within(RETRY_MS, readQuorum(entry))) ?? quorum
   // A broker that has just failed looks like a broker with a wrong address until the controller notices its absence.

@@ -50,7 +50,7 @@ async function findCluster(prober: Prober, session: Session) {
   const { bootstrap } = session.cluster.options
   const found = await unlessFailed(prober.first(bootstrap, ({ cluster }) => knownBrokers(cluster)))
   if (found !== undefined) return found
-  // The prober remembers the failed connections, so this fails at once, with the reasons for all addresses.
+  // The prober remembers the failed connections, so this fails immediately, with the reasons for all addresses.
   const { cluster } = prober.sessionAt(bootstrap)
   return { address: (await cluster.any()).address, value: await knownBrokers(cluster) }
 }

@@ -17,7 +17,7 @@ test.each([
 })
 
 test.each([
-  ['is reported as running at once if it accepts connections', true, 500, { up: true, waitedMs: 0 }],
+  ['is immediately reported as running if it accepts connections', true, 500, { up: true, waitedMs: 0 }],
   ['counts as stopped if it refuses connections and is fenced later', false, 500, { up: false, waitedMs: 500 }],
   ['is reported as running if only this client cannot reach it', false, Infinity, { up: true, waitedMs: 10_000 }]
 ])('a broker that is not fenced %s', async (_, isReachable, fencedAtMs, expected) => {

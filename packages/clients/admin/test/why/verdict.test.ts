@@ -30,7 +30,7 @@ function facts({
 }
 const judge = (situation: Situation) => judgePartition(facts(situation))
 
-describe('the verdict on a partition', () => {
+describe('the diagnosis of a partition', () => {
   test('applies min.insync.racks', () => {
     const sites = { needed: 2, siteOf: (id: number) => (id === 3 ? 'b' : 'a') }
     expect(judgePartition({ ...facts({ isr: [1, 2] }), sites })).toMatchObject({

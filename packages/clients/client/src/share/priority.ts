@@ -30,7 +30,10 @@ function ranksOf(topics: readonly string[], priority: readonly string[]): string
   return [...named, topics.filter((topic) => !priority.includes(topic))].filter(({ length }) => length > 0)
 }
 
-/** The lower levels take turns going first. Otherwise, two busy priority levels could starve the level between them. */
+/**
+ * Returns the order in which to poll the priority levels. Every Nth `take` starts with one of the lower levels, chosen
+ * round-robin. If it always started with the lowest, busy highest and lowest levels would starve those in between.
+ */
 function rotated(ranks: string[][], take: number): string[][] {
   if (take % TAKES_PER_REVERSAL !== 0 || ranks.length < 2) return ranks
   const lower = ranks.slice(1).toReversed()

@@ -45,7 +45,7 @@ export class WritersError extends Error {
 export async function readEnds({ context, source, link, mirrors }: Promotion): Promise<Ends> {
   const read = async (): Promise<FetchPosition[]> => {
     const known = partitionsOf(context, mirrors)
-    // Both requests are sent at once, because forwarded writes are waiting.
+    // Both requests are sent concurrently, because forwarded writes are waiting.
     const ends = endOffsets(source.cluster, known)
     ends.catch(() => {})
     const { topics } = await source.cluster.metadata(namesOf(mirrors))

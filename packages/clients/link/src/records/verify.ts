@@ -175,7 +175,8 @@ class LogComparison {
       const left = open.filter(({ check, own, offset }) => {
         const data = fetched.get(partitionText(check))
         if (data === undefined) return true
-        // The log start may have moved in the meantime, so this verdict counts only if it is repeated.
+        // The topic may have been re-created, or the source's log start offset may just have advanced.
+        // `suspectOtherLog` therefore stops the mirror only if a later comparison also finds a difference.
         if (data.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE && !check.mirror.mirror.hasSourceId)
           check.match = 'different'
         else if (this.#resultOf(check, fetched) === undefined) return false

@@ -50,7 +50,8 @@ export class AclCopier implements Task {
   async run({ link, source }: Round): Promise<readonly Problem[]> {
     const { image, local } = this.#ports
     const found = await describeAcls(source.cluster, null)
-    // A promotion may have added or removed a fence while the ACLs were being read.
+    // `promote --fence` adds Deny ACLs at the source, which must not be copied. It may have added or removed one while
+    // the ACLs were being read, so use the fenced topics from both before and after the read.
     const fencedTopics = [link, linkOf(image, link.name)].flatMap((version) => version?.fencedTopics ?? [])
     const { acls, problems } = selectAcls({ ...link, fencedTopics }, found ?? [], localState(image, link))
     // If the source's authorizer has been turned off, the ACLs that were copied stay in force.

@@ -413,7 +413,7 @@ describe('retention and compaction', () => {
       expect(broker.report().skippedPurgedAgeMs).toBeLessThanOrEqual(broker.time.nowMs - purgedMs)
     })
 
-    test('follows the source at once if the link copies no groups', async () => {
+    test('follows the source immediately if the link copies no groups', async () => {
       const broker = await copied(['a', 'b'], { ...options, link: { groups: [] } })
       broker.theirs.deleteBefore(2)
       await broker.caughtUp()

@@ -26,8 +26,8 @@ export interface Arrival {
 }
 
 /**
- * Returns the listeners that a client could use over this connection, or fails with 403 if there are none. `isNamed` is
- * true if the operator explicitly configured the listeners for HTTP.
+ * Returns the Kafka listeners whose TLS and network restrictions this HTTP connection satisfies. Throws a 403 error if
+ * there are none. `isNamed` is true if `http.listener.names` is set, in which case only the TLS restrictions apply.
  */
 export function listenersFor(
   arrival: Arrival,

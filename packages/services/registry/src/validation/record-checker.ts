@@ -23,7 +23,7 @@ interface Ports {
 const BYTES_PER_YIELD = 64 * 1024
 /** Validation stops after this many invalid records. */
 const NAMED_MAX = 1000
-/** How many batches may be decompressed at once. A decompressed batch can be far larger than its request. */
+/** How many batches may be decompressed concurrently. A decompressed batch can be far larger than its request. */
 const UNPACKED_MAX = 2
 
 /** Checks that each record refers to a schema that is registered for the topic. Does not validate payloads. */

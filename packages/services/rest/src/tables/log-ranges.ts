@@ -1,7 +1,7 @@
 import { atLeaders, type Cluster, listOffsetsAt, logPlace, partitionText, type TopicPartition } from '@gregor/client'
 import type { LogRange } from './progress.ts'
 
-/** Asks all leaders at once. A partition is left out if it has no leader, or if its leader fails to respond. */
+/** Asks all leaders concurrently. A partition is left out if it has no leader, or if its leader fails to respond. */
 export async function logRanges(cluster: Cluster, places: readonly TopicPartition[]): Promise<Map<number, LogRange>> {
   const ranges = new Map<number, LogRange>()
   await atLeaders(cluster, places, async (leader, led) => {

@@ -205,8 +205,8 @@ class Run {
     const partitions = [...(image?.topics.values() ?? [])].flatMap((topic) =>
       topic.partitions.map(({ partition, replicas, isr, elr, leader, leaderEpoch }) => {
         const moving = image?.reassignment(topic.id, partition)
-        const way = moving === undefined ? '' : ` from ${moving.original.join()} to ${moving.target.join()}`
-        return `${topic.name}-${partition} replicas ${replicas.join()}${way} isr ${isr.join()} elr ${elr.join()} leader ${leader} in ${leaderEpoch}`
+        const way = moving === undefined ? '' : ` moving from [${moving.original.join()}] to [${moving.target.join()}]`
+        return `${topic.name}-${partition}: replicas [${replicas.join()}]${way}, ISR [${isr.join()}], ELR [${elr.join()}], leader ${leader} in epoch ${leaderEpoch}`
       })
     )
     return [...nodes, ...partitions].join('; ')

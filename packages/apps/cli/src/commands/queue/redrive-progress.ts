@@ -20,10 +20,14 @@ import { OffsetForLeaderEpochApi } from '@gregor/protocol/messages/offset-for-le
 const NO_OFFSET = -1
 
 /**
- * Makes a redrive resumable. A redrive first sends the jobs and then marks their dead letters. A transaction cannot
- * make these two steps atomic, because share groups read aborted records by default. Instead, a run saves the end
- * offset of a partition as a checkpoint before its first write to that partition. It removes the checkpoint when it
- * finishes. If a later run finds a checkpoint, it reads from that offset to learn which jobs were already sent.
+ * Lets an interrupted redrive resume without sending a job twice.
+ *
+ * A redrive has two steps: it sends the jobs back to their topics, and then marks the dead letters as redriven. A
+ * transaction cannot make these steps atomic, because share groups read aborted records by default.
+ *
+ * Instead, before a run first writes to a partition, it saves that partition's end offset as a checkpoint. The run
+ * removes its checkpoints when it finishes. If a later run finds a checkpoint, it reads the partition from that offset
+ * to learn which jobs were already sent.
  */
 export class RedriveProgress {
   readonly sentBefore = new Set<string>()

@@ -24,7 +24,7 @@ export interface Host {
 export async function joinHost(): Promise<Host | undefined> {
   if (process.send === undefined) return undefined
   const send = (message: FromProcess): void => void process.send?.(message)
-  // A host process that is killed with kill -9 may be restarted immediately, so this process must exit at once to
+  // A host process that is killed with kill -9 may be restarted immediately, so this process must exit without delay to
   // release its ports and directories.
   const onOrphaned = (): void => void process.kill(process.pid, 'SIGKILL')
   process.on('disconnect', onOrphaned)

@@ -118,7 +118,7 @@ describe('a stateful task that moves to another process', () => {
     expect([a.active, b.warmup]).toEqual([['0_0'], []])
   })
 
-  test('moves at once if its owner leaves during the warm-up', () => {
+  test('moves immediately if its owner leaves during the warm-up', () => {
     const { story, a, b } = scaledOut()
     story.beat(a, { memberEpoch: -1 })
     story.beat(b)

@@ -12,7 +12,7 @@ export interface TopicProgress {
 /** Another broker compares the stored time with its own clock, which may be behind. */
 const CLOCK_MARGIN_MS = 1000
 const STORE_INTERVAL_MS = 30_000
-/** A topic that is this far behind may have lost its source, so its exact recovery point is stored at once. */
+/** A topic that is this far behind may have lost its source, so its exact recovery point is stored immediately. */
 const STALLED_MS = 4000
 /** Storing can round a time down by less than this. */
 const IMPROVEMENT_MS_MIN = 2000

@@ -4,7 +4,9 @@ import { DataLossError, type QueueSinkContext, RecordError } from '../../kit/ind
 import { requestOf, type WebhookRequest } from './request.ts'
 import type { Sender } from './sender.ts'
 
-/** The worker holds more records than it sends at once, so that fetches and acknowledgements overlap the requests. */
+/**
+ * The worker holds more records than it sends concurrently, so that fetches and acknowledgements overlap the requests.
+ */
 const HELD_RECORDS_MAX = 512
 const HELD_BYTES_MAX = 16 << 20
 const TAKE_BYTES_MAX = 1 << 20

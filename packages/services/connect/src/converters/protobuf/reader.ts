@@ -44,7 +44,7 @@ function decode(type: ProtoMessageType, bytes: Uint8Array): unknown {
   try {
     return type.decode(bytes)
   } catch (error) {
-    throw new RecordError(`The data is not a Protobuf message ${type.name}: ${(error as Error).message}.`)
+    throw new RecordError(`The data is not a valid Protobuf message of type ${type.name}: ${(error as Error).message}.`)
   }
 }
 

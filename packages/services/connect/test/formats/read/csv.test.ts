@@ -108,7 +108,7 @@ test('a comma that first appears below the sample rejects its row until the deci
   expect((await textsOf(content, { 'csv.decimal.mark': 'point' }))[100]).toBe('{"name":"b","amount":"2,5","fee":""}')
 })
 
-test('a date that ends with the year is read if its order is known', async () => {
+test('a date such as 01/02/2026 needs csv.date.order, but 01.02.2026 is read with the day first', async () => {
   const given = { 'csv.column.types': 'day:date,at:timestamp' }
   const content = 'day;at\n01.02.2026;1.2.2026 9:30\n01/02/2026;\n'
   expect(await textsOf(content, given)).toEqual([
@@ -193,7 +193,7 @@ test('a quote that is never closed is reported with its line, after the rows bef
   ])
 })
 
-test('a row of totals is rejected only at the end of the file', async () => {
+test('a row labeled "Total" is rejected if it is the last row, and is read as data elsewhere', async () => {
   const { texts } = await readBytes('name,amount\nTotal,1\nb,2\nTotal,3\n\n', typed, undefined, 1)
   expect(texts).toEqual([
     '{"name":"Total","amount":1.00}',

@@ -16,7 +16,10 @@ const word = String.raw`contains\s|is\s+not\s|is\s|(?:not\s+)?in\s*(?=[(\[])`
 const comparisonStart = String.raw`(${path})(?:\s*(${symbol})|\s+(${word}))`
 const and = String.raw`and(?![^\s(])|&&`
 const or = String.raw`or(?![^\s(])|\|\|`
-/** `word: ` and `word is ` occur in ordinary text, so they start another comparison only after a keyword. */
+/**
+ * Matches the start of a comparison that follows another without `and` or `or`. It does not match `error: timeout` or
+ * `disk is full`, because such phrases are common in ordinary search text.
+ */
 const separator = String.raw`(?:[,;&|]\s*)?(?:not\s+|[!-])?\({0,9}(?!\p{L}+:\s)${path}\s*(?:${symbol})`
 
 const sticky = (source: string): RegExp => new RegExp(source, 'iuy')

@@ -34,7 +34,7 @@ export function nextSteps(link: LinkRow, bootstrap: string): (readonly [purpose:
     [isPaused, 'Continue copying', here('resume')],
     [incidents.length > 0, 'Clear the incidents', here('acknowledge')],
     [hasMirrors, 'Move here as planned, without losing records', here('promote', '--dry-run')],
-    [hasMirrors, 'Take over if the source is lost', here('failover', '--dry-run')],
+    [hasMirrors, 'Fail over if the source is lost', here('failover', '--dry-run')],
     [
       !mirrors.every(isReadOnly),
       'Make the old source a mirror of this cluster, if the old source runs Gregor',

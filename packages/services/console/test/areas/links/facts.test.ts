@@ -28,7 +28,7 @@ test.each([
   ['running', ['paused', 'promoted'], 0, 'resume promote failover reverse'],
   ['running', ['stopped'], 0, 'promote failover'],
   ['ended', ['failed-over'], 0, 'reverse delete']
-] as const)('a %s link with the topics %j and %i incidents offers: %s', (state, states, incidents, commands) => {
+] as const)('a %s link with %j mirrors and %i incidents suggests %s', (state, states, incidents, commands) => {
   const link = {
     name: 'dr',
     state,

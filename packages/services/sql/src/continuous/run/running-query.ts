@@ -23,7 +23,7 @@ export interface Progress {
   readonly rejections: readonly Rejection[]
   /** The positions have moved to the ends of these portions. */
   readonly portions: readonly Portion[]
-  /** Whether the next step can start at once. */
+  /** Whether the next step can start immediately. */
   readonly hasBacklog: boolean
 }
 

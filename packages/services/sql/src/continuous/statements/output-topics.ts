@@ -39,7 +39,7 @@ export async function checkExistingTopics(
   if (previous === undefined && (await topicOf(context, rejectedTopic)) !== undefined) {
     const record = await firstRecord(context, rejectedTopic)
     if (record?.headers.some(({ key }) => key === CAUSE_HEADER) === false)
-      throw refuse(rejectedTopic, 'contains records other than rejected ones')
+      throw refuse(rejectedTopic, 'has other data, so it cannot store rejected records')
     if ((await ask(context, 'sql.topic', { topic: rejectedTopic })).isCompacted)
       throw refuse(rejectedTopic, 'is compacted')
   }

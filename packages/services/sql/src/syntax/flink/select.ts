@@ -103,7 +103,7 @@ async function resultOf(outer: Context, query: Query): Promise<Result> {
   const outputs = parts[0]!.fields.map(({ name, value }) => ({ name, value: { sql: '', type: value().type } }))
   const selects = parts.map(({ sql, fields, carried }) => {
     const hidden = shared.map((name) => {
-      if (carried[name] === undefined) throw untranslatable('a UNION ALL of parts with different shapes')
+      if (carried[name] === undefined) throw untranslatable('a UNION ALL of different kinds of query')
       return carried[name]
     })
     return `SELECT ${[...fields.map(({ value }) => value().sql), ...hidden].join(', ')}\nFROM ${sql}`

@@ -121,7 +121,7 @@ function openStream(connection: CopyConnection, ended: Promise<unknown>): Change
     if (failure) return
     silentTicks = 0
     try {
-      // The library reuses the chunk's memory, so it is decoded at once.
+      // The library reuses the chunk's memory, so it is decoded immediately.
       const message = decodeMessage(chunk)
       if (message) messages.push(message)
     } catch (error) {
