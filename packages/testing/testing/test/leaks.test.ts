@@ -57,6 +57,17 @@ describe.each(['memory', 'folder'])('a cluster with disk=%s', (disk) => {
   })
 })
 
+test('the directory is removed even if files are being created while the process exits', async () => {
+  const ended = await program(`
+    import { readdirSync, writeFile } from 'node:fs'
+    await createCluster({ disk: 'folder' })
+    const [directory] = readdirSync(process.env.TMPDIR)
+    for (let index = 0; index < 2000; index++) writeFile([process.env.TMPDIR, directory, index].join('/'), '', () => {})
+    process.exit(0)
+  `)
+  expect(ended).toMatchObject({ code: 0, stderr: '', folders: [] })
+})
+
 test('a failed startup leaks no resources', async () => {
   const { stdout, folders } = await program(`${look}
     const before = left()

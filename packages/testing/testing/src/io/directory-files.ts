@@ -14,13 +14,29 @@ export interface TemporaryDirectory {
 
 export async function makeTemporaryDirectory(): Promise<TemporaryDirectory> {
   const path = await mkdtemp(join(tmpdir(), 'gregor-testing-'))
-  const removeNow = (): void => rmSync(path, { recursive: true, force: true })
+  const removeNow = (): void => removeAtExit(path)
   process.once('exit', removeNow)
   return {
     path,
     remove: async () => {
       await rm(path, { recursive: true, force: true })
       process.off('exit', removeNow)
+    }
+  }
+}
+
+const REMOVE_ATTEMPTS_MAX = 1000
+
+/**
+ * The thread pool keeps running queued operations during the exit event, so new files can appear during the removal.
+ * The `maxRetries` option does not help, because Node 20 does not list the directory again when it retries.
+ */
+function removeAtExit(path: string): void {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return rmSync(path, { recursive: true, force: true })
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'ENOTEMPTY' || attempt === REMOVE_ATTEMPTS_MAX) throw error
     }
   }
 }
