@@ -11,16 +11,15 @@ interface ConfigResponse {
  * Logs a warning for each config that was accepted but has no effect. The warning is logged because most clients do not
  * display the warnings in a response.
  */
-export function withConfigWarnings<Response extends ConfigResponse>(
+export function logConfigWarnings<Response extends ConfigResponse>(
   logger: Logger,
   responses: readonly Response[],
   nameOf: (response: Response) => string
-): readonly Response[] {
+): void {
   for (const response of responses) {
     const { errorCode, errorMessage } = response
     if (errorCode === ErrorCode.NONE && errorMessage !== null) {
       logger.warn({ resource: nameOf(response) }, `Some configs were accepted but have no effect: ${errorMessage}`)
     }
   }
-  return responses
 }

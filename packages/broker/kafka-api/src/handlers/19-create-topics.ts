@@ -2,7 +2,7 @@ import { ZERO_TOPIC_ID } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import { CreateTopicsApi } from '@gregor/protocol/messages/create-topics'
 import { awaitImage, topicServes } from '../metadata/await-image.ts'
-import { withConfigWarnings } from '../configs/config-warnings.ts'
+import { logConfigWarnings } from '../configs/config-warnings.ts'
 import { forwardRequest, forwardTimeoutMs, type ForwardPorts } from '../requests/forward.ts'
 import { serve } from '../requests/api-registry.ts'
 import type { PortsOf } from '../requests/handler-ports.ts'
@@ -23,8 +23,8 @@ export const createTopicsHandler = serve(CreateTopicsApi, (ports: Ports) => ({
   handle: async (request, context) => {
     const deadlineMs = ports.clock.monotonicMs() + forwardTimeoutMs(request.timeoutMs, ports.timeoutMsMax)
     const response = await forwardRequest(ports, CreateTopicsApi, request, context)
-    withConfigWarnings(ports.logger, response.topics, ({ name }) => name)
     if (request.validateOnly) return response
+    logConfigWarnings(ports.logger, response.topics, ({ name }) => name)
     const created = response.topics.filter(({ errorCode }) => errorCode === ErrorCode.NONE)
     const leftMs = deadlineMs - ports.clock.monotonicMs()
     await awaitImage(ports, (image) => created.every(({ name }) => topicServes(image, name)), leftMs)

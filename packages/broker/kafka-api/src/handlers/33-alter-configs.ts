@@ -1,5 +1,5 @@
 import { AlterConfigsApi } from '@gregor/protocol/messages/alter-configs'
-import { withConfigWarnings } from '../configs/config-warnings.ts'
+import { logConfigWarnings } from '../configs/config-warnings.ts'
 import { refuseForeignDirs } from '../configs/foreign-dirs.ts'
 import { forwardRequest, type ForwardPorts } from '../requests/forward.ts'
 import { serve } from '../requests/api-registry.ts'
@@ -23,7 +23,8 @@ export const alterConfigsHandler = serve(AlterConfigsApi, (ports: Ports) => ({
     const resources = request.resources.filter((resource) => !refused.has(resource))
     if (refused.size > 0 && resources.length === 0) return { responses: [...refused.values()] }
     const { responses } = await forwardRequest(ports, AlterConfigsApi, { ...request, resources }, context)
-    const results = withConfigWarnings(ports.logger, responses, ({ resourceName }) => resourceName).values()
+    if (!request.validateOnly) logConfigWarnings(ports.logger, responses, ({ resourceName }) => resourceName)
+    const results = responses.values()
     return { responses: request.resources.map((resource) => refused.get(resource) ?? results.next().value!) }
   },
   failed: (failure, { resources }) => ({

@@ -6,7 +6,7 @@ import {
   type AlterConfigsResourceResponseInput,
   type IncrementalAlterConfigsRequest
 } from '@gregor/protocol/messages/incremental-alter-configs'
-import { withConfigWarnings } from '../configs/config-warnings.ts'
+import { logConfigWarnings } from '../configs/config-warnings.ts'
 import { refuseForeignDirs } from '../configs/foreign-dirs.ts'
 import { forwardRequest, type ForwardPorts } from '../requests/forward.ts'
 import { alterLoggers, loggerResourceProblem } from '../configs/logger-configs.ts'
@@ -35,7 +35,8 @@ export const incrementalAlterConfigsHandler = serve(IncrementalAlterConfigsApi, 
     const { responses } = isLocalOnly
       ? { responses: [] }
       : await forwardRequest(ports, IncrementalAlterConfigsApi, forwarded, context)
-    const results = withConfigWarnings(ports.logger, responses, ({ resourceName }) => resourceName).values()
+    if (!request.validateOnly) logConfigWarnings(ports.logger, responses, ({ resourceName }) => resourceName)
+    const results = responses.values()
     return {
       responses: request.resources.map((resource) => {
         if (isLogger(resource)) return loggerResponse(ports, resource, request)

@@ -84,6 +84,34 @@ describe('CreateTopics', () => {
   })
 })
 
+describe.each([
+  [
+    'is logged if the change was made',
+    false,
+    ['Some configs were accepted but have no effect: preallocate is ignored']
+  ],
+  ['is not logged if the change was only validated', true, []]
+])('a warning about a config %s', (_, validateOnly, logged) => {
+  const warning = { errorCode: 0, errorMessage: 'preallocate is ignored' }
+  const resource = { resourceType: 2, resourceName: 'flights' }
+  const altered = { throttleTimeMs: 0, responses: [{ ...resource, ...warning }] }
+  const request = { resources: [{ ...resource, configs: [] }], validateOnly }
+
+  test('by AlterConfigs', async () => {
+    const harness = new Harness()
+    harness.controller.answers.set(ApiKey.AlterConfigs, altered)
+    expect(await harness.call(AlterConfigsApi, 2, request)).toMatchObject(altered)
+    expect(harness.logger.lines).toEqual(logged)
+  })
+
+  test('by IncrementalAlterConfigs', async () => {
+    const harness = new Harness()
+    harness.controller.answers.set(ApiKey.IncrementalAlterConfigs, altered)
+    expect(await harness.call(IncrementalAlterConfigsApi, 1, request)).toMatchObject(altered)
+    expect(harness.logger.lines).toEqual(logged)
+  })
+})
+
 describe('DeleteTopics', () => {
   test("completes once the topic is gone from this broker's metadata", async () => {
     const harness = new Harness()
