@@ -4,6 +4,7 @@ import { once } from 'node:events'
 import { cp, mkdir, mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { http } from '../support/http.ts'
 import { kafkaClient } from '../support/kafka.ts'
@@ -193,14 +194,14 @@ describe('gregor dev', () => {
   )
 })
 
-describe('an embedded broker', () => {
-  /** The current Node version and the versions that are available as npm packages for Linux. */
-  const versions = process.platform === 'linux' ? ['', '22', '24', '26'] : ['']
+/** The current Node version and the versions that are available as npm packages for Linux. */
+const versions = process.platform === 'linux' ? ['', '22', '24', '26'] : ['']
 
+describe('an embedded broker', () => {
   test.each(versions)(
     'serves clients and leaks no resources on Node %s',
     async (version) => {
-      const node = version === '' ? process.execPath : await installNode(version)
+      const node = await nodeOf(version)
       const port = await freePortWithPeerPort()
       const args = ['application.mjs', join(directory, `node-${version}`), `${port}`]
       const { stdout } = await runOk(node, args, { cwd: application })
@@ -209,6 +210,28 @@ describe('an embedded broker', () => {
     120_000
   )
 })
+
+test.each(versions.filter((version) => Number(version) >= 24))(
+  'Node %s accepts the flags that make it optimize a function within 300 calls',
+  async (version) => {
+    const module = pathToFileURL(join(repository, 'packages/apps/server/dist/io/optimize-early.js'))
+    const program = `import { optimizeEarly } from '${module.href}'
+      optimizeEarly()
+      function handle(request) { return request.size + request.offset }
+      for (let offset = 0; offset < 300; offset++) handle({ size: 1, offset })`
+    const { stdout, stderr } = await runOk(await nodeOf(version), ['--trace-opt', '--input-type=module', '-e', program])
+    expect(stderr).toBe('')
+    expect(stdout).toMatch(/marking .*JSFunction handle .*MAGLEV/)
+  },
+  120_000
+)
+
+const nodes = new Map([['', process.execPath]])
+
+async function nodeOf(version: string): Promise<string> {
+  if (!nodes.has(version)) nodes.set(version, await installNode(version))
+  return nodes.get(version)!
+}
 
 async function installNode(version: string): Promise<string> {
   const name = `node-linux-${process.arch}`

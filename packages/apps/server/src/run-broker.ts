@@ -6,6 +6,7 @@ import { limitBuffers } from './io/collect-garbage.ts'
 import { onHangup } from './io/hangup.ts'
 import { growHeap } from './io/heap-growth.ts'
 import { explained, openLog, traceOf } from './io/open-log.ts'
+import { optimizeEarly } from './io/optimize-early.ts'
 import { startStopWatchdog } from './io/stop-watchdog.ts'
 import { notifySystemdReady } from './io/notify-systemd.ts'
 import { sizeThreadPool } from './io/thread-pool.ts'
@@ -61,7 +62,10 @@ export async function runBroker(config: NodeConfig, host?: Host): Promise<number
   }
   host?.serve(node)
   node.ready.then(
-    () => (host === undefined ? notifySystemdReady(logger) : host.ready()),
+    () => {
+      optimizeEarly()
+      return host === undefined ? notifySystemdReady(logger) : host.ready()
+    },
     () => {}
   )
   startStopWatchdog({ stoppedMs: config.values['stopped.process.kill.ms'], nodeId: config.nodeId, logger })
