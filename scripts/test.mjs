@@ -22,16 +22,27 @@ const fewSeeds = {
   SQL_QUERY_STEP: '4'
 }
 
+/** Unit tests that use top-level `await`, or that import a package that is only available as an ES module. */
+const esModuleTests = [
+  '/cli/test/commands/export/',
+  '/client/test/io/client-file',
+  '/connect/test/connectors/file-sink/',
+  '/console-api/test/records/',
+  '/every-version',
+  '/kafka-api/test/(?:access/matrix|authentication/(?:oauth-bearer|provider-keys))',
+  '/protocol/test/',
+  '/server/test/io/compaction-thread',
+  '/test/tidy/moved'
+].join('|')
+
 /**
  * Each suite lists its overrides for jest.config.mjs. It also lists the scripts that install its non-npm dependencies.
  */
 const suites = {
   /** Fast tests that need only Node. */
   unit: {
-    config: {
-      testMatch: base.testMatch,
-      testPathIgnorePatterns: ['/test/(?:cluster|deploy)/', '/log/test/power-cuts/(?!random)']
-    },
+    // Jest applies the options of an inline config to every project, so an option that differs must be left unset.
+    config: { testMatch: base.testMatch, extensionsToTreatAsEsm: undefined, projects: unitProjects() },
     environment: fewSeeds
   },
   /** Tests clusters of real processes, and the files in deploy/. */
@@ -118,6 +129,18 @@ function run(command, ...args) {
   const { status, error } = spawnSync(command, args, { cwd: root, stdio: 'inherit', env })
   if (error !== undefined) console.error(`${command}: ${error.message}`)
   if (status !== 0) process.exit(status ?? 1)
+}
+
+/**
+ * Jest loads every module again for each test file. This is several times as fast for CommonJS modules, whose compiled
+ * code can be shared (test/support/compiled-modules.mjs). Unit tests are therefore compiled to CommonJS if possible.
+ */
+function unitProjects() {
+  const slow = ['/test/(?:cluster|deploy)/', '/log/test/power-cuts/(?!random)']
+  return [
+    { rootDir: root, testPathIgnorePatterns: [...slow, esModuleTests] },
+    { rootDir: root, testPathIgnorePatterns: [...slow, `^(?!.*(?:${esModuleTests}))`], extensionsToTreatAsEsm: ['.ts'] }
+  ]
 }
 
 /** Returns the packages' test files that use random inputs or that simulate a power failure at every step. */

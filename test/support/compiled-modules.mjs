@@ -6,9 +6,12 @@ import vm from 'node:vm'
 const NEEDS_CALLBACKS = /\bimport\s*[.(]/
 /** The source and the compiled code of each module, by its path. */
 const compiled = new Map()
+/** The source and the script of each CommonJS module, by its path. */
+const scripts = new Map()
 
 export function reuseCompiledModules() {
   vm.SourceTextModule = new Proxy(vm.SourceTextModule, { construct })
+  vm.compileFunction = new Proxy(vm.compileFunction, { apply })
 }
 
 function construct(SourceTextModule, [source, options]) {
@@ -22,4 +25,19 @@ function construct(SourceTextModule, [source, options]) {
   const module = new SourceTextModule(source, options)
   if (!NEEDS_CALLBACKS.test(source)) compiled.set(options.identifier, { source, cachedData: module.createCachedData() })
   return module
+}
+
+/** A script can run in any context, so all test files share its compiled functions. */
+function apply(compileFunction, _, [source, parameters, options]) {
+  const { filename, parsingContext } = options ?? {}
+  if (parsingContext === undefined) return compileFunction(source, parameters, options)
+  if (scripts.get(filename)?.source !== source) {
+    scripts.set(filename, { source, script: scriptOf(source, parameters, filename) })
+  }
+  return scripts.get(filename).script?.runInContext(parsingContext) ?? compileFunction(source, parameters, options)
+}
+
+function scriptOf(source, parameters, filename) {
+  if (NEEDS_CALLBACKS.test(source) || source.startsWith('#!')) return undefined
+  return new vm.Script(`(function (${parameters.join()}) {\n${source}\n})`, { filename, lineOffset: -1 })
 }
