@@ -90,7 +90,8 @@ const flags = { start: 12, end: 16 }
 
 /**
  * The cache directory is chosen by the V8 flags at startup, but V8 compares the current flags. A broker changes
- * flags that do not affect bytecode (heap-growth.ts, avoid-node-abort.ts), so the flags checksum is patched.
+ * flags that do not affect bytecode (heap-growth.ts, avoid-node-abort.ts, optimize-early.ts), so the flags checksum is
+ * patched.
  */
 function read(kept, origin) {
   try {

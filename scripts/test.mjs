@@ -24,16 +24,16 @@ const fewSeeds = {
 
 /** Unit tests that use top-level `await`, or that import a package that is only available as an ES module. */
 const esModuleTests = [
-  '/cli/test/commands/export/',
-  '/client/test/io/client-file',
-  '/connect/test/connectors/file-sink/',
-  '/console-api/test/records/',
-  '/every-version',
-  '/kafka-api/test/(?:access/matrix|authentication/(?:oauth-bearer|provider-keys))',
-  '/protocol/test/',
-  '/server/test/io/compaction-thread',
-  '/test/tidy/moved'
-].join('|')
+  'packages/apps/cli/test/commands/export/**/*',
+  'packages/apps/server/test/io/compaction-thread',
+  'packages/broker/kafka-api/test/{every-version,access/matrix,authentication/{oauth-bearer,provider-keys}}',
+  'packages/clients/client/test/io/client-file',
+  'packages/services/connect/test/connectors/file-sink/**/*',
+  'packages/services/console-api/test/records/**/*',
+  'packages/shared/protocol/test/**/*',
+  'packages/testing/simulator/test/responses/every-version',
+  'test/tidy/moved'
+].map((pattern) => `<rootDir>/${pattern}.test.ts`)
 
 /**
  * Each suite lists its overrides for jest.config.mjs. It also lists the scripts that install its non-npm dependencies.
@@ -41,8 +41,13 @@ const esModuleTests = [
 const suites = {
   /** Fast tests that need only Node. */
   unit: {
-    // Jest applies the options of an inline config to every project, so an option that differs must be left unset.
-    config: { testMatch: base.testMatch, extensionsToTreatAsEsm: undefined, projects: unitProjects() },
+    config: {
+      projects: unitProjects(),
+      // Jest applies the options of an inline config to every project, so the options that differ must be left unset.
+      testMatch: undefined,
+      extensionsToTreatAsEsm: undefined,
+      testPathIgnorePatterns: ['/test/(?:cluster|deploy)/', '/log/test/power-cuts/(?!random)']
+    },
     environment: fewSeeds
   },
   /** Tests clusters of real processes, and the files in deploy/. */
@@ -136,10 +141,9 @@ function run(command, ...args) {
  * code can be shared (test/support/compiled-modules.mjs). Unit tests are therefore compiled to CommonJS if possible.
  */
 function unitProjects() {
-  const slow = ['/test/(?:cluster|deploy)/', '/log/test/power-cuts/(?!random)']
   return [
-    { rootDir: root, testPathIgnorePatterns: [...slow, esModuleTests] },
-    { rootDir: root, testPathIgnorePatterns: [...slow, `^(?!.*(?:${esModuleTests}))`], extensionsToTreatAsEsm: ['.ts'] }
+    { rootDir: root, testMatch: [...base.testMatch, ...esModuleTests.map((pattern) => `!${pattern}`)] },
+    { rootDir: root, testMatch: esModuleTests, extensionsToTreatAsEsm: base.extensionsToTreatAsEsm }
   ]
 }
 

@@ -211,8 +211,8 @@ describe('an embedded broker', () => {
   )
 })
 
-test.each(versions.filter((version) => Number(version) >= 24))(
-  'Node %s accepts the flags that make it optimize a function within 300 calls',
+test.each(versions)(
+  'Node %s accepts the compiler flags, and versions 24 to 26 optimize a function within 300 calls',
   async (version) => {
     const module = pathToFileURL(join(repository, 'packages/apps/server/dist/io/optimize-early.js'))
     const program = `import { optimizeEarly } from '${module.href}'
@@ -220,8 +220,9 @@ test.each(versions.filter((version) => Number(version) >= 24))(
       function handle(request) { return request.size + request.offset }
       for (let offset = 0; offset < 300; offset++) handle({ size: 1, offset })`
     const { stdout, stderr } = await runOk(await nodeOf(version), ['--trace-opt', '--input-type=module', '-e', program])
+    const major = Number.parseInt(version || process.versions.node, 10)
     expect(stderr).toBe('')
-    expect(stdout).toMatch(/marking .*JSFunction handle .*MAGLEV/)
+    expect(/marking .*JSFunction handle .*MAGLEV/.test(stdout)).toBe(major >= 24 && major <= 26)
   },
   120_000
 )
