@@ -33,7 +33,7 @@ const esModuleTests = [
   'packages/shared/protocol/test/**/*',
   'packages/testing/simulator/test/responses/every-version',
   'test/tidy/moved'
-].map((pattern) => `<rootDir>/${pattern}.test.ts`)
+].map((pattern) => `**/${pattern}.test.ts`)
 
 /**
  * Each suite lists its overrides for jest.config.mjs. It also lists the scripts that install its non-npm dependencies.
