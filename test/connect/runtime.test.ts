@@ -6,7 +6,7 @@ import kafkajs, { type Admin, type Kafka, type Message, type Producer } from 'ka
 import { until } from '../sql/support/patience.ts'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { http, urlOf } from '../support/http.ts'
-import { kafkaClient, sendByPartition, withAdmin } from '../support/kafka.ts'
+import { fetchOffsets, kafkaClient, sendByPartition, withAdmin } from '../support/kafka.ts'
 import { ConnectClient } from './support/connect.ts'
 import { killConnector } from './support/processes.ts'
 
@@ -132,7 +132,7 @@ describe('a sink task', () => {
     await send('grow-b', ['b1'], 1)
     expect(await untilLines('growing', 2)).toEqual(['a0', 'b1'])
     await untilLag('growing', 0)
-    const [committed] = await admin.fetchOffsets({ groupId: 'connect-growing', topics: ['grow-a'] })
+    const [committed] = await fetchOffsets(admin, 'connect-growing', ['grow-a'])
     expect(committed!.partitions).toMatchObject([{ partition: 0, offset: '3' }])
   })
 

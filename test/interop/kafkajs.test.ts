@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import kafkajs, { type Consumer, type Kafka, type KafkaMessage } from 'kafkajs'
 import { type TestCluster, startTestCluster } from '../support/cluster.ts'
-import { fetchOffsets } from '../support/kafka.ts'
+import { fetchOffsets, listGroups } from '../support/kafka.ts'
 import { until } from '../support/until.ts'
 
 let cluster: TestCluster
@@ -135,7 +135,7 @@ describe('kafkajs', () => {
     const offsets = await fetchOffsets(admin, 'sharers', ['shared'])
     expect(offsets[0]!.partitions.reduce((sum, { offset }) => sum + Math.max(0, Number(offset)), 0)).toBe(40)
     await admin.deleteGroups(['sharers'])
-    expect((await admin.listGroups()).groups.map(({ groupId }) => groupId)).not.toContain('sharers')
+    expect(await listGroups(admin)).not.toContain('sharers')
     await admin.disconnect()
   })
 })

@@ -44,14 +44,28 @@ export async function sendByPartition(producer: Producer, record: ProducerRecord
     await producer.send({ ...record, messages: record.messages.filter((_, index) => places[index] === place) })
 }
 
-/** Returns a group's committed offsets. kafkajs does not retry this request if the coordinator is moving or loading. */
+/** Returns a group's committed offsets. */
 export function fetchOffsets(admin: Admin, groupId: string, topics: string[]): ReturnType<Admin['fetchOffsets']> {
+  return retried(`the coordinator of ${groupId} returns its offsets`, () => admin.fetchOffsets({ groupId, topics }))
+}
+
+/** Returns the ids of all groups. */
+export async function listGroups(admin: Admin): Promise<string[]> {
+  const { groups } = await retried('all coordinators list their groups', () => admin.listGroups())
+  return groups.map(({ groupId }) => groupId)
+}
+
+/**
+ * kafkajs does not retry some requests if a coordinator is moving or loading. That can happen long after a restart,
+ * when the restarted broker becomes the preferred leader again.
+ */
+function retried<Value>(description: string, request: () => Promise<Value>): Promise<Value> {
   const attempt = () =>
-    admin.fetchOffsets({ groupId, topics }).catch((error: unknown) => {
+    request().catch((error: unknown) => {
       if (error instanceof kafkajs.KafkaJSError && error.retriable) return undefined
       throw error
     })
-  return until(`the coordinator of ${groupId} returns its offsets`, attempt, 60_000)
+  return until(description, attempt, 60_000)
 }
 
 /** The in-sync replicas of every partition of a topic. */

@@ -5,7 +5,7 @@ import { ConsumerGroupHeartbeatApi } from '@gregor/protocol/messages/consumer-gr
 import { FindCoordinatorApi } from '@gregor/protocol/messages/find-coordinator'
 import { ListGroupsApi } from '@gregor/protocol/messages/list-groups'
 import { ShareGroupHeartbeatApi } from '@gregor/protocol/messages/share-group-heartbeat'
-import { kafkaClient, withAdmin } from '../../../../test/support/kafka.ts'
+import { kafkaClient, listGroups, withAdmin } from '../../../../test/support/kafka.ts'
 import { rawClient } from '../../../../test/support/raw-client.ts'
 import { until } from '../../../../test/support/until.ts'
 import { createCluster, type TestCluster } from '../src/index.ts'
@@ -128,8 +128,7 @@ describe('an in-process cluster', () => {
       await consume('orders', 1)
       await cluster.broker(id).restart()
       await cluster.clear()
-      const { groups } = await withAdmin(kafka, (admin) => admin.listGroups())
-      expect(groups).toEqual([])
+      expect(await withAdmin(kafka, listGroups)).toEqual([])
     }
   })
 
@@ -139,9 +138,7 @@ describe('an in-process cluster', () => {
     cluster.failNext('LeaveGroup', { error: 'NOT_COORDINATOR' })
     await consume('orders', 1)
     await cluster.clear()
-    await withAdmin(kafka, async (admin) => {
-      expect((await admin.listGroups()).groups).toEqual([])
-    })
+    expect(await withAdmin(kafka, listGroups)).toEqual([])
   })
 
   test('clear() removes KIP-848 groups whose members disappeared without leaving', async () => {
@@ -161,9 +158,7 @@ describe('an in-process cluster', () => {
     })
     for (const client of clients) client.close()
     await cluster.clear()
-    await withAdmin(kafka, async (admin) => {
-      expect((await admin.listGroups()).groups).toEqual([])
-    })
+    expect(await withAdmin(kafka, listGroups)).toEqual([])
   })
 
   test('clear() empties a declared topic but keeps its partitions, replicas and configs', async () => {
@@ -201,7 +196,7 @@ describe('an in-process cluster', () => {
     await cluster.clear()
     await withAdmin(kafka, async (admin) => {
       expect((await admin.listTopics()).toSorted()).toEqual(['__consumer_offsets', 'ready'])
-      expect((await admin.listGroups()).groups).toEqual([])
+      expect(await listGroups(admin)).toEqual([])
     })
   })
 })
