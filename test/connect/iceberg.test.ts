@@ -1,7 +1,8 @@
 // Follows docs/connectors/iceberg.md. The test runs only with CONNECT_ICEBERG=1, after scripts/install/iceberg.sh,
 // because it needs 100 MB of jars and a JVM.
 import { execFile } from 'node:child_process'
-import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { randomUUID } from 'node:crypto'
+import { cpSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
@@ -13,7 +14,8 @@ import { ConnectClient } from './support/connect.ts'
 import { python } from './support/file-sink.ts'
 import { startKafkaConnect } from './support/kafka-connect.ts'
 
-const lake = mkdtempSync(join(tmpdir(), 'gregor-iceberg-'))
+// The test creates this directory, because jest does not run `afterAll` if the test is skipped.
+const lake = join(tmpdir(), `gregor-iceberg-${randomUUID()}`)
 const cleanUps: (() => Promise<void>)[] = []
 const page = readFileSync(join(repository, 'docs/connectors/iceberg.md'), 'utf8').replaceAll('/srv/lake', lake)
 const block = (language: string): string => page.split(`\`\`\`${language}\n`)[1]!.split('```')[0]!
@@ -21,7 +23,7 @@ const optional = process.env['CONNECT_ICEBERG'] === '1' ? test : test.skip
 
 afterAll(async () => {
   for (const cleanUp of cleanUps.toReversed()) await cleanUp()
-  rmSync(lake, { recursive: true })
+  rmSync(lake, { recursive: true, force: true })
 })
 
 async function readTable(): Promise<{ id: number }[]> {

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { afterAll } from '@jest/globals'
 import {
   Config,
   type Plugin,
@@ -24,6 +25,18 @@ export interface TestContext extends SinkContext {
   readonly rejected: { readonly record: RejectedRecord; readonly error: Error }[]
   /** Aborts `stopping` and removes `directory`. */
   stop(): void
+}
+
+/** Many tests never stop their contexts, so the remaining directories are removed at the end of the test file. */
+const directories: string[] = []
+afterAll(() => {
+  for (const directory of directories) rmSync(directory, { recursive: true, force: true })
+})
+
+function createDirectory(): string {
+  const directory = mkdtempSync(join(tmpdir(), 'gregor-task-'))
+  directories.push(directory)
+  return directory
 }
 
 /** Returns a context for running a source or a sink without a broker. */
@@ -54,7 +67,7 @@ export function testContext(
     pause: (delayMs, signal = stop.signal) => sleep(delayMs, undefined, { signal }).catch(() => sleep(0)),
     stopping: stop.signal,
     get directory() {
-      return (directory ??= mkdtempSync(join(tmpdir(), 'gregor-task-')))
+      return (directory ??= createDirectory())
     },
     details,
     report: (more) => void Object.assign(details, more),
