@@ -8,7 +8,7 @@ import {
   reasonsOfController,
   type StuckReplica
 } from '@gregor/admin/brokers'
-import { count, sizeText } from '@gregor/base/format'
+import { drainPreviewText } from '@gregor/admin/brokers/drain-preview-text'
 import { KafkaError } from '@gregor/client'
 import type { TerminalSession } from '../../terminal-session.ts'
 import { drainLine, drainText, stuckText } from './drain-text.ts'
@@ -47,14 +47,10 @@ export async function drain(session: TerminalSession, id: number, options: Drain
 
 /** A partition without a leader cannot be copied, even if the controller has found a target for every replica. */
 function dryRunReport(status: DrainPreview): Report {
-  const { broker, replicas, stuck, warning } = status
-  if (replicas === 0) return { json: status, text: `Broker ${broker} has no replicas to move.` }
-  const toMove = `${count(replicas, 'replica')} (${sizeText(status.bytes)}) on broker ${broker}`
-  const space =
-    warning === undefined
-      ? `Other brokers have space for the ${toMove}.`
-      : `${warning} The ${toMove} may not fit on other brokers.`
-  const text = [`${space} Nothing was changed.`, ...stuckText(stuck)].join('\n')
+  const { replicas, stuck } = status
+  const summary = drainPreviewText(status)
+  if (replicas === 0) return { json: status, text: summary }
+  const text = [`${summary} Nothing was changed.`, ...stuckText(stuck)].join('\n')
   return { json: status, text, healthy: stuck.length === 0 }
 }
 

@@ -1,5 +1,6 @@
 import type { ResultOf } from '@gregor/admin'
 import type { DrainPreview, DrainStatus, removeBroker } from '@gregor/admin/brokers'
+import { drainPreviewText } from '@gregor/admin/brokers/drain-preview-text'
 import type { BrokerResponse } from '@gregor/console-api/responses'
 import {
   ActDialog,
@@ -51,12 +52,6 @@ function progressText({ broker, state, up, replicas, bytes, moving }: DrainStatu
   return `${left} ${state === 'draining' ? `${plural(moving, 'move')} in progress.` : 'Its drain was stopped.'}`
 }
 
-function previewText({ broker, replicas, bytes, warning }: DrainPreview): string {
-  const toMove = `${plural(replicas, 'replica')} (${sizeText(bytes)}) of broker ${broker}`
-  if (warning === undefined) return `Other brokers have space for the ${toMove}.`
-  return `${warning} The ${toMove} may not fit on other brokers.`
-}
-
 const REASONS_MAX = 20
 
 function DrainCallout(props: Resource<DrainPreview> & { readonly textOf: (status: DrainPreview) => string }) {
@@ -88,7 +83,7 @@ function DrainDialog({ id }: DialogProps) {
         All of the broker's replicas move to other brokers, and no new replicas are assigned to it. Clients are not
         interrupted. You can cancel the drain at any time.
       </p>
-      <DrainCallout {...preview} textOf={previewText} />
+      <DrainCallout {...preview} textOf={drainPreviewText} />
     </ActDialog>
   )
 }
