@@ -97,6 +97,15 @@ describe.each([
   const altered = { throttleTimeMs: 0, responses: [{ ...resource, ...warning }] }
   const request = { resources: [{ ...resource, configs: [] }], validateOnly }
 
+  test('by CreateTopics', async () => {
+    const harness = new Harness()
+    const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
+    const topics = [{ name: 'flights', topicId, ...warning, configs: [] }]
+    harness.controller.answers.set(ApiKey.CreateTopics, { throttleTimeMs: 0, topics })
+    expect(await harness.call(CreateTopicsApi, 7, creating('flights', validateOnly))).toMatchObject({ topics })
+    expect(harness.logger.lines).toEqual(logged)
+  })
+
   test('by AlterConfigs', async () => {
     const harness = new Harness()
     harness.controller.answers.set(ApiKey.AlterConfigs, altered)
