@@ -13,8 +13,9 @@ import { unevenBrokers, VALUE_MIN } from './value.ts'
  * tolerance. Otherwise, one broker that cannot be balanced would cause all the others to exchange replicas.
  */
 export function* evenOut(load: ClusterLoad, plan: Plan): InSlices<void> {
+  if (plan.full) return
   let uneven = unevenBrokers(load)
-  if (plan.full || uneven.size === 0) return
+  if (uneven.size === 0) return
   const pairs = yield* pairsOf(load)
   const groups = new Map<BrokerLoad, SimilarPartitions[]>()
   while (!plan.full && uneven.size > 0) {
