@@ -13,8 +13,8 @@ const GIBIBYTES = 0.5
 /** The number of 16 KiB batches sent per second, evenly spaced. */
 const BATCHES_PER_SECOND = 100
 /**
- * Brokers throttle copying based on the latencies of the last 30 seconds. This pause and the baseline measurement that
- * follows it keep the writes that fill the topic out of that window.
+ * Brokers throttle copying based on the latencies of the last 30 seconds. After this pause and the baseline measurement
+ * that follows it, the writes that filled the topic are no longer in that window.
  */
 const SETTLE_MS = 12_000
 const COPY_SECONDS_MAX = 900

@@ -210,7 +210,7 @@ async function addOffsets(producer: Producer): Promise<number> {
   return (await client.request(AddOffsetsToTxnApi, 4, { ...producer, groupId: 'classic' })).errorCode
 }
 
-/** Clients use version 5 if they get a new epoch after every transaction. */
+/** Version 5 is used by clients whose epoch is bumped after every transaction. */
 async function end(producer: Producer, version = 4, committed = true): Promise<number> {
   return (await client.request(EndTxnApi, version, { ...producer, committed })).errorCode
 }

@@ -36,7 +36,7 @@ const folderOf = (id: number): string => directories[id - 1]!
 const logOf = (id: number, directory = `${topic}-0`): string =>
   join(folderOf(id), directory, '00000000000000000000.log')
 
-/** For a short time, durable records may exist only in the journal. */
+/** Whether the segment file contains all records. For a short time, durable records may exist only in the journal. */
 async function isWhole(id: number): Promise<boolean> {
   return [...batchesOf(await readFile(logOf(id)))].length === records
 }

@@ -180,7 +180,7 @@ describe('with a running broker', () => {
     const { code, stdout } = await run(bin, ['doctor', '--bootstrap', cluster.bootstrap], { timeoutMs: 30_000 })
     expect(code).toBe(1)
     expect(stdout).toMatch(
-      /PROBLEM .*broker 1 at .* cannot be reached from here.*\n +correct advertised\.listeners of broker 1/
+      /PROBLEM .*broker 1 at .* cannot be reached from here.*\n +fix advertised\.listeners on broker 1/
     )
   })
 

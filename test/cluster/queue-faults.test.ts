@@ -110,7 +110,7 @@ describe('ordering by key', () => {
     )
     finish()
     const second = work()
-    // A killed worker is not a finding, because the next worker receives its job.
+    // The health engine does not report a killed worker, because the next worker receives its job.
     await health.expectSilentDuring(() => until('the second job has run', () => ran().includes('end:close'), timeoutMs))
     expect(ran()).toEqual(['begin:open', 'begin:open', 'end:open', 'begin:close', 'end:close'])
     second.kill('SIGKILL')
@@ -186,7 +186,7 @@ describe('redrive', () => {
       child.kill('SIGKILL')
       await ended
     }
-    // A killed redrive is not a finding, because the remaining dead letters simply wait for the next run.
+    // Killing a redrive causes no health finding, because the remaining dead letters simply wait for the next run.
     await health.untilSilent()
     // Simulates a run that was killed before it acknowledged any dead letter.
     await gregor('groups reset-offsets many.redrive --share --topic many --to-earliest --execute')

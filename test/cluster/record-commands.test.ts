@@ -1,4 +1,4 @@
-// Runs the commands for records, schemas and transactions against one broker that requires a login and has ACLs.
+// Runs the commands for records, schemas and transactions against one broker that requires authentication and has ACLs.
 import { writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals'
@@ -129,7 +129,7 @@ test('a schema can be checked for compatibility with its subject, and a subject 
   expect(await output('schemas list')).toMatch(/^SUBJECT.*\norders-value +1 +3 +AVRO\nsize .*$/)
 })
 
-test('decoded records can be copied with their schemas, and a value that cannot be decoded fails the command', async () => {
+test('decoded records can be copied with their schemas, and the command fails if a value cannot be decoded', async () => {
   for (const name of ['events', 'copies']) await output(`topics create ${name} -p 1`)
   await output('schemas register events-key -', '{"type":"object"}')
   await output('schemas register events-value -', 'syntax = "proto3"; message A {} message B { int32 n = 1; }')

@@ -51,8 +51,8 @@ function comparable(value: unknown): unknown {
 const fieldsOf = (value: object): string[] => Object.keys(comparable(value) as object).sort()
 
 /**
- * Makes the requests of a connector's whole lifecycle, and returns the responses. Each side has its own topic and
- * files.
+ * Sends requests that take a connector through its whole lifecycle, and returns the responses. Each side has its own
+ * topic and files.
  */
 async function transcript(url: string, side: string): Promise<unknown[]> {
   const seen: unknown[] = []

@@ -34,7 +34,7 @@ const pick = <Item>(items: readonly Item[]): Item => items[random.int(items.leng
 
 beforeAll(async () => {
   await Promise.all([
-    // A frozen broker must survive, so that its old tasks resume while their replacements are running.
+    // A frozen broker must not be killed, so that its old tasks can resume while their replacements are running.
     startTestCluster({ settings: { 'stopped.process.kill.ms': '0' } }).then((started) => (cluster = started)),
     startPostgresDatabase().then((started) => (postgres = started)),
     startMariaDatabase().then((started) => (mariadb = started))

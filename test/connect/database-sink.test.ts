@@ -101,7 +101,7 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
       expect(await rowsOf('merged')).toEqual([['1', 'e']])
     })
 
-    test('has the same result as applying random changes one by one', async () => {
+    test('produces the same result for a batch of random changes as applying them one by one', async () => {
       const random = seededRandom(7)
       await define('CREATE TABLE modeled (id int PRIMARY KEY, a text, b text)')
       const task = await open('modeled', { ...upserts, 'truncate.enabled': 'true' })
@@ -136,7 +136,7 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
       ])
     })
 
-    test('reports a TOAST placeholder for a value that it has never received', async () => {
+    test('reports a TOAST placeholder if the sink has never received the actual value', async () => {
       await define('CREATE TABLE unseen (id int PRIMARY KEY, body text)')
       const task = await open('unseen', upserts)
       await task.write(event('u', 1, { body: UNAVAILABLE }))
@@ -524,15 +524,15 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
       const task = await open('locked', { ...upserts, ...automatic })
       await task.write(...[1, 2, 3, 4, 5, 6, 7, 8].map((id) => event('c', id, { v: 'a' })))
       const [other, blocker] = [await databases[engine].open(), await databases[engine].open()]
-      // Postgres looks for a deadlock only once in each wait, so the sink must be the last to start waiting. It is held
-      // at row 2 until the other session waits for row 1.
+      // Postgres checks for a deadlock only once per lock wait, so the sink must be the last to start waiting. The sink
+      // is blocked on row 2 until the other session is waiting for row 1.
       if (engine === 'postgres') await blocker.query('BEGIN; SELECT id FROM locked WHERE id = 2 FOR UPDATE')
       const releaseSink = async (): Promise<void> => {
         const waiting = "SELECT pid FROM pg_stat_activity WHERE wait_event_type = 'Lock' AND usename <> 'sink'"
         if (engine === 'postgres') await until('the other session waits', async () => (await query(waiting)).length > 0)
         await blocker.close()
       }
-      // A single statement could scan the table, and lock row 1 too.
+      // Use one statement per row, because a single statement could scan the table and lock row 1 too.
       const updates = [3, 4, 5, 6, 7, 8].map((id) => `UPDATE locked SET v = 'b' WHERE id = ${id}`)
       // MariaDB aborts the smaller transaction, and Postgres the one whose timeout ends first.
       await other.query(`BEGIN; ${pick("SET deadlock_timeout = '1min';", '')} ${updates.join(';')}`)
@@ -635,7 +635,7 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
     test('warns about a case-insensitive key', async () => {
       await define('CREATE TABLE ignoring (id varchar(10) PRIMARY KEY)')
       expect(await validateSink(databases[engine], { ...upserts, topics: 'ignoring' })).toMatchObject(
-        pick([], [{ message: expect.stringContaining('ignores case'), isWarning: true }])
+        pick([], [{ message: expect.stringContaining('is case-insensitive'), isWarning: true }])
       )
     })
 
@@ -677,7 +677,7 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
 describe('only Postgres', () => {
   const { define, query, rowsOf, open } = helpersOf('postgres')
 
-  test('writes domains, enums, hstore, years before Christ and infinite values', async () => {
+  test('writes domains, enums, hstore, BC dates and infinite values', async () => {
     await query('CREATE EXTENSION hstore')
     await define(`CREATE DOMAIN code AS varchar(3); CREATE TYPE color AS ENUM ('red');
       CREATE TABLE special (c code, e color, h hstore, d date, t timestamp, n numeric, f float8, m int[][], p char(3))`)
@@ -708,7 +708,7 @@ describe('only Postgres', () => {
     expect(await failureOf(task.write(plain({ id })))).toEqual(badRecord(/index row/))
   })
 
-  test('uses the schema of the URL, and does not fall back to plaintext if TLS is required', async () => {
+  test('uses the database schema that the URL specifies, and does not fall back to plaintext if TLS is required', async () => {
     await define('CREATE SCHEMA other')
     const { url } = databases.postgres
     await (
@@ -728,7 +728,7 @@ describe('only MariaDB', () => {
     expect(await rowsOf('collated')).toEqual([['b']])
   })
 
-  test('rejects characters, enum values and trailing spaces that the column would lose', async () => {
+  test('rejects characters, enum values and trailing spaces that the column cannot store', async () => {
     await define("CREATE TABLE lossy (t varchar(2) CHARACTER SET latin1, e enum('a'))")
     const task = await open('lossy')
     for (const row of [{ t: '😀' }, { e: 'b' }, { t: 'ab  ' }])

@@ -1,4 +1,4 @@
-// Copies a table with the default settings of all connectors, which must keep the types of its columns.
+// Tests that a table keeps its column types when it is copied with every connector at its default settings.
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -62,7 +62,7 @@ async function exportAs(format: string, omitted: string): Promise<string> {
   return join(root, await until(`the ${format} file exists`, find))
 }
 
-test('the database sink creates columns of the same types, with the same values', async () => {
+test('the database sink creates columns with the same types and values as the source table', async () => {
   await connect.create('copy', {
     'connector.class': 'database-sink',
     topics,
@@ -87,19 +87,19 @@ test('Parquet has decimal columns', async () => {
   })
 })
 
-test('Avro has the same decimals', async () => {
+test('an Avro export preserves decimal values', async () => {
   const [file] = await readInPython([await exportAs('avro', 'last_day,expires')])
   expect(file!.columns).toMatchObject({ price: ['-0.01'], cash: ['12.50'], ratio: ['0.333'] })
 })
 
-test('SQL reads the rows with their types', async () => {
+test('SQL reads the columns with the correct types', async () => {
   await connect.untilRecords(topics, 1)
   const select = `SELECT (price + cash + prices[1])::VARCHAR, ratio * 2, epoch_us(placed) % 10, last_day::VARCHAR,
     expires::VARCHAR, _error FROM latest("${topics}")`
   expect((await sql(cluster, select)).rows).toEqual([['13.99', 0.666, 1, 'infinity', '-infinity', null]])
 })
 
-test('CSV has numbers and times without apostrophes, and spells out infinite values', async () => {
+test('CSV output does not escape numbers and times with apostrophes, and spells out infinite values', async () => {
   expect(readFileSync(await exportAs('csv', 'prices,documents,wait'), 'utf8').split('\r\n')[1]).toBe(
     '1,-0.01,12.50,0.333,2024-03-10T02:30:00.000001Z,infinity,-infinity'
   )

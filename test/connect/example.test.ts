@@ -10,7 +10,7 @@ import { startTestCluster } from '../support/cluster.ts'
 import { urlOf } from '../support/http.ts'
 import { startTestPostgres } from './support/postgres.ts'
 
-test('database-to-lake: changes reach a second table and Parquet files through a view', async () => {
+test('database-to-lake: changes flow through a view into a second table and into Parquet files', async () => {
   const root = await mkdtemp(join(tmpdir(), 'gregor-lake-'))
   const postgres = await startTestPostgres()
   const cluster = await startTestCluster({ brokers: 1, settings: { 'connect.file.roots': root } })

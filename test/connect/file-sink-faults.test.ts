@@ -26,7 +26,7 @@ let proxy: Awaited<ReturnType<typeof startStoreProxy>>
 let onUpload: Intercept | undefined
 
 beforeAll(async () => {
-  // By default, a frozen broker is killed, and its connector would never wake up.
+  // Disable the default of killing a frozen broker, or its connector would never wake up.
   const settings = { 'stopped.process.kill.ms': '0' }
   await Promise.all([
     startTestCluster({ settings }).then((it) => (cluster = it)),

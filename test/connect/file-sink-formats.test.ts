@@ -165,7 +165,7 @@ describe('Parquet and Avro', () => {
     for (const file of await readInPython(paths)) expect(file.columns).toEqual(expected)
   })
 
-  test('keep random nested values, with nulls and empty lists at every level', async () => {
+  test('preserve random nested values, with nulls and empty lists at every level', async () => {
     const random = seededRandom()
     const chance = (probability: number) => random.int(100) < 100 * probability
     const pick = <Item>(items: readonly Item[]): Item => items[random.int(items.length)]!
@@ -310,7 +310,7 @@ describe('CSV', () => {
     '{"=name":"a;\\"b\\"\\nc","n":null,"zip":"","more":{"a":[1]}}'
   )
 
-  test('keeps text from becoming a formula or a number in a spreadsheet', async () => {
+  test('prevents spreadsheets from interpreting text as a formula or a number', async () => {
     expect(readFileSync(await write({ format: 'csv', 'csv.delimiter': ';' }, contents), 'utf8')).toBe(
       `\ufeff'=name;n;zip;more\r\n'=1+1;-1.5;'01234;\r\n"a;""b""\nc";;"";"{""a"":[1]}"\r\n`
     )

@@ -29,7 +29,7 @@ describe.each(['local', 'sftp', 'ftp', 'ftps'] as const)('with transport=%s', (t
     return runSink(sink, { ...context, ...change(context) }, records).finally(() => context.stop())
   }
 
-  test("a successor completes its predecessor's files, and removes the temporary file", async () => {
+  test("a new task finishes the previous task's files and removes the temporary file", async () => {
     const dyingAfterFiles = ({ state: real }: SinkContext) => ({
       state: {
         ...real,

@@ -295,7 +295,7 @@ test('with after.read=leave, the position of a missing file is kept for a while 
   expect(connector.offsets.size).toBe(0)
 })
 
-test('many files are read oldest first, and leave no positions behind', async () => {
+test('reads a large number of files oldest first, and leaves no stored offsets behind', async () => {
   const connector = new Connector({ 'after.read': 'delete' })
   const values = numbers(250 * Number(process.env['CONNECT_ROUNDS'] ?? 1))
   for (const value of values) {

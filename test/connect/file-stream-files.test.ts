@@ -93,7 +93,7 @@ test.each(['../outside.txt', 'link.txt'])('neither reads nor writes %s, which is
   expect(await fileStreamSink.validate(contextFor(file))).toMatchObject([{ key: 'file' }])
 })
 
-test('appends no part of a batch that has a bad record', async () => {
+test('appends nothing from a batch that contains a bad record', async () => {
   const writer = await fileStreamSink.open(contextFor('out.txt'))
   const origin = { topic: 'lines', partition: 0, offset: 0 }
   const write = (...values: Value[]) =>

@@ -33,7 +33,7 @@ async function readTable(): Promise<{ id: number }[]> {
 }
 
 optional(
-  "Iceberg's sink keeps a table that pyiceberg reads, and adds new columns",
+  "Iceberg's sink maintains a table that pyiceberg can read, and adds new columns",
   async () => {
     const cluster = await startTestCluster({ brokers: 1 })
     cleanUps.push(() => cluster.dispose())

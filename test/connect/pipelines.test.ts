@@ -1,5 +1,6 @@
 // Changes the topics, ACLs, offsets and slot of running connectors on a broker with ACLs, and compares their targets
-// with what was written. The tests of each group share their connectors, and continue from the previous test.
+// with what was written. The tests in each group share their connectors, so each test starts from the state that the
+// previous one left.
 import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -81,7 +82,7 @@ afterAll(async () => {
 })
 
 let serial = 0
-/** Writes records with new numbers, and returns these numbers. */
+/** Writes records with unique serial numbers, and returns those numbers. */
 async function send(topic: string, count: number, partition = 0): Promise<number[]> {
   const numbers = Array.from({ length: count }, () => ++serial)
   await write(
@@ -156,12 +157,12 @@ describe('a database sink and a file sink write each record once', () => {
     await expectAdded([last])
   })
 
-  test('from partitions that are added', async () => {
+  test('from newly added partitions', async () => {
     await asAdmin('PATCH /topics/events', { partitions: 3, config: { 'cleanup.policy': 'delete' } })
     await expectAdded([...(await send('events', 5, 1)), ...(await send('events', 5, 2))])
   })
 
-  test('after their owner has lost its ACL and got it back', async () => {
+  test('after the ACL of their owner is removed and then restored', async () => {
     await setAcl('/acls/remove', onTopic('Read', 'events'))
     await forSinks((name) => untilError(name, /events.*(AUTHORIZATION|not authorized)/i))
     const numbers = await send('events', 5)
@@ -170,7 +171,7 @@ describe('a database sink and a file sink write each record once', () => {
     await expectAdded(numbers)
   })
 
-  test('after retention has deleted unread records, and their offsets were altered as the error advises', async () => {
+  test('after retention has deleted unread records, and the sink offsets were altered as the error message suggests', async () => {
     await forSinks((name) => connect.ok(`PUT /connectors/${name}/pause`))
     const numbers = await send('events', 5, 1)
     await asAdmin('POST /topics/events/trim', { partition: 1, before: 8 })
@@ -321,7 +322,7 @@ describe('a copy of a Postgres table becomes equal to it again', () => {
     await expectEqual()
   })
 
-  test("after the source's owner has lost its ACL and got it back", async () => {
+  test("after the source's owner has had its ACL removed and restored", async () => {
     await setAcl('/acls/remove', onTopic('Write', topic))
     await insert(2)
     await untilError('source', /db\.src\.items.*(AUTHORIZATION|not authorized)/i)
@@ -330,14 +331,14 @@ describe('a copy of a Postgres table becomes equal to it again', () => {
     expect(await connect.read(topic)).toHaveLength(2)
   })
 
-  test('after its topic was created again', async () => {
+  test('after its topic was recreated', async () => {
     await asAdmin(`DELETE /topics/${topic}`)
     await asAdmin('POST /topics', { topic, partitions: 1 })
     await insert(3)
     await expectEqual()
   })
 
-  test('after the slot was dropped, and the offsets were reset as the error advises', async () => {
+  test('after the slot is dropped and the offsets are reset as the error message advises', async () => {
     const drop = `SELECT pg_terminate_backend(active_pid, 5000) FROM pg_replication_slots;
       SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots`
     await until('the slot is dropped', () => postgres.query(drop).catch(() => undefined))
@@ -347,7 +348,7 @@ describe('a copy of a Postgres table becomes equal to it again', () => {
     await expectEqual()
   })
 
-  test('after a row with a large value got a new key, and was repaired as the error advises', async () => {
+  test('after a row with a large value changes its key and is repaired as the error message suggests', async () => {
     await postgres.query('UPDATE src.items SET id = 5 WHERE id = 1')
     const { gregor } = await untilError('copy', /field body.*REPLICA IDENTITY FULL.*update the row.*skip/)
     await postgres.query('ALTER TABLE src.items REPLICA IDENTITY FULL; UPDATE src.items SET id = id WHERE id = 5')

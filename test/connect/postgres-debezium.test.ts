@@ -82,7 +82,7 @@ const changes = [
 ]
 
 const deliberateDifferences = [
-  // Debezium loses the value of a `name` column in a change.
+  // Debezium loses the value of a `name` column in a change event.
   /\.payload\.after\.name_40 /,
   // In Base64 mode, Debezium writes null for an unchanged large `bytea`, which would overwrite the value in a sink.
   /^large 2\.value\.payload\.after\.bytes = (?:null|"__debezium_unavailable_value")$/
@@ -98,7 +98,7 @@ const parse = (json: string | null) =>
         )
       )
 
-/** Returns one line for each leaf of each record, without the fields that depend on the time or on the slot. */
+/** Returns one line for each leaf field of each record, without the fields that depend on the time or on the slot. */
 function linesOf(records: readonly RawRecord[]): string[] {
   const counts = new Map<string, number>()
   let table = ''
@@ -187,7 +187,7 @@ test('writes the same keys, values and schemas as Debezium, in each mode', async
   }
 })
 
-test("runs the config of Debezium's tutorial, and moves to Kafka Connect and back while rows are written", async () => {
+test("runs the config from Debezium's tutorial, and can be moved to Kafka Connect and back while rows are being written", async () => {
   await postgres.query('CREATE DATABASE shop')
   await postgres.query(
     'CREATE SCHEMA inventory; CREATE TABLE inventory.orders (id serial PRIMARY KEY, n int); INSERT INTO inventory.orders VALUES (DEFAULT, 0)',

@@ -37,7 +37,7 @@ function randomTransaction(): string {
     SELECT pg_sleep(0.02); DELETE FROM items WHERE id = ${last + random.int(3)}; ${random.int(8) === 0 ? 'ROLLBACK' : 'COMMIT'}`
 }
 
-/** Writes until `stop` aborts, and connects again when the database has restarted. */
+/** Writes until `stop` is aborted. Reconnects after a database restart. */
 async function write(stop: AbortSignal): Promise<void> {
   while (!stop.aborted) {
     const client = await until('the database accepts connections', () => postgres.connect().catch(() => undefined))
@@ -131,7 +131,7 @@ test(
     }
     await postgres.query('INSERT INTO items VALUES (-1)')
     const { records, stop } = await followTopics(cluster.bootstrap, [topic])
-    // The size of the backlog depends on the machine's load, so the timeout only applies to a stall.
+    // The size of the backlog depends on the machine's load, so time out only if progress stalls.
     while (records.get(topic)!.at(-1)?.key !== '{"id":-1}') {
       const { length } = records.get(topic)!
       await until('more changes arrive', () => records.get(topic)!.length > length)

@@ -23,7 +23,7 @@ beforeAll(async () => {
   const { keyFile, certificateFile } = authority.issue('/CN=database', { hosts: 'DNS:localhost' })
   postgres = await startTestPostgres({
     files: { 'server.key': readFileSync(keyFile, 'utf8'), 'server.crt': readFileSync(certificateFile, 'utf8') },
-    // The connector must not depend on the server's formats.
+    // The connector must not depend on the server's output format settings.
     settings: {
       ssl: 'on',
       timezone: 'Asia/Kolkata',
@@ -130,7 +130,7 @@ describe('the snapshot', () => {
     expect(await run.changes(2)).toEqual(['r 1,a', 'c 2,b'])
   })
 
-  test('is omitted with no_data', async () => {
+  test('is skipped if snapshot.mode is no_data', async () => {
     await sql("INSERT INTO items VALUES (1, 'a')")
     const run = await start({ 'snapshot.mode': 'no_data' }).streaming()
     await sql("INSERT INTO items VALUES (2, 'b')")
@@ -161,7 +161,7 @@ describe('after a restart, the stream', () => {
     expect(await start({}, { offsets: confirmed }).changes(1)).toEqual(['c 2,b'])
   })
 
-  test('continues inside a large COPY, whose rows share their LSNs', async () => {
+  test('resumes in the middle of a large COPY, in which several rows share an LSN', async () => {
     let offsets = await prepare()
     await sql(
       `COPY (SELECT n, repeat('x', 200) FROM generate_series(1, 6000) n) TO '${(await sql('SHOW data_directory'))[0]!['data_directory']}/rows'; COPY items FROM 'rows'`
@@ -214,8 +214,8 @@ describe('the slot', () => {
 
   test.each([
     ['no longer exists', 'SELECT'],
-    ['was created again', "SELECT pg_create_logical_replication_slot('gregor_shop', 'pgoutput')"]
-  ])('that %s stops the task, unless the mode is when_needed', async (cause, statement) => {
+    ['was recreated', "SELECT pg_create_logical_replication_slot('gregor_shop', 'pgoutput')"]
+  ])('stops the task if it %s, unless the mode is when_needed', async (cause, statement) => {
     const offsets = await prepare()
     await dropSlots()
     await sql("INSERT INTO items VALUES (1, 'a')")
@@ -226,7 +226,7 @@ describe('the slot', () => {
     expect(await start({ 'snapshot.mode': 'when_needed' }, { offsets }).changes(1)).toEqual(['r 1,a'])
   })
 
-  test('that PostgreSQL has invalidated stops the task', async () => {
+  test('stops the task if PostgreSQL has invalidated it', async () => {
     const offsets = await prepare()
     await untilSlotsAreFree()
     const limit = (size: number) =>
@@ -243,7 +243,7 @@ describe('the slot', () => {
     await start().streaming()
   })
 
-  test('can be read if it is older than its publication', async () => {
+  test('can be read even if it is older than its publication', async () => {
     await sql("SELECT pg_create_logical_replication_slot('gregor_shop', 'pgoutput')")
     await sql("INSERT INTO items VALUES (1, 'a')")
     const run = await start().streaming()
@@ -262,7 +262,7 @@ describe('the slot', () => {
     expect(await successor.changes(1)).toEqual(['c 1,a'])
   })
 
-  test('is dropped with its publication on request', async () => {
+  test('can be dropped on request, together with its publication', async () => {
     await prepare()
     const cleanUp = () => postgresSource.cleanUp!(sourceContext(settingsWith()))
     expect(await cleanUp()).toBe(
@@ -292,7 +292,7 @@ describe('tables', () => {
     expect(run.context.details['skippedTables']).toContain('public.keyless has no replica identity')
   })
 
-  test('are reported if they no longer match after being renamed', async () => {
+  test('are reported as skipped if they no longer match the include list after a rename', async () => {
     const run = await start({ 'table.include.list': 'public.items' }).streaming()
     await sql('ALTER TABLE items RENAME TO goods')
     Object.assign(run.context.clock, { monotonicMs: () => performance.now() + 60_000 })
@@ -331,15 +331,18 @@ describe('tables', () => {
   test.each([
     ['true', 'shop.public.parts'],
     ['false', 'shop.public.parts_1']
-  ])('that are partitioned deliver each row once if publish.via.partition.root is %s', async (isViaRoot, topic) => {
-    await sql(
-      'CREATE TABLE parts (id int PRIMARY KEY) PARTITION BY RANGE (id); CREATE TABLE parts_1 PARTITION OF parts DEFAULT; INSERT INTO parts VALUES (1)'
-    )
-    const run = await start({ 'publish.via.partition.root': isViaRoot }).streaming()
-    await sql('INSERT INTO parts VALUES (2)')
-    expect(await run.changes(2)).toEqual(['r 1', 'c 2'])
-    expect(run.records.map((record) => record.topic)).toEqual([topic, topic])
-  })
+  ])(
+    'are read without duplicate rows if they are partitioned and publish.via.partition.root is %s',
+    async (isViaRoot, topic) => {
+      await sql(
+        'CREATE TABLE parts (id int PRIMARY KEY) PARTITION BY RANGE (id); CREATE TABLE parts_1 PARTITION OF parts DEFAULT; INSERT INTO parts VALUES (1)'
+      )
+      const run = await start({ 'publish.via.partition.root': isViaRoot }).streaming()
+      await sql('INSERT INTO parts VALUES (2)')
+      expect(await run.changes(2)).toEqual(['r 1', 'c 2'])
+      expect(run.records.map((record) => record.topic)).toEqual([topic, topic])
+    }
+  )
 
   test("are read with an existing publication's row filter and column list", async () => {
     await sql(
@@ -350,7 +353,7 @@ describe('tables', () => {
     expect(await run.changes(2)).toEqual(['r 2', 'c 3'])
   })
 
-  test('are all read if there are hundreds of them, whatever their names', async () => {
+  test('are all read, even if there are hundreds of them with unusual names', async () => {
     const names = range(200).map((index) => `"t${index}""; --'"`)
     await sql(
       names.map((name) => `CREATE TABLE ${name} (${name} int PRIMARY KEY); INSERT INTO ${name} VALUES (1)`).join(';')
@@ -387,7 +390,7 @@ describe('values', () => {
     expect(await run.changes(1)).toEqual(['u 1,__debezium_unavailable_value'])
   })
 
-  test('in a large and unchanged array of floats are replaced by the bytes of the TOAST placeholder', async () => {
+  test('in a large float array that an update did not change are replaced by the bytes of the TOAST placeholder', async () => {
     await sql(`CREATE TABLE embeddings (id int PRIMARY KEY, vector real[]);
       INSERT INTO embeddings SELECT 1, array_agg(random()) FROM generate_series(1, 1536)`)
     const run = await start({ 'snapshot.mode': 'no_data' }).streaming()
@@ -403,7 +406,7 @@ describe('values', () => {
     expect((await run.changes(1))[0]).toBe('d 1,00000000-0000-0000-0000-000000000000,{}')
   })
 
-  test('that do not fit their schema are rejected with an error that names the column', async () => {
+  test('are rejected if they do not fit their schema, and the error names the column', async () => {
     await sql("CREATE TABLE odd (id int PRIMARY KEY, n numeric, grid int[]); INSERT INTO odd VALUES (1, 'NaN')")
     const run = await start({ 'decimal.handling.mode': 'precise' }, { tolerates: true }).streaming()
     await sql("INSERT INTO odd VALUES (2, 1, '{{1},{2}}'), (3, NULL, '[0:1]={1,2}')")
@@ -414,7 +417,7 @@ describe('values', () => {
     ])
   })
 
-  test('of excluded columns are not part of a rejected change', async () => {
+  test('of excluded columns are omitted from a rejected change', async () => {
     await sql('CREATE TABLE odd (id int PRIMARY KEY, secret text, grid int[]); ALTER TABLE odd REPLICA IDENTITY FULL')
     const run = await start({ 'column.exclude.list': 'public.odd.secret' }, { tolerates: true }).streaming()
     await sql("INSERT INTO odd VALUES (1, 'private', '{{1},{2}}'); DELETE FROM odd; INSERT INTO odd VALUES (2)")
@@ -440,21 +443,22 @@ describe('values', () => {
 })
 
 test("keeps its idle connections despite the user's idle_session_timeout", async () => {
-  // The timeout also applies between the login and the query that disables it, so it must outlast a stall.
+  // The timeout is in effect from login until a query disables it, so it must be long enough to tolerate a stall in
+  // between.
   await sql("CREATE USER hasty SUPERUSER PASSWORD 'secret'; ALTER USER hasty SET idle_session_timeout = '2s'")
   const run = await start({ 'database.user': 'hasty', 'database.password': 'secret' }).streaming()
   await sql("SELECT pg_sleep(2.5); INSERT INTO items VALUES (1, 'a')")
   expect(await run.changes(1)).toEqual(['c 1,a'])
 })
 
-test('reads the rows of a table again after it was excluded and included', async () => {
+test('rereads the rows of a table that was excluded and then included again', async () => {
   await sql("CREATE TABLE other (id int PRIMARY KEY); INSERT INTO items VALUES (1, 'a')")
   const excluding = start({ 'table.exclude.list': 'public.items' }, { offsets: await prepare() })
   const offsets = await (await excluding.streaming()).stop()
   expect(await start({}, { offsets }).changes(1)).toEqual(['r 1,a'])
 })
 
-test('puts only constant defaults in a schema', async () => {
+test('includes a column default in the schema only if it is a constant', async () => {
   await sql('ALTER TABLE items ADD n int DEFAULT 5, ADD next serial; INSERT INTO items VALUES (1)')
   const run = start()
   await run.changes(1)
@@ -480,7 +484,7 @@ test('the schema includes the default of a new column even if the transaction is
 })
 
 describe('validation', () => {
-  test('refuses to publish a table without a replica identity, and so does the task', async () => {
+  test('rejects a table without a replica identity, and the task also refuses to publish it', async () => {
     await sql('CREATE TABLE keyless (n int)')
     expect(await validate()).toEqual([problem('table.include.list', 'public.keyless has no replica identity')])
     const everything = { 'connector.class': debeziumClass, 'table.include.list': 'public.items' }
@@ -552,7 +556,7 @@ describe('validation', () => {
     ])
   })
 
-  test('asks for wal_level=logical', async () => {
+  test('reports a problem unless wal_level=logical', async () => {
     const server = await startTestPostgres({ settings: { wal_level: 'replica' } })
     try {
       expect(await validate({ ...loginOf(server, 'postgres'), 'database.sslmode': 'prefer' })).toContainEqual(

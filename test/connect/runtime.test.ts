@@ -64,7 +64,7 @@ const traceOf = async (name: string) => (await connect.until(name, 'FAILED')).ta
 const untilLag = (name: string, lag: number) => connect.until(name, ({ gregor }) => gregor.lag === lag)
 
 describe('a source task', () => {
-  test.concurrent('writes each record exactly once although its process is killed', async () => {
+  test.concurrent('writes each record exactly once even if its process is killed', async () => {
     const lines: string[] = []
     const append = async (): Promise<void> => {
       const more = Array.from({ length: 10_000 }, (_, index) => `line ${lines.length + index}`)
@@ -150,7 +150,7 @@ describe('a sink task', () => {
     expect(await epochOfSecond()).toBeGreaterThan(before!)
   })
 
-  test.concurrent('names the offset of a bad record, and writes it as a dead letter once errors are tolerated', async () => {
+  test.concurrent('reports the offset of a bad record, and sends the record to the dead letter topic once error tolerance is enabled', async () => {
     await connect.createTopic('orders')
     await send('orders', ['1', '{oops', '3'])
     await createSink('picky', {
@@ -215,7 +215,7 @@ describe('a sink task', () => {
     expect(await traceOf('patient')).toContain('Offsets 1 to 2 of topic events, partition 0 were deleted')
   })
 
-  test.concurrent('reads a topic that was deleted and created again from its beginning, even with auto.offset.reset=latest', async () => {
+  test.concurrent('reads a deleted and recreated topic from the beginning, even with auto.offset.reset=latest', async () => {
     await connect.createTopic('again')
     // A shared kafkajs client would create the deleted topic when it refreshes its metadata.
     await connect.write('again', 'skipped')

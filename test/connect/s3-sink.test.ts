@@ -156,7 +156,7 @@ describe('validation', () => {
     expect(await sink.validate(context)).toEqual(problems)
   })
 
-  test('follows no redirect', async () => {
+  test('does not follow redirects', async () => {
     let requests = 0
     const elsewhere = await proxy(() => ++requests < 0)
     const { sink, context } = await load(
@@ -170,7 +170,7 @@ describe('validation', () => {
 })
 
 describe('the guard', () => {
-  test('can deny the store before any request is sent, even if its host is an IP address', async () => {
+  test('can block access to the store before any request is sent, even if its host is an IP address', async () => {
     let requests = 0
     const config = await proxy(() => ++requests < 0)
     const { sink, context } = await load(config)

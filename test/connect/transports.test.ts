@@ -109,7 +109,7 @@ describe.each(transports)('%s', (name) => {
   })
 })
 
-test('a local transport follows no link out of its directory', async () => {
+test('a local transport does not follow symbolic links that point outside its directory', async () => {
   const { directory } = servers.local
   const transport = await opened(servers.local)
   writeFileSync(join(dirname(directory), 'private'), 'secret')
@@ -135,7 +135,7 @@ test.each(['', `SHA256:${'A'.repeat(43)}`])(
 )
 
 test.each(['password', 'keyboard-interactive'])(
-  'SFTP sends a password by %s, and only to a known host',
+  'SFTP sends the password using %s authentication, and only to a known host',
   async (method) => {
     const received: string[] = []
     const hostKeys = [readFileSync(join(dirname(servers.sftp.directory), 'host'))]
@@ -185,7 +185,7 @@ test('FTP reports a wrong password without showing it', async () => {
 })
 
 test.each(['ftps', 'ftps-implicit'] as const)(
-  '%s rejects an unknown authority and a certificate for another name',
+  '%s rejects a certificate from an unknown CA or for a different host name',
   async (name) => {
     const rejected = [{ key: 'ftps.ca.certificates', message: expect.stringContaining('not accepted') }]
     expect(await validateTransport(contextOf(servers[name], { 'ftps.ca.certificates': '' }))).toEqual(rejected)

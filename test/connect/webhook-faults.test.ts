@@ -30,7 +30,10 @@ test(
     /** A request may be repeated, so only the first arrival of each id counts. */
     const ids = new Set<unknown>()
     const arrived = new Map<unknown, number[]>()
-    /** The receiver starts each fault when this many webhooks have arrived, so that requests are in progress. */
+    /**
+     * Maps a webhook count to the fault that the receiver triggers at that count, so that faults occur while requests
+     * are in flight.
+     */
     const triggers = new Map<number, () => void>()
     let requests = 0
     let isDown = false
@@ -45,13 +48,13 @@ test(
       triggers.delete(ids.size)
       return [204]
     })
-    // The status is unavailable while a broker fails.
+    // The status is unavailable during a broker failure.
     const status = () =>
       api.status('hook').then(
         ({ gregor }) => gregor,
         () => undefined
       )
-    /** Returns the connector's broker, and directs later requests to another one. */
+    /** Returns the broker that runs the connector, and sends later requests to a different broker. */
     const host = async () => {
       const childrenOf = (broker: number) => taskProcesses(cluster, broker, 'connector-process')
       const running = async () => {
@@ -96,7 +99,8 @@ test(
     for (const fault of faults) {
       const target = await host()
       const hit = new Promise((resolve) => triggers.set(ids.size + 100, () => resolve(fault(target))))
-      // The backlog is complete before the first webhook is accepted, so no fault disturbs the producer.
+      // The receiver accepts no webhooks until the whole backlog has been produced, so the faults cannot affect the
+      // producer.
       isDown = true
       await produce(perKey)
       perKey += PER_KEY_AND_FAULT

@@ -64,7 +64,7 @@ describe('a healthy cluster', () => {
     await page.getByText(cluster.layout.brokers[2]!.dataFolder).waitFor()
     await checkPage(page, 'broker')
 
-    // The dialog asks only once, and a broker that has just started may not have reported yet.
+    // The dialog requests the preview only once, and a broker that has just started may not have reported yet.
     await until('all brokers have reported their disk usage', async () => {
       const { status, text } = await callOperation(cluster, 'brokers drain preview', { id: 3 })
       return status === 200 && !text.includes('"warning"')
@@ -188,7 +188,7 @@ describe('with broker 3 down', () => {
     await page.getByText('Partitions: not checked').waitFor()
     await checkPage(page, 'overview-no-quorum')
     await pressOn(card.locator('.finding', { hasText: 'no reachable leader' }).getByRole('link', { name: 'Why' }))
-    await page.getByText('This broker cannot reach a leader of the quorum').waitFor()
+    await page.getByText('This broker cannot reach the quorum leader').waitFor()
     expect(await button(page, 'Remove voter 2').isDisabled()).toBe(true)
     // A graceful stop would wait for a controller.
     await killBroker(cluster, 1)

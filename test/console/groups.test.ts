@@ -155,7 +155,7 @@ test('a group with HTML markup in its name can be deleted and then restored in a
   expect(await orders.offsets(hostileName)).toEqual([10, 10])
 })
 
-test("a topic's groups are shown on its page and in its delete dialog, and offsets of a dropped topic can be deleted", async () => {
+test("a topic's groups are shown on its page and in its delete dialog, and a group's offsets can be deleted for a topic that it no longer subscribes to", async () => {
   await new Curl(cluster).createTopic('refunds', 1)
   await orders.commit('moved-on', [1, 1])
   await orders.join('moved-on', 'refunds')

@@ -74,7 +74,7 @@ test('the editor completes names, marks an error, and cancels a query', async ()
   await sees(page, 'Cancelled.')
 })
 
-test("the tutorial's live query keeps its table and its chart current", async () => {
+test("the tutorial's live query keeps its table and chart up to date", async () => {
   const tutorial = blocksOf(await readFile(join(repository, 'docs/start/sql-tutorial.md'), 'utf8'))
   const page = await browser.open(consoleUrl(cluster, '/sql'))
   await field(page, 'Live').check()

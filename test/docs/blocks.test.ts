@@ -27,6 +27,6 @@ test.each([
   ['…\nz', 'z\n', true],
   ['a\n…', 'a\nb\nc\n', true],
   ['…\nz', 'z\nb\n', false]
-])('the expected output %j matches %j: %s', (shown, printed, matches) => {
+])('checks whether the documented output %j matches the actual output %j (expected: %s)', (shown, printed, matches) => {
   expect(outputPattern(shown).test(printed)).toBe(matches)
 })

@@ -2,7 +2,7 @@ import { expect } from '@jest/globals'
 import { type Block, outputPattern } from './blocks.ts'
 import type { Session } from './session.ts'
 
-/** Runs a block of a page, and compares its exit code and output with what the page shows. */
+/** Runs a code block from a docs page, and compares its exit code and output with what the page shows. */
 export async function runBlock(open: Session, page: string, block: Block): Promise<void> {
   const { text, backgroundUntil, output, exitCode, language, line } = block
   if (backgroundUntil !== undefined) return open.start(text, backgroundUntil)

@@ -23,7 +23,7 @@ export interface Session {
   localized(text: string): string
   /** Runs a block to completion. */
   run(text: string): Promise<RunResult>
-  /** Runs a JavaScript program from a page. */
+  /** Runs a JavaScript program from a documentation page. */
   runScript(text: string): Promise<RunResult>
   /** Starts a long-running block and waits until it has printed `text`. */
   start(block: string, text: string): Promise<void>

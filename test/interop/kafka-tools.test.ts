@@ -126,7 +126,7 @@ test('kafka-replica-verification reports that all replicas match', () => {
   expect(said).toMatch(/max lag is 0 for partition orders-\d at offset \d+ among 2 partitions/)
 })
 
-test('metrics pushed by clients appear on /metrics', async () => {
+test('client telemetry metrics appear on /metrics', async () => {
   const texts = await Promise.all(
     cluster.layout.brokers.map(async ({ adminPort }) =>
       (await fetch(`http://${cluster.layout.host}:${adminPort}/metrics`)).text()

@@ -65,7 +65,7 @@ beforeAll(async () => {
     'super.users': 'User:ANONYMOUS',
     'allow.everyone.if.no.acl.found': 'true'
   }
-  // Apart from its security, Kafka has the default settings. Without a JWKS URL, it accepts unsigned tokens.
+  // Kafka runs with its default settings, except for security. Without a JWKS URL, it accepts unsigned tokens.
   const module = 'org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule'
   const settings = {
     ...acls,
@@ -113,7 +113,7 @@ async function createAtKafka(names: readonly string[], configs: Readonly<Record<
   await withAdmin(kafkaClient(local(kafka.port)), (admin) =>
     admin.createTopics({ topics, waitForLeaders: false, timeout: ADMIN_TIMEOUT_MS })
   )
-  // Reading waits until the partitions are served.
+  // The reads block until Kafka serves the partitions.
   await Promise.all(names.map(readFromKafka))
 }
 
@@ -216,7 +216,10 @@ async function startWordCount(prefix: string, route: Route) {
   return {
     words,
     application,
-    /** Writes 100 lines. Each has the word "every", whose count shows whether the state store is right. */
+    /**
+     * Writes 100 lines. Each line contains the word "every", so the count for that word shows whether the state store
+     * is correct.
+     */
     async write(bootstrap: string): Promise<void> {
       const added = Array.from({ length: 100 }, (_, index) => `word${words.length + index}`)
       const lines = added.map((word, index) => ({ value: `${word} every`, partition: index % 2 }))

@@ -200,13 +200,16 @@ describe.each(kafkaVersions)('KafkaShareConsumer %s', (version) => {
 })
 
 describe('KafkaShareConsumer with various log contents', () => {
-  test.concurrent.each(['gzip', 'snappy', 'lz4', 'zstd'])('reads parts of a batch that uses %s', async (codec) => {
-    const queue = await newQueue('4.4', { topic: { 'compression.type': codec } })
-    await queue.send(...numbers(5))
-    const member = await queue.join(limitedTo(2))
-    expect((await member.work(atLeast(5))).map(values)).toEqual([['0', '1'], ['2', '3'], ['4']])
-    await member.close()
-  })
+  test.concurrent.each(['gzip', 'snappy', 'lz4', 'zstd'])(
+    'reads a batch in several parts when it is compressed with %s',
+    async (codec) => {
+      const queue = await newQueue('4.4', { topic: { 'compression.type': codec } })
+      await queue.send(...numbers(5))
+      const member = await queue.join(limitedTo(2))
+      expect((await member.work(atLeast(5))).map(values)).toEqual([['0', '1'], ['2', '3'], ['4']])
+      await member.close()
+    }
+  )
 
   test.concurrent('skips the gaps left by compaction', async () => {
     const topic = { 'cleanup.policy': 'compact', 'segment.ms': '100', 'min.cleanable.dirty.ratio': '0' }

@@ -65,8 +65,8 @@ async function producer(transactionalId: string): Promise<Producer> {
 }
 
 /**
- * Writes one transactional record and returns its offset. In version 12 and later, the leader adds the partition to the
- * transaction.
+ * Writes one transactional record and returns its offset. In Produce version 12 and later, the leader adds the
+ * partition to the transaction.
  */
 async function write({ transactionalId, ...identity }: Producer, version: number): Promise<number> {
   const records = buildRecordBatch({

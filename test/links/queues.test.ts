@@ -1,5 +1,5 @@
-// Reversing a link truncates jobs that the old source's queues have already finished, and puts other jobs at the same
-// offsets.
+// Reversing a link truncates jobs that were already completed in the old source's queues. Different jobs are then
+// written at the same offsets.
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import type { LinkResults } from '@gregor/link'
@@ -33,7 +33,7 @@ async function work(group: string, limit: string, failing = ''): Promise<string[
   return output.split('\n').filter(Boolean)
 }
 
-test('after a reverse, no share group skips the jobs that replace the diverged ones', async () => {
+test('after a link is reversed, no share group skips the jobs that replace the divergent jobs', async () => {
   const groups = ['copied', 'finished', 'retrying']
   for (const group of groups)
     await gregor(east, `queue setup jobs --partitions 1 --group ${group} --backoff 10m --backoff-max 10m`)

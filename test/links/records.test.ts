@@ -148,8 +148,8 @@ test('saves the records that were lost in an unclean election, including a large
 })
 
 test('still reports a recovery point after a restart while the source is down', async () => {
-  // The recovery point of a new mirror is stored within three seconds, and no response shows when that has happened.
-  // The rest of the pause allows for a stall.
+  // The recovery point of a new mirror is stored within three seconds, but the test cannot tell from any response when
+  // that has happened. The rest of the pause allows for a stall.
   await pause(12_000)
   await Promise.all([killBroker(source, 2), killBroker(source, 3), killBroker(target, 1)])
   const downMs = performance.now()

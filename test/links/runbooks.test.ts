@@ -37,7 +37,7 @@ async function writeToSource(): Promise<void> {
   }
 }
 
-test('link-fails.md: the link continues when its source returns', async () => {
+test('link-fails.md: the link resumes when the source cluster comes back', async () => {
   await killBroker(east, 1)
   await health.expectNamed({ conditions: ['link-fails'], text: /^link dr/i })
   await east.start(1)

@@ -22,7 +22,7 @@ interface AlertRule {
   readonly annotations: Readonly<Record<string, string>>
 }
 
-/** Addresses with the labels that service discovery gives them. */
+/** Target addresses, and the labels that service discovery attaches to them. */
 export interface TargetGroup {
   readonly targets: readonly string[]
   readonly labels?: Readonly<Record<string, string>>
@@ -129,8 +129,8 @@ export async function startPrometheus(groups: readonly TargetGroup[]): Promise<T
 }
 
 /**
- * Copies the config files in deploy/ and reads the targets from a file. The scrape interval is two seconds, and alerts
- * fire after four seconds.
+ * Copies the config files from deploy/, and configures Prometheus to read its targets from a file. The scrape interval
+ * is two seconds, and alerts fire after four seconds.
  */
 async function writeTestConfig(directory: string): Promise<void> {
   const config = await readFile(join(deployed, 'prometheus.yml'), 'utf8')

@@ -34,7 +34,7 @@ interface Scenario {
   readonly firing?: readonly string[]
 }
 
-/** `labels` returns the labels that a kind of service discovery gives to the pod with the given address. */
+/** `labels` simulates one kind of service discovery. It returns the labels for the pod at the given address. */
 function scenarios(labels: (instance: string) => string): Scenario[] {
   const node = (instance: string, metrics: Record<string, string> = {}, { id = 'one', exists = always(1) } = {}) =>
     target(labels(instance), {

@@ -1,5 +1,5 @@
-// One Prometheus job scrapes two clusters and an unrelated application, as the job for annotated pods does in Kubernetes.
-// One cluster is a host with three processes.
+// One Prometheus job scrapes two clusters and an unrelated application, like the Kubernetes scrape job for annotated
+// pods. One cluster is a host with three processes.
 import { mkdtemp, rm } from 'node:fs/promises'
 import { createServer } from 'node:http'
 import { tmpdir } from 'node:os'
@@ -75,7 +75,7 @@ describe.each([
   ['hostWithNodeLabel', PROCESSES],
   ['single', 1]
 ] as const)('the dashboards for the target %s', (name, brokers) => {
-  /** Returns the lines of all panels, with the names that Grafana would give them. */
+  /** Returns the time series of all panels, with the names that Grafana would give them. */
   async function readLines() {
     const chosen = { job: groups[name].labels!['job']!, cluster: await clusterIdOf(groups[name]) }
     const lines = []

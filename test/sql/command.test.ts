@@ -44,7 +44,7 @@ test.each(['-- the total\nSELECT 1 AS n', '--n=1\nSELECT 1 AS n'])('runs the arg
   expect(outcome).toEqual({ code: 0, stdout: 'n\n1\n', stderr: '' })
 })
 
-test('ends quietly when its output is closed', async () => {
+test('exits silently when its output is closed', async () => {
   const pipeline = `set -o pipefail; '${gregor}' sql --csv 'FROM range(1000000000)' | head -2`
   const outcome = await run('bash', ['-c', pipeline], { environment, timeoutMs: WAIT_MS })
   expect(outcome).toEqual({ code: 0, stdout: 'range\n0\n', stderr: '' })

@@ -154,8 +154,7 @@ describe('statements', () => {
       })
       const refusals = {
         "CREATE STREAM x WITH (retention = '1h') AS FROM plain": 'retention',
-        'CREATE MATERIALIZED VIEW x WITH (tasks = 2) AS SELECT count(*) AS n FROM plain':
-          'only for streams without state',
+        'CREATE MATERIALIZED VIEW x WITH (tasks = 2) AS SELECT count(*) AS n FROM plain': 'only to stateless streams',
         'CREATE STREAM x WITH (tasks = 2) AS FROM plain': 'at most 1',
         'CREATE STREAM x AS FROM plane': 'Did you mean plain?',
         "CREATE STREAM x AS FROM read_text('notes.txt')": 'read_text',
@@ -242,7 +241,7 @@ describe('records', () => {
   )
 
   test.concurrent(
-    'bad records are rejected with their bytes and the reason',
+    'bad records are rejected, and their bytes are saved along with the reason',
     async () => {
       await topic('raw', values({ text: '1', size: 1 }))
       await run("CREATE STREAM parsed AS SELECT text::INTEGER AS n, repeat('x', size) AS padding FROM raw")
@@ -339,7 +338,7 @@ describe('records', () => {
       await write(context, 'ticks', values({ t: at(1) }))
       await expectRows('FROM coarse', [at(0), 1, 0.25])
       await admin(cluster, 'POST /jobs/fine/pause')
-      // If it followed the wall clock, the first window would close after two seconds.
+      // If the downstream query followed the wall clock, the first window would close after two seconds.
       await context.pause(5000)
       await write(context, 'ticks', values({ t: at(2) }))
       await admin(cluster, 'POST /jobs/fine/resume')

@@ -132,7 +132,7 @@ test(
     const plan = longRounds > 0 ? Array.from({ length: longRounds }, (_, round) => all[round] ?? pick(all)) : short
     const writing = new AbortController()
     const writer = (async () => {
-      // Bursts of random sizes give steps of random sizes.
+      // Write bursts of random sizes, so that the size of the query steps varies too.
       for (; !writing.signal.aborted; await wait(random.int(200)))
         await writeBurst(1 + random.int(random.int(10) === 0 ? 600 : 40))
     })()
@@ -173,7 +173,7 @@ async function rejectedBy({ name }: JudgedQuery) {
 }
 
 test.each(queries)(
-  '$name equals the same SELECT over the accepted records',
+  '$name gives the same result as running its SELECT over the accepted records',
   async (query) => {
     const { name, select, final = 'true', causes = ['unreadable'] } = query
     const rejected = await rejectedBy(query)

@@ -174,7 +174,7 @@ test('a query that was handed over is not submitted again', async () => {
   expect([code, stderr]).toEqual([1, expect.stringContaining('is paused')])
 })
 
-test('a query whose input has been deleted keeps running on Gregor', async () => {
+test('a query keeps running on Gregor if some of its input records have been deleted', async () => {
   await fillTopic(cluster, 'short', jsonValues({ k: 1 }, { k: 2 }))
   await sql(cluster, 'CREATE MATERIALIZED VIEW counted AS SELECT k, count(*) AS n FROM short GROUP BY k')
   await until('the view is current', async () => (await written('counted')) === 2)

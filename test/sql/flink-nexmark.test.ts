@@ -58,7 +58,7 @@ const withTimes = (rows: readonly (readonly unknown[])[]): unknown[][] =>
     }))
     await fillTopic(cluster, 'side', side, { configs: { 'cleanup.policy': 'compact' } })
     for (const { name, kind, options, gregor } of queries) {
-      // Without `idle`, no window closes early, however slow the machine is.
+      // Disable the `idle` timeout, so that no window closes early even on a slow machine.
       const settings = [options, (options !== undefined || hasWindows(gregor)) && "idle = 'never'"]
         .filter(Boolean)
         .join(', ')

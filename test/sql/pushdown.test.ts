@@ -56,7 +56,7 @@ test('pushdown=false reads the whole topic', async () => {
   expect((await sql(cluster, 'FROM t WHERE _offset = 1', { query: 'pushdown=false' })).end.recordsRead).toBe(RECORDS)
 })
 
-test('an upper time bound ends the scan of a topic with LogAppendTime', async () => {
+test('the scan of a LogAppendTime topic stops at the upper time bound', async () => {
   await fillTopic(cluster, 'appended', jsonValues(1, 2), { configs: { 'message.timestamp.type': 'LogAppendTime' } })
   await pause(5)
   await produce(cluster, 'appended', jsonValues(3, 4, 5))

@@ -109,7 +109,7 @@ describe('tables', () => {
     expect(text).toContain('{"row":[9007199254740993,"NaN","Infinity",[1,1.5],"x",null,["2026-01-01T00:00:00Z"]]}')
   })
 
-  test('bad records are counted once, also in a self-join', async () => {
+  test('bad records are counted once, even in a self-join', async () => {
     await fillTopic(cluster, 'dirty', [...jsonValues({ n: 1 }, { n: 2 }, { n: 'three' }), { value: '{"n":' }])
     const { rows, end } = await sql(
       cluster,

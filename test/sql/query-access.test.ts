@@ -26,7 +26,7 @@ beforeAll(async () => {
 })
 afterAll(() => cluster.dispose())
 
-test('a query needs a login, and Read on its topics', async () => {
+test('a query requires authentication and Read permission on its topics', async () => {
   expect((await http(`${urlOf(cluster)}/v1/sql`, { body: 'SELECT 1' })).status).toBe(401)
   expect((await sql(cluster, 'FROM salaries', admin)).rows).toEqual([[1]])
   expect((await sql(cluster, 'FROM orders', alice)).rows).toEqual([[1]])
@@ -46,7 +46,7 @@ test('lists and suggestions do not reveal other topics', async () => {
   expect(await message('orderz')).toContain('Did you mean orders?')
 })
 
-test('each caller has a process of its own', async () => {
+test('each caller gets a separate process', async () => {
   await sql(cluster, 'SELECT 1', admin)
   await sql(cluster, 'SELECT 1', alice)
   const before = await queryProcesses(cluster, 1)
@@ -55,7 +55,7 @@ test('each caller has a process of its own', async () => {
   expect(await queryProcesses(cluster, 1)).toEqual(before)
 })
 
-test('a process that is reused applies the current ACLs', async () => {
+test('a reused query process enforces the current ACLs', async () => {
   await sql(cluster, 'FROM orders', alice)
   await post('/admin/v1/acls', acl('orders', true))
   expect((await trySql(cluster, 'FROM orders', alice)).status).toBe(403)

@@ -47,7 +47,7 @@ const metrics = async (broker: number) => (await http(`${urlOf(cluster, broker)}
 const spills = (broker: number) => readdir(join(cluster.layout.brokers[broker - 1]!.dataFolder, 'cache/sql'))
 
 describe('limits', () => {
-  test('sql.query.max.bytes: limits what a query reads, and its temporary files', async () => {
+  test('sql.query.max.bytes: limits how much data a query reads and the size of its temporary files', async () => {
     const broker = 2
     expect((await trySql(cluster, 'SELECT count(*) FROM big', { broker })).error).toMatchObject({
       kind: 'limit',
@@ -94,7 +94,7 @@ describe('limits', () => {
     expect((await sql(cluster, 'SELECT 1', { broker: 2 })).rows).toEqual([[1]])
   })
 
-  test('a sort that exceeds the memory spills, and its files are removed', async () => {
+  test('a sort that exceeds the memory limit spills to disk, and the spill files are removed afterwards', async () => {
     const sorted = "SELECT md5(range::VARCHAR) || repeat('x', 1000) FROM range(400000) ORDER BY 1 OFFSET 399999"
     const running = sql(cluster, sorted)
     await until('the query spills', async () => (await spills(1).catch(() => [])).length > 0)

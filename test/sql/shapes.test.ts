@@ -47,7 +47,7 @@ test('continuous queries that buffer rows survive a restart, and give the same r
     await admin(cluster, `POST /jobs/${name}/pause`)
   }
 
-  // The last record only moves the watermark past all others.
+  // The last record is only there to advance the watermark past all the other records.
   const last = { value: { k: -1, v: 0, t: at(10_000) } }
   await write(context, 'a', [...events(100, 200, 1), last])
   await write(context, 'b', [...events(100, 200, 2), last])

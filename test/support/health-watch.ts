@@ -11,13 +11,16 @@ import type { LocalCluster } from '@gregor/server'
 import { run } from './run.ts'
 import { repository } from './sources.ts'
 
-/** What the first finding must say. */
+/** The expected content of the first health finding. */
 export interface Cause {
-  /** One of these conditions must come first. */
+  /** The first finding must have one of these conditions. */
   readonly conditions: readonly ConditionId[]
   /** The first incident must name these brokers as causes, and no others. */
   readonly brokers?: readonly number[]
-  /** If true, it is enough to name some of `brokers`. Either end of a broken link can be the one that is fenced. */
+  /**
+   * If true, the incident only needs to name some of `brokers`. Either end of a broken link can be the one that is
+   * fenced.
+   */
   readonly isAnyEnough?: boolean
   readonly text?: RegExp
 }
@@ -72,7 +75,7 @@ type Report = readonly HealthFinding[] | string
 type Source = readonly [name: string, read: () => Promise<Report>]
 
 interface WatchOptions {
-  /** Findings that are true of the test's setup, such as the lag of groups that never consume. */
+  /** Findings that are expected with the test's setup, such as the lag of groups that never consume. */
   readonly expected?: readonly ConditionId[]
   /** Set this to false if the console requires a login or belongs to an older release. */
   readonly hasConsole?: boolean
@@ -88,7 +91,7 @@ export class HealthWatch {
     this.#options = options
   }
 
-  /** Call this right after injecting a fault, and undo the fault only afterwards. */
+  /** Call this right after injecting a fault, and do not undo the fault until this call has completed. */
   async expectNamed(cause: Cause): Promise<void> {
     this.#hasSeenFault = true
     const isOutage = !cause.isAnyEnough && cause.brokers?.length === this.#cluster.layout.brokers.length
@@ -110,7 +113,10 @@ export class HealthWatch {
     await Promise.all(this.#sources(cause.brokers).map(check))
   }
 
-  /** Waits for the cluster to recover. After that, nothing may need attention, except findings about past events. */
+  /**
+   * Waits for the cluster to recover. After recovery, the only findings that may still need attention are those about
+   * past events.
+   */
   async untilSilent(): Promise<void> {
     this.#hasSeenFault = true
     const deadlineMs = performance.now() + RECOVERY_MS

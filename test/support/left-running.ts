@@ -36,7 +36,7 @@ export async function buildLeftRunning(directory: string) {
 export const linesOf = ({ lines }: Program, kind: string): number[][] =>
   lines.filter((line) => line.startsWith(`${kind} `)).map((line) => line.split(' ').slice(1).map(Number))
 
-/** Returns the records in the lines that start with `kind`, as `PARTITION OFFSET VALUE`, by partition. */
+/** Returns the records in the lines that start with `kind`, as `PARTITION OFFSET VALUE`, sorted by partition. */
 export const recordsIn = (program: Program, kind: string): string[] =>
   linesOf(program, kind)
     .toSorted(([one], [other]) => one! - other!)

@@ -26,7 +26,8 @@ test('join waits for a running lane and prints its output', async () => {
 })
 
 test('a finished lane passes even if bash no longer has its exit status', async () => {
-  // A `wait` without arguments discards the status of every job except the latest, as process ID reuse would.
+  // A `wait` without arguments discards the exit status of every job except the latest. This simulates the effect of
+  // process ID reuse.
   const result = await runLanes('lane() { echo complete; }; begin lane; true & wait; join lane')
   expect(result).toEqual({ output: 'complete\n', counts: '', failures: '' })
 })

@@ -4,8 +4,8 @@
 //   npm run bench -- link [--routes near,far,tuned] [--only link,mirrorMaker,recovery] [--seconds 10] [--profile DIRECTORY]
 // The routes are:
 //   near   no delay
-//   far a round trip of 80 ms, and the 200 KiB that Linux allots for Kafka's default socket.send.buffer.bytes tuned a
-//   round trip of 80 ms, and the 4 MiB that Linux allows with socket.send.buffer.bytes=-1
+//   far    a round trip of 80 ms, and the 200 KiB that Linux allots for Kafka's default socket.send.buffer.bytes
+//   tuned  a round trip of 80 ms, and the 4 MiB that Linux allows with socket.send.buffer.bytes=-1
 import { setTimeout as pause } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { ListOffsetsApi } from '../../../packages/shared/protocol/dist/messages/list-offsets.js'

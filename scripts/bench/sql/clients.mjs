@@ -65,7 +65,10 @@ function batchesOf(events, topic) {
   })
 }
 
-/** Creates a topic for one kind of event. `write(chunks)` appends their batches and returns the number of records. */
+/**
+ * Creates a topic for one kind of event. `write(chunks)` appends the chunks' batches for that kind and returns the
+ * number of records.
+ */
 export async function eventTopic(cluster, name, kind) {
   const topic = await createTopic(cluster, { name, partitions: PARTITIONS, replicas: 1 })
   const write = async (chunks) => {

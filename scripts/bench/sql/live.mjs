@@ -125,7 +125,8 @@ async function latency(bench) {
 }
 
 /**
- * The continuous query's input is written during all three measurements, so they differ only in which query is running.
+ * The continuous query's input topic receives writes during all three measurements, so the only difference between them
+ * is which query is running.
  */
 async function producers(bench) {
   const { cluster, seconds } = bench

@@ -2,9 +2,10 @@
 // Flink, which needs JDK 17, Maven and Python, and it prints Markdown tables.
 //   npm run bench -- sql [--only NAME,…] [--records 700000] [--seconds 10] [--keys 100000]
 // The names are those of the shapes in shapes.mjs, and:
-//   scan the records per second that a one-time query reads latency the time from writing a record to reading its
-//   committed result, at 20,000 records a second producers the p99 latency of producers, with and without a running
-//   query failover the time without results after the broker that runs a view is killed
+//   scan        the records per second that a one-time query reads
+//   latency     the time from writing a record to reading its committed result, at 20,000 records a second
+//   producers   the p99 latency of producers, with and without a running query
+//   failover    the time without results after the broker that runs a view is killed
 import { parseArgs } from 'node:util'
 import { fastNode } from '../../fast-node.mjs'
 import { machine } from '../machine.mjs'

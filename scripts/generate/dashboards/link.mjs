@@ -21,7 +21,7 @@ export const link = dashboard({
     stat('Age of group offsets', `max(${offsetsAge})`, {
       unit: 's',
       warn: 60,
-      about: 'After a failover, consumers repeat about this much work.'
+      about: 'After a failover, consumers reprocess about this many seconds of records.'
     }),
     stat('Lag in records', `sum(${lag})`),
     stat('Problems', `sum(${problems})`, { warn: 1, about: 'Run gregor link status to see them.' }),

@@ -44,7 +44,10 @@ const lookUp = (topic: string, key: string, after?: number, broker = 2) =>
 /** The longest time for which a broker lets a lookup wait. */
 const LOOKUP_WAIT_MS = 10_000
 
-/** On a slow machine, a commit or a failover can outlast a lookup. A lookup that gives up early is not repeated. */
+/**
+ * On a slow machine, a commit or a failover can take longer than a lookup may wait, so a lookup that times out is
+ * retried. A lookup that fails before its timeout is not retried.
+ */
 async function lookUpPatiently(topic: string, key: string, after: number) {
   const startMs = performance.now()
   const reply = await lookUp(topic, key, after)

@@ -183,7 +183,7 @@ describe('with a lagging group', () => {
     expect((await curl.get(`${v3}/consumer-groups/absent/lags`)).status).toBe(404)
   })
 
-  test('every kind of link resolves to the correct resource', async () => {
+  test('every kind of hyperlink resolves to the correct resource', async () => {
     const links = new Set([`${curl.url}/v3/clusters`])
     const kinds = new Set<string>()
     for (const link of links) {

@@ -18,7 +18,7 @@ export async function followTopics(bootstrap: string, topics: readonly string[])
     eachBatch: async ({ batch }) => {
       const place = `${batch.topic} ${batch.partition}`
       for (const { offset, key, value, headers = {} } of batch.messages) {
-        // After a change of leader, kafkajs joins its group again and starts from the beginning.
+        // After a leader change, kafkajs rejoins its group and starts from the beginning.
         if (Number(offset) <= (lastOffsets.get(place) ?? -1)) continue
         lastOffsets.set(place, Number(offset))
         records.get(batch.topic)!.push({

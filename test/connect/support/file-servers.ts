@@ -25,7 +25,7 @@ interface Launch {
   readonly config: Record<string, string>
 }
 
-/** Starts OpenSSH's server or vsftpd on a loopback port. `settings` are further lines of the server's config file. */
+/** Starts OpenSSH's server or vsftpd on a loopback port. `settings` are extra lines for the server's config file. */
 export async function startFileServer(transport: TransportName, settings: readonly string[] = []): Promise<FileServer> {
   const home = realpathSync(mkdtempSync(join(tmpdir(), 'gregor-files-')))
   const directory = join(home, 'files')

@@ -17,8 +17,8 @@ if (ownBroker !== undefined && isMainThread) {
 }
 
 /**
- * As on Linux, written data stays in the page cache and only the sync fails. The metadata log is unaffected, because
- * LevelDB syncs in native code.
+ * Makes syncs fail. As on Linux, written data stays in the page cache and only the sync fails. The metadata log is
+ * unaffected, because LevelDB syncs in native code.
  */
 function failSyncs() {
   const { open, fsync, fdatasync, write, writev } = fs

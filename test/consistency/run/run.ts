@@ -204,7 +204,7 @@ class Run {
     await this.#writesGoOn(healMs)
   }
 
-  /** Waits until every partition has acknowledged a batch that was sent after this call. */
+  /** Waits until a batch sent after this call has been acknowledged on every partition. */
   async #writesGoOn(timeoutMs: number): Promise<void> {
     const { sends } = this.#history
     const nowMs = performance.now()

@@ -37,7 +37,7 @@ export class Site {
 
   private constructor(cluster: TestCluster, edits: Map<number, Settings>, hasConsole: boolean) {
     this.cluster = cluster
-    // The groups of these tests commit arbitrary offsets and never consume.
+    // The groups in these tests commit arbitrary offsets and never consume.
     this.health = new HealthWatch(cluster, { hasConsole, expected: ['group-behind', 'offsets-beyond-end'] })
     this.client = new Client(cluster.layout.brokers.map(({ kafkaPort }) => kafkaPort))
     this.#edits = edits

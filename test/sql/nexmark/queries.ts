@@ -6,7 +6,7 @@ export interface NexmarkQuery {
   readonly kind: 'STREAM' | 'MATERIALIZED VIEW'
   readonly options?: string
   readonly gregor: string
-  /** Double quotes stand for backticks. */
+  /** The query in Flink SQL, written with double quotes in place of backticks. */
   readonly flink: string
 }
 

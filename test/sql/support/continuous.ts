@@ -37,7 +37,7 @@ export function clientContext(cluster: TestCluster, sasl?: SaslLogin): ClientCon
   }
 }
 
-/** Writes each record exactly once, also while brokers fail. */
+/** Writes each record exactly once, even during broker failures. */
 export async function write(context: ClientContext, topic: string, records: readonly TestRecord[]): Promise<void> {
   const producer = new Producer(context)
   for (const { partition = 0, key, value } of records) {

@@ -5,7 +5,7 @@ import { http, type HttpOptions, type HttpReply, urlOf } from '../../support/htt
 import { repository } from '../../support/sources.ts'
 import { until } from './patience.ts'
 
-/** The brokers run the unbundled code, into which a job kind can be inserted. */
+/** The brokers run the unbundled code, so that the test can add a job kind to it. */
 export function startClusterWithCounters(options: TestClusterOptions): Promise<TestCluster> {
   const preload = join(repository, 'test/sql/support/add-counter-kind.mjs')
   const environment = { GREGOR_BUNDLE: 'off', NODE_OPTIONS: `--import ${JSON.stringify(preload)}` }
@@ -22,7 +22,7 @@ export class JobClient {
     this.#login = user === undefined ? {} : { user: `${user}:secret` }
   }
 
-  /** `line` is a method and a path. */
+  /** `line` is an HTTP method and a path, separated by a space. */
   send(line: string, json?: unknown): Promise<HttpReply> {
     const [method, path] = line.split(' ') as [string, string]
     const body = json ?? (method === 'POST' ? {} : undefined)

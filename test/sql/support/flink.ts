@@ -53,7 +53,7 @@ export function gregorFlink({ layout }: Pick<LocalCluster, 'layout'>, ...args: s
   })
 }
 
-/** Sorts rows, and rounds fractions, whose last digits depend on the order of additions. */
+/** Sorts the rows and rounds non-integer values, because their last digits depend on the order of summation. */
 export const comparable = (rows: readonly unknown[]): string[] =>
   rows
     .map((row) =>
@@ -63,7 +63,7 @@ export const comparable = (rows: readonly unknown[]): string[] =>
     )
     .sort()
 
-/** The values of a topic as arrays. For a compacted topic, these are the last values of its keys. */
+/** Returns a topic's record values as arrays. For a compacted topic, only the latest value for each key is included. */
 export async function valuesOf(cluster: Pick<LocalCluster, 'layout'>, topic: string): Promise<unknown[][]> {
   const { rows } = await sql(cluster, `SELECT _value FROM "${topic}"`)
   return rows.map(([value]) => Object.values(JSON.parse(value as string) as object))

@@ -19,7 +19,7 @@ export interface JudgedQuery {
   readonly select: (sources: Sources) => string
   /** Limits the comparison to results that are final. */
   readonly final?: string
-  /** The causes for which this query rejects some of the workload's records. */
+  /** The reasons why this query rejects some of the workload's records. */
   readonly causes?: readonly string[]
 }
 
@@ -98,7 +98,7 @@ export const judgedQueries: readonly JudgedQuery[] = [
 
 /** Generates records whose event times are out of order by up to 3 seconds. */
 export class Workload {
-  /** The ids of the events that are deliberately invalid or very old. No query may reject any other. */
+  /** The ids of the events that are deliberately invalid or very old. No query may reject any other event. */
   readonly flawed = new Set<string>()
   readonly #int: (below: number) => number
   #nextId = 0

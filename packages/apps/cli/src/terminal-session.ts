@@ -8,7 +8,7 @@ export interface StreamedResponse {
 }
 
 export interface TerminalSession extends Session {
-  /** Like `http`, but for a response that may take any time. Aborting `signal` closes the connection. */
+  /** Like `http`, but for a response that may take arbitrarily long. Aborting `signal` closes the connection. */
   readonly httpStream: (server: AdminServer, request: AdminRequest, signal: AbortSignal) => Promise<StreamedResponse>
   /** Writes bytes to standard output. Resolves when the stream can accept more data or the command is stopped. */
   readonly print: (bytes: Uint8Array) => Promise<void>

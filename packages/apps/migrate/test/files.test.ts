@@ -76,7 +76,7 @@ describe('the files of a log', () => {
     expect(await host.files('t-0', '.log')).toEqual(['0.log linked', '2.log own', '4.log own'])
   })
 
-  test('are copied without the indexes past the recovery point if Kafka was killed, so that Gregor runs recovery', async () => {
+  test('do not include the indexes past the recovery point if Kafka was killed, so that Gregor runs recovery', async () => {
     await withLog({ recoveryPoint: 2 }, { ended: 'killed' })
     await appendFile(inLog(4, '.log'), 'torn')
     expect((await host.migrate()).notes).toContain('Kafka was killed on this node')
@@ -107,7 +107,7 @@ describe('the files of a log', () => {
 })
 
 describe('logs of 100 GiB with 1 GiB segments', () => {
-  test('are hard-linked completely, and Gregor rolls a new segment in each log', async () => {
+  test('are hard-linked rather than copied, and Gregor rolls a new segment in each log', async () => {
     const names = Array.from({ length: 50 }, (_, index) => `t${index}`)
     const logs = Object.fromEntries(
       names.map((name) => [name, { segments: segments.slice(0, 2), holeBytes: gibibyte }])

@@ -156,7 +156,7 @@ describe('an imported partition', () => {
     )
   })
 
-  test('does not wait for a replica that Kafka had stopped trusting', async () => {
+  test('does not wait for a replica that Kafka had removed from both the ISR and the ELR', async () => {
     const distrusted = kafka.partitionChange('t', { isr: [], leader: -1, elr: [3] })
     expect(await stateAfter(kafka.partition('t', [2, 3]), distrusted)).toBe('waits for 3 of 3, epochs 6 9')
   })

@@ -9,7 +9,7 @@ const USAGE_EXIT_CODE = 2
 /** Runs the `gregor` command with `argv` (as in process.argv) and sets the exit code. Commands are loaded lazily. */
 export async function main(argv: readonly string[]): Promise<void> {
   try {
-    // A broker starts sooner if the operator commands are not defined.
+    // Skip defining the operator commands when starting a broker, so that it starts faster.
     const program = argv[2] === 'server' ? brokerCommands() : gregorProgram()
     await addCommandsFor(program, argv.slice(2))
     await program.parseAsync([...argv])

@@ -69,7 +69,7 @@ export type TierChange = { readonly topicId: TopicId } & (
       readonly kind: 'restore'
       readonly manifest: TopicManifest
       readonly origin: TopicOrigin
-      /** A producer id that is higher than the id of any producer that wrote one of the topic's last records. */
+      /** This id is higher than the id of every producer that wrote any of the topic's last records. */
       readonly nextProducerId: number
       /** The time when this cluster deleted the topic. Undefined if the topic never existed in this cluster. */
       readonly deletedMs: number | undefined

@@ -325,7 +325,9 @@ export class GroupCoordinator {
     })
   }
 
-  /** Returns the offsets at which members started in partitions that have no committed offset, where known. */
+  /**
+   * For partitions that have no committed offset, returns the offset at which the member started consuming, if known.
+   */
   async starts(groupId: string): Promise<{ errorCode: number; starts: readonly CommittedPosition[] }> {
     const { errorCode } = await this.history(groupId)
     const { topics } = this.options.cluster

@@ -283,8 +283,8 @@ export class TransactionCoordinator {
     }
     const pending = this.runtime.submit(partition, request)
     if (!this.runtime.mayBeDeposed(partition)) return pending
-    // The producer may have been initialized by a new coordinator. An unknown-producer error would be fatal to it, so
-    // return NOT_COORDINATOR instead.
+    // The producer may have been initialized by a new coordinator. An unknown-producer error would be fatal for the
+    // producer, so return NOT_COORDINATOR instead.
     return pending.then((response) =>
       request.isUnknownProducer?.(response) === true ? request.failure(ErrorCode.NOT_COORDINATOR) : response
     )

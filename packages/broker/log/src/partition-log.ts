@@ -421,7 +421,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     }
   }
 
-  /** Like `tier`, the object is created on each access. */
+  /** As with `tier`, each access creates a new object. */
   get mirror(): MirroredLog {
     const [state, services] = [this.#state, this.#services]
     const flushAfter = <Outcome>(append: () => Outcome): Outcome => {

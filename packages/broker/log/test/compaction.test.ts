@@ -213,7 +213,7 @@ describe('compaction', () => {
     expect(await entriesOf(log)).toContain('2:a=2')
   })
 
-  test('keeps a transaction marker if it is the only record of the epoch of its producer', async () => {
+  test('keeps a transaction marker if it is the only record with its producer epoch', async () => {
     const disk = memoryFileSystem()
     const time = new ManualTime()
     const log = await openLog(disk, time)

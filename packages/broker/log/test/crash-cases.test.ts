@@ -428,7 +428,7 @@ describe('recovery', () => {
     })
     const reopened = await reopen(killed)
     expect(changes).toEqual([])
-    // Later appends are durable as usual, with correct indexes.
+    // Later appends are still durable, and are indexed correctly.
     append(
       reopened,
       Array.from({ length: 30 }, () => 'c'.repeat(20))

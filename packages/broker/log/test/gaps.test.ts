@@ -18,7 +18,7 @@ async function idle(disk: MemoryFileSystem): Promise<void> {
 
 const forFollower = { maxBytes: 1 << 20, minOneBatch: true, checkCrc: true }
 
-test('a follower persists that its log may have offset gaps before it accepts the first one, so gaps survive a crash', async () => {
+test('before a follower accepts the first offset gap, it durably records that its log may have gaps, so that they survive a crash', async () => {
   const disk = memoryFileSystem()
   const log = await (await openLogs(disk)).open(orders, smallLog)
   // Offset 4 differs from offset 0 by one bit. In a log without gaps, recovery treats that as damage.
@@ -41,7 +41,7 @@ test.each<[string, LogConfig]>([
   ['compacted', compacted],
   ['uncompacted', smallLog]
 ])(
-  'the follower of a %s topic rejects records that the leader read from beyond the log end offset of the follower',
+  'the follower of a %s topic rejects records if the leader started reading beyond the log end offset of the follower',
   async (_, config) => {
     const log = await (await openLogs(memoryFileSystem())).open(orders, config)
     expect(log.appendAsFollower(batchAt(4), 2)).toMatchObject({ error: { code: ErrorCode.OFFSET_OUT_OF_RANGE } })

@@ -242,7 +242,7 @@ test('a disk error in the journal takes the entire log dir offline, including lo
 })
 
 describe('a log that is recreated or reset', () => {
-  test('does not get the journal entries of the previous log replayed into it', async () => {
+  test('is not affected by the journal entries of the previous log during replay', async () => {
     const disk = memoryFileSystem()
     const { logs, crowd } = await openCrowd(disk)
     await appendToAll(crowd, 'second')

@@ -9,7 +9,7 @@ import {
 } from '../src/layout.ts'
 
 describe('directory names', () => {
-  test('consist of topic and partition', () => {
+  test('consist of the topic name and the partition number', () => {
     expect(partitionDirectory('my-topic.v2', 3)).toBe('my-topic.v2-3')
     expect(parsePartitionDirectory('my-topic.v2-3')).toEqual({ topic: 'my-topic.v2', partition: 3 })
     expect(parsePartitionDirectory('a-1-2')).toEqual({ topic: 'a-1', partition: 2 })

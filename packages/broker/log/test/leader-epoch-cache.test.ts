@@ -47,7 +47,7 @@ describe('the epoch cache', () => {
     [4, [3, 20]],
     [5, [5, 33]],
     [9, [5, 33]]
-  ])('returns the end of epoch %i as %j', (asked, expected) => {
+  ])('for epoch %i, returns the epoch and end offset %j', (asked, expected) => {
     const end = cacheOf([1, 4], [3, 10], [5, 20]).endOffsetForEpoch(epoch(asked), at(33))
     expect(end === undefined ? undefined : [end.epoch, end.endOffset]).toEqual(expected)
   })

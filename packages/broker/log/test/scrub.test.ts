@@ -65,7 +65,7 @@ async function flip(disk: MemoryFileSystem, path: string, position: number, bit 
 const roundMs = 20_000
 
 describe('the scrubber', () => {
-  test('fails a log that has a flipped bit in a closed segment, and reports the position of the damaged batch', async () => {
+  test('marks a log as failed if a closed segment has a flipped bit, and reports the position of the damaged batch', async () => {
     const { disk, time, logs, log, counts } = await world()
     let told = 0
     log.onProgress(() => void told++)

@@ -4,7 +4,7 @@ import type { MetadataImage } from './types.ts'
 /** Partition 0 holds the definitions of all jobs. The leader of each partition runs the jobs that are assigned to it. */
 export const jobsTopic = '__jobs'
 
-/** The name of a job's state topic, group and transactional ids starts with this prefix. */
+/** The prefix for the names of a job's state topic, group and transactional ids. */
 export const JOB_RESOURCE_PREFIX = '__job.'
 
 /** The minimum `gregor.version` level at which brokers run jobs and protect their resources. */

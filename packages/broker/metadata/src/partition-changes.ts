@@ -23,7 +23,7 @@ export function withOnlyChanges(
   entries: readonly (readonly MetadataRecord[])[]
 ): readonly (readonly MetadataRecord[])[] {
   if (!hasLargeClusterFormats(image)) return entries
-  // If an earlier record has already changed a partition, `image` is outdated for it, so later records are kept in
+  // Once a record has changed a partition, `image` is outdated for that partition, so its later records are kept in
   // full.
   const replaced = new Set<PartitionImage>()
   const removed = new Set<TopicId>()

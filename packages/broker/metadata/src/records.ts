@@ -65,7 +65,7 @@ export interface PartitionRecord extends Omit<PartitionImage, 'topic'> {
   readonly type: 'partition'
 }
 
-/** A shorter form of consecutive records that change existing partitions of one topic. */
+/** A compact encoding of several consecutive records that change existing partitions of one topic. */
 export interface PartitionChangesRecord {
   readonly type: 'partitionChanges'
   readonly topicId: TopicId
@@ -74,7 +74,7 @@ export interface PartitionChangesRecord {
 
 type ChangeableField = Exclude<keyof PartitionRecord, 'type' | 'topicId' | 'partition' | 'partitionEpoch'>
 
-/** One change to a partition. A field is undefined if it keeps its value. */
+/** One change to a partition. A field is undefined if it is unchanged. */
 export type ChangedFields = Pick<PartitionRecord, 'partition' | 'partitionEpoch'> & {
   readonly [Field in ChangeableField]: PartitionRecord[Field] | undefined
 }

@@ -11,7 +11,7 @@ export type AbortedStart = Pick<AbortedTransaction, 'producerId' | 'firstOffset'
  */
 export interface MirrorLog extends LedLog {
   readonly isCurrent: boolean
-  /** The configs in force, including those that the topic inherits from this cluster's brokers. */
+  /** The effective configs, including those that the topic inherits from this cluster's brokers. */
   readonly config: LogConfig
   /** The leader epoch of the last batch, as assigned by the source, or -1 if the log is empty. */
   readonly lastEpoch: LeaderEpoch

@@ -37,7 +37,7 @@ export interface FollowerSession {
   readonly leaderEpoch: LeaderEpoch
   /** Called when there are new records or a new log start offset. */
   wake(): void
-  /** Called when only the high watermark has changed. The update may wait briefly for a push that can carry it. */
+  /** Called when only the high watermark has changed. The update may wait briefly to piggyback on a push. */
   wakeForHighWatermark(): void
   /** Called when the leadership term of this session has ended. */
   end(): void
@@ -598,7 +598,10 @@ export class Partition {
     alterPartition.submit(new IsrUpdate(context, this, { leader, proposal }))
   }
 
-  /** Once a proposal is decided, the high watermark stops waiting for followers that are not in the new ISR. */
+  /**
+   * Once a proposed ISR change has been applied or rejected, the high watermark stops waiting for followers that are
+   * not in the new ISR.
+   */
   isrDecided(result: 'applied' | 'refused'): void {
     this.advanceHighWatermark()
     // Another follower may have caught up in the meantime.

@@ -257,7 +257,8 @@ test('metrics use the names that Kafka dashboards expect', async () => {
   expect(values.get('kafka_server_replicamanager_isrexpands_total')).toBe(1)
   await cluster.kill(3)
   await cluster.kill(2)
-  // The brokers above share one registry, so the gauges of a single live broker need a cluster of their own.
+  // The brokers above share one metrics registry, so use a separate cluster to check the gauges of a single live
+  // broker.
   const alone = recordingMetrics()
   const single = await SimCluster.start({ brokers: 1, minIsr: 2, metrics: alone.metrics })
   alone.scrape()

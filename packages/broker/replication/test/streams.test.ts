@@ -84,7 +84,7 @@ describe('pushes', () => {
     expect(cluster.log(2).flushedOffset).toBe(51)
   })
 
-  test("stop when a follower has used up its share of the leader's total window, which is divided equally", async () => {
+  test("stop when a follower has used up its equal share of the leader's total window", async () => {
     const config = { streamsWindowBytes: 20_000, 'replica.fetch.max.bytes': 2000, pushesAheadMax: 100 }
     const cluster = await SimCluster.start({ replicas: [1, 2, 3], config })
     cluster.stickDisk(2)
@@ -237,7 +237,7 @@ describe('a stream', () => {
     expect(appended.outcome?.errorCode).toBe(ErrorCode.NONE)
   })
 
-  test('survives a pause of this process', async () => {
+  test('survives a pause of the local process', async () => {
     const cluster = await SimCluster.start({ config: { streamTimeoutMs: 3000 } })
     cluster.time.nowMs += 20_000
     await cluster.advance(2000)
@@ -349,7 +349,7 @@ describe('when the leader and a follower learn of a leader change in any order',
     expect(cluster.log(2).highWatermark).toBe(1)
   })
 
-  test('a follower that is behind is fenced until it has the new metadata', async () => {
+  test('a follower with stale metadata is fenced until it has the new metadata', async () => {
     const cluster = await SimCluster.start()
     cluster.controller.moveLeader(topicId, 0, BrokerId(2))
     cluster.controller.moveLeader(topicId, 0, BrokerId(1))

@@ -69,7 +69,10 @@ export interface PeerConnection {
   relay(): PeerStream<RelayRequestInput, RelayResponse>
   /** Rejects with a PeerError. If the error is 'deadline' or 'broken', the request may still have taken effect. */
   call(request: CallRequestInput, options: { readonly deadlineMs: number }): Promise<CallResponse>
-  /** Checks that the peer is alive and returns its incarnation id. Uses a new connection, as others may be broken. */
+  /**
+   * Checks that the peer is alive and returns its incarnation id. Uses a new connection, because the existing ones may
+   * be broken.
+   */
   ping(options: { readonly deadlineMs: number }): Promise<PingResponse>
   /** Ends the connection's streams gracefully and rejects its pending calls. */
   close(): void

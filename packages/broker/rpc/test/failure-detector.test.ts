@@ -57,7 +57,7 @@ describe('the liveness timeout of a peer', () => {
     expect(detector.slowness(peer, 40_000)).toBe(2)
   })
 
-  test('grows by no more than a factor of two after this process pauses once', () => {
+  test('at most doubles after a single pause of this process', () => {
     const detector = new FailureDetector()
     detector.delayed(9_000)
     expect(detector.slowness(peer, 0)).toBe(2)

@@ -60,7 +60,10 @@ const stillLoading: Refusal = {
   errorMessage: "The partition leader is still loading the group's locks. Try again"
 }
 
-/** The error that a fetch returns for each kind of fencing. If it is undefined, the fetch reloads the state instead. */
+/**
+ * The error that a fetch returns for each kind of fencing. If an entry is undefined, the fetch reloads the state
+ * instead.
+ */
 const FETCH_REFUSALS: Readonly<Record<Fencing, Refusal | undefined>> = {
   'other-leader': notLeader('This broker no longer leads the partition'),
   'state-replaced': undefined,

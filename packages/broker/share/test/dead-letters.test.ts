@@ -137,7 +137,7 @@ test.each([
   ['dlq.closed', 'dlq.closed does not accept dead letters. Set its config errors.deadletterqueue.group.enable=true'],
   ['failed', `failed does not start with "dlq.". Change the group's errors.deadletterqueue.topic.name`]
 ])(
-  'errors.deadletterqueue.group.enable: dead letters for %s are dropped, counted and logged once',
+  'errors.deadletterqueue.group.enable: dead letters for %s are dropped and counted, and the problem is logged once',
   async (name, advice) => {
     const leader = new Leader({ configs: { 'errors.deadletterqueue.topic.name': name } })
     leader.addTopic('dlq.closed', {})

@@ -18,7 +18,7 @@ export interface Wire {
   close(): void
 }
 
-/** Kafka has supported this version since 2.4. Older brokers reject it, and are then asked in version 0. */
+/** Kafka has supported this version since 2.4. If an older broker rejects it, the client retries with version 0. */
 const API_VERSIONS_VERSION = 3
 
 export async function handshake(

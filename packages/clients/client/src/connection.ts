@@ -34,7 +34,7 @@ export interface Connection {
 }
 
 /**
- * Connects and negotiates API versions. Rejects with a KafkaError that includes the address. Aborting `signal` releases
- * the socket of an attempt that the caller no longer waits for.
+ * Connects and negotiates API versions. Rejects with a KafkaError that includes the address. Aborting `signal` abandons
+ * the attempt and releases its socket.
  */
 export type Dial = (address: Address, signal?: AbortSignal) => Promise<Connection>

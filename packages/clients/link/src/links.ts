@@ -27,7 +27,7 @@ interface Reply {
 }
 
 const REPORT_TIMEOUT_MS = 2000
-/** A command limits its own duration. This timeout only ends the wait for a broker that has stopped responding. */
+/** Each command enforces its own time limit. This timeout only matters if a broker has stopped responding. */
 const COMMAND_TIMEOUT_MS = 600_000
 
 /** All links of one broker. */
@@ -124,7 +124,7 @@ export class Links {
       for (const { leader } of image.topics.get(topicId)!.partitions) if (leader !== NO_BROKER) leaders.add(leader)
     const reportsOf = async (broker: BrokerId): Promise<PartitionReport[]> => {
       const reports = await this.#ask(broker, { kind: 'report', link }, REPORT_TIMEOUT_MS).catch(() => [])
-      // A broker that has not yet seen a change of leader still reports the partition.
+      // A former leader keeps reporting the partition until it learns of the leader change.
       return (reports as PartitionReport[]).filter(
         ({ topicId, partition }) => image.topics.get(topicId)?.partitions[partition]?.leader === broker
       )

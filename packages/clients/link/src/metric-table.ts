@@ -5,13 +5,13 @@ export const linkMetrics = defineMetrics({
   recoveryPoint: {
     name: 'gregor_link_recovery_point_seconds',
     type: 'gauge',
-    help: 'How many seconds of writes a failover could lose, in the mirror partition that is furthest behind among those that this broker leads. For a partition that has never caught up, this is the time since this broker began to copy it',
+    help: 'How many seconds of writes a failover could lose. This is the maximum over the mirror partitions that this broker leads. For a partition that has never caught up, this is the time since this broker began to copy it',
     labels: ['link']
   },
   lag: {
     name: 'gregor_link_lag_records',
     type: 'gauge',
-    help: "Offsets below the source's last known high watermarks that are not yet committed in the mirror partitions that this broker leads. Absent instead of 0 if the source has not been heard from lately",
+    help: "Number of offsets by which the committed data lags behind the source's last known high watermarks, for the mirror partitions that this broker leads. Absent instead of 0 if the source has not responded recently",
     labels: ['link']
   },
   copiedBytes: {
@@ -41,7 +41,7 @@ export const linkMetrics = defineMetrics({
   offsetsAge: {
     name: 'gregor_link_offsets_age_seconds',
     type: 'gauge',
-    help: 'The age of the group offsets that a link last applied. After a failover, consumers repeat about this much work',
+    help: 'The age of the group offsets that a link last applied. After a failover, consumers reprocess about this many seconds of records',
     labels: ['link']
   },
   sourceWrites: {

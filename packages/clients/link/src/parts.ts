@@ -2,7 +2,7 @@ import type { MetadataDelta } from '@gregor/metadata'
 import type { LinkPorts } from './ports.ts'
 import type { PartitionReport, SyncReport } from './reports.ts'
 
-/** The ports, and the reports that the parts of a link need from each other. */
+/** Extends the ports with the reports that the parts of a link request from each other. */
 export interface LinkContext extends LinkPorts {
   /** Asks all leaders of the link's read-only mirrors. A partition whose leader does not respond is left out. */
   readonly partitionReports: (link: string) => Promise<readonly PartitionReport[]>

@@ -20,18 +20,21 @@ export interface PartitionReport {
   readonly sourceEpoch: number
   /** False until the leader has compared its log with the source's, after a change of leader on either side. */
   readonly isVerified: boolean
-  /** The source's high watermark in the latest fetch, if there was one. */
+  /** The source's high watermark from the latest fetch. Undefined if there has been no fetch. */
   readonly sourceEndOffset?: number | undefined
-  /** The age of the newest fetch whose high watermark is committed here. Undefined if no such fetch is known. */
+  /**
+   * The age of the newest fetch for which this cluster has committed all records up to the source's high watermark.
+   * Undefined if no such fetch is known.
+   */
   readonly recoveryPointMs?: number | undefined
   /**
-   * The forwarded writes that the source has not responded to. Once the leader has reported `promoting` with none, it
-   * forwards no more. A promotion must read the source's ends after that report.
+   * The forwarded writes that the source has not responded to. Once the leader has reported `promoting` with no writes
+   * in flight, it stops forwarding. A promotion must read the source's end offsets after that report.
    */
   readonly forwardsInFlight?: number | undefined
   /** True if this leader has not reached the source, and `recoveryPointMs` is an upper bound from the metadata. */
   readonly isRecoveryPointStored?: boolean | undefined
-  /** The time since the leader skipped records that the source had purged from a repartition topic of Kafka Streams. */
+  /** The time since the leader skipped records that the source had purged from a Kafka Streams repartition topic. */
   readonly skippedPurgedAgeMs?: number | undefined
   readonly openTransactions: readonly {
     readonly producerId: string

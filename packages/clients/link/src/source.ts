@@ -29,7 +29,10 @@ export interface Source extends ClientContext {
   close(): void
 }
 
-/** Kafka 2.3 added this version of Fetch, and the version of OffsetForLeaderEpoch that a consumer may send. */
+/**
+ * Kafka 2.3 added this version of Fetch. It also added the first version of OffsetForLeaderEpoch that consumers may
+ * send.
+ */
 const FETCH_VERSION_MIN = 11
 const RETRY_TIMEOUT_MS = 5000
 

@@ -8,7 +8,7 @@ import { askPeer } from './peers.ts'
 import { storeOf } from './store/job-store.ts'
 
 const TIMEOUT_MS = 3000
-/** The fields that a broker of the previous version does not report. */
+/** Defaults for the fields that brokers running the previous version do not report. */
 const earlierVersion = { tasks: [] }
 
 /**

@@ -18,7 +18,7 @@ export interface JobDefinition<Config = unknown> {
    * config, which contains secrets.
    */
   readonly connector?: { readonly type: 'source' | 'sink'; readonly class: string } | undefined
-  /** If set, only this broker runs the job, which then does not fail over. */
+  /** If set, the job runs only on this broker and does not fail over. */
   readonly broker?: number | undefined
 }
 

@@ -20,7 +20,10 @@ const targetOperations = { running: 'ResumeJob', paused: 'PauseJob', stopped: 'S
 type Program = Pick<JobDefinition, 'config' | 'connector' | 'broker'> &
   Partial<Pick<JobDefinition, 'taskCount' | 'target'>>
 
-/** Reads and changes jobs from any broker. Its methods check the caller's permissions, and throw an HttpError. */
+/**
+ * Reads and changes jobs from any broker. Its methods check the caller's permissions, and report failures by throwing
+ * an HttpError.
+ */
 export class Jobs {
   readonly #node: HttpNode
   readonly #store: JobStore
@@ -55,7 +58,10 @@ export class Jobs {
     return (await collectStatuses(this.#node, [await this.#find(caller, name)]))[0]!
   }
 
-  /** Creates the jobs topic, and fails if `create` would fail. Call this before creating a job's output topics. */
+  /**
+   * Throws if `create` would fail. Also creates the jobs topic if necessary. Call this before creating a job's output
+   * topics.
+   */
   async checkCreate(name: string): Promise<void> {
     const problem = jobNameProblem(name)
     if (problem !== undefined) throw new HttpError(400, problem)

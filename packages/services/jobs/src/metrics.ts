@@ -25,7 +25,7 @@ export const jobMetrics = defineMetrics({
   slot: {
     name: 'gregor_connector_slot_retained_bytes',
     type: 'gauge',
-    help: "The log that PostgreSQL retains for a Postgres source's replication slot. Only a running task measures it",
+    help: "The size of the WAL that PostgreSQL retains for a Postgres source's replication slot. Measured only while the task is running",
     labels: ['name']
   }
 })

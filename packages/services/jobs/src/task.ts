@@ -12,7 +12,7 @@ export interface ChildContext extends ClientContext {
 
 export interface TaskReport {
   readonly phase: 'restoring' | 'running'
-  /** Figures that the job's status shows, such as the size of its state. */
+  /** Values to show in the job's status, such as the size of its state. */
   readonly details: Readonly<Record<string, string | number | null>>
 }
 
@@ -40,5 +40,8 @@ export interface TaskFailure extends Error {
   readonly pauseMsMax?: number
 }
 
-/** Runs until `context.stopping` aborts. If it rejects, the runner shows the message and starts the task again. */
+/**
+ * Runs until `context.stopping` aborts. If the promise rejects, the runner reports the error message and restarts the
+ * task.
+ */
 export type RunTask<Config = unknown> = (context: TaskContext<Config>) => Promise<void>

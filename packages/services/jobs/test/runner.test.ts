@@ -133,7 +133,7 @@ test('the previous process must exit before a new revision starts or a pause is 
   expect([await settled, alive(), world.fenced, (await status())?.state]).toEqual(['third', [false], 1, 'paused'])
 })
 
-test('a job that has failed is shown as running only after it has run for a while', async () => {
+test('a failed job is not shown as running again until it has stayed up for a while', async () => {
   const { world, pass, status } = await broker()
   expect((await status())?.state).toBe('starting')
   world.children[0]!.fail(new Error('no permission'))

@@ -37,7 +37,9 @@ export class Comparer {
     this.#indexes = parent ? parent.#indexes : new WeakMap()
   }
 
-  /** Returns a comparer for a single change. If the change is evaluated again, no check is repeated. */
+  /**
+   * Returns a comparer for a single change. If the change is evaluated again, the comparer does not repeat any checks.
+   */
   forOneChange(): Comparer {
     return new Comparer(this.#formats, this)
   }

@@ -1,7 +1,7 @@
 import type { CompiledForm, SchemaFacts } from '@gregor/schemas'
 import { type Placed, referencesText } from './core/references.ts'
 
-/** Matches the text of a Protobuf schema with the compiled form that a serializer sends, and the reverse. */
+/** Matches the text of a Protobuf schema with the compiled form that a serializer sends, and vice versa. */
 
 type Facts = Pick<SchemaFacts, 'compiled' | 'fingerprint'>
 

@@ -52,7 +52,7 @@ test('an import never replaces a schema, and continues after an item that it can
   expect(await registries.ask('GET /subjects')).toEqual(['own', 't'])
 })
 
-test('while a link forbids changes, producers can still register the schemas that exist', async () => {
+test('while a link forbids changes, producers can still register existing schemas', async () => {
   const registries = new Registries()
   await registries.register('s', a)
   registries.whyForbidden = 'read-only'

@@ -20,7 +20,7 @@ export interface QuerySummary {
   readonly bytesRead: number
   /** Records that could not be decoded, or that have a value of the wrong type. */
   readonly badRecords: number
-  /** Sentences for the user, such as where the first bad record is. */
+  /** Warnings to show to the user, such as the location of the first bad record. */
   readonly warnings: readonly string[]
   /** The outcome of a statement that returns no rows, such as "Created the stream big_bids." */
   readonly message?: string
@@ -40,7 +40,7 @@ export interface QueryFailure {
  * so a reader must not round them to doubles.
  */
 export type ResponseLine =
-  /** With `follow=true`, `key` is set if a row replaces the earlier row that has the same values in these columns. */
+  /** With `follow=true`, `key` may list the key columns. A row then replaces any earlier row with the same key. */
   | { readonly columns: readonly Column[]; readonly key?: readonly string[] }
   | { readonly row: readonly unknown[] }
   /** Only with `follow=true`: the row with this key has left the result. Columns outside the key may be null. */

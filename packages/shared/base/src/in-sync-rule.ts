@@ -55,7 +55,7 @@ export function isEnoughInSync(members: readonly number[], minIsr: number, sites
   return members.length >= minIsr && (sites === undefined || countSites(members, sites) >= sites.needed)
 }
 
-/** Whether these replicas are enough to commit records, but would not be after the loss of a single one. */
+/** Whether these replicas are just enough to commit records, meaning that losing one of them could prevent commits. */
 export function isBarelyEnough(members: readonly number[], minIsr: number, sites: SiteRule | undefined): boolean {
   if (sites === undefined) return members.length === minIsr
   const isNeeded = (id: number): boolean =>

@@ -95,7 +95,7 @@ export interface FileSystem {
   /** Returns the number of free bytes on the disk that contains `path`. */
   freeBytes(path: string): Promise<number>
   /**
-   * Returns the size of the disk that contains `path`, and how much of it holds files. Blocks that the file system
+   * Returns the size of the disk that contains `path`, and how much of it is used by files. Blocks that the file system
    * reserves are part of the total, but are neither used nor free.
    */
   diskSize(path: string): Promise<{ readonly totalBytes: number; readonly usedBytes: number }>

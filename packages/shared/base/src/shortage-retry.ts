@@ -51,7 +51,10 @@ export class ShortageRetry {
     return [...this.#waiting.values()].map(({ code, where, advice }) => ({ code, where, advice }))
   }
 
-  /** Whether work at `where` is blocked by an error with one of `codes`. This lookup is cheap. */
+  /**
+   * Whether any operation on the location `where` is waiting to be retried because of one of the errors in `codes`.
+   * This lookup is cheap.
+   */
   isWaiting(where: string, codes: readonly TransientErrorCode[]): boolean {
     return this.#waiting.size > 0 && codes.some((code) => this.#waiting.has(keyOf({ code, where })))
   }

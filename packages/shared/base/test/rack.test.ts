@@ -33,7 +33,7 @@ test('counts sites rather than zones, and does not count a broker without a rack
   ).toEqual([false, true, false])
 })
 
-test('caps the minimum at the number of sites that have a replica, before or after a reassignment, whichever is smaller', () => {
+test('caps the minimum at the number of sites with a replica, using the smaller of the counts before and after a reassignment', () => {
   expect(siteRuleOf(image, 3, staying([1, 2, 3]))?.needed).toBe(2)
   expect(siteRuleOf(image, 2, staying([1, 2, 5]))).toBeUndefined()
   expect(siteRuleOf(image, 3, { original: [1, 2, 3], target: [1, 3, 4] })?.needed).toBe(2)

@@ -52,7 +52,7 @@ export function parseBrokerConfig(entries: ReadonlyMap<string, string>): ParsedB
 
 /**
  * Kafka does not start if a group default is outside its limits. Gregor checks only these two defaults, because earlier
- * releases start with any value for the others.
+ * releases accept any value for the others.
  */
 function* defaultsBeyondLimits(values: BrokerConfigValues): Generator<ConfigProblem> {
   const problem = (key: BrokerKeyName, bound: string, limit: BrokerKeyName): ConfigProblem => ({

@@ -5,7 +5,7 @@ import { nearestName } from './nearest-name.ts'
 /** This prefix is followed by the listener's name in lower case, and then by the key. */
 const listenerPrefix = 'listener.name.'
 
-/** A config name that sets a key for one listener. */
+/** A config name that is scoped to one listener. */
 interface ScopedName {
   readonly key: ConfigKey
   /** The listener name, followed by the SASL mechanism if there is one. For example, `external` or `external.plain`. */

@@ -39,8 +39,8 @@ const RACK_AWARE_TAGS = 'streams.rack.aware.assignment.tags'
 
 /**
  * Checks a group's config overrides against the broker's limits. `stored` holds the group's current overrides. Earlier
- * releases stored any assignment interval, and a heartbeat interval that is not below the session timeout. These are
- * checked only when they change, so that they do not block changes to other configs.
+ * releases accepted any assignment interval, and did not require the heartbeat interval to be below the session
+ * timeout. These configs are checked only when they change, so that they do not block changes to other configs.
  */
 export function checkGroupConfigs(
   configs: ReadonlyMap<string, string>,
@@ -107,7 +107,7 @@ function exceededLimit(
   keys: readonly { readonly name: string; readonly least?: string | undefined; readonly most?: string | undefined }[],
   broker: BrokerConfigValues
 ): string | undefined {
-  // The broker's values include an ignored key only if its file sets the key.
+  // The broker's values include an ignored key only if that key is set in the broker's config file.
   const set: Readonly<Record<string, unknown>> = broker
   const limit = (name: string): number => Number(set[name] ?? allBrokerKeys.get(name)!.defaultValue)
   for (const { name, least, most } of keys) {

@@ -129,7 +129,7 @@ describe('a per-listener key', () => {
     'listener.name.external.plain.sasl.login.class': 'of the mechanism',
     'listener.name.two.parts.ssl.client.auth': 'requested'
   }
-  /** The key is untyped, because the test also looks up ignored keys. */
+  /** The key is typed as a plain string, because the test also looks up ignored keys. */
   const valueOf = (key: string, scope: ListenerScope): unknown =>
     (listenerValues(config(file), scope) as unknown as Record<string, unknown>)[key]
 

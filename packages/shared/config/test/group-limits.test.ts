@@ -68,7 +68,7 @@ describe('a group default outside its limits', () => {
       { 'group.streams.task.offset.interval.ms': 14_999 },
       ['group.streams.task.offset.interval.ms=14999: at least group.streams.min.task.offset.interval.ms (15000)']
     ]
-  ])('prevents startup if it concerns warm-ups or task offsets: %j', (file, problems) => {
+  ])('prevents startup if it is a warm-up or task offset config: %j', (file, problems) => {
     expect(problemsOf(file)).toEqual(problems)
   })
 

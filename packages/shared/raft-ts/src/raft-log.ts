@@ -156,8 +156,8 @@ export class RaftLog {
   }
 
   /**
-   * Returns the next entries that are committed and locally durable (B5). Returns nothing as long as at least
-   * `bytesMax` bytes are still waiting to be applied.
+   * Returns the next entries that are committed and locally durable (B5). Returns nothing while at least `bytesMax`
+   * bytes are still waiting to be applied.
    */
   handOut(bytesMax: number): readonly Entry[] {
     if (!this.hasCommitted(bytesMax)) return []

@@ -217,7 +217,7 @@ describe('a joint configuration', () => {
     expect(member.node.status().role).toBe('follower')
   })
 
-  test('a read must be confirmed by both halves', () => {
+  test('a read must be confirmed by a majority of both the old and the new voters', () => {
     const member = new LoneMember({ confState: joint })
     member.lead([2, 3, 4, 5])
     for (const id of [2, 4]) member.accept(id, 2)

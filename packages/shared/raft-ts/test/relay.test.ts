@@ -50,7 +50,7 @@ describe('a leader that relays', () => {
     member.node.step({ type: 'heartbeatResponse', from: 2, to: 1, term: 2, context: 0, relayed: [{ id: 5, match }] })
   }
 
-  /** Voter 2 serves learner 5. */
+  /** Voter 2 is the relay for learner 5. */
   function leader(): LoneMember {
     const member = new LoneMember({ confState })
     member.lead()

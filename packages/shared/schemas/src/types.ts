@@ -54,7 +54,7 @@ export interface SchemaFacts {
   readonly fingerprint: string
   /** For Avro, the fingerprint with references inlined. Otherwise the same as `fingerprint`. */
   readonly resolvedFingerprint: string
-  /** Protobuf only: identifies the schema across its source text and the forms that protoc compiles it to. */
+  /** Protobuf only: fingerprints that identify the schema whether it is given as source text or compiled by protoc. */
   readonly compiled?: CompiledForm | undefined
   /** The full name of the type (Avro), the full name of the first message (Protobuf), or the title (JSON Schema). */
   readonly recordName: string | undefined
@@ -80,7 +80,7 @@ export interface CompiledForm {
   readonly isQualified: boolean
   /** Two forms of a schema have the same value here if their message indexes refer to the same messages. */
   readonly indexLayout: string
-  /** The `import option` files that have no reference. */
+  /** The files that are imported with `import option` but are not among the schema's references. */
   readonly missingImports: readonly string[]
 }
 

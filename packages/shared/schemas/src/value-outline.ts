@@ -25,7 +25,7 @@ const timeKinds = [
 
 export type TimeKind = (typeof timeKinds)[number]
 
-/** `structure` is an object or an array. `timestamp-text` is a time in the form of RFC 3339. */
+/** `structure` is an object or an array. `timestamp-text` is a timestamp in RFC 3339 format. */
 export type ValueKind = 'null' | 'boolean' | 'integer' | 'number' | 'string' | 'structure' | 'timestamp-text' | TimeKind
 
 export interface FieldOutline {

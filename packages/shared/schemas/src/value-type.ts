@@ -50,7 +50,7 @@ export function valueTypeOf(source: SchemaSource, indexes: readonly number[] = [
   })
 }
 
-/** Stops the expansion at recursive types and at the limits. */
+/** Expands nested types, and stops at a recursive type or when the depth or type count limit is reached. */
 class Tree {
   readonly #open: unknown[] = []
   #typesLeft = TYPES_MAX

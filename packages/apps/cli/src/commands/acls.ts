@@ -31,7 +31,7 @@ export interface AclOptions {
 
 export async function list(session: Session, input: InputOf<typeof listAcls>): Promise<Report> {
   const { authorizer, acls } = await listAcls.run(session, input)
-  const none = authorizer ? 'There are no ACLs. `gregor acls add` adds one.' : withoutAuthorizer
+  const none = authorizer ? 'There are no ACLs. Use `gregor acls add` to create one.' : withoutAuthorizer
   return { json: { authorizer, acls: acls.map(aclJson) }, text: acls.length === 0 ? none : aclTable(acls) }
 }
 

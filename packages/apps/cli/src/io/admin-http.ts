@@ -42,7 +42,7 @@ async function open(
 ): Promise<IncomingMessage> {
   const { tls, sasl }: Partial<DialOptions> = needsLogin ? dialing : {}
   const tcp = await openSocket(address, Math.min(timeoutMs, dialing.timeoutMs))
-  // A response without a timeout must still end if the broker's host disappears.
+  // Keep-alive ends the response if the broker's host disappears, even if the request has no timeout.
   tcp.setKeepAlive(true, KEEP_ALIVE_MS)
   const socket = tls === undefined ? tcp : await tls.secure(tcp, address, dialing.timeoutMs)
   try {

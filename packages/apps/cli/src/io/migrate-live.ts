@@ -18,7 +18,7 @@ export interface LiveOptions extends ClusterOptions {
   readonly fromConfig?: string
   readonly output: string
   readonly dryRun?: true
-  /** The name of the link. Without it, the command sets up MirrorMaker. */
+  /** The name of the link. If it is omitted, the command sets up MirrorMaker. */
   readonly link?: string
   readonly linkClient?: string
 }

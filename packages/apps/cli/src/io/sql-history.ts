@@ -33,7 +33,7 @@ export class SqlHistory {
     })
   }
 
-  /** An entry with a line break in a string is left out, because the line editor cannot show it. */
+  /** An entry is skipped if it has a line break inside a string, because the line editor cannot show it. */
   add(entry: string): void {
     if (entry === '' || entry === this.entries[0] || /[\r\n]/.test(entry)) return
     this.entries.unshift(entry)
@@ -44,7 +44,9 @@ export class SqlHistory {
     })
   }
 
-  /** The prompt also works without the file, such as in a container with a read-only file system. */
+  /**
+   * The prompt still works if the history file is unavailable, for example in a container with a read-only file system.
+   */
   #useFile(use: (file: string) => void): void {
     try {
       if (this.#file !== undefined) use(this.#file)

@@ -35,7 +35,11 @@ export function addLink(program: Command): void {
       'forward writes to the source instead of rejecting them, so that producers can move one by one'
     )
     .action(linkAction(async () => (await changes()).create))
-  clusterCommand(link, 'status', 'show the recovery point and the problems of links; exit with 1 if there is a problem')
+  clusterCommand(
+    link,
+    'status',
+    'show the recovery point and any problems for each link; exit with 1 if there is a problem'
+  )
     .argument('[name]', 'show only this link, and list its topics')
     .addOption(adminOption())
     .action(linkAction(async () => (await import('../commands/link/status.ts')).status))
@@ -71,7 +75,7 @@ function withSource(command: Command, isRequired: boolean): Command {
     .addOption(source.argParser(names).makeOptionMandatory(isRequired))
     .option(
       '--client <name>',
-      "the entry of the brokers' gregor.link.clients that has the source's TLS and SASL settings"
+      "the entry in the brokers' gregor.link.clients config that holds the source's TLS and SASL settings"
     )
     .option(
       '--rate <bytes>',

@@ -35,7 +35,7 @@ export function addMigrate(
     )
     .option(
       '--link-client <name>',
-      "with --link: the entry of the brokers' gregor.link.clients that has Kafka's TLS and SASL settings"
+      "with --link: the entry in the brokers' gregor.link.clients that holds Kafka's TLS and SASL settings"
     )
     .addOption(adminOption())
     .option('--from-config <file>', 'with --live: like --command-config, but for the Kafka cluster')

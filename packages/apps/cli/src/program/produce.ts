@@ -9,7 +9,7 @@ export function addProduce(program: Command): void {
   )
   withRecordOptions(command.argument('<topic>'), { csv: true })
     .addOption(
-      new Option('-a, --acks <acks>', 'the replicas that must acknowledge a record')
+      new Option('-a, --acks <acks>', 'how many replicas must acknowledge a record')
         .choices(['all', '1', '0'])
         .default('all')
     )
@@ -28,7 +28,7 @@ export function addProduce(program: Command): void {
     .option('--separator <character>', 'CSV: the field delimiter (\\t = tab); by default, it is detected', separator)
     .option(
       '--header-line <number>',
-      'CSV: the line with the column names; all rows below it are data; by default, it is detected',
+      'CSV: the line that has the column names (detected by default); all rows below it are data',
       wholeNumber({ min: 1 })
     )
     .addOption(

@@ -41,7 +41,11 @@ function addSetup(queue: Command): void {
     .option('-p, --partitions <count>', 'the number of partitions for a new topic', partitionCount)
     .option('-r, --replication-factor <count>', 'number of replicas of a new topic', replicaCount)
     .option('--tries <count>', 'maximum number of delivery attempts for a job', wholeNumber({ min: 1 }))
-    .option('--lock <time>', 'how long a job stays locked if its worker stops responding, as in 30s or 12h', shortSpan)
+    .option(
+      '--lock <time>',
+      'how long a job stays locked if its worker stops responding, such as 30s or 12h',
+      shortSpan
+    )
     .option('--backoff <time>', 'backoff before the second attempt', shortSpan)
     .option('--backoff-max <time>', 'maximum backoff between attempts', shortSpan)
     .addOption(
@@ -120,7 +124,7 @@ function addDeadLetters(queue: Command): void {
       100
     )
     .action(clusterAction(async () => (await import('../commands/queue/dead.ts')).listDead))
-  clusterCommand(queue, 'redrive', 'show the dead letters that would be resent, and resend them with --execute')
+  clusterCommand(queue, 'redrive', 'show the dead letters that would be resent; add --execute to resend them')
     .addArgument(queueName())
     .argument(
       '[record...]',

@@ -18,7 +18,7 @@ export function addRestore(program: Command): void {
 export function addUndelete(topics: Command): void {
   const undelete = clusterCommand(topics, 'undelete', 'restore a deleted tiered topic from the bucket').argument(
     '[topic]',
-    'a name or an id; if omitted, list the topics that can be restored'
+    'the topic name or id; omit it to list the topics that can be restored'
   )
   withRecoveryOptions(undelete).action((name: string | undefined, options: ClusterOptions) =>
     onCluster(options, async (session) => {

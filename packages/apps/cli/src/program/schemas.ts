@@ -48,11 +48,10 @@ const withSchemaFile = (command: Command): Command =>
     .argument('<file>', 'the file with the schema, or - for standard input')
     .addOption(
       anyCase(
-        new Option('--type <type>', "the schema type; by default, it follows from the file's name or content").choices([
-          'avro',
-          'protobuf',
-          'json'
-        ])
+        new Option(
+          '--type <type>',
+          "the schema type; by default, it is inferred from the file's name or content"
+        ).choices(['avro', 'protobuf', 'json'])
       )
     )
     .option(

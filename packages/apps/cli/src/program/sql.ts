@@ -35,7 +35,10 @@ export function addSql(program: Command): void {
     .option('--gateway <url>', "pause the query, and submit the job to Flink's SQL gateway at this URL")
     .option('--select <select>', 'translate this SELECT instead of an existing query')
     .option('--key <columns>', 'with --select: keep one row for each value of these columns, as a view does')
-    .option('--kafka-properties <file>', "properties for Flink's Kafka clients, such as bootstrap.servers and a login")
+    .option(
+      '--kafka-properties <file>',
+      "properties for Flink's Kafka clients, such as bootstrap.servers and credentials"
+    )
     .addOption(adminOption())
     .action(
       clusterAction(async () => {

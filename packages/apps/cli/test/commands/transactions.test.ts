@@ -18,7 +18,7 @@ test('the list marks a hanging transaction, and abbreviates the list of partitio
   ])
 })
 
-test('an empty list says whether transactions may be missing', () => {
+test('the output for an empty list says whether transactions may be missing', () => {
   expect(listText([], [])).toBe('no open transactions were found')
   expect(listText([], ['broker 2 is down'])).toMatch(/\nthe list may be incomplete:\n- broker 2 is down$/)
 })

@@ -8,7 +8,7 @@ export function readLinkClients(values: BrokerConfigValues, reject: Reject): Rea
   for (const entry of values['gregor.link.clients']) {
     const [, name, path] = /^([\w.-]+)\s*=\s*(.+)$/.exec(entry) ?? []
     if (name === undefined || path === undefined)
-      reject('gregor.link.clients', `expects NAME=PATH, as in east=/etc/gregor/east.properties, but has "${entry}"`)
+      reject('gregor.link.clients', `expects NAME=PATH, as in east=/etc/gregor/east.properties, but got "${entry}"`)
     else if (paths.has(name)) reject('gregor.link.clients', `has the name ${name} twice`)
     else paths.set(name, resolve(path))
   }

@@ -14,7 +14,7 @@ export interface HostedBrokerPorts {
 
 /** Prometheus times out after 10 s. Stop waiting for a frozen process before that, or the whole scrape would fail. */
 const RESPONSE_TIMEOUT_MS = 8_000
-/** A balance plan takes longer, because the controller first queries all brokers. */
+/** A request for a balance plan gets a longer timeout, because the controller first queries all brokers. */
 const PLAN_MS = 60_000
 
 /** One broker on this host. Its process is restarted whenever it exits. */

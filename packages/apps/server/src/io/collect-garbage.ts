@@ -13,7 +13,7 @@ const TRIMMED_BYTES_MIN = 8 * 1024 * 1024
 
 /** For the lifetime of the process, triggers a garbage collection whenever buffer memory approaches `bytesMax`. */
 export function limitBuffers(bytesMax: number): void {
-  // Exposing the collector creates a V8 context, so do that at startup and not while requests are waiting.
+  // Exposing the garbage collector creates a V8 context, so do that at startup and not while requests are waiting.
   garbageCollector()
   const pacer = new CollectionPacer(bytesMax)
   collectionPacer = pacer

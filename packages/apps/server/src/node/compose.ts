@@ -83,7 +83,7 @@ export function composeNode(resources: NodeResources, node: NodeCallbacks): Node
   const peers = platform.createPeers(identity)
   const server = platform.createPeerServer({ ...config.rpc, identity })
   const detector = new FailureDetector()
-  // Do not direct clients to the peer while the controller is checking whether it is alive.
+  // Do not direct clients to the peer while the controller is checking whether that peer is alive.
   const onPeerLost = (peer: BrokerId): void => broker.peerLost(peer, client.reportPeerDown(peer))
   const controller: ControllerNode = createControllerNode({
     ...platformFor(platform, 'controller'),

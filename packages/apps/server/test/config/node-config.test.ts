@@ -261,7 +261,7 @@ controller.listener.names=CONTROLLER
       ])
     })
 
-    test('uses a lower inter-node port if the higher one would be out of range', () => {
+    test('uses an inter-node port below the client port if a port above it would be out of range', () => {
       const high = broker.replaceAll('9094', '60000')
       expect(readNodeConfig('f', high).rpc.port).toBe(50_000)
     })
@@ -278,7 +278,7 @@ controller.listener.names=CONTROLLER
     expect([voters.length, bootstrapServers.length]).toEqual(alone ? [1, 0] : [0, 1])
   })
 
-  test('a broker is not a voter even if the controller uses the same port on another host', () => {
+  test('a broker is not a voter even if the controller has the same port as its own listener', () => {
     const broker = combined
       .replace('broker,controller', 'broker')
       .replace(/controller\.quorum\.voters=.*/, 'controller.quorum.bootstrap.servers=localhost:19093')

@@ -34,12 +34,15 @@ describe("delays beyond the maximum of Node's timers", () => {
     expect(jest.getTimerCount()).toBe(0)
   })
 
-  test.each([...largestTimes, [Infinity, 'no key']])('do not fire before the %d ms that %s allows', (largestMs) => {
-    const task = jest.fn()
-    const timer = nodeScheduler.after(largestMs, task)
-    jest.advanceTimersByTime(Math.min(largestMs - 1, 100 * dayMs))
-    expect(task).not.toHaveBeenCalled()
-    timer.cancel()
-    expect(jest.getTimerCount()).toBe(0)
-  })
+  test.each([...largestTimes, [Infinity, 'no key']])(
+    'do not fire early when set to %d ms, the maximum for %s',
+    (largestMs) => {
+      const task = jest.fn()
+      const timer = nodeScheduler.after(largestMs, task)
+      jest.advanceTimersByTime(Math.min(largestMs - 1, 100 * dayMs))
+      expect(task).not.toHaveBeenCalled()
+      timer.cancel()
+      expect(jest.getTimerCount()).toBe(0)
+    }
+  )
 })

@@ -41,7 +41,7 @@ test("log.cleaner.dedupe.buffer.size: can be changed at runtime, up to an eighth
   expect(['5000000', '134217728', '-1'].map(keyBytesOf)).toEqual([5_000_000, 64 << 20, 1 << 20])
 })
 
-test('log.cleaner.min.compaction.lag.ms, log.cleaner.max.compaction.lag.ms, log.cleaner.delete.retention.ms, log.cleaner.min.cleanable.ratio: are topic defaults that can be changed at runtime', () => {
+test('log.cleaner.min.compaction.lag.ms, log.cleaner.max.compaction.lag.ms, log.cleaner.delete.retention.ms, log.cleaner.min.cleanable.ratio: these topic defaults can be changed at runtime', () => {
   const settingsOf = (image: MetadataStore) => topicSettings({ image, nodeId, config })('orders')
   expect(settingsOf(new MetadataStore())).toMatchObject({
     'min.compaction.lag.ms': 10,

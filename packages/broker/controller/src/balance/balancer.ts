@@ -346,7 +346,8 @@ export class Balancer {
     )
     if (brokers.length === 0) return
     this.#isStale = true
-    // Two reports in quick succession would give a meaningless write rate, so a pending request is shared.
+    // Two reports in quick succession would give a meaningless write rate, so reuse any request that is already
+    // pending.
     for (const { id } of brokers) {
       if (this.#pending.has(id)) continue
       this.#pending.set(

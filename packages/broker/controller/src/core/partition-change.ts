@@ -78,8 +78,8 @@ function nextMembership(
   const trusted = (broker: BrokerId): boolean => broker !== change.untrusted && broker !== change.wiped
   const isr = (change.isr ?? partition.isr).filter(trusted)
   if (isEnoughInSync(isr, rules.minIsr, rules.sites)) return { isr, elr: [], lastKnownElr: [] }
-  // If a `min.insync.*` config was lowered so that the previous ISR became sufficient, the leader has committed records
-  // that the ELR members do not have.
+  // Lowering a `min.insync.*` config can make the previous ISR sufficient. In that case, the leader has committed
+  // records that the ELR members do not have.
   const eligible = isEnoughInSync(partition.isr, rules.minIsr, rules.sites) ? [] : partition.elr
   const were = replicas.filter((broker) => eligible.includes(broker) || partition.isr.includes(broker))
   const elr = were.filter((broker) => !isr.includes(broker) && trusted(broker))

@@ -18,9 +18,9 @@ export function electMissingLeaders(state: ControllerState): MetadataRecord[] {
 }
 
 /**
- * Empties the eligible leader replicas of partitions whose ISR is sufficient. Such partitions exist after a
- * `min.insync.*` config was lowered or a broker changed its rack. Their leaders commit records that the former ISR
- * members do not have.
+ * Clears the ELR (eligible leader replicas) of each partition that has enough in-sync replicas. Such partitions exist
+ * after a `min.insync.*` config was lowered or a broker changed its rack. Their leaders commit records that the former
+ * ISR members do not have.
  */
 export function dropStaleEligible(state: ControllerState): MetadataRecord[] {
   const rules = topicRules(state.image, state.config)

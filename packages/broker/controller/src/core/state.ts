@@ -35,7 +35,10 @@ export function canLead(state: Pick<ControllerState, 'image'>, broker: BrokerId)
   return registration !== undefined && !registration.fenced && !registration.inControlledShutdown
 }
 
-/** Whether a broker can take on more leaderships. The broker must have free disk space and must not be draining. */
+/**
+ * Whether a broker can become the leader of more partitions. The broker must have free disk space and must not be
+ * draining.
+ */
 export function canTakeOver(state: Pick<ControllerState, 'image' | 'sessions'>, broker: BrokerId): boolean {
   return canLead(state, broker) && state.sessions.get(broker)?.lacksRoom !== true && !isDraining(state.image, broker)
 }

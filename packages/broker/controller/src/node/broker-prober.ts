@@ -20,7 +20,7 @@ export interface BrokerProberPorts {
   readonly detector: FailureDetector
   readonly clock: Clock
   readonly logger: Logger
-  /** Called when a probe starts. The quorum should then contact the node too, so that a probe can end as 'late'. */
+  /** Called when a probe starts. The quorum should then contact the node too, so that the probe can return 'late'. */
   readonly onProbe?: (broker: BrokerId) => void
 }
 

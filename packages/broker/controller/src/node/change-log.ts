@@ -41,7 +41,7 @@ function logBrokers(logger: Logger, delta: MetadataDelta, image: MetadataImage):
     const broker = image.brokers.get(id)
     if (broker === undefined) logger.info({ broker: id }, 'broker unregistered')
     else if (broker.inControlledShutdown && !broker.fenced) logger.info({ broker: id }, 'broker is shutting down')
-    // A newly registered broker is fenced until it has caught up, which is not a failure.
+    // A newly registered broker is fenced until it has caught up. This is not a failure.
     else if (broker.epoch === image.appliedIndex) logger.info({ broker: id, epoch: broker.epoch }, 'broker registered')
     else logger.info({ broker: id, epoch: broker.epoch }, broker.fenced ? 'broker is fenced' : 'broker is unfenced')
   }

@@ -31,7 +31,7 @@ export interface ControllerServiceOptions {
   readonly prober: BrokerProber
   readonly quorumChanges: QuorumChanges
   readonly quorumAdmin: QuorumAdmin
-  /** Updates the disk usage against which a drain is checked. */
+  /** Refreshes the disk usage reports that are used to check a drain. */
   readonly refreshReports: () => Promise<void> | undefined
   readonly logger: Logger
 }

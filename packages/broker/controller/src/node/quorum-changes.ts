@@ -100,7 +100,9 @@ export class QuorumChanges {
     })
   }
 
-  /** A leader could not respond after removing itself, so it resigns first. The new leader handles the retry. */
+  /**
+   * A leader would be unable to respond after removing itself, so it resigns first. The new leader handles the retry.
+   */
   async #handOver(): Promise<Refusal> {
     const { clock, raft } = this.#options
     const deadlineMs = clock.monotonicMs() + CHANGE_WAIT_MS

@@ -100,7 +100,10 @@ export class MembershipMonitor {
     if (this.#wantsVote()) void this.#askToVote()
   }
 
-  /** If the node has since run with a different directory, this directory lacks the votes and acks from that run. */
+  /**
+   * If the node has run with a different directory since it last used this one, this directory lacks the votes and acks
+   * from that run.
+   */
   #suspendWhileReplaced(): void {
     const { raft, image, nodeId } = this.#options
     raft.suspendVoting(raft.appliedIndex < this.#replacedAt || this.#isOtherDirectory(image.quorumMembers.get(nodeId)))

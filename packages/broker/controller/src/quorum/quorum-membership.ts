@@ -164,7 +164,7 @@ export class QuorumMembership {
     this.#monitor.applied()
   }
 
-  /** The nodes that this node would bootstrap a quorum with, as far as they are known. */
+  /** The known nodes with which this node would bootstrap a quorum. */
   get #founders(): readonly QuorumMember[] {
     const { voters } = this.#options
     return voters.length > 0 ? voters : this.#quorumClient.founders

@@ -31,7 +31,7 @@ export class SnapshotTaker {
   readonly #options: SnapshotTakerOptions
   #bytesLeft = 0
   #nextSlice: Timer | undefined
-  /** The entries up to this index must not stay in the log. */
+  /** The entries up to this index must be discarded from the log. */
   #discardIndex = 0
   #isUrgent = false
 

@@ -302,7 +302,7 @@ describe('gregor.drain: a draining broker', () => {
     })
   })
 
-  test('is checked against the reports that another request is already waiting for', async () => {
+  test('is checked using the log dir reports that a concurrent request has already asked for', async () => {
     let usedBytes = 0
     await start({ 'gregor.balance.enable': 'false' }, () => usedBytes)
     await report()
@@ -336,15 +336,18 @@ describe('gregor.drain: a draining broker', () => {
     ['a target broker', [2], 'The disk usage of broker 2 is unknown.'],
     ['the broker that leads the replicas', [3], 'The disk usage of broker 3 is unknown.'],
     ['several brokers', [1, 2], 'The disk usage of brokers 1, 2 is unknown.']
-  ])('gets the right dry-run warning if the report of %s is missing', async (_, silent: number[], errorMessage) => {
-    await start({}, (broker) => {
-      if (silent.includes(broker)) throw new Error('still starting')
-      return 0
-    })
-    const errorCode = ErrorCode.NONE
-    expect(await configure([3], 'gregor.drain', 'true', true)).toMatchObject([{ errorCode, errorMessage }])
-    expect(await drain(3)).toMatchObject({ errorCode, errorMessage: null })
-  })
+  ])(
+    'gets the right dry-run warning if the disk usage report is missing for %s',
+    async (_, silent: number[], errorMessage) => {
+      await start({}, (broker) => {
+        if (silent.includes(broker)) throw new Error('still starting')
+        return 0
+      })
+      const errorCode = ErrorCode.NONE
+      expect(await configure([3], 'gregor.drain', 'true', true)).toMatchObject([{ errorCode, errorMessage }])
+      expect(await drain(3)).toMatchObject({ errorCode, errorMessage: null })
+    }
+  )
 
   test('is not drained if its replicas cannot be placed elsewhere, and the error suggests what to do', async () => {
     await start()

@@ -126,7 +126,7 @@ describe('the host of an ACL', () => {
     expect([...controller.image.acls.values()]).toMatchObject([{ host: '*' }])
   })
 
-  test('prevents older brokers from registering if it is an address range', () => {
+  test('can be an address range, which prevents older brokers from registering', () => {
     const controller = new CoreHarness()
     const featureUpdates = [
       { feature: 'gregor.acl.version', maxVersionLevel: 0, allowDowngrade: false, upgradeType: 2 }

@@ -200,7 +200,7 @@ describe('a leader that is low on disk space', () => {
     expect(controller.state('t')).toBe('leader 3 epoch 1 isr 1,2,3')
   })
 
-  test('does not lead again until it has disk space', () => {
+  test('does not regain leadership until it has disk space', () => {
     const controller = cluster()
     handOver(controller, [1, 2, 3])
     const passMinutes = (minutes: number, lacksRoom: boolean): void => {

@@ -30,7 +30,7 @@ test.each(['true', 'false'])(
   }
 )
 
-test('if all brokers that host a partition start without their volumes, the partition waits for the return of a volume that held an in-sync replica', () => {
+test('if all brokers that host a partition start without their volumes, the partition has no leader until a volume with an in-sync replica comes back', () => {
   const harness = new CoreHarness()
   harness.up(1, 2, 3)
   harness.createTopic('orders', [[1, 2, 3]], { 'min.insync.replicas': '2' })

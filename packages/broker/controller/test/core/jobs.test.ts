@@ -28,7 +28,7 @@ test('the jobs topic is refused while a broker runs an earlier version', () => {
   )
 })
 
-test('the jobs topic raises gregor.version, which can be lowered after the topic is deleted', () => {
+test('creating the jobs topic raises gregor.version, and the level can be lowered again after the topic is deleted', () => {
   const controller = cluster()
   controller.createTopic('__jobs', [[1]], configs)
   expect(finalizedLevel(controller.image, gregorVersion)).toBe(5)
@@ -61,7 +61,7 @@ test('the balancer does not move the partitions of the jobs topic', () => {
   expect(partitions).toMatchObject([{ topic: '__jobs', pinned: 'runs jobs' }])
 })
 
-test("a connector's topic needs gregor.version 6, which can be lowered after the topic is deleted", () => {
+test("a connector's topic needs gregor.version 6, and the level can be lowered once the topic is deleted", () => {
   const controller = cluster()
   controller.createTopic('__jobs', [[1]], configs)
   controller.register(2, { features: 'gregor.version=1-5,share.version=0-2' })

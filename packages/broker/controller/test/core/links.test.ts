@@ -93,7 +93,7 @@ describe('a link', () => {
     expect(linksOf(cluster.image)).toEqual([])
   })
 
-  test('accepts a repeated request, but not another link with the same name', () => {
+  test('can be created twice with the same request, but a different link with the same name is rejected', () => {
     const cluster = Linked.withMirror()
     expect([cluster.change({ kind: 'create-link', link }), cluster.add()]).toEqual([undefined, undefined])
     expect(cluster.change({ kind: 'create-link', link: { ...link, groups: [] } })).toBe('Link east already exists')
@@ -287,7 +287,7 @@ describe('a mirror', () => {
     expect(cluster.epochs).toEqual([1200, 1202, 1202])
   })
 
-  test("assigns a promotion point and an epoch above the old source's to a partition that is added after a failover", () => {
+  test("assigns a promotion point to a partition that is added after a failover, and starts its epoch above the old source's", () => {
     const cluster = Linked.withMirror({ sourceEpochs: [3, 7] })
     cluster.move('copying', 'failed-over')
     const topics = [{ name: 'orders', count: 3, assignments: null }]

@@ -108,7 +108,7 @@ describe('min.insync.racks', () => {
     expect(harness.state('t')).toBe('leader -1 epoch 1 isr  elr 1')
   })
 
-  test('is rejected if it cannot have an effect', () => {
+  test('is rejected if it would have no effect', () => {
     const harness = start()
     harness.createTopic('t', [
       [1, 3],
@@ -229,7 +229,7 @@ describe('gregor.leader.racks', () => {
     expect(harness.partition('t').leader).toBe(3)
   })
 
-  test('the order is restored after a reassignment, and a draining broker comes last', () => {
+  test('the replica order is restored after a reassignment, and a draining broker comes last', () => {
     const harness = start()
     harness.createTopic('t', [[1, 3]], { 'gregor.leader.racks': 'a,b' })
     reassign(harness, [4, 1])

@@ -281,7 +281,7 @@ describe('a lost metadata log', () => {
     expect(await loss()).toMatch(
       /the end of the metadata log is missing: write number 3 \(up to entry 5\) was synced to disk, but is no longer in the log; .* or remove .*metadata\.end to continue .* after entry 4 will then be lost/
     )
-    // Follow the advice, as an operator would.
+    // Follow the advice in the message, as an operator would.
     await rm(`${directory}.end`)
     expect(await reopened()).toBe('term 1 commit 2 snapshot undefined entries 2:1 3:1 4:1')
   })

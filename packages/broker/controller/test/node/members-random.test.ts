@@ -9,7 +9,7 @@ import { TestCluster } from '../support/test-cluster.ts'
 const stepCount = 40
 const from = { principal: 'User:test', clientId: 'test' }
 
-/** Whether the metadata contains the node's current directory. */
+/** Whether the metadata contains the node's current directory id. */
 function isCurrent(cluster: TestCluster, id: number): boolean {
   const member = cluster.active?.image.quorumMembers.get(BrokerId(id))
   return member?.directoryId === cluster.directoryIds.get(id)

@@ -374,7 +374,7 @@ test('a node that does not register as a broker still takes part in the quorum',
   await cluster.time.until(() => cluster.active !== undefined)
 })
 
-test('controller.quorum.auto.join.enable: a new node becomes a voter, and becomes one again if it is removed while stopped', async () => {
+test('controller.quorum.auto.join.enable: a new node becomes a voter, and rejoins the voters on restart if it was removed while stopped', async () => {
   await started([1, 2, 3], { 'controller.quorum.auto.join.enable': 'true' })
   for (const id of [4, 5]) await cluster.add(id, [1, 2, 3])
   await untilVoters([1, 2, 3, 4, 5])
@@ -523,7 +523,7 @@ describe('a disk that returns after the node has voted with another disk', () =>
     expect(names(behind)).toEqual(names(leader))
   })
 
-  test('does not form a majority with another disk that has returned', async () => {
+  test('does not form a majority with a second such disk', async () => {
     await started()
     const putBack = [await startWithoutVolume(2), await startWithoutVolume(3)]
     await cluster.kill(1)

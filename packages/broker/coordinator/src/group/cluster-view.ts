@@ -22,6 +22,6 @@ export interface ClusterView {
   readonly whyNoShareGroups: () => string | undefined
   /** Returns the error message for clients if streams groups are disabled, otherwise undefined. */
   readonly whyNoStreamsGroups: () => string | undefined
-  /** Returns the broker's settings with their dynamic changes. If undefined, the initial settings apply. */
+  /** Returns the broker's settings with dynamic config changes applied. If undefined, the initial settings apply. */
   readonly liveSettings?: () => StreamsSettings
 }

@@ -23,7 +23,10 @@ export function activeStates(runtime: GroupRuntime): GroupsState[] {
   )
 }
 
-/** Returns this coordinator's groups that have offsets or consumers. Non-empty groups come first, then by name. */
+/**
+ * Returns this coordinator's groups that have offsets or consumers. The groups are sorted by name, with non-empty
+ * groups first.
+ */
 export function positionsOf(runtime: GroupRuntime, ports: Ports): readonly GroupPositions[] {
   const found: (GroupPositions & { readonly hasMembers: boolean })[] = []
   for (const state of activeStates(runtime)) {

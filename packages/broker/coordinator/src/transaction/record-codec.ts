@@ -18,7 +18,7 @@ const KEY_TYPE = 0
 /** The first version with the KIP-890 fields. Kafka 3.5 and later can read it (KIP-915). */
 const VALUE_VERSION = 1
 
-/** Kafka's format of __transaction_state. */
+/** Encodes and decodes __transaction_state records in Kafka's format. */
 export const transactionRecordCodec: RecordCodec<TransactionRecord> = {
   encode({ transactionalId, value }) {
     const key = encodeVersioned(encodeTransactionLogKey, { transactionalId }, { version: 0, prefix: KEY_TYPE })

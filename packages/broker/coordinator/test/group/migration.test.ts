@@ -270,7 +270,7 @@ describe('when the last consumer protocol member is gone', () => {
   }
 
   test.each([{ isCooperative: false }, { isCooperative: true }])(
-    'the group becomes a classic group with the next generation if the member left voluntarily (%j)',
+    'the group becomes a classic group and rebalances if the member left voluntarily (%j)',
     (options) => {
       const { story, members, consumer } = mixedGroup(options)
       const epoch = members[0].generation

@@ -25,7 +25,7 @@ describe('joining a group', () => {
     expect(story.log).toEqual([])
   })
 
-  test('a new member joins immediately if it uses a version older than v4', () => {
+  test('a new member joins immediately if its request version is older than v4', () => {
     const story = new GroupStory()
     expect(story.join({ version: 3 }).response).toMatchObject({ errorCode: ErrorCode.NONE, memberId: 'client-uuid1' })
   })

@@ -58,7 +58,7 @@ test.each<[string, Lookup[], number | undefined]>([
   expect(startOf(lookups, 10_000)).toBe(expected)
 })
 
-test('if the time of the assignment is unknown, all offset lookups must have returned the same offset', () => {
+test('if the time of the assignment is unknown, the start offset of a member is known only if all lookups returned the same offset', () => {
   expect(
     startOf(
       [

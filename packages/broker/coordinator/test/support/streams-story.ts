@@ -74,7 +74,7 @@ export class StreamsStory extends GroupStory {
     return member.receive(this.send(member.request(fields), version).response!.response)
   }
 
-  /** Lets the threads join, and sends heartbeats until the group is stable. */
+  /** Adds the threads to the group, and sends heartbeats until the group is stable. */
   start<Threads extends readonly StreamsThread[]>(...threads: Threads): Threads {
     for (const member of threads) this.enter(member)
     this.settle(...threads)

@@ -76,7 +76,7 @@ describe('the next coordinator', () => {
     expect(next.state).toBe('PrepareCommit')
   })
 
-  test('does not load an expired id', () => {
+  test('does not load an expired transactional id', () => {
     const story = new TransactionStory()
     story.producer()
     story.advance(8 * 24 * 3_600_000)

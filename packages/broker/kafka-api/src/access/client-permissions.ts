@@ -8,7 +8,7 @@ import type { Permission, Permissions } from './permissions.ts'
 
 /** The maximum number of cached decisions per connection. The cache is cleared when it is full. */
 const DECISIONS_MAX = 1000
-/** The interval at which a permission is recorded as used, for as long as a connection keeps using it. */
+/** How often the use of a permission is recorded while a connection keeps using it. */
 const RECORD_EVERY_MS = 60_000
 
 const reservedText = 'The name is reserved for jobs, so only super.users can use it'

@@ -42,7 +42,7 @@ export class StreamsTopics {
     await Promise.all(topics.flatMap(({ name }) => this.#inFlight.get(name) ?? []))
   }
 
-  /** Returns the reason for the first topic that could not be created, or undefined if no failure is known. */
+  /** Returns an error message for the first topic that could not be created, or undefined if no failure is known. */
   problemOf({ topics, retryMs }: Missing, context: RequestContext, groupId: string): string | undefined {
     for (const { name } of topics) {
       const reason = context.whyNotCreate?.(name) ?? this.#failures.get(name)?.message

@@ -58,9 +58,9 @@ export class ConnectionMemory {
 
   /**
    * Reserves memory for reading the records of a response. Returns how many bytes to read, or 0 if there is not enough
-   * memory. The result is a fair share of the free memory. It is at most `wantedBytes`. It is at least `atLeastBytes`
-   * or 1 MiB, whichever is smaller. However, it is at most `SMALL_RESPONSE_BYTES` while less than half of the memory is
-   * free.
+   * memory. The result is a fair share of the free memory. Its upper bound is `wantedBytes`, and its lower bound is the
+   * smaller of `atLeastBytes` and 1 MiB. However, if less than half of the memory is free, the result is capped at
+   * `SMALL_RESPONSE_BYTES`.
    */
   tryRead(atLeastBytes: number, wantedBytes: number): number {
     const { answers } = this.#memory

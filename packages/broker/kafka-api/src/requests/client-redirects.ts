@@ -4,8 +4,8 @@ import type { Replicas } from '@gregor/replication'
 import { type ClientConnection, CloseConnection } from './request-context.ts'
 
 /**
- * How long a connection to an isolated broker stays open. The longer the broker has been isolated, the longer this time
- * becomes, much like a client's reconnect backoff.
+ * How long a connection to an isolated broker stays open. This delay grows the longer the broker stays isolated, much
+ * like a client's reconnect backoff.
  */
 const stayMs = { least: 500, most: 30_000 }
 

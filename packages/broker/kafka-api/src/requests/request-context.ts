@@ -42,7 +42,10 @@ export interface RequestContext {
   readonly leases?: Lease[]
   /** Whether the client is authorized to use a topic in this request. If undefined, all topics are allowed. */
   readonly mayUseTopic?: (topic: string) => boolean
-  /** Returns the reason why the client may not create a topic, if there is one. If undefined, it may create any. */
+  /**
+   * Returns the reason why the client may not create a topic, if there is one. If this field is undefined, the client
+   * may create any topic.
+   */
   readonly whyNotCreate?: (topic: string) => string | undefined
 }
 

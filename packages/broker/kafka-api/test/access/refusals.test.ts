@@ -37,7 +37,7 @@ const codesOf = async (harness: Harness, names: readonly string[]) =>
     partitionResponses[0]!.errorCode
   ])
 
-test('warns once about a stored ACL whose host matches no client', async () => {
+test('warns once about a stored ACL whose host cannot match any client', async () => {
   const harness = setUp()
   harness.cluster.replay([{ type: 'acl', acl: { ...aclFor(topic.write), host: 'app.example.com' } }])
   await codesOf(harness, ['orders'])

@@ -89,7 +89,7 @@ describe('DescribeConfigs', () => {
     ])
   })
 
-  test('converts a broker config in hours or minutes to milliseconds, but does not report it as the source (as in Kafka)', async () => {
+  test('converts a broker config from hours or minutes to milliseconds, but does not report the broker config as the source (as in Kafka)', async () => {
     const harness = new Harness({ config: { 'log.retention.hours': '2' } })
     harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     const resource = { type: 2, name: 'flights', keys: ['retention.ms'] }

@@ -52,7 +52,7 @@ describe('a leader that this broker can no longer reach', () => {
     expect(harness.unreachableBrokers.any).toBe(false)
   })
 
-  test('is reported as unavailable, so that clients retry, if the controller does not confirm or replace it in time', async () => {
+  test('is reported as unavailable if the controller does not confirm or replace it in time, so that clients retry', async () => {
     const harness = cluster()
     harness.unreachableBrokers.connectionLost(BrokerId(2), Promise.resolve(false))
     const requested = Promise.all([ask(harness, 't'), askGroup(harness)])

@@ -110,7 +110,7 @@ describe('a producer over its quota', () => {
     expect(harness.pauses).toEqual([bytesOf(request) * 10 - 10_000, throttleTimeMs])
   })
 
-  test('is also paused if the request has no response', async () => {
+  test('is also paused after a request that gets no response (acks=0)', async () => {
     const { harness, topicId } = brokerWith({ 'client-id': 'test' }, 'producer_byte_rate', 1)
     const request = produceTo(topicId, 0)
     expect(await harness.maybeCall(ProduceApi, 13, request)).toBeUndefined()

@@ -12,7 +12,7 @@ const copying = {
   read: async (target: Uint8Array, position: number) => content.copy(target, 0, position)
 } as FileHandle
 
-/** Like sendfile(2), this writes to the descriptor until the socket is full. */
+/** Like sendfile(2), this writes to the descriptor until the socket's send buffer is full. */
 const sending: FileHandle = {
   ...copying,
   async sendTo(socket, position, length) {

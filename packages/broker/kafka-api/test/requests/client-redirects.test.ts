@@ -36,7 +36,7 @@ test.each([ApiKey.Produce, ApiKey.Fetch, ApiKey.ShareFetch])(
   }
 )
 
-test('the last remaining broker keeps the connections of admin tools open', () => {
+test('the last remaining broker does not close connections from admin tools', () => {
   expect(closingTimes('alone', [ApiKey.Metadata, ApiKey.DescribeQuorum])).toEqual([])
 })
 

@@ -131,7 +131,7 @@ export async function compactLog(
   }
 }
 
-/** Resolves with the offset at which the offset map became full, or with undefined if it had room for all keys. */
+/** Resolves with the offset at which the offset map became full, or with undefined if all keys fit. */
 async function noteKeys(
   services: LogServices,
   segments: readonly Segment[],

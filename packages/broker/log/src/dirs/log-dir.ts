@@ -197,7 +197,7 @@ export class LogDir implements LogHost {
     return this.#logs.size + this.#unopened.size + this.#expected.size
   }
 
-  /** Lists the partitions that had a topic id when they were found at startup and that have not been opened yet. */
+  /** Lists the partitions that were found at startup with a topic id but have not been opened yet. */
   get unopened(): LogIdentity[] {
     const identities: LogIdentity[] = []
     for (const [name, topicId] of this.#unopened) {

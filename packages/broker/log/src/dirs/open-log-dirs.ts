@@ -146,7 +146,9 @@ async function listFutures(fileSystem: FileSystem, dir: string): Promise<Map<str
   return futures
 }
 
-/** Returns the log dirs that are now empty or not in `log.dirs`, but may have held logs that are still needed. */
+/**
+ * Returns the log dirs that are now empty or no longer in `log.dirs`. They may have held logs that are still needed.
+ */
 function goneDirs(history: DirHistory, { directories, logger }: LogSettings): LogDirOfflineError[] {
   const lost = history
     .dirsWith('lost')

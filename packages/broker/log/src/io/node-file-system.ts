@@ -118,8 +118,8 @@ function opened(path: string, flags: string | number): Promise<number> {
 }
 
 /**
- * Whether the file has another hard link. Returns true if the check fails, which is safe because it is repeated before
- * a write.
+ * Whether the file has another hard link. Returns true if the check fails, which is safe because the check is repeated
+ * before a write.
  */
 function isShared(descriptor: number): Promise<boolean> {
   return new Promise((resolve) => {

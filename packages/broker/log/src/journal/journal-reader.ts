@@ -1,7 +1,7 @@
 import type { FileHandle } from '@gregor/base'
 import { BLOCK_HEADER_BYTES, BLOCK_MAGIC, blockSizes, type ReadBlock, readBlock } from './journal-block.ts'
 
-/** The number of bytes to read at a time. A larger block is read in full. */
+/** The number of bytes to read at a time. A block that is larger than this is still read in one piece. */
 const PIECE_BYTES = 4 * 1024 * 1024
 
 /** Reads the blocks of a journal file. Memory use stays low even if the file is large. */

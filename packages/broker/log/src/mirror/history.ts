@@ -10,14 +10,14 @@ export interface Term {
 
 /** The position at which a mirror became writable and dropped the state of producers with ambiguous ids. */
 interface Promotion {
-  /** The first offset that clients could write. */
+  /** The first offset at which clients were allowed to write. */
   readonly offset: Offset
   readonly ambiguousProducerIdsEnd: number
   /** True if the source may have acknowledged batches that were never copied. */
   readonly isFailover?: boolean | undefined
 }
 
-/** Describes a truncation that removed records that the source cluster no longer has. */
+/** Describes a truncation that removed records because the source cluster no longer has them. */
 interface Cut {
   readonly endOffset: Offset
   /** The source cluster's leader epoch in the last removed batch. */
@@ -55,8 +55,8 @@ export interface MirrorHistory {
 export const NO_MIRROR_HISTORY: MirrorHistory = { terms: [], isCopying: false, promotions: [] }
 
 /**
- * Returns the offset below which a producer's state may be incomplete. If a producer's last batch is below it, a
- * failover may have lost, or may still lose, that producer's later batches.
+ * Returns the offset below which a producer's state may be incomplete. If a producer's last batch is below this offset,
+ * its later batches may have been lost in a failover, or may be lost in a future one.
  */
 export function lossOffsetOf(history: MirrorHistory | undefined): number {
   if (history === undefined) return 0

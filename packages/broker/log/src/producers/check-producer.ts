@@ -51,9 +51,9 @@ export function checkBatch(
 }
 
 /**
- * Checks whether a batch skips sequence numbers that a failover may have lost. The producer cannot send those batches
- * again, because the old cluster acknowledged them. In that situation, librdkafka treats OUT_OF_ORDER_SEQUENCE_NUMBER
- * as fatal.
+ * Checks whether a batch skips sequence numbers that may have been lost in a failover. The producer cannot send those
+ * batches again, because the old cluster acknowledged them. In that situation, librdkafka treats
+ * OUT_OF_ORDER_SEQUENCE_NUMBER as fatal.
  */
 export function followsLostBatches(
   entry: ProducerEntry | undefined,

@@ -32,7 +32,7 @@ export interface RetentionRules {
 
 /**
  * Returns how many of the oldest segments to delete. A segment is deleted if it is below the log start offset, if the
- * log exceeds retention.bytes, or if all its records are older than retention.ms. Segments that extend to the high
+ * log exceeds retention.bytes, or if all its records are older than retention.ms. Segments that extend past the high
  * watermark are kept.
  */
 export function countDeletable(segments: readonly SegmentAge[], rules: RetentionRules): number {

@@ -72,7 +72,10 @@ export class Segment {
   firstTimestampMs = NO_TIMESTAMP
   /** Wall clock time at which this broker created the segment. Used if the records have no timestamps. */
   readonly createdMs: TimestampMs
-  /** The largest timestamp and the last offset of its batch. Undefined until it is loaded from the time index. */
+  /**
+   * The largest timestamp, along with the last offset of the batch that contains it. Undefined until it is loaded from
+   * the time index.
+   */
   maxTimestamp: { readonly timestampMs: TimestampMs; readonly offset: Offset } | undefined
   /** Timestamp of the last entry of the time index. */
   indexedTimestampMs = NO_TIMESTAMP

@@ -234,7 +234,7 @@ describe('a transaction', () => {
     expect(states.active()).toMatchObject([{ coordinatorEpoch: 4, currentTransactionStartOffset: -1 }])
   })
 
-  test('is reported as open in its epoch, and gets a new verification guard when it ends', () => {
+  test('is reported as open only for its own epoch, and the verification guard changes when it ends', () => {
     const states = new ProducerStateManager()
     const [producerId, producerEpoch] = [ProducerId(1), ProducerEpoch(0)]
     expect(states.transactionOf({ producerId, producerEpoch })).toEqual({ open: false, guard: -1 })

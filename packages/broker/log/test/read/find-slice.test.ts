@@ -15,7 +15,7 @@ const MEBIBYTE = 1024 * 1024
 
 interface Setup {
   readonly batchSizes: readonly number[]
-  /** The page cache holds each file up to this position. */
+  /** The number of bytes at the start of each file that are in the page cache. */
   readonly cachedBytes?: number
   readonly config?: Partial<LogConfig>
 }

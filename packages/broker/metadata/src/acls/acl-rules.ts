@@ -55,8 +55,8 @@ interface Rule extends Acl {
 type Rules = ReadonlyMap<string, readonly Rule[]>
 
 /**
- * On the resources of jobs, ACLs can grant only Describe and DescribeConfigs. Otherwise a wildcard ACL would let a user
- * read another user's data from a job's state, or store a job under another owner's name.
+ * ACLs can grant only Describe and DescribeConfigs on resources that belong to jobs. Otherwise a wildcard ACL would let
+ * a user read another user's data from a job's state, or store a job under another owner's name.
  */
 const jobResourceTypes = new Set<number>([
   AclResourceType.topic,

@@ -10,7 +10,10 @@ export interface BalanceBroker {
    * neither gain nor lose replicas.
    */
   readonly state: 'live' | 'closed' | 'leaving' | 'away'
-  /** True if the rack names a site in which all brokers are down. Such a broker leaves only if it is drained. */
+  /**
+   * True if the rack names a site in which all brokers are down. Such a broker counts as `leaving` only if it is being
+   * drained.
+   */
   readonly isSiteDown?: boolean
   /** Total size of the broker's volumes, or undefined if unknown. */
   readonly diskBytes: number | undefined

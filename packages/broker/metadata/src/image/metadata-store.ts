@@ -154,7 +154,7 @@ export class MetadataStore implements MetadataImage {
 
   /**
    * Returns an independent copy, to which the active controller applies uncommitted records. The copy shares all
-   * immutable states, because a new controller must not be unresponsive while it rebuilds a large image.
+   * immutable state, because rebuilding a large image would leave a new controller unresponsive.
    */
   clone(): MetadataStore {
     const copy = new MetadataStore()

@@ -12,7 +12,8 @@ type Image = Pick<MetadataImage, 'configOverrides'>
 const RECOVERY_POINTS = 1_040
 const SHARED = 'shared'
 /**
- * Topics whose times are within this range of the newest time share one stored time, which is the earliest among them.
+ * All topics whose times are within this interval of the newest time share one stored value: the earliest of their
+ * times.
  */
 const SHARED_MS = 2000
 
@@ -25,7 +26,7 @@ export function storedRecoveryPointOf(image: Image, link: string, topicId: Topic
 export const removeRecoveryPointRecord = (link: string, topicId: TopicId): ConfigRecord =>
   configRecord(RECOVERY_POINTS, link, topicId, undefined)
 
-/** Returns the records that make `points` the only stored recovery points of the link. */
+/** Returns the records that replace the link's stored recovery points with `points`. */
 export function recoveryPointRecords(
   image: Image,
   link: string,

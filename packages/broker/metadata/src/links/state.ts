@@ -11,7 +11,7 @@ export const LINK_LEVEL = 4
 // Link state is stored as configs of resource types that Kafka does not have, with JSON values.
 /** One resource, with a key for each link. */
 const LINKS = 1_030
-/** One config resource per topic id, because changing a single key copies the whole resource. */
+/** One config resource per topic id, because the whole resource is copied whenever one of its keys changes. */
 const MIRRORS = 1_031
 /** One resource for each link, with a key for each incident. */
 const INCIDENTS = 1_032
@@ -147,5 +147,5 @@ export function isCopiedConfig(
  */
 export const PROMOTION_EPOCHS = 1000
 
-/** Kafka Streams deletes the records of such a topic as soon as it has committed their offsets (KIP-204). */
+/** Kafka Streams deletes the records of a repartition topic as soon as it has committed their offsets (KIP-204). */
 export const isRepartitionTopic = (name: string): boolean => name.endsWith('-repartition')

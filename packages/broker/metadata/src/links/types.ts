@@ -15,7 +15,7 @@ export interface Link {
    * no more mirrors.
    */
   readonly state: 'running' | 'paused' | 'ended'
-  /** Topic names, in which `*` matches any text. */
+  /** Topic name patterns, in which `*` matches any text. */
   readonly topics: readonly string[]
   readonly excludedTopics: readonly string[]
   /** The groups whose offsets are copied, with the same wildcard syntax as `topics`. */
@@ -50,7 +50,7 @@ export type MirrorState = 'copying' | 'paused' | 'stopped' | 'promoting' | 'clos
 
 /** Describes why a link or a mirror does not work, and what the operator should do. */
 export interface LinkProblem {
-  /** A stable name for programs, such as `source-unreachable`. */
+  /** A stable, machine-readable code, such as `source-unreachable`. */
   readonly code: string
   readonly message: string
   readonly nextStep: string
@@ -75,7 +75,10 @@ export interface Mirror {
   /** Whether `topicId` is also the topic's id in the source cluster. A source older than Kafka 2.8 has no topic ids. */
   readonly hasSourceId: boolean
   readonly state: MirrorState
-  /** Distinguishes a promotion from a failover in the state `closing`, and lets a failover be undone. */
+  /**
+   * While the state is `closing`, this field distinguishes a promotion from a failover. It also allows a failover to be
+   * undone.
+   */
   readonly previousState?: MirrorState | undefined
   /**
    * The number of times that the mirroring direction has been reversed. The cluster with the higher count has the newer
@@ -174,7 +177,7 @@ export type LinkChange =
       readonly transitions: readonly MirrorTransition[]
       readonly linkState?: Link['state'] | undefined
     }
-  /** Raises each leader epoch to `sourceEpoch` + 100, or increments it if it is already that high. */
+  /** Raises each leader epoch to `sourceEpoch` + 100, or increments the epoch if it has already reached that value. */
   | {
       readonly kind: 'raise-epochs'
       readonly partitions: readonly {

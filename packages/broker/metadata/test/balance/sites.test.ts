@@ -36,7 +36,7 @@ function randomSites(seed: number) {
 
 const seeds = Array.from({ length: 30 }, (_, seed) => seed)
 
-test('new partitions span as many sites as possible, and are led from the preferred site', () => {
+test('new partitions span as many sites as possible, and have their leaders in the preferred site', () => {
   for (const seed of seeds) {
     const { brokers, factor, siteCount, sitesOf, leaderRank } = randomSites(seed)
     const request = { brokers, partitionCount: 24, replicationFactor: factor, start: seed }

@@ -291,9 +291,9 @@ export class LeaderState {
   }
 
   /**
-   * Whether this leader considers the ISR in the controller's response large enough to commit records, while the
-   * controller considers it too small and keeps eligible leader replicas. This means that the leader has not yet seen
-   * an increase in the minimum ISR or a change of a broker's rack.
+   * Whether this leader and the controller disagree about the ISR in the controller's response. The leader considers it
+   * large enough to commit records, but the controller considers it too small and keeps eligible leader replicas. This
+   * means that the leader has not yet seen an increase in the minimum ISR or a change of a broker's rack.
    */
   hasOutdatedMinimum({ isr, elr }: IsrChangeOutcome, minInsyncReplicas: number): boolean {
     return elr.length > 0 && this.#isEnough(isr, minInsyncReplicas)

@@ -120,7 +120,8 @@ export class EmptyLeaders {
  */
 function wereCut({ epochs }: PartitionOrigin, { logEndOffset, mirror: { history } }: PartitionLog): boolean {
   const { terms, isCopying, cut, promotions } = history
-  // Records that were written after a promotion have at least the epoch of the leader that completed it.
+  // Records written after a promotion have an epoch at least as high as that of the leader that completed the
+  // promotion.
   if (!isCopying)
     return promotions.at(-1)?.offset === logEndOffset && (epochs.at(-1)?.[0] ?? -1) < lastTermEpoch(history)
   // After a truncation, the log may have restarted at the source's log start offset, which begins a new term.

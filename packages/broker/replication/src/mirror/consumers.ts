@@ -1,13 +1,13 @@
 import { type LeaderEpoch, Offset } from '@gregor/base'
 import type { EpochEnd, PartitionLog } from '@gregor/log'
 
-/** The end offset that a mirror reports for an epoch that may continue in its source. */
+/** The end offset that a mirror reports for an epoch that may still have more records at the source. */
 export const OPEN_EPOCH_END = Offset(Number.MAX_SAFE_INTEGER)
 
 /**
- * Responds to OffsetForLeaderEpoch if a read-only mirror has not copied any later epoch, and returns undefined otherwise.
- * If the response contained the mirror's own end offset, a consumer that is ahead of the mirror would detect a
- * truncation (KIP-320).
+ * Returns the OffsetForLeaderEpoch result for a read-only mirror, or undefined if the mirror has copied an epoch later
+ * than the requested one. If the response contained the mirror's own end offset, a consumer that is ahead of the mirror
+ * would detect a truncation (KIP-320).
  */
 export function endOfLatestEpoch(log: PartitionLog, asked: LeaderEpoch): EpochEnd | undefined {
   if (asked < 0 || log.nextEpoch(asked) !== undefined) return undefined

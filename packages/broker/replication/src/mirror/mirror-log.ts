@@ -121,8 +121,8 @@ class LedMirror {
   }
 
   /**
-   * Runs `work` and starts a new term, which makes every follower remove the same records, even one that is currently
-   * down.
+   * Runs `work` and starts a new term. The new term makes every follower remove the same records, including followers
+   * that are currently down.
    */
   async #rewrite(work: () => Promise<MirrorHistory['cut']>): Promise<void> {
     const { partition, leader, log } = this.#led

@@ -2,7 +2,7 @@ import type { PartitionIndex, TopicId } from '@gregor/base'
 import { isRepartitionTopic, mirrorOf } from '@gregor/metadata'
 import type { ReplicationContext } from '../context.ts'
 
-/** How long the instances of an application are expected to take to reach this cluster after a failover. */
+/** The expected time for an application's instances to switch to this cluster after a failover. */
 const ARRIVAL_MS = 10 * 60_000
 
 /**

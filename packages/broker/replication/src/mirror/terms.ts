@@ -2,10 +2,10 @@ import { type LeaderEpoch, Offset } from '@gregor/base'
 import type { MirroredLog, MirrorHistory, Term } from '@gregor/log'
 
 /*
- * The source's epochs cannot show whether two replicas of a mirror agree. One such epoch spans several local leaders,
- * and the source may have compacted or truncated its log between their fetches. Replicas therefore compare terms, in the
- * way that other partitions compare leader epochs (KIP-101). A term's id consists of the local leader epoch and a
- * counter, so a leader can start a term after a cut without asking the controller.
+ * The source's epochs cannot show whether two replicas of a mirror agree. A single source epoch can span several local
+ * leaders, and the source may have compacted or truncated its log between one leader's fetch and the next. Replicas
+ * therefore compare terms, in the way that other partitions compare leader epochs (KIP-101). A term's id consists of
+ * the local leader epoch and a counter, so a leader can start a term after a truncation without asking the controller.
  */
 const TERMS_PER_EPOCH = 2 ** 21
 

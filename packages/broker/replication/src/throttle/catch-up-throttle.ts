@@ -44,7 +44,7 @@ export class CatchUpThrottle extends Throttle {
     super.spend(bytes)
     this.#sentBytes += bytes
     if (this.#interval !== undefined) return
-    // The baseline comes from the requests that preceded this catch-up.
+    // Use the latency of the requests before this catch-up as the baseline.
     this.#latency.judge({ learn: true })
     this.#idleIntervals = 0
     this.#measure()

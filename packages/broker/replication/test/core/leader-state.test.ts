@@ -126,7 +126,7 @@ describe('the high watermark', () => {
     expect(leader.committedEnd(Offset(8), 1)).toBe(8)
   })
 
-  test('does not require more in-sync replicas than the partition has replicas', () => {
+  test('caps the required number of in-sync replicas at the replication factor', () => {
     const leader = leaderOf([one, two, three])
     for (const id of [two, three]) attach(leader, id, 4)
     expect(leader.committedEnd(Offset(4), 9)).toBe(4)

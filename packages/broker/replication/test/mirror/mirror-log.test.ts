@@ -147,7 +147,7 @@ test.each([0, 100])(
   }
 )
 
-test('a mirror applies its own retention only if the link keeps records, or after the promotion', async () => {
+test('a mirror applies its own retention only if the link is set to keep records, or once the mirror is promoted', async () => {
   const cluster = await startMirror()
   cluster.setSettings(topic, { 'retention.bytes': 0, 'retention.ms': 1, 'max.message.bytes': 10 })
   const startAfterRetention = async (offset: number): Promise<number> => {

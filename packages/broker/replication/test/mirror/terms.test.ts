@@ -8,7 +8,7 @@ import { p0, type SimCluster, topic, topicId } from '../support/sim-cluster.ts'
 const BROKERS = [1, 2, 3]
 const SEEDS = Number(process.env['MIRROR_SEEDS'] ?? 3)
 
-/** Drives a mirror through random changes. No two batches are equal, although the source's epoch rarely changes. */
+/** Drives a mirror through random changes. Every batch is unique, even though the source's epoch rarely changes. */
 class Story {
   readonly #cluster: SimCluster
   #sourceEpoch = 0
@@ -36,7 +36,7 @@ class Story {
     else if (roll < 16) for (const link of cluster.liveLinks()) link.end('broken')
     else if (!cluster.node(id).alive) await cluster.boot(id)
     else if (roll < 18) await cluster.kill(id)
-    // This step's work may be at any stage when the next step begins.
+    // The next step may begin at any point while this step's work is still in progress.
     if (random.int(2) === 0) return cluster.advance(random.int(100))
     for (let turns = random.int(8); turns > 0; turns--) {
       cluster.heldOperations.shift()?.()

@@ -90,7 +90,7 @@ export class SimCluster implements NodeWorld {
   readonly #failingDirs = new Map<number, readonly string[]>()
   readonly logDirs: readonly string[]
   readonly prepareBatch: PrepareBatch
-  /** Looks up the records in the bucket. Changes affect only brokers that are started later. */
+  /** Looks up the records in the bucket. Setting this field affects only brokers that are started afterward. */
   tierRemainsOf: NodeWorld['tierRemainsOf']
   delivered = 0
   /**

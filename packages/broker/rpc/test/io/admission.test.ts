@@ -39,7 +39,7 @@ describe('peer admission', () => {
     { here: 'cluster-a', there: '' },
     { here: '', there: '' }
   ])(
-    'accepts a caller if a cluster id is still unknown: "$here" locally, "$there" remotely',
+    'accepts a caller if either side does not know its cluster id yet: "$here" locally, "$there" remotely',
     async ({ here, there }) => {
       const { port } = await startNode({ nodeId: 1, clusterId: here, handlers })
       await collect(connectTo({ from: 2, to: 1, port, clusterId: there }).session()).arrived(1)

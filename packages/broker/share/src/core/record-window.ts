@@ -29,7 +29,7 @@ export class RecordWindow {
     archiving: 0
   }
 
-  /** The number of records that are neither acquired nor available. */
+  /** The number of unfinished records that are neither acquired nor available. */
   get waitingRecords(): number {
     const { saving, scheduled, backoff, blocked, archiving } = this.counts
     return saving + scheduled + backoff + blocked + archiving

@@ -1,6 +1,6 @@
 import type { RecordRange } from './record-range.ts'
 
-/** A record is abandoned this long before it could first be deleted. The margin is at most half the retention time. */
+/** A record is abandoned this long before retention could delete it. The margin is at most half the retention time. */
 const MARGIN_MS = 3_600_000
 
 /**

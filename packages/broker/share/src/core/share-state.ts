@@ -325,7 +325,10 @@ export class ShareState {
     return monotonicMs + this.rules.config['share.record.lock.duration.ms']
   }
 
-  /** Ends a delivery that was not acknowledged. If that was the last attempt, the dead letter says why it ended. */
+  /**
+   * Ends a delivery that was not acknowledged. If that was the last attempt, the dead letter records why the delivery
+   * ended.
+   */
   #takeBack(range: RecordRange, next: 'offer' | 'backoff', why: string): void {
     if (range.deliveryCount >= this.rules.config['share.delivery.count.limit'])
       this.errors.setUnacknowledged(range, why)

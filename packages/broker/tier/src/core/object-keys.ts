@@ -28,7 +28,7 @@ export interface SegmentFacts {
 
 export type TierObject = SegmentFacts & ListedObject
 
-/** Keys are relative to the cluster's part of the bucket. */
+/** Object keys are relative to the cluster's prefix in the bucket. */
 export const topicPrefix = (topicId: string): string => `${topicId}/`
 export const partitionPrefix = ({ topicId, partition }: PartitionLocation): string =>
   `${topicPrefix(topicId)}${partition}/`

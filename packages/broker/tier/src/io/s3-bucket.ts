@@ -17,7 +17,7 @@ export interface S3Options extends Pick<CredentialSources, 'environment'> {
 }
 
 export interface S3Bucket extends Bucket {
-  /** Describes the problem while the store is not responding to pending requests. */
+  /** A description of the stall. It is set while the store is not responding to pending requests. */
   readonly stall: string | undefined
   /** Aborts calls in progress and closes the connections. */
   close(): void

@@ -10,7 +10,7 @@ import { readJson, writeJson } from './notes.ts'
  */
 interface HistoryNote {
   readonly key: string
-  /** This number is higher than the number of any history object that existed when this object was written. */
+  /** A sequence number, higher than that of every history object that existed when this one was written. */
   readonly number: number
   readonly term: string
 }

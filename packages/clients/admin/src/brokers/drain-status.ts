@@ -32,7 +32,7 @@ export type DrainStatus = s.Infer<typeof drainStatusSchema>
 export const drainPreviewSchema = s.object({
   ...drainStatusFields,
   warning: s.optional(
-    s.string('Names the brokers whose disk usage is unknown. If it is set, the replicas may not fit.')
+    s.string('Names the brokers whose disk usage is unknown. If this warning is present, the replicas may not fit.')
   )
 })
 

@@ -22,7 +22,9 @@ export async function isDraining(cluster: Cluster, broker: KnownBroker): Promise
   return results[0]?.errorCode === ErrorCode.NONE && results[0].configs[0]?.value === 'true'
 }
 
-/** Resolves with the controller's warning, if any. If it rejects the change, the error contains its reasons. */
+/**
+ * Resolves with the controller's warning, if any. If the controller rejects the change, the error contains the reasons.
+ */
 export async function setDraining(
   cluster: Cluster,
   id: number,

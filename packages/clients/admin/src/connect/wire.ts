@@ -41,7 +41,7 @@ export interface ConnectorStatus {
   }
 }
 
-/** The response to `GET /connectors?expand=status&expand=info`, by name. */
+/** The response to `GET /connectors?expand=status&expand=info`, keyed by connector name. */
 export type ExpandedConnectors = Readonly<
   Record<string, { readonly status: ConnectorStatus; readonly info: ConnectorInfo }>
 >
@@ -71,8 +71,8 @@ export interface KeyDefinition {
   readonly dependents: readonly string[]
   readonly order_in_group: number
   /**
-   * Kafka Connect reports the allowed values only in a validation response, and in Gregor a validation needs more
-   * permissions.
+   * The allowed values. Kafka Connect reports them only in a validation response, but in Gregor validating a config
+   * requires additional permissions.
    */
   readonly gregor: { readonly choices: readonly string[] }
 }

@@ -46,7 +46,10 @@ export const describeGroup = operation({
       ...groupFields(['classic', 'consumer', 'streams'], consumerPartition),
       streams: s.optional(streamsWithLag),
       findings: s.optional(
-        s.array(finding, 'For a streams group: why it is not ready, or that it has no standby tasks.')
+        s.array(
+          finding,
+          'Findings for a streams group, such as the reason why it is not ready or a lack of standby tasks.'
+        )
       )
     }),
     s.object(groupFields(['share'], sharePartition))
@@ -79,7 +82,7 @@ export const describeGroup = operation({
 const isKnownShareLag = ({ lag, endOffset }: Pick<PartitionLag, 'lag' | 'endOffset'>): boolean =>
   lag !== null || endOffset === 0
 
-/** Returns the lag in records of a group that is not a share group. */
+/** Returns a group's lag in records. Not for share groups. */
 export async function lagsOfGroup(session: Session, coordinator: Connection, { id, subscription }: GroupState) {
   const committed = await committedOffsets(coordinator, id)
   const group = { id, committed, subscribes: false, topics: undefined, ...subscription }

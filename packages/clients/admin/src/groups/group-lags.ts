@@ -14,7 +14,7 @@ interface GroupOffsetsLag extends ListedGroup {
   readonly partitions: readonly PartitionLag[]
   /** True if the group has partitions to read, and the lag of every partition is known. */
   readonly isComplete: boolean
-  /** True if the offsets of the group or the end of one of its partitions could not be read. */
+  /** True if the group's offsets or the end offset of one of its partitions could not be read. */
   readonly isLagUnknown: boolean
 }
 

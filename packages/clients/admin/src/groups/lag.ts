@@ -35,7 +35,10 @@ export type PartitionLag = s.ObjectOf<typeof partitionLagFields>
 
 export interface GroupPosition extends TopicPartition {
   readonly committedOffset: number | null
-  /** The offset at which the member started, if there is no committed offset and the coordinator knows the start. */
+  /**
+   * The offset at which the member started consuming. Set only if there is no committed offset and the coordinator
+   * knows the starting offset.
+   */
   readonly startedAt?: number | undefined
   readonly isUnsubscribed?: boolean
 }

@@ -29,8 +29,8 @@ const STARTS_TIMEOUT_MS = 2000
 const STARTS_GROUPS_MAX = 20
 
 /**
- * Returns the lag of each group in every partition that it has an offset in or is expected to read. `ends` covers all
- * of these partitions.
+ * Returns each group's lag for every partition where the group has an offset or is expected to consume. `ends` covers
+ * all of these partitions.
  */
 export async function consumerLags(
   session: Session,

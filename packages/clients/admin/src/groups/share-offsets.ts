@@ -89,7 +89,7 @@ export async function alterShareOffsets(
   throw new KafkaError(`cannot set the start offsets of group ${group}: ${why}`, { code: errorCode })
 }
 
-/** Deletes the state of a share group that has no members in the given topics. */
+/** Deletes a share group's state for the given topics. The group must have no members. */
 export async function deleteShareOffsets(
   coordinator: Connection,
   group: string,

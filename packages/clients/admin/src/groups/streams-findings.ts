@@ -32,7 +32,7 @@ function whyNotReady({ missingSourceTopics, notReadyReason }: Streams): Pick<Str
   }
   return {
     detail: notReadyReason?.replace(/\.$/, '') ?? "the application's log has the reason",
-    todo: 'remove the cause, and restart the application if it has stopped'
+    todo: 'fix the underlying problem, and restart the application if it has stopped'
   }
 }
 

@@ -35,7 +35,7 @@ const streamsFields = {
 
 const taskWithLag = s.object({
   ...taskFields,
-  lag: s.nullable(s.integer("The lag in the task's input partitions. Null if one of them is unknown.")),
+  lag: s.nullable(s.integer("The lag in the task's input partitions. Null if the lag of any of them is unknown.")),
   lagSeconds: s.nullable(s.integer()),
   isUpperBound: s.boolean('The position in one of the input partitions is unknown, so the lag may be too large.')
 })

@@ -4,8 +4,8 @@ import { thresholdOf } from './conditions.ts'
 import type { BrokerFacts, Facts } from './facts.ts'
 
 /**
- * A node is considered missing after this shorter silence if there is other evidence, such as missed heartbeats or a
- * closed port.
+ * A shorter silence threshold for considering a node missing. It applies if there is other evidence, such as missed
+ * heartbeats or a closed port.
  */
 export const SUSPECT_SILENT_MS = 1000
 

@@ -7,7 +7,7 @@ interface Effects {
   readonly onNode?: readonly ConditionId[]
   /** Conditions that the cause explains if both findings are about the same link to another cluster. */
   readonly onLink?: readonly ConditionId[]
-  /** Conditions that the cause explains wherever they occur. */
+  /** Conditions that the cause explains, regardless of which node or link they affect. */
   readonly anywhere?: readonly ConditionId[]
 }
 
@@ -28,7 +28,7 @@ const ofVoter = [
 ] as const
 const ofNode = [...ofReplicas, ...ofVoter, 'move-blocked', 'drain-stuck'] as const
 
-/** What each cause leads to. The relation has no cycles. */
+/** The conditions that each cause can lead to. This graph has no cycles. */
 const effects: Partial<Record<ConditionId, Effects>> = {
   'bucket-settings-wrong': { onNode: ['broker-down', 'broker-fenced', 'bucket-fails'] },
   'bucket-settings-differ': { onNode: ['bucket-fails'] },
@@ -120,7 +120,7 @@ export function linkCauses(all: readonly Unlinked[]): (finding: Unlinked) => Hea
 
 /** Lists the findings by incident, starting with the most urgent one. In each incident, causes precede consequences. */
 export function causesFirst(checks: readonly Check[]): HealthFinding[] {
-  // A consequence that explains other findings, such as a broker that exited, precedes those findings.
+  // If a consequence (such as a broker exit) in turn explains other findings, it is listed before them.
   const depthOf = ({ causedBy, condition }: HealthFinding): number =>
     causedBy.length === 0 ? 0 : effects[condition as ConditionId]?.onNode ? 1 : 2
   const ranked = checks.flatMap(({ findings }) => findings).sort(byRank)

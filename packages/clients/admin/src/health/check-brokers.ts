@@ -78,7 +78,7 @@ function absenceOf(facts: Facts, broker: BrokerFacts): Observation | false {
   // Brokers connect to each other without using the advertised address.
   const todo =
     checkedBy === undefined
-      ? `correct advertised.listeners of broker ${id}, or check the network`
+      ? `fix advertised.listeners on broker ${id}, or check the network`
       : `check the network between ${named('broker', [checkedBy, id])}`
   return { ...common, condition: 'broker-unreachable', title, detail: failure, todo }
 }
@@ -115,8 +115,8 @@ export function checkClocks(facts: Facts): CheckResult {
   const limitMs = thresholdOf('clock-skew') * 1000
   const result = { summary: `${count(sorted.length, 'clock')}, no skew detected`, observations: [], unknown }
   if (!first || !last || last.aheadMs - last.uncertainMs - (first.aheadMs + first.uncertainMs) <= limitMs) return result
-  const title = `the clock of broker ${last.id} is ${duration(last.aheadMs - first.aheadMs)} ahead of broker ${first.id}`
-  const detail = 'timestamps, retention and time lag depend on the clocks'
+  const title = `the clock of broker ${last.id} is ${duration(last.aheadMs - first.aheadMs)} ahead of the clock of broker ${first.id}`
+  const detail = 'clock skew affects timestamps, retention and time lag'
   const todo = 'synchronize the clocks of both hosts with NTP'
   const subjects = [last.id, first.id].map(brokerSubject)
   return { ...result, observations: [{ condition: 'clock-skew', title, detail, todo, subjects }] }
@@ -128,7 +128,7 @@ export function checkReadiness(facts: Facts): CheckResult {
     // These directories are reported by the disk check.
     const full = vitalsOf(facts, id)?.dirs.filter(({ isShort }) => isShort) ?? []
     return value.map((line, index): Observation | false => {
-      const [detail, todo = `check the log of broker ${id}`] = splitAtColon(line)
+      const [detail, todo = `check broker ${id}'s logs`] = splitAtColon(line)
       const title = `broker ${id} is not ready to serve some clients`
       const isReported = full.some(({ path }) => line.includes(path))
       return !isReported && { condition: 'broker-not-ready', ...about(id, String(index)), title, detail, todo }

@@ -26,7 +26,7 @@ export function checkBucketSettings({ brokers, vitals, tier }: Facts): CheckResu
       key: 'missing',
       title: `${named('broker', lacking)} ${lacking.length === 1 ? 'lacks' : 'lack'} the bucket settings`,
       detail: isUsed
-        ? 'a broker cannot run without them while topics are tiered'
+        ? 'a broker cannot run without these settings while topics are tiered'
         : 'no topic can be tiered until all nodes have them',
       todo: `set remote.log.storage.system.enable=true and the gregor.tier.* settings of the other nodes, and restart ${named('broker', lacking)}`,
       subjects: lacking.map(brokerSubject)

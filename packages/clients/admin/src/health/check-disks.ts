@@ -38,7 +38,7 @@ function worstOf(disk: ReturnType<typeof disksOf>[number]): Observation | false 
     const title = `a log directory of broker ${broker} ${state}`
     return { condition, key: `${broker} ${path}`, title, detail, todo, subjects: [brokerSubject(broker)] }
   }
-  const replace = `check the disk and the log of broker ${broker}, then restart the broker`
+  const replace = `check broker ${broker}'s disk and logs, then restart the broker`
   if (offline) return found('log-dir-offline', 'is offline', `${path} failed${failure ? ` (${failure})` : ''}`, replace)
   if (usableBytes === null) return false
   const free = `${path} has ${sizeText(usableBytes)} free${totalBytes === null ? '' : ` of ${sizeText(totalBytes)}`}`

@@ -24,7 +24,7 @@ function observationOf({ name, kind, state, restarts, error }: JobStatus): Obser
         ? `${noun} ${name} ${restarts === 0 ? 'is failing' : `has failed ${count(restarts, 'time')}`}`
         : `the state of ${noun} ${name} is unknown`,
     ...(error !== null && { detail: error.replace(/\.$/, '') }),
-    todo: `run \`gregor ${noun}s describe ${name}\` and remove the cause; the ${noun} is started again automatically`,
+    todo: `run \`gregor ${noun}s describe ${name}\` and fix the cause; the ${noun} is restarted automatically`,
     subjects: [noun === 'connector' ? { type: 'connector', connector: name } : { type: 'jobs' }]
   }
 }
@@ -45,7 +45,7 @@ function skipObservations({ name, kind, details }: JobStatus): Observation[] {
       key: name,
       title: `connector ${name} is skipping some of its input`,
       detail: found.join('; '),
-      todo: `run \`gregor connectors describe ${name}\` and remove the cause`,
+      todo: `run \`gregor connectors describe ${name}\` and fix the cause`,
       subjects: [{ type: 'connector', connector: name }]
     }
   ]

@@ -32,7 +32,7 @@ function observationsOf({ name, problems, incidents, recoveryPointSeconds }: Lin
   const subjects = [{ type: 'link', link: name } as const]
   const reported = problems.flatMap(({ code, message, nextStep, topics }): Observation | [] => {
     const condition = conditionOfProblem[code] ?? 'link-fails'
-    // The recovery point is checked against its threshold further down, even if another problem caused it to grow.
+    // The code below checks the recovery point against its threshold, even if another problem caused the lag.
     if (condition === 'link-behind' && recoveryPointSeconds !== null) return []
     const title = `link ${name}${topics.length > 0 ? ` (${some(topics)})` : ''} ${verbs[condition] ?? 'has a problem'}`
     const key = [name, code, ...topics.slice(0, 1)].join(' ')
@@ -67,6 +67,9 @@ const verbs: Partial<Record<ConditionId, string>> = {
   'link-source-written': 'has failed over, but its source is still in use'
 }
 
-/** Turns a sentence into the form that findings use. Names such as ACLs keep their capital letter. */
+/**
+ * Formats a sentence for a finding by lowercasing its first letter and removing the final period. Names such as ACLs
+ * keep their capital letter.
+ */
 const clause = (text: string): string =>
   text.replace(/^(?!Kafka|Gregor)[A-Z](?![A-Z])/, (first) => first.toLowerCase()).replace(/\.$/, '')

@@ -76,7 +76,7 @@ function brokerRules(own: BrokerVitals): Rule[] {
     ['event-loop-busy', { count: busy }, `the event loop of ${broker} is ${percent(busy)} busy`,
       'rebalance the leaders, add brokers, or raise `linger.ms` on producers'],
     ['memory-high', { count: used }, `${broker} uses ${percent(used)} of its memory limit`,
-      "keep the container's memory limit 25 % above `gregor.memory.max.bytes`"],
+      "keep the container's memory limit 25% above `gregor.memory.max.bytes`"],
     ['isr-flapping', shrinks, `the ISRs of partitions led by ${broker} shrank ${shrinks.count} times in 10 minutes`,
       'check the disk, CPU and network of the follower that keeps dropping out'],
     ['unclean-election', events('uncleanElections', 15), 'an out-of-sync replica became the leader of a partition',

@@ -38,7 +38,7 @@ function ofTarget(own: readonly (Copy & TopicPartition)[]): Observation | false 
   )
   if (unfinished.length === 0 || own.some(({ bytesPerSecond }) => bytesPerSecond !== null)) return false
   const title = `broker ${broker} made no progress copying ${count(unfinished.length, 'partition')}`
-  const todo = `if this persists, check the log of broker ${broker}`
+  const todo = `if this persists, check broker ${broker}'s logs`
   return { condition: 'move-idle', key: broker, title, todo, subjects: unfinished.map(partitionSubject) }
 }
 

@@ -46,7 +46,7 @@ export function checkQuorum(facts: Facts): CheckResult {
       // A new quorum leader assumes that a member's log is empty until that member responds.
       const behind = `is ${plural(lag, 'metadata entry', 'metadata entries')} behind`
       const title = `node ${id} ${logEndOffset <= 1 ? 'has not acknowledged any metadata to this leader' : behind}`
-      const todo = `wait if it is catching up; otherwise check its log to see whether it can reach node ${quorum.leader}`
+      const todo = `wait if it is catching up; otherwise check its logs to see whether it can reach node ${quorum.leader}`
       return { condition: 'quorum-member-lags', key: id, title, todo, subjects, nodes: [id] }
     }),
     missingVoter(facts, voters.length, following) ??

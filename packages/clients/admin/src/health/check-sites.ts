@@ -50,7 +50,7 @@ function failedSites(facts: Facts): Observation[] {
   })
 }
 
-/** The site of a voter that is only a controller is unknown, so that voter counts as a site of its own. */
+/** A controller-only voter has no known site, so it counts as a separate site. */
 function voterMajority({ quorum }: Facts, siteOf: SiteOf): Found {
   const voters = (quorum.value?.members ?? []).flatMap(({ id, role }) => (role === 'observer' ? [] : id))
   const [site, ids = []] =
@@ -74,7 +74,7 @@ function exposedPartitions(
 ): Found[] {
   const exposureOf = ({ replicas, isr, leader, minIsr, minSites = 1, sites: rule }: PartitionFacts) => {
     const sites = sitesOf(replicas)
-    // A partition with one replica has a finding of its own.
+    // A partition with one replica is reported in a separate finding.
     if (replicas.length === 1 || (minSites === 1 && !isStretched)) return 'none'
     if (sites.length < Math.min(Math.max(2, minSites), replicas.length)) return 'placement'
     if (rule !== undefined || leader < 0) return 'none'

@@ -8,11 +8,14 @@ export interface Observation {
   /** Distinguishes observations of the same condition. */
   readonly key?: string | number
   readonly title: string
-  /** The cause or the effect. */
+  /** Describes the cause of the problem or its effect. */
   readonly detail?: string | undefined
   readonly todo: string
   readonly subjects: readonly Subject[]
-  /** The nodes that this is about, used to link causes and consequences. Defaults to the brokers in `subjects`. */
+  /**
+   * The nodes involved in this observation. They are used to link causes to consequences. Defaults to the brokers in
+   * `subjects`.
+   */
   readonly nodes?: readonly number[]
   readonly sinceMs?: number | undefined
 }

@@ -36,7 +36,7 @@ const controllerLost = { failure: 'the controller has stopped responding' }
 const unfinished = { failure: 'the data did not arrive in time, because a node does not respond', isUnknown: true }
 
 /**
- * Reads the facts concurrently. The cluster-wide facts come from a broker that reaches the active controller, because
+ * Reads the facts concurrently. The cluster-wide facts come from a broker that can reach the active controller, because
  * the metadata of an isolated broker is stale.
  */
 export async function collectFacts(prober: Prober, entry: Address, registered: readonly KnownBroker[]): Promise<Facts> {
@@ -98,7 +98,8 @@ export async function collectFacts(prober: Prober, entry: Address, registered: r
     quorum: quorum.failure === undefined ? { value: quorum.value.value } : quorum,
     moves,
     queues,
-    // Without the list of groups, it is unknown whether any are streams groups. The other checks report the failure.
+    // Without the list of groups, there is no way to tell whether any streams groups exist. The other checks report the
+    // failure.
     streams: streams.value && streams,
     tier,
     links,

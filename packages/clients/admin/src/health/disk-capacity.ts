@@ -1,13 +1,13 @@
 interface DiskSizes {
   readonly freeBytes: number
-  /** Brokers of older versions do not report it. */
+  /** Older broker versions do not report this field. */
   readonly usedBytes?: number | null | undefined
   readonly totalBytes: number
 }
 
 /**
- * Returns the size of a disk without the blocks that the file system reserves, which is how `df` computes the share in
- * use. If `usedBytes` is unknown, the reserved blocks count as used.
+ * Returns the size of a disk excluding the blocks that the file system reserves, as `df` does when it computes the
+ * percentage used. If `usedBytes` is unknown, the reserved blocks count as used.
  */
 export function diskCapacity({ freeBytes, usedBytes, totalBytes }: DiskSizes): number {
   return Math.min(totalBytes, freeBytes + (usedBytes ?? Infinity))

@@ -168,7 +168,10 @@ export interface GroupFacts {
   readonly unmeasured?: number
   /** The number of records that were deleted before the group read them. */
   readonly expired?: number
-  /** Describes the partitions in which the group's position is unknown. They do not count in `lag` and `lagSeconds`. */
+  /**
+   * Describes the partitions in which the group's position is unknown. These partitions are not included in `lag` and
+   * `lagSeconds`.
+   */
   readonly unplaced?: Pick<GroupFacts, 'lag' | 'lagSeconds' | 'worst'> & { readonly isBeyondEnd: boolean }
 }
 

@@ -19,7 +19,7 @@ const whoMay = 'The caller must own the job or have Alter on the cluster.'
 export const listJobs = operation({
   ...common,
   name: 'jobs list',
-  summary: "Lists the caller's jobs, such as continuous queries, or all jobs with Describe on the cluster.",
+  summary: "Lists the caller's jobs, such as continuous queries. A caller with Describe on the cluster sees all jobs.",
   route: 'GET /jobs',
   input: s.object({}),
   result: s.object({ jobs: s.array(jobStatus) }),

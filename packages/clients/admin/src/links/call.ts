@@ -41,7 +41,7 @@ export async function callLinks<Kind extends CommandKind>(
 /** A 404 means that the route does not exist, because the routes report a rejected command in a normal response. */
 function explain(error: unknown): never {
   if (!(error instanceof KafkaError) || error.code !== ErrorCode.RESOURCE_NOT_FOUND) throw error
-  throw new ConflictError('the broker runs a version of Gregor that has no links; upgrade all brokers first')
+  throw new ConflictError('the broker runs a version of Gregor that does not support links; upgrade all brokers first')
 }
 
 function errorOf(refused: Refusal): KafkaError {
@@ -58,6 +58,9 @@ function errorOf(refused: Refusal): KafkaError {
 export const refusalOf = (error: unknown): Refusal | undefined =>
   error instanceof KafkaError && 'refusal' in Object(error.cause) ? (error.cause as Refusal) : undefined
 
-/** A problem's message is a clause or a sentence, depending on where it comes from. */
+/**
+ * Formats a problem's message as a sentence. Depending on its origin, the message may be a clause or already a
+ * sentence.
+ */
 export const asSentence = (message: string): string =>
   /^[a-z]+,? /.test(message) ? sentence(message.replace(/\.$/, '')) : `${message.replace(/\.$/, '')}.`

@@ -9,7 +9,9 @@ const progressFields = {
       'How many seconds of writes a failover would lose in the partition that is furthest behind. Null if that is unknown, or if no mirror is read-only.'
     )
   ),
-  lag: s.nullable(s.integer("The source's offsets that are not committed here. Null if that is unknown."))
+  lag: s.nullable(
+    s.integer('The number of source offsets that are not yet committed in this cluster. Null if unknown.')
+  )
 }
 
 const mirror = s.object({
@@ -41,7 +43,7 @@ const link = s.object({
   problems: s.array(s.object({ ...problemFields, topics: s.array(s.string(), 'Empty for the whole link.') })),
   incidents: s.array(
     s.object({ ...problemFields, topic: s.string(), partition: s.nullable(s.integer()), atMs: s.number() }),
-    'Events that lost or removed records. They are listed until they are acknowledged.'
+    'Events in which records were lost or removed. They are listed until they are acknowledged.'
   )
 })
 

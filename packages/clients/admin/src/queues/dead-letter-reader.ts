@@ -46,7 +46,7 @@ export class DeadLetterReader {
       if ((await findShareGroup(await cluster.coordinator(group, pause), group)) === undefined)
         throw unknownGroup(group)
       throw new KafkaError(
-        `group ${group} has no dead-letter topic; name one with \`gregor queue setup --dead-letters TOPIC\``
+        `group ${group} has no dead-letter topic; specify one with \`gregor queue setup --dead-letters TOPIC\``
       )
     }
     const deadLetters = new DeadLetterReader(session, group, topic)

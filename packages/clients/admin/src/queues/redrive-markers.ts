@@ -17,6 +17,9 @@ export function redriveMarker({ group, place }: DeadLetter, timestamp: number): 
   return { topic: place.topic, partition: place.partition, timestamp, key: null, value: null, headers }
 }
 
-/** Returns the offset of the dead letter that a record marks, or undefined if the record is not a marker of the group. */
+/**
+ * Returns the dead letter offset stored in a marker record, or undefined if the record is not one of this group's
+ * markers.
+ */
 export const markedOffset = (group: string, record: KafkaRecord): number | undefined =>
   headerText(record, groupHeader) === group ? Number(headerText(record, offsetHeader)) : undefined

@@ -58,7 +58,7 @@ export const setUpQueue = operation({
     steps: s.array(s.string(), 'A description of each change.'),
     changed: s.record(s.string(), 'The group configs that were changed.'),
     settings: s.record(s.string(), "All of the group's queue-related configs."),
-    warnings: s.array(s.string(), 'The checks that could not be made.')
+    warnings: s.array(s.string(), 'The checks that could not be performed.')
   }),
   async run(session, options) {
     const { topics } = options

@@ -8,7 +8,7 @@ const BEHIND_MS_MAX = thresholdOf('uploads-behind') * 1000
 
 export interface TierTrouble {
   readonly kind: 'fails' | 'behind'
-  /** For example `uploads fail`. */
+  /** A short description of the problem, such as `uploads fail`. */
   readonly what: string
   readonly cause: string
   readonly todo: string

@@ -78,7 +78,10 @@ export const trimTopic = operation({
   }
 })
 
-/** A DeleteRecords response has no message. This throws an error that names the link if the topic is a mirror. */
+/**
+ * If the topic is a mirror, throws an error that names the link. A DeleteRecords response has no error message of its
+ * own.
+ */
 async function explainMirror(cluster: Cluster, topic: string): Promise<void> {
   const code = ErrorCode.POLICY_VIOLATION
   const refusal = (reason: string) => new KafkaError(`${topic} was not trimmed: ${reason} (POLICY_VIOLATION)`, { code })

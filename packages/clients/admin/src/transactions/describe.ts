@@ -17,7 +17,10 @@ export const describeTransaction = operation({
     producerEpoch: s.integer(),
     timeoutMs: s.integer(),
     startMs: s.nullable(s.integer('The start time. Null if no transaction is open.')),
-    partitions: s.array(s.object(s.partitionFields), 'Only partitions of topics that the caller may describe.')
+    partitions: s.array(
+      s.object(s.partitionFields),
+      'Includes only the partitions of topics that the caller may describe.'
+    )
   }),
   async run({ cluster }, { transactionalId: id }) {
     const found = await stateOf(await cluster.transactionCoordinator(id), id)

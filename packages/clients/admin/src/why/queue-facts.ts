@@ -90,7 +90,7 @@ export function deliveryFindings(facts: QueueFacts): Finding[] {
 function leaderFindings({ state, partitions }: QueueFacts): Finding[] {
   const names = partitions.filter(({ endOffset }) => endOffset === null).map(partitionText)
   if (names.length === 0) return []
-  const what = `group ${state.id} cannot deliver the jobs in ${some(names)}: no leader responds`
+  const what = `group ${state.id} cannot deliver the jobs in ${some(names)}: no leader is responding`
   return [problem(what, `run \`gregor why ${names[0]}\` to see which broker is needed`)]
 }
 
@@ -101,7 +101,7 @@ export function retentionFindings({ state, partitions, retentionMs }: QueueFacts
     if (ageMs < thresholdOf('queue-expires') * keptMs) return []
     return problem(
       `group ${state.id} may lose records of ${topic}: the oldest unfinished record is ${duration(ageMs)} old, and the topic keeps records for ${duration(keptMs)}`,
-      `add workers, or keep records longer with \`gregor configs set topic ${topic} retention.ms=…\``
+      `add workers, or increase retention with \`gregor configs set topic ${topic} retention.ms=…\``
     )
   })
 }

@@ -96,7 +96,7 @@ export function partitionFindings(report: LeaderReport): Finding[] {
   const stall = stallFinding(report, `${place} receives no new records`)
   const findings = stall === undefined ? [] : [stall]
   if (report.problem === undefined) return findings
-  return [problem(`${place}: ${report.problem}`, `see the log of broker ${report.leader}`), ...findings]
+  return [problem(`${place}: ${report.problem}`, `check the logs on broker ${report.leader}`), ...findings]
 }
 
 function stallFinding({ stall, counts, leader }: LeaderReport, stalled: string): Finding | undefined {
@@ -111,7 +111,7 @@ function stallFinding({ stall, counts, leader }: LeaderReport, stalled: string):
       )
     case 'waiting-records':
       return problem(
-        `${stalled}: ${waiting} records are scheduled, blocked by their key or waiting for a retry, which is the limit`,
+        `${stalled}: it has reached the limit of ${waiting} records that are scheduled, blocked by their key or waiting for a retry`,
         'send jobs with long delays to a separate topic, add partitions, or raise group.share.partition.max.waiting.records'
       )
     case 'memory':

@@ -147,8 +147,8 @@ function judgeAcksAll({
     const outside = `a replica outside ${inSyncSites.join(' and ') || 'the ISR'}`
     return rejected(`acks=all is rejected with NOT_ENOUGH_REPLICAS until ${outside} has caught up (${isrText})`)
   }
-  // If min.insync.racks applies, it matters which replicas fail, so only one replica failure is guaranteed to be
-  // tolerated.
+  // With min.insync.racks, the outcome depends on which replicas fail, so the partition is only guaranteed to tolerate
+  // one failure.
   const spare = sites === undefined ? inSync - required : 1
   const text = isBarelyEnough(state.isr, required, sites)
     ? 'is accepted, but would be rejected after the loss of one more replica'
@@ -172,7 +172,7 @@ function whatToDo(facts: PartitionFacts, replicas: readonly ReplicaVerdict[]): s
   }
   if (leaderLogFailed === true)
     todo.push(
-      `see the log of broker ${state.leader} for the cause; docs/runbooks/log-failed.md explains how to restore or discard the records`
+      `check broker ${state.leader}'s logs for the cause; docs/runbooks/log-failed.md explains how to restore or discard the records`
     )
   if (move === undefined) todo.push(...sharedHosts(state.replicas, brokers))
   // A replica that is being removed does not need to catch up.

@@ -85,7 +85,9 @@ export function judgeRecord(facts: RecordFacts): RecordSentences {
   if (question.offset < logStart)
     return {
       status: 'it is deleted',
-      details: [`${name} begins at offset ${logStart}. Retention deletes records whether they are done or not.`]
+      details: [
+        `${name} begins at offset ${logStart}. Retention deletes records whether or not they have been processed.`
+      ]
     }
   if (isDone) return doneSentences(facts, startOffset!)
   if (report !== undefined) return recordSentences(report)

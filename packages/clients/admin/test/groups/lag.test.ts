@@ -93,7 +93,7 @@ describe('consumerLags', () => {
     expect(await lagsOf({ committed: [at(1, 5)] })).toMatchObject([{ lag: null }])
   })
 
-  test('includes the partitions that a stopped group has never committed in', async () => {
+  test('includes partitions for which a stopped group has never committed an offset', async () => {
     expect(await lagsOf({ subscribes: true, committed: [at(1, 5)] })).toMatchObject([
       { partition: 0, committedOffset: null, lag: 90, isUpperBound: true },
       { partition: 1 }

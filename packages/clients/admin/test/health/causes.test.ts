@@ -73,7 +73,7 @@ describe('the order of findings', () => {
     ])
   })
 
-  test('a dead broker does not explain the loss of dedicated controllers', () => {
+  test('a dead broker is not reported as the cause when dedicated controllers are lost', () => {
     const brokerOnly = configured({ mayVote: false, voters: [7, 8, 9] })
     const brokers = [broker(1, brokerOnly), broker(2, brokerOnly), broker(3, dead)]
     expect(findings({ brokers, quorum: { failure: 'timed out' } }).slice(0, 2)).toMatchObject([
@@ -135,7 +135,7 @@ describe('the network check', () => {
     expect(findings(links([3], [3]))).toMatchObject([{ title: 'broker 3 is cut off from brokers 1, 2' }])
   })
 
-  test('is pending until the silence has lasted for two seconds or has a consequence', () => {
+  test('stays pending until a peer has been silent for two seconds or the silence has had an effect', () => {
     const silentFor = (silentForMs: number) => ({ vitals: { value: [vitals(1, { silentPeers: [3], silentForMs })] } })
     const changes = [silentFor(0), silentFor(2000), { ...silentFor(0), ...withPartition({ isr: [1, 2] }) }]
     expect(changes.map((change) => findings(change)[0])).toMatchObject(
@@ -214,7 +214,7 @@ describe('the bucket settings', () => {
     ])
   })
 
-  test('are a problem if a topic is tiered and the prefixes differ', () => {
+  test('are reported as a problem if a topic is tiered and the brokers have different prefixes', () => {
     expect(findings({ ...buckets('cold/a', 'cold', 'cold'), ...withVitals({ hasTieredTopics: true }) })).toMatchObject([
       { level: 'problem', detail: 'cold/a (broker 1) versus cold (brokers 2, 3)', subjects: [{ broker: 1 }] }
     ])

@@ -5,7 +5,7 @@ import { facts } from './support.ts'
 
 const linksCheck = (change: Partial<Facts>) => evaluate(facts(change)).find(({ name }) => name === 'links')
 
-test('the check shows the recovery point of a healthy link, and is absent without links', () => {
+test('the check shows the recovery point of a healthy link, and is omitted if there are no links', () => {
   expect(linksCheck(withLink({}))).toMatchObject({ summary: 'dr has a recovery point of 400 ms', findings: [] })
   expect(linksCheck({})).toBeUndefined()
 })

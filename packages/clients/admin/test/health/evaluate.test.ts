@@ -112,7 +112,7 @@ describe('the broker check', () => {
     const clock = (aheadMs: number, uncertainMs: number) => withVitals({ clock: { aheadMs, uncertainMs } })
     expect(reported(clock(2900, 1000))).toEqual([])
     expect(reported(clock(4000, 1000))).toEqual([
-      expect.stringMatching(/^problem: the clock of broker 1 is 4.0 s ahead of broker 2/)
+      expect.stringMatching(/^problem: the clock of broker 1 is 4.0 s ahead of the clock of broker 2/)
     ])
   })
 
@@ -120,7 +120,7 @@ describe('the broker check', () => {
     const dated = (id: number, aheadMs: number) => broker(id, { status: { clock: { aheadMs, uncertainMs: 500 } } })
     const change = { brokers: [dated(1, 0), dated(2, 4000), broker(3)], vitals: { failure: 'old version' } }
     expect(check('clocks', change)?.findings).toMatchObject([
-      { title: 'the clock of broker 2 is 4.0 s ahead of broker 1' },
+      { title: 'the clock of broker 2 is 4.0 s ahead of the clock of broker 1' },
       { level: 'remark', what: expect.stringMatching(/^not checked: no status from broker 3/) }
     ])
   })
@@ -207,7 +207,7 @@ describe('the disk check', () => {
     expect(titles({ ...withVitals({ dirs }), brokers })).toEqual(expected)
   })
 
-  test('does not report a directory twice when it rejects records, but still reports other shortages', () => {
+  test('reports a directory only once if it is rejecting records, but still reports other shortages', () => {
     const shortages = ['records wait for /data: free some space', 'too many open files']
     expect(titles(withVitals({ dirs: [{ path: '/data', failure: null, isShort: true }], shortages }))).toEqual([
       'a log directory of broker 1 rejects records',

@@ -28,7 +28,7 @@ function setUp() {
   return { prober, dials, advance }
 }
 
-test('a frozen first address delays the response of the next address by only 300 ms', async () => {
+test('if the first address is frozen, the response from the next address is delayed by only 300 ms', async () => {
   const { prober, advance } = setUp()
   const first = prober.first([frozen, alive], async () => 'response')
   await advance(300)

@@ -39,7 +39,7 @@ test('does not warn if none of the changed settings has a broker limit', async (
 })
 
 test.each([1, 11])(
-  'rejects %i attempts if one broker disallows that value, even if the limits of another broker cannot be read',
+  'rejects an attempt limit of %i if one broker disallows it, even if the limits of another broker cannot be read',
   async (count) => {
     await expect(checkBrokerLimits(clusterOf('down', 10), tries(count))).rejects.toThrow('broker 2 does not allow')
   }

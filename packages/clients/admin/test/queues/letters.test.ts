@@ -42,7 +42,7 @@ describe('a dead letter', () => {
     ['the copy if the original was deleted', 'a', undefined, 'copy'],
     ['the copy if another record now has the same offset', 'a', job('b'), 'copy'],
     ['nowhere if both are missing', null, undefined, undefined]
-  ])('takes its job from %s', (_, copy, source, from) => {
+  ])('gets its job data from %s', (_, copy, source, from) => {
     expect(jobOf(letter(job(copy, origin))!, source)?.from).toBe(from)
   })
 })

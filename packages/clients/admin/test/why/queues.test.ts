@@ -132,7 +132,7 @@ describe('the diagnosis of a queue', () => {
 
   test.each<[Partial<LeaderReport>, RegExp]>([
     [{ stall: 'locks' }, /^remark: .* its workers hold 2 records/],
-    [{ stall: 'waiting-records' }, /^problem: .* records are scheduled, blocked by their key/],
+    [{ stall: 'waiting-records' }, /^problem: .* records that are scheduled, blocked by their key/],
     [{ stall: 'memory' }, /^problem: .* broker 1 has no memory/],
     [{ stall: 'open-transaction' }, /^remark: .* a transaction is open/],
     [{ problem: 'the state cannot be saved' }, /^problem: group mail in jobs-0: the state cannot be saved/]

@@ -180,7 +180,7 @@ describe('the diagnosis of a partition', () => {
     })
   })
 
-  test('is healthy if all replicas are in sync, even if min.insync.replicas is higher', () => {
+  test('is healthy if all replicas are in sync, even if min.insync.replicas exceeds the replica count', () => {
     const one = facts({ isr: [1] })
     const verdict = judgePartition({ ...one, state: { ...one.state, replicas: [1] } })
     expect(verdict.status).toBe('healthy')

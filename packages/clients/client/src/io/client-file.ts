@@ -59,7 +59,10 @@ async function loginOf(file: string, settings: Settings): Promise<SaslLogin> {
   return { token: tokensFrom(endpoint, (await tlsOf(file, endpoint.tls)).options), extensions }
 }
 
-/** Java's names for librdkafka's PEM settings. librdkafka adds `.pem` for the text, or `.location` for a file. */
+/**
+ * Java's names for librdkafka's PEM settings. librdkafka appends `.pem` to the key for inline text, or `.location` for
+ * a file path.
+ */
 const pemKeys = {
   'ssl.ca': 'ssl.truststore.certificates',
   'ssl.certificate': 'ssl.keystore.certificate.chain',

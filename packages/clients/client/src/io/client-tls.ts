@@ -47,7 +47,7 @@ function failure({ code = '', message }: NodeJS.ErrnoException): string {
     case 'CERT_HAS_EXPIRED':
       return 'has a certificate that has expired: renew it'
     case 'ERR_TLS_CERT_ALTNAME_INVALID':
-      return `has a certificate for other hosts (${message.replace(/^.*altnames: /s, '')}): connect to one of those, or set ssl.endpoint.identification.algorithm to an empty value`
+      return `has a certificate that is valid only for other hosts (${message.replace(/^.*altnames: /s, '')}): connect to one of those, or set ssl.endpoint.identification.algorithm to an empty value`
     case 'ECONNRESET':
       return 'closed the connection during the TLS handshake; see its log'
     default:

@@ -17,7 +17,10 @@ interface Token {
   readonly renewalDueMs: number
 }
 
-/** Returns a function that provides a valid token. All connections share one token, and one request for it. */
+/**
+ * Returns a function that provides a valid token. All connections share the same token, and concurrent calls share one
+ * token request.
+ */
 export function tokensFrom(endpoint: TokenEndpoint, tls: RequestOptions): () => Promise<string> {
   let held: Token | undefined
   let pending: Promise<Token> | undefined

@@ -24,7 +24,10 @@ export type LoginSettings =
 
 const jaasKey = 'sasl.jaas.config'
 
-/** Reads the login from a client file. Accepts the property names of both Java's client and librdkafka. */
+/**
+ * Reads the SASL settings from a client properties file. Accepts the property names of both Java's client and
+ * librdkafka.
+ */
 export function saslLogin(settings: Settings): LoginSettings {
   const mechanism = (settings.get('sasl.mechanism') ?? settings.get('sasl.mechanisms'))?.trim().toUpperCase()
   if (mechanism === undefined)

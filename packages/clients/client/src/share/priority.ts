@@ -32,7 +32,8 @@ function ranksOf(topics: readonly string[], priority: readonly string[]): string
 
 /**
  * Returns the order in which to poll the priority levels. Every Nth `take` starts with one of the lower levels, chosen
- * round-robin. If it always started with the lowest, busy highest and lowest levels would starve those in between.
+ * round-robin. If it always started with the lowest level, the middle levels would starve whenever the highest and the
+ * lowest were both busy.
  */
 function rotated(ranks: string[][], take: number): string[][] {
   if (take % TAKES_PER_REVERSAL !== 0 || ranks.length < 2) return ranks

@@ -13,7 +13,10 @@ beforeAll(() => prepareZstd())
 
 const log = { start: 5, end: 8 }
 
-/** Reads partition t-0 from `offset` to `end`. The fake clock advances only in `pause`, unless it is aborted. */
+/**
+ * Reads partition t-0 from `offset` to `end`. The fake clock advances only in `pause`, and only if the pause is not
+ * aborted.
+ */
 function read(offset: number, { end = log.end, leaderAtMs = 0 } = {}) {
   const state = { nowMs: 0, remarks: [] as string[] }
   const brokers = [{ nodeId: 1, host: 'broker', port: 1 }]

@@ -75,7 +75,7 @@ test('connections share a token until most of its lifetime has passed', async ()
   expect(provider.forms).toHaveLength(2)
 })
 
-test("reports the provider's refusal, without the secret", async () => {
+test("reports the identity provider's error without revealing the secret", async () => {
   const { token } = await tokenLogin(...prefixed('client.id=link', 'client.secret=wrong'))
   await expect(token(broker)).rejects.toEqual(
     new LoginError(`the identity provider at ${new URL(provider.url).host} responded with status 401: invalid_client`)

@@ -36,7 +36,7 @@ test('logs in again before the session expires, and keeps the order of the reque
   expect(events.slice(3)).toEqual(['first', 'second', 'third', 'fourth'])
 })
 
-test('closes the connection if the new login fails', async () => {
+test('closes the connection if re-authentication fails', async () => {
   const { time, events, logins, send } = await setUp()
   time.advance(5000)
   const waiting = send('never')

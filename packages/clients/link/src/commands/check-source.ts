@@ -55,7 +55,7 @@ export async function checkFromAllBrokers(
       problemOf(
         clusterIds,
         'source-other-cluster',
-        "the source's addresses lead to several clusters",
+        "the source's addresses point to more than one cluster",
         'List the addresses of one cluster only, and check that all brokers resolve them the same way.'
       )
     )

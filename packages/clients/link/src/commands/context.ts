@@ -60,7 +60,7 @@ export async function wait({ scheduler, stopping }: CommandContext, delayMs: num
   if (stopping.aborted) throw new KafkaError('the broker that manages links is shutting down')
 }
 
-/** Turns a failed request to the source into a refusal that names the cause. */
+/** If a request to the source fails, throws a RefusedError that names the cause. */
 export const atSource = <Value>(link: SourceSettings, request: Promise<Value>): Promise<Value> =>
   request.catch((error: unknown) => {
     throw error instanceof KafkaError ? new RefusedError('conflict', sourceProblem(error, link)) : error

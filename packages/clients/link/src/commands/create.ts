@@ -141,7 +141,8 @@ async function checkTopics(context: CommandContext, source: Source, link: Link) 
       clashesAmong(context, topics).filter((name) => name !== schemasTopic && !cycles.includes(name))
     )
   ])
-  const nextStep = "Check the pattern, and that the link's user may describe the topics. New topics are copied."
+  const nextStep =
+    "Check that the pattern is correct and that the link's user is allowed to describe the topics. Matching topics that are created later will be copied."
   const warnings = problemOf(unmatched, 'no-matching-topic', 'no topic at the source matches these patterns', nextStep)
   return { topics: names, warnings, hasSchemas: all.some(({ topic }) => topic === schemasTopic) }
 }
@@ -179,7 +180,7 @@ export async function aclProblems(source: Source, { copiesAcls }: Link): Promise
   if (!copiesAcls || (await describeTopicAcls(source)).errorCode !== ErrorCode.CLUSTER_AUTHORIZATION_FAILED) return []
   const nextStep =
     "At the source, grant the link's user Describe on the cluster. A link with --no-acls does not need it."
-  return [problem('source-permission-missing', "the link's user may not read the source's ACLs", nextStep)]
+  return [problem('source-permission-missing', "the link's user is not allowed to read the source's ACLs", nextStep)]
 }
 
 async function registryProblems({ registries }: CommandContext, link: Link): Promise<LinkProblem[]> {
@@ -194,8 +195,8 @@ async function registryProblems({ registries }: CommandContext, link: Link): Pro
 }
 
 /**
- * A topic name without `*` must exist at the source. Metadata is requested by name, because the list of all topics
- * omits those that the user may not describe.
+ * A topic that is named without `*` must exist at the source. Metadata is requested by name, because the list of all
+ * topics omits those that the user may not describe.
  */
 async function unknownNames({ cluster }: Source, unmatched: readonly string[]): Promise<LinkProblem[]> {
   const names = unmatched.filter((pattern) => !pattern.includes('*'))

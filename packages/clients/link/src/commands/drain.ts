@@ -122,7 +122,7 @@ export async function prepareHold(promotion: Promotion, deadlineMs: number, isFe
 export interface DrainLimits {
   /** How long the source's end offsets must stay unchanged. */
   readonly quietMs: number
-  /** Writes that were in flight may arrive for this long. A later write means that a producer is still running. */
+  /** How long to allow for in-flight writes to arrive. A later write means that a producer is still running. */
   readonly graceMs: number
   readonly deadlineMs: number
 }

@@ -76,8 +76,8 @@ const recoveryPointOf = (context: CommandContext, mirror: NamedMirror, reports: 
   worst(partitionsOf(context, [mirror]).map((place) => reports.get(partitionText(place))?.recoveryPointMs))
 
 /**
- * The copying of group offsets waits only for running mirrors. The offsets may therefore mark input as processed
- * although its output is missing here.
+ * Before it copies group offsets, the link waits only for running mirrors. The offsets may therefore mark input as
+ * processed although its output is missing here.
  */
 function offsetsAhead(context: CommandContext, { name, groups }: Link, mirrors: readonly NamedMirror[]): LinkProblem[] {
   const hasOtherTopics = namedMirrors(context, name).length > 1
@@ -107,8 +107,8 @@ const isCommitted = ({ committedOffset, endOffset }: PartitionReport): boolean =
 
 /**
  * Makes closing mirrors writable, or restores their earlier states if a partition has no leader. It first waits for the
- * end offsets to be committed. Otherwise, if the leader died, a reverse would not save the records that only that
- * leader had.
+ * end offsets to be committed. Otherwise, if the leader died, reversing the link would not save the records that
+ * existed only on that leader.
  */
 export async function finish(
   context: CommandContext,

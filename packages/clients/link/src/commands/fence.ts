@@ -42,7 +42,9 @@ export const describeTopicAcls = ({ cluster }: ClientContext) =>
     permissionType: AclPermission.any
   })
 
-/** Refuses the command if a fence cannot work. Returns the topics on which the source does not deny Write yet. */
+/**
+ * Rejects the command if the source cannot be fenced. Returns the topics for which the source does not deny Write yet.
+ */
 export async function checkFence(source: Source, topics: readonly string[]): Promise<string[]> {
   const { errorCode, errorMessage, resources } = await describeTopicAcls(source)
   const instead = 'stop the producers and promote without --fence.'
@@ -70,7 +72,7 @@ export async function checkFence(source: Source, topics: readonly string[]): Pro
       topics.filter((topic) => !hasAcls(topic)),
       'fence-impossible',
       'the source has no ACLs for these topics, so a fence would either lock out the consumers too or have no effect',
-      `If the source has allow.everyone.if.no.acl.found=true, first allow User:* all operations on these topics there. Otherwise, ${instead}`
+      `If the source has allow.everyone.if.no.acl.found=true, first add ACLs at the source that allow all operations on these topics for User:*. Otherwise, ${instead}`
     )
   )
   const existing = new Set(

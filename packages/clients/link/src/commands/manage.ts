@@ -40,7 +40,7 @@ export async function pauseLink(context: CommandContext, command: LinkCommand<'p
   return changeResult(command, namesOf(mirrors), warnings)
 }
 
-/** Also restarts stopped mirrors. Such a mirror stops again if the cause is still there. */
+/** Also restarts stopped mirrors. Such a mirror stops again if the cause has not been fixed. */
 export async function resumeLink(context: CommandContext, command: LinkCommand<'resume'>): Promise<ChangeResult> {
   const { name, state } = requireActive(context, command.name)
   if (state === 'paused' && !isWholeLink(command))
@@ -85,7 +85,7 @@ export async function deleteLink(context: CommandContext, command: LinkCommand<'
   const warnings = problemOf(
     fencedTopics,
     'fence-remains',
-    'a promotion denied Write at the source on these topics, and the link no longer tracks those ACLs',
+    'a promotion added ACLs at the source that deny Write on these topics, and the link no longer tracks those ACLs',
     'If the source must accept writes again, remove its ACLs that deny Write to User:*.'
   )
   return changeResult(command, topics, warnings)

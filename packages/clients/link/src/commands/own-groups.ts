@@ -6,12 +6,12 @@ import { nameMatcher } from '../state/select-topics.ts'
 import { type CommandContext, problemOf } from './context.ts'
 
 /**
- * Prepares the old source's own groups for a reverse that truncates the logs at `cuts`.
+ * Prepares the former source cluster's own groups for a link reversal that truncates the logs at `cuts`.
  *
  * A group that the link copies is moved to the log start, and the link later replaces those offsets. Until then,
- * neither the truncation point nor the other cluster's current offsets would be safe. Both can mark input as processed
- * although its output is not here, so an early failover would skip that work. Nothing replaces the offsets of the other
- * groups, so those move back only to the truncation point.
+ * neither the truncation point nor the other cluster's current offsets would be safe. Either could mark input as
+ * processed even though its output is not in this cluster, so an early failover would skip that work. Nothing replaces
+ * the offsets of the other groups, so those move back only to the truncation point.
  */
 export async function prepareOwnGroups(
   context: CommandContext,
@@ -42,7 +42,7 @@ export async function prepareOwnGroups(
     )
     if (!dryRun)
       await atCoordinators(context, [...toStart, ...toCut], async (coordinator, group) => {
-        // All existing commits predate the reverse, regardless of their timestamps.
+        // All existing commits predate the link reversal, regardless of their timestamps.
         await commitAsLink(coordinator, group, Number.MAX_SAFE_INTEGER)
       })
     return [
@@ -62,7 +62,7 @@ export async function prepareOwnGroups(
         idsOf(toCut),
         'groups-rewound',
         'the link does not copy these groups, so their offsets are reset to the truncation point',
-        'Their consumers continue with the first record that the other cluster accepted.'
+        'Their consumers resume from the first record that the other cluster accepted.'
       )
     ]
   })
@@ -70,7 +70,7 @@ export async function prepareOwnGroups(
 
 const idsOf = (groups: readonly GroupOffsets[]): string[] => groups.map(({ group }) => group).sort()
 
-/** Returns the new values of the offsets that lie beyond `limits`. */
+/** Returns the offsets that are beyond `limits`, each rewound to its partition's limit. */
 function movedBack(groups: readonly GroupOffsets[], limits: readonly FetchPosition[]): GroupOffsets[] {
   const limitOf = new Map(limits.map((limit) => [partitionText(limit), limit.offset]))
   return groups.flatMap((group) => {

@@ -56,7 +56,7 @@ const DEFAULT_WAIT_MS = 30_000
 /** How long a step may take while forwarded writes are held. Producers time out after 30 seconds by default. */
 const HOLD_STEP_MS = 5000
 const RELEASE_MS = 2000
-/** These problems can go away without the operator's help. */
+/** These problems may resolve themselves without operator action. */
 const SLOW_CODES = new Set(['not-caught-up', 'no-leader'])
 
 export async function promote(context: CommandContext, command: Command): Promise<Result> {
@@ -77,7 +77,7 @@ export async function promote(context: CommandContext, command: Command): Promis
         await catchUp(promotion, deadlineMs)
         if (link.forwardsWrites) {
           await prepareHold(promotion, deadlineMs, command.fence === true)
-          // Most of the state is copied now, so that little is left while writes are held.
+          // Copy most of the state now, so that little remains to be copied while writes are held.
           if (command.fence !== true) await copyState(promotion, deadlineMs)
         }
         return command.dryRun === true
@@ -97,8 +97,8 @@ export async function promote(context: CommandContext, command: Command): Promis
 }
 
 /**
- * An attempt holds forwarded writes only briefly, so a stall of either cluster can end it long before the deadline.
- * The attempt is then repeated, after a pause in which the producers can send the writes that have piled up.
+ * An attempt holds forwarded writes only briefly, so it can fail long before the deadline if either cluster stalls. The
+ * attempt is then repeated, after a pause in which the producers can send the writes that have piled up.
  */
 async function repeatWhileSlow({ context, link }: Promotion, deadlineMs: number, attempt: () => Promise<Reports>) {
   for (; ; await wait(context, RELEASE_MS)) {
@@ -149,7 +149,7 @@ async function awaitNewTopics(context: CommandContext, source: Source, link: Lin
         problemOf(
           missing,
           'mirrors-pending',
-          'these topics of the source have no mirror yet',
+          'these source topics have no mirror yet',
           `${status} To promote only the existing mirrors, name them, or use the pattern '*'.`
         )
       )
@@ -171,7 +171,7 @@ async function copyState({ context, link, mirrors }: Promotion, deadlineMs: numb
 }
 
 function limitsOf({ context, link }: Promotion, { fence: isFenced = false }: Command, deadlineMs: number): DrainLimits {
-  // Forwarded writes are held meanwhile, and must be released within two seconds.
+  // Forwarded writes are held back during the drain, and must be released within two seconds.
   if (link.forwardsWrites) return { quietMs: 400, graceMs: 600, deadlineMs: context.clock.monotonicMs() + HOLD_STEP_MS }
   // An ACL takes a moment to reach all brokers of the source.
   return { quietMs: 2000, graceMs: isFenced ? 2000 : 250, deadlineMs }
@@ -205,7 +205,7 @@ async function cutOver(promotion: Promotion, command: Command, deadlineMs: numbe
   try {
     reports = await close(promotion, command, deadlineMs, toFence)
   } catch (error) {
-    // Remove the fence first, because it would reject the forwarded writes that the rollback releases.
+    // Remove the fence first, because it would reject the held writes, which are forwarded after the rollback.
     await unfence()
     await unlessFailed(rollBack(context, link.name))
     throw error
@@ -228,7 +228,10 @@ async function cutOver(promotion: Promotion, command: Command, deadlineMs: numbe
   return reports
 }
 
-/** Brings the mirrors to `closing`, with exactly the source's records. Returns the leaders' final reports. */
+/**
+ * Moves the mirrors to the `closing` state once they have exactly the same records as the source. Returns the leaders'
+ * final reports.
+ */
 async function close(promotion: Promotion, command: Command, deadlineMs: number, toFence: readonly string[]) {
   const { context, source, link, mirrors } = promotion
   await move(context, link.name, mirrors, () => ({ from: ['copying'], state: 'promoting' }))
@@ -290,6 +293,6 @@ async function explain({ source }: Promotion, { fence }: Command, { code, partit
       : 'Stop these producers, or deny their writes with --fence.'
   return new RefusedError(
     'conflict',
-    problem(code, `the source still receives writes in ${places}, from ${who}`, nextStep)
+    problem(code, `the source is still receiving writes to ${places}, from ${who}`, nextStep)
   )
 }

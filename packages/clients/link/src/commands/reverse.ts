@@ -143,7 +143,7 @@ async function plan(context: CommandContext, source: Source, command: Command, c
     ...problemOf(
       added,
       'topics-added',
-      'the link also copies these topics, which this cluster lacks',
+      'the link also copies these topics, which do not exist in this cluster',
       'To exclude them, list the topics to reverse explicitly.'
     ),
     ...problemOf(
@@ -156,7 +156,9 @@ async function plan(context: CommandContext, source: Source, command: Command, c
   return { link, pairs, warnings }
 }
 
-/** Returns the selected topics that are not mirrors here yet. Refuses unless all are writable in the other cluster. */
+/**
+ * Returns the selected topics that are not mirrors here yet. Fails if any of them is not writable in the other cluster.
+ */
 function pairsOf(
   { image }: CommandContext,
   command: Command,
@@ -175,7 +177,7 @@ function pairsOf(
     const nextStep =
       links.length > 0
         ? `Use the name that the link has in the other cluster: ${links.join(', ')}.`
-        : "Run the command against the old source. Name the Gregor cluster that took over with --source, and check that the link's user may describe the topics."
+        : "Run the command against the old source. Use --source to specify the Gregor cluster that took over, and check that the link's user is allowed to describe the topics."
     const message = `the other cluster has no topics that link ${name} copied from this cluster`
     throw new RefusedError('not-found', problem('nothing-to-reverse', message, nextStep))
   }
@@ -226,7 +228,7 @@ function linkFor(
   const known = linkOf(image, connection.name)
   const active = known?.state === 'ended' ? undefined : known
   const { groups = ['*'], copiesAcls = true } = active ?? original ?? {}
-  // After some topics were reversed by name, a reverse of the whole link must still add the original patterns.
+  // Reversing the whole link must add the original patterns, even if some topics were already reversed by name.
   const topics = [...new Set([...(active?.topics ?? []), ...(patterns?.topics ?? [])])]
   const excludedTopics = [...(active?.excludedTopics ?? []), ...(patterns?.excludedTopics ?? [])]
   const copiesSchemas = names.includes(schemasTopic) || (patterns?.copiesSchemas ?? false)

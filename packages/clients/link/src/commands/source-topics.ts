@@ -49,7 +49,10 @@ export function missingPermissions(
   })
 }
 
-/** Reads one of the JSON configs with which a Gregor cluster describes its mirrors. Other sources return nothing. */
+/**
+ * Reads one of the JSON configs that describe a Gregor cluster's mirrors. The result is empty if the source is not a
+ * Gregor cluster.
+ */
 export async function readJsonConfig<Value>(
   { cluster }: Source,
   topics: readonly string[],

@@ -100,7 +100,7 @@ function problemsOf(context: CommandContext, link: Link, { mirrors, reports, syn
   ])
   const unreported = partitions.filter((place) => !reports.has(partitionText(place)))
   const paused = namesOf(inState(mirrors, 'paused'))
-  const resume = `Run \`gregor link resume ${name}\`. Until then, the recovery point grows.`
+  const resume = `Run \`gregor link resume ${name}\`. Until then, the recovery point keeps falling further behind.`
   const problems = [
     ...reported,
     ...about(namesOf(unreported), withoutLeader(unreported.map(partitionText))),
@@ -125,7 +125,7 @@ function delays(context: CommandContext, { name, state }: Link, { mirrors, repor
     )
   const unknown = topicsWhere((ms) => ms === undefined)
   const behind = topicsWhere((ms) => ms !== undefined && ms > BEHIND_MS)
-  const watch = `Run \`gregor link status ${name}\` again, and check that the lag falls.`
+  const watch = `Run \`gregor link status ${name}\` again, and check that the lag is decreasing.`
   const isSilent = state === 'running' && unknown.length === 0 && sync.contactAgeMs === undefined
   return [
     ...about(

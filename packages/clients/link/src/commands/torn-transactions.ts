@@ -27,15 +27,15 @@ export interface TransactionPart {
   readonly producerEpoch: number
   readonly firstMs: number
   lastMs: number
-  /** When the producer's previous transaction ended in this partition. */
+  /** The time at which the producer's previous transaction ended in this partition. */
   readonly previousMarkerMs: number
   marker?: { readonly isCommit: boolean; readonly epoch: number; readonly atMs: number }
 }
 
 /**
- * Returns the partitions in which the transaction of `open` was committed. Since KIP-890, each transaction has its own
- * epoch, and its markers have the next epoch. Older producers keep the same epoch, so their transactions are matched by
- * timestamp.
+ * Returns the partitions in which the transaction that `open` belongs to was committed. Since KIP-890, each transaction
+ * has its own epoch, and its markers have the next epoch. Older producers keep the same epoch, so their transactions
+ * are matched by timestamp.
  */
 export function committedIn(open: TransactionPart, parts: readonly TransactionPart[]): string[] {
   const isSame = ({ producerId, producerEpoch, lastMs, marker }: TransactionPart): boolean =>

@@ -25,13 +25,16 @@ interface Inputs {
   readonly resume: Change & TopicSelection
   readonly promote: Change &
     TopicSelection & {
-      /** First denies Write on the topics at the source. */
+      /** If true, Write access to the topics is denied at the source before the promotion. */
       readonly fence?: boolean | undefined
       /** How long to wait for the mirrors to catch up and for open transactions to end. Defaults to 30 seconds. */
       readonly waitMs?: number | undefined
     }
   readonly failover: Change & TopicSelection
-  /** Runs in the old source. `bootstrap` names the cluster that took over, and is optional if the link exists. */
+  /**
+   * Runs on the former source cluster. `bootstrap` names the cluster that took over, and is optional if the link
+   * exists.
+   */
   readonly reverse: Change & TopicSelection & Pick<LinkSettings, 'bootstrap' | 'client' | 'bytesPerSecond'>
   /** Removes the link's incidents from its status. */
   readonly acknowledge: Change
@@ -39,7 +42,10 @@ interface Inputs {
 }
 
 export type CommandKind = keyof Inputs
-/** Commands and their results are JSON, because any broker passes them to the broker that manages links. */
+/**
+ * Commands and their results are JSON, because any broker may have to forward a command to the broker that manages
+ * links.
+ */
 export type LinkCommand<Kind extends CommandKind = CommandKind> = {
   [Each in Kind]: { readonly kind: Each } & Inputs[Each]
 }[Kind]
@@ -68,7 +74,7 @@ export interface PartitionEnd {
 export interface AbortedTransaction {
   readonly producerId: string
   readonly producerEpoch: number
-  /** The partitions in which the transaction is open, as `topic-0`. */
+  /** The partitions in which the transaction is open, in the form `topic-0`. */
   readonly abortedIn: readonly string[]
   /** The partitions to which the transaction's commit marker has been copied. */
   readonly committedIn: readonly string[]
@@ -94,8 +100,8 @@ export interface MirrorStatus {
    */
   readonly recoveryPointSeconds: number | null
   /**
-   * The number of source offsets that are not committed here. Null if it is unknown for any partition, if the topic is
-   * writable, or while nothing is being copied.
+   * The number of source offsets that are not yet committed in this cluster. Null if it is unknown for any partition,
+   * if the topic is writable, or while nothing is being copied.
    */
   readonly lag: number | null
   /** The recovery point at the time of a failover, if it was known. */
@@ -143,9 +149,9 @@ export interface LinkResults {
   readonly promote: ChangeResult & { readonly partitions: readonly PartitionEnd[]; readonly fenced: boolean }
   readonly failover: ChangeResult & {
     readonly partitions: readonly PartitionEnd[]
-    /** The recovery point. Null if it is unknown. */
+    /** The recovery point: how many seconds of writes may have been lost. Null if it is unknown. */
     readonly lostSeconds: number | null
-    /** Every record that the source had acknowledged by this time is here. */
+    /** This cluster has every record that the source had acknowledged by this time. */
     readonly completeUntilMs: number | null
     readonly transactions: readonly AbortedTransaction[]
   }

@@ -36,7 +36,7 @@ export class Forwarder implements LinkPart {
   readonly #writers = new Map<string, SourceWriter>()
   readonly #clients = new WeakMap<object, Client>()
   readonly #inFlight = new Set<Write>()
-  /** Each function is called after every change of the metadata. */
+  /** Each function is called after every metadata change. */
   readonly #held = new Set<() => void>()
   #clientCount = 0
   #isStopped = false
@@ -110,8 +110,8 @@ export class Forwarder implements LinkPart {
   }
 
   /**
-   * A promotion asks only the current leader for its writes in flight. So a write that was acknowledged by a replaced
-   * leader, or after the mirror was closed, could be missing from the promoted topic.
+   * A promotion asks only the current leader about in-flight writes. A write could therefore be missing from the
+   * promoted topic if it were acknowledged by a former leader, or after the mirror was closed.
    */
   #mayAcknowledge(entry: AppendEntry): boolean {
     const { image, replicas } = this.#ports
@@ -188,5 +188,8 @@ export class Forwarder implements LinkPart {
   }
 }
 
-/** The batch may have been appended at the source. The retry of an idempotent producer is recognized by its sequence. */
+/**
+ * The batch may have been appended at the source. If an idempotent producer retries, the duplicate is detected by its
+ * sequence number.
+ */
 const interrupted = failure(ErrorCode.REQUEST_TIMED_OUT, 'This broker stopped forwarding while the batch was in flight')

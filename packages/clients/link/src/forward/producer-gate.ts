@@ -53,7 +53,7 @@ export class ProducerGate {
     return failure(ErrorCode.NOT_ENOUGH_REPLICAS, `The batch with sequence ${awaited.sequence} must be forwarded first`)
   }
 
-  /** Records the outcome of a batch that `refusal` has let through. */
+  /** Records the outcome of a batch that passed the `refusal` check. */
   noteOutcome(entry: AppendEntry, { errorCode }: AppendOutcome): void {
     const producer = this.#producerOf(entry)
     if (producer === undefined) return
@@ -75,7 +75,8 @@ export class ProducerGate {
 
   /**
    * Both clusters allocated the same producer ids before the first link was created. A producer that has moved here
-   * from the source continues its sequence or its epochs. One that starts again from 0 is a different producer.
+   * from the source continues from its previous sequence number or epoch. One that starts again from 0 is a different
+   * producer.
    */
   #sharesId({ topicId, partition, records }: AppendEntry): boolean {
     const { image, replicas } = this.#ports

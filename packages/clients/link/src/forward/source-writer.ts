@@ -61,7 +61,7 @@ export class SourceWriter {
     }))
   }
 
-  /** Settles the write if its partition has no known leader. */
+  /** Fails the write if its partition has no known leader. */
   async #leaderOf(write: Write): Promise<number | undefined> {
     const { topic, partition } = write
     const leaders = this.#leaders.get(topic) ?? this.#readLeaders(topic)
@@ -71,7 +71,7 @@ export class SourceWriter {
       if (leader >= 0) return leader
       throw new KafkaError(`${partitionText(write)} has no leader`, { code: ErrorCode.LEADER_NOT_AVAILABLE })
     } catch (error) {
-      // All producers retry on this code, and know from it that nothing was appended.
+      // All producers retry on this code, which also tells them that nothing was appended.
       this.#fail([write], ErrorCode.NOT_ENOUGH_REPLICAS, error)
       return undefined
     }

@@ -26,7 +26,7 @@ export function applyFetched(
   sentMs: number
 ): void {
   const { log, route, copy } = partition
-  // Obtaining the log restarts the partition if the leader epoch has changed.
+  // Reading `partition.log` restarts the partition if the leader epoch has changed.
   if (log === undefined || route === undefined) return
   if (data.errorCode !== ErrorCode.NONE) return failWithCode(context, partition, data.errorCode)
   if (data.preferredReadReplica >= 0) return partition.fail(redirected(partition))

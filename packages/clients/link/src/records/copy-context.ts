@@ -4,7 +4,7 @@ import type { LinkContext } from '../parts.ts'
 import type { FetchMemory } from './fetch-memory.ts'
 import type { LinkMeters } from './link-meters.ts'
 
-/** What the partitions and connections of one link share. */
+/** The context shared by the partitions and connections of one link. */
 export interface CopyContext {
   readonly ports: LinkContext
   readonly logger: Logger

@@ -42,9 +42,9 @@ export const divergedTopicOf = (topic: string): string =>
   topic.slice(0, TOPIC_NAME_LENGTH_MAX - DIVERGED_SUFFIX.length) + DIVERGED_SUFFIX
 
 /**
- * Writes the records of a range to the partition's `.diverged` topic, and returns their number once they are committed.
- * Records of aborted transactions are left out. Those of open transactions are saved, because their producer may have
- * committed them in other partitions.
+ * Writes the records of a range to the partition's `.diverged` topic, and returns the record count once they are
+ * committed. Records of aborted transactions are left out. Those of open transactions are saved, because their producer
+ * may have committed them in other partitions.
  */
 export async function saveDiverged(
   context: CopyContext,
@@ -119,8 +119,8 @@ async function* ownBatches(
 }
 
 /**
- * The topic will have the only copy of its records, so it gets the mirror's replication factor instead of the default
- * of 1.
+ * This topic will hold the only copy of the diverged records, so it gets the mirror's replication factor instead of the
+ * default of 1.
  */
 function createTopic({ ports: { local, image } }: CopyContext, mirror: MirrorPartition, name: string): Promise<void> {
   const { partitions } = image.topics.get(mirror.topicId)!

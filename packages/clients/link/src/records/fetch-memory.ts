@@ -2,8 +2,9 @@ const RESPONSE_BYTES_MIN = 256 << 10
 const RESPONSE_BYTES_MAX = 16 << 20
 
 /**
- * Divides the memory of a broker's links. One half is for responses, in equal parts for each connection, so that a
- * fetch that waits for records does not block another. The other half is for records that are not yet committed.
+ * Divides the memory of a broker's links. One half is for responses. It is split evenly among the connections, so that
+ * a fetch that is waiting for records does not block other fetches. The other half is for records that are not yet
+ * committed.
  */
 export class FetchMemory {
   connections = 0

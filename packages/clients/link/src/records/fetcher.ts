@@ -18,7 +18,7 @@ interface FetchedBroker extends QueriedBroker, SourceLeader {
 }
 
 const PARTITION_BYTES = 8 << 20
-/** The recovery point of an idle partition is at most twice this time, plus two round trips. */
+/** The recovery point of an idle partition lags by at most twice this wait, plus two round trips. */
 const MAX_WAIT_MS = 250
 /** After a small response, the next fetch waits until this time has passed, so that it gets several batches at once. */
 const INTERVAL_MS_MIN = 20
@@ -30,7 +30,10 @@ const SMALL_RESPONSE_BYTES = 256 << 10
 const OVERDRAFT_MS = 500
 /** A connection that had no partitions for this long is closed. */
 const IDLE_MS = 30_000
-/** After a longer gap between fetches, a fetch by topic name could miss that the topic was deleted and re-created. */
+/**
+ * If the gap between two fetches is longer than this, a fetch by topic name might not notice that the topic was deleted
+ * and re-created.
+ */
 const UNWATCHED_MS_MAX = 500
 const THROTTLE_REPORTED_MS = 10_000
 
@@ -53,14 +56,16 @@ const positionOf = ({ copy, route }: MirrorPartition): FetchPosition => ({
 /** One connection to a source broker, with one fetch session and one fetch at a time. */
 export class Fetcher {
   readonly isCatchUp: boolean
-  /** The send time of the last fetch whose response confirmed that the omitted partitions have not changed. */
+  /** The send time of the last fetch whose response confirmed that the partitions it omitted were unchanged. */
   confirmedMs = -Infinity
   readonly #context: CopyContext
   readonly #broker: FetchedBroker
   readonly #session = new FetchSession<MirrorPartition>()
-  /** The partitions by the topic's name and also by its id, because a response has one or the other. */
+  /** The partitions, keyed by both topic name and topic id, because a response may use either one. */
   readonly #topics = new Map<string, Map<number, MirrorPartition>>()
-  /** The source's id of each topic name, which is still needed to remove a partition from the session. */
+  /**
+   * Maps each topic name to its id at the source. The id is still needed to remove a partition from the fetch session.
+   */
   readonly #topicIds = new Map<string, string>()
   readonly #alarm: Alarm
   #connection: Connection | undefined
@@ -100,7 +105,7 @@ export class Fetcher {
     this.#session.delete(partition)
   }
 
-  /** Names what keeps this connection from catching up faster, if the operator can change it. */
+  /** Returns the bottleneck that limits this connection's catch-up rate, if it is one that the operator can fix. */
   bottleneck(nowMs: number): LinkProblem | undefined {
     const { id, meter } = this.#broker
     if (nowMs - this.#throttledMs < THROTTLE_REPORTED_MS) return throttled(id)
@@ -137,7 +142,7 @@ export class Fetcher {
   }
 
   async #connect(): Promise<void> {
-    // The broker may have restarted with another log since it last responded.
+    // The broker may have restarted with a different log since it last responded.
     this.#compareAgain()
     this.#connection = await this.#broker.source.cluster.separate(this.#broker.id)
     this.#session.reset()
@@ -177,7 +182,7 @@ export class Fetcher {
         isolationLevel: 0,
         ...this.#sessionFields(request)
       },
-      // A large response takes long on a slow network.
+      // A large response can take a long time on a slow network.
       { max: usesIds ? Infinity : FETCH_BY_NAME_MAX, extraMs: 60_000 }
     )
     const nowMs = (this.#respondedMs = ports.clock.monotonicMs())

@@ -22,7 +22,9 @@ const METADATA_MS = 5000
 const EPOCHS_AT_ONCE_MAX = 1000
 const SAVES_AT_ONCE_MAX = 4
 
-/** Copies the partitions of one link that this broker leads. This class finds each partition's leader at the source. */
+/**
+ * For one link, copies the partitions that this broker leads. This class finds each partition's leader at the source.
+ */
 export class LinkCopier {
   readonly meters: LinkMeters
   readonly #context: CopyContext
@@ -144,7 +146,7 @@ export class LinkCopier {
     } catch (error) {
       const problem = sourceProblem(error, this.#context.link)
       for (const partition of due) partition.fail(problem)
-      // Opening the source again also reads the client file again, which the operator may have corrected.
+      // Reopening the source also rereads the client file, which the operator may have corrected.
       if (![...this.partitions()].some(({ route }) => route !== undefined)) this.#closeSource()
     }
   }
@@ -187,7 +189,7 @@ export class LinkCopier {
       { mirror: partition.mirror, topic: context.ports.image.topics.get(partition.topicId)! },
       topic?.metadata
     )
-    // The broker that manages links stops the mirror once all of the source's brokers agree.
+    // The broker that manages links stops the mirror once all of the source's brokers confirm that the topic is gone.
     if (presence === 'deleted' || presence === 'recreated')
       partition.fail(vanishedProblem(partition.linkName, partition.topic, presence), { isTransient: true })
     else if (topic === undefined || found === undefined || presence !== 'present')
@@ -197,7 +199,7 @@ export class LinkCopier {
     } else if (found.leaderId < 0) partition.fail(noSourceLeader(partition), { isTransient: true })
     else {
       partition.sourceEpochMax = Math.max(partition.sourceEpochMax, found.leaderEpoch)
-      // Clients ignore metadata with a lower epoch than they have seen in a batch.
+      // Clients ignore metadata whose leader epoch is lower than one that they have already seen in a batch.
       if (partition.sourceEpochMax >= (partition.log?.leaderEpoch ?? 0) || partition.log?.needsNewEpoch === true)
         return false
       const broker = this.#broker(source, found.leaderId, topic.metadata.topicId !== ZERO_TOPIC_ID)

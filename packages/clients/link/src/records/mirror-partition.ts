@@ -30,7 +30,7 @@ interface PartitionFetcher {
   bottleneck(nowMs: number): LinkProblem | undefined
 }
 
-/** Where the source's metadata says that a partition is. */
+/** The location of a partition, according to the source's metadata. */
 export interface Route {
   readonly broker: SourceLeader
   /** -1 if the source does not report leader epochs. */
@@ -42,7 +42,7 @@ export interface Route {
 const BACKOFF_MS = { min: 50, max: 1000 }
 /** Errors caused by a leader change are reported only if they last this long. */
 const TRANSIENT_MS = 2000
-/** A bottleneck is reported only while the recovery point exceeds this. */
+/** A bottleneck is reported only while the recovery point is older than this. */
 const SLOW_MS = 2000
 
 /** A read-only mirror partition that this broker leads. The object survives changes of the leader epoch. */
@@ -121,7 +121,7 @@ export class MirrorPartition implements LogWatcher {
     return !this.#isClosed && (state === 'promoting' || (state === 'copying' && this.#context.link.state !== 'paused'))
   }
 
-  /** The log in the current leader epoch, or undefined while this broker has not yet taken the leader's role. */
+  /** The log in the current leader epoch, or undefined if this broker has not become the leader yet. */
   get log(): MirrorLog | undefined {
     if (this.#log?.isCurrent === true) return this.#log
     if (this.#log !== undefined) this.lost()
@@ -148,12 +148,12 @@ export class MirrorPartition implements LogWatcher {
     const { image, clock } = this.#context.ports
     const stored = storedRecoveryPointOf(image, this.linkName, this.topicId)
     if (stored === undefined || this.partition >= stored.partitions) return undefined
-    // A clock that is far behind must not make the recovery point later than the time at which this broker became the
+    // Even if the clock is far behind, the recovery point must not be later than the time when this broker became the
     // leader.
     return Math.min(this.ledSinceMs, clock.monotonicMs() - (clock.wallMs() - stored.atMs))
   }
 
-  /** The fallback for an unknown recovery point. An adopted topic counts as behind since the takeover. */
+  /** The fallback for an unknown recovery point. For an adopted topic, the lag is measured from the takeover. */
   get behindSinceMs(): number {
     const { clock } = this.#context.ports
     return Math.min(this.ledSinceMs, clock.monotonicMs() - (clock.wallMs() - (this.mirror.takeoverAtMs ?? Infinity)))

@@ -5,10 +5,13 @@ import type { MirrorPartition } from './mirror-partition.ts'
 import { oldFormat } from './problems.ts'
 import { repair } from './repairs.ts'
 
-/** The partition retries after this time, because the old records may have been deleted. */
+/** The partition retries after this time, because the old records may have been deleted by then. */
 const RETRY_MS = 5000
 
-/** Stops a partition whose next record is from before Kafka 0.11, and finds the offset at which such records end. */
+/**
+ * Stops a partition whose next record has a format older than Kafka 0.11, and finds the offset at which such records
+ * end.
+ */
 export function blockAtOldFormat(context: CopyContext, mirror: MirrorPartition, highWatermark: number): void {
   const { topic, partition, copy } = mirror
   const { broker, epoch } = mirror.route!

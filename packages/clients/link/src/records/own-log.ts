@@ -6,7 +6,7 @@ import type { CopyContext } from './copy-context.ts'
 import type { MirrorPartition } from './mirror-partition.ts'
 import { localFailure } from './problems.ts'
 
-/** Reads at least one committed batch from the mirror, also from tiered storage. */
+/** Reads at least one committed batch from the mirror, even if the batch is in tiered storage. */
 export function readOwnLog(
   { ports }: CopyContext,
   mirror: MirrorPartition,

@@ -51,7 +51,7 @@ export const batchRejected = (subject: Subject, offset: number, reason: string):
 export const redirected = (subject: Subject): LinkProblem => ({
   code: 'source-redirects-reads',
   message: `the source's leader of ${partitionText(subject)} redirects the link to a follower, but a link reads only from leaders`,
-  nextStep: "Make the source's replica.selector.class choose the leader for clients without a rack."
+  nextStep: "Configure the source's replica.selector.class to select the leader for clients without a rack."
 })
 
 export const throttled = (broker: number): LinkProblem => ({
@@ -77,7 +77,7 @@ const offsetsText = (from: number, to: number): string =>
 export const expired = (subject: Subject, from: number, to: number): LinkProblem => ({
   code: 'records-expired',
   message: `the source deleted up to ${plural(to - from, 'record')} of ${partitionText(subject)} (${offsetsText(from, to)}) before the link could copy them`,
-  nextStep: "Raise the topic's retention at the source, or remove what delayed the link. Copying has continued."
+  nextStep: "Raise the topic's retention at the source, or fix the cause of the link's delay. Copying has continued."
 })
 
 export const diverged = (
@@ -85,7 +85,7 @@ export const diverged = (
   cut: { from: number; to: number; saved: number; savedIn: string; isCopiedAgain: boolean }
 ): LinkProblem => ({
   code: 'records-diverged',
-  message: `the source does not have ${offsetsText(cut.from, cut.to)} of ${partitionText(subject)}, so they were removed from the mirror${cut.saved === 0 ? '; none of them was a record to save' : ` after saving ${plural(cut.saved, 'record')} in topic ${cut.savedIn}`}${cut.isCopiedAgain ? '; the partition is compacted, so it is copied again from its start' : ''}`,
+  message: `the source does not have ${offsetsText(cut.from, cut.to)} of ${partitionText(subject)}, so they were removed from the mirror${cut.saved === 0 ? '; there were no records to save' : ` after saving ${plural(cut.saved, 'record')} in topic ${cut.savedIn}`}${cut.isCopiedAgain ? '; the partition is compacted, so it is copied again from its start' : ''}`,
   nextStep:
     cut.saved === 0
       ? 'No action is needed. Copying has continued.'

@@ -7,7 +7,7 @@ const INTERVAL_MS = 3000
 
 /**
  * Stores a link's recovery points in the metadata while this broker manages links. A leader that takes over or restarts
- * while the source is down cannot measure them, and that is when a failover needs them.
+ * while the source is down cannot measure the recovery points, and a failover needs them in exactly that situation.
  */
 export async function storeRecoveryPoints(context: LinkContext, link: string, stopping: AbortSignal): Promise<void> {
   const { image, local, logger } = context

@@ -11,7 +11,10 @@ import { copiedAgain, diverged, expired, localFailure, tombstonesMissed } from '
 /** A broker with outdated metadata can serve an earlier log, but not for long. */
 const CONFIRM_MS = 3000
 
-/** Takes a partition out of copying while `work` runs. Afterwards, the partition starts again with a comparison. */
+/**
+ * Stops copying a partition while `work` runs. Afterwards, the partition is compared with the source before copying
+ * resumes.
+ */
 export function repair(
   { logger }: CopyContext,
   mirror: MirrorPartition,
@@ -44,7 +47,7 @@ async function addIncident(
   )
 }
 
-/** Stops the whole topic once the same problem has been seen for some time. The mirror is never deleted. */
+/** Stops copying the whole topic once the same problem has persisted for some time. The mirror is never deleted. */
 export function suspectOtherLog(context: CopyContext, mirror: MirrorPartition, problem: LinkProblem): void {
   const { ports, link, logger } = context
   if (!mirror.suspicion.observe(problem.code, ports.clock.monotonicMs(), CONFIRM_MS))
@@ -109,7 +112,9 @@ export function rewindEmpty(context: CopyContext, mirror: MirrorPartition, offse
   })
 }
 
-/** Continues at the source's log start. The records before it were lost, unless copying has only just begun. */
+/**
+ * Skips ahead to the source's log start offset. The skipped records count as lost, unless copying has only just begun.
+ */
 export function skipExpired(context: CopyContext, mirror: MirrorPartition, from: number, to: number): void {
   const log = mirror.log!
   repair(context, mirror, "cannot continue at the source's log start offset", async (isCurrent) => {

@@ -17,7 +17,8 @@ const VERIFIED_AT_ONCE_MAX = 1000
 
 /**
  * The connections to one broker of the source. A partition that is behind gets a separate connection, so that its large
- * responses do not delay the partitions that are up to date. Those share one connection until it is too slow for them.
+ * responses do not delay the partitions that are up to date. The up-to-date partitions share one connection until that
+ * connection can no longer keep up.
  */
 export class SourceBroker {
   readonly id: number
@@ -42,13 +43,13 @@ export class SourceBroker {
     this.queries = new SourceQueries(this)
   }
 
-  /** Compares the partitions' logs with this broker's, and then starts to fetch them. */
+  /** Compares each partition's log with the log on this source broker, and then starts fetching the partition. */
   verify(partitions: readonly MirrorPartition[]): void {
     for (const partition of partitions) this.#unverified.add(partition)
     if (!this.#isVerifying) void this.#verifyAll()
   }
 
-  /** Puts a verified partition on the connection where it belongs now. */
+  /** Assigns a verified partition to the connection that should now fetch it. */
   attach(partition: MirrorPartition): void {
     if (!partition.isVerified || !partition.isActive) return
     if (partition.isFull) {
@@ -73,7 +74,10 @@ export class SourceBroker {
       void this.#confirmEndGap(partition)
   }
 
-  /** A read from tiered storage that times out also returns nothing. */
+  /**
+   * An empty response does not prove that there is a gap, because a read from tiered storage also returns nothing if it
+   * times out.
+   */
   async #confirmEndGap(partition: MirrorPartition): Promise<void> {
     const { copy } = partition
     const { nextOffset, sourceEndOffset } = copy

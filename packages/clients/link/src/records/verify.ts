@@ -24,7 +24,7 @@ import type { Queried } from './source-queries.ts'
 interface Check extends Queried {
   readonly mirror: MirrorPartition
   readonly log: MirrorLog
-  /** Becomes false once the partition has failed, which ends its part in the comparison. */
+  /** Returns false once the partition has failed. The partition is then excluded from the comparison. */
   readonly isCurrent: () => boolean
   /**
    * True for a compacted topic that is identified by its topic id. The logs are then considered different only on clear
@@ -90,7 +90,7 @@ function conclude(context: CopyContext, broker: SourceLeader, check: Check): voi
   mirror.suspicion.clear()
   if (verdict === 'diverged') return cutDiverged(context, mirror, commonEnd, () => abortedAtCut(broker, check))
   const isLogEmpty = log.logStartOffset === logEndOffset
-  // An empty log has no epoch that shows whether its offsets are from before the takeover.
+  // An empty log has no epochs, so it cannot show whether its offsets predate the takeover.
   const takenOver = Math.max(mirror.mirror.takeoverPoints?.[mirror.partition]?.offset ?? Infinity, sourceStart)
   if (isLogEmpty && takenOver < logEndOffset && !context.link.keepsRecords)
     return rewindEmpty(context, mirror, takenOver)
@@ -106,8 +106,8 @@ function conclude(context: CopyContext, broker: SourceLeader, check: Check): voi
 }
 
 /**
- * Objects in tiered storage list the transactions that were aborted when they were uploaded, and a truncation can add
- * more aborted transactions.
+ * An object in tiered storage lists only the transactions that had been aborted by the time it was uploaded. A
+ * truncation can cause more transactions to be aborted.
  */
 async function abortedAtCut(broker: SourceLeader, check: Check): Promise<readonly AbortedStart[]> {
   const { log, commonEnd, sourceStart } = check
@@ -136,14 +136,14 @@ class LogComparison {
     )
     for (const check of elected) {
       const endOffset = this.#resultOf(check, ends)?.endOffset ?? 0
-      // A source that is itself a mirror has no batches of its own epoch.
+      // A source that is itself a mirror has no batches in its own leader epoch.
       check.epochStart = endOffset === OPEN_EPOCH_END ? 0 : endOffset
     }
   }
 
   /**
-   * Looks for the last epoch that both logs have (KIP-279). The source returns offsets of its log and not its high
-   * watermark, so a new leader whose high watermark lags does not look truncated.
+   * Looks for the last epoch that the two logs have in common (KIP-279). The source returns offsets based on its log
+   * rather than its high watermark, so a lagging high watermark on a new leader is not mistaken for a truncation.
    */
   async findCommonEnds(checks: readonly Check[]): Promise<void> {
     let open = checks
@@ -185,7 +185,7 @@ class LogComparison {
         return false
       })
       if (left.length === open.length) {
-        // The source's high watermark has not yet reached these batches, unless compaction has removed them.
+        // Either the source's high watermark has not reached these batches yet, or compaction has removed them.
         for (const { check } of stillCurrent(left))
           if (!check.isLenient) failWithCode(this.#context, check.mirror, ErrorCode.OFFSET_NOT_AVAILABLE)
         return

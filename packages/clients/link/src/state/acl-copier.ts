@@ -31,7 +31,7 @@ const notEnforced: Problem = {
   nextStep: 'Set authorizer.class.name on every broker before clients move to this cluster.'
 }
 
-/** Copies ACLs, and finds the users that cannot log in here. Passwords cannot be read from the source. */
+/** Copies ACLs, and finds the users that cannot log in to this cluster. Passwords cannot be read from the source. */
 export class AclCopier implements Task {
   readonly intervalMs = 2000
   readonly #ports: LinkPorts

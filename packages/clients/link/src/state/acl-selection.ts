@@ -20,7 +20,10 @@ export interface AclSelection {
 }
 
 export interface LocalState {
-  /** All topics of this cluster. A topic is `other` unless this link copies it, or copied it until it became writable. */
+  /**
+   * All topics of this cluster. A topic is `mirror` if this link copies it, `writable` if it is a former mirror of this
+   * link, and `other` otherwise.
+   */
   readonly topics: ReadonlyMap<string, 'mirror' | 'writable' | 'other'>
   /** The ACLs that the link has created. */
   readonly owned: readonly Acl[]
@@ -37,7 +40,7 @@ export function selectAcls(link: Link, all: readonly Acl[], { topics, owned }: L
   const isFinal = (acl: Acl): boolean =>
     acl.resourceType === AclResourceType.topic && !isPattern(acl) && topics.get(acl.resourceName) === 'writable'
   const isGroupCopied = link.groups.length === 0 ? () => true : nameMatcher(link.groups)
-  // A copy of the fence would stop the producers in the promoted topic too.
+  // Copying the fence ACLs would also block producers from writing to the promoted topic.
   const fences = new Set(link.fencedTopics?.map((topic) => aclText(fenceAcl(topic))))
   const isRelevant = (acl: Acl): boolean => {
     if (isPattern(acl)) return true
@@ -69,8 +72,8 @@ export function selectAcls(link: Link, all: readonly Acl[], { topics, owned }: L
 }
 
 /**
- * If a link copies only some topics, an Allow ACL with a wildcard or a prefix must not open this cluster's other topics.
- * Returns a function that replaces such an ACL with ACLs for the link's prefixes and topics.
+ * If a link copies only some topics, an Allow ACL with a wildcard or a prefix must not grant access to this cluster's
+ * other topics. Returns a function that replaces such an ACL with ACLs for the link's prefixes and topics.
  */
 function narrowing(link: Link, topics: LocalState['topics']): (acl: Acl) => Acl[] {
   const isNamed = nameMatcher([...link.topics, schemasTopic, `*${DIVERGED_SUFFIX}`])

@@ -17,14 +17,15 @@ import { presenceOf } from './vanished-topics.ts'
 const FETCH_BYTES = 16 * 1024
 
 /**
- * Detects producers that still write to the old source after a failover or a promotion. Records beyond the
- * promotion point prove nothing by themselves, because a failover may have lost them. A record counts if its timestamp
- * is after the change, or if it was appended after this broker first saw the partition again.
+ * Detects producers that still write to the old source after a failover or a promotion. A record beyond the promotion
+ * point is not enough evidence, because it may be an older record that the failover lost. A record is considered a new
+ * write if its timestamp is after the failover or promotion, or if it was appended after this broker first saw the
+ * partition again.
  */
 export class FailoverWatch implements Task {
   readonly intervalMs = 2000
   readonly #ports: LinkPorts
-  /** For each partition, the offset from which records are known to be newer than the failover. */
+  /** For each partition, the offset from which all records are known to have been written after the failover. */
   readonly #newFrom = new Map<string, number>()
   /**
    * The partitions that have received writes, each with the source's end offset at the time the writes were detected.
@@ -103,5 +104,5 @@ export class FailoverWatch implements Task {
 const writesProblem = ({ name }: Link, partitions: readonly string[]): Problem => ({
   code: 'source-writes-after-failover',
   message: `The old source has accepted writes to ${someOf(partitions)} since this cluster took over. This cluster does not have those records.`,
-  nextStep: `Move the remaining producers to this cluster. Then run \`gregor link reverse\` in the old source, which saves those records, or delete link ${name} to stop this check.`
+  nextStep: `Move the remaining producers to this cluster. Then run \`gregor link reverse\` against the old source to save those records, or delete link ${name} to stop this check.`
 })

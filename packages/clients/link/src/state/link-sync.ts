@@ -59,7 +59,7 @@ export class LinkSync {
 
   async copyNow(link: Link, topics: ReadonlySet<string>): Promise<void> {
     const { topics: first, acls, schemas, offsets } = this.#runners
-    // Offsets can refer to new partitions.
+    // Copy the topics before the offsets, because the offsets can refer to new partitions.
     await Promise.all([
       first.runFinal(link, topics).then(() => offsets.runFinal(link, topics)),
       acls.runFinal(link, topics),
@@ -72,7 +72,8 @@ export class LinkSync {
   measure(): void {
     const { metrics, image, clock } = this.#context
     const labels = { link: this.#link }
-    // If no offsets have been applied since this broker took over, their age is at least the time since then.
+    // If no offsets have been applied since this broker took over, the time since the takeover is a lower bound for
+    // their age.
     const { problems, offsetsAgeMs = clock.monotonicMs() - this.#startMs } = this.report()
     metrics.gauge(linkMetrics.problems, labels).set(problems.length)
     metrics.gauge(linkMetrics.sourceWrites, labels).set(this.#watch.writtenPartitions)

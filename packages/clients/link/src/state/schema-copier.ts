@@ -3,11 +3,14 @@ import type { LinkPorts, RegistryItem } from '../ports.ts'
 import { REGISTRY_REQUESTS_MAX, SourceRegistry, versionKey } from './source-registry.ts'
 import { forEachConcurrently, locally, type Problem, ProblemError, type Round, someOf, type Task } from './task.ts'
 
-/** Each config takes a request, so a round reads only this many of the configs that it has read before. */
+/** The maximum number of known configs to re-read per round, because each config requires a separate request. */
 const CONFIGS_PER_ROUND = 50
 /** The items of one import must fit in one batch of `_schemas`. */
 const IMPORT_LENGTH = 512 * 1024
-/** Everything is imported again after this many rounds, in case an operator has deleted something here. */
+/**
+ * Everything is imported again after this many rounds, in case an operator has deleted something from the local
+ * registry.
+ */
 const ROUNDS_REMEMBERED = 12
 
 /** Polls a registry that does not store its schemas in a readable topic, and imports them with the same ids. */

@@ -7,7 +7,10 @@ export const DIVERGED_SUFFIX = '.diverged'
 const vendorTopic =
   /^(__cluster_metadata|__remote_log_metadata|__amazon_msk_canary.*|__redpanda.*|_redpanda\..*|_confluent-(tier-state|link-metadata|metadata-auth|metrics|telemetry-metrics)|_confluent_balancer_.*)$/
 
-/** Returns a test for names. In a pattern, `*` matches any text, and every other character matches itself. */
+/**
+ * Returns a predicate that matches names against the patterns. In a pattern, `*` matches any text, and every other
+ * character matches itself.
+ */
 export function nameMatcher(patterns: readonly string[]): (name: string) => boolean {
   const exact = new Set(patterns.filter((pattern) => !pattern.includes('*')))
   const split = patterns.filter((pattern) => pattern.includes('*')).map((pattern) => pattern.split('*'))
@@ -42,7 +45,7 @@ type Selection = Pick<Link, 'topics' | 'excludedTopics' | 'schemas'>
 export function topicMatcher({ topics, excludedTopics, schemas }: Selection): (name: string) => boolean {
   const isIncluded = nameMatcher(topics)
   const isExcluded = nameMatcher(excludedTopics)
-  // Each cluster must be able to write to its own topics of diverged records, so no pattern selects them.
+  // Each cluster must be able to write to its own topics for diverged records, so patterns never match these topics.
   const isDiverged = (name: string): boolean => name.endsWith(DIVERGED_SUFFIX) && !topics.includes(name)
   return (name) =>
     name === schemasTopic

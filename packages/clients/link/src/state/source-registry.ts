@@ -28,7 +28,7 @@ export class SourceRegistry {
   async versions(): Promise<Map<string, Fields>> {
     // The live versions are read last, so that a version that is registered in between does not look deleted.
     const all = await this.#list('/schemas?subjectPrefix=:*:&deleted=true')
-    // Some registries have no list of all schemas, and some do not know the wildcard for contexts.
+    // Some registries cannot list all schemas, and some do not support the context wildcard.
     if (all === undefined || all.length === 0) return this.#versionsBySubject()
     const live = (await this.#list('/schemas?subjectPrefix=:*:')) ?? this.#unexpected('/schemas')
     const marked = (items: unknown[], deleted: boolean): Fields[] =>
@@ -99,7 +99,7 @@ export class SourceRegistry {
       code: 'registry-failed',
       message: `The registry at ${this.#url} returned ${what} for ${path.split('?')[0]}.`,
       nextStep:
-        "Check that the URL is that of a schema registry, and look at that registry's log. The link keeps trying."
+        "Check that the URL points to a schema registry, and check that registry's logs. The link keeps retrying."
     })
   }
 }

@@ -13,7 +13,7 @@ const LOGGED_MAX = 10
  * requests of one connection in order, and a long listing of topics would delay the offsets.
  */
 export class TaskRunner {
-  /** When the last round that reached the source began. */
+  /** The start time of the most recent round that reached the source. */
   contactMs: number | undefined
   readonly #ports: LinkPorts
   readonly #link: string
@@ -44,7 +44,7 @@ export class TaskRunner {
     return [this.#failure.problem, ...this.#found]
   }
 
-  /** Runs a round that must apply everything about the topics. */
+  /** Runs a final round, which must apply all pending changes for the given topics. */
   runFinal(link: Link, finalTopics: ReadonlySet<string>): Promise<void> {
     // A paused link can be promoted too.
     if (!this.#task.isNeeded({ ...link, state: 'running' })) return Promise.resolve()

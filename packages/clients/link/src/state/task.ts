@@ -16,7 +16,7 @@ export type Problem = SyncReport['problems'][number]
 export interface Round {
   readonly link: Link
   readonly source: ClientContext
-  /** Set by `copyNow`. The round must apply everything about these topics, or else throw. */
+  /** Set by `copyNow`. The round must either apply all of the state for these topics or throw. */
   readonly finalTopics?: ReadonlySet<string> | undefined
 }
 

@@ -51,7 +51,10 @@ export function configConverter(
   }
 }
 
-/** Kafka 3.6 to 3.9 have all three configs, and use the old one for each limit that has its default value. */
+/**
+ * Kafka 3.6 to 3.9 have both the old timestamp difference config and the two newer limits. If a limit is left at its
+ * default, the old config applies instead.
+ */
 function withTimestampLimits(described: readonly SourceConfig[]): readonly SourceConfig[] {
   const old = described.find(({ name }) => name === timestampDifference)
   if (old === undefined) return described

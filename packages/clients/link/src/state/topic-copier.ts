@@ -193,7 +193,7 @@ export class TopicCopier implements Task {
     }
     const mirror = mirrorOf(image, local.id)
     if (!isReadOnly(mirror) || mirror.link !== link.name) return
-    // The changes are separate, so that a rejected config does not hold back new partitions.
+    // Apply the two changes separately, so that a rejected config does not hold back new partitions.
     if (partitions > local.partitions.length) await change({ kind: 'update-mirror', topicId: local.id, partitions })
     if (configs !== undefined && !this.#hasConfigs(link, local, configs))
       await change({ kind: 'update-mirror', topicId: local.id, configs })
@@ -205,7 +205,9 @@ export class TopicCopier implements Task {
     return copied.length === Object.keys(configs).length && copied.every(([key, value]) => configs[key] === value)
   }
 
-  /** Stops the mirrors whose topics are certainly gone. Returns a problem for each topic that ACLs hide. */
+  /**
+   * Stops the mirrors whose source topics are definitely gone. Returns a problem for each topic that is hidden by ACLs.
+   */
   async #stopVanished({ link, source }: Round, missing: readonly MirrorTopic[]): Promise<Problem[]> {
     const { clock, change, logger } = this.#ports
     const presences = await askAllBrokers(source.cluster, missing)

@@ -12,8 +12,8 @@ const DELETE_OPERATION = 1
 const protection = 'gregor.protected'
 
 /**
- * The registry creates `_schemas` as soon as somebody changes a setting. Deletes the topic if it has never contained a
- * schema, so that a mirror can take its place. Returns whether the topic was deleted.
+ * Deletes `_schemas` if it has never contained a schema, so that a mirror can take its place. Such a topic can exist
+ * because the registry creates it as soon as a setting is changed. Returns whether the topic was deleted.
  */
 export const removeUnusedSchemasTopic = (ports: LinkPorts, topic: TopicImage): Promise<boolean> =>
   locally(`replace its unused topic ${topic.name}`, remove(ports, topic))
@@ -35,7 +35,7 @@ async function remove(ports: LinkPorts, topic: TopicImage): Promise<boolean> {
   const request = { topics: [{ name: null, topicId }], timeoutMs: TIMEOUT_MS }
   const { responses } = await local.cluster.request(DeleteTopicsApi, request, { min: 6 })
   checked(responses[0]!.errorCode, name, responses[0]!.errorMessage)
-  logger.warn({ topic: name }, "The registry had no schemas, so the source's schemas and settings replace its settings")
+  logger.warn({ topic: name }, "The registry had no schemas, so it now has the source's schemas and settings")
   return true
 }
 
@@ -51,7 +51,7 @@ export async function endWithoutSchemas(
     const fetched = await fetchAt(local.cluster, { ...place, offset }, { bytesMax: FETCH_BYTES, skipDeleted: true })
     for (const { key, value } of fetched.records) {
       const type = /"keytype":\s*"(\w+)"/.exec(key?.toString() ?? '')?.[1]
-      // A no-op with a value stores the highest id of the schemas that were deleted.
+      // If a NOOP record has a value, that value holds the highest id of any deleted schema.
       if (type !== 'CONFIG' && type !== 'MODE' && (type !== 'NOOP' || value !== null)) return undefined
     }
     if (fetched.nextOffset <= offset) return undefined

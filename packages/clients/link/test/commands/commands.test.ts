@@ -10,13 +10,16 @@ function failingAt(step: number, fate: 'lose the response' | 'kill the manager')
 }
 
 describe.each(['kill the manager', 'lose the response'] as const)('after the fault "%s"', (fate) => {
-  test.each([1, 2, 3])('a promotion is undone from step %i, including its fence', async (step) => {
-    const world = failingAt(step, fate)
-    await world.run({ kind: 'promote', fence: true })
-    await world.pass(2000)
-    expect([world.states, [...world.fences], world.link.fencedTopics ?? []]).toEqual([['copying', 'copying'], [], []])
-    expect(await world.run({ kind: 'promote', fence: true })).toMatchObject({ topics: ['orders', 'payments'] })
-  })
+  test.each([1, 2, 3])(
+    'a promotion that was interrupted at step %i is rolled back, and its fence is removed',
+    async (step) => {
+      const world = failingAt(step, fate)
+      await world.run({ kind: 'promote', fence: true })
+      await world.pass(2000)
+      expect([world.states, [...world.fences], world.link.fencedTopics ?? []]).toEqual([['copying', 'copying'], [], []])
+      expect(await world.run({ kind: 'promote', fence: true })).toMatchObject({ topics: ['orders', 'payments'] })
+    }
+  )
 
   test('a promotion that was committed keeps its fence', async () => {
     const world = failingAt(4, fate)
@@ -25,7 +28,7 @@ describe.each(['kill the manager', 'lose the response'] as const)('after the fau
     expect([world.states, world.fences.size, world.link.state]).toEqual([['promoted', 'promoted'], 2, 'ended'])
   })
 
-  test.each([1, 2])('a failover is finished from step %i', async (step) => {
+  test.each([1, 2])('a failover that was interrupted at step %i still completes', async (step) => {
     const world = failingAt(step, fate)
     await world.run({ kind: 'failover' })
     await world.pass(2000)
@@ -53,7 +56,7 @@ test.each(['pause', 'resume', 'promote', 'failover', 'acknowledge'] as const)(
   }
 )
 
-test('a command for an unknown link says which cluster stores a link', async () => {
+test('the error for an unknown link explains that links are stored on the destination cluster', async () => {
   expect(await new CommandWorld().run({ kind: 'promote', name: 'other' })).toMatchObject({
     problems: [{ code: 'no-such-link', nextStep: expect.stringMatching(/links are: dr\..*receives the copy/) }]
   })

@@ -8,7 +8,7 @@ const denied = (topic: string, place = topic) => ({
   topic
 })
 
-test('one cause in hundreds of topics is one problem, and does not hide another problem', () => {
+test('a problem that affects hundreds of topics is reported once, and does not hide other problems', () => {
   const topics = Array.from({ length: 300 }, (_, index) => `app.log-${index}`)
   const other = { code: 'deleted', message: 'orders was deleted', nextStep: '', topic: 'orders' }
   const message = expect.stringMatching(/^cannot read app.log-0. The same is true of app.log-1, .* and 291 more$/)

@@ -21,32 +21,38 @@ test('warns that a topic which the source has re-created was never copied', asyn
   expect(await world.run({ kind: 'promote' })).toMatchObject({ topics: ['payments'], warnings })
 })
 
-test.each([10, 700, 1900])('refuses while a producer writes every %i ms', async (intervalMs) => {
-  for (const fence of [false, true]) {
-    const world = new CommandWorld()
-    const startMs = world.time.nowMs
-    world.sourceEnd = () => Math.floor((world.time.nowMs - startMs) / intervalMs)
-    expect(await world.run({ kind: 'promote', fence })).toMatchObject(refusedWith('source-still-written'))
-    expect([world.states, world.fences.size]).toEqual([unchanged, 0])
+test.each([10, 700, 1900])(
+  'refuses to promote while a producer is writing to the source every %i ms',
+  async (intervalMs) => {
+    for (const fence of [false, true]) {
+      const world = new CommandWorld()
+      const startMs = world.time.nowMs
+      world.sourceEnd = () => Math.floor((world.time.nowMs - startMs) / intervalMs)
+      expect(await world.run({ kind: 'promote', fence })).toMatchObject(refusedWith('source-still-written'))
+      expect([world.states, world.fences.size]).toEqual([unchanged, 0])
+    }
   }
-})
+)
 
 test.each([
   [1, ['promoted', 'promoted']],
   [2, unchanged]
-])('waits for a transaction to time out, and tells its marker from a write (%i new offsets)', async (added, states) => {
-  for (const fence of [false, true]) {
-    const world = new CommandWorld()
-    const endMs = world.time.nowMs + 10_000
-    const open = [{ producerId: '7', producerEpoch: 0, firstOffset: 4 }]
-    world.sourceEnd = () => (world.time.nowMs < endMs ? 5 : 5 + added)
-    world.report = (report) => ({ ...report, openTransactions: world.time.nowMs < endMs ? open : [] })
-    await world.run({ kind: 'promote', fence })
-    expect(world.states).toEqual(states)
+])(
+  'waits for a transaction to time out, and distinguishes its marker from a new write (%i new offsets)',
+  async (added, states) => {
+    for (const fence of [false, true]) {
+      const world = new CommandWorld()
+      const endMs = world.time.nowMs + 10_000
+      const open = [{ producerId: '7', producerEpoch: 0, firstOffset: 4 }]
+      world.sourceEnd = () => (world.time.nowMs < endMs ? 5 : 5 + added)
+      world.report = (report) => ({ ...report, openTransactions: world.time.nowMs < endMs ? open : [] })
+      await world.run({ kind: 'promote', fence })
+      expect(world.states).toEqual(states)
+    }
   }
-})
+)
 
-test('refuses if a record arrives at the source after the leaders have stopped copying', async () => {
+test('a promotion is rejected if a record arrives at the source after the leaders have stopped copying', async () => {
   const world = new CommandWorld()
   world.sourceEnd = () => (world.states.includes('closing') ? 6 : 5)
   expect(await world.run({ kind: 'promote' })).toMatchObject(refusedWith('source-still-written'))
@@ -58,7 +64,7 @@ test.each<[string, Partial<PartitionReport>]>([
   ['not-caught-up', { endOffset: 6, committedOffset: 6 }],
   ['not-caught-up', { isVerified: false }],
   ['open-transaction', { openTransactions: [{ producerId: '7', producerEpoch: 0, firstOffset: 4 }] }]
-])('refuses with %s if a leader reports %j', async (code, fields) => {
+])('a promotion is refused with %s if a leader reports %j', async (code, fields) => {
   const world = new CommandWorld()
   world.report = (report) => ({ ...report, ...fields })
   expect(await world.run({ kind: 'promote', waitMs: 500 })).toMatchObject(refusedWith(code))

@@ -137,7 +137,7 @@ describe('forwarding', () => {
   })
 
   test.each([{ leads: false }, { isolation: 'cut-off' }])(
-    'acknowledges no write if the state of the broker changes to %j',
+    'does not acknowledge writes if the broker state changes to %j',
     async (fault) => {
       const { source, broker, write, respond } = setUp()
       const result = await write()
@@ -151,7 +151,7 @@ describe('forwarding', () => {
 })
 
 describe('an idempotent producer', () => {
-  test('has several batches in flight once the source has accepted its first', async () => {
+  test('can have several batches in flight once the source has accepted the first batch', async () => {
     const { write, respond, sequences } = setUp()
     for (const sequence of [0, 1, 2]) await write(idempotent(sequence))
     expect(sequences()).toEqual([0])
@@ -172,7 +172,7 @@ describe('an idempotent producer', () => {
     expect(sequences()).toEqual([0, 0, 1])
   })
 
-  test('continues if it has retried its first batch at another broker', async () => {
+  test('can keep writing if it retried its first batch on another broker', async () => {
     const { source, write, respond, sequences } = setUp()
     await write(idempotent(0))
     await respond(0, ErrorCode.REQUEST_TIMED_OUT)
@@ -200,7 +200,7 @@ describe('an idempotent producer', () => {
 })
 
 describe('a promotion', () => {
-  test('sees the writes in flight, and holds new writes until they can be appended locally', async () => {
+  test('tracks in-flight writes, and holds new writes until they can be appended locally', async () => {
     const { source, enter, write, respond, inFlight } = setUp()
     const first = await write()
     enter('promoting')
@@ -216,7 +216,7 @@ describe('a promotion', () => {
     expect([held.isLocal, source.produces.length]).toEqual([true, 1])
   })
 
-  test('that is abandoned forwards the held writes', async () => {
+  test('forwards the held writes if it is abandoned', async () => {
     const { source, enter, write } = setUp()
     enter('promoting')
     await write()
@@ -225,7 +225,7 @@ describe('a promotion', () => {
     expect(source.produces).toHaveLength(1)
   })
 
-  test('holds a write only until its timeout', async () => {
+  test('holds a write only until the write times out', async () => {
     const { source, enter, write } = setUp()
     enter('promoting')
     const held = await write()
@@ -235,7 +235,7 @@ describe('a promotion', () => {
   })
 })
 
-test('a failover ends the wait for the source, and sends no queued batch', async () => {
+test('after a failover, the forwarder stops waiting for the source and does not send queued batches', async () => {
   const { enter, write, respond, sequences } = setUp()
   const results = [await write(idempotent(0)), await write(idempotent(1))]
   enter('closing')

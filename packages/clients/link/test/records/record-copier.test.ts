@@ -32,7 +32,7 @@ beforeAll(prepareZstd)
 
 describe('copying', () => {
   test.each([true, false])(
-    'copies the same batches, also after the source has lost its sessions (sessions: %s)',
+    'copies the same batches, even after the source has lost its fetch sessions (sessions: %s)',
     async (grantsSessions) => {
       const broker = new CopyingBroker({ partitions: 3 })
       broker.source.grantsSessions = grantsSessions
@@ -52,7 +52,7 @@ describe('copying', () => {
     }
   )
 
-  test('needs a constant number of requests and one connection for many idle partitions', async () => {
+  test('uses a single connection and a constant number of requests for many idle partitions', async () => {
     const broker = await copied([], { partitions: 500 })
     expect(broker.source.requests.length).toBeLessThan(8)
     broker.source.requests.length = 0
@@ -62,7 +62,7 @@ describe('copying', () => {
     expect(broker.report(499).recoveryPointMs).toBeLessThan(510)
   })
 
-  test('keeps a partition up to date while others catch up, and names the send buffer that slows them', async () => {
+  test('keeps a partition up to date while others catch up, and reports the send buffer as their bottleneck', async () => {
     const broker = new CopyingBroker({ partitions: 3, memoryBytes: 6 << 20 })
     Object.assign(broker.source, { roundTripMs: 80, windowBytes: 100 << 10 })
     for (const log of broker.source.logs.slice(1)) log.write(large(40))
@@ -93,7 +93,7 @@ describe('copying', () => {
     expect(broker.own.end).toBe(20)
   })
 
-  test('reports a mirror that cannot commit, and continues afterwards', async () => {
+  test('reports a mirror that cannot commit records, and resumes once the mirror is writable again', async () => {
     const broker = await copied(['a'])
     broker.own.acceptsRecords = false
     broker.theirs.write(['b'])
@@ -139,7 +139,7 @@ describe('copying', () => {
     expect(broker.own.values).toEqual(['a', 'B', 'C'])
   })
 
-  test('counts a gap at the end as copied, but still copies a record that turns up there', async () => {
+  test('treats a gap at the end of the log as copied, but still copies a record that later appears in the gap', async () => {
     const broker = await copied(['a'])
     broker.theirs.write(['b'])
     broker.theirs.serve = () => Buffer.alloc(0)
@@ -177,7 +177,7 @@ describe('the recovery point', () => {
     ],
     ['the topic is deleted', ({ source }) => (source.isDeleted = true), 'source-topic-deleted'],
     ['the followers are stuck', ({ own }) => (own.stuckAt = 1), undefined]
-  ])('grows while %s', async (_, disturb, code) => {
+  ])('falls further behind while %s', async (_, disturb, code) => {
     const broker = await copied(['a'])
     disturb(broker)
     broker.theirs.write(['b'])
@@ -224,7 +224,7 @@ describe('a source that has lost records', () => {
     )
 
   test.each([true, false])(
-    'has its records saved, except aborted ones, before the cut (topic ids: %s)',
+    'causes the mirror to save the lost records, except aborted ones, before it truncates its log (topic ids: %s)',
     async (hasSourceId) => {
       const broker = await copied(['a'], { mirror: { hasSourceId } })
       const { theirs } = broker
@@ -264,7 +264,7 @@ describe('a source that has lost records', () => {
     }
   )
 
-  test("has its records saved once, a few partitions at a time, and with the mirror's replication factor", async () => {
+  test("the lost records are saved once, a few partitions at a time, with the mirror's replication factor", async () => {
     const broker = new CopyingBroker({ partitions: 20 })
     for (const log of broker.source.logs) log.write(['a', 'lost'])
     await broker.start().caughtUp()
@@ -297,7 +297,7 @@ describe('a source that has lost records', () => {
     expect([broker.own.values, broker.saved.length, broker.incidents.length]).toEqual([broker.theirs.values, 3, 1])
   })
 
-  test('has its mirror truncated at the promotion point after a reverse, even if the new source has deleted its records there', async () => {
+  test('has its mirror truncated at the promotion point after a reversal, even if the new source has deleted the records at that offset', async () => {
     const broker = new CopyingBroker({ mirror: { takeoverPoints: [{ offset: 1, sourceEpoch: 0 }] } })
     broker.own.write(['a', 'unreplicated'], { leaderEpoch: 0 })
     broker.theirs.write(['a'])
@@ -333,7 +333,7 @@ describe('a source that was restored from a backup', () => {
     expect([broker.own.values, broker.mirror.problem?.code]).toEqual([['a', 'b', 'c'], 'source-log-differs'])
   })
 
-  test('stops a compacted mirror too, although the source has grown beyond it', async () => {
+  test('also stops a compacted mirror, even though the source log has grown past the end of the mirror', async () => {
     const broker = await restored(['X', 'Y', 'Z'], { configs: { 'cleanup.policy': 'compact' } })
     expect([broker.own.values, broker.mirror.problem?.code]).toEqual([['a', 'b', 'c'], 'source-log-differs'])
   })
@@ -341,7 +341,7 @@ describe('a source that was restored from a backup', () => {
 
 describe('a re-created topic', () => {
   test.each([0, 1, 2, 5])(
-    'is recognized without topic ids when it has %i records, and the mirror is kept',
+    'is detected without topic ids when it has %i records, and the mirror is kept',
     async (count) => {
       const broker = await copied(['a', 'b'], { mirror: { hasSourceId: false } })
       await broker.time.pass(100)
@@ -352,7 +352,7 @@ describe('a re-created topic', () => {
     }
   )
 
-  test('is recognized without topic ids if it was replaced between two fetches', async () => {
+  test('is detected even without topic ids if it was replaced between two fetches', async () => {
     const broker = await copied(['a'], { mirror: { hasSourceId: false } })
     broker.source.grantsSessions = false
     broker.source.sessions.clear()
@@ -364,7 +364,7 @@ describe('a re-created topic', () => {
     expect(broker.own.values).toEqual(['a'])
   })
 
-  test('is not copied if it has another id', async () => {
+  test('is not copied if it has a different id', async () => {
     const broker = await copied(['a'])
     Object.assign(broker.source, { topicId: 'other', logs: [new SourceLog()] })
     broker.theirs.write(['a', 'b'])
@@ -413,7 +413,7 @@ describe('retention and compaction', () => {
       expect(broker.report().skippedPurgedAgeMs).toBeLessThanOrEqual(broker.time.nowMs - purgedMs)
     })
 
-    test('follows the source immediately if the link copies no groups', async () => {
+    test('applies the log start offset of the source immediately if the link copies no groups', async () => {
       const broker = await copied(['a', 'b'], { ...options, link: { groups: [] } })
       broker.theirs.deleteBefore(2)
       await broker.caughtUp()
@@ -456,14 +456,14 @@ describe('retention and compaction', () => {
     expect([broker.own.values, broker.incidents.map(({ code }) => code)]).toEqual([scenario.values, scenario.codes])
   })
 
-  test('a compacted mirror continues if the source has removed the last batch that both had', async () => {
+  test('a compacted mirror continues if the source has removed the last batch that the two logs had in common', async () => {
     const broker = await copied(['a', 'b'], { configs: { 'cleanup.policy': 'compact' } })
     broker.theirs.compactAway(1)
     await broker.start().caughtUp()
     expect(broker.report()).toMatchObject({ isVerified: true, problem: undefined })
   })
 
-  test("a mirror that is compacted by this cluster's defaults is copied again too", async () => {
+  test("a mirror is also copied again if it is compacted because of this cluster's default configs", async () => {
     const broker = await copied(['a', 'b'], {
       defaults: { 'cleanup.policy': 'compact', 'delete.retention.ms': '2500' }
     })
@@ -479,17 +479,20 @@ describe('retention and compaction', () => {
   test.each([
     [1000, ['a', 'c']],
     [6000, ['c']]
-  ])('a compacted topic that was taken over %i ms before its reverse ends with %j', async (agoMs, values) => {
-    const configs = { 'cleanup.policy': 'compact', 'delete.retention.ms': '5000' }
-    const broker = new CopyingBroker({ configs, mirror: { takeoverAtMs: new SettlingTime().wallMs() - agoMs } })
-    broker.theirs.write(['a', 'tombstone of a', 'c'])
-    broker.own.add(broker.theirs.batches[0]!)
-    broker.theirs.compactAway(0, 1)
-    await broker.start().caughtUp()
-    expect(broker.own.values).toEqual(values)
-  })
+  ])(
+    'if a compacted topic was taken over %i ms before the link was reversed, it ends up with the records %j',
+    async (agoMs, values) => {
+      const configs = { 'cleanup.policy': 'compact', 'delete.retention.ms': '5000' }
+      const broker = new CopyingBroker({ configs, mirror: { takeoverAtMs: new SettlingTime().wallMs() - agoMs } })
+      broker.theirs.write(['a', 'tombstone of a', 'c'])
+      broker.own.add(broker.theirs.batches[0]!)
+      broker.theirs.compactAway(0, 1)
+      await broker.start().caughtUp()
+      expect(broker.own.values).toEqual(values)
+    }
+  )
 
-  test('a reversed topic whose records were all deleted continues at the promotion point', async () => {
+  test('a reversed topic whose records were all deleted resumes copying at the promotion point', async () => {
     const broker = new CopyingBroker({ mirror: { takeoverPoints: [{ offset: 1, sourceEpoch: 0 }] } })
     broker.theirs.write(['shared', 'b', 'c', 'd'])
     broker.own.deleteBefore(3)
@@ -521,7 +524,7 @@ describe('retention and compaction', () => {
     expect(broker.own.abortedAtCut).toEqual([{ producerId: 7, firstOffset: 1 }])
   })
 
-  test('records from before Kafka 0.11 stop the partition until they are deleted', async () => {
+  test('records in the pre-0.11 Kafka format block replication of the partition until they are deleted', async () => {
     const broker = new CopyingBroker()
     broker.theirs.write(large(20, 1))
     // A message in the old format can be shorter than the header of a batch.

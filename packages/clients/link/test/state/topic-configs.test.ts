@@ -21,7 +21,7 @@ function convert(
   ])
 }
 
-test('overrides are copied even if they equal the default, except for those that describe the hardware', () => {
+test('overrides are copied even if they equal the default, except for hardware-specific configs', () => {
   const own = { 'retention.ms': '604800000', 'min.insync.replicas': '3', 'remote.storage.enable': 'true' }
   expect(convert({ own })).toEqual({ configs: { 'retention.ms': '604800000' }, rejections: [] })
 })
@@ -42,7 +42,7 @@ test("a value that the source inherits becomes an override only if this cluster'
   expect(convert({ broker }, {}, true).configs).toEqual({ 'cleanup.policy': 'compact' })
 })
 
-test('the timestamp limit of Kafka before 4.0 becomes the two limits of later versions', () => {
+test('the single timestamp limit from before Kafka 4.0 is converted to the two newer limits', () => {
   const [old, before, after] = ['difference', 'before', 'after'].map((word) => `message.timestamp.${word}.max.ms`) as [
     string,
     string,

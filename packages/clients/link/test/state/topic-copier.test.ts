@@ -42,10 +42,13 @@ async function copyOnce(
 test.each([
   [ErrorCode.REQUEST_TIMED_OUT, false],
   [ErrorCode.INVALID_TOPIC_EXCEPTION, true]
-])('offsets stop waiting for a missing mirror only after a permanent error (code %i)', async (change, isRejected) => {
-  const { copier, codes } = await copyOnce({ change })
-  expect([codes, copier.isRejected('orders')]).toEqual([['not-applied'], isRejected])
-})
+])(
+  'offset copying waits for a missing mirror unless there is a permanent error (code %i)',
+  async (change, isRejected) => {
+    const { copier, codes } = await copyOnce({ change })
+    expect([codes, copier.isRejected('orders')]).toEqual([['not-applied'], isRejected])
+  }
+)
 
 test('a mirror whose configs cannot be read neither deletes nor compacts records', async () => {
   const { changes, codes } = await copyOnce({ describe: ErrorCode.TOPIC_AUTHORIZATION_FAILED })
@@ -53,12 +56,12 @@ test('a mirror whose configs cannot be read neither deletes nor compacts records
   expect([codes, changes]).toMatchObject([['source-permission-missing'], [{ topic: { configs } }]])
 })
 
-test('a topic whose name collides with a local name is reported with a next step that resolves the collision', async () => {
+test('if a source topic name collides with a local one, the reported problem explains how to resolve the collision', async () => {
   const { problems } = await copyOnce({ change: ErrorCode.INVALID_TOPIC_EXCEPTION })
   expect(problems).toMatchObject([{ topic: 'orders', nextStep: expect.stringContaining('delete the topic here') }])
 })
 
-test('a deleted tiered mirror is reported with the config that delays copying the topic again', async () => {
+test('if a deleted tiered mirror delays copying the topic again, the reported problem names the config that controls the delay', async () => {
   const image = new MetadataStore()
   image.replay(1, [leftoverRecord(TopicId('orders-id'), { state: 'emptying' })])
   const { problems } = await copyOnce({ change: ErrorCode.TOPIC_ALREADY_EXISTS }, { image })
@@ -79,7 +82,7 @@ test.each(['promote', 'failover'] as const)(
   }
 )
 
-test("a topic that another link copies is reported with that link's commands", async () => {
+test('if another link already copies a topic, the suggested commands refer to that link', async () => {
   const { problems } = await copyOnce({}, { image: new CommandWorld().controller.image, name: 'second' })
   expect(problems).toMatchObject([{ nextStep: expect.stringContaining('`gregor link failover dr orders`') }])
 })

@@ -52,7 +52,7 @@ export class BatchLog {
     this.batches = this.batches.filter((batch) => !offsets.includes(baseOffsetOf(batch)))
   }
 
-  /** The epoch is undefined if the log has only later epochs. */
+  /** The returned epoch is undefined if all epochs in the log are later than the requested one. */
   endOfEpoch(asked: number): { epoch: number | undefined; endOffset: number } {
     const next = this.epochs.find(([epoch]) => epoch > asked)
     return { epoch: this.epochs.findLast(([epoch]) => epoch <= asked)?.[0], endOffset: next?.[1] ?? this.end }

@@ -31,7 +31,7 @@ export class CommandWorld {
   /** The topic that has a new id at the source. */
   recreatedTopic: string | undefined
   hasAuthorizer = true
-  /** The resource name in the source's only ACL that is not a fence. */
+  /** The resource name in the source's ACL. Apart from fences, the source has no other ACLs. */
   allowedTopics = '*'
   /** Changes a leader's report. Returns undefined if the partition has no leader. */
   report: (report: PartitionReport) => PartitionReport | undefined = (report) => report

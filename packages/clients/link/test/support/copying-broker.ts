@@ -86,7 +86,7 @@ export class CopyingBroker {
   /** While this is set, the controller is unavailable. */
   rejectsChanges = false
   readonly createdTopics: CreatableTopic[] = []
-  /** The highest number of writes to `orders.diverged` that were in flight together. */
+  /** The highest number of writes to `orders.diverged` that were in flight at the same time. */
   writesInFlightMax = 0
   #writesInFlight = 0
   readonly #config: object
@@ -127,7 +127,7 @@ export class CopyingBroker {
     ;(this.image.brokers as Map<BrokerId, object>).set(self, { id: self })
   }
 
-  /** The first partition, here and at the source. */
+  /** The first partition's log in this cluster. `theirs` is the same partition's log at the source. */
   get own(): OwnLog {
     return this.logs[0]!
   }

@@ -17,10 +17,10 @@ export class SourceLog extends BatchLog {
   highWatermark: number | undefined
   /** Defaults to the high watermark. */
   lastStableOffset: number | undefined
-  /** What a read_committed fetch lists as aborted. */
+  /** The aborted transactions that a read_committed fetch returns. */
   aborted: { producerId: number; firstOffset: number }[] = []
   errorCode = 0
-  /** Replaces the records of each fetch, given its offset. */
+  /** Overrides the records that each fetch returns. It is called with the fetch offset. */
   serve: ((offset: number, records: Buffer) => Buffer) | undefined
 
   elect(epoch = this.epoch + 1): void {
@@ -45,7 +45,7 @@ export class LogSource {
   grantsSessions = true
   throttleTimeMs = 0
   roundTripMs = 2
-  /** The bytes that a connection carries in each round trip. */
+  /** The number of bytes that a connection can transfer per round trip. */
   windowBytes = Infinity
   readonly connections: Connection[] = []
   readonly requests: { readonly key: number; readonly message: object }[] = []
@@ -116,7 +116,7 @@ export class LogSource {
   }
 
   async #fetch(request: FetchRequest, usesIds: boolean): Promise<object> {
-    // The request was never encoded, so it lacks the fields that have their default values.
+    // The request was never encoded, so omitted fields have not been filled in with their defaults.
     const sent: Partial<FetchRequest> = request
     const { sessionEpoch = -1, forgottenTopicsData = [] } = sent
     const isFull = sessionEpoch <= 0

@@ -10,7 +10,7 @@ import { type ResolvedConfig, resolveSecrets } from './resolve-secrets.ts'
 
 /**
  * The timeout for looking up admin ports. A broker that has just failed does not respond, and must not delay the
- * failover of its connectors for longer.
+ * failover of its connectors by more than this.
  */
 const LOOKUP_MS = 500
 
@@ -21,7 +21,7 @@ type AdminPorts = ReadonlyMap<number, number>
 
 const lookups = new WeakMap<Asker, Promise<AdminPorts>>()
 
-/** The last known admin port of each other node. The metadata does not contain them. */
+/** The last known admin port of each other node. The metadata does not contain these ports. */
 const adminPorts: Part<Map<number, number>> = { open: () => new Map() }
 
 export const resolveOn = (node: HttpNode, config: ConnectorJob['config']): Promise<ResolvedConfig> =>
@@ -31,7 +31,7 @@ export async function childSettings(asker: Asker, { config, secrets }: ResolvedC
   return { config, secrets, safety: safetyOf(asker.node, await adminPortsFor(asker)) }
 }
 
-/** Looks the ports up once for each request, because several steps of a validation need them. */
+/** Looks up the admin ports only once per request, because several validation steps need them. */
 export function adminPortsFor(asker: Asker): Promise<AdminPorts> {
   if (!lookups.has(asker)) lookups.set(asker, otherAdminPorts(asker.node))
   return lookups.get(asker)!
@@ -46,7 +46,8 @@ function safetyOf(node: HttpNode, known: AdminPorts): SafetySettings {
     const ports = [...httpPorts, known.get(id) ?? -1]
     return [...own, ...own.flatMap(({ host }) => ports.map((port) => ({ host, port })))]
   })
-  // Only the active controller reports its admin port, so the others are assumed to use one of the known ports.
+  // Only the active controller reports its admin port, so the other controllers are assumed to use one of the known
+  // ports.
   const usual = [DEFAULT_ADMIN_PORT, values['admin.port'] ?? -1, ...known.values()]
   const ofControllers = [...quorumMembers.values()]
     .filter(({ nodeId }) => !brokers.has(nodeId))

@@ -52,7 +52,7 @@ function validationOf(
   const configs = Array.from(names, (name, index) => {
     const key = keys[index]
     const own = problems.filter((problem) => problem.key === name)
-    // A misspelled key may hold a secret.
+    // Mask the value of an unknown key, because the key may be misspelled and hold a secret.
     const isHidden = key === undefined && shown.has(name) && own.some(isError)
     const value = {
       name,

@@ -16,7 +16,7 @@ export interface SecretSources {
 
 export interface ResolvedConfig {
   readonly config: Readonly<Record<string, string>>
-  /** The values of the references, and the secrets that were given in plain text. */
+  /** The values that the references resolved to, plus any secrets that were given in plain text. */
   readonly secrets: readonly string[]
   readonly problems: readonly Problem[]
 }

@@ -3,7 +3,7 @@ import { json, type Method, permissions, type Route } from '@gregor/http'
 import { hasJobs } from '@gregor/metadata'
 import type * as handlers from './handlers.ts'
 
-/** The release of Kafka Connect whose API is served. Clients use it to find out which requests they can make. */
+/** The Kafka Connect version whose API Gregor implements. Clients use it to find out which requests they can make. */
 const CONNECT_VERSION = '4.3.1'
 
 /** The handlers are loaded at first use. Every request other than GET needs Alter on the cluster. */

@@ -16,7 +16,7 @@ export async function findConnector({ node, caller }: HttpRequest, name: string)
   return isConnector(job) ? job : undefined
 }
 
-/** Returns the connector that the path names. */
+/** Returns the connector that is named in the request path. */
 export async function connectorOf(request: HttpRequest): Promise<Connector> {
   const name = request.param('connector')
   const connector = await findConnector(request, name)

@@ -68,7 +68,13 @@ function checkCounts({ given }: Config): Problem[] {
 function checkTaskCount({ isSingleTask, name }: Plugin, { given }: Config): Problem[] {
   const key = 'tasks.max'
   if (isSingleTask !== true || !(Number(given.get(key)) > 1)) return []
-  return [{ key, message: `${key} has no effect above 1, because ${name} always runs one task.`, isWarning: true }]
+  return [
+    {
+      key,
+      message: `${key} is greater than 1, which has no effect because ${name} always runs one task.`,
+      isWarning: true
+    }
+  ]
 }
 
 function checkDeadLetters(plugin: Plugin, config: Config): Problem[] {

@@ -7,7 +7,7 @@ import { valueProblem } from './check-value.ts'
 import { commonTuningKeys, isLoginOverride } from './common-keys.ts'
 import { keysOf, pluginOf, unknownPluginText } from './keys.ts'
 
-/** Checks a config whose references are resolved, without I/O. The messages may contain secrets. */
+/** Validates a config after its references have been resolved. Performs no I/O. The messages may contain secrets. */
 export function checkConfig(given: ReadonlyMap<string, string>): Problem[] {
   const connectorClass = given.get('connector.class') ?? ''
   const plugin = pluginOf(connectorClass)
@@ -18,8 +18,8 @@ export function checkConfig(given: ReadonlyMap<string, string>): Problem[] {
     const message = valueProblem(key, given.get(key.name))
     return message === undefined ? [] : [{ key: key.name, message }]
   })
-  // The checks of key combinations need values of the right types. They do not need the name, which may not have been
-  // entered in a form yet.
+  // The cross-key checks require correctly typed values. They do not require the name, which the user may not have
+  // entered in the form yet.
   const areValuesValid = ofValues.every(({ key }) => key === 'name')
   const specific = [
     ...ofValues,
@@ -45,7 +45,7 @@ function unknownKeyProblem(
       ? undefined
       : { key, message: `Gregor supports only ${key}=${fixed}. Remove the key, or run the connector on Kafka Connect.` }
   if (renamed !== undefined) return { key, message: `${key} is an old name. Rename it to ${renamed}.` }
-  // `checkAgainstCluster` checks the address.
+  // The registry URL is validated by `checkAgainstCluster`.
   if (isRegistryUrlKey(key)) return undefined
   const [, list, alias] = /^(transforms|predicates)\.([^.]+)\./.exec(key) ?? []
   if (list !== undefined && !config.list(list).some((listed) => key.startsWith(`${list}.${listed}.`)))
@@ -55,7 +55,7 @@ function unknownKeyProblem(
   }
   const tuningKeys = [...commonTuningKeys, ...converterTuningKeys, ...(plugin.tuningKeys ?? [])]
   if (tuningKeys.some((tuning) => (typeof tuning === 'string' ? tuning === key : tuning.test(key)))) {
-    return { key, message: `${key} has no effect in Gregor. It does not change the data.`, isWarning: true }
+    return { key, message: `${key} has no effect in Gregor. Ignoring it does not affect the data.`, isWarning: true }
   }
   const nearest = nearestName(
     key,

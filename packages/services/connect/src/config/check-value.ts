@@ -2,7 +2,7 @@ import type { ConfigKey } from '../kit/index.ts'
 
 const limits = { INT: 2 ** 31 - 1, LONG: 2 ** 63 } as const
 
-/** Returns what is wrong with a key's value. The messages begin like those of Kafka Connect. */
+/** Returns what is wrong with a key's value. The messages start with the same wording as Kafka Connect's. */
 export function valueProblem(key: ConfigKey, given: string | undefined): string | undefined {
   const value = key.type === 'PASSWORD' ? given : given?.trim()
   if (key.isRequired && (value ?? key.default ?? '') === '') {

@@ -41,11 +41,11 @@ export function keyTables(): KeyTable[] {
 
 function converterTables(sink: Plugin): KeyTable[] {
   const doc =
-    "The default is `json` for a source, `auto` for a sink, and Kafka's `JsonConverter` with schemas under a class name."
+    "The default is `json` for a source and `auto` for a sink. If the connector is selected by its class name, the default is Kafka's `JsonConverter` with schemas."
   const choosing = converterKeys(sink, new Map()).map((key) => ({ ...key, default: '' }))
   const ofKinds = ['json', 'string', 'avro', 'protobuf', 'json-schema'].map((kind) => ({
     title: `Converter ${kind}`,
-    doc: "The same keys exist below `key.converter`. These are the defaults under the short name. The converter's class name brings its original defaults.",
+    doc: 'The same keys exist under `key.converter`. These defaults apply if you select the converter by its short name. If you use its class name, its original defaults apply.',
     keys: converterKeys(sink, new Map([['value.converter', kind]])).filter(({ name }) =>
       name.startsWith('value.converter.')
     )

@@ -5,7 +5,10 @@ import { Config, type ConfigKey, type Plugin } from '../kit/index.ts'
 import { transformKeys } from '../transforms/keys.ts'
 import { commonKeys, TOPIC_CREATION_PREFIX } from './common-keys.ts'
 
-/** Like Kafka Connect, this also accepts a class name without its package and without `Connector`, if it is unique. */
+/**
+ * Like Kafka Connect, also accepts a short class name without the package or the `Connector` suffix, as long as the
+ * short name is unique.
+ */
 export function pluginOf(connectorClass: string | undefined): Plugin | undefined {
   const wanted = connectorClass?.trim()
   const aliased = plugins.filter(({ name }) => {
@@ -37,7 +40,7 @@ export function keysOf(plugin: Plugin, given: ReadonlyMap<string, string>): Conf
   return [...new Map(all.map((key) => [key.name, own.get(key.name) ?? key])).values()]
 }
 
-/** Opens a config that `checkConfig` has accepted. */
+/** Returns the plugin and the Config object for a config that `checkConfig` has accepted. */
 export function configOf(values: Readonly<Record<string, string>>): { plugin: Plugin; config: Config } {
   const given = new Map(Object.entries(values))
   const connectorClass = given.get('connector.class') ?? ''

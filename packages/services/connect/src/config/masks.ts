@@ -14,14 +14,14 @@ const secretParameter = /pass|pwd|secret|token|credential|auth|signature|^sig$|^
 const PLACEHOLDER = '_'
 const secretsInUrls = [
   /[?&;](?<name>[\w.-]+)=(?<secret>[^&]*)/dg,
-  // The password may contain an unescaped `@` or `/`. Digits before a slash are a port.
+  // The password may contain an unescaped `@` or `/`. Digits followed by a slash are treated as a port number.
   /\/\/[^/?#@:[]*:(?!\d+\/)(?<secret>[^?#]*)@/dg,
   /\/\/(?<secret>[^/?#@:]+)@/dg
 ]
 /** A secret shorter than this is masked only as a whole word, because it could occur by chance inside other words. */
 const DISTINCT_CHARACTERS = 8
 
-/** Returns a value as responses show it, and adds the parts that it hides to `secrets`. */
+/** Returns the masked value to show in responses, and adds the masked parts to `secrets`. */
 function maskValue(name: string, value: string, key: ConfigKey | undefined, secrets: string[]): string {
   const hide = (secret: string): string => {
     if (isOnlyReferences(secret)) return secret
@@ -55,7 +55,7 @@ export function maskConfig(values: Values): { readonly masked: Values; readonly 
   return { masked: Object.fromEntries(entries) as Values, secrets }
 }
 
-/** Masks the secrets in an error message, also where they are escaped for a URL or for JSON. */
+/** Masks the secrets in an error message, including their URL-encoded and JSON-escaped forms. */
 export function maskText(text: string, secrets: readonly string[]): string {
   const forms = secrets
     .flatMap((secret) => [secret, secret.trim(), JSON.stringify(secret).slice(1, -1), ...urlForms(secret)])

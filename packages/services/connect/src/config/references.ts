@@ -7,7 +7,7 @@ export interface Reference {
 
 const pattern = /\$\{(\w+):(?:([^}]*):)?([^}:]*)\}/g
 
-/** Returns the references in a value, by their text. */
+/** Returns the references in a value, keyed by their text. */
 export function referencesIn(value: string): Map<string, Reference> {
   return new Map(
     Array.from(value.matchAll(pattern), ([text, provider, path, key]) => [

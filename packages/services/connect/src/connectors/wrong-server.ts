@@ -3,7 +3,10 @@ import { addressText, asError, type HostPort } from '@gregor/base'
 /** The database drivers report these errors if the port does not respond or belongs to another kind of server. */
 const symptoms = /ETIMEDOUT|timeout expired|establishing an SSL|terminated unexpectedly|Connection lost/
 
-/** Returns an error handler for connection attempts, which adds the address and the likely cause to such an error. */
+/**
+ * Returns an error handler for connection attempts. If an error matches `symptoms`, the handler adds the address and
+ * the likely cause.
+ */
 export const explainWrongServer =
   (address: HostPort, kind: string) =>
   (cause: unknown): never => {

@@ -6,8 +6,8 @@ import { isEnvelope, JsonDecoder } from './json/decoder.ts'
 import { optionalBytes, optionalString } from './simple.ts'
 
 /**
- * A key such as `123` or `null` is text. Otherwise the keys of one topic would have different types, and `1.0` and `1`
- * would be the same row in a table.
+ * A key such as `123` or `null` is treated as text. Otherwise the keys of one topic would have different types, and
+ * `1.0` and `1` would be the same row in a table.
  */
 const jsonStarts = { key: /^\s*[[{"]/, value: /^\s*[[{"\-\dtfn]/ }
 
@@ -23,7 +23,7 @@ const looksLikeSchema = (json: Json | undefined): boolean =>
 
 /** Returns a function that reads data as JSON with a schema, plain JSON, text or bytes, whichever fits first. */
 export function formatDetector(part: Part): (topic: string, data: Uint8Array) => TypedValue {
-  // A column that was set to NULL must not arrive as the column's default.
+  // A column that was set to NULL must not be decoded as its default value.
   const decoder = new JsonDecoder(false)
   return (topic, data) => {
     const bytes = bufferOf(data)

@@ -48,7 +48,7 @@ function subKeysOf(chosen: string | undefined, part: Part, plugin: Plugin): SubK
   const hasSchemas = chosen === undefined && plugin.needsSchemas === true
   const kind = converterKindOf(name)
   const isClass = name.toLowerCase() !== kind
-  // Without a schema, a consumer cannot decode a decimal in base64.
+  // Without a schema, a consumer cannot decode a base64-encoded decimal.
   const decimals = isClass ? decimalFormat : { ...decimalFormat, default: 'NUMERIC' }
   const registryKeys: SubKey[] = [
     flag('ignore.default.for.nullables', !isClass, 'Whether a null stays null in a field that has a default value.'),
@@ -89,7 +89,7 @@ function subKeysOf(chosen: string | undefined, part: Part, plugin: Plugin): SubK
           'Whether each record is an envelope with `schema` and `payload`.'
         ),
         decimals,
-        flag('replace.null.with.default', isClass, 'Whether a null becomes the default value of its field.'),
+        flag('replace.null.with.default', isClass, 'Whether a null is replaced with the default value of the field.'),
         ...(plugin.type === 'sink' ? [content] : [])
       ]
     case 'string':
@@ -152,7 +152,7 @@ export function converterKeys(plugin: Plugin, given: ReadonlyMap<string, string>
     type: 'CLASS',
     default: HEADER_CONVERTER,
     choices: [HEADER_CONVERTER],
-    doc: 'The format of headers. Gregor passes their bytes on unchanged.'
+    doc: 'The format of headers. Gregor passes header bytes through unchanged.'
   })
   return keys.map((key) => ({ ...key, group: GROUP }))
 }

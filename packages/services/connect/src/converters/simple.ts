@@ -13,7 +13,7 @@ export const stringConverter: Converter = {
 export const bytesConverter: Converter = {
   encode(_topic, schema, value) {
     if ((schema?.type ?? 'bytes') === 'bytes' && (value === null || value instanceof Uint8Array)) return value
-    throw new RecordError('The converter for bytes cannot write other data. Use the JSON or string converter.')
+    throw new RecordError('The bytes converter can write only bytes. Use the JSON or string converter.')
   },
   decode: (_topic, bytes) => ({ schema: optionalBytes, value: bytes })
 }

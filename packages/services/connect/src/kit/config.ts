@@ -8,13 +8,13 @@ export interface ConfigKey {
   readonly group: string
   readonly default?: string
   readonly isRequired?: true
-  /** The values that are implemented. They are compared without regard to case. */
+  /** The supported values. They are case-insensitive. */
   readonly choices?: readonly string[]
   /** Alternative names for the choices, in lowercase. Forms do not offer them. */
   readonly synonyms?: ReadonlyMap<string, string>
   readonly min?: number
   readonly max?: number
-  /** Set if the key determines where secrets are sent. After a change, the secrets must be entered again. */
+  /** Set if the key determines where secrets are sent. If its value changes, the secrets must be entered again. */
   readonly isAddress?: true
 }
 

@@ -6,7 +6,7 @@ interface PluginBase {
   /** The value of `connector.class`: a short name, or the class name of the connector whose keys and defaults apply. */
   readonly name: string
   readonly doc: string
-  /** A key with the name of a common key, such as `value.converter`, replaces that key. */
+  /** If a key has the same name as a common key, such as `value.converter`, it overrides the common key. */
   readonly keys: readonly ConfigKey[]
   /** Keys that are not implemented but do not affect the data. They cause a warning. Other unknown keys are rejected. */
   readonly tuningKeys?: readonly (string | RegExp)[]
@@ -32,8 +32,8 @@ interface PluginBase {
   /** Throws if the source cannot resume from an offset that a client sets (KIP-875). Not called for null offsets. */
   readonly checkOffset?: (offset: SourceOffset, config: Config) => void
   /**
-   * Returns the broker that must run the connector, because it uses a directory that only this broker has.
-   * With `here`, the connector stays on the broker that received the request to create it.
+   * Returns the broker that must run the connector, because the connector uses a directory that exists only on that
+   * broker. With `here`, the connector stays on the broker that received the request to create it.
    */
   readonly brokerOf?: (config: Config) => number | 'here' | undefined
   /**
@@ -60,13 +60,16 @@ export interface Guard {
 
 export interface ConnectorContext extends Pick<ClientContext, 'clock' | 'pause' | 'stopping'> {
   readonly name: string
-  /** References to secrets are resolved. */
+  /** The config, with secret references already resolved. */
   readonly config: Config
   readonly guard: Guard
 }
 
 export interface TaskContext extends ConnectorContext {
-  /** Differs from the id of an earlier connector with the same name, and changes when the offsets are altered. */
+  /**
+   * A re-created connector gets a new id, even if it has the same name. The id also changes when the offsets are
+   * altered.
+   */
   readonly id: string
   readonly task: number
   readonly taskCount: number
@@ -82,7 +85,8 @@ export interface TaskContext extends ConnectorContext {
 }
 
 /**
- * Either a sink's record, or a source's unparsable input. The latter includes a location, such as `orders.csv, line 7`.
+ * Either a record that a sink rejected, or input that a source could not parse. The latter includes a location, such as
+ * `orders.csv, line 7`.
  */
 export type RejectedRecord =
   | SinkRecord
@@ -100,7 +104,7 @@ interface Program {
 
 export type OffsetFields = Readonly<Record<string, string | number | bigint | boolean | null>>
 
-/** A source's position in the form of Kafka Connect's offsets API. An offset of null removes the entry. */
+/** A source's position in the format used by Kafka Connect's offsets API. An offset of null removes the entry. */
 export interface SourceOffset {
   readonly partition: OffsetFields
   readonly offset: OffsetFields | null
@@ -110,7 +114,7 @@ export interface SourceBatch {
   readonly records: readonly ConnectRecord[]
   /** The positions after these records. They are committed in the same transaction as the records. */
   readonly offsets: readonly SourceOffset[]
-  /** Called in order after the commit, which happens soon even if no further batch is yielded. */
+  /** Called after the commit, in batch order. The commit happens promptly even if no further batch is yielded. */
   readonly onCommitted?: () => void | Promise<void>
 }
 
@@ -151,14 +155,14 @@ export interface SinkWriter {
    */
   assign(partitions: readonly AssignedPartition[], committed: readonly GroupOffset[]): Promise<readonly KafkaOffset[]>
   /**
-   * Returns the offsets below which all records are durable: `batch.ends`, unless the writer buffers. An empty batch
-   * arrives at least once a second. If it throws a RecordError, it must not have written any record of the batch. The
-   * runtime then bisects the batch until it finds the bad record.
+   * Returns the offsets below which all records are durable. These are `batch.ends`, unless the writer buffers records.
+   * An empty batch arrives at least once a second. If this method throws a RecordError, it must not have written any
+   * record of the batch. The runtime then bisects the batch until it finds the bad record.
    */
   write(batch: SinkBatch): Promise<readonly KafkaOffset[]>
   /**
-   * Makes all buffered records durable, and returns the same as `write`. It is called before the task stops at a bad
-   * record or at lost data, because the operator may then skip ahead, past records that were only buffered.
+   * Makes all buffered records durable, and returns the same as `write`. It is called before the task stops because of
+   * a bad record or lost data. The operator may then skip ahead, which would lose any records that were only buffered.
    */
   flush?(): Promise<readonly KafkaOffset[]>
   /** Releases resources. Buffered records are read again by the next instance of the task. */

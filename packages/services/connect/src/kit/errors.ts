@@ -1,6 +1,6 @@
 /**
- * The content of a record can never be processed, such as a value that breaks a constraint. Any other error is treated
- * as a failure of the target: the task restarts, and no record goes to the dead letter topic.
+ * Thrown if a record can never be processed because of its content, for example a value that violates a constraint. Any
+ * other error is treated as a failure of the target: the task restarts, and no record goes to the dead letter topic.
  */
 export class RecordError extends Error {
   override readonly name = 'RecordError'

@@ -3,7 +3,7 @@ import type { CallHandlers, JobDefinition } from '@gregor/jobs'
 import type { TopicLimits } from './calls.ts'
 
 /**
- * Returns the broker's side of the calls that a task makes. The broker provides a topic's limits, because an owner with
+ * Returns the broker-side handlers for a task's calls. The broker provides a topic's limits, because an owner with
  * Write permission may lack DescribeConfigs.
  */
 export const runtimeHandlers = (node: HttpNode, owner: Caller, job: Pick<JobDefinition, 'name'>): CallHandlers => ({

@@ -9,7 +9,7 @@ export interface ChildSettings {
   readonly safety: SafetySettings
 }
 
-/** The input of the validation process's call `validate`, which returns a list of problems. */
+/** The input of the `validate` call to the validation process. The call returns a list of problems. */
 export interface ValidationCall extends ChildSettings {
   readonly name: string
 }

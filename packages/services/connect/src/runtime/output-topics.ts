@@ -106,7 +106,7 @@ export class OutputTopics {
     const context = this.#context
     if (!/^[\w.-]{1,249}$/.test(name) || /^\.\.?$/.test(name))
       throw new RecordError(
-        `${JSON.stringify(name.slice(0, 300))} is not a valid topic name. A name has 1 to 249 letters, digits, ".", "_" and "-". Rename the topic with the RegexRouter transform.`
+        `${JSON.stringify(name.slice(0, 300))} is not a valid topic name. A name must be 1 to 249 characters long, and may contain only letters, digits, ".", "_" and "-". Rename the topic with the RegexRouter transform.`
       )
     const { partitions } = await retry(context, async () => {
       const existing = await unlessCode(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, context.cluster.topic(name))

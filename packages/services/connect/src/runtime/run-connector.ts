@@ -25,7 +25,7 @@ import type { TaskParts } from './task-parts.ts'
 
 /** The longest pause before a connector retries an unavailable target. */
 const TARGET_PAUSE_MS_MAX = 5000
-/** A batch of this size is sent while the next one fills. */
+/** When a batch reaches this size, the producer sends it and starts filling the next one. */
 const BATCH_BYTES_MAX = 256 << 10
 
 export type OpenGuard = (settings: SafetySettings) => Guard
@@ -44,13 +44,14 @@ export function connectorTasks(openGuard: OpenGuard): RunTask {
       if (kafka.stopping.aborted) return
       const error = asError(cause)
       const needsOperator = error instanceof RecordError || error instanceof DataLossError
-      // Only the message leaves the process, because a driver's error can have secrets in its other fields.
+      // Only the error message is sent out of the process, because a driver's error can have secrets in its other
+      // fields.
       throw Object.assign(new Error(messageOf(error)), needsOperator ? {} : { pauseMsMax: TARGET_PAUSE_MS_MAX })
     }
   }
 }
 
-/** Node reports a refused connection to several addresses as an AggregateError without a message. */
+/** If connections to several addresses are all refused, Node throws an AggregateError that has no message. */
 export const messageOf = (error: Error): string =>
   error.message ||
   (error instanceof AggregateError ? error.errors.map((one) => asError(one).message).join('; ') : error.name)

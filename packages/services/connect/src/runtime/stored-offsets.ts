@@ -72,7 +72,7 @@ export function fieldsText(fields: readonly [string, OffsetFields[string]][]): s
   return `{${members.join(',')}}`
 }
 
-/** An integer that a number cannot hold exactly becomes a bigint. */
+/** An integer that does not fit exactly in a JavaScript number is returned as a bigint. */
 export function fieldsOf(text: string): OffsetFields {
   const json = parseJson(text)
   if (!json.ok || !isJsonObject(json.value)) throw new Error(`A stored offset is not a JSON object: ${text}`)

@@ -13,7 +13,7 @@ export interface Codec {
   readonly transform: ReturnType<typeof openTransforms>
 }
 
-/** What the loop of a source or a sink gets when its task starts. */
+/** The objects that are passed to a source or sink loop when its task starts. */
 export interface TaskParts {
   readonly kafka: JobContext
   readonly context: Omit<TaskContext, 'reject'>

@@ -1,13 +1,16 @@
 import { resolve, sep } from 'node:path'
 import type { SafetySettings } from './settings.ts'
 
-/** Resolves all links in an absolute path, whose last parts need not exist. */
+/** Resolves all symbolic links in an absolute path. The trailing components of the path do not have to exist. */
 export type ResolveLinks = (path: string) => Promise<string>
 
 const isInside = (path: string, directory: string): boolean =>
   path === directory || path.startsWith(directory.endsWith(sep) ? directory : directory + sep)
 
-/** Returns the real path, or throws an error that says why it is not allowed. A relative path starts at the first root. */
+/**
+ * Returns the real path, or throws an error that says why it is not allowed. A relative path is resolved against the
+ * first root.
+ */
 export async function allowedPath(path: string, settings: SafetySettings, resolveLinks: ResolveLinks): Promise<string> {
   const { fileRoots, closedDirectories } = settings
   if (fileRoots.length === 0)
@@ -21,7 +24,7 @@ export async function allowedPath(path: string, settings: SafetySettings, resolv
     )
   if (!(await isInAny(fileRoots)))
     throw new Error(
-      `The path ${path} is outside connect.file.roots (${fileRoots.join(', ')}) after links are resolved. Use a path inside those directories, or change the setting on the brokers.`
+      `The path ${path} is outside connect.file.roots (${fileRoots.join(', ')}) after symbolic links are resolved. Use a path inside those directories, or change the setting on the brokers.`
     )
   if (await isInAny(closedDirectories))
     throw new Error(

@@ -2,7 +2,7 @@ import type { HostPort } from '@gregor/base'
 
 /** The settings that the broker passes to a connector's process to restrict the addresses and files that it may use. */
 export interface SafetySettings {
-  /** `connect.allowed.hosts`. If it is empty, `*` applies. */
+  /** `connect.allowed.hosts`. An empty list is treated as `*`. */
   readonly allowedHosts: readonly string[]
   /** True if all of the broker's listeners are bound to loopback addresses. */
   readonly isLoopbackOnly: boolean

@@ -8,11 +8,11 @@ import { newRecordState } from './new-record-state.ts'
 import { replaceField } from './replace-field.ts'
 import { filter, predicates, regexRouter } from './routing.ts'
 
-/** The transforms or the predicates. The config lists their aliases under `listKey`. */
+/** A family of steps: either transforms or predicates. The config lists their aliases under `listKey`. */
 export interface Family<Step> {
   readonly listKey: 'transforms' | 'predicates'
   readonly definitions: readonly Definition<Step>[]
-  /** The keys that every member has. */
+  /** The config keys that all steps in this family share. */
   readonly keys: Definition<Step>['keys']
 }
 

@@ -4,8 +4,8 @@ import type { Config, ConfigKey, ConnectRecord, Plugin, Problem } from '../kit/i
 export type Transform = (record: ConnectRecord) => ConnectRecord | null
 
 /**
- * Describes a transform or a predicate. The key names in its keys, config and problems do not include the alias's
- * prefix.
+ * Describes a transform or a predicate. Key names omit the alias prefix in `keys`, in the config and in reported
+ * problems.
  */
 export interface Definition<Step> {
   readonly className: string
@@ -18,5 +18,5 @@ export const replaceNullKey = {
   name: 'replace.null.with.default',
   type: 'BOOLEAN',
   default: 'true',
-  doc: 'Whether a null becomes the default value of its field.'
+  doc: 'Whether a null is replaced with the default value of the field.'
 } as const

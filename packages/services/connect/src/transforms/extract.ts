@@ -45,7 +45,7 @@ export const extractField: PartTransform = {
       type: 'STRING',
       default: 'V1',
       choices: ['V1', 'V2'],
-      doc: 'With `V2`, dots separate the names of nested fields, and backticks enclose a name that has a dot.'
+      doc: 'With `V2`, dots separate the names of nested fields, and backticks enclose a name that contains a dot.'
     },
     replaceNullKey
   ],

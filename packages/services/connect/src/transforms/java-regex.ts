@@ -19,7 +19,7 @@ function toRe2(pattern: string): string | undefined {
   return result
 }
 
-/** Compiles the part of Java's syntax that RE2 shares. Returns an error message for anything else. */
+/** Compiles the subset of Java's regex syntax that RE2 also supports. Returns an error message for anything else. */
 export function javaRegex(pattern: string): Regex | string {
   const translated = toRe2(pattern)
   const regex = translated === undefined ? 'it has a nested character class' : compileRegex(translated)
@@ -58,7 +58,7 @@ export function perTopic<Result extends string | boolean>(
   }
 }
 
-/** Returns the result of a compilation that the config check has already accepted. */
+/** Unwraps a compilation result. The config check has already verified that the compilation succeeds. */
 export function checked<Result extends object>(result: Result | string): Result {
   if (typeof result === 'string') throw new Error(result)
   return result

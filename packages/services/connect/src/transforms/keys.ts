@@ -13,7 +13,7 @@ const listKeys: readonly ConfigKey[] = [
   { name: 'predicates', type: 'LIST', group: 'Transforms', doc: 'Aliases of the predicates that the transforms use.' }
 ]
 
-/** Returns the keys that list the transforms and predicates, and the keys of those that are listed. */
+/** Returns the `transforms` and `predicates` keys, plus the config keys of each listed transform and predicate. */
 export function transformKeys(given: ReadonlyMap<string, string>): ConfigKey[] {
   const members = families.flatMap((family) => membersOf(family, given))
   return [
@@ -40,7 +40,7 @@ function checkMember(
   { definition, keys, config }: Member<unknown>,
   plugin: Plugin
 ): Problem[] {
-  // The general check of the config reports missing keys.
+  // Missing keys are reported by the general config check.
   if (keys.some(({ name, isRequired }) => isRequired && !config.given.has(name))) return []
   if (definition !== undefined) return definition.check?.(config, plugin) ?? []
   const names = family.definitions.map(({ className }) => className.split('.').at(-1)).join(', ')

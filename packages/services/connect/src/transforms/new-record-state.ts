@@ -5,7 +5,7 @@ import { FIELD_REFERENCE, parseReference, resolveReference } from './envelope-fi
 import { extract } from './extract.ts'
 import { type Row, structOf, withDefaults } from './structs.ts'
 
-/** The name of a Protobuf message has no package. */
+/** The prefix is optional, because a Protobuf message name does not include its package. */
 const ENVELOPE_NAME = /(?:^|\.)Envelope$/
 
 const MODE = 'delete.tombstone.handling.mode'
@@ -19,7 +19,7 @@ export const newRecordState: Definition<Transform> = {
       type: 'STRING',
       default: 'tombstone',
       choices: ['drop', 'tombstone', 'rewrite', 'rewrite-with-tombstone', 'delete-to-tombstone'],
-      doc: 'What a delete becomes: nothing, a tombstone, or the old row with the field `__deleted`.'
+      doc: 'Whether a delete event is dropped, becomes a tombstone, or becomes the old row with the field `__deleted`.'
     },
     { name: 'route.by.field', type: 'STRING', doc: 'A column whose value replaces the topic name.' },
     {

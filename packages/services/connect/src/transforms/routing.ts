@@ -11,7 +11,12 @@ export const regexRouter: Definition<Transform> = {
       isRequired: true,
       doc: 'A regular expression that must match the whole topic name.'
     },
-    { name: 'replacement', type: 'STRING', isRequired: true, doc: 'The new name, in which `$1` is the first group.' }
+    {
+      name: 'replacement',
+      type: 'STRING',
+      isRequired: true,
+      doc: 'The new topic name. `$1` refers to the first capture group.'
+    }
   ],
   check(config) {
     const regex = javaRegex(config.string('regex'))

@@ -60,7 +60,7 @@ const table: readonly (Omit<ConfigKey, 'group'> & { readonly transports?: readon
     default: '30000',
     min: 100,
     transports: protocols,
-    doc: 'How long the server may be silent before an operation fails.'
+    doc: 'How long an operation waits for an unresponsive server before it fails.'
   },
   {
     name: 'sftp.private.key',
@@ -86,7 +86,7 @@ const table: readonly (Omit<ConfigKey, 'group'> & { readonly transports?: readon
     type: 'STRING',
     isAddress: true,
     transports: ['ftps', 'ftps-implicit'],
-    doc: "The PEM text of the certificates that sign the server's certificate. By default, public authorities are trusted."
+    doc: "The PEM text of the CA certificates that signed the server's certificate. By default, public CAs are trusted."
   }
 ]
 

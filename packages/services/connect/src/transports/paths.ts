@@ -1,6 +1,7 @@
 /**
- * Whether a name stays in its directory and cannot end an FTP command. Windows servers treat a backslash as a separator.
- * U+FFFD stands for bytes that are not UTF-8, so a name that contains it could not be opened.
+ * Whether a name is safe, meaning that it can neither escape its directory nor terminate an FTP command. Windows
+ * servers treat a backslash as a separator. U+FFFD stands for bytes that are not UTF-8, so a name that contains it
+ * could not be opened.
  */
 export const isSafeName = (name: string): boolean => !/^\.{0,2}$|[/\\\p{Cc}\ufffd]/u.test(name)
 

@@ -24,7 +24,7 @@ export type Chunks = AsyncIterable<Uint8Array> | Iterable<Uint8Array>
 export interface Transport {
   /** Names the directory in messages. It contains no secret. */
   readonly label: string
-  /** Lists the regular files whose names are wanted. Subdirectories are not entered. */
+  /** Lists the regular files whose names pass `isWanted`. Does not recurse into subdirectories. */
   list(isWanted: (name: string) => boolean): Promise<Listing>
   /** Returns undefined if the file does not exist. */
   stat(path: string): Promise<FileVersion | undefined>
@@ -65,7 +65,7 @@ export async function publish(transport: Transport, path: string, chunks: Chunks
 export const temporaryPath = (path: string, tag: string): string =>
   path.replace(/[^/]*$/, (name) => `.${name}.${tag}.tmp`)
 
-/** Adds the operation and the directory to the error of a library. */
+/** Wraps a library error in an error that names the operation and the directory. */
 export const failureOf = ({ label }: Transport, action: string, cause: unknown): Error =>
   cause instanceof SettingError
     ? cause

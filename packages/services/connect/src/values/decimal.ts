@@ -2,7 +2,10 @@ import { parseDecimal, scaledInteger } from '@gregor/schemas'
 import { RecordError, type Schema } from '../kit/index.ts'
 import { bufferOf } from './access.ts'
 
-/** PostgreSQL's longest numbers have this many digits. The limit keeps a short `1e999999999` from filling the memory. */
+/**
+ * PostgreSQL's longest numbers have this many digits. The limit prevents a short input such as `1e999999999` from
+ * exhausting memory.
+ */
 const DIGITS_MAX = 147_455
 /** Buffer reads integers of up to this many bytes without a BigInt. */
 const SMALL_BYTES_MAX = 6
@@ -35,8 +38,8 @@ export function textDecimalOf(schema: Schema): DecimalType | undefined {
   const precision = Number(schema.parameters?.[`${SOURCE_COLUMN}length`])
   const scale = Number(schema.parameters?.[`${SOURCE_COLUMN}scale`])
   if (!isTextDecimal(schema) || !Number.isInteger(precision) || !Number.isInteger(scale)) return undefined
-  // PostgreSQL allows up to 1,000 digits in a declaration. If no precision is declared, its JDBC driver reports 0 or a
-  // number above that limit.
+  // PostgreSQL allows a declared precision of up to 1,000 digits. If no precision is declared, its JDBC driver reports
+  // 0 or a number above that limit.
   return precision >= 1 && precision <= 1000 ? { precision: Math.max(precision, scale), scale } : undefined
 }
 

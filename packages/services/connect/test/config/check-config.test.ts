@@ -44,7 +44,7 @@ test.each(['errors.log.enable', 'consumer.override.max.poll.records', 'errors.de
     expect(check({ [key]: '1' })).toEqual([{ key, message: expect.stringContaining('no effect'), isWarning: true }])
 )
 
-test.each(plugins)('$name warns about tasks.max=2 only if it runs one task', ({ name, isSingleTask }) => {
+test.each(plugins)('$name warns about tasks.max=2 only if it is a single-task connector', ({ name, isSingleTask }) => {
   const problems = check({ 'connector.class': name, 'tasks.max': '2' }).filter(({ key }) => key === 'tasks.max')
   expect(problems).toMatchObject(
     isSingleTask ? [{ message: expect.stringContaining('one task'), isWarning: true }] : []

@@ -51,12 +51,12 @@ test.each<Record<string, string>>([
   { 'connection.url': 'jdbc:postgresql://other/shop?password=********' },
   { 'connector.class': 'io.confluent.connect.jdbc.JdbcSinkConnector' },
   { 'connection.user': '********' }
-])('restores no secret after the change %j', (change) => {
+])('does not restore masked secrets after the config change %j', (change) => {
   const { config, problems } = restoreSecrets({ ...masked, ...change }, stored)
   expect(problems).not.toEqual([])
   expect(JSON.stringify([config, problems])).not.toMatch(/hunter2|in-url/)
 })
 
-test('refuses a mask in a new connector', () => {
+test('rejects a masked secret in the config of a new connector', () => {
   expect(restoreSecrets(masked).problems.map(({ key }) => key)).toEqual(['connection.url', 'connection.password'])
 })

@@ -30,7 +30,7 @@ describe.each<[string, OffsetFields, OffsetFields, OffsetFields[]]>([
 ])('the offset check of %s', (name, partition, offset, malformed) => {
   const { plugin, config } = configOf({ 'connector.class': name, 'topic.prefix': 'shop' })
 
-  test('accepts a complete offset only for a partition of the right form', () => {
+  test('accepts a complete offset only if its source partition is well-formed', () => {
     expect(() => plugin.checkOffset!({ partition, offset }, config)).not.toThrow()
     expect(() => plugin.checkOffset!({ partition: { other: 'a' }, offset }, config)).toThrow(/partition|malformed/)
   })

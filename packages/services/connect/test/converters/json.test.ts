@@ -27,7 +27,7 @@ describe('the JSON converter', () => {
     expect(read.schema).toBe(earlier.schema)
   })
 
-  test('keeps the digits and the order of plain JSON', () => {
+  test('preserves the exact digits and the key order of plain JSON', () => {
     const text = '{"b":1.10,"2":123456789012345678901234567890,"__proto__":[]}'
     const converter = converterOf('json')
     const { value } = converter.decode('a', Buffer.from(text), []) as TypedValue
@@ -49,7 +49,7 @@ describe('the JSON converter', () => {
     expect(() => converter.decode('a', envelope(structOf('int8'), payload), [])).toThrow(message)
   })
 
-  test('names schemas.enable if a record has no envelope', () => {
+  test('mentions schemas.enable in the error if a record has no envelope', () => {
     expect(() => converterOf(JSON_CONVERTER).decode('a', Buffer.from('{"id":1}'), [])).toThrow(
       'set schemas.enable to false'
     )

@@ -141,15 +141,18 @@ describe.each([
 })
 
 describe('Avro', () => {
-  // The bytes of the last two amounts are the characters "09" and "123".
-  test.each(['0.00', '-1.23', '123.45', '32240.51'])('keeps the default %s of a decimal', async (text) => {
-    const total = { ...row.fields[2]!.schema, default: decimalBytes(text, 2)! }
-    const schema = { ...envelope, fields: [{ name: 'total', schema: total }] }
-    const { read, json } = await roundTrip(AVRO, schema, [null])
-    expect([read.schema, json]).toEqual([schema, `{"total":${text}}`])
-  })
+  // The last two amounts are encoded as bytes that look like the strings "09" and "123".
+  test.each(['0.00', '-1.23', '123.45', '32240.51'])(
+    'preserves the default value %s of a decimal field',
+    async (text) => {
+      const total = { ...row.fields[2]!.schema, default: decimalBytes(text, 2)! }
+      const schema = { ...envelope, fields: [{ name: 'total', schema: total }] }
+      const { read, json } = await roundTrip(AVRO, schema, [null])
+      expect([read.schema, json]).toEqual([schema, `{"total":${text}}`])
+    }
+  )
 
-  test('reads a decimal without a scale, and a union of one type with a default', async () => {
+  test('reads a decimal without a scale, and a single-branch union that has a default', async () => {
     const fields = [
       { name: 'count', type: { type: 'bytes', logicalType: 'decimal', precision: 9 } },
       { name: 'os', type: ['string'], default: 'unknown' }
@@ -158,7 +161,7 @@ describe('Avro', () => {
     expect((await readWith(AVRO, 'AVRO', text, '{"count":1000}')).json).toBe('{"count":1000,"os":"unknown"}')
   })
 
-  test("registers Confluent's form of a schema, and writes data that avsc reads", async () => {
+  test('registers a schema in the same form as Confluent, and writes data that avsc can read', async () => {
     const { source, bytes } = await roundTrip(AVRO, envelope, change)
     const total = {
       type: 'bytes',
@@ -229,7 +232,7 @@ describe('Avro', () => {
     expect(json).toBe(`{"kind":"B","at":${at},"either":{"int":null,"string":"x"},"hash":"YWI="}`)
   })
 
-  test('reads a recursive type without a schema', async () => {
+  test('decodes a recursive type as a schemaless value', async () => {
     const text =
       '{"type":"record","name":"Node","fields":[{"name":"n","type":"long"},{"name":"next","type":["null","Node"]}]}'
     const json = '{"n":9007199254740993,"next":{"n":2,"next":null}}'
@@ -271,7 +274,7 @@ describe('Protobuf', () => {
     expect((read.schema as StructSchema).fields).toEqual([{ name: 'price', schema: price }])
   })
 
-  test('an envelope that was read back can be unwrapped, although its name has no package', async () => {
+  test('a deserialized envelope can be unwrapped even though its name has no package', async () => {
     const { read } = await roundTrip('protobuf', envelope, change)
     const unwrap = openTransforms(configWith({ transforms: 't', 'transforms.t.type': 'ExtractNewRecordState' }))
     const state = unwrap({ topic: 'a', keySchema: null, key: null, valueSchema: read.schema, value: read.value })!
@@ -324,7 +327,7 @@ describe('JSON Schema', () => {
 })
 
 describe('the registry', () => {
-  test('is asked once for each schema and topic', async () => {
+  test('is queried once per schema and topic', async () => {
     const registry = new FakeRegistry()
     const converter = converterOf('avro', {}, registry)
     const bytes = (await converter.encode('orders', envelope, change))!
@@ -345,7 +348,7 @@ describe('the registry', () => {
     expect(registry.subjects).toEqual([subject])
   })
 
-  test.each(['avro', 'auto'])('being unavailable does not cause a RecordError in the converter %s', async (name) => {
+  test.each(['avro', 'auto'])('may be unavailable without causing a RecordError in the %s converter', async (name) => {
     const registry = new FakeRegistry()
     const bytes = (await converterOf('avro', {}, registry).encode('orders', envelope, change))!
     const converter = converterOf(name, {}, registry)

@@ -62,7 +62,7 @@ describe('allowedAddress', () => {
     'localhost',
     'inward.example.com'
   ]
-  test.each(loopback)('allows %s only while the broker listens only on loopback', async (host) => {
+  test.each(loopback)('allows %s only if all broker listeners are bound to loopback addresses', async (host) => {
     await expect(check(host)).rejects.toThrow('is a loopback address')
     await expect(check(host, { isLoopbackOnly: true })).resolves.toBeDefined()
   })

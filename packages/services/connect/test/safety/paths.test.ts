@@ -28,7 +28,7 @@ const guardOf = (fileRoots: readonly string[]) =>
 const guard = guardOf([at('alias')])
 
 describe("the guard's paths", () => {
-  test('returns the real path of a file that need not exist', async () => {
+  test('returns the real path of a file even if the file does not exist', async () => {
     expect(await guard.path(at('root/to-in/new/file.csv'))).toBe(at('root/in/new/file.csv'))
     expect(await guard.path('test.txt')).toBe(at('root/test.txt'))
   })
@@ -40,7 +40,7 @@ describe("the guard's paths", () => {
     }
   )
 
-  test.each(['logs', 'logs/new/file', 'to-logs/file'])('rejects %s as part of a log dir', async (path) => {
+  test.each(['logs', 'logs/new/file', 'to-logs/file'])('rejects %s because it is inside a log dir', async (path) => {
     await expect(guard.path(path)).rejects.toThrow('is inside a log dir')
   })
 

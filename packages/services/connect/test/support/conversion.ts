@@ -48,7 +48,7 @@ export class FakeRegistry {
   }
 }
 
-/** Opens a value converter. The names in `options` lack the prefix `value.converter.`. */
+/** Opens a value converter. The keys in `options` are given without the `value.converter.` prefix. */
 export function converterOf(name: string, options: Given = {}, registry = new FakeRegistry()): Converter {
   const prefixed = Object.entries(options).map(([key, value]) => [`value.converter.${key}`, value])
   return openConverter(

@@ -5,7 +5,8 @@ import { Config } from '../../src/kit/index.ts'
 import { plainJson } from '../../src/values/index.ts'
 
 /**
- * Reads a file from memory. `texts` has the JSON or the problem of each row, followed by any problem of the whole file.
+ * Reads a file from memory. `texts` contains each row's JSON or error message, followed by any error for the file as a
+ * whole.
  */
 export async function readBytes(
   content: string | Buffer,

@@ -24,7 +24,7 @@ test.each<[Given, string, string]>([
   [{ type: 'ReplaceField$Value', renames: 'a:b:c' }, 'renames', 'OLD:NEW'],
   [{ type: 'ExtractField$Key', field: '`a.b', 'field.syntax.version': 'V2' }, 'field', 'backtick'],
   [{ type: 'ExtractNewRecordState', 'drop.tombstones': 'false' }, 'drop.tombstones', 'delete.tombstone.handling.mode']
-])('reports the problem of %j', (transform, key, message) => {
+])('reports what is wrong with the transform config %j', (transform, key, message) => {
   const given = Object.fromEntries(Object.entries(transform).map(([name, value]) => [`transforms.t.${name}`, value]))
   expect(checkTransforms(pluginNamed('test', 'source'), configWith({ transforms: 't', ...given }))).toMatchObject([
     { key: `transforms.t.${key}`, message: expect.stringContaining(message) }

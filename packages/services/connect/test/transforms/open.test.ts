@@ -28,7 +28,7 @@ test('applies the transforms in order, and returns the same schema object for ea
   expect(second!.valueSchema).toBe(first!.valueSchema)
 })
 
-test('masks a decimal with a zero of its own scale', () => {
+test('masks a decimal with a zero that has the same scale', () => {
   const chain = openTransforms(
     configWith({ transforms: 't', 'transforms.t.type': 'MaskField$Value', 'transforms.t.fields': 'pay' })
   )
@@ -39,7 +39,7 @@ test('masks a decimal with a zero of its own scale', () => {
   expect(plainJson(masked.valueSchema, masked.value)).toBe('{"pay":0.00}')
 })
 
-test('does not pass on a change event that it cannot unwrap for lack of a schema', () => {
+test('throws if a change event cannot be unwrapped because it has no schema', () => {
   const chain = openTransforms(configWith({ transforms: 'unwrap', 'transforms.unwrap.type': 'ExtractNewRecordState' }))
   const event = new Map<Value, Value>([
     ['op', 'c'],

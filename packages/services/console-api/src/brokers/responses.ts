@@ -17,7 +17,7 @@ export interface BrokerDir {
 }
 
 export interface DirReport extends BrokerDir {
-  /** The size of the disk without the blocks that the file system reserves. */
+  /** The size of the disk, excluding the blocks that the file system reserves. */
   readonly capacityBytes: number | null
   readonly fullInMs: number | null
 }

@@ -25,7 +25,7 @@ export function groupFacts({ id, state, partitions: all }: Pick<GroupLag, 'id' |
     worst: placeOf(worst),
     isUncommitted: worst?.committedOffset === null,
     unmeasured: partitions.filter((partition) => partition.lagSeconds === null).length,
-    // A single offset is usually a transaction marker, which consumers do not commit.
+    // A single expired offset is usually a transaction marker, which consumers do not commit.
     expired: sum(partitions.map(({ expired = 0 }) => (expired > 1 ? expired : 0))),
     ...(unplaced.worst !== null && {
       unplaced: {

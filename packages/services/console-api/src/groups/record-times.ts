@@ -11,7 +11,9 @@ interface Sources {
   readonly nowMs: () => number
 }
 
-/** Caches the timestamps of the oldest unread records. An idle group needs one read, unless its topic is compacted. */
+/**
+ * Caches the timestamps of the oldest unread records. An idle group needs only one read, unless its topic is compacted.
+ */
 export class RecordTimes implements UnreadTimes {
   readonly #times = new LruMap<{ readonly timeMs: number; readonly ends: string; readonly staleAtMs: number }>(
     ENTRIES_MAX

@@ -121,7 +121,7 @@ export interface TopologyNode {
   /** The state stores that a processor uses. */
   readonly stores: readonly string[]
   readonly row: number
-  /** May be a fraction, because each row is centered. */
+  /** May be fractional, because the nodes in each row are centered. */
   readonly column: number
   /** The indexes of the nodes that receive this node's records. */
   readonly successors: readonly number[]

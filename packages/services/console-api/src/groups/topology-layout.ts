@@ -29,7 +29,7 @@ export function layOut(processors: readonly Processor[]): TopologyNode[] {
   }
   const rows = [...groupBy([...nodes.keys()], (index) => nodes[index]!.row)].sort(([a], [b]) => a - b)
   const width = Math.max(...rows.map(([, row]) => row.length))
-  // Sorting each row by the columns of its predecessors avoids most crossing edges.
+  // Sorting each row by the columns of its predecessors avoids most edge crossings.
   const above = (index: number): number =>
     predecessors[index]!.reduce((sum, { column }) => sum + column, 0) / (predecessors[index]!.length || 1)
   for (const [, row] of rows) {
@@ -39,7 +39,7 @@ export function layOut(processors: readonly Processor[]): TopologyNode[] {
   return nodes
 }
 
-/** The processors keep their indexes. A topic that is both read and written gets two nodes. */
+/** Each processor's node has the same index as the processor. A topic that is both read and written gets two nodes. */
 function graphOf(processors: readonly Processor[]): Node[] {
   const indexes = new Map(processors.map(({ name }, index) => [name, index]))
   const sinks = [...new Set(processors.flatMap(({ sinkTopics }) => sinkTopics))]

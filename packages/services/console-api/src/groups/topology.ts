@@ -4,7 +4,7 @@ import type { Subtopology, TopologyDescriptionNode } from '@gregor/protocol/mess
 import type { TopologyResponse } from './responses.ts'
 import { layOut, type Processor } from './topology-layout.ts'
 
-/** A larger subtopology is drawn as a single node. */
+/** A subtopology with more processors than this is drawn as a single node. */
 const PROCESSORS_MAX = 200
 
 export async function describeTopology({ caller, session }: HttpRequest, id: string): Promise<TopologyResponse> {

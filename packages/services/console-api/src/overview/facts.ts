@@ -26,8 +26,8 @@ import { clientFacts } from './client-watch.ts'
 const readings: Part<Map<string, CachedValue<unknown>>> = { open: () => new Map() }
 
 /**
- * A broker that does not respond within this time is reported. This is slightly less than the time that the page waits
- * for a value.
+ * A broker is reported if it does not respond within this time, which is slightly shorter than the page's timeout for a
+ * value.
  */
 const PROBE_TIMEOUT_MS = 2300
 const PROBE_FRESH_MS = 250

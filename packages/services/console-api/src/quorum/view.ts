@@ -14,7 +14,7 @@ export function quorumView(image: Image, state: QuorumState | undefined): Quorum
       leader: null,
       members: lastKnown(image),
       spare: 0,
-      summary: 'This broker cannot reach a leader of the quorum'
+      summary: 'This broker cannot reach the quorum leader'
     }
   }
   const members = state.members.map(({ id, directoryId, role, lag, lastFetchMs }): QuorumNode => {

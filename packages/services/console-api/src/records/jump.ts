@@ -52,7 +52,7 @@ export function chosenPartitions({ name, partitions }: TopicImage, view: View): 
   )
 }
 
-/** The key `42` has one hash as text and another as a Long, so several partitions may have to be read. */
+/** The key `42` hashes differently as text than as a Long, so several partitions may have to be read. */
 function hashedPartitions(
   { hash, key = '', keyAs = 'auto' }: View,
   all: readonly PartitionImage[]

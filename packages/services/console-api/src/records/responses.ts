@@ -9,7 +9,7 @@ export type DatumFormat = 'null' | 'Avro' | 'Protobuf' | 'JSON Schema' | 'JSON' 
 
 export interface Datum {
   readonly format: DatumFormat
-  /** True if the bytes do not identify their format, so that another format may be the correct one. */
+  /** True if the format is only a guess, because the bytes do not identify it. */
   readonly isGuess?: boolean | undefined
   readonly text: string
   readonly isCut: boolean
@@ -86,7 +86,7 @@ export interface FilterReading {
   readonly text: string
   /** The field paths that the filter compares. */
   readonly fields: readonly string[]
-  /** Set if the filter looks like a condition, but was searched only as text. */
+  /** Set if the filter looks like a condition, but was treated as a plain text search. */
   readonly problem?: string | undefined
 }
 
@@ -105,7 +105,7 @@ export interface Coverage {
   fields: string[]
 }
 
-/** `jsonl` has decoded data, and `exact` has the JSON lines of `gregor consume --json`. */
+/** `jsonl` contains decoded data. `exact` contains the same JSON lines that `gregor consume --json` prints. */
 export type SaveFormat = 'jsonl' | 'exact' | 'csv' | 'csv-semicolon'
 
 export interface SaveProgress {

@@ -18,8 +18,8 @@ const interruptions = {
 }
 
 /**
- * Streams a file of the matching records, by partition and offset. The file is sent as events, so that the page can
- * distinguish a complete file from an interrupted one.
+ * Streams a file of the matching records, ordered by partition and offset. The file is sent as events, so that the page
+ * can distinguish a complete file from an interrupted one.
  */
 export async function saveRecords(request: HttpRequest): Promise<HttpResponse> {
   const topic = topicOf(request, permissions.topic.read)

@@ -32,8 +32,8 @@ export async function search(request: HttpRequest): Promise<HttpResponse> {
 }
 
 /**
- * A filter that could not be parsed may still match as literal text. This function scans only a limited amount of data
- * to find out.
+ * A filter that could not be parsed may still match as literal text. This function checks for such a match by scanning
+ * a limited amount of data.
  */
 async function endsWithoutMatch(scan: Scan): Promise<boolean> {
   while (!scan.hasMatch && scan.bytes <= SLOTLESS_BYTES) {

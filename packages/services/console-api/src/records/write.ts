@@ -99,7 +99,7 @@ async function setBySchema(request: HttpRequest, record: NewRecord, { side, draf
     if (read !== undefined && read.indexes?.join() === payload.indexes?.join()) return
   }
   record[side] = framePayload(schema.id, payload)
-  // If a schema header were kept too, consumers would treat the prefix as data.
+  // Remove any schema header. Otherwise consumers would treat the schema id prefix as data.
   record.headers = record.headers.filter(({ key, value }) => key !== schemaHeaders[side] || value === null)
 }
 

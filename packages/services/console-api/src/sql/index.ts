@@ -15,7 +15,8 @@ export const sqlRoutes: readonly Route[] = [
 
 async function runStatement(request: HttpRequest): Promise<HttpResponse> {
   const { sql } = ((await request.json()) ?? {}) as { readonly sql?: unknown }
-  if (typeof sql !== 'string') throw new HttpError(400, 'The body needs the field sql, with the text of a statement.')
+  if (typeof sql !== 'string')
+    throw new HttpError(400, 'The request body must have a field named sql that contains the statement.')
   const { answerSql, isChange } = await import('@gregor/sql')
   if (request.node.config.values['console.read.only'] && isChange(sql)) {
     throw new HttpError(

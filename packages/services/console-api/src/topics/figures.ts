@@ -8,7 +8,7 @@ import type { TopicFigures, TopicFiguresList } from './responses.ts'
 import { sizesOf } from './extents.ts'
 import { offsetsAt } from './offsets.ts'
 
-/** The ListOffsets query for the record with the largest timestamp (KIP-734). */
+/** The special ListOffsets timestamp that requests the record with the largest timestamp (KIP-734). */
 const LARGEST_TIMESTAMP = -3
 /** A leader can process this many partitions in a few milliseconds. */
 const PARTITIONS_AT_ONCE = 250

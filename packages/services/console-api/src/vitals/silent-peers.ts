@@ -19,8 +19,8 @@ export async function silentPeersOf({ metadata, nodeId, self }: HttpNode): Promi
 }
 
 /**
- * A peer's silence is forgotten if the peer has not been checked for this long, because it may have recovered in the
- * meantime.
+ * If a silent peer has not been checked for this long, the measured duration of its silence is reset, because the peer
+ * may have recovered in the meantime.
  */
 const FORGET_MS = 30_000
 const silences: Part<Map<number, { readonly firstMs: number; readonly lastMs: number }>> = { open: () => new Map() }

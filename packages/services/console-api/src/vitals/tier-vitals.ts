@@ -6,7 +6,7 @@ const PLACES_MAX = 10
 
 /** A broker's tiered storage failures. The size of this report is bounded, even if thousands of partitions fail. */
 export interface TierVitals extends Pick<TierFacts, 'troubles'> {
-  /** The reason why the broker has not been able to use the bucket since startup, or is getting no response from it. */
+  /** Explains why the bucket has been unusable since the broker started, or why the bucket is not responding. */
   readonly claimProblem: string | null
 }
 

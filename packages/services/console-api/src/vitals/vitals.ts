@@ -16,7 +16,10 @@ export interface Vitals extends Omit<BrokerVitals, 'clock'> {
   readonly startedMs: number
   readonly dirs: readonly BrokerDir[]
   readonly memory: BrokerMemoryUse
-  /** The topics for which delivery to a share group has stalled on this broker. Only older brokers read this field. */
+  /**
+   * The topics for which delivery to a share group has stalled on this broker. Only brokers that run older versions
+   * read this field.
+   */
   readonly stalls?: readonly QueueStall[]
   /**
    * The age of each share group's oldest unfinished record, as a fraction of retention.ms. Covers the groups that this

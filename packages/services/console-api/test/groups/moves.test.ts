@@ -7,7 +7,7 @@ test.each([
   [5, [6], 'was 5 and is now 6'],
   [null, [0], 'was none and is now 0'],
   [0, [], 'was 0 and is now none']
-])("a move from %j is rejected if the group's offset is %j", (from, offsets, message) => {
+])("moving an offset from %j is rejected if the group's committed offset is now %j", (from, offsets, message) => {
   const committed = offsets.map((offset) => ({ ...place, offset }))
   expect(() => requireUnmoved([{ ...place, from, to: 1 }], committed)).toThrow(message)
 })

@@ -23,7 +23,7 @@ test('places each node below all of its predecessors, and keeps branches from cr
   ).toEqual(['join 2 0.5', 'right 1 0', 'left 1 1', 'a 3 0.5', 'b 0 0', 'a 0 1'])
 })
 
-test('gives every node its own place if the description has a cycle or an unknown successor', () => {
+test('gives every node a distinct position if the description has a cycle or an unknown successor', () => {
   const nodes = layOut([processor('a', ['b', 'nobody'], { sourceTopics: ['in'] }), processor('b', ['a', 'b'])])
   expect(new Set(nodes.map(({ row, column }) => `${row} ${column}`)).size).toBe(3)
   expect(nodes[0]!.successors).toEqual([1])

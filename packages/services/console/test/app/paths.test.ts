@@ -14,7 +14,7 @@ test('matchPath accepts an unescaped percent sign and rejects a path that does n
   expect(matchPath('/groups/:group', '/groups/5%')).toEqual({ group: '5%' })
 })
 
-test('a query omits only undefined values', () => {
+test('a query string omits only undefined values', () => {
   expect(withQuery('records', { at: 0, key: '', text: 'a&b', to: undefined })).toBe('records?at=0&key=&text=a%26b')
   expect(withQuery('records', { to: undefined })).toBe('records')
 })

@@ -52,7 +52,7 @@ export function checkBrowserRules(route: Route, request: BrowserRequest, node: S
   if (!isReading && (isAdminApi(route) || isFromConsole(route, headers))) checkChange(route, headers, node)
 }
 
-/** Returns the URL at which the client sees this broker's root path, without the last slash. */
+/** Returns the URL at which the client sees this broker's root path, without a trailing slash. */
 export function baseUrlOf(headers: Headers, isTls: boolean, node: Settings): string {
   const { isHttps, host, prefix } = forwardedOf(headers)
   const publicHost = host !== undefined && isKnownHost(host, node) ? host : (headers['host'] ?? 'localhost')
@@ -73,7 +73,7 @@ function isForeign({ headers, origin: own }: BrowserRequest, node: Settings): bo
   if (site === 'cross-site' || site === 'same-site') return true
   // If the browser reports a same-origin request, it does not matter whether a proxy rewrote the Host header.
   if (origin === undefined || site === 'same-origin') return false
-  // A proxy may use TLS to the broker although the browser does not.
+  // A proxy may use TLS to the broker even if the browser uses plain HTTP.
   const isHttps = isProxied(headers) ? forwardedOf(headers).isHttps : own.startsWith('https:')
   // Anyone on the network path can forge an http:// page with the same host name.
   if (isHttps && !origin.toLowerCase().startsWith('https:')) return true

@@ -29,7 +29,10 @@ export class Passwords {
   readonly #thread = new Semaphore(1)
   /** The client addresses of the login attempts that are waiting for the key derivation thread. */
   readonly #waiting: string[] = []
-  /** Caches Basic auth results, which every request needs. The key is a digest of user, password and credential. */
+  /**
+   * Caches the results of Basic auth checks, because every request needs such a check. The key is a digest of user,
+   * password and credential.
+   */
   readonly #checks = new Map<string, Promise<boolean>>()
 
   constructor(users: Users | undefined, random: Random) {

@@ -42,7 +42,7 @@ const STALE_AFTER_MS = 600_000
 const RECORDS_PER_YIELD = 100
 const WARNINGS_MAX = 20
 
-/** This broker's copy of the state that a partition holds. It is loaded on first use. */
+/** This broker's copy of the state that is stored in a partition. It is loaded on first use. */
 export class LogReplica<State extends Replayable> {
   readonly #ports: ReplicaPorts
   readonly #replayed: Replayed<State>

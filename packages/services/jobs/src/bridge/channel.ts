@@ -67,7 +67,7 @@ export class Channel {
     })
   }
 
-  /** Pending and later calls reject with `reason`. */
+  /** Rejects all pending and future calls with `reason`. */
   close(reason: Error): void {
     this.#whyClosed ??= reason
     for (const { reject } of this.#calls.values()) reject(reason)

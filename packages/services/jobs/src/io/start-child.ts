@@ -9,7 +9,10 @@ import { descriptors, writeChunks } from './sockets.ts'
 
 const STDERR_CHARACTERS_KEPT = 16_384
 
-/** Starts a process with a low priority, a memory cap and none of the broker's environment. It ends with the broker. */
+/**
+ * Starts a process with a low priority, a memory cap and none of the broker's environment. The process exits when the
+ * broker does.
+ */
 export function startChild(options: ChildOptions): Child {
   return new RunningChild(options)
 }

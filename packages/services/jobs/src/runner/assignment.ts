@@ -72,7 +72,7 @@ export class Assignment {
 
   async #settle(previous: Promise<void> | undefined): Promise<void> {
     await previous
-    // A running job fences its predecessor itself.
+    // Fence the predecessor here only if the job will not run. A running job does its own fencing.
     if (this.job.target !== 'running') await this.#repeat(() => this.#ports.resources.fence(this.job))
     this.#isSettled = true
   }

@@ -15,7 +15,7 @@ export class JobGauges {
     ports.node.metrics.onScrape(() => this.#report())
   }
 
-  /** The lag needs requests to other brokers, so it cannot be measured during a scrape. */
+  /** Measuring the lag requires requests to other brokers, so it cannot be done during a scrape. */
   async measureLags(): Promise<void> {
     const lags = this.#assignments().map(async ({ job }) => [job.id, await this.#ports.resources.lagOf(job)] as const)
     this.#lags = new Map(await Promise.all(lags))

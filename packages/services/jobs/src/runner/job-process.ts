@@ -17,7 +17,7 @@ const HUNG_MS = 60_000
 /** One run of a job's tasks in a child process. */
 export class JobProcess {
   readonly reports = new Map<number, TaskReport>()
-  /** The time at which all tasks had reported at least once. */
+  /** The time by which all tasks had reported at least once. */
   reportedAtMs: number | undefined
   readonly #job: StoredJob
   readonly #ports: RunnerPorts
@@ -38,7 +38,9 @@ export class JobProcess {
     return this.reports.size > 0 && this.#ports.node.clock.monotonicMs() - (this.#pingedAtMs ?? Infinity) > SILENT_MS
   }
 
-  /** Settles when the process has exited. Rejects unless it stopped because of `stopping`. */
+  /**
+   * Settles when the process has exited. Rejects if the process exited for any reason other than the `stopping` signal.
+   */
   async run(stopping: AbortSignal): Promise<void> {
     const { scheduler, config } = this.#ports.node
     const memoryBytes = config.values['gregor.jobs.memory.max.bytes']

@@ -20,7 +20,7 @@ export async function runTasks({ job, tasks }: JobStart, { run, bridge, stop }: 
           void context.call('report', { ...report, task: names.task } satisfies ReportCall).catch(() => {}),
         createStateTopic: async () => void (await context.call('createStateTopic'))
       })
-      if (!stop.signal.aborted) throw new Error(`Task ${names.task} ended although it was not asked to stop.`)
+      if (!stop.signal.aborted) throw new Error(`Task ${names.task} exited unexpectedly.`)
     })
   )
 }

@@ -23,7 +23,7 @@ export type RunnerStore = Pick<JobStore, 'known' | 'leaders' | 'current' | 'onCa
 export class Runner {
   readonly #store: RunnerStore
   readonly #ports: RunnerPorts
-  /** The latest assignment of each job. A stopped one stays until its process has exited. */
+  /** The latest assignment of each job. A stopped assignment is kept until its process has exited. */
   readonly #assignments = new Map<string, Assignment>()
   readonly #gauges: JobGauges
   readonly #stop = new AbortController()

@@ -68,8 +68,8 @@ export function purge(state: RegistryState, versions: readonly Version[]): Entry
 }
 
 /**
- * Returns entries that record each context's highest id, if another registry has deleted the records that contained it.
- * Otherwise, compaction would lose the ids.
+ * Returns entries that preserve a context's highest id after another registry has deleted the records with that id.
+ * Without these entries, the id would be lost during compaction.
  */
 export function idsToKeep(state: RegistryState): Entry[] {
   const isAtRisk = (context: string, id: number): boolean =>

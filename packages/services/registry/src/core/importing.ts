@@ -16,9 +16,9 @@ export interface ImportedItem {
 }
 
 /**
- * Stores the versions and configs of another registry unchanged. That registry has already checked the schemas. Returns,
- * for each item, the reason why it was left out, or null. A version or id that already refers to a different schema is
- * never overwritten.
+ * Stores the versions and configs of another registry unchanged. That registry has already checked the schemas. The
+ * result has one entry per item: the reason why the item was skipped, or null. A version or id that already refers to a
+ * different schema is never overwritten.
  */
 export function importItems(
   state: RegistryState,

@@ -142,7 +142,10 @@ function readVersion(value: Fields): Omit<Version, 'subject' | 'version'> {
   return { ...content, id: required(integerIn, value, 'id'), guid, deleted: flagIn(value, 'deleted') ?? false }
 }
 
-/** Extracts the id from an unreadable record (e.g. an unknown schema type), because stored data may refer to it. */
+/**
+ * Extracts the id from an unreadable record (e.g. one with an unknown schema type), because stored data may refer to
+ * that id.
+ */
 export function salvageId({ value }: StoreRecord): Entry | undefined {
   try {
     const fields = parseFields(value ?? '')

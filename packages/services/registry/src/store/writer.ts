@@ -100,7 +100,7 @@ export class StoreWriter {
     if (term?.leader !== nodeId) throw new Unavailable(`broker ${nodeId} is not its leader`)
     const settled = this.#settled
     if (settled !== undefined && isSameTerm(settled.term, term) && this.#reader.position < settled.end) {
-      throw new Unavailable('an open transaction hides its newest records')
+      throw new Unavailable('its newest records cannot be read because of an open transaction')
     }
     return term
   }

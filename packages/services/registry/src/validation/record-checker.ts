@@ -97,6 +97,6 @@ function faultOf(found: readonly RecordError[]): RecordsFault {
   const recordErrors = found
     .toSorted((a, b) => a.batchIndex - b.batchIndex)
     .filter(({ batchIndex }, at, sorted) => batchIndex !== sorted[at - 1]?.batchIndex)
-  const message = `${recordErrors[0]!.message}. No record of the batch was appended.`
+  const message = `${recordErrors[0]!.message}. None of the records in the batch were appended.`
   return { code: ErrorCode.INVALID_RECORD, message, recordErrors }
 }

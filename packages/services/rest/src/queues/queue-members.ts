@@ -67,7 +67,10 @@ class QueueMembers {
     await Promise.all(Array.from(this.#byKey.values(), ({ close }) => close()))
   }
 
-  /** Returns this broker's share of a limit. Half is left for Kafka clients, and half is divided among the brokers. */
+  /**
+   * Returns this broker's share of a limit. Half of the limit is reserved for Kafka clients, and the other half is
+   * divided among the brokers.
+   */
   #partOf(limit: number): number {
     return Math.max(1, Math.floor(limit / 2 / this.#node.metadata.image.brokers.size))
   }

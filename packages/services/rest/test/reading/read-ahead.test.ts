@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { ReadAhead } from '../../src/reading/read-ahead.ts'
 
-test('evicts the holders that have been idle the longest, but never evicts the current holder', () => {
+test('drops the buffers of the longest-idle readers, but never those of the current reader', () => {
   const forgotten: string[] = []
   const holder = (name: string) => ({ dropBuffered: () => forgotten.push(name) })
   const [a, b, c] = [holder('a'), holder('b'), holder('c')]

@@ -50,7 +50,10 @@ function replyOf(line: string): Reply[] {
   return [{ row, isDeleted: name === 'deleted' }]
 }
 
-/** A request that does not reach the route, such as one without a login, has only a `message`. */
+/**
+ * If a request is rejected before it reaches the route, for example because it is unauthenticated, the response has
+ * only a `message`.
+ */
 function rejectionOf(status: number, body: string): QueryFailure {
   const { error, message = `The server responded with HTTP status ${status}.` } = parsed(body)
   if (error?.message !== undefined) return error

@@ -49,7 +49,7 @@ export const canBeFollowed = (statement: Statement): boolean =>
   !changesCluster(statement) && !['SHOW', 'DESCRIBE', 'DESC', 'EXPLAIN'].includes(statement.verb)
 
 export interface ScriptPosition {
-  /** The index in the script. */
+  /** The character offset in the script. */
   readonly index: number
   /** Starts at 1. */
   readonly line: number

@@ -20,7 +20,7 @@ export interface QueryStatus {
   readonly config: QueryConfig
 }
 
-/** What a running query can ask its broker. */
+/** The calls that a running query can make to its broker. */
 export interface RunCalls {
   'sql.stateBytesMax': (input: null) => number
   /** Returns null if the topic is not the output of a query. */
@@ -29,7 +29,7 @@ export interface RunCalls {
   'sql.messageBytesMax': (input: { readonly topic: string }) => number
 }
 
-/** What a statement can ask its broker. The broker checks the caller's permissions. */
+/** The requests that a statement can make to its broker. The broker checks the caller's permissions. */
 export interface StatementCalls {
   'sql.query': (input: { readonly name: string }) => { readonly job: StoredQuery; readonly groupId: string } | null
   'sql.queries': (input: null) => QueryStatus[]

@@ -42,7 +42,7 @@ interface QueryOutput {
 
 /** The `config` of a job of the kind `sql`. It is stored in the jobs topic. */
 export interface QueryConfig {
-  /** A broker refuses to run a version that it does not know. See `versionOf`. */
+  /** A broker refuses to run a query whose version it does not recognize. See `versionOf`. */
   readonly version: 1 | 2
   readonly kind: QueryKind
   readonly select: string
@@ -57,8 +57,8 @@ export interface QueryConfig {
 export const VERSION_2_LEVEL = 6
 
 /**
- * Version 2 adds encoded fields, `_rank`, UTC offsets in the text time of a window, and the decoding of escape sequences
- * in keys that have a schema. Other queries keep version 1, so that earlier brokers can run them.
+ * Version 2 adds encoded fields, `_rank`, UTC offsets in window times that are given as text, and the decoding of
+ * escape sequences in keys that have a schema. Other queries keep version 1, so that earlier brokers can run them.
  */
 export function versionOf(tables: readonly TableDefinition[], plan: Plan): QueryConfig['version'] {
   const hasEncodings = tables.some(({ fields }) => fields?.some(({ encoding }) => encoding !== undefined))
@@ -77,7 +77,10 @@ export const queryTextOf = ({
 }: Pick<QueryConfig, 'kind' | 'select' | 'options'>): QueryText =>
   retentionMs === undefined ? { kind, select } : { kind, select, retentionMs }
 
-/** Version 1 queries keep ignoring the UTC offset in a text time, because their existing windows were computed that way. */
+/**
+ * Version 1 queries keep ignoring the UTC offset in timestamp strings, because their existing windows were computed
+ * that way.
+ */
 export const ignoresUtcOffsets = ({ version }: Pick<QueryConfig, 'version'>): boolean => version === 1
 
 export const storedTextOf = (config: Pick<QueryConfig, 'version' | 'kind' | 'select' | 'options'>): QueryText => ({

@@ -12,7 +12,10 @@ export interface VectorData {
   readonly validity: ArrayBuffer
   /** The fixed-width part of each row. A list has an offset and a length. */
   readonly data: ArrayBuffer
-  /** For strings, the bytes of the values that are not inlined. `data` has offsets into it in place of pointers. */
+  /**
+   * For strings, the bytes of the values that are not inlined. `data` holds offsets into this buffer instead of
+   * pointers.
+   */
   readonly heap?: ArrayBuffer
   readonly elements?: VectorData
   readonly members?: readonly VectorData[]

@@ -53,7 +53,7 @@ function typeOf(type: SqlType): string {
   return found
 }
 
-/** Flink's JSON format accepts only one notation for timestamps, and only whole columns can be converted from text. */
+/** Flink's JSON format accepts only one timestamp format, and only whole columns can be converted from text. */
 function nestedTypeOf(type: SqlType): string {
   if (familyOf(typeText(type)) === 'timestamp') throw untranslatable('a timestamp inside a list, struct or map')
   return typeOf(type)

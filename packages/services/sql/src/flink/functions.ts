@@ -58,7 +58,8 @@ export const translations: readonly Translation[] = [
   scalar('-', ['number'], '(- $1)'),
   scalar('*', ['number', 'number'], '($1 * $2)'),
   scalar('/', ['number', 'number'], '(CAST($1 AS $T) / CAST($2 AS $T))'),
-  // Gregor rejects a record that divides by zero. In Flink it would stop the job, so the result is NULL there.
+  // Gregor rejects a record that causes a division by zero. In Flink, the error would stop the job, so the translation
+  // returns NULL instead.
   scalar('//', ['integer', 'integer'], '($1 / NULLIF($2, 0))'),
   scalar('% mod', ['integer', 'integer'], 'CAST(MOD($1, NULLIF($2, 0)) AS $T)'),
   scalar('abs', ['number'], 'ABS($1)'),
@@ -154,13 +155,14 @@ export function callText({ flink }: Translation, { operands, resultType, isDisti
   })
 }
 
-/** The casts that have the same results in both engines, by the families of their types. */
+/** The casts that have the same results in both engines, keyed by the source and target type families. */
 export const casts: Readonly<Record<string, string>> = {
   'integer integer': 'CAST($1 AS $T)',
   'integer decimal': 'CAST($1 AS $T)',
   'integer float': 'CAST($1 AS $T)',
   'integer text': 'CAST($1 AS STRING)',
-  // Flink truncates. DuckDB rounds decimals away from zero, and floating-point numbers to the even neighbor.
+  // Flink truncates. DuckDB rounds decimals away from zero, and floating-point numbers to the nearest even integer on a
+  // tie.
   'decimal integer': 'CAST(ROUND($1, 0) AS $T)',
   'float integer': 'CAST(CASE WHEN $1 - FLOOR($1) = 0.5 THEN 2 * ROUND($1 / 2, 0) ELSE ROUND($1, 0) END AS $T)',
   'decimal decimal': 'CAST($1 AS $T)',

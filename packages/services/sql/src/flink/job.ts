@@ -17,16 +17,16 @@ export interface FlinkQuery
   readonly options: QueryOptions
   /** The key columns of a view. A stream has none. */
   readonly key: readonly string[] | undefined
-  /** By default, they are derived from the SELECT. */
+  /** By default, the columns are derived from the SELECT. */
   readonly columns?: readonly Column[]
   /** Undefined if nothing has been written yet. */
   readonly progress: Progress | undefined
 }
 
-/** The part of a topic that a job needs. */
+/** Specifies which records of a topic a job needs to read. */
 export type Need =
   | { readonly from: 'committed' | 'beginning' }
-  /** All unread records, and those whose event time is at least `timeMs`. */
+  /** All unread records, plus any record whose event time is at or after `timeMs`. */
   | { readonly from: 'time'; readonly timeMs: number }
 
 export interface Placement {
@@ -35,7 +35,7 @@ export interface Placement {
   readonly offsetsOf: (source: Source, need: Need) => Promise<readonly number[]>
 }
 
-/** Returns the statements of a Flink job that continues the query. The last one starts the job. */
+/** Returns the statements of a Flink job that takes over the query. The last statement starts the job. */
 export async function flinkStatements(db: Database, query: FlinkQuery, placement: Placement): Promise<string[]> {
   const { name, key, options } = query
   const { context, relation, need } = await translated(db, query)

@@ -15,7 +15,7 @@ export interface Sink {
 export const sinkType = (type: string): string =>
   familyOf(type) === 'timestamp' ? 'TIMESTAMP_LTZ(6)' : flinkType(type)
 
-/** The table has `columns`, then `__key`, and for a stream `__timestamp`. */
+/** The table consists of `columns` followed by `__key`. A stream's table also has `__timestamp`. */
 export function sinkStatement(name: string, { topic, columns, key }: Sink, connection: Options): string {
   const lines = [
     ...columns.map((column) => `${flinkName(column.name)} ${sinkType(column.type)}`),

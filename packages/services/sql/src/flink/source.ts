@@ -34,7 +34,10 @@ export interface SourceSettings {
   readonly connection: Options
   readonly latenessMs: number
   readonly idleMs: number | 'never'
-  /** Where a stream starts, or where a table ended when the job was translated. Indexed by partition. */
+  /**
+   * The start offsets of a stream, or the end offsets of a table at the time the job was translated. Indexed by
+   * partition.
+   */
   readonly offsets: readonly number[]
 }
 
@@ -42,12 +45,12 @@ export interface SourceSettings {
 export class Source {
   readonly name: string
   readonly table: TableDefinition
-  /** `table` is the last value of each key. The right side of an ASOF JOIN has the role `versions`. */
+  /** A `table` holds the latest value of each key. The right side of an ASOF JOIN has the role `versions`. */
   role: 'stream' | 'table' | 'versions'
   eventTime: EventTime | undefined
   /** Set if a stream looks up rows in this table. */
   isInLookup = false
-  /** The columns that identify the versions of a row. */
+  /** The key columns that all versions of a row have in common. */
   versionKey: readonly string[] = []
   readonly #stored = new Map<string, string>()
   readonly #computed = new Map<string, (precision: number) => string>()
@@ -157,17 +160,20 @@ export class Source {
       ...(this.#stored.has('`_key`') && { 'key.format': 'raw', 'value.fields-include': 'EXCEPT_KEY' }),
       ...(this.#stored.has('`_key`') && !isTable && { 'key.fields': '_key' }),
       'value.format': 'json',
-      // Otherwise one bad record, which Gregor has already rejected, would stop the job each time it starts.
+      // Without this option, a single bad record that Gregor has already rejected would stop the job on every restart.
       'value.json.ignore-parse-errors': 'true'
     }
   }
 }
 
-/** Converts the text time of a window. Flink's own cast accepts a date without a time, but no UTC offset. */
+/**
+ * Converts a window's time from text to a timestamp. Flink's own cast accepts a date without a time, but does not
+ * accept a UTC offset.
+ */
 export const windowTimestamp = (text: string): string =>
   `COALESCE(${parsedTimestamp(text, 3)}, TRY_CAST(${text} AS TIMESTAMP(3)))`
 
-/** Accepts the notations that Gregor accepts: a T or a space before the time, and any UTC offset or none. */
+/** Accepts the same formats as Gregor: a T or a space before the time, and an optional UTC offset. */
 function parsedTimestamp(text: string, precision: number): string {
   const cast = (local: string): string => `TRY_CAST(REPLACE(${local}, 'T', ' ') AS TIMESTAMP(${precision}))`
   const part = (group: number): string =>

@@ -23,7 +23,10 @@ export async function showFlinkJob(context: ChildContext, db: AppendableDatabase
   if (found === null && select === undefined)
     throw new SqlError('not-found', `There is no continuous query ${name}. SHOW QUERIES lists them.`)
   if (found !== null && select !== undefined)
-    throw new SqlError('invalid', `The continuous query ${name} writes the topic ${name}. Choose another output topic.`)
+    throw new SqlError(
+      'invalid',
+      `The continuous query ${name} already writes to the topic ${name}. Choose another output topic.`
+    )
   const subject = found
     ? await existing(context, name, { groupId: found.groupId, config: found.job.config })
     : await fresh(context, db, { name, key, select: select! })
@@ -42,7 +45,8 @@ export async function showFlinkJob(context: ChildContext, db: AppendableDatabase
     )
   } catch (error) {
     if (!(error instanceof SqlError) || error.position === undefined) throw error
-    // The position is an index into the SELECT, which is part of the statement only if the caller gave one.
+    // The error position is relative to the SELECT, so it can be mapped to the statement only if the statement includes
+    // a SELECT.
     throw new SqlError(
       error.kind,
       error.message,

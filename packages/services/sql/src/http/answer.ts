@@ -14,7 +14,7 @@ const NEWLINE = 0x0a
 export interface SqlRequest {
   readonly sql: string
   readonly follow?: boolean
-  /** False makes every scan read its whole topic. */
+  /** If false, every scan reads its whole topic. */
   readonly usesPushdown?: boolean
 }
 

@@ -30,6 +30,6 @@ export function exitFailure(node: HttpNode, exit: ChildExitError, limits: Pick<Q
   if (exit.reason === 'crashed') node.logger.warn({ reason: exit.message }, 'The process of an SQL query crashed')
   return new SqlError(
     'unavailable',
-    `The query's process ended unexpectedly. The log of broker ${node.nodeId} has the reason.`
+    `The query's process ended unexpectedly. Check broker ${node.nodeId}'s logs for the cause.`
   )
 }

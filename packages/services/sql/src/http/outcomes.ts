@@ -10,7 +10,9 @@ export type HandlersOf<Calls> = {
 
 export type OutcomeHandlers = Record<string, (input: unknown) => Promise<CallOutcome<unknown>>>
 
-/** Makes handlers return their failures as values, so that the failures keep their kind in the child process. */
+/**
+ * Makes handlers return their errors as values, so that the child process can still tell what kind of error occurred.
+ */
 export function withOutcomes(handlers: Readonly<Record<string, (input: never) => Promise<unknown>>>): OutcomeHandlers {
   const entries = Object.entries(handlers).map(([method, handle]) => [
     method,

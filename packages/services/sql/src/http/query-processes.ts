@@ -22,7 +22,7 @@ export interface QueryRun {
   readonly caller: Caller
   readonly sql: string
   readonly usesPushdown: boolean
-  /** Aborting ends the query's process. */
+  /** Aborting this signal terminates the query's process. */
   readonly signal: AbortSignal
   /** Resolves when the client can take more data. */
   readonly write: (lines: Buffer) => Promise<void>

@@ -9,7 +9,7 @@ import { asTyped } from '../engine/quote.ts'
 import { SqlError } from '../sql-error.ts'
 import type { TableCalls, TopicFacts } from '../tables/calls.ts'
 
-/** Returns the broker's side of `TableCalls`. */
+/** Returns the broker-side handlers for `TableCalls`. */
 export const tableHandlers = (node: HttpNode, caller: Caller): OutcomeHandlers =>
   withOutcomes(handlersFor(node, caller))
 

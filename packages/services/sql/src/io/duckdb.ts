@@ -9,7 +9,10 @@ import { noteResult } from './free-results.ts'
 export interface DatabaseOptions {
   /** By default, the database is in memory. */
   readonly file?: string
-  /** DuckDB spills or fails at this size. It does not count all allocations, so the process needs a limit too. */
+  /**
+   * DuckDB spills or fails at this size. DuckDB does not track all of its allocations, so the process also needs its
+   * own memory limit.
+   */
   readonly memoryBytes?: number
   /** If this is not set, an in-memory database never spills, and a file database spills next to its file. */
   readonly spillDirectory?: string

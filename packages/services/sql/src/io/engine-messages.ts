@@ -2,7 +2,10 @@ import type { Chunk } from '../engine/chunk.ts'
 import type { Column } from '../engine/database.ts'
 import type { EngineOptions, TextRows } from '../query/engine.ts'
 
-/** What the main thread of a query process can ask of its engine thread. The calls run one at a time, in order. */
+/**
+ * The calls that the main thread of a query process can make to its engine thread. The calls run one at a time, in
+ * order.
+ */
 export interface EngineCalls {
   open(options: EngineOptions): Promise<void>
   run(sql: string): Promise<void>

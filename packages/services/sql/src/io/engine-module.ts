@@ -39,7 +39,7 @@ export function requireEngine({ showsPath }: { readonly showsPath: boolean }): v
   )
 }
 
-/** Reads the file itself, because `require` would keep returning the result from before an installation. */
+/** Reads package.json directly, because `require` would keep returning its cached result after an installation. */
 function installedVersion(): string | undefined {
   const directories = createRequire(import.meta.url).resolve.paths(ENGINE) ?? []
   const file = directories.map((directory) => join(directory, ENGINE, 'package.json')).find((path) => existsSync(path))

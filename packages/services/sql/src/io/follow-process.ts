@@ -1,4 +1,5 @@
-// The entry point of the process that serves one `follow=true` request. The broker ends it when the client leaves.
+// The entry point of the process that serves one `follow=true` request. The broker stops the process when the client
+// disconnects.
 import { connectToBroker } from '@gregor/jobs/child'
 import type { FollowRequest } from '../continuous/calls.ts'
 import { followQuery } from '../continuous/run/follow.ts'

@@ -12,7 +12,7 @@ export class SpillDirectories {
   constructor(cacheDirectory: string, logger: Logger) {
     this.#root = join(cacheDirectory, 'sql')
     this.#logger = logger
-    // A broker that was killed has left its directories behind.
+    // Remove any directories that were left behind if the broker was killed.
     this.#prepared = this.remove(this.#root)
   }
 

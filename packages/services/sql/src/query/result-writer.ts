@@ -38,7 +38,7 @@ export class ResultWriter {
     return this.write(/NaN|Infinity/.test(text) ? withQuotedNaN(text) : text)
   }
 
-  /** Does nothing before the columns are known, because they must be the first line. */
+  /** Does nothing until the columns are known, because the first line of output must list the columns. */
   async writeProgress(progress: QueryProgress): Promise<void> {
     if (this.#held !== undefined) await this.write(lineOf({ progress }))
   }
@@ -48,7 +48,7 @@ export class ResultWriter {
     this.#held = ''
     await (this.#sending = this.#sending.then(async () => {
       for (let at = 0; at < bytes.length;) {
-        // Pieces end with a whole line if possible, so that killing a query does not leave a partial line.
+        // Split the output at line boundaries if possible, so that killing a query does not leave a partial line.
         const piece = bytes.subarray(at, at + PIECE_BYTES_MAX)
         const length = piece.lastIndexOf('\n') + 1 || piece.length
         await this.#send(piece.subarray(0, length))

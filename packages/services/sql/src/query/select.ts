@@ -44,7 +44,7 @@ export async function runSelect(options: SelectOptions, text: string): Promise<v
     ])
     return writer.writeValues(topics.map(({ name, partitions, isCompacted }) => [name, partitions, isCompacted]))
   }
-  // Metadata columns that the text does not mention are left out, so that PIVOT and NATURAL JOIN do not use them.
+  // Metadata columns that the query does not mention are left out, so that PIVOT and NATURAL JOIN do not use them.
   const metadata = metadataColumns.map(({ name }) => name).filter((name) => new RegExp(`\\b${name}\\b`, 'i').test(text))
   const { query, refs } = replaceTopics(original, metadata)
   const views = await describeTopics(context, refs)
@@ -104,7 +104,7 @@ function columnAdviceFor(views: readonly TopicView[]): string {
   return views.length === 0 ? '' : `DESCRIBE ${asTyped(views[0]!.snapshot.table.topic)} lists the columns.`
 }
 
-/** The syntax of ksqlDB and Flink. */
+/** Hints for queries that use ksqlDB or Flink syntax. */
 const dialectHints = [
   [/\bEMIT\s+(?:CHANGES|FINAL)\b/i, 'To keep receiving results, leave out EMIT and use `gregor sql --follow`.'],
   [

@@ -29,7 +29,7 @@ export interface ScanOptions {
   readonly isByKey: boolean
 }
 
-/** Returns the offsets that can have records within the bounds. */
+/** Returns the offset ranges that may contain records within the bounds. */
 export async function narrowRanges({ context, snapshot, bounds }: ScanOptions): Promise<PartitionRange[]> {
   const offsets = hullOf(bounds.offsets)
   const ranges = snapshot.ranges
@@ -106,7 +106,7 @@ function skipDeleted(
   return (position, log) => {
     const name = partitionText(position)
     if (position.offset > log.end)
-      throw new KafkaError(`${name} was truncated or created again while the query ran. Run the query again.`, {
+      throw new KafkaError(`${name} was truncated or recreated while the query ran. Run the query again.`, {
         retriable: false
       })
     const last = Math.min(log.start, ends.get(position.partition)!) - 1

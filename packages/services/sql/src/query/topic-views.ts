@@ -62,7 +62,7 @@ const lastOfEachKey = (records: string): string => `(
   ) WHERE NOT __is_tombstone
 )`
 
-/** Replaces the empty tables with scans of their topics. With `select`, its filters narrow the scans. */
+/** Replaces the empty tables with scans of their topics. If `select` is given, its filters narrow the scans. */
 export async function connectScans(
   db: QueryEngine,
   views: readonly TopicView[],

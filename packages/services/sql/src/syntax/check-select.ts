@@ -60,7 +60,7 @@ function checkTimeLiterals(expression: Expression): void {
   }
 }
 
-/** Throws if a query calls a function that could reach anything but topics. */
+/** Throws if a query calls a function that could access anything other than topics. */
 export function checkSelect(query: Query): void {
   checkQueries(query)
   for (const table of tableRefsIn(query)) {

@@ -21,7 +21,7 @@ export function engineFailureOf({ message }: Error): EngineFailure | undefined {
 }
 
 export interface FailedQuery {
-  /** The tree of the text that the user wrote. */
+  /** The syntax tree of the query as the user wrote it. */
   readonly original: Query
   /** The text that DuckDB ran. */
   readonly rewritten: string
@@ -30,7 +30,7 @@ export interface FailedQuery {
   readonly columnAdvice: string
 }
 
-/** DuckDB may advise changing a setting, which a query cannot do. */
+/** DuckDB's error messages may suggest changing a setting, but a query cannot change settings. */
 const lockedAdvice = /(?<=[.\n])[^.\n]*\bSET \w+ ?=.*/g
 
 const UNKNOWN_COLUMN =

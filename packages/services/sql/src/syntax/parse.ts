@@ -10,7 +10,7 @@ type Parsed =
 export async function parseSelect(db: Database, text: string): Promise<Query> {
   const [row] = await db.rows<[string]>('SELECT json_serialize_sql($1::VARCHAR)::VARCHAR', [text])
   const bytes = Buffer.from(text)
-  // DuckDB counts bytes, and marks a missing position with a very large number.
+  // DuckDB reports positions in bytes, and marks a missing position with a very large number.
   const indexOf = (offset: number): number | undefined => {
     if (offset > bytes.length) return undefined
     return bytes.length === text.length ? offset : bytes.toString('utf8', 0, offset).length

@@ -50,7 +50,7 @@ interface RowOperator {
   readonly type: 'LOGICAL_FILTER' | 'LOGICAL_PROJECTION' | 'LOGICAL_UNNEST'
   readonly children: readonly [object]
   readonly expressions: readonly BoundExpression[]
-  /** Only for a filter. If it is not empty, it lists the columns that the filter passes on. */
+  /** Set only for filters. If not empty, it lists the filter's output columns. */
   readonly projection_map?: readonly number[]
 }
 
@@ -99,8 +99,8 @@ export async function scanBoundsOf(db: Database, select: string): Promise<Map<st
 }
 
 /**
- * A comparison with `now()` casts `_timestamp` to a time zone, so it stays in a filter above the scan, and above any
- * computed columns. The time zone is UTC, in which the cast does not change the value.
+ * A comparison with `now()` casts `_timestamp` to a timestamp with a time zone. The comparison therefore stays in a
+ * filter above the scan and any computed columns. The time zone is UTC, so the cast does not change the value.
  */
 function timesOf({ type, children = [] }: BoundExpression, input: object): readonly Interval[] {
   if (type === 'CONJUNCTION_OR') return children.flatMap((child) => timesOf(child, input))
@@ -127,7 +127,7 @@ function isZonedTimestamp(expression: BoundExpression | undefined, input: object
 const referenceIn = (expression: BoundExpression | undefined): number | undefined =>
   expression?.type === 'BOUND_REF' ? expression.index : undefined
 
-/** Returns the table's column that a column of an operator's output is an unchanged copy of, if there is one. */
+/** If an operator's output column is an unchanged copy of a table column, returns that table column. */
 function scannedColumn(operator: object, index: number | undefined): string | undefined {
   if (index === undefined) return undefined
   if (isRowOperator(operator)) {

@@ -32,7 +32,7 @@ export function replaceTopics(query: Query, hidden: readonly string[]): { query:
     const ref = { ...use, position: source!.query_location }
     const alias = table.alias || ref.topic
     if (table.type === 'TABLE_FUNCTION' && isWindowFunction(nameOf(table))) {
-      // The other arguments may qualify their columns with the name of the topic.
+      // The other arguments may use the topic name to qualify column names.
       const expression = { ...columnRef(add(ref)), alias: ref.topic }
       const operands = table.function.arguments.with(0, { name: '', expression })
       return { ...table, alias, function: { ...table.function, arguments: operands } }
@@ -46,7 +46,7 @@ export function replaceTopics(query: Query, hidden: readonly string[]): { query:
 
 const nameOf = (table: TableFunction): string => table.function.function_name.toLowerCase()
 
-/** Returns the table that a window function reads, or else the table itself. */
+/** If `table` is a window function call, returns the table that it reads. Otherwise returns `table` itself. */
 function sourceOf(table: TableRef): TableRef | undefined {
   if (table.type !== 'TABLE_FUNCTION' || !isWindowFunction(nameOf(table))) return table
   const [first] = table.function.arguments

@@ -28,7 +28,10 @@ function nameIn(expression: Expression): string | undefined {
   return expression.class === 'CONSTANT' && expression.literal.kind === 'STRING' ? expression.literal.text : undefined
 }
 
-/** The parser reads the table in `tumble(table, …)` as an expression. This returns the table that it stands for. */
+/**
+ * The parser reads the table in `tumble(table, …)` as an expression. This function converts that expression to a table
+ * reference.
+ */
 export function tableArgument(expression: Expression): TableRef | undefined {
   const position = expression.query_location === undefined ? {} : { query_location: expression.query_location }
   const name = nameIn(expression)

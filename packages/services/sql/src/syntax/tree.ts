@@ -2,7 +2,7 @@
 // so copy a node with a spread to keep the others. The trees change between versions of DuckDB: never store one.
 
 interface Located {
-  /** The index in the parsed text at which the node starts. Nodes that the parser adds have none. */
+  /** The index in the parsed text at which the node starts. Undefined for nodes that the parser adds. */
   readonly query_location?: number
 }
 
@@ -10,7 +10,7 @@ interface ExpressionOf<Class extends string> extends Located {
   readonly class: Class
   /** Such as `COMPARE_EQUAL`, `CONJUNCTION_AND` or `OPERATOR_IS_NULL`. */
   readonly type: string
-  /** Empty if there is none. */
+  /** Empty if the expression has no alias. */
   readonly alias: string
 }
 
@@ -19,7 +19,7 @@ interface QualifiedName {
 }
 
 interface Argument {
-  /** Empty unless the call says `name := value`. */
+  /** Empty unless the argument is passed as `name := value`. */
   readonly name: string
   readonly expression: Expression
 }
@@ -40,7 +40,10 @@ interface Constant extends ExpressionOf<'CONSTANT'> {
   readonly literal: { readonly kind: string; readonly text: string }
 }
 
-/** Also operators such as `+` and `||`, aggregates, and `count(*)`, which is named `count_star`. */
+/**
+ * A function call. This type also covers operators such as `+` and `||`, aggregates, and `count(*)`, which is named
+ * `count_star`.
+ */
 export interface FunctionCall extends ExpressionOf<'FUNCTION'> {
   readonly function_name: string
   /** In `x.lower()`, this is `x`. */

@@ -44,8 +44,8 @@ export function mapExpressions<Node>(root: Node, replace: (expression: Expressio
 }
 
 /**
- * Copies a tree from the bottom up. `commonTables` has the lowercase names that WITH has defined at that point, which
- * hide topics with the same names.
+ * Copies a tree from the bottom up. `commonTables` contains the lowercase names of the common table expressions that
+ * are in scope. They shadow topics with the same names.
  */
 export function mapTableRefs<Node>(
   root: Node,

@@ -22,8 +22,8 @@ export function firstWindowStart(spec: FixedWindowSpec, time: string): string {
 }
 
 /**
- * An item of a select list with the start of each window that contains `time`. For `hop`, it produces one row per
- * window.
+ * Returns a select-list expression for the start of each window that contains `time`. For `hop`, it produces one row
+ * per window.
  */
 export function windowStarts(spec: FixedWindowSpec, time: string): string {
   const first = firstWindowStart(spec, time)

@@ -66,17 +66,18 @@ export async function microsOf(db: Database, interval: Expression): Promise<numb
   if (expressionsIn(interval).some((part) => part.class === 'COLUMN_REF' || part.class === 'SUBQUERY')) return undefined
   const select = `SELECT epoch_us(i) FROM (SELECT try_cast(${await sqlOfExpression(db, interval)} AS INTERVAL) AS i)
     WHERE datepart('month', i) = 0 AND datepart('year', i) = 0`
-  // An expression that DuckDB cannot evaluate as an interval is not a duration, which the caller reports.
+  // If DuckDB cannot evaluate the expression as an interval, it is not a duration. The caller reports the error.
   const [row] = await db.rows<[bigint]>(select).catch(() => [])
   return row && Number.isSafeInteger(Number(row[0])) ? Number(row[0]) : undefined
 }
 
 /**
- * Replaces each call of `tumble`, `hop` and `session` with a subquery that has `SELECT *` of its table, followed by
- * `window_start` and `window_end`, which replace any columns with those names. Rows without a time are in no window.
+ * Replaces each call of `tumble`, `hop` and `session` with a subquery. The subquery selects all columns of the table,
+ * followed by `window_start` and `window_end`, which replace any existing columns with those names. Rows without a time
+ * do not belong to any window.
  */
 export async function expandWindows(db: Database, query: Query): Promise<Query> {
-  // The innermost call comes last, and a replacement may reveal a call that was an argument.
+  // The innermost call comes last, and replacing a call may expose another call that was one of its arguments.
   const call = tableRefsIn(query).findLast(isWindowed)
   if (call?.type !== 'TABLE_FUNCTION') return query
   const windowed = await readWindow(db, call)

@@ -18,7 +18,9 @@ interface TopicSchemas {
   readonly declared?: readonly Column[] | undefined
 }
 
-/** What a child process can ask its broker about topics. The broker checks the caller's permissions. */
+/**
+ * The calls that a child process can make to its broker to look up topics. The broker checks the caller's permissions.
+ */
 export interface TableCalls {
   'sql.topics': (input: null) => (TopicFacts & { readonly name: string })[]
   'sql.topic': (input: { readonly topic: string }) => TopicFacts

@@ -49,7 +49,10 @@ export function typeWithConnectSchema(objects: readonly JsonObject[]): ValueType
   }
 }
 
-/** A field whose unit or scale has changed becomes JSON, because its values would be read wrongly with either one. */
+/**
+ * If a field's time unit or binary decimal scale has changed, the field becomes JSON, because either unit or scale would
+ * decode some of its values incorrectly.
+ */
 function merged(a: EncodedType, b: EncodedType): EncodedType {
   if (JSON.stringify(a) === JSON.stringify(b)) return a
   if (a.kind === 'record' && b.kind === 'record') {

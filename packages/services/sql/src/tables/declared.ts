@@ -19,7 +19,7 @@ const kinds = [
   [/^(?:JSON|UHUGEINT|BIGNUM|VARIANT|"?NULL"?)$|^UNION\(/, 'any']
 ] as const
 
-/** Returns the columns that can read what `jsonObjectOf` prints for the result of a continuous query. */
+/** Returns the column definitions for reading a continuous query's result in the form that `jsonObjectOf` prints. */
 export function declaredColumns(columns: readonly Column[]): ValueColumns {
   const members = columns.map(({ name, type }) => ({ name, type: parseType(type) }))
   return columnsOf(valueTypeOf({ kind: 'struct', members }))

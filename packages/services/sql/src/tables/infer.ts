@@ -16,9 +16,9 @@ import { nonFiniteNames } from './decode/scalar-readers.ts'
 import { isTimestamp } from './decode/times.ts'
 
 const COLUMNS_MAX = 1000
-/** A nested object with more distinct keys is treated as a map. */
+/** A nested object that has more than this many distinct keys is treated as a map. */
 const MEMBERS_MAX = 200
-/** If at least this share of a field's values has the same type, the other values are considered wrong. */
+/** If at least this fraction of a field's values have the same type, the other values are considered invalid. */
 const MAJORITY = 2 / 3
 /** If at least this share of the records are JSON objects, the other records are considered bad. */
 const OBJECTS_MIN = 1 / 3

@@ -13,7 +13,7 @@ export function latestOf(table: TableDefinition): TableDefinition {
   const inner = (table.fields ?? [])
     .filter(({ path }) => path.length > envelope.length && envelope.every((name, index) => path[index] === name))
     .map((field) => ({ ...field, path: field.path.slice(envelope.length) }))
-  // A member may have the name of a metadata column.
+  // A member's name may collide with the name of a metadata column.
   const named = withUniqueNames(members, true)
   const fields = named.flatMap(({ item, name }): FieldMapping[] => {
     const own = inner

@@ -1,6 +1,8 @@
 import type { Column } from '../engine/database.ts'
 
-/** A topic as SQL sees it. A continuous query stores these, so that its columns do not change while it runs. */
+/**
+ * A topic as SQL sees it. A continuous query stores these definitions, so that its columns do not change while it runs.
+ */
 export interface TableDefinition {
   readonly topic: string
   /** The columns of the record's value. */
@@ -8,8 +10,8 @@ export interface TableDefinition {
   /** A compacted topic is read as the last value of each key, unless the query says `history(topic)`. */
   readonly isCompacted: boolean
   /**
-   * By default, a value is a JSON object with one field per column. Otherwise the only column has the whole value,
-   * which is either parsed as `json` or taken as `text`.
+   * By default, a value is a JSON object with one field per column. If this is set, a single column holds the whole
+   * value, either parsed as `json` or read as `text`.
    */
   readonly wholeValue?: 'json' | 'text'
   /** The path of the field in the value that contains the row. A record whose row is null counts as a tombstone. */
@@ -18,7 +20,7 @@ export interface TableDefinition {
   readonly fields?: readonly FieldMapping[]
   /** Whether keys are decoded with their schema. Without a key schema, a binary key can resemble a schema id. */
   readonly hasKeySchema?: boolean
-  /** Whether a decoded string key stays JSON, with its quotes, if it has an escape sequence. See `storedTablesOf`. */
+  /** If true, a decoded string key that contains an escape sequence is kept as quoted JSON. See `storedTablesOf`. */
   readonly keepsKeyEscapes?: boolean
 }
 

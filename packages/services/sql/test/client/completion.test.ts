@@ -3,7 +3,7 @@ import { Completer } from '../../src/client/completion.ts'
 
 const columns = { 'DESCRIBE "bids"': ['price', 'order', 'unit price'], 'DESCRIBE "page-views"': ['page'] }
 
-/** Completes at the `|`, and returns the script with each choice inserted. */
+/** Requests completions at the position marked by `|`, and returns the resulting script for each choice. */
 async function completed(marked: string): Promise<string[]> {
   const completer = new Completer({
     topics: async () => ['bids', 'page-views', 'secret'],

@@ -18,7 +18,7 @@ test.each([
   ])
 })
 
-test('an unclosed comment is a statement, so that it cannot hide the rest of a script', () => {
+test('an unclosed comment is treated as a statement, so that it cannot hide the rest of a script', () => {
   expect(splitStatements('SELECT 1; /* SELECT 2;').map(({ text }) => text)).toEqual(['SELECT 1', '/* SELECT 2;'])
 })
 
@@ -28,11 +28,11 @@ test.each([
   ['SELECT 1 -- ;', false],
   ["SELECT ';", false],
   ['SELECT 1; SELECT', false]
-])('%j is complete: %s', (script, expected) => {
+])('the completeness check for the script %j returns %s', (script, expected) => {
   expect(isComplete(script)).toBe(expected)
 })
 
-test('joining the lines of a statement drops its comments, and keeps its strings', () => {
+test('joining the lines of a statement drops comments but preserves string literals', () => {
   expect(onOneLine("SELECT a>=1.5, -- why\n  'x  y'\nFROM t;\n")).toBe("SELECT a>=1.5, 'x  y' FROM t;")
 })
 

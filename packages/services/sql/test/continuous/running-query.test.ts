@@ -10,7 +10,7 @@ import { rejectedRecords } from '../../src/continuous/run/rejected.ts'
 import { RunningQuery } from '../../src/continuous/run/running-query.ts'
 import { StepError } from '../../src/continuous/run/stepper.ts'
 
-/** The values at consecutive offsets. Compaction has removed those that are null. */
+/** The values at consecutive offsets. A null represents a record that compaction has removed. */
 type Batch = readonly (string | null)[]
 
 const input = { role: 'stream', table: { topic: 't' } } as PlanInput
@@ -43,7 +43,10 @@ const valuesIn = (portions: readonly Portion[]): string[] =>
 
 const failOnBad = (values: readonly string[]) => (values.some(isBad) ? new StepError('expression', 'bad') : undefined)
 
-/** Reads the partitions to their ends. `pauses` counts the waits between steps while records were left. */
+/**
+ * Reads each partition to its end. `pauses` counts how often the query waited between steps while unread records
+ * remained.
+ */
 async function run(partitions: readonly (readonly Batch[])[], failureOf = failOnBad) {
   const result = { accepted: [] as string[], rejected: [] as string[], steps: 0, pauses: 0 }
   const context = { clock: { monotonicMs: () => 0 }, pause: async () => {} } as unknown as ChildContext
@@ -87,7 +90,7 @@ test('a failing record is rejected even if compaction has removed the records ar
   expect(steps).toBeLessThan(40)
 })
 
-test('each record is accepted or rejected once, in the order of its partition', async () => {
+test('each record is accepted or rejected exactly once, in offset order within its partition', async () => {
   const batch = fc
     .array(fc.constantFrom('good', 'good', 'bad', null), { minLength: 1 })
     .filter((all) => all.some(Boolean))
@@ -117,7 +120,7 @@ test.each([1, 6])(
     const { rejected, steps, pauses } = await run(partitions)
     expect(rejected).toEqual(values.filter(isBad))
     expect(steps / rejected.length).toBeLessThanOrEqual(11)
-    // The query only waits after its first step, which has no records.
+    // The query pauses only once, after its first step, which has no records.
     expect(pauses).toBe(1)
   }
 )

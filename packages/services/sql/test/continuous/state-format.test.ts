@@ -27,7 +27,7 @@ describe('state rows', () => {
     "MAP {'a=b': [1.5], 'null': NULL}, MAP {}",
     "row(1, 'a,b')",
     '[1, 2]::INTEGER[2]'
-  ])('keep every detail of %s', async (values) => {
+  ])('round-trip %s without loss', async (values) => {
     await database.run(`CREATE OR REPLACE TEMP TABLE t AS SELECT x AS k, x AS v FROM unnest([${values}, NULL]) u(x)`)
     const table = { name: 't', columns: await database.columnsOf('FROM t'), key: ['k'], changedKeys: '' }
     await database.run(

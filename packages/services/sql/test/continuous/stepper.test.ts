@@ -72,7 +72,7 @@ describe('the record key of a stream', () => {
     expect(written).toEqual(keys)
   })
 
-  test('is the text of _key for a row that an earlier version has saved', async () => {
+  test('is the text of _key if the row was saved by an earlier version', async () => {
     const { written, feed, closeWindows, restart } = await start(leftJoin)
     await feed(texts)
     await restart({ hasOptional: false })

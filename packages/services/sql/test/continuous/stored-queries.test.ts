@@ -37,7 +37,7 @@ test.each([
 test.each([
   [1, '2026-01-01 12:30:00'],
   [2, '2026-01-01 10:30:00']
-] as const)('a stored query of version %i reads the text time 12:30+02:00 as %s', async (version, time) => {
+] as const)('a stored query of version %i reads the timestamp string 12:30+02:00 as %s', async (version, time) => {
   const select = 'SELECT window_start, count(*) FROM tumble(a, g, INTERVAL 1 HOUR) GROUP BY ALL'
   const { inputs } = await planQuery(db, storedTextOf({ version, kind: 'view', select, options: {} }), tables)
   const record = "(SELECT '2026-01-01T12:30:00+02:00' AS g)"
@@ -73,7 +73,7 @@ test.each([
   ['SELECT _key, _offset AS _Partition, v FROM c', ['_Partition as _Partition_1']],
   ['SELECT _key, count(*) FROM a GROUP BY _key', []],
   ['SELECT _key, g, count(*) FROM a GROUP BY ALL', ['_key as _key_1']]
-])('the view %s warns about the columns that are read back under other names', async (select, expected) => {
+])('the view %s gets a warning for each column that is renamed when it is read back', async (select, expected) => {
   const { output } = await planQuery(db, { kind: 'view', select }, tables)
   expect(renamedColumns('out', output)).toEqual(expected.map((text) => expect.stringContaining(text)))
 })

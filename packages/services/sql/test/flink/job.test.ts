@@ -36,7 +36,7 @@ test('names are quoted with the capitalization that the topic uses, and integer 
   expect(insert).toContain('(CAST(`t1`.`id` AS DOUBLE) / CAST(2 AS DOUBLE)) AS `half`')
 })
 
-test('a top N gets the row number that Gregor has added to its view', async () => {
+test('a translated top-N query includes the row number column that Gregor added to the view', async () => {
   const rank = 'row_number() OVER (PARTITION BY id ORDER BY price DESC)'
   const view = { key: ['id', '_rank'], columns: [columns[0]!, { name: '_rank', type: 'BIGINT' }] }
   for (const [item, rest] of [
@@ -79,7 +79,7 @@ describe.each(['trim(note)', 'note'])('a window whose time is the text %s', (tim
     })
   })
 
-  test('does not apply the UTC offset for a stored query that ignores it', async () => {
+  test('does not apply the UTC offset if the stored query ignores UTC offsets', async () => {
     expect(await timesOf({ ignoresUtcOffsets: true })).toEqual({
       column: expect.not.stringContaining('TIMESTAMPADD'),
       probed: '2026-01-01 12:30:00'
@@ -91,7 +91,7 @@ describe('where the job starts', () => {
   const windows =
     'SELECT window_start, count(*) AS n FROM hop(bids, dateTime, INTERVAL 10 SECONDS, INTERVAL 1 MINUTE) GROUP BY ALL'
 
-  test('a query without state continues at its offsets', async () => {
+  test('a stateless query resumes from its committed offsets', async () => {
     expect((await translate('SELECT id FROM bids WHERE price > 1')).needs).toEqual([{ from: 'committed' }])
   })
 
@@ -109,7 +109,7 @@ describe('where the job starts', () => {
     expect(insert).not.toContain('__is_new')
   })
 
-  test('a join of streams writes a pair only if one of its records is unread', async () => {
+  test('a join of streams writes a pair only if at least one of the two records has not been read yet', async () => {
     const { insert, needs } = await translate('SELECT b.id FROM bids b JOIN asks a USING (id)', {
       options: { retentionMs: 30_000 }
     })

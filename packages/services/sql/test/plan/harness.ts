@@ -78,7 +78,7 @@ export class PlanRunner {
     }
   }
 
-  /** Saves the rows whose keys were reported, and then rebuilds the state from all that has been saved. */
+  /** Saves the rows whose keys were reported, and then rebuilds the state from all the saved rows. */
   async restart(): Promise<void> {
     for (const table of this.#plan.state) {
       const { name, key } = table

@@ -95,7 +95,7 @@ test.each<[QueryText['kind'], string, string]>([
   expect(failure).not.toMatchObject({ message: expect.stringMatching(/exception_type|__c[1-9]/) })
 })
 
-test('a retention that no join needs is refused', async () => {
+test('the retention option is rejected if no join needs it', async () => {
   const failure = await failureOf({ kind: 'stream', select: 'FROM a', retentionMs: 1000 })
   expect(failure).toMatchObject({ kind: 'invalid', message: expect.stringContaining('Remove it') })
 })

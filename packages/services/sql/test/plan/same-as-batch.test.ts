@@ -36,7 +36,7 @@ const steps = fc.array(
 )
 type Step = (typeof steps extends fc.Arbitrary<infer Steps> ? Steps : never)[number]
 
-/** The clock starts before 1970, where the remainders of times are negative. */
+/** The clock starts before 1970, where timestamps are negative and so have negative remainders. */
 const timeOf = (seconds: number): string => new Date((seconds - 12) * 1000).toISOString()
 
 function recordsSql({ table }: PlanInput, all: Step['topics'][], clock: number, firstOffset: number): string {

@@ -11,9 +11,9 @@ beforeAll(async () => {
 })
 afterAll(() => db.close())
 
-// A plan is derived again at each start, and then reads the state that an earlier release has saved. So the names of
-// the tables, and the order and meaning of their columns, must never change for an existing query. The column ids (#n)
-// are not stored. They are listed here so that the test fails if two columns of the same type are swapped.
+// A query's plan is rebuilt on every start, and must be able to read the state that an earlier release saved. So the
+// names of the tables, and the order and meaning of their columns, must never change for an existing query. The column
+// ids (#n) are not stored. They are listed here so that the test fails if two columns of the same type are swapped.
 test.each<[QueryText['kind'], string, string[]]>([
   [
     'view',

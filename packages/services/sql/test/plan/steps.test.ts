@@ -47,14 +47,14 @@ test('a stream emits a window when the watermark reaches the window end, and rej
   expect(await stateRows()).toBe(1)
 })
 
-test('a view shows an open window, and keeps its row after the window has left the state', async () => {
+test('a view shows an open window, and keeps its row after the window has been evicted from the query state', async () => {
   const { step, stateRows } = await start('view', perWindow)
   expect(await step(0, ['a', 1, 8, 'x'])).toEqual([window(0, 1)])
   expect(await step(10, ['a', 1, 9, 'x'])).toEqual([window(0, 2)])
   expect(await stateRows()).toBe(0)
 })
 
-test('an event time that is text has its UTC offset applied, also when the watermark is compared with it', async () => {
+test('the UTC offset of a text event time is applied, including in comparisons with the watermark', async () => {
   const { step } = await start('stream', perWindow.replace('a, t,', 'a, g,'))
   await step(5, ['a', 1, 0, '1970-01-01T02:00:01+02:00'], ['a', 1, 0, '1970-01-01T00:00:02Z'])
   expect(await step(10)).toEqual([window(0, 2)])
@@ -62,7 +62,7 @@ test('an event time that is text has its UTC offset applied, also when the water
   expect(await step(10_000)).toEqual([window(0, 2)])
 })
 
-test('a record exactly one gap after a session extends it', async () => {
+test('a record extends a session if its time is exactly one gap after the last record of that session', async () => {
   const { step } = await start(
     'stream',
     'SELECT second(window_end) AS e, count(*) AS n FROM session(a, t, INTERVAL 5 SECONDS) GROUP BY window_end'
@@ -104,7 +104,7 @@ test('for each key, the highest offset wins within a partition, and the newest t
   ])
 })
 
-test('a table does not return to the value in another partition when the timestamps of a key go backward', async () => {
+test('a table does not revert to the value from another partition when the timestamps of a key go backward', async () => {
   const { step } = await start('view', 'SELECT g FROM c')
   await step(0, ['c', 1, 5, 'replaced', 0], ['c', 1, 9, 'newest', 1])
   expect(await step(0, ['c', 1, 2, 'last', 1])).toEqual([['1', 'last']])
@@ -175,7 +175,7 @@ test('topic and column names do not collide with the internal names of a plan', 
   expect(runner.results).toEqual(['["1970-01-01 00:00:01",3,4]'])
 })
 
-test('referencedTopics looks into windows and subqueries, and skips common tables', async () => {
+test('referencedTopics looks into windows and subqueries, and skips common table expressions', async () => {
   const select = `WITH w AS (FROM "web-clicks") FROM tumble(w, t, INTERVAL 1 HOUR), latest(shop.users),
     hop((FROM session(history(c), t, INTERVAL 1 HOUR)), t, INTERVAL 1 HOUR, INTERVAL 2 HOURS)`
   expect((await referencedTopics(db, select)).sort()).toEqual(['c', 'shop.users', 'web-clicks'])

@@ -11,7 +11,7 @@ beforeAll(async () => {
 })
 afterAll(() => db.close())
 
-/** Like `now()`, `to_timestamp` has a time zone. */
+/** Like `now()`, `to_timestamp` returns a timestamp with a time zone. */
 async function earliestMicros(source: string): Promise<number> {
   const query = await parseSelect(db, `FROM ${source} WHERE _timestamp >= to_timestamp(100)`)
   return hullOf((await scanBoundsOf(db, await sqlOf(db, await expandWindows(db, query)))).get('t')!.timestamps).min
@@ -24,7 +24,7 @@ test.each([
   'tumble(t, _timestamp, INTERVAL 1 MINUTE)',
   'tumble(t, created, INTERVAL 1 MINUTE)',
   'hop(t, _timestamp, INTERVAL 1 MINUTE, INTERVAL 1 HOUR)'
-])('a time with a zone narrows the scan of %s', async (source) => {
+])('a filter on a timestamp with a time zone narrows the scan of %s', async (source) => {
   expect(await earliestMicros(source)).toBe(100e6)
 })
 

@@ -20,7 +20,7 @@ describe('a window in a query that ends', () => {
     "TIMESTAMP_NS '2026-01-01 10:30:00'",
     "TIMESTAMP_S '2026-01-01 10:30:00'",
     "TIMESTAMPTZ '2026-01-01 12:30:00+02:00'"
-  ])('reads the time %s in UTC', async (time) => {
+  ])('interprets the timestamp %s in UTC', async (time) => {
     const select = `SELECT window_start FROM tumble((SELECT ${time} AS t), t, INTERVAL 1 HOUR)`
     expect(await rows(select)).toEqual([[at('10:00')]])
   })
@@ -39,7 +39,7 @@ describe('a window in a query that ends', () => {
     expect(await db.rows(await sqlOf(db, await expandWindows(db, query)))).toEqual([[at('10:00')]])
   })
 
-  test('does not apply the time zone of one text to the next', async () => {
+  test('does not apply the time zone of one timestamp string to the next', async () => {
     const times = "(SELECT unnest(['2026-01-01 19:30:00 Asia/Tokyo', '2026-01-01 10:30:00']) AS t)"
     const select = `SELECT window_start FROM tumble(${times}, t, INTERVAL 1 HOUR)`
     expect(await rows(select)).toEqual([[at('10:00')], [at('10:00')]])
@@ -49,7 +49,7 @@ describe('a window in a query that ends', () => {
     ['tumble(minutes, window_start, INTERVAL 1 HOUR)', '10:00', '11:00'],
     ['hop(minutes, window_start, INTERVAL 1 HOUR, INTERVAL 1 HOUR)', '10:00', '11:00'],
     ['session(minutes, window_start, INTERVAL 1 HOUR)', '10:01', '11:02']
-  ])('replaces the bounds that its table already has: %s', async (windows, start, end) => {
+  ])('replaces any window bounds that its input table already has: %s', async (windows, start, end) => {
     await db.run(`CREATE OR REPLACE TABLE minutes AS SELECT TIMESTAMP '2026-01-01 10:00' + to_minutes(n) AS window_start,
       window_start + INTERVAL 1 MINUTE AS WINDOW_END, n::INTEGER AS n FROM range(1, 3) t(n)`)
     expect(await rows(`SELECT window_start, window_end, max(n) FROM ${windows} GROUP BY ALL`)).toEqual([

@@ -48,7 +48,7 @@ describe('inferred columns', () => {
     ])
   })
 
-  test('names that differ only by case, collide with metadata or need quoting keep their values', async () => {
+  test('values are preserved if field names differ only by case, collide with metadata columns or need quoting', async () => {
     const text = '{"a":1,"A":2,"A_1":3,"_OFFSET":4,"x \\"y\\", (z)":{"b":5,"B":6,"":7},"__proto__":8}'
     expect(await load(db, infer(text), [text], { metadata: ['_offset'] })).toEqual([
       '{"a":1,"A_2":2,"A_1":3,"_OFFSET_1":4,"x \\"y\\", (z)":{"b":5,"B_1":6,"_":7},"__proto__":8,"_offset":0}'

@@ -14,7 +14,7 @@ export type Input = string | Buffer | null | Partial<NewRecord>
 export interface LoadOptions {
   /** The metadata columns to return. */
   readonly metadata?: readonly string[]
-  /** The schema with id 1 comes first. */
+  /** The schemas in id order, starting with id 1. */
   readonly schemas?: readonly SchemaSource[]
 }
 

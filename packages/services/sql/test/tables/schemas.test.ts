@@ -175,7 +175,7 @@ test('the output of a query can be read back with its declared columns', async (
   expect(parsed(await load(db, declaredColumns(columns), rows))).toEqual([{ ...parsed(rows)[0], _error: null }])
 })
 
-test('the Avro time 24:00:00 is read in both units, and a later time is a bad record', async () => {
+test('the Avro time 24:00:00 is accepted in both milliseconds and microseconds, and a later time is a bad record', async () => {
   const schema = record({
     ms: { type: 'int', logicalType: 'time-millis' },
     us: { type: 'long', logicalType: 'time-micros' }
@@ -191,7 +191,7 @@ test.each([
   ['AVRO', '"string"', ['"plain"', '"a\\"b"', '"C:\\\\x41"', '"a\\nb"', '"é😀"', '""']],
   ['JSON', '{"type":"string"}', ['"\\u00e9\\ud83d\\ude00"', '"a\\/b"']]
 ] as const)(
-  'a string key with a schema of type %s is the same text as that string in a value',
+  'a string key with a schema of type %s decodes to the same text as it would in a value',
   async (type, schema, texts) => {
     const schemas = [source(type, schema)]
     const codec = valueOf(compileCodec(schemas[0]!))

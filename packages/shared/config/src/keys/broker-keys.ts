@@ -63,7 +63,7 @@ export const allBrokerKeys: ReadonlyMap<string, ConfigKey> = new Map<string, Con
   ...Object.entries(unsupportedKeys)
 ])
 
-/** The dynamic broker configs that are limited by other broker configs. */
+/** The dynamic broker configs that take their minimum and maximum from other broker configs. */
 export const limitedBrokerKeys = [
   {
     name: 'group.streams.assignment.interval.ms',

@@ -75,7 +75,7 @@ export const topicKeys = configKeys({
     min: -131_072,
     max: 22,
     brokerDefault: 'compression.zstd.level',
-    doc: 'The level for compression.type=zstd, from negative (fast) to 22 (small).'
+    doc: 'The compression level for compression.type=zstd, from negative values (fastest) to 22 (smallest output).'
   }),
   'confluent.key.schema.validation': schemaValidation('key'),
   'confluent.key.subject.name.strategy': subjectNameStrategy('key'),

@@ -18,7 +18,10 @@ const RATIO_MAX = 255
 const FRAME_HEADER = Buffer.from([0x04, 0x22, 0x4d, 0x18, 0x60, 0x40, 0x82])
 const END_MARK = Buffer.alloc(4)
 
-/** As in Kafka, the default level uses the fast algorithm. For all other levels, higher means a deeper match search. */
+/**
+ * As in Kafka, the default level uses the fast algorithm. All other levels use a match search, which goes deeper as the
+ * level increases.
+ */
 const LEVEL_DEFAULT = 9
 
 export function lz4Compress(data: Uint8Array, level = LEVEL_DEFAULT): Buffer {

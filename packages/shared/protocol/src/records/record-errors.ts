@@ -39,7 +39,7 @@ export class RecordErrors {
     const { needsKeys, timestamps, recordBytesMax } = this.#rules
     if (recordBytesMax !== undefined && bytes > recordBytesMax) {
       const limit = `the topic's max.decompressed.message.bytes is ${recordBytesMax}`
-      return this.#add(batchIndex, `The record has ${bytes} bytes after decompression, but ${limit}`)
+      return this.#add(batchIndex, `The record is ${bytes} bytes after decompression, but ${limit}`)
     }
     if (needsKeys && !hasKey) return this.#add(batchIndex, 'The record has no key, but a compacted topic requires one')
     if (timestamps === undefined || timestamp === NO_TIMESTAMP) return

@@ -19,7 +19,7 @@ describe('a transaction marker', () => {
     }
   )
 
-  test('a control record of another kind has no marker type', () => {
+  test('any other kind of control record has no marker type', () => {
     expect([null, Buffer.of(0), Buffer.from([0, 0, 0, 2])].map(controlRecordTypeOf)).toEqual(Array(3).fill(undefined))
   })
 })

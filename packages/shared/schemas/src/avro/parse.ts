@@ -143,7 +143,9 @@ class Parser {
     }
   }
 
-  /** Returns the first type with this name, because Java's parser allows a definition to be repeated. */
+  /**
+   * Returns the first type that was defined with this name, because Java's parser allows a definition to be repeated.
+   */
   #define(json: JsonObject, type: NamedType): NamedType {
     if (this.defined.has(type.name)) this.#redefined.push(type)
     else this.defined.set(type.name, type)

@@ -26,7 +26,10 @@ export function timeUnitOf(type: AvroType): TimeUnit | undefined {
 /** Debezium writes PostgreSQL's infinite dates and timestamps as numbers of at least this magnitude. */
 const infiniteFrom = { date: 2_146_033_979, timestamp: 9_223_372_036_825_200_000n, time: Infinity }
 
-/** Prints a JSON string in ISO 8601 format, or an infinity. Any other value that is out of range is printed as a number. */
+/**
+ * Prints a time as a JSON string, either in ISO 8601 format or as "infinity" or "-infinity". Other out-of-range values
+ * are printed as numbers.
+ */
 export function printTime({ kind, nanos }: TimeUnit, amount: number | bigint): string {
   if (nanos !== 1n && (amount < 0 ? -amount : amount) >= infiniteFrom[kind])
     return amount < 0 ? '"-infinity"' : '"infinity"'

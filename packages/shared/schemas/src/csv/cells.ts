@@ -12,7 +12,10 @@ export const textType: CellType = { kinds: ['string'], isOptional: false }
 export const isNumberType = ({ kinds }: CellType): boolean =>
   !kinds.includes('string') && (kinds.includes('number') || kinds.includes('integer'))
 
-/** Returns the JSON of a cell, or undefined if the field is to be omitted. An error continues the sentence "The cell …". */
+/**
+ * Returns the JSON of a cell, or undefined if the field is to be omitted. Error messages are worded to complete the
+ * sentence "The cell …".
+ */
 export function cellJson(
   cell: string,
   { kinds, isOptional }: CellType,

@@ -22,7 +22,7 @@ export interface Columns {
   readonly value: readonly Column[]
 }
 
-/** People write `Order ID` for the field `order_id`. */
+/** Normalizes a name for loose matching, because people write `Order ID` for the field `order_id`. */
 const loose = (name: string): string =>
   name
     .normalize('NFKC')

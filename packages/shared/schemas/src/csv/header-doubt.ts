@@ -11,8 +11,8 @@ const withoutPlaceholders = ({ line, cells }: Row): Row => ({
 })
 
 /**
- * Checks whether the detected header is really a comment or export details that are as wide as the table. Returns a
- * problem if it may be. A valid table can look the same.
+ * Checks whether the detected header may really be a comment, or export metadata with as many columns as the table. If
+ * so, returns a problem, even though a valid table can look the same.
  */
 export function headerDoubt(header: SampleRow, below: readonly SampleRow[], separator: string): CsvProblem | undefined {
   // The real header may begin like a comment, so comments are split too.
@@ -23,19 +23,20 @@ export function headerDoubt(header: SampleRow, below: readonly SampleRow[], sepa
 /** In a single-column file, a comment looks the same as a header such as `# of items`. */
 function commentDoubt(header: SampleRow, [first]: readonly SampleRow[]): CsvProblem | undefined {
   if (!isComment(header) || header.cells.length > 1) return undefined
-  // If the next row is a value, it cannot be the header. Then only a line such as `# Source: shop` is suspicious.
+  // If the next row holds a value, that row cannot be the header. In that case, only a line such as `# Source: shop` is
+  // reported as a possible comment.
   if (first !== undefined && isValue(first.cells[0]!) && !header.text.includes(': ')) return undefined
   return new CsvProblem(
     `line ${header.line} looks like a comment; specify the line number of the header with <headerLine>`
   )
 }
 
-/** Export details can consist of several blocks, so the real header can follow any empty row. */
+/** An exported file can start with several blocks of metadata, so the real header can follow any empty row. */
 function detailsDoubt({ line, cells: names }: Row, rows: readonly SampleRow[]): CsvProblem | undefined {
   for (const [at, row] of rows.entries()) {
     if (!row.followsGap || filledCount(row.cells) !== filledCount(names) || repeatsNames(names, row.cells)) continue
     const below = rows.slice(at + 1)
-    // In a double-spaced file, an empty row separates nothing.
+    // In a double-spaced file, an empty row does not mark the start of a new section.
     if (below.every(({ followsGap }) => followsGap)) return undefined
     const name = cellsAboveValues(withoutPlaceholders(row), below.map(withoutPlaceholders))[0]
     if (name === undefined) continue

@@ -25,7 +25,9 @@ const fits = ({ cells: names }: Row, { cells }: Row): boolean =>
 const mostFit = (header: Row, rows: readonly Row[]): boolean =>
   2 * rows.filter((row) => fits(header, row)).length > rows.length
 
-/** If the row has only text, returns its cells that are above a column of numbers, dates or email addresses. */
+/**
+ * If the row contains only text, returns those of its cells that head a column of numbers, dates or email addresses.
+ */
 export function cellsAboveValues({ cells: names }: Row, below: readonly Row[]): string[] {
   if (names.some(isValue)) return []
   return names.filter((name, at) => {
@@ -36,7 +38,7 @@ export function cellsAboveValues({ cells: names }: Row, below: readonly Row[]): 
 
 const isAboveValues = (row: Row, below: readonly Row[]): boolean => cellsAboveValues(row, below).length > 0
 
-/** Splits the first rows of the input, including the empty ones. */
+/** Splits the first rows of the input into cells. Empty rows are included. */
 export function sampleRows(
   texts: readonly RowText[],
   separator: string,
@@ -100,7 +102,7 @@ function isTitleAbove(title: Row, header: SampleRow, below: readonly SampleRow[]
 }
 
 /**
- * Whether an empty row sets this row apart from the rows above. Empty rows do not count if the file is double-spaced.
+ * Whether an empty row separates this row from the rows above. Empty rows do not count if the file is double-spaced.
  */
 const isSetOff = (row: SampleRow, below: readonly SampleRow[]): boolean => row.followsGap && !below[0]?.followsGap
 
@@ -120,7 +122,7 @@ function firstWideRow(filled: readonly SampleRow[]): SampleRow {
   const isBelowComment = isComment(top) && (isComment(header) || isAboveValues(header, filled.slice(at + 1)))
   if (!isLikeData && (widest > 2 || header.followsGap || isPadded || isBelowComment)) return header
   throw new CsvProblem(
-    `the header could be line ${top.line}, with one column, or line ${header.line}; choose one with <headerLine>, or name the separator with <separator>`
+    `the header could be line ${top.line} (a single column) or line ${header.line}; choose one with <headerLine>, or name the separator with <separator>`
   )
 }
 

@@ -79,12 +79,14 @@ export function layoutOf(
     below.filter((row) => row.isSplit),
     byNames !== undefined
   )
-  // A column name that the schema expects confirms the header.
+  // If the row contains a column name that the schema expects, it is definitely the header.
   const doubt = header.cells.some(isField) ? undefined : headerDoubt({ ...found, ...header }, below, separator)
   return { separator, names: header.cells, headerLine: line, hasTitle: filled[0]!.line < line, doubt }
 }
 
-/** The input can have a header although the user has named its columns. That header must not become a record. */
+/**
+ * The input may contain a header row even if the user has supplied the column names. That row must not become a record.
+ */
 function ownHeaderLine(rows: readonly RowText[], separator: string, names: readonly string[]): number | undefined {
   const first = rows.find((row) => filledCount(cellsOf(row, separator) ?? [row.text]) > 0)
   return first !== undefined && repeatsNames(names, cellsOf(first, separator) ?? []) ? first.line : undefined

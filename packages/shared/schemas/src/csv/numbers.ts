@@ -10,7 +10,10 @@ const notation = (mark: string, group: string): RegExp =>
   )
 const notations = { point: notation('.', ','), comma: notation(',', '.') }
 
-/** Removes the thousands separators and writes a decimal point. Returns undefined if the cell is not a number. */
+/**
+ * Removes the thousands separators and normalizes the decimal mark to a point. Returns undefined if the cell is not a
+ * number.
+ */
 export function withDecimalPoint(cell: string, mark: DecimalMark): string | undefined {
   const [, sign, whole = '', , fraction, exponent = ''] = notations[mark].exec(cell) ?? []
   if (whole === '' && fraction === undefined) return undefined
@@ -51,7 +54,7 @@ export class NumberReader {
     if (!/[.,]/.test(cell)) return
     const [point, comma] = [read(cell, 'point'), read(cell, 'comma')]
     if ((point === undefined) !== (comma === undefined)) this.#mark = point === undefined ? 'comma' : 'point'
-    // Spreadsheets separate cells with commas only in locales that use a decimal point.
+    // Spreadsheets use a comma to separate cells only in locales where the decimal mark is a point.
     else if (point !== undefined && this.#separator === ',' && cell.includes('.')) this.#mark = 'point'
   }
 

@@ -23,7 +23,7 @@ interface Job<Task> {
 
 interface Run<Task extends Serializable> {
   readonly worker: BoundedWorker<Task>
-  /** `overdue` is a task that was expected to be quick but has become slow. */
+  /** `overdue` means that the task was expected to be quick but turned out to be slow. */
   state: 'quick' | 'overdue' | 'slow' | 'interrupted'
 }
 

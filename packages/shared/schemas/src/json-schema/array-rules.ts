@@ -9,7 +9,7 @@ export function readArray(reader: Shape, written: Written, walk: Walk): Finding[
     findings.push(stricter('UNIQUE_ITEMS_ADDED', reader, 'requires unique items', walk))
   }
   if (reader.contains !== undefined && !written.shapes.some((writer) => containsEnough(reader, writer, walk))) {
-    findings.push(stricter('CONTAINS_NARROWED', reader, 'requires items that match its "contains"', walk))
+    findings.push(stricter('CONTAINS_NARROWED', reader, 'requires items that match its "contains" schema', walk))
   }
   return findings
 }

@@ -40,7 +40,7 @@ export interface Shape extends Partial<Record<LimitKeyword, JsonNumber>>, Partia
   values?: ReadonlyMap<string, Json>
   hasDefault?: boolean
   pattern?: string
-  /** The draft decides whether values are checked against the format. */
+  /** The JSON Schema draft determines whether values are checked against the format. */
   format?: { readonly name: string; readonly draft: number }
   prefixItems?: readonly Shape[]
   items?: Shape

@@ -113,7 +113,7 @@ function attribute(option: Option, field: Field, symbols: Symbols): Option[] {
   const { name, value } = option
   if (name === 'json_name' && ['', jsonNameOf(field.name)].includes(optionText(field, name)!)) return []
   const type = name === 'default' ? symbols.find(field.type) : undefined
-  // Decoding a descriptor replaces invalid UTF-8 in the default of a string.
+  // Decoding a descriptor replaces invalid UTF-8 in a string field's default value.
   if (type?.name === 'string' && 'bytes' in value)
     return [{ name, value: { bytes: Buffer.from(value.bytes.toString()) } }]
   return [type?.kind === 'scalar' ? { name, value: canonicalScalar(type, value) } : option]

@@ -5,7 +5,10 @@ import { allMessages, entryNameOf, isMapEntry, type Message, messagesOf, type Pr
  * their message by index, so an entry message shifts the indexes of the nested messages that follow it.
  */
 
-/** Converts entry messages to `map<…>` fields. With `keepIndexes`, an entry is kept if another message follows it. */
+/**
+ * Converts entry messages to `map<…>` fields. With `keepIndexes`, an entry message is left unconverted if another
+ * nested message follows it.
+ */
 export function collapseMaps(message: Message, scope: string, { keepIndexes = false } = {}): void {
   const fieldsByType = new Map(message.fields.map((field) => [field.type, field]))
   const collapsed = new Set<Message>()

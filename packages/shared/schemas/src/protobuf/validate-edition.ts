@@ -17,7 +17,7 @@ import {
 import { standardSymbols } from './option-codec.ts'
 import type { MessageType, Type } from './symbols.ts'
 
-/** The kind of declaration that can set each feature. The file can set all of them. */
+/** The kinds of declaration on which each feature can be set. All features can be set at the file level. */
 const featureTargets: Record<string, readonly string[]> = {
   field_presence: ['field'],
   repeated_field_encoding: ['field'],

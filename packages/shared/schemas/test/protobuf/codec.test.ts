@@ -28,7 +28,7 @@ describe('Protobuf payloads', () => {
     })
   })
 
-  test('a sole nested message is decoded whether or not the message index counts map entries', () => {
+  test('if there is only one nested message, it is decoded whether or not the message index counts map entries', () => {
     const withMap = codecOf(proto3('message A { map<bool, B> m = 1; message B { int32 b = 1; } }'))
     const textAt = (index: number) => valueOf(withMap.decode({ bytes: Uint8Array.of(8, 5), indexes: [0, index] }))
     expect([textAt(0), textAt(1)]).toEqual(['{"b":5}', '{"b":5}'])

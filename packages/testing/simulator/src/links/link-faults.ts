@@ -61,7 +61,7 @@ export class LinkFaults {
     })
   }
 
-  /** Makes the source unreachable for the other cluster, or cuts the power of all its nodes. */
+  /** Makes the source unreachable from the other cluster, or cuts power to all of the source's nodes. */
   disaster(source: SimCluster): void {
     const { random } = this.#world
     const forMs = random.between(1_500, 6_000)
@@ -109,7 +109,7 @@ export class LinkFaults {
     this.#struck.set(kind, (this.#struck.get(kind) ?? 0) + 1)
   }
 
-  /** Runs a task later, unless the current period of faults has ended by then. */
+  /** Runs a task later, unless the current fault injection period has ended by then. */
   #later(delayMs: number, task: () => void): void {
     const period = this.#active
     const run = (): void => (period !== undefined && period === this.#active ? task() : undefined)

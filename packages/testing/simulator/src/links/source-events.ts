@@ -8,7 +8,7 @@ import { idOf } from './ledger.ts'
 import { createTopics, type TopicName } from './topics.ts'
 import { imageOf } from './two-clusters.ts'
 
-/** Notes which records of a topic the mirror has now. */
+/** Saves the ids of the records that are currently in the topic's mirror to the ledger. */
 async function noteMirrored({ world, ledger }: Scene, topic: TopicName): Promise<void> {
   const { records } = await world.persist(world.clusters[1], (client) => readLog(client, { topic, partition: 0 }, 1))
   ledger.mirrored.set(topic, records.map(idOf))

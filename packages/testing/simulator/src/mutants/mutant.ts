@@ -17,11 +17,11 @@ export interface Mutant {
   readonly violates: readonly string[]
   /** Set if the bug affects only share groups. Every seed then uses share groups. */
   readonly queues?: true
-  /** Set if the bug affects only streams groups. Every seed then has one. */
+  /** Set if the bug affects only streams groups. Every seed then uses a streams group. */
   readonly streams?: true
   /** Set if the bug affects only tiered topics. Every seed then uses tiered storage. */
   readonly tier?: true
-  /** Set if the bug affects only clusters in several sites. Every seed then has sites. */
+  /** Set if the bug affects only multi-site clusters. Every seed then runs a multi-site cluster. */
   readonly sites?: true
   /** Set if the bug affects only links. Every seed then runs two clusters. */
   readonly links?: true

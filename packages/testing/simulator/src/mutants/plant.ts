@@ -81,7 +81,7 @@ function declares(file: CodeFile, name: string): boolean {
   return file.code.includes(name) && parsed(file).declarations.some((declaration) => declaration.name === name)
 }
 
-/** Checks whether the same code is at this position, allowing for renamed identifiers. */
+/** Checks whether the code at this position matches `wanted`, allowing for renamed identifiers. */
 function matched(
   wanted: readonly Token[],
   tokens: readonly Token[],

@@ -15,7 +15,7 @@ export const hasStreams = ({ groups, transactions }: Draw, seed: number): boolea
   transactions !== undefined &&
   new SeededRandom(seed ^ 0x1071).chance(0.6)
 
-/** Uses a streams group instead of the other groups and the transactions. */
+/** Replaces a run's other groups and its transactions with a streams group. */
 export function withStreams(draw: Draw, seed: number): Draw {
   const random = new SeededRandom(seed ^ 0x1331)
   const sessionTimeoutMs = random.pick([1_000, 1_500, 2_500])!

@@ -159,8 +159,8 @@ export class SimNetwork {
   }
 
   /**
-   * Resends a message until it arrives. This models TCP resets, which are effectively resent, because a host replies to
-   * each packet on a dead connection with another RST.
+   * Resends a message until it arrives. This models TCP resets. A lost RST is effectively resent, because a host
+   * replies to each packet on a dead connection with another RST.
    */
   carryEventually(from: number, to: SimProcess, message: Message): void {
     if (to.dead) return

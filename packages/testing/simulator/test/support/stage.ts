@@ -12,7 +12,7 @@ import { SimCluster, type SiteLayout } from '../../src/world/sim-cluster.ts'
 import { Trace } from '../../src/world/trace.ts'
 
 const perfect = { rate: 1, wallOffsetMs: 0 }
-/** How long any response may take, in simulated time. */
+/** The maximum time to wait for a response, in simulated time. */
 const waitLimitMs = 60_000
 
 /** Runs complete nodes in simulated time to test the effect of a setting. Each node parses a config file. */

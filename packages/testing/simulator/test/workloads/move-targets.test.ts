@@ -26,7 +26,7 @@ test('a cancellation restores one of the earlier replica sets', () => {
   expect(allowed(targets, [1, 2, 3], [4, 2, 3], [1])).toEqual([true, true, false])
 })
 
-test('a request without a response may take effect late, even after other requests', () => {
+test('a request that got no response may take effect late, even after other requests', () => {
   const targets = new MoveTargets([1, 2, 3])
   targets.unanswered([4])
   expect(allowed(targets, [1, 2, 3], [4], [5])).toEqual([true, true, false])

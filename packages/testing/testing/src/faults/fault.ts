@@ -18,7 +18,7 @@ export interface Fault {
   readonly description: string
   /** The number of requests that the fault has affected so far. */
   readonly struck: number
-  /** The number of additional requests that the fault will affect. */
+  /** The number of remaining requests that the fault will affect. */
   readonly left: number
   /** Cancels the fault, so that it affects no further requests. */
   cancel(): void

@@ -95,7 +95,9 @@ async function injectIntoRequest(call: Call, fault: PlannedFault, next: Next): P
   }
 }
 
-/** Handles requests that can cover topics that are not listed in the request. All such requests are read-only. */
+/**
+ * Handles requests whose responses can include topics that the request did not list. All such requests are read-only.
+ */
 async function injectIntoResponse(call: Call, fault: PlannedFault, next: Next): Promise<Response> {
   const { api, request, handler, context } = call
   const list = inResponses[api]!

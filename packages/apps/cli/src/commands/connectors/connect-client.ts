@@ -16,7 +16,7 @@ const CHANGE_MS = 60_000
 
 export const connectorPath = (name: string): string => `/connectors/${encodeURIComponent(name)}`
 
-/** Calls Kafka Connect's REST API on the admin port of a broker, with the same login as the Kafka connections. */
+/** Calls Kafka Connect's REST API on the admin port of a broker, with the same credentials as the Kafka connections. */
 export class ConnectClient {
   readonly #session: Session
   readonly #timeoutMs: number

@@ -33,7 +33,7 @@ export async function set(
 ): Promise<Report> {
   const { file } = options
   if ((file === undefined) === (words.length === 0))
-    throw new InvalidInputError('give the offsets either as TOPIC:PARTITION=OFFSET or with --file')
+    throw new InvalidInputError('specify the offsets either as TOPIC:PARTITION=OFFSET or with --file')
   const client = new ConnectClient(session, options)
   // The file is sent as text, so that large numbers keep every digit.
   const body = file === undefined ? { offsets: words.map(sinkOffset) } : (await readText(session, file)).text

@@ -97,7 +97,7 @@ async function* withSampleFirst({ pause }: Context, groups: AsyncGenerator<RowTe
 }
 
 function explainHeader(context: Context, { headerLine, hasTitle, repeatsColumns, doubt }: Layout): void {
-  if (hasTitle === true) context.remark(`the header is in line ${headerLine}; the text above the header is skipped`)
+  if (hasTitle === true) context.remark(`the header is on line ${headerLine}; the text above the header is skipped`)
   if (repeatsColumns === true)
     context.remark(
       `line ${headerLine} repeats the column names and is skipped; add --header-line ${headerLine} if it is data`

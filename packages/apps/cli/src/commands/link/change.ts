@@ -41,7 +41,9 @@ export async function pause(session: Session, name: string, topics: string[], op
   return changeReport(
     json,
     `Link ${name} ${json.dryRun ? 'would pause' : 'has paused'} ${topicsText(json)}.`,
-    json.dryRun ? '' : `The recovery point grows until you run \`gregor link resume ${name}\`.`
+    json.dryRun
+      ? ''
+      : `The amount of data that a failover would lose keeps growing until you run \`gregor link resume ${name}\`.`
   )
 }
 

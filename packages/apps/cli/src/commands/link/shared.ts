@@ -46,7 +46,7 @@ export const topicsText = ({ topics }: Pick<Result, 'topics'>): string =>
 export const problemText = ({ message, nextStep }: Problem): string =>
   `${printable(asSentence(message))}\n  ${printable(nextStep)}`
 
-/** Adds the warnings, and the remark that a dry run has changed nothing. Empty lines are left out. */
+/** Appends the warnings and, for a dry run, a note that nothing was changed. Empty lines are omitted. */
 export function changeReport(json: Result, ...lines: readonly string[]): Report {
   const warnings = json.warnings.map((warning) => `warning: ${problemText(warning)}`)
   const all = [...lines, ...warnings, json.dryRun ? 'This was a dry run. Nothing was changed.' : '']

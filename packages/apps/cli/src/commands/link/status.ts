@@ -35,7 +35,7 @@ export function linkText(link: LinkStatus, listsTopics: boolean): string {
   const age = link.offsetsAgeSeconds === null ? 'not applied yet' : `${secondsText(link.offsetsAgeSeconds)} old`
   const lines = [
     `Link ${name} from ${link.bootstrap.join(',')} (cluster ${link.sourceClusterId})`,
-    `state: ${link.state}${link.forwardsWrites && isCopying ? ', and forwards writes to the source' : ''}`,
+    `state: ${link.state}${link.forwardsWrites && isCopying ? ', forwarding writes to the source' : ''}`,
     `topics: ${states.join(', ') || 'none'}`,
     isCopying && `recovery point: ${secondsText(link.recoveryPointSeconds)}`,
     isCopying && `lag: ${link.lag === null ? 'unknown' : count(link.lag, 'record')}`,

@@ -30,7 +30,9 @@ export async function dumpFile(file: DumpedFile, options: { readonly records: bo
       if (!file.name.endsWith(suffix)) continue
       return await dump(file, parseOffsetFileName(file.name, suffix) ?? 0, options)
     }
-    throw new InvalidInputError(`${file.path}: expected a file that ends in ${Object.keys(dumps).join(', ')}`)
+    throw new InvalidInputError(
+      `${file.path}: expected a file name that ends in one of ${Object.keys(dumps).join(', ')}`
+    )
   } finally {
     await file.file.close()
   }

@@ -17,7 +17,7 @@ export interface LinkOptions {
   readonly dryRun: boolean
 }
 
-/** Clients may move once new records and group offsets take less than this to arrive in Gregor. */
+/** Clients may be moved once new records and group offsets reach Gregor within this many seconds. */
 const CAUGHT_UP_SECONDS = 5
 
 /** Creates a link that forwards writes, or reports its progress if it exists. Either way, tells the user the next step. */
@@ -88,7 +88,7 @@ function steps(link: LinkStatus, stage: Stage): string {
   if (stage === 'copying' && healthy && hasRecords(link))
     return 'Next: wait until the group offsets have been copied, and run this command again. An open transaction in Kafka can delay the copy.'
   if (stage === 'copying')
-    return `Next: ${healthy ? 'wait until the link has caught up' : 'resolve what is listed above'}, and run this command again.`
+    return `Next: ${healthy ? 'wait until the link has caught up' : 'fix the problems listed above'}, and run this command again.`
   const producers = forwardsWrites
     ? [
         'Point the producers at Gregor, one by one. Gregor forwards their records to Kafka.',

@@ -17,7 +17,7 @@ const CARRIAGE_RETURN = 0x0d
 /** If this many bytes of input contain no line feed, carriage returns may be the line terminators. */
 const FIRST_LINE_BYTES_MAX = 1 << 20
 
-/** Splits the input into lines, whichever system saved it. */
+/** Splits the input into lines, regardless of which platform's line endings it uses. */
 export function inputLines(input: AsyncIterable<Buffer>, reading: Reading): AsyncGenerator<readonly Buffer[]> {
   const text = inUtf8(input, reading.encoding)
   return splitLines(withLineFeeds(text, reading), reading.bytesMax)
@@ -82,7 +82,9 @@ function checkFormat(start: Buffer, { lines, remark }: Reading): void {
   remark(problem)
 }
 
-/** Shows how Windows-1252 would read the line, so that the user can see whether that is the right encoding. */
+/**
+ * Shows how the line looks when decoded as Windows-1252, so that the user can see whether that is the right encoding.
+ */
 export function encodingAdvice(line: Buffer): string {
   return `if "${wordInWindows1252(line)}" looks correct, add --encoding windows-1252; otherwise specify the actual encoding`
 }

@@ -161,7 +161,8 @@ class Redrive {
   }
 
   /**
-   * Marks nothing if the dead letter of a rejected job cannot be requeued, because later runs would then skip that job.
+   * If a rejected job's dead letter cannot be requeued, no markers are written, because they would make later runs skip
+   * that job.
    */
   async #markInOrder(chunk: readonly Planned[]): Promise<boolean> {
     if (!(await this.#requeueRejected(chunk))) return false

@@ -83,7 +83,7 @@ export async function remove(
   { permanent = false }: { readonly permanent?: boolean }
 ): Promise<Report> {
   const registry = new RegistryClient(session)
-  // Resolve `latest` first, because it names another version after the soft deletion.
+  // Resolve `latest` first, because it refers to a different version after the soft deletion.
   const number = version === 'latest' ? (await registry.version(subject, version)).version : version
   const path = `${subjectPath(subject)}${number === undefined ? '' : `/versions/${number}`}`
   const deleted = (query = {}) => registry.call<number | number[]>('DELETE', path, { query })

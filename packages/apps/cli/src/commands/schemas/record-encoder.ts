@@ -108,7 +108,7 @@ export class RecordEncoder {
     return lines.filter((_, index) => unedited[index]).map(({ record, bytes }) => [record, bytes])
   }
 
-  /** In text lines, a string needs no quotes if the schema allows nothing but a string. */
+  /** In text mode, a string does not have to be quoted if the schema allows only strings. */
   #jsonOf(record: LineRecord, field: Field): string {
     const bytes = Buffer.from(record[field]!)
     if (!isUtf8(bytes)) throw new CommandError(`line ${record.line} is not UTF-8; ${encodingAdvice(bytes)}`)

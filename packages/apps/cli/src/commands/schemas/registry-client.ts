@@ -38,7 +38,7 @@ export const RegistryCode = {
   noConfig: 40408
 } as const
 
-/** Returns a handler for `catch` that turns these rejections into undefined. */
+/** Returns a `catch` handler that turns registry errors with these codes into undefined. */
 export const ignoring =
   (...codes: readonly number[]) =>
   (error: unknown): undefined => {
@@ -64,7 +64,7 @@ const headers = {
   'confluent-accept-unknown-properties': 'true'
 }
 
-/** Calls the schema registry on the admin port of a broker, with the same login as the Kafka connections. */
+/** Calls the schema registry on the admin port of a broker, with the same credentials as the Kafka connections. */
 export class RegistryClient {
   readonly #session: Session
   #server: AdminServer | undefined

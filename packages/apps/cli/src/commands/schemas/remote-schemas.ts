@@ -43,7 +43,7 @@ export class RemoteSchemas implements SchemaLookup {
     try {
       return await this.#linked(await ('id' in tag ? this.#registry.withId(tag.id, subject) : this.#withGuid(tag.guid)))
     } catch (error) {
-      // The decoder reports an HttpError for each record. Any other error ends the command.
+      // The decoder reports an HttpError as a per-record error. Any other error ends the command.
       if (!(error instanceof RegistryError) || ![403, 404].includes(error.status)) throw error
       if (error.code === RegistryCode.noSchema) return undefined
       throw new HttpError(error.status, error.message)

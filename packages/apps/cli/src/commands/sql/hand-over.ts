@@ -7,7 +7,7 @@ export interface Gateway {
   withSession<Value>(use: (run: RunStatement) => Promise<Value>): Promise<Value>
 }
 
-/** The gateway answered with an error, so the statement is no longer running. */
+/** The gateway returned an error, so the statement is no longer running. */
 export class GatewayRejection extends CommandError {}
 
 export interface HandOver {
@@ -17,7 +17,10 @@ export interface HandOver {
   readonly translate: () => Promise<readonly string[]>
   /** Undefined if no query on Gregor writes to the topic. `pause` resolves when the query has stopped. */
   readonly query: { readonly pause: () => Promise<unknown>; readonly resume: () => Promise<unknown> } | undefined
-  /** Flink commits offsets to its group after each checkpoint, which proves that it can use the brokers. */
+  /**
+   * Flink commits offsets to its group after each checkpoint, so committed offsets prove that Flink can use the
+   * brokers.
+   */
   readonly hasCheckpoint: () => Promise<boolean>
   readonly pause: (ms: number) => Promise<unknown>
   readonly status: (line: string) => void

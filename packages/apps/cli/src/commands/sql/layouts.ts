@@ -66,7 +66,7 @@ export function tableLayout(columns: readonly Column[]): Layout {
 
 const doubleWidth = /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Hangul}\p{Emoji_Presentation}\uFF01-\uFF60]/gu
 
-/** Approximates the number of terminal columns that a text takes. */
+/** Approximates the number of terminal columns that a string occupies. */
 function widthOf(text: string): number {
   if (/^[ -~]*$/.test(text)) return text.length
   return Array.from(text.replaceAll(/[\p{Mn}\p{Cf}]/gu, '').replaceAll(doubleWidth, '  ')).length

@@ -6,7 +6,7 @@ import type { SqlContext } from './run-statement.ts'
 const help = `End each statement with a semicolon. Tab completes topics, columns and keywords.
 Ctrl-C cancels the running query, and Ctrl-D exits. SHOW TABLES; lists the topics.`
 
-/** Reads and runs statements until the user exits. A statement that fails does not end the prompt. */
+/** Reads and runs statements until the user exits. The prompt stays open if a statement fails. */
 export async function runPrompt(context: SqlContext, follow: boolean): Promise<void> {
   const { session, client } = context
   // Fail now if the cluster cannot be reached, not after the user has typed a statement.

@@ -91,7 +91,7 @@ class RejectionWarnings {
   }
 }
 
-/** When a result is followed, this column shows whether a row replaces or deletes the earlier row with the same key. */
+/** In follow mode, this column shows whether a row replaces or deletes the earlier row with the same key. */
 const deletedColumn: Column = { name: '_deleted', type: 'BOOLEAN' }
 
 class PrintedResult {

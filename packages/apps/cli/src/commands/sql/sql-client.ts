@@ -12,7 +12,7 @@ export interface RunOptions {
   readonly signal: AbortSignal
 }
 
-/** Runs statements on the admin port of a broker, with the same login as the Kafka connections. */
+/** Runs statements on the admin port of a broker, using the same credentials as the Kafka connections. */
 export class SqlClient {
   readonly #session: TerminalSession
   #server: AdminServer | undefined
@@ -38,7 +38,8 @@ export class SqlClient {
     } catch (error) {
       const cause: unknown = watch.lost.aborted ? watch.lost.reason : error
       if (!(cause instanceof KafkaError)) throw cause
-      // A prompt may outlive its broker, so the next statement looks for another one.
+      // An interactive session may outlive the broker that it is connected to, so the next statement looks for another
+      // broker.
       this.#server = undefined
       throw new CommandError(`the SQL service at ${addressText(server)} did not respond: ${cause.message}`, { cause })
     } finally {
@@ -50,8 +51,8 @@ export class SqlClient {
 const PROBE_INTERVAL_MS = 2000
 
 /**
- * A statement may send nothing for minutes, so its response cannot have a timeout. While the response is silent, this
- * class sends short requests to the same broker, and those have the usual timeout.
+ * A statement may send nothing for minutes, so its response cannot have a timeout. Instead, while no data arrives, this
+ * class probes the same broker with short requests that have the usual timeout.
  */
 class BrokerWatch {
   readonly #lost = new AbortController()

@@ -77,9 +77,9 @@ describe('CSV without a schema', () => {
     ['a,a\n1,2\n', /column "a" twice/],
     [',a,b\n0,x,y\n', /^line 2 has a value in column 1, which has no name/],
     ['1,Ann\n2,Ben\n', /^line 1 does not look like a header/],
-    ['name\nSmith, John\nDoe, Jane\n', /could be line 1, with one column, or line 2/],
+    ['name\nSmith, John\nDoe, Jane\n', /could be line 1 \(a single column\) or line 2/],
     ['By:,Ann\n\na,b\nx,y\n', /^line 1 does not look like a header/],
-    ['a\nx\ny,z,w\n', /could be line 1, with one column, or line 3/],
+    ['a\nx\ny,z,w\n', /could be line 1 \(a single column\) or line 3/],
     ['# name,city\nAnn,Graz\nBen,Linz\n', /could be line 1, which begins like a comment, or line 2/],
     ['# by Ann, Graz, May\n1,Ann,x\n2,Ben,y\n', /^line 2 does not look like a header/],
     ['Contacts,May\n\nname,email\nAnn,a@b.at\nBen,\n', /^line 1 looks like a title, and line 3 looks like the header/],
@@ -135,7 +135,7 @@ describe('CSV without a schema', () => {
     expect(remarks).toEqual([])
   })
 
-  test('reports that a first row with the given column names is skipped, and how to keep it', async () => {
+  test('reports that it skipped a first row that repeats the given column names, and explains how to keep that row', async () => {
     const remarks: string[] = []
     expect(await valuesOf('Word\nfoo\n', { columns: ['word'] }, undefined, remarks)).toEqual(['{"word":"foo"}'])
     expect(remarks).toEqual(['line 1 repeats the column names and is skipped; add --header-line 1 if it is data'])
@@ -161,7 +161,7 @@ describe('CSV without a schema', () => {
     ])
   })
 
-  test('reads back any table that was written as in RFC 4180', async () => {
+  test('reads back any table that was written in RFC 4180 format', async () => {
     const cell = fc.string({ unit: fc.constantFrom(...'a1é,;\t|"\n '.split('')), minLength: 1, maxLength: 6 })
     const table = fc.array(fc.tuple(cell, cell, cell), { maxLength: 8 })
     const written = (text: string, separator: string): string =>
@@ -262,7 +262,7 @@ describe('CSV with a schema', () => {
     )
   })
 
-  test('matches columns to fields loosely, and drops no column unless it is the key or is ignored', async () => {
+  test('matches columns to fields loosely, and drops only the key column and ignored columns', async () => {
     const schema = avro({ name: 'order_id', type: 'int' }, { name: 'n', type: 'int', default: 0 })
     const input = 'Group,,Other\nOrder ID,N,who\n1,,ann\n'
     expect(await recordsOf(input, { ...schema, keyColumn: 'who' })).toEqual([['ann', '{"order_id":1}']])

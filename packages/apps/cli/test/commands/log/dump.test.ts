@@ -139,7 +139,7 @@ describe('dumping an index', () => {
 describe('dumping an invalid file', () => {
   test.each([
     ['00000000000000000000.snapshot', 'is not a valid producer snapshot'],
-    ['partition.metadata', 'expected a file that ends in .log, .index, .timeindex, .txnindex, .snapshot']
+    ['partition.metadata', 'expected a file name that ends in one of .log, .index, .timeindex, .txnindex, .snapshot']
   ])('rejects %s with "%s"', async (name, message) => {
     await expect(dump(name, Buffer.from('rubbish'))).rejects.toThrow(message)
   })

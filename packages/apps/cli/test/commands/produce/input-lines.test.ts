@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals'
 import { type LineForm, LineParser } from '../../../src/commands/produce/record-lines.ts'
 import { blocksOf } from '../../support/input.ts'
 
-/** Returns the values as Latin-1, which shows each byte. */
+/** Returns the values decoded as Latin-1, so that each byte appears as one character. */
 async function read(input: string | Buffer, options: Partial<LineForm> = {}, size?: number) {
   const form = { lines: 'text', ...options } as const
   const remarks: string[] = []

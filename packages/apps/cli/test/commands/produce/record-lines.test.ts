@@ -92,7 +92,7 @@ describe('parsing JSON lines', () => {
 
 describe('parsing JSON lines without changing data', () => {
   test.each(['{"a":9007199254740993,"b":1.10}', '[ {"key":"a","value":9007199254740993} , {"value":1.10,"key":"b"} ]'])(
-    'preserves the digits in the headers %s',
+    'preserves the exact digits of numeric header values in %s',
     (headers) => {
       const [record] = json(`{"value":"v","headers":${headers}}`)
       expect(record!.headers!.map(({ value }) => String(value))).toEqual(['9007199254740993', '1.10'])

@@ -179,7 +179,7 @@ describe('Worker', () => {
     }
   )
 
-  test('continues after status 127 if the command has run before', async () => {
+  test('keeps running after exit status 127 if the command has run before', async () => {
     const { queue, pass } = working([{ ms: 100 }, { ms: 100, ending: exit(127) }, { ms: 100 }])
     await pass(500)
     expect(queue).toMatchObject({ said: ['accept 0', 'release 1', 'accept 2'], end: undefined })

@@ -11,7 +11,7 @@ test.each([
   ['-', '{"$schema":"x","type":"string"}', 'JSON'],
   ['-', '// Orders\nsyntax = "proto3";', 'PROTOBUF'],
   ['a.json', '{"type":"string"}', undefined]
-])('the file %s with the text %s has the type %s', (file, text, type) => {
+])('the file %s containing %s is detected as schema type %s', (file, text, type) => {
   expect(typeOf(file, text)).toBe(type)
 })
 

@@ -145,7 +145,7 @@ test('a script stops at the first error, and shows where the error is', async ()
   expect(received).toEqual(['one', 'SELECT\n\tFORM t'])
 })
 
-test.each(['unfinished', 'broken'])('a response that is %s is a failure', async (script) => {
+test.each(['unfinished', 'broken'])('the command fails if the response is %s', async (script) => {
   expect(await run(script, { csv: true })).toMatchObject({ error: expect.stringMatching('result is incomplete') })
 })
 

@@ -54,7 +54,7 @@ export function assignReplicas(
   return ok(placed.map((replicas, index) => [...replicas, ...more[index]!]))
 }
 
-/** Whether brokers that are down must get replicas, so that the partitions span enough sites. */
+/** Whether replicas must be assigned to offline brokers for the partitions to span enough sites. */
 function lacksSites(
   { image }: ControllerState,
   brokers: Readonly<Record<'all' | 'up', readonly BrokerRegistration[]>>,

@@ -69,8 +69,8 @@ function* checkAll(
 }
 
 /**
- * Names the brokers whose reports the check lacked. Without a report, a possible target counts as having unlimited
- * space, and the partitions of a leader count as empty.
+ * Names the brokers whose disk usage the check did not know. If a possible target has not reported, it is assumed to
+ * have unlimited space. If a leader has not reported, its partitions are assumed to be empty.
  */
 function unknownUsageWarning(
   { image }: ControllerState,

@@ -3,7 +3,10 @@ import type { BalanceCluster, BalancePartition } from '@gregor/metadata'
 import { isDraining } from '../draining.ts'
 import type { ControllerState } from '../state.ts'
 
-/** How long a broker is left out after it starts, while its caches are cold and its replicas are catching up. */
+/**
+ * How long a broker is excluded from balancing after it starts, while its caches are cold and its replicas are catching
+ * up.
+ */
 const QUIET_MS = 60_000
 
 /** The brokers that are left out of balancing, each with a human-readable reason. */

@@ -14,7 +14,7 @@ import { raiseFeature } from '../feature-levels.ts'
 import type { ControllerState } from '../state.ts'
 import type { Consequences } from '../tier/tier-configs.ts'
 
-/** Adds the ACLs that are missing, and removes those that the link created and the source no longer has. */
+/** Adds missing ACLs. Removes ACLs that the link created if they no longer exist at the source. */
 export function copyAcls(state: ControllerState, link: Link, acls: readonly Acl[]): Consequences {
   const { image } = state
   // The request may come from a broker that has not yet seen the promotion.

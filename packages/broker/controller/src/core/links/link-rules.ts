@@ -88,7 +88,7 @@ export function voidedRecoveryPoints({ image }: ControllerState, records: readon
     if (record.type !== 'partition' || record.leader === NO_BROKER) continue
     const before = image.partition(record.topicId, record.partition)
     if (before === undefined || before.isr.includes(record.leader) || before.elr.includes(record.leader)) continue
-    // A new replica can join the ISR and take over from the old leader in the change that completes a reassignment.
+    // When a reassignment completes, a single change can add a new replica to the ISR and make it the leader.
     if (before.leader === NO_BROKER || record.replicas.includes(before.leader)) topicIds.add(record.topicId)
   }
   return [...topicIds].flatMap((topicId) => {

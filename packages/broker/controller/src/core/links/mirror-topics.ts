@@ -158,7 +158,9 @@ function newPartitions(
   )
 }
 
-/** A config that this version does not accept is left out, so that it does not stop the records from being copied. */
+/**
+ * Skips any config that this version does not accept, so that such a config does not prevent records from being copied.
+ */
 function copiedConfigs(link: Link, configs: NewMirror['configs']): Map<string, string> {
   const copied = new Map<string, string>()
   for (const entry of Object.entries(configs)) {

@@ -97,7 +97,7 @@ function wouldStartSame({ voters, mustAgree }: BootstrappingNode, response: Quor
   return !mustAgree || (founders.length === voters.length && voters.every((id) => founders.includes(id)))
 }
 
-/** Whether the response lists `self`, with its directory, as a voter. */
+/** Whether the response lists `self` as a voter with the same directory id. */
 function names({ firstVoters, members }: QuorumState, self: BootstrappingNode): boolean {
   const voters = members.length > 0 ? members.filter(({ voter }) => voter) : firstVoters
   return voters.some(({ nodeId, directoryId }) => nodeId === self.nodeId && directoryId === self.directoryId)

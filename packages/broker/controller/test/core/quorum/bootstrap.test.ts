@@ -57,7 +57,7 @@ describe('a node whose directory has no metadata log', () => {
     expect(decideBootstrap(self, said([1, empty('a')]))).toEqual({ type: 'wait', missing: [2] })
   })
 
-  test('bootstraps together with the other nodes after all of them have reported in two rounds that they are empty', () => {
+  test('bootstraps with the other nodes once all of them have reported an empty directory in two rounds', () => {
     const responses = said([1, empty('a')], [2, empty('b')])
     expect(decideBootstrap(self, responses)).toEqual({ type: 'confirm', directoryIds: directories('1a 2b 3c') })
     expect(decideBootstrap(self, responses, directories('1a 2b 3c'))).toEqual({

@@ -4,7 +4,7 @@ import type { ConsumerGroupValue, OfGroup, OfMember } from '../consumer/records.
 
 export type ShareMember = ShareGroupMemberMetadataValue
 
-/** The assignment that was last sent to a member. Partitions are shared, so they never have to be revoked. */
+/** The assignment that was last sent to a member. Members share partitions, so a partition never has to be revoked. */
 export interface ShareAssignment {
   readonly memberEpoch: number
   /** A member is still using this epoch if it missed the response that carried its latest epoch. */

@@ -16,8 +16,7 @@ import type { ShareGroup } from './share-group.ts'
 /** The maximum time for which a response is delayed while the member's partitions are being initialized. */
 const HOLD_MS_MAX = 2000
 /**
- * The heartbeat interval to give a member whose partitions are still uninitialized after the response has been delayed
- * for the maximum time.
+ * The heartbeat interval for a member whose partitions are still uninitialized after the maximum response delay.
  */
 const WAITING_INTERVAL_MS = 500
 

@@ -56,7 +56,7 @@ export function checkMemberEpoch(
   return fenced(`Member epoch ${memberEpoch} is ${relation} than the coordinator's (${current.memberEpoch})`)
 }
 
-/** The missed response may have given a standby or a warm-up another role. */
+/** The response that the member missed may have changed the role of a standby or warm-up task. */
 const isCoveredBy = (owned: Tasks, assigned: Tasks): boolean =>
   isSubset(owned.active, assigned.active) && isSubset(inAnyRole(owned), inAnyRole(assigned))
 

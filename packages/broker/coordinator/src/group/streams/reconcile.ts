@@ -12,7 +12,7 @@ import { byRole, hasTasks, inAnyRole } from './task-sets.ts'
  */
 export function reconcileTasks(heartbeat: Heartbeat, target: MemberTarget): StreamsAssignment {
   const { group, memberId, isJoin, owned } = heartbeat
-  // A joining member holds nothing, whatever it was assigned before.
+  // A joining member owns no tasks, regardless of its previous assignment.
   const current = isJoin ? NO_ASSIGNMENT_YET : group.currentOf(memberId)
   if (hasReachedTarget(current, target.epoch)) return current
   if (current.state === TaskState.unrevoked && mustRelease(owned, current)) return current
@@ -39,9 +39,10 @@ export function reconcileTasks(heartbeat: Heartbeat, target: MemberTarget): Stre
 type Revocation = Pick<StreamsAssignment, 'assigned' | 'pendingRevocation'>
 
 /**
- * Splits a member's tasks into those that it keeps and those that it must revoke. A client closes a task that it has in
- * no role, and thereby loses the task's in-memory stores. So, as in Kafka 4.4, a standby or a warm-up changes its role
- * in one step. If it is to become active, it keeps its role until the previous owner has released the task.
+ * Splits a member's tasks into those that it keeps and those that it must revoke. If a task is no longer assigned to a
+ * client in any role, the client closes the task and loses its in-memory stores. To avoid that, a standby or warm-up
+ * task changes roles in a single step, as in Kafka 4.4. If the task is due to become active, it keeps its current role
+ * until the previous owner has released it.
  */
 function revoke(assigned: Tasks, target: Tasks): Revocation {
   const copies = union(assigned.standby, assigned.warmup)
@@ -58,12 +59,15 @@ function revoke(assigned: Tasks, target: Tasks): Revocation {
   }
 }
 
-/** A member that has missed a response may hold a revoked task in another role than the coordinator expects. */
+/**
+ * A member that has missed a response may hold a revoked task in a different role from the one that the coordinator
+ * expects.
+ */
 function mustRelease(owned: Tasks | null, { assigned, pendingRevocation }: Revocation): boolean {
   if (!hasTasks(pendingRevocation)) return false
   // If a member does not list its tasks, assume that it still holds them.
   if (owned === null || intersect(owned.active, pendingRevocation.active).size > 0) return true
-  // Kafka 4.4 may have assigned a task as a standby while it revokes the active task.
+  // Kafka 4.4 may assign a task as a standby while it is still revoking the same task as active.
   return intersect(inAnyRole(owned), without(inAnyRole(pendingRevocation), inAnyRole(assigned))).size > 0
 }
 

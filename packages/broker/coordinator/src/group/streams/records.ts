@@ -24,7 +24,10 @@ export interface TargetEpoch {
   readonly assignmentTimestamp: number
 }
 
-/** A member's progress towards its target. These values are stored, and differ from those of consumer groups. */
+/**
+ * A member's progress towards its target. These numbers are persisted, and differ from the ones that consumer groups
+ * use.
+ */
 export const TaskState = {
   /** The member has the complete target assignment for its epoch. */
   stable: 1,

@@ -15,9 +15,9 @@ const UNKNOWN_LAG_MS_MAX = 600_000
  * Remembers the offsets that a member reports.
  *
  * Kafka Streams 4.4 learns a changelog's end offset only from records that it restores, so it never knows the lag of a
- * task that has an empty or idle changelog. Such a warm-up counts as caught up once its offset grows by at most
- * `streams.acceptable.recovery.lag` within SAMPLE_MS. A task that is missing from the end offsets may not have started
- * to restore yet, so only UNKNOWN_LAG_MS_MAX applies to it.
+ * task that has an empty or idle changelog. Such a warm-up task is considered caught up once its offset advances by no
+ * more than `streams.acceptable.recovery.lag` within SAMPLE_MS. A task that is missing from the end offsets may not
+ * have started to restore yet, so only UNKNOWN_LAG_MS_MAX applies to it.
  */
 export function updateReport(context: GroupContext, { group, memberId, config, isJoin, input }: Heartbeat): void {
   const { reports } = context.streamsSoftStateOf(group.groupId)
@@ -42,7 +42,7 @@ export function updateReport(context: GroupContext, { group, memberId, config, i
   reports.set(memberId, { version: input.version, taskOffsets, taskEndOffsets, progress })
 }
 
-/** A member that this coordinator has not heard from yet is assumed to be able to report its lag. */
+/** If this coordinator has not heard from a member yet, it assumes that the member can report its lag. */
 export function reportedOffsets(context: GroupContext, groupId: string, memberId: string): Reports {
   const report = context.streamsSoftStateOf(groupId).reports.get(memberId)
   if (report === undefined) return { offsets: [], endOffsets: [] }

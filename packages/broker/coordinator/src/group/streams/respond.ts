@@ -29,7 +29,7 @@ export const StreamsStatus = {
  * tags (KAFKA-20744).
  */
 const DESCRIPTIONS_VERSION = 1
-/** The heartbeat interval of a member that waits for tasks. */
+/** The heartbeat interval for a member that is waiting for tasks. */
 const WAITING_INTERVAL_MS = 500
 const INTERVAL_MS_MIN = 50
 

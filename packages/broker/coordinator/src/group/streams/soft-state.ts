@@ -28,7 +28,7 @@ export interface WarmupProgress {
 /** The result of checking a topology against the cluster's topics. */
 export interface CheckedTopology extends SizedTopology {
   readonly topology: Topology
-  /** The number of topic changes that the check reflects. */
+  /** The number of topic changes that had occurred when the topology was checked. */
   readonly topicChanges: number
   readonly metadataHash: number
 }
@@ -62,7 +62,7 @@ export interface StreamsSoftState {
   /** The member that asked the application to shut down. */
   shutdownBy: string | undefined
   description: TopologyDescription | 'too large' | undefined
-  /** The time from which a member may be asked for the description, on the monotonic clock. */
+  /** The earliest time at which a member may be asked for the topology description, on the monotonic clock. */
   askForDescriptionAtMs: number
 }
 

@@ -36,7 +36,7 @@ const FIRST_VALUE: StreamsGroupValue = {
   lastAssignmentConfigs: null
 }
 
-/** The values that occur once per group. */
+/** The group-level values. */
 export interface GroupHeader extends StreamsGroupValue, TargetEpoch {
   readonly topology: Topology | undefined
 }

@@ -165,7 +165,7 @@ describe.each([
     )
   })
 
-  test('moves nothing when run again', () => {
+  test('moves no partitions when it is run again', () => {
     fc.assert(
       fc.property(anyGroup, (group) => {
         expect(plan(assignor(after(group, assignor)))).toEqual(plan(assignor(group)))

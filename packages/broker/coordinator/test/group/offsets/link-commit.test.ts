@@ -27,7 +27,7 @@ const protocols = {
 }
 
 describe.each(Object.entries(protocols))("a link's commit to a %s group", (_, join) => {
-  test('is rejected once the group has had members, also by the next coordinator', () => {
+  test('is rejected once the group has had members, even after a coordinator change', () => {
     const story = new GroupStory()
     expect(copy(story, 1)).toBe(ErrorCode.NONE)
     const leave = join(story)

@@ -52,7 +52,7 @@ test('the assignment stays balanced after any change, and either each partition 
   fc.assert(property)
 })
 
-test('a join moves only the partitions that the new member receives, and a leave reassigns at most one other member', () => {
+test('a join moves only the partitions that the new member receives, and a leave takes a partition from at most one other member', () => {
   const property = fc.property(memberCount, topics, (count, partitions) => {
     const before = assignEqual(count, partitions)
     expect(assignEqual(count, partitions, before)).toEqual(before)

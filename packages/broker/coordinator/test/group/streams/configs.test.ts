@@ -12,7 +12,7 @@ function overridden(name: string, value: unknown, settings: Partial<GroupSetting
   return story
 }
 
-/** Observes a group that inherits the value from the broker, and a group that overrides it. */
+/** Runs `observe` on two groups: one that inherits the value from the broker, and one that overrides it. */
 const bothWays = (name: string, value: unknown, observe: Observer): unknown[] =>
   [new StreamsStory({ [`group.streams.${name}`]: value }), overridden(name, value)].map(observe)
 
@@ -120,7 +120,7 @@ describe('defaults and overrides', () => {
 })
 
 describe('limits', () => {
-  /** Observes a group whose override is beyond the broker's limit. */
+  /** Runs `observe` on a group whose override violates the broker's limit. */
   const beyond = (bound: 'min' | 'max', name: string, limit: number, observe: Observer): unknown =>
     observe(
       overridden(name, bound === 'min' ? limit / 2 : limit * 2, {

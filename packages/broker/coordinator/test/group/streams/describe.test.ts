@@ -83,7 +83,7 @@ describe('endpoints for interactive queries', () => {
     expect(story.beat(a).partitionsByUserEndpoint).toBeNull()
   })
 
-  test('list standbys, and drop a member that has left', () => {
+  test('include standby partitions, and omit a member that has left', () => {
     const story = new StreamsStory({ 'group.streams.num.standby.replicas': 1 })
     const [a, b] = story.start(thread('a', at('x')), thread('b', at('y')))
     expect(story.beat(a, { endpointInformationEpoch: -1 }).partitionsByUserEndpoint![1]).toMatchObject({
@@ -94,7 +94,7 @@ describe('endpoints for interactive queries', () => {
     expect(story.beat(a).partitionsByUserEndpoint).toHaveLength(1)
   })
 
-  test('list a warm-up as a standby, as in Kafka', () => {
+  test('list a warm-up task as a standby task, as in Kafka', () => {
     const story = new StreamsStory({ 'group.streams.num.warmup.replicas': 2 })
     const [a, b] = story.start(thread('a', at('x')), thread('b', at('y')))
     expect(b.warmup).toEqual(['0_1'])
@@ -104,7 +104,7 @@ describe('endpoints for interactive queries', () => {
     })
   })
 
-  test('merge the threads of an instance, and list only the partitions that exist in each source topic', () => {
+  test('combine the partitions of all threads in an instance, and list only the partitions that exist in each source topic', () => {
     const story = new StreamsStory()
     story.createTopic('small', 1)
     const fields = { ...at('x'), topology: topologyOf({ sourceTopics: ['in', 'small'] }) }

@@ -82,7 +82,7 @@ test.each([
   expect([story.list(), story.core.state.streamsSoftState.size, story.timerCount]).toEqual([[], 0, 1])
 })
 
-test('a member gets a new session if the log rejects its removal', () => {
+test('the session timeout of a member restarts if the log rejects its removal', () => {
   const story = new StreamsStory()
   story.start(thread('a'))
   story.holdAppends()

@@ -70,7 +70,7 @@ describe('a stateful task that moves to another process', () => {
     ['only an unknown end offset', { taskEndOffsets: at(2 ** 63) }, 10],
     ['an unknown offset', { taskOffsets: at(-3), taskEndOffsets: at(50_000) }, 10],
     ['two unknown offsets', { taskOffsets: at(2 ** 63), taskEndOffsets: at(2 ** 63) }, 10]
-  ])('is handed over although the new owner reports %s', (_, report, seconds) => {
+  ])('is handed over even if the new owner reports %s', (_, report, seconds) => {
     const { story, a, b } = scaledOut()
     for (let second = 0; second <= seconds; second += 10) {
       expect(a.active).toEqual(['0_0', '0_1'])

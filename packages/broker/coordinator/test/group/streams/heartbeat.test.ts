@@ -145,7 +145,7 @@ describe('membership', () => {
     ])
   })
 
-  test("group configs override the broker's values within its limits", () => {
+  test("group configs override the broker's values, but are clamped to the broker's limits", () => {
     const story = new StreamsStory()
     story.overrides.set('streams.heartbeat.interval.ms', '99999').set('streams.session.timeout.ms', '50000')
     story.overrides.set('streams.task.offset.interval.ms', '1').set('streams.acceptable.recovery.lag', '5')
@@ -306,7 +306,7 @@ describe('delays', () => {
 })
 
 describe('statuses', () => {
-  test('missing source topics never shorten the heartbeat interval, and the status is cleared later', () => {
+  test('missing source topics never shorten the heartbeat interval, and the status is cleared once the topics exist', () => {
     const story = new StreamsStory({ 'group.streams.initial.rebalance.delay.ms': 3000 })
     story.deleteTopic('in')
     const a = thread('a')
@@ -319,7 +319,7 @@ describe('statuses', () => {
     expect(a.active).toHaveLength(2)
   })
 
-  test('missing internal topics are returned to the caller, and tasks are assigned as soon as they exist', () => {
+  test('missing internal topics are returned to the caller, and tasks are assigned as soon as those topics exist', () => {
     const story = new StreamsStory({ 'group.streams.assignment.interval.ms': 1000 })
     story.deleteTopic('log')
     const a = thread('a')
@@ -364,7 +364,7 @@ describe('statuses', () => {
     expect(story.enter(thread('c', { clientTags: [{ key: 'zone', value: '1' }] })).status).toEqual([])
   })
 
-  test('a member with an older topology epoch joins and gets the status for a stale topology', () => {
+  test('a member with an older topology epoch can join, but gets a stale-topology status', () => {
     const story = new StreamsStory()
     story.start(thread('a', { topology: { ...counting, epoch: 1 } }))
     expect(statusCodes(story.enter(thread('b', { topology: topologyOf({ sourceTopics: ['old'] }) })))).toEqual([0])
@@ -391,7 +391,7 @@ describe('a static member', () => {
     expect(story.beat(a, { memberEpoch: epoch }).errorCode).toBe(ErrorCode.FENCED_INSTANCE_ID)
   })
 
-  test('changes its endpoint without a rebalance, but not its tags', () => {
+  test('can change its endpoint without a rebalance, but changing its tags causes one', () => {
     const story = new StreamsStory()
     const [a] = story.start(thread('a', { instanceId: 'i' }))
     const { epoch } = a
@@ -403,7 +403,7 @@ describe('a static member', () => {
     expect(story.beat(a, { clientTags: [{ key: 'zone', value: '1' }] }).memberEpoch).toBe(epoch + 1)
   })
 
-  test('causes a rebalance if it returns in a process that holds its tasks as standbys', () => {
+  test('causes a rebalance if it rejoins from a process that holds its tasks as standbys', () => {
     const { story, b } = away()
     const next = thread('a2', { instanceId: 'i', processId: 'process-b' })
     story.enter(next)

@@ -37,7 +37,8 @@ function holding(held: Readonly<Record<string, Role>>) {
   return { story, a, sibling, b }
 }
 
-// A client closes a task that it has in no role, and thereby discards the task's in-memory stores.
+// If a task is no longer assigned to a client in any role, the client closes it, which discards the task's in-memory
+// stores.
 describe('a member keeps a standby or a warm-up whose role changes', () => {
   test.each([
     ['standby', 'active'],
@@ -50,7 +51,7 @@ describe('a member keeps a standby or a warm-up whose role changes', () => {
     expect(rolesOf(a)).toEqual([to])
   })
 
-  test('if it swaps roles with another member, and it runs the task only after the other has stopped', () => {
+  test('if it swaps roles with another member, but it runs the task only after that member has stopped running it', () => {
     const { story: before, a, b } = holding({ a: 'standby', b: 'active' })
     const story = retarget(before, { a: 'active', b: 'standby' })
     const steps = [a, b, a, b, a].map((member) => {
@@ -61,7 +62,7 @@ describe('a member keeps a standby or a warm-up whose role changes', () => {
   })
 })
 
-test('a member has released an active task once it holds the standby that Kafka gave it instead', () => {
+test('an active task counts as released once the member holds the standby that Kafka assigned in its place', () => {
   const { story: before, a } = holding({ a: 'standby' })
   const current = before.core.state.streamsGroups.get('g')!.currentOf('a')
   const pendingRevocation = { ...NO_TASKS, active: current.assigned.standby }

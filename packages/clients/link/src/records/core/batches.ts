@@ -21,7 +21,7 @@ export interface ScannedBatches {
   readonly nextOffset: number
   /** Whether offsets are missing from the prefix, as they are after compaction. */
   readonly hasGaps: boolean
-  /** Set if the prefix ends at a batch from before Kafka 0.11. */
+  /** Set if the first batch after the prefix uses a message format from before Kafka 0.11. */
   readonly isOldFormatNext: boolean
   /** Set if the prefix ends at a batch whose leader epoch is too high. */
   readonly newerEpoch: number | undefined

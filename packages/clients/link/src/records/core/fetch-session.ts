@@ -1,4 +1,4 @@
-/** What a fetch request states about one partition. */
+/** The per-partition fields of a fetch request. */
 export interface FetchPosition {
   readonly offset: number
   readonly epoch: number
@@ -63,8 +63,8 @@ export class FetchSession<Member> {
 
   nextRequest(positionOf: (member: Member) => FetchPosition): SessionRequest<Member> {
     const isFull = this.#needsFullRequest || this.#id === 0
-    // The broker omits a partition that has not changed. A member that has left and returned must therefore be
-    // forgotten first, or the broker would not repeat its high watermark.
+    // The broker omits unchanged partitions from its response. A partition that was removed and re-added must therefore
+    // be sent as forgotten first. Otherwise, the broker would not resend its high watermark.
     const members = isFull ? [...this.members] : [...this.#changed].filter((member) => !this.#forgotten.has(member))
     const forgotten = isFull ? [] : [...this.#forgotten]
     for (const member of members) this.#sent.add(member)

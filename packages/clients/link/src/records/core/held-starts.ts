@@ -1,8 +1,8 @@
 /**
- * The log start offsets of a repartition topic at the source. Each is held back until newer group offsets are applied.
- * This cluster's group offsets are older than the source's, so after a failover Kafka Streams reads purged records
- * again. If the mirror had deleted them too, the application would skip them, although their output may be lost with
- * the source.
+ * The log start offsets of a repartition topic at the source. Each one is held back until group offsets that were read
+ * after it have been applied. This cluster's group offsets are older than the source's, so after a failover Kafka
+ * Streams reads purged records again. If the mirror had deleted them too, the application would skip them, even though
+ * their output may have been lost along with the source.
  */
 export class HeldStarts {
   #held: readonly { readonly offset: number; readonly seenMs: number }[] = []

@@ -24,7 +24,7 @@ export class PartitionCopy {
   /** The source has no batches from `nextOffset` to this offset. */
   #gapEndOffset = 0
   readonly #gap = new Suspicion()
-  /** The time at which the copy into an empty log began. */
+  /** The time at which the link started copying into an empty log. */
   #passStartMs: number | undefined
   /** What to do if compaction removes uncopied records before the mirror has caught up. */
   #nextRemedy: 'copy-again' | 'report' | undefined = 'copy-again'
@@ -37,12 +37,12 @@ export class PartitionCopy {
     return this.sourceEndOffset !== undefined && this.endOffset < this.sourceEndOffset
   }
 
-  /** The send time of the newest fetch whose high watermark is committed here. */
+  /** The send time of the newest fetch whose high watermark has been committed in this cluster. */
   get recoveryMs(): number | undefined {
     return this.#recovery.sentMs
   }
 
-  /** Starts or continues copying, after the logs were compared. */
+  /** Starts or resumes copying once the logs have been compared. */
   resume(start: { nextOffset: number; epochStartOffset: number; isLogEmpty: boolean }, nowMs: number): void {
     this.moveTo(start.nextOffset)
     this.#epochStartOffset = start.epochStartOffset
@@ -61,7 +61,7 @@ export class PartitionCopy {
     this.heldBytes += bytes
   }
 
-  /** Notes that the source had this high watermark at `sentMs` or later. */
+  /** Records the source's high watermark, which was observed at `sentMs` or later. */
   observe(highWatermark: number, sentMs: number): void {
     this.sourceEndOffset = highWatermark
     this.#recovery.observe(Math.max(highWatermark, this.#epochStartOffset), sentMs)
@@ -69,20 +69,25 @@ export class PartitionCopy {
   }
 
   /**
-   * Call this when a fetch below the high watermark returns no records. Returns true once that looks like a gap in the
-   * log.
+   * Call this when a fetch below the high watermark returns no records. Returns true once the empty responses suggest a
+   * gap in the log.
    */
   suspectsEndGap(nowMs: number): boolean {
     if (!this.isBehind || this.sourceEndOffset! - this.nextOffset > END_GAP_OFFSETS_MAX) return false
     return this.#gap.observe(this.sourceEndOffset!, nowMs, END_GAP_MS)
   }
 
-  /** Fetches still start at `nextOffset`, so no record is skipped if this turns out to be wrong. */
+  /**
+   * Accepts that the source's log ends with a gap. Fetches still start at `nextOffset`, so no record is skipped if that
+   * assumption is wrong.
+   */
   acceptEndGap(endOffset: number): void {
     this.#gapEndOffset = endOffset
   }
 
-  /** Every record of the source below `offset` is committed here. Returns the number of bytes that this releases. */
+  /**
+   * Notes that all source records below `offset` are committed in this cluster. Returns the number of bytes released.
+   */
   commit(offset: number): number {
     this.#recovery.commit(offset)
     let bytes = 0
@@ -91,7 +96,7 @@ export class PartitionCopy {
     return bytes
   }
 
-  /** Stops counting the uncommitted batches, and returns their size. */
+  /** Stops tracking all uncommitted batches, and returns their total size. */
   releaseAll(): number {
     const bytes = this.heldBytes
     this.#held = []
@@ -99,7 +104,7 @@ export class PartitionCopy {
     return bytes
   }
 
-  /** Follows a truncation at the source. */
+  /** Updates the copy position after the source's log was truncated. */
   truncate(endOffset: number): void {
     this.moveTo(endOffset)
     this.sourceEndOffset = undefined
@@ -124,7 +129,7 @@ export class PartitionCopy {
     return this.#nextRemedy
   }
 
-  /** The log is copied again at most once before it catches up, because another pass would be just as slow. */
+  /** A mirror recopies the log at most once before it catches up, because another pass would be just as slow. */
   appliedRemedy(remedy: 'copy-again' | 'report'): void {
     this.#nextRemedy = remedy === 'copy-again' ? 'report' : undefined
     if (remedy === 'report') return

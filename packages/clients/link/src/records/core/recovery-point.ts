@@ -20,7 +20,7 @@ export class RecoveryPoint {
   observe(endOffset: number, sentMs: number): void {
     if (endOffset <= this.#committedOffset) return this.#reach(sentMs)
     const last = this.#marks.at(-1)
-    // A high watermark that went back belongs to a new leader, which has not yet learned what is committed.
+    // If the high watermark has moved backward, it comes from a new leader that does not yet know what is committed.
     if (last !== undefined && endOffset <= last.endOffset) last.atMs = Math.max(last.atMs, sentMs)
     else this.#marks.push({ endOffset, atMs: sentMs })
     if (this.#marks.length > MARKS_MAX) this.#marks = this.#marks.filter((_, index) => index % 2 === 0)

@@ -14,7 +14,7 @@ const CLOCK_MARGIN_MS = 1000
 const STORE_INTERVAL_MS = 30_000
 /** A topic that is this far behind may have lost its source, so its exact recovery point is stored immediately. */
 const STALLED_MS = 4000
-/** Storing can round a time down by less than this. */
+/** A time may be rounded down when it is stored, but always by less than this amount. */
 const IMPROVEMENT_MS_MIN = 2000
 
 /** Decides when the recovery points of one link are written to the metadata. */
@@ -44,7 +44,7 @@ export class StoredPoints {
   }
 
   #pointOf({ topicId, partitions, stored, reports }: TopicProgress, askedMs: number): StoredRecoveryPoint | undefined {
-    // A leader that has no recovery point at all has a new partition, or is copying one again.
+    // If a leader reports no recovery point at all, its partition is either new or being copied again.
     if (reports.some(({ recoveryPointMs }) => recoveryPointMs === undefined)) return undefined
     const measured = reports.filter(({ isRecoveryPointStored }) => isRecoveryPointStored !== true)
     if (measured.length === partitions) {

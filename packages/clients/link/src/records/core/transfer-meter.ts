@@ -1,7 +1,7 @@
 /** Linux doubles Kafka's default send buffer of 100 KiB. */
 const SMALL_WINDOW_BYTES = 256 << 10
 const SAMPLE_BYTES_MIN = 512 << 10
-/** With a shorter round-trip time, even a small TCP window carries more than 10 MB/s. */
+/** If the round-trip time is below this value, even a small TCP window allows more than 10 MB/s. */
 const FAR_MS = 10
 const SAMPLES_MIN = 3
 const SAMPLES_VALID_MS = 30_000
@@ -24,7 +24,10 @@ export class TransferMeter {
     return this.roundTripMs >= FAR_MS
   }
 
-  /** A larger response would not be faster. It would only take more memory, and make the recovery point older. */
+  /**
+   * A larger response would not be any faster. It would only use more memory and make the recovery point lag further
+   * behind.
+   */
   get usefulResponseBytes(): number {
     return Math.max(RESPONSE_BYTES_MIN, this.isFar ? this.#windowBytes * WINDOWS_PER_RESPONSE : 0)
   }

@@ -10,7 +10,7 @@ export interface Comparison {
   readonly sourceEpoch: number
   /** According to the leader epochs, both logs have the same records below this offset. */
   readonly commonEnd: number
-  /** How the batches just below `commonEnd` compare. */
+  /** The result of comparing the batches just below `commonEnd`. */
   readonly match: BatchMatch
   readonly hasSourceId: boolean
 }
@@ -26,24 +26,24 @@ export function verdictOf(comparison: Comparison): Verdict {
   const { logEndOffset, lastEpoch, sourceEpoch, commonEnd, match, hasSourceId } = comparison
   if (match === 'different' || (sourceEpoch >= 0 && sourceEpoch < lastEpoch)) return 'other-log'
   if (commonEnd >= logEndOffset) return 'equal'
-  // An election starts a new epoch, so a source that has lost records from its current epoch was restored from a
-  // backup. Its next records would have the offsets and the epoch of the truncated records, and tiered storage would
-  // confuse the two.
+  // An election starts a new epoch, so if the source has lost records from its current epoch, it must have been
+  // restored from a backup. Its next records would have the same offsets and epoch as the truncated records, and tiered
+  // storage would confuse the two.
   if (sourceEpoch >= 0 && sourceEpoch === lastEpoch) return 'other-log'
   // Without topic ids, a re-created topic also looks truncated. Only a common batch proves that it is the same topic.
   return hasSourceId || match === 'same' ? 'diverged' : 'other-log'
 }
 
 /**
- * Returns the offset beyond which an adopted log cannot agree with the cluster that took over. That cluster's epochs no
- * longer show this offset once its log start has passed it. The limit no longer applies once the log contains a batch
- * written by that cluster.
+ * Returns the offset beyond which an adopted log cannot agree with the cluster that took over. This offset cannot be
+ * derived from that cluster's epochs after its log start has moved past the offset. The limit stops applying once the
+ * adopted log contains a batch written by that cluster.
  */
 export const takeoverLimit = (point: PromotionPoint | undefined, lastEpoch: number): number =>
   point !== undefined && lastEpoch >= 0 && lastEpoch < point.sourceEpoch + PROMOTION_EPOCHS ? point.offset : Infinity
 
 /**
- * This many leader elections can happen at the source while the controller raises the epoch, without pausing the copy.
+ * While the controller raises the epoch, the source can have this many leader elections before copying has to pause.
  */
 const EPOCH_MARGIN = 20
 

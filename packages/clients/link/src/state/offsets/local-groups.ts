@@ -10,7 +10,7 @@ import type { LinkPorts } from '../../ports.ts'
 import { chunksOf, forEachConcurrently } from '../task.ts'
 import { type GroupOffsets, listGroupsAt } from './read-offsets.ts'
 
-/** The requests about groups that a link sends to its own cluster. */
+/** The group-related requests that a link sends to its own cluster. */
 
 type Ports = Pick<LinkPorts, 'local'>
 
@@ -28,9 +28,9 @@ export async function listLocalGroups({ local: { cluster } }: Ports): Promise<{
 }
 
 /**
- * Calls `work` for each group, with a connection to its coordinator. If a group fails, still tries all other groups
- * before it rejects. A request has only one group, and a connection handles one commit at a time, so the groups are
- * spread over many connections. The coordinator then writes their commits in a few batches.
+ * Calls `work` for each group, with a connection to its coordinator. If one group fails, all other groups are still
+ * attempted before the promise rejects. A request has only one group, and a connection handles one commit at a time, so
+ * the groups are spread over many connections. The coordinator then writes their commits in a few batches.
  */
 export async function atCoordinators(
   { local: { cluster } }: Ports,

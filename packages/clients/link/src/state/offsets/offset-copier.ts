@@ -15,11 +15,14 @@ import { readTopicStates } from './source-ends.ts'
  * avoids waiting a whole interval.
  */
 const SECOND_LOOK_MS = 250
-/** Shorter delays and failures are normal, for example while a transaction is open or a coordinator moves. */
+/**
+ * Delays and failures are reported only after this long. Shorter ones are normal, for example while a transaction is
+ * open or a coordinator moves.
+ */
 const DELAY_REPORTED_MS = 30_000
 const FAILURE_REPORTED_MS = 5000
 
-/** Copies the offsets of groups, once the records that they refer to have arrived. */
+/** Copies group offsets once the records that they refer to have been mirrored. */
 export class OffsetCopier implements Task {
   readonly intervalMs = 1000
   readonly #context: LinkContext
@@ -27,7 +30,7 @@ export class OffsetCopier implements Task {
   readonly #writer: OffsetWriter
   #waiting: readonly Reading[] = []
   #latest: ReadonlyMap<string, GroupOffsets> = new Map()
-  /** The readings that lack some groups do not count towards the age of the offsets. */
+  /** Readings in which some groups are missing. They are ignored when the age of the offsets is computed. */
   readonly #incomplete = new WeakSet<Reading>()
   #appliedMs: number | undefined
   #failingSinceMs: number | undefined
@@ -56,7 +59,7 @@ export class OffsetCopier implements Task {
     const nowMs = this.#context.clock.monotonicMs()
     const failingSinceMs = this.#failingSinceMs ?? nowMs
     const isReported = (error: KafkaError): boolean => !error.retriable || nowMs - failingSinceMs >= FAILURE_REPORTED_MS
-    // Readings that are waiting are applied even if the source has just become unreachable.
+    // Offsets that were read earlier are still applied, even if the source has just become unreachable.
     const [read] = await Promise.allSettled([this.#read(round)])
     let failure = read.status === 'fulfilled' ? read.value : undefined
     let delay: string | undefined
@@ -91,7 +94,10 @@ export class OffsetCopier implements Task {
     return []
   }
 
-  /** Adds a reading to the queue, unless nothing has changed. Returns the first failure if some groups are missing. */
+  /**
+   * Reads the source's offsets and queues the result, unless nothing has changed. If some groups could not be read,
+   * returns the first error.
+   */
   async #read({ link, source, finalTopics }: Round): Promise<KafkaError | undefined> {
     const { clock, image } = this.#context
     const atMs = clock.monotonicMs()
@@ -115,14 +121,17 @@ export class OffsetCopier implements Task {
       if (!isComplete) this.#incomplete.add(reading)
       this.#waiting = withReading(this.#waiting, reading)
     } else if (failures.length === 0) {
-      // This cluster already has the newest offsets, so an older reading would only move them back.
+      // This cluster already has the newest offsets, so applying an older reading would only rewind them.
       this.#waiting = []
       if (isComplete) this.#appliedMs = atMs
     }
     return failures.find(({ retriable }) => !retriable) ?? failures[0]
   }
 
-  /** Applies the newest reading whose records have arrived. If a newer reading is still waiting, returns the reason. */
+  /**
+   * Applies the newest reading whose records have arrived. If a newer reading is still waiting, returns the reason for
+   * the delay.
+   */
   async #applyNewest({ link, source }: Round): Promise<string | undefined> {
     if (this.#waiting.length === 0) return undefined
     const reports = await this.#context.partitionReports(link.name)
@@ -139,7 +148,7 @@ export class OffsetCopier implements Task {
         ...found,
         offsets: applicableOffsets(reading, found, progress)
       }))
-      // If the write fails, only this reading or a newer one may follow it.
+      // Discard the older readings, so that a failed write is retried only with this reading or a newer one.
       this.#waiting = this.#waiting.slice(index)
       await locally('store the offsets of groups', this.#writer.write(groups, source.stopping))
       this.#waiting = this.#waiting.slice(1)
@@ -154,7 +163,7 @@ export class OffsetCopier implements Task {
 
 const delayProblem = (delay: string): Problem => ({
   code: 'offsets-delayed',
-  message: `The offsets of groups cannot be applied yet, because ${delay}.`,
+  message: `Group offsets cannot be applied yet, because ${delay}.`,
   nextStep:
     'Group offsets are applied only after all running mirrors have copied the corresponding records. Wait, or pause the topic that is causing the delay. A job that writes to a paused topic may skip input after a failover.'
 })

@@ -20,7 +20,7 @@ const REFRESH_FRACTION = 1 / 4
 export class OffsetWriter {
   readonly #ports: LinkPorts
   readonly #shareGroups: ShareGroupOwner
-  /** What was last stored, by group and then by `partitionText`. */
+  /** The offsets that were last stored, keyed by group and then by `partitionText`. */
   readonly #stored = new Map<string, Map<string, Offset & { readonly atMs: number }>>()
   /** The groups whose coordinator has rejected the link's commit. */
   readonly #rejected = new Set<string>()
@@ -55,7 +55,7 @@ export class OffsetWriter {
     const { groups, isComplete } = await listLocalGroups(this.#ports)
     if (!isComplete) return
     this.#listed = groups
-    // A group that an operator has deleted here follows the source again.
+    // If an operator has deleted a group in this cluster, resume copying its offsets from the source.
     for (const group of this.#rejected) if ((groups.get(group)?.protocolType ?? '') === '') this.#rejected.delete(group)
     for (const group of this.#stored.keys()) if (!groups.has(group)) this.#stored.delete(group)
     const shareGroups = [...sourceGroups.values()].filter(({ isShareGroup }) => isShareGroup).map(({ group }) => group)
@@ -88,7 +88,10 @@ export class OffsetWriter {
     })
   }
 
-  /** Stores what is due. If a group fails, still tries all other groups before it rejects. */
+  /**
+   * Stores the offsets that need to be written. If the write fails for one group, the other groups are still attempted
+   * before the promise rejects.
+   */
   async write(groups: readonly GroupOffsets[], stopping: AbortSignal): Promise<void> {
     const due = groups
       .map((group) => ({ ...group, offsets: this.dueOf(group) }))

@@ -13,7 +13,7 @@ export interface Reading {
   readonly topics: ReadonlyMap<string, SourceTopicState>
 }
 
-/** How far this cluster has copied. */
+/** This cluster's progress in copying from the source. */
 export interface Progress {
   /** When the reports arrived. */
   readonly atMs: number
@@ -28,8 +28,9 @@ export interface Progress {
 const READINGS_MAX = 12
 
 /**
- * Adds a reading to those that wait for their records. A full queue drops the reading that is closest to its neighbors,
- * and never the oldest. A queue that kept only the newest readings would apply none while the mirror lags.
+ * Adds a reading to the queue of readings that are waiting for their records. If the queue is full, the reading closest
+ * in time to its neighbors is dropped, but never the oldest one. If only the newest readings were kept, none would be
+ * applied while the mirror lags.
  */
 export function withReading<Item extends Pick<Reading, 'atMs'>>(waiting: readonly Item[], reading: Item): Item[] {
   const all = [...waiting, reading]
@@ -47,8 +48,8 @@ function stateOf({ topics }: Reading, { mirror, topic }: MirrorTopic): SourceTop
 }
 
 /**
- * Describes a partition that has not yet reached the source's end offset in the reading. A job writes its output before
- * it commits its input offsets. Applying the reading earlier could therefore mark input as processed, although a
+ * Describes a partition that has not yet reached the source end offset recorded in `reading`. A job writes its output
+ * before it commits its input offsets. Applying the reading earlier could therefore mark input as processed, although a
  * failover would lose its output.
  */
 export function whatDelays(reading: Reading, { atMs, mirrors, reports, isAwaited }: Progress): string | undefined {
@@ -74,7 +75,10 @@ export function whatDelays(reading: Reading, { atMs, mirrors, reports, isAwaited
   return undefined
 }
 
-/** Returns the offsets of a group that this cluster may store, given that nothing delays the reading. */
+/**
+ * Returns the group offsets that this cluster may store. Assumes that `whatDelays` found no reason to delay this
+ * reading.
+ */
 export function applicableOffsets(
   reading: Reading,
   { offsets }: GroupOffsets,

@@ -6,8 +6,9 @@ import { setStartOffsets, shareGroupEpoch } from './local-groups.ts'
 import { type GroupOffsets, isShareGroup } from './read-offsets.ts'
 
 /**
- * Tracks which share groups a link may set. A coordinator does not record whether a share group has had members, so the
- * link stores the groups that it owns, and gives a group up when it sees members or an epoch that it did not cause.
+ * Tracks the share groups whose offsets a link may set. A coordinator does not record whether a share group has had
+ * members, so the link stores the groups that it owns. It gives up a group if the group has members, or if something
+ * else has changed the group epoch.
  */
 export class ShareGroupOwner {
   readonly #ports: LinkPorts
@@ -19,8 +20,8 @@ export class ShareGroupOwner {
   }
 
   /**
-   * Takes ownership of the source's groups that do not exist here. After a reverse, it also takes ownership of this
-   * cluster's empty groups, but only once.
+   * Takes ownership of the source's groups that do not exist here. After a link reversal, it also takes ownership of
+   * this cluster's empty groups, but only once.
    */
   async update(
     link: Link,
@@ -46,7 +47,7 @@ export class ShareGroupOwner {
     const { group } = offsets
     const expected = this.#epochs.get(group)
     if (expected !== undefined && expected !== (await shareGroupEpoch(coordinator, group))) return false
-    // A change that fails may still raise the epoch.
+    // Even a failed change may bump the epoch.
     this.#epochs.delete(group)
     if (!(await setStartOffsets(coordinator, offsets))) return false
     this.#epochs.set(group, await shareGroupEpoch(coordinator, group))

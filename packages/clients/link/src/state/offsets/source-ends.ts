@@ -28,7 +28,7 @@ export async function lookUpOffsets(
 export const leaderEpochsOf = (partitions: MetadataResponseTopic['partitions']): number[] =>
   partitions.toSorted((left, right) => left.partitionIndex - right.partitionIndex).map(({ leaderEpoch }) => leaderEpoch)
 
-/** A topic at the source, as it was just after the offsets of the groups were read. */
+/** The state of a source topic just after the group offsets were read. */
 export interface SourceTopicState {
   readonly topicId: string
   /** The high watermark of each partition, or Infinity if it could not be read. */

@@ -4,7 +4,7 @@ import { RecoveryPoint } from '../../../src/records/core/recovery-point.ts'
 
 const steps = fc.array(fc.record({ written: fc.nat(5), committed: fc.nat(5) }), { size: 'max', maxLength: 200 })
 
-test('is the newest fetch whose high watermark is committed', () => {
+test('the recovery point is the newest fetch whose high watermark is committed', () => {
   const property = fc.property(steps, (all) => {
     const point = new RecoveryPoint()
     const highWatermarks: number[] = []
@@ -19,7 +19,7 @@ test('is the newest fetch whose high watermark is committed', () => {
   expect(fc.check(property, { seed: 1, numRuns: 30 }).counterexample).toBeNull()
 })
 
-test('is never too recent after fetches were dropped to save memory, and becomes exact again in the end', () => {
+test('the recovery point is never too recent after fetches are dropped to save memory, and eventually becomes exact again', () => {
   const point = new RecoveryPoint()
   for (let offset = 1; offset <= 2000; offset++) point.observe(offset, offset)
   const excess = Array.from({ length: 2000 }, (_, index) => {

@@ -45,9 +45,12 @@ test.each<[Reading, Progress, string | undefined]>([
   [readingOf({ out: [10], clashing: [1] }), progressOf(), undefined],
   [readingOf({ out: [99] }), progressOf({}, 'paused'), undefined],
   [readingOf({}), progressOf({}, 'stopped'), undefined]
-])('a reading waits for the records of every running mirror, case %#', (reading, progress, expected) => {
-  expect(whatDelays(reading, progress)).toBe(expected)
-})
+])(
+  'a snapshot of group offsets waits until every running mirror has copied the matching records, case %#',
+  (reading, progress, expected) => {
+    expect(whatDelays(reading, progress)).toBe(expected)
+  }
+)
 
 test.each([1, 30, 3600])(
   'with a steady lag of %i seconds, the age of the applied offsets is at most twice the lag',
@@ -79,7 +82,7 @@ describe('the offset that is stored', () => {
   test('keeps its epoch and metadata', () => expect(stored(10, 500, 'copying', 10)).toEqual([10, 500, 'note']))
   test("is never beyond the source's end", () => expect(stored(99, 3, 'copying', 10)).toEqual([10, -1, '']))
   test("is never beyond a paused mirror's end", () => expect(stored(20, 3, 'paused', 50)).toEqual([10, -1, '']))
-  test('loses an epoch that the source never had', () =>
+  test('has its leader epoch cleared if the source never had that epoch', () =>
     expect(stored(5, 2 ** 31 - 1, 'copying', 10)).toEqual([5, -1, 'note']))
-  test('stays unchanged in a stopped mirror', () => expect(stored(5, 3, 'stopped', 10)).toBeUndefined())
+  test('is not updated for a stopped mirror', () => expect(stored(5, 3, 'stopped', 10)).toBeUndefined())
 })

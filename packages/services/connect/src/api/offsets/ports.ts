@@ -1,6 +1,6 @@
 import type { SourceOffset } from '../../kit/index.ts'
 
-/** A connector's offsets in the form of KIP-875. They may be changed only while the connector is stopped. */
+/** A connector's offsets in the format defined by KIP-875. They may be changed only while the connector is stopped. */
 export interface OffsetStore {
   read(): Promise<readonly SourceOffset[]>
   alter(offsets: readonly SourceOffset[]): Promise<void>

@@ -6,7 +6,7 @@ export interface TableName {
 
 export const tableText = ({ schema, table }: TableName): string => (schema === undefined ? table : `${schema}.${table}`)
 
-/** Groups the types of both databases by how a value must be written. */
+/** Classifies the column types of both databases according to how their values must be written. */
 export type ColumnKind =
   | 'integer'
   | 'decimal'
@@ -31,7 +31,10 @@ export interface Column {
   /** For an array, the kind of its elements. */
   readonly kind: ColumnKind
   readonly isArray: boolean
-  /** The decimal places of a number or of seconds, or the length of a bit string. Undefined if there is no limit. */
+  /**
+   * The number of fractional digits in a number or in the seconds of a time, or the length of a bit string. Undefined
+   * if there is no limit.
+   */
   readonly scale: number | undefined
   /** The database computes the column, and does not accept a value for it. */
   readonly isGenerated: boolean
@@ -46,13 +49,13 @@ export interface Table {
   readonly uniqueKeys: readonly (readonly string[])[]
 }
 
-/** A value in the database's text form. Bytes are hexadecimal digits. */
+/** A value in the database's text form. Binary values are hex-encoded. */
 export type Cell = string | null
 
 /** Has one entry for each column of the table. A column whose entry is undefined is not written. */
 export type Row = (Cell | undefined)[]
 
-/** Rows that have values for the same columns. `columns` and `key` are positions in the table. */
+/** Rows that have values for the same columns. `columns` and `key` hold indexes into the table's columns. */
 export interface RowSet {
   readonly table: Table
   readonly columns: readonly number[]
@@ -75,13 +78,13 @@ export interface Database {
   onConflict(key: string): string
   query(sql: string): Promise<{ readonly rows: readonly Cell[][]; readonly count: number }>
   describe(name: TableName): Promise<Table | undefined>
-  /** Describes a column that would be created with this type. */
+  /** Returns the description that a new column of this type would have. */
   columnOfType(type: string): Column
   /** Returns whether the user has this permission on the table. */
   isAllowed(table: Table, permission: Permission): Promise<boolean>
   canCreate(name: TableName): Promise<boolean>
   isReadOnly(): Promise<boolean>
-  /** Gives this session the name, and terminates any other session with that name so that its locks are released. */
+  /** Assigns `name` to this session, and terminates any other session with that name so that its locks are released. */
   replaceSession(name: string): Promise<void>
   insert(set: RowSet): Promise<void>
   upsert(set: RowSet): Promise<void>

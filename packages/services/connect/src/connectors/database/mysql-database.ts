@@ -43,7 +43,9 @@ const DELETE_ROWS_MAX = 250
 const SESSION = `SET NAMES utf8mb4, time_zone = '+00:00', autocommit = 1, wait_timeout = 120, sql_notes = 1, sql_mode =
   'STRICT_ALL_TABLES,NO_ZERO_DATE,NO_ZERO_IN_DATE,ERROR_FOR_DIVISION_BY_ZERO,NO_AUTO_VALUE_ON_ZERO,NO_ENGINE_SUBSTITUTION'`
 
-/** MySQL and MariaDB. Statements contain their values as literals, so a `?` in a name has no meaning. */
+/**
+ * MySQL and MariaDB. Values are inlined in statements as literals, so a `?` in a name is not treated as a placeholder.
+ */
 export class MysqlDatabase implements Database {
   readonly tableOptions: string
   readonly #connection: MysqlConnection

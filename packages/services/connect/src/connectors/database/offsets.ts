@@ -14,7 +14,7 @@ const DEFINITION = `(
   connector_id varchar(128),
   PRIMARY KEY (connector, topic_id, partition_id))`
 
-/** Returns whether the user can use the offsets table, or create it. */
+/** Returns whether the user can read and write the offsets table, or can create the table if it does not exist. */
 export async function canStoreOffsets(database: Database): Promise<boolean> {
   const table = await database.describe(offsetsTable)
   if (table === undefined) return database.canCreate(offsetsTable)
@@ -43,7 +43,7 @@ export class StoredOffsets {
     this.#connector = connector
   }
 
-  /** Returns undefined if the user lacks a permission for the table. */
+  /** Returns undefined if the user lacks a required permission on the offsets table. */
   static async open(database: Database, id: string, name: string): Promise<StoredOffsets | undefined> {
     if (!(await canStoreOffsets(database))) return undefined
     if ((await database.describe(offsetsTable)) === undefined) {

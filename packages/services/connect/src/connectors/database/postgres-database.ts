@@ -62,7 +62,7 @@ const UNIQUE_KEYS = `SELECT (SELECT json_agg(attname) FROM pg_attribute
 
 /**
  * The SQLSTATEs that a bad row causes: class 22 (data), class 23 (constraints), 21000 (the same key twice in one
- * statement), 44000 (a view's check option), and the errors of a trigger's code: 27000, 38000 and those of PL/pgSQL.
+ * statement), 44000 (a view's check option), and errors raised by trigger code (27000, 38000 and the PL/pgSQL errors).
  */
 const ROW_CODES = /^(?:22|23|21000|44000|27000|38000|P000)/
 /**

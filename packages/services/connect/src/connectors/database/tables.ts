@@ -14,7 +14,10 @@ interface Target {
   readonly mappings: WeakMap<Shape, Mapping>
 }
 
-/** Debezium puts these values in a schema for defaults such as `gen_random_uuid()` and `now()`. */
+/**
+ * Debezium uses these placeholder values in a schema when a column has a computed default, such as `gen_random_uuid()`
+ * or `now()`.
+ */
 const COMPUTED_DEFAULT = /^(?:0{8}-[0-]{27}|1970-01-01[0:.TZ]*)$/
 
 export function missingTableMessage(name: TableName, { flavor }: Settings): string {
@@ -22,7 +25,10 @@ export function missingTableMessage(name: TableName, { flavor }: Settings): stri
   return `The table ${tableText(name)} does not exist, or the user has no permission on it. Create it, or set ${setting}.`
 }
 
-/** Describes, creates and extends tables. It runs outside of transactions, because MySQL commits before any DDL. */
+/**
+ * Describes, creates and extends tables. This is done outside of transactions, because MySQL implicitly commits before
+ * any DDL statement.
+ */
 export class Tables {
   readonly #database: Database
   readonly #settings: Settings
@@ -122,7 +128,7 @@ export class Tables {
     const columns = this.#newColumns(before, changes)
     if (columns.length === 0) {
       if (existing !== undefined) return existing
-      throw new RecordError(`The table ${tableText(name)} cannot be created from a record that has only nulls.`)
+      throw new RecordError(`The table ${tableText(name)} cannot be created from a record whose fields are all null.`)
     }
     const table = database.quote(name.schema, name.table)
     const keyCount = changes[0]!.shape.keyCount

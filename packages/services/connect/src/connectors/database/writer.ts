@@ -15,7 +15,7 @@ import { type Change, ChangeReader } from './rows/changes.ts'
 import type { Step } from './rows/merge.ts'
 import { Tables } from './tables.ts'
 
-/** An idle task checks its connection this often, so that its status shows a database that is down. */
+/** An idle task checks its connection this often, so that its status shows when the database is down. */
 const PING_INTERVAL_MS = 5000
 
 /** Counts the records that were skipped or only partly applied since the task started. */

@@ -10,7 +10,7 @@ const partitioners = ['Default', 'Field', 'TimeBased', 'Daily', 'Hourly'].map(
 )
 const storage = 'io.confluent.connect.s3.storage.S3Storage'
 
-/** Keys of features that are not implemented. Only the value that turns the feature off is accepted. */
+/** Config keys for features that are not implemented. Only the value that turns the feature off is accepted. */
 const fixed = Object.entries({
   'store.kafka.keys': 'false',
   'store.kafka.headers': 'false',
@@ -95,7 +95,7 @@ export const confluentKeys: readonly ConfigKey[] = [
     group: 'Format',
     default: 'NONE',
     choices: ['NONE', 'BACKWARD', 'FORWARD', 'FULL'],
-    doc: 'With NONE, each schema has its own Avro or Parquet object. Otherwise, an object has the newest schema of its records, plus the fields that only older records have.'
+    doc: 'With NONE, each schema has its own Avro or Parquet object. Otherwise, an object uses the newest schema among its records, plus any fields that exist only in older records.'
   },
   {
     name: 'behavior.on.null.values',
@@ -120,7 +120,7 @@ export const confluentKeys: readonly ConfigKey[] = [
     type: 'LONG',
     group: 'Directories',
     default: '-1',
-    doc: 'The time that one directory of TimeBasedPartitioner covers.'
+    doc: 'The time span that each directory covers with TimeBasedPartitioner.'
   },
   {
     name: 'path.format',
@@ -163,7 +163,7 @@ export const confluentKeys: readonly ConfigKey[] = [
     default: '10',
     min: 0,
     max: 30,
-    doc: 'The minimum number of digits of the offset in an object name.'
+    doc: 'The minimum number of digits used for the offset in an object name.'
   },
   {
     name: 'flush.size',
@@ -171,7 +171,7 @@ export const confluentKeys: readonly ConfigKey[] = [
     group: 'Closing files',
     isRequired: true,
     min: 1,
-    doc: "A partition's open objects are closed when they have this many records together."
+    doc: "A partition's open objects are closed when they contain this many records in total."
   },
   {
     name: 'rotate.interval.ms',
@@ -185,7 +185,7 @@ export const confluentKeys: readonly ConfigKey[] = [
     type: 'LONG',
     group: 'Closing files',
     default: '-1',
-    doc: 'Objects are closed at multiples of this interval since midnight. If this is not set, objects are closed after 10 minutes, or after rotate.interval.ms if that is longer.'
+    doc: 'Objects are closed at multiples of this interval, counted from midnight. If this is not set, objects are closed after 10 minutes, or after rotate.interval.ms if that is longer.'
   },
   spoolKey
 ]

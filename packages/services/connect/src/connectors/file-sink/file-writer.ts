@@ -28,7 +28,7 @@ export class FileWriter implements SinkWriter {
   readonly #parts: FileSetParts
   readonly #openTarget: () => Promise<Target>
   readonly #partitions = new Map<string, PartitionFiles>()
-  /** Connected only while files are checked or written, because servers close connections that stay idle. */
+  /** The target is connected only while files are being checked or written, because servers close idle connections. */
   #target: Target | undefined
   readonly #figures = { filesWritten: 0, lastFile: null as string | null, tombstonesIgnored: 0 }
 
@@ -135,7 +135,7 @@ export class FileWriter implements SinkWriter {
     const waiting = [...this.#partitions.values()].filter(({ closed }) => closed.length > 0)
     const published = new Set<PartitionFiles>()
     try {
-      // A task that must stop has only a few seconds, so it leaves the remaining sets to its successor.
+      // A stopping task has only a few seconds left, so it leaves the remaining file sets to its successor.
       while (waiting.length > 0 && !this.#context.stopping.aborted) {
         const group = waiting.splice(0, SETS_PER_COMMIT)
         const sets = group.map(({ closed }) => closed[0]!)

@@ -16,7 +16,7 @@ export const spoolKey: ConfigKey = {
   group: 'Closing files',
   default: String(1024 * MIB),
   min: MIB,
-  doc: "The size of all open files of a task, which are kept on the broker's disk. Above it, the largest files are closed early."
+  doc: "The maximum total size of a task's open files, which are kept on the broker's disk. If this limit is exceeded, the largest files are closed early."
 }
 
 /** The keys that `file-sink` and `s3-sink` have in common. */
@@ -72,7 +72,7 @@ export const fileKeys = (format: string): ConfigKey[] => [
     name: 'timestamp.field',
     type: 'STRING',
     group: 'Directories',
-    doc: "The field that has the time for partition.by, with dots for nested fields. The default is the record's timestamp."
+    doc: "The field that provides the timestamp for partition.by. Use dots to refer to nested fields. The default is the record's timestamp."
   },
   {
     name: 'timezone',
@@ -88,14 +88,14 @@ export const fileKeys = (format: string): ConfigKey[] => [
     default: String(128 * MIB),
     min: 1,
     max: FILE_BYTES_MAX,
-    doc: 'A file is closed when its records have about this size before compression.'
+    doc: 'A file is closed when its records reach roughly this size before compression.'
   },
   {
     name: 'file.max.records',
     type: 'INT',
     group: 'Closing files',
     min: 1,
-    doc: "A partition's open files are closed when they have this many records together."
+    doc: "A partition's open files are closed when they contain this many records in total."
   },
   {
     name: 'file.max.age.ms',
@@ -149,7 +149,7 @@ export function checkTimeZone(config: Config): Problem[] {
   }
 }
 
-/** Reports the keys that are set to something other than their default, although they have no effect. */
+/** Reports the keys that have no effect but are set to a non-default value. */
 export const unusedKeys = (
   config: Config,
   keys: readonly ConfigKey[],
@@ -165,7 +165,7 @@ export function checkFiles(config: Config): Problem[] {
   const format = config.string('format')
   const problems = checkTimeZone(config)
   if (config.optional('compression') === 'snappy' && (format === 'json' || format === 'csv')) {
-    problems.push({ key: 'compression', message: `The format ${format} supports only gzip as its compression.` })
+    problems.push({ key: 'compression', message: `The format ${format} supports only gzip compression.` })
   }
   if (format !== 'csv')
     problems.push(...unusedKeys(config, keys, ['csv.delimiter', 'csv.for.spreadsheets'], 'format=csv'))

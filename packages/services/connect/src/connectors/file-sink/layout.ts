@@ -6,7 +6,7 @@ import type { SinkSettings } from './settings.ts'
 
 /** Spark, Hive and pyarrow skip a directory whose name starts with an underscore. */
 const TOMBSTONES = '_tombstones'
-/** File systems allow 255 bytes in a name, and S3 allows 1,024 in a key, which also has a prefix and a file name. */
+/** File systems limit a name to 255 bytes. S3 limits a key to 1,024 bytes, including the prefix and the file name. */
 const NAME_BYTES_MAX = 255
 const FIELDS_BYTES_MAX = 512
 const [TIME_MIN, TIME_MAX] = [Date.parse('0001-01-02T00:00Z'), Date.parse('9999-12-31T00:00Z')]
@@ -75,7 +75,7 @@ export class Layout {
 
 /** Percent-encodes, as Hive does, any character that is unsafe in a single path segment. */
 function safeName(text: string): string {
-  // The round trip replaces unpaired surrogates, which a URL cannot contain.
+  // Converting to a Buffer and back replaces unpaired surrogates, which a URL cannot contain.
   const name = Buffer.from(text)
     .toString()
     .replaceAll(/[/\\\p{Cc}\ufffd-\uffff]|^\.(?=\.?$)/gu, (char) => (char === '.' ? '%2E' : encodeURIComponent(char)))
@@ -103,7 +103,7 @@ function fieldsPath(record: SinkRecord, fields: readonly string[]): string {
   })
   const path = names.join('/')
   if (Buffer.byteLength(path) <= FIELDS_BYTES_MAX) return path
-  throw new RecordError(`The fields in partition.field.name give a path of more than ${FIELDS_BYTES_MAX} bytes.`)
+  throw new RecordError(`The fields in partition.field.name produce a path longer than ${FIELDS_BYTES_MAX} bytes.`)
 }
 
 /** Returns NaN for a ten-digit number, which is probably in seconds. As milliseconds, it would be in early 1970. */

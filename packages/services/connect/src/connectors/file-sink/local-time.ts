@@ -1,6 +1,6 @@
 export const HOUR_MS = 3_600_000
 export const DAY_MS = 24 * HOUR_MS
-/** Time zones change their offset only at multiples of this. */
+/** A time zone's UTC offset changes only at times that are multiples of this interval. */
 const STEP_MS = HOUR_MS / 4
 const CACHED_STEPS_MAX = 10_000
 

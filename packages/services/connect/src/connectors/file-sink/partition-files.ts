@@ -66,7 +66,7 @@ export class PartitionFiles {
     if (this.open instanceof PlannedSet && this.#next >= this.open.plan.end) this.#closeAt(this.open.plan.end)
   }
 
-  /** Closes the open files, unless they are part of a plan, whose end is fixed. */
+  /** Closes the open files, unless they belong to a plan. A plan has a fixed end offset. */
   close(): void {
     if (this.open instanceof GrowingSet) this.#closeAt(this.#next)
   }

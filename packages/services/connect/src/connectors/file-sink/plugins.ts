@@ -37,7 +37,7 @@ export const fileSinkPlugins: readonly Plugin[] = [
   {
     name: 'io.confluent.connect.s3.S3SinkConnector',
     type: 'sink',
-    doc: "The S3 sink with the keys, defaults and object names of Confluent's connector.",
+    doc: "The S3 sink with the config keys, defaults and object names of Confluent's connector.",
     keys: confluentKeys,
     tuningKeys: confluentTuningKeys,
     fixedKeys: new Map([

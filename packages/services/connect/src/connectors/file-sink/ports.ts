@@ -29,7 +29,7 @@ export interface Chunk {
   /** For each row, the index of its schema among the schemas of the file. */
   readonly schemas: number[]
   readonly values: Value[]
-  /** The offsets at which the partition's records switched to this file. */
+  /** The offset at which each run of the partition's records in this file starts. */
   readonly starts: number[]
 }
 
@@ -38,7 +38,7 @@ export interface Spool {
   /** Random, so it differs between a task and its successor. */
   readonly tag: string
   create(): SpoolFile
-  /** Moves appended chunks to the disk if they take too much memory. */
+  /** Moves appended chunks to disk if they use too much memory. */
   relieve(): Promise<void>
   close(): Promise<void>
 }

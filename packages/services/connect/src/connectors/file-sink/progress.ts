@@ -7,13 +7,16 @@ export interface PlannedFile {
    * The first offset of each run of records in this file. A run ends where the next run starts, in any of the files.
    */
   readonly starts: readonly number[]
-  /** One checksum for each version of the file that a task may have written. Compaction can make versions differ. */
+  /**
+   * One checksum for each version of the file that a task may have written. The versions can differ because of
+   * compaction.
+   */
   readonly checksums: readonly string[]
 }
 
 /**
- * Assigns offsets to files, and is committed before any of the files is written. It lists the offsets explicitly, so a
- * later task builds the same files even if the clock, the time zone or a transform has changed.
+ * A plan assigns offsets to files. It is committed before any of those files is written. It lists the offsets
+ * explicitly, so a later task builds the same files even if the clock, the time zone or a transform has changed.
  */
 export interface Plan {
   /** The offset after the planned records. */
@@ -22,7 +25,9 @@ export interface Plan {
   /** Identifies the temporary files of the task that committed the plan. */
   readonly tag: string
   readonly files: readonly PlannedFile[]
-  /** The first offset of each run that belongs to no file, for example because its records were rejected. */
+  /**
+   * The first offset of each range of offsets that is not in any file, for example because its records were rejected.
+   */
   readonly gaps?: readonly number[]
 }
 
@@ -44,7 +49,7 @@ const mapStarts = (plan: Plan, change: (starts: readonly number[]) => number[]):
   files: plan.files.map((file) => ({ ...file, starts: change(file.starts) }))
 })
 
-/** A plan is compressed, because it has many start offsets if records alternate between files. */
+/** The plan is compressed, because it can contain many start offsets when records alternate between files. */
 export function printProgress({ plan, ...rest }: Progress): string {
   const compact = plan && mapStarts(plan, (starts) => starts.map((start, at) => start - (starts[at - 1] ?? 0)))
   return JSON.stringify({ ...rest, plan: compact && deflateRawSync(JSON.stringify(compact)).toString('base64') })
@@ -61,7 +66,7 @@ export function parseProgress(text: string): Progress {
   return { ...rest, plan: mapStarts(compact, sums) }
 }
 
-/** Returns a function that finds the file of an offset, or undefined if the plan leaves the offset out. */
+/** Returns a function that maps an offset to its file, or to undefined if the plan skips that offset. */
 export function fileFinder({ files, gaps = [] }: Plan): (offset: number) => PlannedFile | undefined {
   const runs = [
     ...files.flatMap((file) => file.starts.map((start) => ({ start, file }))),

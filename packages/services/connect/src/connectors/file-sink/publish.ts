@@ -18,7 +18,9 @@ interface Upload {
   readonly encoded: EncodedFile
 }
 
-/** Encoding is CPU-bound and needs a lot of memory, so all tasks of a process encode one file at a time. */
+/**
+ * Encoding is CPU-bound and needs a lot of memory, so only one file is encoded at a time across all tasks in a process.
+ */
 const encoding = new Semaphore(1)
 
 const checksumOf = (file: Pick<EncodedFile, 'sizeBytes' | 'crc32c'>): string => `${file.sizeBytes}:${file.crc32c}`
@@ -45,7 +47,8 @@ export async function publish(
   await eachAtOnce(target, uploads, async ({ file, encoded }) => {
     // Checking for the file first also prevents overwriting unrelated files in a store that ignores If-None-Match.
     if ((await isWritten(target, file)) || (await target.create(file.path, encoded, tag))) return
-    if (!(await isWritten(target, file))) throw new Error(`The file ${file.path} was removed while it was written.`)
+    if (!(await isWritten(target, file)))
+      throw new Error(`The file ${file.path} was removed while it was being written.`)
   })
   await state.put(new Map(closed.map(({ key, owner, end }) => [key, printProgress({ owner, next: end })])))
   for (const { set } of closed) for (const file of set.files.values()) await file.remove()

@@ -2,7 +2,7 @@ import type { Config, ConfigKey, Problem } from '../../kit/index.ts'
 
 const group = 'Bucket'
 
-/** `defaults` has the defaults that differ between `s3-sink` and Confluent's connector. */
+/** `defaults` holds the default values that differ between `s3-sink` and Confluent's connector. */
 export function s3Keys(defaults: Readonly<Record<string, string>>): ConfigKey[] {
   const keys: ConfigKey[] = [
     {
@@ -32,7 +32,7 @@ export function s3Keys(defaults: Readonly<Record<string, string>>): ConfigKey[] 
       type: 'STRING',
       group,
       isRequired: true,
-      doc: "The access key. The connector never uses the broker's credentials or the role of its host."
+      doc: "The access key. The connector never uses the broker's credentials or the host's IAM role."
     },
     {
       name: 'aws.secret.access.key',
@@ -46,7 +46,7 @@ export function s3Keys(defaults: Readonly<Record<string, string>>): ConfigKey[] 
       type: 'BOOLEAN',
       group,
       isAddress: true,
-      doc: 'Whether the bucket is part of the path instead of the host name. If it is not set, only AWS gets the bucket in the host name.'
+      doc: 'Whether the bucket is part of the path instead of the host name. If it is not set, the bucket is part of the host name only for AWS.'
     },
     {
       name: 'topics.dir',
@@ -78,7 +78,7 @@ const forms: readonly (readonly [key: string, pattern: RegExp, expected: string]
   [
     'store.url',
     /^(?:https?:\/\/[^\s/\\?#@]+\/?)?$/,
-    'a URL without a path or a login, such as https://s3.example.com:9000'
+    'a URL without a path or credentials, such as https://s3.example.com:9000'
   ],
   [
     'topics.dir',

@@ -1,6 +1,6 @@
 import type { FormatSettings } from '../../formats/write/format.ts'
 
-/** How the directory below a topic's directory is chosen. */
+/** Determines which subdirectory of a topic's directory a record is written to. */
 export type Partitioner =
   | { readonly by: 'nothing' | 'partition' }
   | { readonly by: 'fields'; readonly fields: readonly string[] }
@@ -11,7 +11,7 @@ export type Partitioner =
 export interface SinkSettings {
   readonly format: FormatSettings
   readonly partitioner: Partitioner
-  /** The source of a record's time. A field name can have dots for nested fields. */
+  /** The source of a record's time. A field name can use dot notation to refer to a nested field. */
   readonly time: 'clock' | 'record' | { readonly field: string }
   readonly timeZone: string
   readonly naming: { readonly delimiter: string; readonly offsetDigits: number; readonly extension: string }
@@ -27,7 +27,7 @@ export interface SinkSettings {
     readonly spanMs: number
     /** Files are closed at multiples of this wall-clock interval, counted from midnight. */
     readonly scheduleMs: number
-    /** The size of all open files of a task. */
+    /** The limit on the total size of a task's open files. */
     readonly spoolBytes: number
   }
 }

@@ -56,7 +56,7 @@ const keys: readonly ConfigKey[] = [
     {
       name: 'file.encoding',
       type: 'STRING',
-      doc: 'The encoding of text files that have no byte order mark, such as `windows-1252`. By default, it is UTF-8 unless another encoding is unmistakable.'
+      doc: 'The encoding, such as `windows-1252`, of text files that have no byte order mark. The default is UTF-8, unless a file is clearly in another encoding.'
     },
     {
       name: 'line.max.bytes',
@@ -96,7 +96,7 @@ const keys: readonly ConfigKey[] = [
       name: 'csv.decimal.mark',
       type: 'STRING',
       choices: ['point', 'comma'],
-      doc: 'The decimal mark of numbers. By default, it is detected in each file. With `point`, columns without a type are never changed.'
+      doc: 'The decimal separator used in numbers. By default, it is detected in each file. With `point`, columns without a type are never changed.'
     },
     {
       name: 'csv.date.order',
@@ -148,7 +148,7 @@ function check(config: Config): Problem[] {
   if (!types.ok)
     report(
       'csv.column.types',
-      `Expected each column once, as NAME:TYPE, but found ${JSON.stringify(types.error)}. The types are ${typeNames.join(', ')}.`
+      `Expected NAME:TYPE entries with no duplicate columns, but found ${JSON.stringify(types.error)}. The types are ${typeNames.join(', ')}.`
     )
   else if (isSet('csv.date.order') && ![...types.value.values()].some(hasDate))
     report('csv.date.order', 'csv.date.order has no effect unless csv.column.types declares a date or a timestamp.')

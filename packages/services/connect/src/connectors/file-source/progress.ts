@@ -23,7 +23,7 @@ export const offsetOf = (file: string, progress: Progress | undefined): SourceOf
   offset: progress === undefined ? null : { ...progress }
 })
 
-/** Offsets are checked, because users can alter them through the API. */
+/** Validates the offset, because users can alter offsets through the API. */
 export function progressOf({ partition: { file }, offset }: SourceOffset): [string, Progress] {
   const { state, decimalMark, ...fields } = offset ?? {}
   const numbers = Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, Number(value ?? NaN)]))

@@ -46,7 +46,7 @@ export class Watcher {
       yield* this.#forgetMissing(new Set(skipped))
       yield* this.#cleanUp(wanted)
       this.#report(wanted, skipped)
-      // An upload often starts by creating an empty file.
+      // Skip empty files, because an upload often starts by creating one.
       const ready = wanted.filter(
         (file) => file.size > 0 && isSameVersion(previous.get(file.name), file) && this.#stateOf(file) === 'reading'
       )
@@ -90,7 +90,10 @@ export class Watcher {
     yield* this.#cleanUp(files)
   }
 
-  /** A file that cannot be removed keeps its position, so it is not read again. The next listing tries again. */
+  /**
+   * If a file cannot be removed, its position is kept so that it is not read again. The removal is retried after the
+   * next listing.
+   */
   async *#cleanUp(files: readonly FileEntry[]): AsyncGenerator<SourceBatch> {
     const { context, transport } = this.#reading
     const offsets: SourceOffset[] = []
@@ -107,7 +110,7 @@ export class Watcher {
         offsets.push(this.#set(file.name, undefined))
       } catch (error) {
         this.#cleanUpError = `${file.name} was read, but cannot be removed: ${asError(error).message}`
-        // If the server is down, every further file would wait for the timeout.
+        // Fail fast if the server is down. Otherwise, each remaining file would wait for the timeout.
         await transport.stat(file.name)
         offsets.push(...(await this.#noteContent(file)))
       }

@@ -87,8 +87,8 @@ export class Capture {
     if (loss) return yield* this.#begin(database, plan, slot)
     if (plan.additions.length === 0 || !this.#hasSnapshots || (saved.snapshot && !saved.snapshot.tables)) {
       await publish(database, config, plan)
-      // The previous task may have ended before its temporary slot was ready. A resumed snapshot must not need a
-      // spare slot, so this waits for the open transactions directly.
+      // The previous task may have ended before its temporary slot was ready. A resumed snapshot must work without a
+      // spare slot, so this code waits for the open transactions directly.
       if (saved.snapshot?.tables) await this.#awaitOpenTransactions(new Catalog(database))
       return saved
     }

@@ -11,7 +11,9 @@ export interface Database {
 export const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`
 export const quotedTable = ({ schema, name }: TableName): string => `${quoted(schema)}.${quoted(name)}`
 
-/** Returns the rows of a query as objects, with numbers, booleans and arrays in their JSON types. */
+/**
+ * Returns the rows of a query as objects, with numbers, booleans and arrays converted to the corresponding JSON types.
+ */
 export async function select<Row>(database: Database, sql: string, ...values: unknown[]): Promise<Row[]> {
   const rows = await database.rows(`SELECT to_json(result) FROM (${sql}) result`, values)
   return rows.map(([json]) => JSON.parse(json!) as Row)

@@ -11,7 +11,7 @@ const VISIBILITY_ATTEMPTS = 250
 const VISIBILITY_PAUSE_MS = 20
 const operationLetters = { INSERT: 'c', UPDATE: 'u', DELETE: 'd', TRUNCATE: 't' } as const
 
-/** Turns replication messages into records, and tracks the position after them. */
+/** Converts replication messages to records, and tracks the position that has been reached. */
 export class ChangeReader {
   readonly #context: TaskContext
   readonly #catalog: Catalog

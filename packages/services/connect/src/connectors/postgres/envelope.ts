@@ -12,7 +12,7 @@ const snapshotMarks = [
 ] as const
 export type SnapshotMark = (typeof snapshotMarks)[number]
 
-/** The version of Debezium whose format the records have. */
+/** The Debezium version whose record format this connector uses. */
 export const FORMAT_VERSION = '3.7.1.Final'
 
 const [text, long] = [plain('string'), plain('int64')]

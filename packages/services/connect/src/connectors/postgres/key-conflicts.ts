@@ -3,7 +3,10 @@ import type { Table } from './catalog.ts'
 import { abridged } from './publication.ts'
 import { fullName, topicOf } from './settings.ts'
 
-/** Describes the tables in which two rows can get the same topic and key, so that a sink would keep only one of them. */
+/**
+ * Returns a message for each case in which two rows can map to the same topic and key. A sink would keep only one of
+ * those rows.
+ */
 export function keyConflicts(config: Config, tables: readonly Table[]): string[] {
   const deferrable = tables.filter(({ hasDeferrableKey }) => hasDeferrableKey).map(fullName)
   const nullable = tables.filter(({ hasNullableKey }) => hasNullableKey).map(fullName)

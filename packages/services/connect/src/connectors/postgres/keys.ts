@@ -57,7 +57,7 @@ export function postgresKeys(isDebezium: boolean): ConfigKey[] {
     ...filterKeys,
     tables(
       'snapshot.mode',
-      '`initial` reads the existing rows first, `no_data` and `never` skip them, and `initial_only` reads nothing else. `when_needed` also reads them again if the slot is lost.',
+      '`initial` reads the existing rows first, `no_data` and `never` skip them, and `initial_only` reads only the existing rows. `when_needed` is like `initial`, but reads the rows again if the slot is lost.',
       oneOf('initial', 'no_data', 'never', 'initial_only', 'when_needed')
     ),
     replication('plugin.name', 'The logical decoding plugin.', oneOf('pgoutput')),
@@ -89,12 +89,12 @@ export function postgresKeys(isDebezium: boolean): ConfigKey[] {
     ),
     records(
       'schema.style',
-      "`debezium` writes exactly Debezium's schemas. With `gregor`, decimal strings have their precision and scale, unknown types are strings, and a column with a computed default has no default.",
+      "`debezium` writes exactly Debezium's schemas. With `gregor`, the schemas of decimal strings include the precision and scale, unknown types become strings, and computed column defaults are omitted.",
       { choices: ['gregor', 'debezium'], default: isDebezium ? 'debezium' : 'gregor' }
     ),
     records(
       'time.precision.mode',
-      "The form of dates and times. `connect` uses Kafka Connect's types, which hold only milliseconds.",
+      "How dates and times are represented. `connect` uses Kafka Connect's types, which have only millisecond precision.",
       oneOf('adaptive', 'adaptive_time_microseconds', 'microseconds', 'connect')
     ),
     records('interval.handling.mode', 'Intervals as microseconds or as ISO 8601 text.', oneOf('numeric', 'string')),
@@ -115,7 +115,8 @@ export const postgresTuningKeys = [
   /^(?:max\.(?:batch|queue)\.size|max\.queue\.size\.in\.bytes|poll\.interval\.ms|status\.update\.interval\.ms)$/,
   /^snapshot\.(?:fetch\.size|max\.threads|delay\.ms|lock\.timeout\.ms)$/,
   /^slot\.(?:max\.retries|retry\.delay\.ms)$/,
-  // Configs often have these keys of Debezium's other connectors, which its Postgres connector ignores.
+  // These keys belong to Debezium's other connectors. Configs often include them, and Debezium's Postgres connector
+  // ignores them.
   /^(?:include\.schema\.changes|database\.server\.id|(?:schema\.history\.internal|database\.history)(?:\..*)?)$/,
   'database.tcpKeepAlive',
   'errors.max.retries',

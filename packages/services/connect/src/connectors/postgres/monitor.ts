@@ -36,7 +36,7 @@ export class Monitor {
     return format
   }
 
-  /** Handles a row that cannot be converted as a bad record, according to `errors.tolerance`. */
+  /** If a row cannot be converted, treats it as a bad record and applies `errors.tolerance`. */
   reject(place: string, row: unknown, error: unknown): Promise<void> {
     if (!(error instanceof RecordError)) throw error
     return this.#context.reject({ place, bytes: Buffer.from(JSON.stringify(row)) }, error)

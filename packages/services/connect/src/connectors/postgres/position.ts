@@ -1,6 +1,6 @@
 import type { Config, OffsetFields, SourceOffset } from '../../kit/index.ts'
 
-/** The last written change of a transaction whose commit message has not been read yet. */
+/** Identifies the last change that was written from a transaction whose commit message has not been read yet. */
 export interface PartialTransaction {
   readonly txId: number
   readonly lsn: number
@@ -12,7 +12,7 @@ export interface PartialTransaction {
 export interface SnapshotProgress {
   /** The OIDs of the tables that remain to be read. If undefined, as in Debezium's offsets, all tables are read. */
   readonly tables: readonly number[] | undefined
-  /** The key of the last row written from the first of these tables, by column name. */
+  /** The key of the last row that was written from the first table in `tables`, as a map from column name to value. */
   readonly key?: Readonly<Record<string, string>> | undefined
 }
 
@@ -23,7 +23,7 @@ export interface Position {
   readonly snapshot?: SnapshotProgress | undefined
 }
 
-/** Returns the position in Debezium's form, with two more fields during a snapshot. */
+/** Returns the position in Debezium's offset format, with two additional fields during a snapshot. */
 export function offsetsOf(config: Config, { lsn, partial, snapshot }: Position): SourceOffset[] {
   const last = partial?.lsn ?? lsn
   const offset: OffsetFields = {

@@ -98,7 +98,7 @@ export async function planTables(database: Database, config: Config): Promise<Ta
     if (!table.hasIdentity) return lacksIdentity
     return table.isOwned && publication?.isOwned !== false
       ? undefined
-      : 'can be published only by the owner of the table and the publication'
+      : 'can be published only by a user who owns both the table and the publication'
   }
   const tables = wanted
     .filter((table) => !obstacleOf(table))
@@ -117,7 +117,7 @@ export async function planTables(database: Database, config: Config): Promise<Ta
   if (!publication && mode === 'all_tables' && unsafe.length > 0)
     refuse(
       'publication.autocreate.mode',
-      `${unsafe.length > 1 ? 'Each of ' : ''}${abridged(unsafe)} ${lacksIdentity}. To publish only the chosen tables, use the mode filtered.`
+      `${unsafe.length > 1 ? 'Each of ' : ''}${abridged(unsafe)} ${lacksIdentity}. To publish only the chosen tables, set the mode to filtered.`
     )
   if (isFiltered && !isOurs && publication?.comment?.startsWith(commentStart))
     refuse(

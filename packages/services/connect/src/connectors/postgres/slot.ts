@@ -40,8 +40,8 @@ export const incompatibleSlot = (config: Config): string =>
   `The slot ${slotNameOf(config)} belongs to another database or does not use pgoutput. Choose another slot.name.`
 
 /**
- * Waits until no connection uses the slot, and returns the slot. It terminates the connection of a previous instance of
- * this task, which may be frozen.
+ * Waits until no connection uses the slot, and returns the slot. If a previous instance of this task is still
+ * connected, its connection is terminated, because that instance may be frozen.
  */
 export async function freeSlot(
   database: Database,
@@ -82,6 +82,6 @@ export function lossOf(config: Config, slot: Slot | undefined, { lsn, partial }:
   if (slot.currentLsn < lsn)
     return describe('is on a server whose write-ahead log is behind, such as one restored from a backup')
   if (slot.confirmedLsn! > Math.max(lsn, partial?.lsn ?? 0))
-    return describe(`was created again or read by another client, and is now at ${lsnText(slot.confirmedLsn!)}`)
+    return describe(`was recreated or was read by another client, and is now at ${lsnText(slot.confirmedLsn!)}`)
   return undefined
 }

@@ -35,7 +35,7 @@ const keys: readonly ConfigKey[] = [
     type: 'STRING',
     group,
     isAddress: true,
-    doc: "The certificates in PEM format that the receiver's certificate is checked against. By default, the public authorities are trusted."
+    doc: "The trusted certificates, in PEM format, that are used to verify the receiver's certificate. By default, the public certificate authorities are trusted."
   },
   {
     name: 'webhook.max.in.flight',

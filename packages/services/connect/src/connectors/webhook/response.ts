@@ -1,4 +1,4 @@
-/** A mistaken Retry-After must not stop the connector for days. */
+/** Caps Retry-After, so that a bad value cannot stall the connector for days. */
 const RETRY_AFTER_MS_MAX = 3_600_000
 /**
  * Only these statuses mean that the record is bad. Others may be caused by the URL, the credentials or the receiver.
@@ -41,7 +41,7 @@ function adviceFor(status: number): string {
   return status === 404 || status === 405 || status === 410 ? ' Check webhook.url.' : ''
 }
 
-/** The header has either seconds or a date (RFC 9110). */
+/** The header contains either a number of seconds or a date (RFC 9110). */
 function retryAfterMs(header: string | undefined, nowMs: number): number {
   if (header === undefined) return 0
   const delayMs = /^\d+(?:\.\d+)?$/.test(header) ? 1000 * Number(header) : Date.parse(header) - nowMs

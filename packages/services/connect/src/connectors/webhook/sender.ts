@@ -8,7 +8,7 @@ const FIRST_BACKOFF_MS = 250
 const BACKOFF_MS_MAX = 10_000
 
 export type Post = (request: WebhookRequest) => Promise<WebhookResponse>
-/** A failure such as status 500 makes the state `unknown`, because the receiver may fail only for that record. */
+/** A failure such as status 500 sets the state to `unknown`, because the failure may be specific to one record. */
 type ReceiverState = 'up' | 'down' | 'unknown'
 type SenderContext = Pick<TaskContext, 'config' | 'clock' | 'pause' | 'stopping'>
 

@@ -5,7 +5,8 @@ import { requestOf, type WebhookRequest } from './request.ts'
 import type { Sender } from './sender.ts'
 
 /**
- * The worker holds more records than it sends concurrently, so that fetches and acknowledgements overlap the requests.
+ * The worker holds more records than it sends concurrently, so that fetches and acknowledgements overlap with the
+ * webhook requests.
  */
 const HELD_RECORDS_MAX = 512
 const HELD_BYTES_MAX = 16 << 20

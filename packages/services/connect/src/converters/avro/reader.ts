@@ -49,7 +49,7 @@ export function avroReader(source: SchemaSource, options: FormatOptions): Format
   }
 }
 
-/** Maps the schema of a container file, in which values follow each other without a length. */
+/** Maps the schema of a container file, which stores values back to back, without length prefixes. */
 export function avroFileValues(text: string): { readonly schema: Schema | null; readonly read: Read } {
   const { root } = parseAvro({ type: 'AVRO', text, references: [] }, false)
   try {

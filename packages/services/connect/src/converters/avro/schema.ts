@@ -33,7 +33,7 @@ function nativeLogicalName(schema: Schema): string | undefined {
   if (temporal === undefined || temporal.kind === 'date') return temporal?.kind
   const unit = temporal.nanos === 1n ? 'nanos' : temporal.nanos === 1000n ? 'micros' : 'millis'
   if (temporal.kind === 'timestamp') return `${isInstant(schema) ? '' : 'local-'}timestamp-${unit}`
-  // Avro has no time of day in nanoseconds.
+  // Avro has no time-of-day type with nanosecond precision.
   return unit === 'nanos' ? undefined : `time-${unit}`
 }
 
@@ -115,7 +115,8 @@ export class AvroSchemaPrinter {
     const layout = JSON.stringify(fields, (_, value: unknown) => (typeof value === 'bigint' ? `${value}` : value))
     const earlier = this.#records.get(fullName)
     if (earlier === layout) return json(fullName)!
-    if (earlier !== undefined) throw new RecordError(`Avro cannot hold two different structs named ${fullName}.`)
+    if (earlier !== undefined)
+      throw new RecordError(`An Avro schema cannot contain two different structs named ${fullName}.`)
     this.#records.set(fullName, layout)
     const dot = fullName.lastIndexOf('.')
     const printed = fields.map(({ name, schema }) =>

@@ -13,7 +13,7 @@ export function avroWriter(schema: Schema, options: FormatOptions): FormatWriter
     text: new AvroSchemaPrinter(options).print(schema),
     recordName: schema.type === 'struct' ? new AvroSchemaPrinter(options).fullName(schema.name) : undefined,
     write(value) {
-      // Serializers write a value of the schema "bytes" without its length.
+      // If the schema is just "bytes", serializers write the value without a length prefix.
       if (schema.type === 'bytes' && !schema.optional && value instanceof Uint8Array) return { bytes: value }
       output.length = 0
       write(output, value)

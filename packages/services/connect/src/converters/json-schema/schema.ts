@@ -107,7 +107,7 @@ export class JsonSchemaMapper {
     try {
       return json === null ? schema : { ...schema, default: this.#readerOf(schema)(withExactNumbers(json)) }
     } catch (error) {
-      // JSON Schema does not require that a default is valid.
+      // JSON Schema does not require a default to be valid.
       if (error instanceof RecordError) return schema
       throw error
     }

@@ -8,11 +8,11 @@ import { jsonWriters, type WriteOptions, writeUntyped } from './write.ts'
 export interface JsonOptions extends WriteOptions {
   readonly hasSchemas: boolean
   /**
-   * Kafka's converter writes a null value with a schema as JSON instead of as a tombstone, so compaction does not
-   * delete the key.
+   * Whether a null value is written as a tombstone even if it has a schema. Kafka's converter writes such a value as
+   * JSON, so compaction does not delete the key.
    */
   readonly isNullTombstone?: boolean
-  /** The schema of all records, which then have no envelope (KIP-1054). */
+  /** A fixed schema for all records. If it is set, records have no envelope (KIP-1054). */
   readonly schemaContent?: string | undefined
 }
 

@@ -18,7 +18,7 @@ export interface ReadOptions {
 const integerBits = { int8: 8, int16: 16, int32: 32, int64: 64 } as const
 const BASE64 = /^[A-Za-z0-9+/]*={0,2}$/
 
-/** A long integer is replaced with an object that has only this member, whose value is the integer's digits. */
+/** A long integer is replaced with an object that has this single key. The key's value is the integer's digits. */
 const DIGITS = '\0\0long'
 const LONG_INTEGER = /([:,[])(-?[1-9]\d{16,})(?=[,}\]])/g
 

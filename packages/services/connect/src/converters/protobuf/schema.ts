@@ -79,7 +79,7 @@ export class ProtoPrinter {
     const lines = fields.map(({ schema }, index) => {
       const item = schema.type === 'array' ? schema.items : schema
       if (item !== schema && (item.type === 'array' || item.type === 'map'))
-        throw new RecordError(`Protobuf cannot hold field ${names[index]}, which is an array of arrays or maps.`)
+        throw new RecordError(`Protobuf cannot represent field ${names[index]}, which is an array of arrays or maps.`)
       const isOptional = schema.optional && this.#options.marksOptional
       const label = schema.type === 'array' || schema.type === 'map' ? 'repeated ' : isOptional ? 'optional ' : ''
       return `${label}${this.#typeOf(item, define)} ${names[index]} = ${index + 1}${this.#metaOf(item)};`

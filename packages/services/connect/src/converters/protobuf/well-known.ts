@@ -14,7 +14,7 @@ type Parts = Readonly<
   readonly value: Uint8Array
 }
 
-/** The library returns a 64-bit integer as an object that prints all its digits. */
+/** The library returns a 64-bit integer as an object whose string form contains all the digits. */
 export const bigintOf = (decoded: unknown): bigint => BigInt(String(decoded))
 
 const mapped = (schema: Schema, convert: (parts: Parts) => Value): Mapped => ({
@@ -60,7 +60,10 @@ function daysOf({ year, month, day }: Parts): number {
   return date.getTime() / 86_400_000
 }
 
-/** Maps the messages that stand for a single value. Confluent's converter truncates times to milliseconds. */
+/**
+ * Maps the well-known Protobuf message types that represent a single value, such as a date. Confluent's converter
+ * truncates times to milliseconds.
+ */
 export function wellKnown(
   fullName: string,
   params: ReadonlyMap<string, string>,

@@ -11,8 +11,8 @@ export interface Registration {
 }
 
 /**
- * The registry calls that a connector's process makes. A call rejects if an operator can fix the failure, but not if a
- * record is bad.
+ * The registry calls that a connector's process makes. A call rejects for failures that an operator can fix. A bad
+ * record does not cause a rejection.
  */
 export interface RegistryCalls {
   /** Returns null if there is no such schema, or an error if records with this schema cannot be decoded. */

@@ -31,11 +31,13 @@ export interface Format {
   reader(source: SchemaSource, options: FormatOptions): FormatReader
 }
 
-/** Kafka Connect's schemas cannot express this schema. Its records are then read as JSON without a schema. */
+/**
+ * Thrown if a schema cannot be expressed as a Kafka Connect schema. Its records are then read as JSON without a schema.
+ */
 export class NoConnectSchema extends Error {}
 
 /**
- * Stops the mapping of a schema that is recursive, or that reuses its types so often that the expanded schema would be
+ * Aborts the mapping if a schema is recursive, or if it reuses its types so often that the expanded schema would be
  * huge.
  */
 export function expansionLimit(): <Result>(expand: () => Result) => Result {
@@ -55,7 +57,7 @@ export function validName(name: string, { scrubsNames }: FormatOptions): string 
     throw new RecordError(
       `The converter's format does not allow the name "${name}". Set the converter's scrub.invalid.names to true.`
     )
-  // Confluent's converters encode the name as a form field first.
+  // Confluent's converters URL-encode the name first, as for a form field.
   const encoded = new URLSearchParams({ n: name }).toString().slice(2)
   return encoded.replace(/^(?=\d)/, 'x').replaceAll(/\W/g, '_')
 }

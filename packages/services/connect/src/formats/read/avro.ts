@@ -54,7 +54,7 @@ async function headerOf(file: InputFile, bytesMax: number) {
 
 /** Reads object container files, as the Avro specification defines them. */
 export function avroReader(bytesMax: number): FileReader {
-  // The files of a directory usually share a schema, and converters cache their work by its identity.
+  // Files in the same directory usually share a schema, and converters cache their results per schema object.
   let cached: ({ readonly text: string } & ReturnType<typeof avroFileValues>) | undefined
   return async function* (file, from) {
     const { metadata, sync, end } = await headerOf(file, bytesMax)
@@ -86,7 +86,7 @@ export function avroReader(bytesMax: number): FileReader {
         if (Math.max(count, size) > bytesMax) throw tooLarge(part, bytesMax)
         const data = await stream.take(size)
         if (!sync.equals(await stream.take(SYNC_BYTES))) throw new UnreadableFile(`${part} is damaged`)
-        const block = decoding(`${part}, which may have at most block.max.bytes (${bytesMax}),`, () =>
+        const block = decoding(`${part}, whose size is limited to block.max.bytes (${bytesMax}),`, () =>
           expand(data, bytesMax)
         )
         const input = new AvroReader(block)

@@ -3,7 +3,7 @@ import { UnreadableFile } from './reader.ts'
 
 /** Gives a parser as many contiguous bytes of a stream as it asks for. */
 export class ByteStream {
-  /** The position in the file of the next byte. */
+  /** The file position of the next byte. */
   position: number
   readonly #chunks: AsyncIterator<Buffer>
   #buffer: Buffer = Buffer.alloc(0)

@@ -20,7 +20,10 @@ export function encodingOf(head: Buffer, configured: string | undefined): string
   return unmarkedUtf16(head) ?? (configured && new TextDecoder(configured).encoding)
 }
 
-/** The Western, Central European, Turkish and Baltic code pages of Windows agree on these letters and symbols. */
+/**
+ * These letters and symbols have the same encoding in the Western, Central European, Turkish and Baltic Windows code
+ * pages.
+ */
 const commonLetters = /^(?=(?:[^a-z]*[a-z]){2})[A-Za-zÄÖÜÉÓäöüéóß]+$/i
 const commonSigns = /^(?:[\u0080\u0096\u00a0§]+|°[CF]?)$/
 

@@ -22,7 +22,7 @@ function rowOf({ line, text, bytes, problem, next }: Line): FileRow {
   )
     throw new UnreadableFile("it is a JSON array of objects; write one value per line, for example with `jq -c '.[]'`")
   if (json.ok) return { line, next, schema: null, value: json.value }
-  // Some lines of an indented document are valid JSON, and would become records.
+  // Reject an indented JSON document, because some of its lines are valid JSON on their own and would become records.
   if (line === 1 && /^\s*(?:\[\s*\{?|\{)\s*$/.test(text))
     throw new UnreadableFile(
       "it is a JSON document with several lines; write one value per line, for example with `jq -c '.[]'`"

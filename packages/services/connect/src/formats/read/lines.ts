@@ -6,7 +6,10 @@ import { encodingOf, isPlainlyUtf8, isPlainlyWindows1252 } from './encodings.ts'
 import { GROUP_ROWS, type InputFile, type Position } from './reader.ts'
 
 export interface TextOptions {
-  /** The encoding of files that have no byte order mark, as `TextDecoder` names it. Undefined to detect it. */
+  /**
+   * The encoding of files that have no byte order mark, as `TextDecoder` names it. If undefined, the encoding is
+   * detected automatically.
+   */
   readonly encoding: string | undefined
   readonly lineBytesMax: number
 }
@@ -40,7 +43,10 @@ export async function* linesOf(file: InputFile, from: Position, options: TextOpt
 
 const headOf = (file: InputFile): Promise<Buffer> => bytesOf(file.read(0, Math.min(HEAD_BYTES, file.size)))
 
-/** Finds line breaks before it decodes, so that every line has an exact position and a bad byte affects only its line. */
+/**
+ * Splits the input into lines before decoding it, so that every line has an exact position and a bad byte affects only
+ * its own line.
+ */
 class LineSplitter {
   readonly #encoding: string
   readonly #isDetected: boolean
@@ -144,6 +150,6 @@ class LineSplitter {
   #encodingProblem(line: number, bytes: Buffer): string | undefined {
     if (this.#encoding !== 'utf-8') return `line ${line} is not valid ${this.#encoding}; check file.encoding`
     if (isUtf8(bytes)) return undefined
-    return `line ${line} is not UTF-8; if "${wordInWindows1252(bytes)}" is spelled correctly, set file.encoding=windows-1252, and otherwise name the right encoding`
+    return `line ${line} is not UTF-8; if "${wordInWindows1252(bytes)}" is spelled correctly, set file.encoding=windows-1252, or else set it to the file's actual encoding`
   }
 }

@@ -8,9 +8,9 @@ export interface InputFile {
 
 /** Everything that a reader needs to continue after a row. */
 export interface Position {
-  /** The next byte. For Avro, it is the start of the block. For Parquet, it is 0. */
+  /** The position of the next byte to read. For Avro, it is the start of the block. For Parquet, it is 0. */
   readonly byte: number
-  /** How many lines have been read, or how many rows of a binary format. */
+  /** The number of lines that have been read. For a binary format, this is the number of rows. */
   readonly line: number
   /** Text only: the CRC-32 of the bytes before `byte`. */
   readonly checksum?: number
@@ -23,7 +23,7 @@ export interface Position {
 export const fileStart: Position = { byte: 0, line: 0 }
 
 interface RowBase {
-  /** The 1-based number of the row's first line, or of the row in a binary format. */
+  /** The 1-based line number at which the row starts. In a binary format, this is the row number. */
   readonly line: number
   readonly next: Position
 }
@@ -41,7 +41,7 @@ export interface BadRow extends RowBase {
 export type FileRow = GoodRow | BadRow
 
 /**
- * Yields groups of rows of bounded size. Errors of `file.read` pass through unchanged. If text above the header is
+ * Yields rows in groups of bounded size. Errors from `file.read` are propagated unchanged. If text above the header is
  * skipped, `onTitle` is called with the header's line number.
  */
 export type FileReader = (

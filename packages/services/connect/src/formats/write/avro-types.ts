@@ -12,7 +12,10 @@ interface AvroType {
 
 const primitiveNames = ['null', 'boolean', 'int', 'long', 'float', 'double', 'bytes', 'string']
 
-/** `taken` has the names of the records that the schema already defines. Avro allows one definition for each name. */
+/**
+ * `taken` holds the names of the record types that the schema already defines. Avro allows one definition for each
+ * name.
+ */
 export function avroTypeOf(schema: Schema, taken = new Set(primitiveNames)): AvroType {
   const present = presentTypeOf(schema, taken)
   if (!schema.optional) return present
@@ -37,7 +40,7 @@ function presentTypeOf(schema: Schema, taken: Set<string>): AvroType {
     { name: 'value', schema: schema.values }
   ]
   const entry = recordOf({ type: 'struct', optional: false, name: 'MapEntry', fields }, taken)
-  // Avro's maps have string keys. An array of entries is encoded in the same way, and allows other keys.
+  // Avro maps only allow string keys. For other key types, use an array of entries, which has the same encoding.
   const isMap = leafOf(schema.keys)?.type === 'string'
   return {
     json: isMap ? { type: 'map', values: entry.json.fields[1]!.type } : { type: 'array', items: entry.json },

@@ -14,7 +14,7 @@ interface CsvSettings {
 const DECIMAL = /^-?\d+(?:\.\d+)?$/
 const TIME = /^\d[\d:.TZ+-]*$/
 
-/** Writes RFC 4180 with a header. A null is an empty cell, and an empty string is a pair of quotes. */
+/** Writes RFC 4180 CSV with a header row. A null is an empty cell, and an empty string is a pair of quotes. */
 export function csvFormat({ delimiter, isForSpreadsheets }: CsvSettings): FileFormat {
   const protect = isForSpreadsheets ? spreadsheetText : (text: string) => text
   const lines = (rows: (string | null)[][]): string =>
@@ -39,7 +39,7 @@ export function csvFormat({ delimiter, isForSpreadsheets }: CsvSettings): FileFo
       const cells = schema.fields.map((field) => cellOf(field.schema))
       // Readers skip an empty line, so if there is only one column, a null is written like an empty string.
       const absent = cells.length === 1 ? '' : null
-      // Excel reads UTF-8 only after a byte order mark.
+      // Excel recognizes UTF-8 only if the file starts with a byte order mark.
       yield Buffer.from((isForSpreadsheets ? '\ufeff' : '') + lines([schema.fields.map(({ name }) => protect(name))]))
       for await (const chunk of chunks) {
         yield Buffer.from(

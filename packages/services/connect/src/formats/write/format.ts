@@ -24,7 +24,7 @@ export interface FileFormat {
 
 export type Compression = 'none' | 'gzip' | 'snappy'
 
-/** Plain data, so that it can be stored with the name of a file that is not written yet. */
+/** The settings are plain data, so that they can be stored along with the file name before the file is written. */
 export type FormatSettings = { readonly compression: Compression } & (
   | { readonly name: 'avro' | 'parquet' }
   | { readonly name: 'bytes'; readonly separator: string }

@@ -13,8 +13,8 @@ const DEPTH_MAX = 16
 type Kind = 'null' | 'boolean' | 'number' | 'string' | 'bytes' | 'array' | 'object'
 
 /**
- * Infers a schema for schemaless values. The schema holds every value that was added, without losing a field or a
- * digit.
+ * Infers a schema for schemaless values. The schema can represent every value that was added, with no loss of fields or
+ * precision.
  */
 export class Inference {
   readonly #depth: number
@@ -107,7 +107,10 @@ function kindOf(value: NonNullable<Value>): Kind {
 
 const numberText = (value: Value): string => (value instanceof JsonNumber ? value.text : (value as number).toString())
 
-/** Converts values without a schema to `to`, which was inferred from them and may have been merged with others. */
+/**
+ * Returns a function that converts schemaless values to the schema `to`. That schema was inferred from the values, and
+ * may have been merged with other schemas.
+ */
 export function fromSchemaless(to: Schema): (value: Value) => Value {
   if (isGroup(to)) {
     const fields = to.fields.map(({ name, schema }) => ({ name, convert: fromSchemaless(schema) }))

@@ -18,7 +18,7 @@ type LeafType =
   | { readonly type: 'time'; readonly unit: TimeUnit }
   | { readonly type: 'timestamp'; readonly unit: TimeUnit; readonly isUtc: boolean }
 
-/** A column without children, in the terms that Parquet and Avro have in common. */
+/** A column without children, described with the types that Parquet and Avro have in common. */
 export type Leaf = LeafType & {
   /** Converts a value other than null, or throws a RecordError. A decimal becomes its unscaled bigint. */
   readonly convert?: (value: Value) => Value
@@ -43,7 +43,7 @@ export function leafOf(schema: Schema): Leaf | undefined {
     if (temporal.kind === 'time') return { type: 'time', unit }
     return { type: 'timestamp', unit, isUtc: isInstant(schema) }
   }
-  // Parquet has neither decimals with a variable scale nor groups without fields.
+  // Parquet does not support variable-scale decimals or empty groups.
   if (logicalText(schema) !== undefined || (schema.type === 'struct' && schema.fields.length === 0)) {
     return { type: 'string', convert: textOf(schema) }
   }
@@ -96,6 +96,6 @@ function microsOf(text: string): bigint {
     /^([+-]?)(\d{4,6})(-\d\d-\d\dT[\d:]+)(?:\.(\d{1,6})0*)?(Z|[+-]\d\d:\d\d)$/.exec(text) ?? []
   const ms = Date.parse(`${sign || '+'}${year.padStart(6, '0')}${rest}${zone}`)
   if (Number.isNaN(ms))
-    throw new RecordError('A ZonedTimestamp is not an ISO 8601 time with at most six decimal places.')
+    throw new RecordError('A ZonedTimestamp must be an ISO 8601 time with at most six decimal places.')
   return BigInt(ms) * 1000n + BigInt(fraction.padEnd(6, '0'))
 }

@@ -13,7 +13,7 @@ export function jsonFormat(readable: 'all' | 'decimals' | 'none'): FileFormat {
   }
 }
 
-/** Removes the names of logical types, which gives the JSON that Kafka Connect's JsonConverter writes. */
+/** Removes the names of logical types, so that the JSON matches the output of Kafka Connect's JsonConverter. */
 function physical(schema: Schema, keepsDecimals: boolean): Schema {
   const inner = (child: Schema): Schema => physical(child, keepsDecimals)
   const { optional } = schema

@@ -14,8 +14,8 @@ const integers = ['int8', 'int16', 'int32', 'int64']
 const fitInDouble = new Set(['int8', 'int16', 'int32', 'float32', 'float64'])
 
 /**
- * Returns the newer schema, widened so that it also holds all values of the older one. A removed field stays as an
- * optional field, and a field whose types have no common type becomes a string.
+ * Returns the newer schema, widened so that it also holds all values of the older one. A removed field is kept as an
+ * optional field. A field becomes a string if its old and new types cannot be merged.
  */
 export function mergeSchemas(older: Schema, newer: Schema): Schema {
   const optional = older.optional || newer.optional
@@ -65,7 +65,7 @@ function mergeFields(older: StructSchema, newer: StructSchema): Field[] {
     remaining.delete(name)
     return { name, schema: before === undefined ? nullable(schema) : mergeSchemas(before, schema) }
   })
-  // Newer records do not have a removed field, so they must not get its default.
+  // Clear the default of a removed field. Newer records lack the field, and must not be given its default value.
   const removed = Array.from(remaining, ([name, schema]) => ({ name, schema: { ...nullable(schema), default: null } }))
   return [...fields, ...removed]
 }
@@ -79,7 +79,10 @@ export const orNull =
   (value) =>
     value === null ? null : convert(value)
 
-/** Converts the values of `from` to `to`, which is a result of merging `from` with other schemas. */
+/**
+ * Returns a function that converts values from the schema `from` to the schema `to`. `to` must be the result of merging
+ * `from` with other schemas.
+ */
 export function projection(from: Schema, to: Schema): Projection {
   if (from === to) return (value) => value
   if (isGroup(from) && isGroup(to)) {

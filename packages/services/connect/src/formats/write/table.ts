@@ -18,7 +18,8 @@ const VALUE = 'value'
 const CHUNK_CELLS = 50_000
 /**
  * A Parquet writer keeps metadata in memory for each column of each row group, and the number of row groups grows with
- * the number of cells. This limits the product of cells and columns, which allows about 30,000 metadata entries.
+ * the number of cells. This constant caps the cell count times the column count. The cap allows about 30,000 metadata
+ * entries.
  */
 const SPARSE_COST_MAX = 1e10
 
@@ -45,7 +46,7 @@ function compileCheck(schema: Schema, name: string, optional = schema.optional):
   const check = compilePresentCheck(schema, name)
   return (value) => {
     if (value !== null) check?.(value)
-    else if (!optional) throw new RecordError(`The field ${name} has a null where its column does not allow one.`)
+    else if (!optional) throw new RecordError(`The field ${name} contains a null, which its column does not allow.`)
   }
 }
 
@@ -68,7 +69,10 @@ function compilePresentCheck(schema: Schema, name: string): ((value: Value) => u
   }
 }
 
-/** Takes rows from `tableRow`, and converts them to the newest of their schemas, widened to hold all of them. */
+/**
+ * Takes rows from `tableRow`, and converts them to a single schema. That schema is the newest of the rows' schemas,
+ * widened to fit every row.
+ */
 export async function tableOf(rows: Rows): Promise<Table> {
   const schemas = rows.schemas.filter((it) => it !== null).toSorted((a, b) => (a.version ?? 0) - (b.version ?? 0))
   let hasColumns = true

@@ -17,7 +17,10 @@ export interface RawBatch {
   readonly ends: readonly KafkaOffset[]
 }
 
-/** Divides the result of a poll into batches of limited size, whatever its compression. The last batch may be empty. */
+/**
+ * Divides the result of a poll into batches of limited size, regardless of how well the records were compressed. The
+ * last batch may be empty.
+ */
 export function* rawBatches(fetches: readonly Fetched[]): Generator<RawBatch> {
   let origins: Origin[] = []
   let ends: KafkaOffset[] = []

@@ -46,7 +46,7 @@ export class InputTopics {
     for (const [name, topicId] of this.#topicIds)
       if (current.get(name) !== topicId)
         throw new Error(
-          `Topic ${name} was deleted, with any records that the connector had not written yet. The connector starts again, and reads a new topic of that name from its beginning.`
+          `Topic ${name} was deleted, along with any records that the connector had not written yet. The connector restarts. If the topic is recreated, the connector reads it from the beginning.`
         )
     return topics.flatMap(({ name, topicId, partitions }) => {
       this.#topicIds.set(name!, topicId)

@@ -50,7 +50,7 @@ export class SinkCommits {
     })
   }
 
-  /** Notes the offsets below which all records are durable. */
+  /** Marks all records below these offsets as durable. */
   advance(offsets: readonly KafkaOffset[]): void {
     for (const { topic, partition, offset } of offsets) {
       const name = partitionText({ topic, partition })

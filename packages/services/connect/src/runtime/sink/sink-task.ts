@@ -78,7 +78,7 @@ export class SinkTask {
     if (clock.monotonicMs() - this.#committedAtMs < COMMIT_INTERVAL_MS) return
     await this.#committing
     this.#committedAtMs = clock.monotonicMs()
-    // The commit overlaps the next batch. Its failure is thrown before the next commit.
+    // The commit runs concurrently with the next batch. If it fails, the error is thrown before the next commit starts.
     this.#committing = this.#commits.commitOffsets()
     this.#committing.catch(() => {})
   }
@@ -103,8 +103,8 @@ export class SinkTask {
     const committed = await this.#commits.load(partitions)
     const ofTarget = await writer.assign(partitions, committed)
     const known = [...ofTarget, ...without(committed, ofTarget)]
-    // `latest` applies only to a topic that is new to the connector when it starts. Any other partition without an
-    // offset was added or re-created later, so all of its records are new.
+    // `latest` applies only to topics that the connector sees for the first time at startup. Any other partition
+    // without an offset was added or re-created later, so all of its records are new.
     const isLatest = isFirst && context.config.optional('consumer.override.auto.offset.reset') === 'latest'
     const unknown = without(partitions, known)
     const atEnd = isLatest ? unknown.filter(({ topic }) => !stored.topics.includes(topic)) : []
@@ -120,8 +120,8 @@ export class SinkTask {
     const topics = new Set(partitions.map(({ topic }) => topic))
     await this.#commits.writeState(Array.from(topics, (topic) => topicRecord(topic, true)))
     await writer.write({ records: [], ends: starts })
-    // Committing the start offsets makes the lag visible, and lets a successor detect records that retention has
-    // deleted before the first write.
+    // Committing the start offsets makes the lag visible, and lets a successor detect whether retention deleted any
+    // records before the first write.
     this.#commits.advance(starts)
     await this.#commits.commitOffsets()
   }
@@ -136,7 +136,8 @@ export class SinkTask {
     const letters: PlacedRecord[] = []
     const onBadRecord = async (bad: BadRecord) => void letters.push(...(await badRecords.handle(bad)))
     const failure = await decodeRecords(origins, records, { codec, onBadRecord }).catch((error: unknown) => ({ error }))
-    // A target may store offsets itself, so dead letters must be durable before the write.
+    // The target may store offsets itself, so dead letters must be durable before the records are written to the
+    // target.
     if (letters.length > 0) await this.#commits.write(letters)
     await writeHalving({ records, ends: failure === undefined ? ends : endsOf(records) }, ports)
     if (failure !== undefined) throw failure.error

@@ -30,7 +30,10 @@ export class BatchQueue {
     return this.#isClosed
   }
 
-  /** Resolves when there is space for another batch. A closed queue drops the batch, so the successor reads it again. */
+  /**
+   * Resolves when there is space for another batch. A closed queue drops the batch, and the next instance of the task
+   * reads it again.
+   */
   async put(batch: EncodedBatch): Promise<void> {
     if (this.#isClosed) return
     this.#batches.push(batch)

@@ -12,7 +12,10 @@ export interface EncoderPorts {
   readonly onBadRecord: (bad: BadRecord) => Promise<readonly PlacedRecord[]>
 }
 
-/** Applies the transforms and converters. It awaits only when it meets a new topic, a new schema or a bad record. */
+/**
+ * Applies the transforms and converters. This function awaits only when it encounters a new topic, a new schema or a
+ * bad record.
+ */
 export async function encodeRecords(
   records: readonly ConnectRecord[],
   nowMs: number,
@@ -46,7 +49,7 @@ export async function encodeRecords(
 
 const noHeaders: NonNullable<ConnectRecord['headers']> = []
 
-/** The converter may be the cause of the error, so the dead letter has the record as plain JSON. */
+/** The converter may be the cause of the error, so the dead letter stores the record as plain JSON. */
 function badRecord(record: ConnectRecord, stage: Stage, error: Error): BadRecord {
   const key = record.key === null ? null : plainJson(record.keySchema, record.key)
   return {

@@ -42,8 +42,8 @@ async function read(source: Source, parts: TaskParts, queue: BatchQueue): Promis
   const { kafka, context, codec, badRecords, stored } = parts
   const topics = new OutputTopics(kafka, creationOf(context.config))
   const ports = { codec, topics, onBadRecord: badRecords.handle.bind(badRecords) }
-  // Dead letters are held until the next batch, so that they are committed with the position after them. If too many
-  // accumulate, they are queued without a position.
+  // Dead letters are held until the next batch, so that they are committed together with a source position that is past
+  // them. If too many accumulate, they are queued without a position.
   const letters: PlacedRecord[] = []
   let letterBytes = 0
   const takeLetters = (): PlacedRecord[] => {

@@ -29,7 +29,8 @@ export async function logIn(client: Client, settings: FtpSettings, guard: Guard)
   }
   await step('connection.host', `Cannot connect to ${server} with transport=${protocol}`, async () => {
     const address = await guard.address(host, port)
-    // The option `host` would make Node resolve the name again, so the name is only used to check the certificate.
+    // Passing the `host` option would make Node resolve the name again, so the name is only used to check the
+    // certificate.
     const tls: ConnectionOptions = {
       ...(settings.ca !== undefined && { ca: settings.ca }),
       ...(isIP(host) === 0 && { servername: host }),
@@ -52,8 +53,8 @@ export async function logIn(client: Client, settings: FtpSettings, guard: Guard)
 }
 
 /**
- * Only the port of a data connection is taken from the server's response. Servers behind NAT often report an
- * unreachable address.
+ * For a data connection, uses the port from the server's response but ignores the address. Servers behind NAT often
+ * report an unreachable address.
  */
 function usePassiveMode(client: Client, address: string, checkPort: (port: number) => Promise<void>): void {
   let command = 'EPSV'

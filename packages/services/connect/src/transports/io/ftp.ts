@@ -9,7 +9,7 @@ import { isSafeName, parentsOf, pathIn } from '../paths.ts'
 import { type Chunks, failureOf, type FileVersion, type Listing, type Transport } from '../transport.ts'
 import { type FtpSettings, logIn } from './ftp-login.ts'
 
-/** The prefix keeps a server from interpreting a name that starts with a space, `-` or `~`. */
+/** The prefix keeps a server from misinterpreting a name that starts with a space, `-` or `~`. */
 const relative = (path: string): string => pathIn('.', path)
 
 /** FTP uses the same code, 550, for a missing file and for a denied permission. */
@@ -42,8 +42,7 @@ export class FtpTransport implements Transport {
       const listing: Listing = { files: [], skipped: [] }
       for (const { name, size, isFile, isDirectory } of await client.list()) {
         if (isDirectory || !isWanted(name)) continue
-        // LIST reports times to the minute at best, and the times of MLSD may differ in precision from those that
-        // `stat` returns.
+        // LIST reports times to the minute at best, and MLSD may report them with a different precision than `stat`.
         const time = isFile && isSafeName(name) && (await client.lastMod(relative(name)).catch(ifUnavailable))
         if (time) listing.files.push({ name, size, modifiedMs: time.getTime() })
         else listing.skipped.push(name)
@@ -149,7 +148,10 @@ async function makeParents(client: Client, path: string): Promise<void> {
   for (const parent of parentsOf(path)) await client.sendIgnoringError(`MKD ${relative(parent)}`)
 }
 
-/** If a data connection is ended during its TLS handshake, as it would be for an empty file, the upload hangs. */
+/**
+ * Waits for the TLS handshake. The upload hangs if the data connection is closed mid-handshake, which would otherwise
+ * happen for an empty file.
+ */
 async function* afterHandshake(client: Client, chunks: Chunks): AsyncGenerator<Uint8Array> {
   const socket = client.ftp.dataSocket
   if (socket instanceof TLSSocket && !socket.authorized) await once(socket, 'secureConnect')

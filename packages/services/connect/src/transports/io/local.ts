@@ -102,7 +102,7 @@ export class LocalTransport implements Transport {
       await link(source, target)
     } catch (error) {
       if ((await versionOf(target)) !== undefined) return false
-      // Some file systems do not support hard links, and Linux forbids them for files of other users.
+      // Some file systems do not support hard links, and Linux forbids them for files owned by other users.
       if (!['EPERM', 'ENOTSUP', 'ENOSYS'].includes(codeOf(error))) throw error
       await rename(source, target)
       await syncDirectory(dirname(target))

@@ -74,7 +74,7 @@ describe('closing files', () => {
     ])
   })
 
-  test('rotate.schedule.interval.ms counts from midnight in the time zone', async () => {
+  test('rotate.schedule.interval.ms is measured from midnight in the configured time zone', async () => {
     const world = new World()
     const { write } = await world.start({
       ...confluent,
@@ -102,7 +102,7 @@ describe('closing files', () => {
       { ...confluent, 'flush.size': '100', 'format.class': 'io.confluent.connect.s3.format.avro.AvroFormat' },
       2
     ]
-  ])('alternating schemas do not make small files with %s', async (_, config, count) => {
+  ])('with %s, alternating schemas do not result in many small files', async (_, config, count) => {
     const world = new World()
     const schemaOf = (name: string): Schema => ({
       type: 'struct',
@@ -151,7 +151,7 @@ describe('directories', () => {
     )
   })
 
-  test('take the time from a nested field in any usual form, and reject a record without one', async () => {
+  test('are based on a nested timestamp field in any common format, and a record without a timestamp is rejected', async () => {
     const world = new World()
     const micros: Schema = { type: 'int64', optional: false, name: 'io.debezium.time.MicroTimestamp' }
     const struct = (name: string, schema: Schema): Schema => ({

@@ -27,7 +27,7 @@ const timeBased = {
 const problemsOf = (config: object) =>
   checkConfig(new Map(Object.entries(config))).map(({ key, isWarning }) => (isWarning ? `warning ${key}` : key))
 
-test("accepts a typical config for Confluent's connector, and warns about keys without an effect", () => {
+test("accepts a typical config for Confluent's connector, and warns about keys that have no effect", () => {
   expect(problemsOf(short)).toEqual([])
   const usual = {
     ...timeBased,

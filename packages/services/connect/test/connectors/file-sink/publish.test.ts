@@ -70,7 +70,7 @@ describe('after a kill before or after any step', () => {
     }
   })
 
-  test('a successor writes the remaining records once if compaction has removed others', async () => {
+  test('a successor writes each remaining record exactly once, even if compaction has removed some records', async () => {
     const compacted = log.filter(({ origin }) => origin.offset % 3 === 1)
     for (const step of await stepsOf(hourly)) {
       const world = new World()
@@ -83,7 +83,7 @@ describe('after a kill before or after any step', () => {
   })
 })
 
-test('a predecessor that was frozen at any step writes no duplicates, whenever it resumes', async () => {
+test('a predecessor that was frozen at any step writes no duplicates, no matter when it resumes', async () => {
   for (const step of await stepsOf(hourly)) {
     for (const wakesAfter of [0, 2, 3, Infinity]) {
       const world = new World()
@@ -132,13 +132,13 @@ test('a planned file keeps its format after the config has changed', async () =>
   expect(String(world.files.get('orders/orders+0+0000000000.json'))).toBe('{"n":0}\n{"n":1}\n')
 })
 
-test('a successor does not read the records of a plan again if all its files exist', async () => {
+test('a successor task does not reread the records of a plan if all of the planned files exist', async () => {
   const world = new World()
   await run(world, { 'file.max.records': '2' }, dyingAt(3)).catch(() => {})
   expect((await world.start({})).position).toBe(2)
 })
 
-test("continues at the group's offset if that is ahead of the state", async () => {
+test("resumes from the group's committed offset if it is ahead of the saved state", async () => {
   const world = new World()
   await (await world.start({ 'file.max.records': '2' })).write(recordsOf(0, 2))
   expect((await world.start({}, { committed: 1 })).position).toBe(2)
@@ -153,7 +153,7 @@ describe.each([
   const path = 'orders/orders+0+0000000000.json'
   const other = [recordOf(0, { value: new Map([['n', 7]]) })]
 
-  test('an old file of the same name and size stops the task until it is moved', async () => {
+  test('an existing file with the same name and size blocks the task until the file is moved away', async () => {
     const world = new World()
     await (await world.start(config)).write(recordsOf(0, 1))
     const task = await world.start(config, options)

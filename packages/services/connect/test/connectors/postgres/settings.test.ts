@@ -29,7 +29,7 @@ test.each([
   expect(check({ [key]: value })).toEqual([{ key, message: expect.any(String) }])
 })
 
-test('only warns about a Debezium tuning key', () => {
+test('a Debezium tuning key causes only a warning', () => {
   expect(check({ 'max.batch.size': '100' })).toMatchObject([{ key: 'max.batch.size', isWarning: true }])
 })
 

@@ -46,7 +46,7 @@ describe.each<[string, string | Buffer, Record<string, string>?]>([
     { 'csv.columns': 'zip,name,amount', 'csv.header.line': '1' }
   ]
 ])('a file with %s', (_form, content, given = {}) => {
-  test('gives the same records as a clean file, also when reading resumes after any row', async () => {
+  test('gives the same records as a clean file, even when reading resumes after any row', async () => {
     const config = { ...typed, ...given }
     const { rows, texts } = await readBytes(content, config)
     expect(texts).toEqual(expected)
@@ -67,7 +67,7 @@ test('Windows-1252 is decoded if it is configured or unambiguous, and otherwise 
   expect(await textsOf(content, { 'file.encoding': 'utf-8' })).toEqual([containing('line 1 is not UTF-8')])
 })
 
-test('with a code page as file.encoding, UTF-8 is still read as UTF-8', async () => {
+test('UTF-8 text is still decoded as UTF-8 if file.encoding names a code page', async () => {
   const content = Buffer.concat([Buffer.from('a,b\nGröße,Привет\n'), Buffer.from('Spaß\u0093,CAFÉ\u0092S\n', 'latin1')])
   expect(await textsOf(content, { 'file.encoding': 'windows-1252' })).toEqual([
     '{"a":"Größe","b":"Привет"}',
@@ -97,7 +97,7 @@ test.each<[string, string[], Record<string, string>?]>([
   expect(await textsOf(content, given)).toEqual(values.map((b) => JSON.stringify({ a: 'x', b })))
 })
 
-test('a comma that first appears below the sample rejects its row until the decimal mark is set', async () => {
+test('a row is rejected if a decimal comma first appears after the sampled rows, unless the decimal mark is configured', async () => {
   const content = `name;amount;fee\n${'a;1;\n'.repeat(100)}b;2,5;\nc;3;0,5\nd;1.2;one, two\n`
   expect((await textsOf(content)).slice(100)).toEqual([
     containing('line 102, column "amount": "2,5" may have a decimal comma; set csv.decimal.mark=comma'),
@@ -125,7 +125,7 @@ test.each<[string, Record<string, string>?]>([
   ['id,score\n1,1\n\n2,n/a\n3,3\n'],
   ['name,score\n\nAnn,1\n\nBen,n/a\n\nCy,3\n'],
   ['name,city\nAnn,Graz\n\nBen,Linz\nCy,Wien\n']
-])('the row below the empty row of %j is not mistaken for a header', async (content, given = {}) => {
+])('in %j, the row after the empty row is not mistaken for a header', async (content, given = {}) => {
   expect((await readBytes(content, { format: 'csv', ...given })).rows.filter((row) => 'value' in row)).toHaveLength(3)
 })
 
@@ -136,7 +136,7 @@ test('a stray quote in the first row is not mistaken for a second header', async
   ])
 })
 
-test('a byte that is not UTF-8 rejects only its row, also late in a large file', async () => {
+test('an invalid UTF-8 byte causes only its own row to be rejected, even near the end of a large file', async () => {
   const texts = await textsOf(Buffer.from(`a,b\n${`x,${'y'.repeat(200)}\n`.repeat(3000)}cr\u00e8me,z\nx,y\n`, 'latin1'))
   expect(texts.slice(3000)).toEqual([containing('line 3002 is not UTF-8'), '{"a":"x","b":"y"}'])
 })
@@ -186,7 +186,7 @@ test.each([
   }
 })
 
-test('a quote that is never closed is reported with its line, after the rows before it', async () => {
+test('an unclosed quote is reported with its line number after the preceding rows have been read', async () => {
   expect(await textsOf('a,b\nx,y\n"open,y\nx,y\n')).toEqual([
     '{"a":"x","b":"y"}',
     'unreadable: line 3 has a quote that is never closed'

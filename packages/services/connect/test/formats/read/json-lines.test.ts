@@ -10,7 +10,7 @@ test('keeps all digits, skips blank lines, and rejects only the line that is not
   expect(rows.map(({ line }) => line)).toEqual([1, 3, 4])
 })
 
-test('an indented JSON document is unreadable as a whole', async () => {
+test('a pretty-printed JSON document produces a single error for the whole file', async () => {
   expect((await readBytes('[\n  {"a":1},\n  {"a":2}\n]\n', { format })).texts).toEqual([
     expect.stringContaining('one value per line')
   ])

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals'
 import type { Row } from '../../../src/formats/write/index.ts'
 import { tableOf } from '../../../src/formats/write/table.ts'
 
-/** Each object has one of `keys` different keys. */
+/** Each row is an object with a single key. There are `keys` distinct keys in total. */
 function sparseTable(count: number, keys: number) {
   const rows = Array.from({ length: count }, (_, at): Row => ({ schema: null, value: new Map([[`k${at % keys}`, 1]]) }))
   async function* chunks() {

@@ -23,7 +23,7 @@ describe('InputTopics', () => {
     expect([places.length, new Set(places).size]).toEqual([900, 900])
   })
 
-  test('spreads listed topics with one partition over the tasks', () => {
+  test('spreads the listed single-partition topics across the tasks', () => {
     const topics = [topic('a', 1), topic('b', 1)]
     expect([0, 1].map((task) => inputsOf({ topics: 'a,b' }, task, 2).update(topics).length)).toEqual([1, 1])
   })

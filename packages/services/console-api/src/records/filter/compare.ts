@@ -50,7 +50,7 @@ function equalityTest({ text, isQuoted, json: wanted }: Operand): Fits {
   }
 }
 
-/** An object may have more members than `wanted` lists. */
+/** An object still matches if it has members that are not in `wanted`. */
 function includesJson(json: Json | undefined, wanted: Json): boolean {
   if (!isJsonObject(wanted) || wanted.size === 0) return isSameJson(wanted, json)
   return isJsonObject(json) && [...wanted].every(([name, member]) => includesJson(json.get(name), member))

@@ -24,7 +24,7 @@ export function describeFilter({ search, scope }: Filter): FilterReading | undef
   return {
     text: describe(condition, subjects[scope]),
     fields: [...new Set(comparisonsIn(condition).flatMap(({ path }) => path.text || []))],
-    problem: problem && `The filter was not understood as a condition, because ${problem}. ${advice}`
+    problem: problem && `The filter could not be parsed as a condition, because ${problem}. ${advice}`
   }
 }
 

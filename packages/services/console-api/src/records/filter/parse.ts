@@ -5,7 +5,7 @@ import { operatorOf, pathOf, quotedOperand, tokens, unquote } from './syntax.ts'
 
 export interface ParsedFilter {
   readonly condition: Condition
-  /** Set if the filter looks like a condition but cannot be read as one. `condition` is then the literal text. */
+  /** Set if the filter looks like a condition but cannot be parsed as one. `condition` is then the literal text. */
   readonly problem?: string
 }
 

@@ -28,12 +28,12 @@ export const tokens = {
   quoted: sticky(quoted),
   openQuote: sticky(`[${doubleQuotes}${singleQuotes}]`),
   comparisonStart: sticky(comparisonStart),
-  /** Comparisons that follow each other without a keyword must all match. */
+  /** Consecutive comparisons with no keyword between them are combined with AND. */
   and: sticky(String.raw`${and}|(?!\|)(?=${separator})[,;&]?`),
   or: sticky(String.raw`${or}|\|`),
-  /** `not found` is ordinary text. */
+  /** The phrase `not found` is treated as plain text, not as a negation. */
   not: sticky(String.raw`(?:not(?=[\s(])|[!-])\s*(?=\(|${quoted}|${comparisonStart})`),
-  /** Matches where unquoted text ends. */
+  /** Matches the end of unquoted text. */
   textEnd: sticky(String.raw`\s+(?:${and}|${or})|\s*(?:&&|\|\|)|(?=[\s,;&|])\s*${separator}`)
 }
 

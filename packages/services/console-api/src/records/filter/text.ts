@@ -1,6 +1,6 @@
 const escapes = /(?:\\u[\da-fA-F]{4}|\\["\\/bfnrt]){1,1000}/g
 const nonAscii = /[^\0-\x7f]/
-/** JSON that is stored in a JSON string has its escapes escaped again. */
+/** When JSON is embedded in a JSON string, its escape sequences are escaped a second time. */
 const ESCAPE_LEVELS_MAX = 3
 
 /** Replaces JSON's escape sequences in any text. Other backslashes are kept. */
@@ -26,7 +26,10 @@ export function fitsUnescaped(stored: string, fits: (text: string) => boolean): 
   return true
 }
 
-/** Returns the folded spellings of typed text, which may have been pasted with escapes or typed with curly quotes. */
+/**
+ * Returns the case-folded variants of the search text, because the user may have pasted it with escapes or typed it
+ * with curly quotes.
+ */
 export function spellingsOf(typed: string): string[] {
   const straight = typed.replaceAll(/[“”„]/g, '"').replaceAll(/[‘’]/g, "'").replaceAll('\u00a0', ' ')
   return [...new Set([typed, unescapeJson(typed), straight, typed.replaceAll("'", '’')].map(fold))]
@@ -55,7 +58,7 @@ function spellingTest(wanted: string): (text: string) => boolean {
   }
 }
 
-/** Returns a test for whether lowercase text has a JSON escape for any of the characters. */
+/** Returns a predicate that checks whether lowercase text contains a JSON escape for any of the characters. */
 function escapeTest(characters: string): (text: string) => boolean {
   const codes = new Set(Array.from(characters, (character) => character.charCodeAt(0).toString(16).padStart(4, '0')))
   const short = /["\\/]/.test(characters) ? String.raw`|["\\/]` : ''

@@ -10,7 +10,7 @@ export function timeOf(text: string): number | undefined {
   return Number.isNaN(timeMs) ? undefined : timeMs
 }
 
-/** Returns the time that a field holds. Protobuf's JSON form writes a 64-bit timestamp as a string of digits. */
+/** Returns a field's value as a timestamp. Protobuf's JSON form writes a 64-bit timestamp as a string of digits. */
 export function timeIn(json: Json): number | undefined {
   if (json instanceof JsonNumber) return epochMs(json.value)
   if (typeof json !== 'string') return undefined

@@ -47,7 +47,10 @@ function guessDocument(data: Buffer): Guess | undefined {
   return cbor.ok ? { format: 'CBOR', text: cbor.value } : messagePack
 }
 
-/** Most guesses fail, and capturing the stack of each error would take longer than searching the record. */
+/**
+ * Most attempts to guess the format fail, and capturing a stack trace for each error would take longer than searching
+ * the record.
+ */
 function withoutStackTraces<Value>(run: () => Value): Value {
   const { stackTraceLimit } = Error
   Error.stackTraceLimit = 0

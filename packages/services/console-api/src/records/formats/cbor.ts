@@ -12,7 +12,10 @@ const BIGNUM_BYTES_MAX = 512
 /** The tags for a date as text, a URI, a set and the CBOR file marker add nothing to the value that follows. */
 const transparentTags = new Set([0, 32, 258, 1004, 55799])
 
-/** Converts one CBOR value (RFC 8949) to JSON text. It reads tokens, so declared lengths never allocate memory. */
+/**
+ * Converts one CBOR value (RFC 8949) to JSON text. It reads one token at a time, so it never allocates memory based on
+ * a declared length.
+ */
 export function cborJson(data: Buffer): Result<string, string> {
   if (data.length > limits.bytes) return err(problems.bytes)
   try {
@@ -59,7 +62,7 @@ class CborReader extends Tokenizer {
     }
   }
 
-  /** The tag numbers are those of IANA's registry of CBOR tags. */
+  /** The tag numbers come from IANA's registry of CBOR tags. */
   #tagged(tag: number, inner: () => string): string {
     const wrapped = (json: string): string => `{"tag":${tag},"value":${json}}`
     if (tag === 2 || tag === 3 || tag === 37) {

@@ -15,7 +15,7 @@ const columns = [
 
 export type CsvRow = Readonly<Record<(typeof columns)[number], string>>
 
-/** Excel splits at semicolons in countries that write a decimal comma. */
+/** In locales that use a decimal comma, Excel expects semicolons as separators. */
 const separatorOf = (format: SaveFormat): string => (format === 'csv-semicolon' ? ';' : ',')
 
 /** Excel reads a CSV file as UTF-8 only if the file starts with a byte order mark. */

@@ -5,7 +5,7 @@ export const limits = { bytes: 8 << 20, items: 500_000, depth: 100 }
 
 export const problems = {
   truncated: 'the data is incomplete',
-  trailing: 'more bytes follow the first value',
+  trailing: 'there are extra bytes after the first value',
   bytes: `it is larger than ${limits.bytes >> 20} MiB`,
   items: `it has more than ${limits.items} items`,
   depth: `it is nested deeper than ${limits.depth} levels`
@@ -24,7 +24,10 @@ export function bytesJson({ buffer, byteOffset, length }: Uint8Array): string {
 /** Whether the text has control characters other than whitespace. */
 export const hasControls = (text: string): boolean => /[^\t\n\r -~\x80-\uffff]/.test(text)
 
-/** Converts the JSON text of a map key to a JSON string. Nested keys are rejected, because each level doubles escapes. */
+/**
+ * Converts the JSON text of a map key to a JSON string. Nested keys are rejected, because each level of nesting doubles
+ * the number of escape characters.
+ */
 export function nameJson(key: string): string {
   if (key.startsWith('"')) return key
   if (key.includes('\\\\\\"')) throw new RangeError('its map keys are nested too deeply')

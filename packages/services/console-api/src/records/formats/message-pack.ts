@@ -37,7 +37,10 @@ function extensionJson(type: number, data: Uint8Array): string {
   return (time && timeJson(time.sec, time.nsec)) ?? `{"extension":${type},"data":${bytesJson(data)}}`
 }
 
-/** For each type byte from 0xc0 to 0xdf: the size of its length field, and the number of other bytes of fixed size. */
+/**
+ * For each type byte from 0xc0 to 0xdf: the size of its length field, and the total size of its other fixed-size
+ * fields.
+ */
 const lengthBytes = [0, 0, 0, 0, 1, 2, 4, 1, 2, 4, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 2, 4, 2, 4, 2, 4]
 const fixedBytes = [0, 0, 0, 0, 0, 0, 0, 1, 1, 1, 4, 8, 1, 2, 4, 8, 1, 2, 4, 8, 2, 3, 5, 9, 17, 0, 0, 0, 0, 0, 0, 0]
 

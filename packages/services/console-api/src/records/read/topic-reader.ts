@@ -47,7 +47,7 @@ export class TopicReader {
     return ({ span, rowsMax }, order) => this.#read({ kind: 'sift', filter, order, rowsMax }, span, order)
   }
 
-  /** Returns the matching records at the start of the span as lines of a file. */
+  /** Returns the matching records from the start of the span, formatted as lines to save to a file. */
   save(span: Span, filter: Filter, format: SaveFormat): Promise<JobResults['save']> {
     return this.#read({ kind: 'save', filter, format, topic: this.#topic }, span)
   }

@@ -65,7 +65,7 @@ function patternTest(source: string, flags: string): Test | string {
   const alone = compilePattern(source)
   const pattern = typeof alone === 'string' ? alone : compilePattern(`(?s${flags}).*(?:${source.normalize()}).*`)
   if (typeof pattern === 'string') return pattern
-  // A path such as `/c++/` also has the form of a pattern.
+  // A path such as `/c++/` looks like a pattern, so also match it as literal text.
   const literal = `/${source}/${flags}`
   const fits = (text: string): boolean =>
     fitsUnescaped(text, (form) => form.includes(literal) || pattern(form.normalize()))
@@ -121,8 +121,8 @@ function literalTest(text: string): Test {
 }
 
 /**
- * Returns a function that finds the values of a field. Most records can be ruled out without being parsed, because their
- * text lacks all of the `needles`, or lacks the name of the field if there are no needles.
+ * Returns a function that finds the values of a field. Most records can be ruled out without parsing, because their
+ * text contains none of the `needles`. If no needles are given, the field name is used instead.
  */
 function fieldReader({ names, depth }: FieldPath, needles?: readonly string[]): (record: SearchedRecord) => Json[] {
   function readerOf(spelled: readonly string[]) {

@@ -39,10 +39,12 @@ export function savedLine({ topic, partition, format }: SavedSource, record: Kaf
   return csvLine(row, format)
 }
 
-/** Uses the notation of `gregor consume --json`, which `gregor produce --lines json` converts to the same bytes. */
+/**
+ * Uses the same notation as `gregor consume --json`, so `gregor produce --lines json` can restore the original bytes.
+ */
 const exactly = (data: Buffer | null) => data && (isUtf8(data) ? data.toString() : { base64: data.toString('base64') })
 
-/** If text has a note, it was forcibly decoded as text, and any invalid bytes were replaced. */
+/** A note on a text result means that the data was forcibly decoded as text, and any invalid bytes were replaced. */
 const isBinary = ({ format, note, data }: Decoded): boolean =>
   format === 'hex' || (format === 'text' && note !== undefined && (!isUtf8(data) || data.includes(0)))
 
@@ -59,7 +61,7 @@ const cellOf = (decoded: Decoded): string => (isBinary(decoded) ? decoded.data.t
  */
 const EMBEDDED_DEPTH_MAX = 120
 
-/** JSON is embedded as it is written, so that numbers keep all of their digits. */
+/** JSON is embedded verbatim, so that numbers keep all of their digits. */
 function jsonOf(decoded: Decoded): string {
   const { format, data, text } = decoded
   if (format === 'null') return 'null'

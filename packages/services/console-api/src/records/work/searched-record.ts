@@ -67,7 +67,7 @@ export class SearchedRecord {
     return headers.some((header) => fitsName(header.key) || (header.value !== null && fits(headerDatum(header.value))))
   }
 
-  /** Returns the values that a path names. Keys and values whose text fails `isCandidate` are not parsed for fields. */
+  /** Returns the values at a field path. Keys and values whose text fails `isCandidate` are not parsed for fields. */
   valuesAt(names: readonly string[], depth: FieldPath['depth'], isCandidate: (text: string) => boolean): Json[] {
     let values = depth === 'any' ? [] : this.#partValues(names, isCandidate)
     for (const side of ['key', 'value'] as const) {

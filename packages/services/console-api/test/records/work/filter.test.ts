@@ -53,8 +53,8 @@ const hex = (digits: string): Buffer => Buffer.from(digits, 'hex')
 const bytesOf = (data: Data): Buffer | null => (typeof data === 'string' ? Buffer.from(data) : data)
 
 /**
- * Returns the indexes of the matching records. Each record is either a value, or an array of key, value and `trace-id`
- * header.
+ * Returns the indexes of the matching records. Each record is either a value, or an array that holds the key, the value
+ * and the `trace-id` header.
  */
 function find(search: string, records: readonly (Data | readonly Data[])[], coverage = noCoverage()): number[] {
   const matches = compileFilter({ search, scope: 'all' }, decode)
@@ -90,7 +90,7 @@ describe('text', () => {
     expect(find(search, ['other', value])).toEqual([1])
   })
 
-  test('finds quoted text in any escaping and normalization', () => {
+  test('finds quoted text regardless of its escaping and Unicode normalization', () => {
     const text = fc.string({ unit: fc.constantFrom(...Array.from('aZ üÉ東😀/\\"<한ß')), minLength: 1 })
     fc.assert(
       fc.property(text, fc.constantFrom('NFC', 'NFD'), (typed, form) => {
@@ -215,7 +215,7 @@ describe('conditions', () => {
     ['microseconds', (ms: number) => `${ms}123`],
     ['nanoseconds', (ms: number) => `${ms}123456`],
     ['quoted milliseconds', (ms: number) => `"${ms}"`]
-  ])('compares a date with a time in %s', (_, write) => {
+  ])('compares a date with a timestamp that is given in %s', (_, write) => {
     const times = ['1985-06-01T00:00Z', '2026-01-31T14:30Z', '2026-02-01T00:00Z', '2200-01-01T00:00Z']
     const values = times.map((time) => `{"at":${write(Date.parse(time))}}`)
     expect(find('at < 2026-02-01', values)).toEqual([0, 1])
@@ -242,7 +242,7 @@ describe('conditions', () => {
     expect(coverage.fields).toEqual(['zip_code'])
   })
 
-  test('a value can be a URL with a query', () => {
+  test('a value can be a URL with a query string', () => {
     const values = ['d', 'e'].map((last) => `{"url":"https://a.example/?b=c&d=${last}"}`)
     expect(find('url = https://a.example/?b=c&d=e', values)).toEqual([1])
   })

@@ -28,7 +28,8 @@ export function EditPage({ params: { name } }: PageProps<'name'>) {
   const url = `${connectorPath(name)}/config`
   const resource = useResource<ConnectorConfig>(url, { everyMs: 0 })
   const parent = { label: name, href: path`#/connectors/${name}` }
-  // Only the changed keys are sent, so that the form does not undo what somebody else has changed since it was opened.
+  // Only the changed keys are sent, so that the form does not undo changes that somebody else has made since the form
+  // was opened.
   async function save(config: ConnectorConfig, initial: ConnectorConfig): Promise<void> {
     const changed = Object.keys({ ...initial, ...config }).filter((key) => config[key] !== initial[key])
     showSaved('Saved', await api.patch(url, Object.fromEntries(changed.map((key) => [key, config[key] ?? null]))))

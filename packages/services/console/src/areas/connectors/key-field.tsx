@@ -28,7 +28,7 @@ export function KeyField({ name, entry, warning, onChange, ...field }: KeyFieldP
   const hasLines =
     name.endsWith('.private.key') || /\bPEM\b(?! file)/.test(documentation ?? '') || field.value.includes('\n')
   const isReference = /^\$\{(?:file|env):/.test(field.value)
-  // The mask stands for the whole secret, so typing replaces it.
+  // The mask is a placeholder for the whole secret, so typing replaces the mask.
   const replaceMask = (typed: string): void => onChange(/^\**$/.test(typed) ? '' : typed.replace(SECRET_MASK, ''))
   return (
     <TextField

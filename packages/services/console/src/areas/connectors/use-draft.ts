@@ -12,8 +12,9 @@ export const entryOf = (validation: Validation | undefined, key: string) =>
   validation?.configs.find(({ value }) => value.name === key)
 
 /**
- * Holds a config while it is edited. The broker validates it after each change without connecting, which also reveals
- * the keys of the chosen converters and transforms. `check` also connects to the other system.
+ * Holds a config while it is edited. After each change, the broker validates the config without connecting to the
+ * external system. The result also lists the keys of the chosen converters and transforms. `check` validates the config
+ * and also tests the connection.
  */
 export function useDraft(initial: ConnectorConfig) {
   const config = useSignal(initial)

@@ -56,7 +56,7 @@ function leaderless({ partitions }: Observed): Reason | undefined {
 function beyondEnd({ partitions }: Observed): Reason | undefined {
   const found = partitions.filter(({ committed, countedFrom }) => committed !== null && countedFrom !== null)
   if (found.length === 0) return undefined
-  const text = `In ${named(found)}, consumers continue at the position set by \`auto.offset.reset\`. If the log grows past the offset first, they skip all records before it.`
+  const text = `In ${named(found)}, consumers continue at the position set by \`auto.offset.reset\`. If the log grows past the committed offset first, they skip all records before that offset.`
   return { tone: 'warn', title: 'A committed offset is beyond the end of the log.', text }
 }
 
@@ -66,7 +66,7 @@ function uncommitted({ partitions }: Observed): Reason | undefined {
       committed === null && !isUpperBound && (lagSeconds ?? 0) >= FIRST_COMMIT_SECONDS
   )
   if (found.length === 0) return undefined
-  const text = `Records are waiting in ${named(found)}. The consumer may keep failing on its first record, or may not commit at all.`
+  const text = `Records are waiting in ${named(found)}. The consumer may be failing repeatedly on its first record, or may not be committing offsets at all.`
   return { tone: 'warn', title: 'A consumer has never committed an offset.', text }
 }
 

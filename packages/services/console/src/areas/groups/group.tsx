@@ -51,7 +51,7 @@ function LazyTopology({ group }: { readonly group: GroupResponse }) {
   return <shown.value group={group} />
 }
 
-/** A view with `types` applies only to groups of these types. */
+/** If a view sets `types`, it applies only to groups of those types. */
 const allViews = [
   { name: 'topology', label: 'Topology', View: LazyTopology, types: ['streams'] },
   { name: 'partitions', label: 'Partitions', View: Partitions },

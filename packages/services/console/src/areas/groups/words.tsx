@@ -65,7 +65,7 @@ export function Behind({ lag, bound, lagSeconds, isPartial = false, scheduled, i
   return <>{`${qualifier}${durationText(lagSeconds * 1000)}`}</>
 }
 
-/** Returns the bound of the total lag in the given partitions. */
+/** Returns whether the total lag of the given partitions is exact, an upper bound, or unknown. */
 export function boundOf(
   partitions: readonly Pick<GroupPartition, 'lag' | 'isUpperBound' | 'isUnsubscribed'>[]
 ): LagBound {

@@ -18,7 +18,7 @@ const tones: Readonly<Record<JobStatus['state'], Tone>> = {
   unknown: 'warn'
 }
 
-/** Returns one of the figures that the job's task reports while it runs. */
+/** Returns one of the statistics that the job's task reports while it runs. */
 export function figureOf({ details }: Props['job'], name: string): number | undefined {
   const value = details[name]
   return typeof value === 'number' ? value : undefined

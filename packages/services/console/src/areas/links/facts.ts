@@ -26,7 +26,7 @@ export function failoverOf({ mirrors }: Pick<LinkRow, 'mirrors'>) {
 export function nextSteps(link: LinkRow, bootstrap: string): (readonly [purpose: string, line: string])[] {
   const { name, state, mirrors, incidents } = link
   const here = (command: string, flag?: string) => gregor('link', command, name, flag, '--bootstrap', bootstrap)
-  // A stopped mirror may not be able to resume. The problem that is reported for it gives the next step instead.
+  // A stopped mirror may not be able to resume. Its next step comes from its problem report instead.
   const isPaused = state === 'paused' || mirrors.some((one) => one.state === 'paused')
   const hasMirrors = mirrors.some(isReadOnly)
   const source = link.bootstrap.join(',')

@@ -4,7 +4,9 @@ import { NameLinks } from '../groups/name-links.tsx'
 
 type Problem = LinkRow['problems'][number] & { readonly atMs?: number; readonly partition?: number | null }
 
-/** Each topic can have its own problem, so a longer list is shown as a table with pages. */
+/**
+ * Each topic can have its own problem, so the list can be long. Above this length, it is shown as a paginated table.
+ */
 const SHOWN_MAX = 5
 
 export function Problems({ link: { problems, incidents, missingUsers, localGroups } }: { readonly link: LinkRow }) {
@@ -33,7 +35,7 @@ export function Problems({ link: { problems, incidents, missingUsers, localGroup
       )}
       <Names
         names={missingUsers}
-        text="These users of the source have no password here. Create them with `gregor users add` before clients move"
+        text="These users from the source cluster have no password in this cluster. Create them with `gregor users add` before clients move"
       />
       <Names
         names={localGroups}

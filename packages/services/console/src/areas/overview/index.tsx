@@ -93,7 +93,7 @@ const pageOfCheck: Readonly<Record<string, string>> = {
 
 function Checks({ checks }: Pick<OverviewResponse, 'checks'>) {
   const main = Object.keys(pageOfCheck).flatMap((name) => checks.filter((check) => check.name === name))
-  // One reason often affects several checks, and is shown only once.
+  // Several checks often fail to run for the same reason, so show each reason only once.
   const others = checks.filter(
     (check) =>
       check.state === 'unknown' &&

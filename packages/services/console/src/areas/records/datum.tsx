@@ -28,7 +28,7 @@ function withNames(json: string) {
     .map((part) => (/^".*":$/.test(part) ? <span class="json-name">{part}</span> : part))
 }
 
-/** Set `labelsGuess` if no other column shows the format. */
+/** Set `labelsGuess` to label a guessed format. This is needed if no other column shows the format. */
 export function DatumLine({ datum, labelsGuess = false }: { readonly datum: Datum; readonly labelsGuess?: boolean }) {
   // If the format was guessed, the note says why the bytes could not be decoded with a schema. That note is shown only
   // when the record is opened.

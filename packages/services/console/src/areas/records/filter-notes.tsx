@@ -6,7 +6,7 @@ export interface SearchFacts {
   readonly coverage: Coverage
 }
 
-/** Shows how the filter was read, and which records it could not be applied to. */
+/** Shows how the filter was interpreted, and which records it could not be applied to. */
 export function FilterNotes({ filter, coverage: { skipped, undecoded, cause, guessed } }: SearchFacts) {
   return (
     <>

@@ -24,7 +24,7 @@ interface Props {
   readonly question: Question
   /** Undefined while the range is being computed. */
   readonly range: string | undefined
-  /** True if the range lacks records, because a leader did not respond or a transaction is open. */
+  /** True if some records are missing from the range because a leader did not respond or a transaction is open. */
   readonly hasGaps: boolean
 }
 

@@ -11,7 +11,7 @@ interface Props {
   readonly question: Question
   readonly range: string
   readonly rows: readonly RecordPlace[]
-  /** True if the range lacks records, because a leader did not respond or a transaction is open. */
+  /** True if some records in the range are missing because a leader did not respond or a transaction is open. */
   readonly hasGaps: boolean
 }
 
@@ -23,10 +23,10 @@ const formats: Readonly<Record<SaveFormat, string>> = {
 }
 
 const apostrophe =
-  'Text that a spreadsheet would run as a formula, or turn into a number or date, starts with an apostrophe.'
+  'Text that a spreadsheet would run as a formula, or turn into a number or date, is prefixed with an apostrophe.'
 const hints: Readonly<Record<SaveFormat, string>> = {
   jsonl: 'Keys and values are decoded as on this page, and are never truncated.',
-  exact: 'The command gregor produce --lines json can write these records again.',
+  exact: 'You can import these records with gregor produce --lines json.',
   csv: apostrophe,
   'csv-semicolon': `For Excel in countries that use a decimal comma. ${apostrophe}`
 }

@@ -22,7 +22,9 @@ export function TopicField(field: { readonly value: string; readonly onChange: (
   )
 }
 
-/** Warns that a copy keeps its partition number although the target topic has another number of partitions. */
+/**
+ * Warns that a copied record keeps its partition number even though the target topic has a different partition count.
+ */
 export function PartitionWarning({ from, to }: { readonly from: string; readonly to: string }) {
   const topics = useTopics()
   const [source, target] = [from, to].map((topic) => topics.find(({ name }) => name === topic)?.partitions)

@@ -15,7 +15,8 @@ export function WriteRecord({ topic, draft = blank }: { readonly topic: string; 
   const [headers, setHeaders] = useState(draft.headers)
   const [to, setTo] = useState(topic)
   const [typedPartition, setPartition] = useState<string>()
-  // A copy stays in its partition, unless it gets another key, which may belong to another partition.
+  // A copied record stays in the same partition unless its key is changed, because the new key may map to a different
+  // partition.
   const hasSameKey = key.text === draft.key.text && key.isNull === draft.key.isNull
   const partition = typedPartition ?? (hasSameKey ? String(draft.partition ?? '') : '')
   const [time, setTime] = useState('')

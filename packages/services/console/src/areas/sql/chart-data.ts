@@ -32,7 +32,7 @@ export function barsOf(columns: readonly Column[], rows: readonly Row[], value: 
     .slice(0, BARS_MAX)
 }
 
-/** Returns one line for each label, over the first time column. */
+/** Returns one chart line per label, plotted against the first time column. */
 export function linesOf(columns: readonly Column[], rows: readonly Row[], value: number): Lines {
   const time = columns.findIndex(isTime)
   const labelOf = labeller(columns, rows, value, time)

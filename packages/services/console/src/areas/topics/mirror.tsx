@@ -23,7 +23,7 @@ export function MirrorNote({ topic: { name, mirror } }: Props) {
   )
 }
 
-/** Returns the reason why an action that only the source can perform is disabled. */
+/** Some actions are possible only at a mirror's source. Returns the reason why they are disabled for this topic. */
 export const whyMirrored = ({ mirror }: TopicRow): string | undefined =>
   mirror === null ? undefined : `Read-only mirror of link ${mirror.link}`
 

@@ -53,9 +53,9 @@ test('a group gets no diagnosis if it is consuming or has no lag', () => {
 test.each<[string, Partial<GroupPartition>, Partial<GroupResponse>]>([
   ['missed 3 records of orders-0', { expired: '3' }, {}],
   ['The lag in orders-0 is unknown', { end: null, lag: null }, {}],
-  ['may keep failing on its first record', { committed: null, countedFrom: '0', lagSeconds: 60 }, {}],
+  ['may be failing repeatedly on its first record', { committed: null, countedFrom: '0', lagSeconds: 60 }, {}],
   ['has no committed offset in orders-0', { committed: null, countedFrom: '0', isUpperBound: true }, {}],
-  ['If the log grows past the offset', { committed: '50', countedFrom: '0', isUpperBound: true }, {}],
+  ['If the log grows past the committed offset', { committed: '50', countedFrom: '0', isUpperBound: true }, {}],
   ['No member is assigned orders-0', { member: null }, {}],
   ['cannot read past this transaction in orders-0', { heldAt: '5' }, {}],
   ['left 4 min ago: session timed out', { member: null }, { members: [], history: leaves(1, 240_000) }],

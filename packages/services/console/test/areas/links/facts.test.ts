@@ -14,7 +14,7 @@ test.each([
   expect(secondsText(seconds)).toBe(text)
 })
 
-test('the loss of a failover is that of its worst topic, and is unknown if the loss of any topic is unknown', () => {
+test('the data loss from a failover is the maximum across its topics, and is unknown if it is unknown for any topic', () => {
   const mirrors = [mirror('promoted'), mirror('failed-over', 7), mirror('failed-over', 2), mirror('copying')]
   expect(failoverOf({ mirrors })).toEqual({ topics: 2, lostSeconds: 7 })
   expect(failoverOf({ mirrors: [...mirrors, mirror('failed-over')] })).toEqual({ topics: 3, lostSeconds: null })

@@ -25,7 +25,7 @@ test.each([
   expect([rows.isCut, kept.length, kept[0]!.cells[0]]).toEqual([true, max, first])
 })
 
-test('a numeric id labels the bars and the lines, and NULL is not drawn as zero', () => {
+test('a numeric id column provides the labels for bars and lines, and NULL is not drawn as zero', () => {
   const rows = ['7,1', '8,3', '9,null'].map((row) => row.split(','))
   expect(barsOf(columns, rows, 1).map(({ label, text }) => `${label}: ${text}`)).toEqual(['8: 3', '7: 1'])
   const timed = [...rows.map((row) => ['"1970-01-01T00:00:02Z"', ...row]), ['"1970-01-01T00:00:01Z"', '8', '5']]

@@ -12,7 +12,7 @@ export class PlanBuilder {
   readonly step: string[] = []
   /** What the stages do, in order. */
   readonly shapes = new Set<string>()
-  /** The columns of `row_number()` that a filter limits to the top rows. */
+  /** The `row_number()` columns that a filter uses to keep only the top rows. */
   readonly rowNumbers: Id[] = []
   usesRetention = false
 
@@ -30,7 +30,7 @@ export class PlanBuilder {
     if (own.length > 0) this.step.push(`SELECT ${own.map((sql) => `max(hash(${sql}))`).join(', ')} FROM ${rows}`)
   }
 
-  /** Evaluates a SELECT at this point of the step, and returns the table that has its rows. */
+  /** Evaluates a SELECT at this point in the step, and returns the name of the table that holds the result. */
   table(select: string): string {
     const name = `work_${this.step.length}`
     // A temporary table never frees deleted rows, so it is replaced rather than emptied.

@@ -27,7 +27,10 @@ export const matching = (rows: string, others: string, columns: readonly string[
 export const notMatching = (rows: string, others: string, columns: readonly string[]): string =>
   `(SELECT a.* FROM ${rows} a ANTI JOIN ${others} b ON ${sameValues(columns)})`
 
-/** Evaluates the expressions only for the rows that meet the condition. A bare column cannot fail, and is left out. */
+/**
+ * Evaluates the expressions only for the rows that meet the condition. Plain column references are omitted, because
+ * they cannot fail.
+ */
 export const onlyIf = (condition: string, expressions: readonly string[]): string[] =>
   expressions.filter((sql) => !isId(sql)).map((sql) => `CASE WHEN ${condition} THEN hash(${sql}) END`)
 

@@ -40,7 +40,7 @@ export class Input {
   }
 }
 
-/** A topic is read once for each role, however often the query names it. */
+/** A topic is read once for each role, no matter how many times the query refers to it. */
 export class Inputs {
   readonly all: Input[] = []
 

@@ -72,7 +72,10 @@ export function viewOutput(
   }
 }
 
-/** Adds the key columns that a select list usually leaves out: `_key`, which `*` hides, and the row number of a top N. */
+/**
+ * Adds the key columns that a select list usually leaves out: `_key` (which `*` does not include) and the row number of
+ * a top-N query.
+ */
 function withKey(
   plan: PlanBuilder,
   { keys }: Stage,

@@ -28,7 +28,10 @@ export async function referencedTopics(db: Database, select: string): Promise<st
   return [...topics]
 }
 
-/** Derives the SQL that keeps a query current, or throws an `SqlError` with the reason why none exists. It creates no tables. */
+/**
+ * Derives the SQL that keeps a query's result up to date, or throws an `SqlError` that explains why this is not
+ * possible. It creates no tables.
+ */
 export async function planQuery(
   db: Database,
   query: QueryText,

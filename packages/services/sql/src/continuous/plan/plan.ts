@@ -61,7 +61,7 @@ export interface Plan {
   /** The statements of one step, which create their own temporary tables. They also run without new records if the watermark has advanced. */
   readonly step: readonly string[]
   readonly output: PlanOutput
-  /** Whether the time of a window is text, whose UTC offset is applied. */
+  /** Whether the query has a window whose time is given as text, and applies the UTC offset in that text. */
   readonly appliesUtcOffsets: boolean
 }
 
@@ -70,6 +70,9 @@ export interface QueryText {
   readonly select: string
   /** How long a join without a time bound keeps its rows. */
   readonly retentionMs?: number
-  /** Set for a stored query of version 1, whose windows and watermark must be the same on brokers of all releases. */
+  /**
+   * Set if the stored query has version 1. Its windows and watermark must be the same on every broker, whichever
+   * release the broker runs.
+   */
   readonly ignoresUtcOffsets?: boolean
 }

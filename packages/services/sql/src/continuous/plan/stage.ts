@@ -10,7 +10,7 @@ export interface Flow {
    * result. An update is represented as an old row plus a new row.
    */
   readonly rows: string
-  /** Only in an updating stage: its whole result after this step. */
+  /** The stage's complete result after this step. Applies only to an updating stage. */
   readonly snapshot: string
 }
 
@@ -19,7 +19,10 @@ export interface WindowColumn {
   readonly id: Id
   /** The other bound of the same window. */
   readonly twin: Id
-  /** What to add to the column to get the end of the window. It is undefined for the start of a session. */
+  /**
+   * The amount to add to the column's value to get the end of the window. Undefined if the column is the start of a
+   * session.
+   */
   readonly toEnd: number | undefined
   /** Only for sessions: the key columns by which sessions are partitioned. */
   readonly sessionKeys?: readonly Id[]
@@ -46,7 +49,7 @@ export type LateRule = (time: string) => string
 /** One operator of a continuous query. Its rows are either only appended, or also updated and deleted. */
 export interface Stage {
   readonly isUpdating: boolean
-  /** Whether all its topics are read as tables. */
+  /** Whether all of this stage's source topics are read as tables. */
   readonly isTable: boolean
   /**
    * The unique keys, each of which is a set of columns that identifies a row. An updating stage has at least one key.
@@ -66,7 +69,7 @@ export interface Stage {
   readonly emit: (needed: readonly Id[], later?: readonly string[]) => Flow
 }
 
-/** The defaults for a stage whose rows no longer correspond to records. */
+/** The defaults for a stage whose rows no longer correspond to input records. */
 export const derived = { windows: [], origin: undefined, trackTime: () => undefined } as const
 
 export const appended = (rows: string): Flow => ({ rows, snapshot: '' })
@@ -77,7 +80,7 @@ export const mapFlow = ({ rows, snapshot }: Flow, select: (from: string) => stri
   snapshot: snapshot && `(${select(snapshot)})`
 })
 
-/** Removes repeated ids, and orders the rest as the query introduced them. */
+/** Removes duplicate ids, and sorts the rest in the order in which the query introduced them. */
 export const union = (...lists: readonly (readonly Id[])[]): Id[] =>
   [...new Set(lists.flat())].sort((a, b) => a.length - b.length || (a < b ? -1 : 1))
 

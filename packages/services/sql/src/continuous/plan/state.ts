@@ -3,7 +3,10 @@ import type { PlanBuilder } from './builder.ts'
 import { changes, matching, notMatching, sameValues } from './fragments.ts'
 import { type Flow, without } from './stage.ts'
 
-/** A state table. Every statement that changes it comes from here, so that each change is also reported to the task. */
+/**
+ * A state table. This class generates every statement that changes the table, so that each change is also reported to
+ * the task.
+ */
 export class State {
   readonly name: string
   readonly columns: readonly Id[]
@@ -25,7 +28,7 @@ export class State {
     plan.state.push({ name: this.name, columns, key, changedKeys: this.#changedKeys })
   }
 
-  /** The keys of `rows` must be new. */
+  /** The keys of `rows` must not exist in the state yet. */
   insert(rows: string): void {
     this.#report(rows, { isNew: true })
     this.#plan.step.push(`INSERT INTO ${this.name} SELECT ${this.columns.join(', ')} FROM ${rows}`)
@@ -44,7 +47,7 @@ export class State {
     )
   }
 
-  /** Deletes the rows with the keys of `rows`. */
+  /** Deletes the rows whose keys appear in `rows`. */
   remove(rows: string): void {
     this.#report(rows)
     this.#plan.step.push(`DELETE FROM ${this.name} a USING ${rows} b WHERE ${sameValues(this.#key)}`)
@@ -55,7 +58,7 @@ export class State {
     this.#plan.step.push(`DELETE FROM ${this.name} WHERE ${condition}`)
   }
 
-  /** Deletes the rows that meet the condition, and returns a table with them. */
+  /** Deletes the rows that meet the condition, and returns a table that contains the deleted rows. */
   take(condition: string): string {
     const taken = this.#plan.table(`FROM ${this.name} WHERE ${condition}`)
     this.#report(taken)

@@ -25,7 +25,7 @@ export interface LoopParts {
   readonly stepper: Stepper
   readonly committer: Committer
   readonly restored: Restored
-  /** These two throw if the query must not continue. */
+  /** These two checks throw if the query must not continue. */
   readonly checkState: (bytes: number) => void
   readonly checkOutput: () => Promise<void>
 }
@@ -38,7 +38,7 @@ export class CommitLoop {
   readonly #query: RunningQuery
   #checkpoint: Checkpoint | undefined
   #rejectedRecords: number
-  /** When the first step after the last commit ended. */
+  /** The time at which the first uncommitted step ended. */
   #uncommittedSinceMs: number | undefined
   #hasOutput = false
   #hasMoved = false

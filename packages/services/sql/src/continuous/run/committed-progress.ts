@@ -17,7 +17,7 @@ export interface CommittedProgress {
   readonly watermarkMs: number | null
 }
 
-/** Reads how far a query has committed. For a paused query, this matches exactly what its output topic contains. */
+/** Reads a query's committed progress. For a paused query, this matches exactly what its output topic contains. */
 export async function committedProgress(
   context: ClientContext,
   { groupId, config }: { readonly groupId: string; readonly config: Pick<QueryConfig, 'starts'> }

@@ -95,7 +95,7 @@ export async function followQuery(
   }
 }
 
-/** A result with keys is followed as a view, so that its rows are updated at every step. */
+/** A followed query whose result has keys is planned as a view, so that its rows are updated at every step. */
 async function planToFollow(
   context: ChildContext,
   database: AppendableDatabase,

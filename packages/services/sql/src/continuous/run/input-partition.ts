@@ -16,7 +16,7 @@ interface Slice {
 export interface Portion {
   readonly partition: InputPartition
   readonly slices: readonly Slice[]
-  /** An upper bound, because compaction leaves gaps inside batches. */
+  /** The record count. This is only an upper bound, because compaction leaves gaps inside batches. */
   readonly count: number
   readonly endOffset: number
 }

@@ -21,7 +21,7 @@ import { InputPartition } from './input-partition.ts'
 const BUFFER_BYTES = 16 << 20
 const FETCH_BYTES_MAX = 4 << 20
 const FETCH_WAIT_MS = 500
-/** At the end of a busy partition, fetching each batch as it arrives would cost more CPU time than the query. */
+/** When tailing a busy partition, fetching each batch as it arrives would cost more CPU time than the query. */
 const FETCH_GAP_MS = 25
 const RETRY_MS = 100
 const METADATA_AGE_MS = 1000
@@ -69,7 +69,7 @@ export class InputReader {
     if (this.#failure !== undefined) throw this.#failure.error
   }
 
-  /** Resumes the fetches that wait for space in a buffer. */
+  /** Resumes the fetches that are waiting for buffer space. */
   resume(): void {
     for (const { alarm } of this.#loops.values()) alarm.ring()
   }

@@ -6,7 +6,7 @@ import type { QueryKind } from '../query-config.ts'
 import { keyText } from './state-format.ts'
 import { canonical, keyColumnsOf } from './tables.ts'
 
-/** Returns the SELECT for `PackedRows` that turns the results of a step into records. */
+/** Returns the SELECT that turns the results of a step into records for `PackedRows`. */
 export function recordsSelect(plan: Plan, kind: QueryKind): string {
   const value = jsonObjectOf(plan.output.columns)
   const time = 'CASE WHEN isfinite(__timestamp) AND epoch_ms(__timestamp) >= 0 THEN epoch_ms(__timestamp) END'

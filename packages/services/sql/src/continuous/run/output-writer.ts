@@ -5,7 +5,7 @@ import type { PackedRows } from './packed-rows.ts'
 import { logEnds, readCommitted } from './read-committed.ts'
 import { FUTURE_MS_MAX } from './watermark.ts'
 
-/** Leaders refuse timestamps that are an hour ahead. Using half of that limit allows for clock skew. */
+/** Leaders reject timestamps that are an hour in the future. Using half of that limit allows for clock skew. */
 const TIMESTAMP_AHEAD_MS_MAX = FUTURE_MS_MAX / 2
 
 /** Turns the results of steps into records of the output topic. */
@@ -43,7 +43,7 @@ export class OutputWriter {
     })
   }
 
-  /** Returns the keys that have a value in each partition of the output topic. */
+  /** For each partition of the output topic, returns the keys that currently have a value. */
   async liveKeys(): Promise<Set<string>[]> {
     const topic = this.#topic
     const places = Array.from({ length: this.#config.output.partitions }, (_, partition) => ({ topic, partition }))

@@ -12,8 +12,8 @@ export interface PackedRow {
 }
 
 /**
- * Rows in one buffer. Reading a string from DuckDB costs more than computing it, so DuckDB concatenates all rows.
- * Each row has four decimal numbers, each followed by a comma, and then its key and value.
+ * Rows that are packed into one buffer. Reading a string from DuckDB costs more than computing it, so DuckDB
+ * concatenates all rows. Each row has four decimal numbers, each followed by a comma, and then its key and value.
  */
 export class PackedRows {
   static readonly none = new PackedRows(new Uint8Array(0), 0, 0)

@@ -2,8 +2,8 @@ import type { InputPartition, Portion } from './input-partition.ts'
 
 /**
  * A barrier offset for each partition. Once every table partition has reached its barrier offset, each stream partition
- * may be processed up to its own. The tables' offsets are looked up after those stream records were fetched, so a join
- * finds every row that was written before the record.
+ * may be processed up to its own barrier offset. The tables' offsets are looked up after those stream records were
+ * fetched, so a join finds every row that was written before the record.
  */
 export type TableBarrier = ReadonlyMap<InputPartition, number>
 
@@ -43,8 +43,8 @@ export function firstHalfOf(portions: readonly Portion[]): readonly Portion[] {
 }
 
 function share(partitions: InputPartition[], limit: number, untilOf: (partition: InputPartition) => number): Portion[] {
-  // Partitions with small buffers go first, so that the others can use what remains of their share. If the shares are
-  // tiny, the least recently read partitions go first.
+  // Partitions with small buffers go first, so that any unused part of their share goes to the other partitions. If the
+  // shares are tiny, the least recently read partitions go first.
   const order = limit >= 10 * partitions.length ? 'bufferedBytes' : 'servedIn'
   const portions: Portion[] = []
   let left = limit

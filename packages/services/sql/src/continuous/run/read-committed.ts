@@ -14,7 +14,10 @@ export interface CommittedRecords {
   readonly nextOffset: number
 }
 
-/** Returns the high watermarks. Reading committed records up to them waits for the transactions that are still open. */
+/**
+ * Returns the high watermarks. A read_committed consumer that reads up to these offsets waits for any open transactions
+ * to end.
+ */
 export const logEnds = (context: ClientContext, places: readonly TopicPartition[]): Promise<FetchPosition[]> =>
   retry(context, () => endOffsets(context.cluster, places))
 

@@ -3,7 +3,7 @@ import { FetchedRecords, recordSize } from '@gregor/client'
 import type { KafkaRecord, NewRecord } from '@gregor/protocol'
 import type { Rejection } from './step-input.ts'
 
-/** The same names as on the dead letters of share groups. */
+/** Share groups use the same header names for their dead letters. */
 const PREFIX = '__dlq.errors.'
 export const CAUSE_HEADER = `${PREFIX}cause`
 

@@ -21,7 +21,7 @@ const POLL_MS = 250
 export interface Progress {
   readonly rows: PackedRows
   readonly rejections: readonly Rejection[]
-  /** The positions have moved to the ends of these portions. */
+  /** The input that this step consumed. Each partition's position has advanced to the end of its portion. */
   readonly portions: readonly Portion[]
   /** Whether the next step can start immediately. */
   readonly hasBacklog: boolean
@@ -32,7 +32,7 @@ export interface RunningOptions extends Pick<ReaderOptions, 'startOf'> {
   readonly stepper: Pick<Stepper, 'run'>
   readonly rules: TimeRules
   readonly saved?: { readonly watermarkMs: number; readonly newestOf: (partition: InputPartition) => number }
-  /** Without state, no window can close, so the watermark advances without a step. */
+  /** If the query has no state, no window can close, so the watermark can advance without running a step. */
   readonly hasState: () => boolean
 }
 
@@ -114,8 +114,8 @@ export class RunningQuery {
   async #stepWith(portions: readonly Portion[]): Promise<Progress> {
     const count = countOf(portions)
     const isBisecting = this.#failed.length > 0
-    // A record that may have caused a failure is processed without advancing the watermark, so that it is not blamed
-    // for a window that fails to close.
+    // A record that may have caused a failure is processed without advancing the watermark, so that the record is not
+    // blamed if closing a window fails.
     const isSuspect = count === 1 && (isBisecting || this.#limit === 1)
     try {
       const progress = await this.#run(portions, { movesWatermark: !isSuspect })
@@ -138,7 +138,7 @@ export class RunningQuery {
     }
   }
 
-  /** The portions can only contain transaction markers and aborted records. */
+  /** Runs a step that has no records. Any portions contain only transaction markers and aborted records. */
   async #stepWithoutRecords(portions: readonly Portion[]): Promise<Progress | undefined> {
     if (portions.length > 0) return this.#advance(portions, PackedRows.none, [])
     const nowMs = this.#nowMs()

@@ -3,7 +3,7 @@ import { askBroker, type UpstreamProgress } from '../calls.ts'
 import type { InputPartition } from './input-partition.ts'
 import type { Watermark } from './watermark.ts'
 
-/** How long the rows that another query has computed may take to arrive, possibly through further queries. */
+/** The time allowed for rows from an upstream query to arrive, possibly via intermediate queries. */
 const IN_TRANSIT_MS = 2000
 
 /**
@@ -13,7 +13,7 @@ const IN_TRANSIT_MS = 2000
 export class SilenceWatch {
   readonly #context: ChildContext
   readonly #watermark: Watermark<InputPartition>
-  /** The last response about each topic. It is null if no query writes the topic. */
+  /** The last response for each topic, or null if no query writes to that topic. */
   readonly #upstream = new Map<string, (UpstreamProgress & { readonly atMs: number }) | null>()
 
   constructor(context: ChildContext, watermark: Watermark<InputPartition>) {

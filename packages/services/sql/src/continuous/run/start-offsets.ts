@@ -18,8 +18,8 @@ export const savedPartition = (
   )
 
 /**
- * Returns the offset at which a task resumes in a partition. After input has been lost, a user can skip it with CREATE
- * OR REPLACE, which records the current topics and their first offsets.
+ * Returns the offset at which a task resumes in a partition. If input records have been lost, a user can skip the gap
+ * with CREATE OR REPLACE, which records the current topics and their first offsets.
  */
 export function startOffset(
   config: QueryConfig,

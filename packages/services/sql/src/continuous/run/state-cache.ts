@@ -24,7 +24,9 @@ export async function saveCache(database: Database, state: readonly StateTable[]
   await database.run(['BEGIN', ...copies, noting, 'COMMIT', 'CHECKPOINT'].join(';\n'))
 }
 
-/** Fills the empty state tables from the file. Returns undefined if the file has no copy that fits the state topic. */
+/**
+ * Fills the empty state tables from the file. Returns undefined if the file has no copy that matches the state topic.
+ */
 export async function loadCache(
   database: Database,
   state: readonly StateTable[],

@@ -48,7 +48,7 @@ export class StateTables {
     return PackedRows.read(this.#database, selects.join(' UNION ALL '))
   }
 
-  /** Forgets the changed keys, frees the memory of deleted rows, and measures the state. */
+  /** Clears the changed keys, frees the memory used by deleted rows, and measures the size of the state. */
   async settle(): Promise<void> {
     if (this.#tables.length === 0) return
     const countOf = (name: string): string => `(SELECT count(*) FROM ${quoteName(name)})::DOUBLE`

@@ -31,7 +31,7 @@ export class StepInput {
   readonly #table: string
   readonly #loader: RecordLoader
   readonly #rejectsUnreadable: boolean
-  /** An expression that gives the cause for rejecting a row, or NULL. */
+  /** An expression that evaluates to the reason for rejecting a row, or to NULL. */
   readonly #cause: string | undefined
 
   constructor(context: Pick<ChildContext, 'call'>, database: AppendableDatabase, input: PlanInput) {

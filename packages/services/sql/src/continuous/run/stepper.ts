@@ -16,7 +16,7 @@ export interface StepOutcome extends Admission {
   readonly watermarkMs: number
 }
 
-/** A step failed in a way that its records may have caused. The step has left no changes behind. */
+/** A step failed, possibly because of its records. The step has left no changes behind. */
 export class StepError extends SqlError {
   /** Undefined if a smaller step may help, but no single record is to blame. */
   readonly blame: 'expression' | 'too-large' | undefined

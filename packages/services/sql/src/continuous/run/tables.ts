@@ -2,7 +2,10 @@ import type { Column } from '../../engine/database.ts'
 import { quoteName } from '../../engine/quote.ts'
 import type { StateTable } from '../plan/plan.ts'
 
-/** Also the way to empty a table, because DELETE does not free the memory of a temporary table. */
+/**
+ * Returns SQL that creates an empty table. It is also used to clear a table, because DELETE does not free the memory of
+ * a temporary table.
+ */
 export const emptyTable = (name: string, columns: readonly Column[]): string =>
   `CREATE OR REPLACE TEMP TABLE ${quoteName(name)} (${columns.map(({ name, type }) => `${quoteName(name)} ${type}`).join(', ')})`
 
@@ -13,8 +16,9 @@ export const emptyChangedKeys = (table: StateTable): string =>
   emptyTable(table.changedKeys, [...keyColumnsOf(table), { name: '__is_new', type: 'BOOLEAN' }])
 
 /**
- * A FROM clause with each changed key as `c` and its current row, if any, as `s`. It leaves out rows that were inserted
- * and deleted again since the last commit. While there is a backlog, that applies to most rows of sessions and joins.
+ * Returns a FROM clause that joins each changed key (`c`) with its current row (`s`), if there is one. The clause omits
+ * rows that were both inserted and deleted since the last commit. While there is a backlog, most session and join rows
+ * are omitted for that reason.
  */
 export function changesOf(table: StateTable): string {
   const keys = table.key.map(quoteName)

@@ -36,12 +36,12 @@ export async function runQueryTask(
       )
     }
     if (isOutOfMemory(error))
-      throw new Error('The query needs more memory than it may use. Raise gregor.jobs.memory.max.bytes.', {
+      throw new Error('The query exceeded its memory limit. Raise gregor.jobs.memory.max.bytes.', {
         cause: error
       })
     if (error instanceof RecordRejectedError && error.message.includes(context.stateTopic))
       throw new Error(
-        "A row of the query's state is too large to be saved. Keep less for each key, for example shorter lists.",
+        "A row of the query's state is too large to be saved. Store less data per key, for example by using shorter lists.",
         { cause: error }
       )
     if (error !== context.stopping.reason) throw error
@@ -108,7 +108,7 @@ async function checkOutput(context: TaskContext<QueryConfig>): Promise<void> {
   )
 }
 
-/** A producer reports a deleted topic only as a partition without a leader. */
+/** To a producer, a deleted topic just looks like a partition without a leader, so check the metadata. */
 async function deletedOutput({ cluster, job }: TaskContext<QueryConfig>): Promise<SqlError | undefined> {
   const metadata = await unlessFailed(cluster.metadata([job.name, rejectedTopicOf(job.name)]))
   const deleted = metadata?.topics.find(({ errorCode }) => errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)

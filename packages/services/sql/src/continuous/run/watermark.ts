@@ -16,7 +16,10 @@ interface PartitionTime {
   /** When the partition last had a record with a usable time. This and `silentUntilMs` are monotonic times. */
   heardAtMs: number
   silentUntilMs: number
-  /** For the output of another query: that query's first and latest watermark since the partition became idle. */
+  /**
+   * Used if the partition is the output of another query. Holds the first and the latest watermark of that query since
+   * the partition became idle.
+   */
   upstream: { readonly firstMs: number; readonly latestMs: number } | undefined
 }
 
@@ -30,8 +33,8 @@ export class Watermark<Partition> {
   readonly #partitions = new Map<Partition, PartitionTime>()
   #currentMs: number
   /**
-   * When any partition was last active, and the watermark at that time. While all partitions are idle, the watermark
-   * advances from this point in real time.
+   * The last time that any partition was active, and the watermark at that time. While all partitions are idle, the
+   * watermark advances from this point in real time.
    */
   #lastActivity: { readonly atMs: number; readonly watermarkMs: number }
 

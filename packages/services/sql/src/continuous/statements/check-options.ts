@@ -4,7 +4,7 @@ import type { InputStart } from '../query-config.ts'
 import type { OptionName } from './options.ts'
 import type { CreateStatement } from './parse.ts'
 
-/** Refuses the options that would have no effect on this plan. */
+/** Rejects options that would have no effect on this plan. */
 export function checkOptions({ kind, optionPositions, options }: CreateStatement, plan: Plan): void {
   const refuse = (name: OptionName, reason: string): void => {
     const position = optionPositions[name]
@@ -16,7 +16,7 @@ export function checkOptions({ kind, optionPositions, options }: CreateStatement
   if (options.start === 'latest' && plan.inputs.every(({ role }) => role === 'table'))
     refuse('start', 'has no effect, because a table is always read from its beginning')
   if ((options.tasks ?? 1) > 1 && (kind === 'view' || plan.state.length > 0))
-    refuse('tasks', 'is only for streams without state, such as filters')
+    refuse('tasks', 'applies only to stateless streams, such as filters')
 }
 
 export function checkTaskCount({ options, optionPositions }: CreateStatement, starts: readonly InputStart[]): void {

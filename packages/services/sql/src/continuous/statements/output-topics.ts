@@ -47,7 +47,7 @@ export async function checkExistingTopics(
   if (existing === undefined) return undefined
   const isOwn = existing.topicId === previous?.output.topicId
   if (!isOwn && (await firstRecord(context, name)) !== undefined)
-    throw refuse(name, 'has records, which would mix with the results')
+    throw refuse(name, 'has records, which would be mixed in with the results')
   if (!isOwn && (await ask(context, 'sql.topic', { topic: name })).isCompacted !== (kind === 'view'))
     throw refuse(name, `is ${kind === 'view' ? 'not ' : ''}compacted, so it cannot be used for a ${kindText(kind)}`)
   if (options.partitions === undefined || options.partitions === existing.partitions) return existing

@@ -2,7 +2,7 @@ import { SqlError } from '../../sql-error.ts'
 
 export interface Token {
   readonly kind: 'word' | 'name' | 'text' | 'symbol' | 'end'
-  /** Without the quotes of a name or a string. */
+  /** The token's text, without the surrounding quotes if it is a name or a string. */
   readonly value: string
   readonly position: number
 }

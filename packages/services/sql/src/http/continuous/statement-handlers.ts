@@ -9,7 +9,7 @@ import { type HandlersOf, type OutcomeHandlers, withOutcomes } from '../outcomes
 import { runHandlers } from './run-handlers.ts'
 import { queryStatuses } from './stored-queries.ts'
 
-/** Returns the broker's side of `StatementCalls` and `RunCalls`. */
+/** Returns the broker-side handlers for `StatementCalls` and `RunCalls`. */
 export function statementHandlers(node: HttpNode, caller: Caller): OutcomeHandlers {
   const handlers = withOutcomes({
     async 'sql.query'({ name }) {

@@ -17,9 +17,9 @@ export class Analyzer {
   readonly labels = new Map<Id, string>()
   /** The first construct whose result may differ when it is evaluated again, such as `now()`. */
   volatile: { readonly name: string; readonly position: number | undefined } | undefined
-  /** Whether the time of a window ignores the UTC offset if it is text. */
+  /** Whether the UTC offset is ignored when a window's time is given as text. */
   readonly ignoresUtcOffsets: boolean
-  /** Whether the query has a window whose time is text, and applies the UTC offset in that text. */
+  /** Whether the query uses a timestamp string as a window's time and applies the UTC offset in that string. */
   appliesUtcOffsets = false
 
   constructor(
@@ -51,7 +51,7 @@ export class Analyzer {
     return sqlOfExpression(this.db, expression)
   }
 
-  /** Lets DuckDB check a select list, and returns its columns. */
+  /** Validates a select list with DuckDB, and returns its columns. */
   async describe(items: string, position?: number): Promise<Column[]> {
     try {
       return await this.db.columnsOf(`SELECT ${items} FROM ${this.types.placeholderFor(items)}`)

@@ -12,9 +12,12 @@ import { type Id, type JoinOf, type Selection, unsupported } from './relation.ts
 import { printScalar, resolve } from './resolve.ts'
 import { findColumn, sameName, scopeOf, type Source, unknownColumn } from './scope.ts'
 
-/** The queries that a FROM clause can reach. */
+/** The queries that a FROM clause can refer to. */
 export interface Subqueries {
-  /** By lowercase name. Each use analyzes the query again, so that it gets columns of its own. */
+  /**
+   * Common table expressions, keyed by lowercase name. The query is analyzed again for each reference, so that each
+   * reference gets its own columns.
+   */
   readonly commonTables: ReadonlyMap<string, () => Promise<Selection>>
   analyze(query: Query): Promise<Selection>
 }

@@ -9,7 +9,7 @@ export interface FunctionKinds {
   readonly unnesting: ReadonlySet<string>
 }
 
-/** SQL writes these functions without parentheses, so the parser reads them as columns. */
+/** In SQL, these functions are written without parentheses, so the parser reads them as columns. */
 export const clockKeywords = new Set([
   'current_date',
   'current_time',

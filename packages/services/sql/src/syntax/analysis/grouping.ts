@@ -9,7 +9,7 @@ import { fingerprint, isAggregate, printScalar, resolve } from './resolve.ts'
 import type { Source } from './scope.ts'
 import type { SelectList } from './select-list.ts'
 
-/** A relation with new columns, and a function that makes a resolved expression read them. */
+/** A relation with new columns, and a function that rewrites a resolved expression to use those columns. */
 export interface Rewritten {
   readonly relation: Relation
   rewrite(expression: Expression): Expression
@@ -26,7 +26,7 @@ export const replacing =
 const columnsIn = (expression: Expression): Expression[] =>
   expressionsIn(expression).filter((part) => part.class === 'COLUMN_REF' && isId(part.column_names.join('.')))
 
-/** Returns the item of the select list that a number in GROUP BY or DISTINCT ON stands for. */
+/** Returns the select list item that a number in GROUP BY or DISTINCT ON refers to. */
 export function itemAt(written: Expression, { items }: SelectList): Expression | undefined {
   if (written.class !== 'CONSTANT' || written.literal.kind !== 'INTEGER') return undefined
   const item = items[Number(written.literal.text) - 1]
@@ -50,7 +50,7 @@ export function groupsOf(analyzer: Analyzer, select: Select, { scope }: Source, 
     )
 }
 
-/** Groups a relation, and computes the aggregates that `uses` contain. */
+/** Groups a relation, and computes the aggregates that appear in `uses`. */
 export async function grouped(
   analyzer: Analyzer,
   source: Relation,

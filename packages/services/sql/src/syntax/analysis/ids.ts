@@ -17,7 +17,7 @@ export const readsOnly = (sql: string, ids: readonly Id[]): boolean => idsIn(sql
 
 const FIRST_OPTIONAL_ID = 1e9
 
-/** Gives out ids, and knows the type of each. */
+/** Allocates column ids and tracks the type of each column. */
 export class ColumnTypes {
   readonly #types = new Map<Id, string>()
   readonly #optional = new Set<Id>()
@@ -28,7 +28,10 @@ export class ColumnTypes {
     return id
   }
 
-  /** Adds a column that saved state may lack. Its id sorts after all others, so it moves no column of a state table. */
+  /**
+   * Adds a column that may be missing from saved state. Its id sorts after all others, so the existing columns of a
+   * state table keep their positions.
+   */
   addOptional(type: string): Id {
     const id = `__c${FIRST_OPTIONAL_ID + this.#optional.size}`
     this.#types.set(id, type)
@@ -46,7 +49,7 @@ export class ColumnTypes {
     return type
   }
 
-  /** A FROM clause in which DuckDB can bind `sql` although no table exists. */
+  /** Returns a placeholder FROM clause that lets DuckDB bind `sql` without a real table. */
   placeholderFor(sql: string): string {
     return `(SELECT ${['1', ...idsIn(sql).map((id) => `NULL::${this.of(id)} AS ${id}`)].join(', ')})`
   }

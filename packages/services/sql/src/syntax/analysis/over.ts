@@ -10,7 +10,7 @@ interface OverClause {
   readonly orders: readonly Order[]
 }
 
-/** Computes the window functions that `uses` contain. */
+/** Computes the window functions that appear in the `uses` expressions. */
 export async function withWindowFunctions(
   analyzer: Analyzer,
   input: Relation,

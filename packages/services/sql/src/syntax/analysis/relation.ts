@@ -2,10 +2,10 @@ import { SqlError } from '../../sql-error.ts'
 import type { TableDefinition } from '../../tables/table.ts'
 import type { WindowSpec } from '../window-sql.ts'
 
-// A query as relational operators, with every name resolved. Expressions are SQL text over column ids, so that code
-// which reads this needs no syntax trees, and no name that a user chooses can collide with a generated one.
+// Represents a query as relational operators, with every name resolved. Expressions are SQL text that refers to columns
+// by id. Code that uses them therefore needs no syntax trees, and user-chosen names cannot collide with generated ones.
 
-/** The name of a column that is unique within a query, such as `__c12`. */
+/** A column name that is unique within a query, such as `__c12`. */
 export type Id = string
 
 export interface NamedColumn {
@@ -19,7 +19,7 @@ export interface ShiftedTime {
   readonly offset: number
 }
 
-/** One of the conditions that AND connects. */
+/** One of the conditions that are joined by AND. */
 export interface Condition {
   readonly sql: string
   readonly comparison?: {
@@ -35,7 +35,7 @@ export interface Condition {
 export interface Scan {
   readonly kind: 'scan'
   readonly table: TableDefinition
-  /** Whether the rows are the last value of each key, rather than all records. */
+  /** True if the scan returns only the latest value of each key, rather than all records. */
   readonly isLatest: boolean
   readonly columns: readonly NamedColumn[]
 }
@@ -53,7 +53,7 @@ export interface Computed {
   readonly unnests?: boolean
 }
 
-/** Adds columns, and keeps those of its input. */
+/** Adds columns to its input, keeping the existing ones. */
 interface Extend {
   readonly kind: 'extend'
   readonly input: Relation
@@ -149,6 +149,6 @@ export function idsOf(relation: Relation): Id[] {
   }
 }
 
-/** The error for a valid SELECT whose result Gregor cannot keep current. */
+/** The error for a valid SELECT whose result Gregor cannot keep up to date. */
 export const unsupported = (reason: string, position?: number): SqlError =>
   new SqlError('unsupported', `${reason} To run the query on Apache Flink, see gregor sql flink --help.`, position)

@@ -26,7 +26,7 @@ export const memberOf = (struct: Expression, name: string): Expression => ({
   children: [struct, { class: 'CONSTANT', type: 'VALUE_CONSTANT', alias: '', literal: { kind: 'STRING', text: name } }]
 })
 
-/** Replaces the names of columns with their ids, and refuses expressions that no continuous query can have. */
+/** Replaces column names with their ids, and rejects expressions that are not allowed in any continuous query. */
 export function resolve(analyzer: Analyzer, root: Expression, names: Names): Expression {
   const resolved = mapExpressions(root, (expression): Expression | undefined => {
     const position = expression.query_location

@@ -3,7 +3,7 @@ import { SqlError } from '../../sql-error.ts'
 import type { Id, NamedColumn, Relation } from './relation.ts'
 
 export interface ScopeColumn extends NamedColumn {
-  /** The name that qualifies the column. */
+  /** The table name that qualifies the column. */
   readonly table: string
   /** A metadata column, which `*` leaves out. */
   readonly isHidden?: boolean

@@ -62,7 +62,7 @@ export async function analyzeSelect(analyzer: Analyzer, select: Select, subqueri
   }
 }
 
-/** Outside of aggregates, HAVING prefers an alias to a column that is not grouped. */
+/** Outside of aggregates, if a name in HAVING matches both an alias and an ungrouped column, it refers to the alias. */
 function resolveHaving(
   analyzer: Analyzer,
   having: Expression,

@@ -63,7 +63,7 @@ function recordColumns({ kind, progress }: Context, source: Source, alias: strin
   return { key: column('_key'), timestamp: column('_timestamp'), ...isNew }
 }
 
-/** Returns the condition that a time lies after Gregor's last watermark. */
+/** Returns a SQL condition that tests whether `time` is after Gregor's last watermark. */
 export function afterWatermark({ progress, findings }: Context, time: string, comparison: '>' | '>='): string {
   if (findings.isDelayed)
     throw untranslatable('the progress of a window or an outer join that follows a join of streams')

@@ -33,7 +33,7 @@ const operators: Readonly<Record<string, readonly [string, mirrored: string]>> =
   COMPARE_GREATERTHANOREQUALTO: ['>=', '<=']
 }
 
-/** `filters` are the conditions of the WHERE clause, which an inner join may use as its own. */
+/** `filters` are the conditions of the WHERE clause, which an inner join may use as join conditions. */
 export async function joinRelation(
   context: Context,
   join: Join,
@@ -186,7 +186,7 @@ function asOfJoin(sides: Sides): Joined {
   return { sql: temporalJoin(sides, source, time.left.sql, keys.map(linkText)), carried: { ...left.carried, ...isNew } }
 }
 
-/** Both sides are kept in state: within a window, for an interval of time, or without a bound. */
+/** A join that keeps the rows of both sides in its state: for one window, for a time interval, or indefinitely. */
 function symmetricJoin({ context, keyword, left, right, links, conditions }: Sides): Joined {
   const join = (all: readonly string[]): string =>
     `${left.sql}\n${keyword} ${right.sql} ON ${all.join(' AND ') || 'TRUE'}`
@@ -224,7 +224,7 @@ function symmetricJoin({ context, keyword, left, right, links, conditions }: Sid
   return { sql, carried: { ...carried, is_new: `(${a.is_new} OR ${isPartnerNew})` } }
 }
 
-/** Finds the range of the right side's time, relative to the left side's, and makes both times event times. */
+/** Finds the bounds on the right side's timestamp relative to the left side's, and marks both columns as event time. */
 function timeBound(links: readonly Link[]): { time: string; fromMs: number; toMs: number } | undefined {
   const timed = links.filter(({ left, right }) =>
     [left, right].every(({ origin, type }) => origin?.source.role === 'stream' && familyOf(type) === 'timestamp')

@@ -11,7 +11,7 @@ import { newAlias, type Reading, topicRelation, unnested, windowRelation } from 
 import { joinRelation } from './join.ts'
 import { type Context, isNamed, type Relation } from './relation.ts'
 
-/** A translated query. Its columns are `outputs`, followed by the carried ones. */
+/** A translated query. Its columns are `outputs`, followed by the columns in `carried`. */
 interface Result extends Pick<Relation, 'sql' | 'carried' | 'isTable' | 'window' | 'stream'> {
   readonly outputs: readonly Output[]
 }
@@ -37,7 +37,10 @@ export async function resultRelation(
   return queryRelation(context, { ...query, select_list: [...first, ...query.select_list, ...last] })
 }
 
-/** Finds the row number of a top N, if it is the only window function and is in QUALIFY or in the subquery of FROM. */
+/**
+ * Finds the row number expression of a top-N query. It must be the only window function, and must appear in QUALIFY or
+ * in the FROM subquery.
+ */
 function rankOf(select: Select): Expression {
   const { qualify, from_table: from } = select
   const windowsIn = (nodes: Parameters<typeof expressionsIn>[0]) =>
@@ -50,7 +53,7 @@ function rankOf(select: Select): Expression {
   throw untranslatable('this top-N query without its row number in the select list')
 }
 
-/** Translates a query into a subquery of a FROM clause, to which the outer query refers as `label`. */
+/** Translates a query into a subquery in a FROM clause. The outer query refers to it as `label`. */
 async function queryRelation(
   outer: Context,
   query: Query,

@@ -73,7 +73,7 @@ export class JsonCursor {
     this.at++
   }
 
-  /** Steps over `expected` if the next bytes are the same. */
+  /** Skips over the next bytes if they match `expected`. */
   accept(expected: Uint8Array): boolean {
     const { bytes, at } = this
     const { length } = expected

@@ -69,7 +69,7 @@ class ListReader extends ColumnReader {
 }
 
 interface Field {
-  /** The name with its quotes, as most producers write it. */
+  /** The field name in quotes, as most producers write it. */
   readonly token: Uint8Array
   /** Undefined for a field that has no column. */
   readonly reader: ColumnReader | undefined

@@ -4,11 +4,14 @@ import { readPayload, readSchemaTag, schemaHeaders, type SchemaTag, type SchemaT
 import type { PayloadCodec } from '@gregor/schemas/engine'
 import { ask } from '../calls.ts'
 
-/** Binary data can look like a different schema id in every record, so the number of lookups is limited. */
+/**
+ * Limits the number of failed lookups, because arbitrary binary data can appear to have a different schema id in every
+ * record.
+ */
 const FAILED_LOOKUPS_MAX = 1000
 /**
- * Failed lookups are not retried if there are more than this many, because that suggests binary data rather than a
- * missing schema.
+ * If more than this many lookups have failed, they are not retried, because so many failures suggest binary data rather
+ * than a missing schema.
  */
 const RETRIED_LOOKUPS_MAX = 10
 

@@ -32,7 +32,10 @@ export function parseDate(bytes: Uint8Array, start: number, end: number): number
   return lastDate.days
 }
 
-/** Returns the microseconds since midnight UTC, or NaN. They may be outside that day if the text has a UTC offset. */
+/**
+ * Returns the microseconds since midnight UTC, or NaN. If the text has a UTC offset, the result may be negative or
+ * exceed one day.
+ */
 function parseTime(bytes: Uint8Array, start: number, end: number): number {
   if (end - start < 5 || bytes[start + 2] !== COLON) return NaN
   let micros = (twoDigits(bytes, start, 23) * 60 + twoDigits(bytes, start + 3, 59)) * 60e6
@@ -50,7 +53,7 @@ function parseTime(bytes: Uint8Array, start: number, end: number): number {
   return micros - offsetMinutes(bytes, at, end) * 60e6
 }
 
-/** Returns the microseconds of a TIME in UTC, or NaN. */
+/** Parses a TIME and returns the microseconds since midnight UTC, or NaN. */
 export function parseTimeOfDay(bytes: Uint8Array, start: number, end: number): number {
   const micros = (parseTime(bytes, start, end) + DAY_MICROS) % DAY_MICROS
   return Number.isNaN(micros) && END_OF_DAY.equals(bytes.subarray(start, end)) ? DAY_MICROS : micros
@@ -85,13 +88,16 @@ export function isTimestamp(text: string): boolean {
 }
 
 /**
- * `max` is about the largest value that DuckDB can print. Debezium writes PostgreSQL's infinite values as numbers of at
- * least `infiniteFrom`, and DuckDB stores them as `infinity`.
+ * `max` is roughly the largest value that DuckDB can print. Debezium writes PostgreSQL's infinite values as numbers of
+ * at least `infiniteFrom`, and DuckDB stores them as `infinity`.
  */
 const dateLimits = { max: 10n ** 8n, infiniteFrom: 2_146_000_000n, infinity: 2n ** 31n - 1n }
 const timestampLimits = { max: 9n * 10n ** 18n, infiniteFrom: 9_223_372n * 10n ** 12n, infinity: 2n ** 63n - 1n }
 
-/** Converts a count of units to the days or microseconds of a DATE, TIME or TIMESTAMP, if it is in range. */
+/**
+ * Converts a raw value to days for a DATE, or to microseconds for a TIME or TIMESTAMP. Returns undefined if the value
+ * is out of range.
+ */
 export function countOf(type: string, given: bigint, isMillis: boolean): bigint | undefined {
   const count = isMillis ? given * 1000n : given
   if (type === 'TIME') return count >= 0n && count <= DAY_MICROS ? count : undefined

@@ -50,7 +50,7 @@ export class Vector {
     this.setValid(row)
   }
 
-  /** Returns the first `count` rows, and starts again with NULL in every row. */
+  /** Returns the first `count` rows, and resets every row to NULL. */
   take(count: number): VectorData {
     const validity = this.#validity.buffer.slice(0, Math.ceil(count / 64) * 8)
     const data = this.data.buffer.slice(0, count * this.width)

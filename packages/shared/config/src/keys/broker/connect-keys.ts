@@ -6,7 +6,7 @@ export const connectKeys = configKeys({
     min: -1,
     max: 65_535,
     own: true,
-    doc: "An additional port for clients that expect Kafka Connect's REST API at the root of 8083. The admin port serves the same API under /connect. -1 = none."
+    doc: "An additional port for clients that expect Kafka Connect's REST API at the root path on port 8083. The admin port serves the same API under /connect. -1 = none."
   }),
   'connect.secrets.dir': stringKey({
     defaultValue: '',
@@ -16,7 +16,7 @@ export const connectKeys = configKeys({
   'connect.allowed.hosts': listKey({
     defaultValue: [],
     own: true,
-    doc: "The host names and networks to which connectors may connect. Empty = all except link-local and metadata addresses, the cluster's own ports, and loopback addresses unless the broker listens only there."
+    doc: "The host names and networks to which connectors may connect. Empty = all except link-local, metadata and loopback addresses, and the cluster's own ports. Loopback is allowed if the broker itself listens only on loopback."
   }),
   'connect.file.roots': listKey({
     defaultValue: [],

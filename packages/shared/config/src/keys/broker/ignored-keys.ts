@@ -121,7 +121,7 @@ export const ignoredKeys: Readonly<Record<string, ConfigKey>> = Object.fromEntri
     ['delete.records.purgatory.purge.interval.requests', 'int', 1],
     ['share.fetch.purgatory.purge.interval.requests', 'int', 1_000]
   ]),
-  ...group("Gregor's own Raft log for metadata does not need this setting.", [
+  ...group('Gregor has its own Raft log for metadata, which does not need this setting.', [
     ['metadata.log.segment.bytes', 'int', 1_073_741_824],
     ['metadata.log.segment.ms', 'long', 604_800_000],
     ['metadata.max.retention.bytes', 'long', 104_857_600],

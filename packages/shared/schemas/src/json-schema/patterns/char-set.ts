@@ -32,14 +32,17 @@ export const setOf = (members: string): CharSet =>
     ])
   )
 
-/** Prints the set as a class for a JavaScript expression with the Unicode flag. */
+/** Prints the set as a character class for a JavaScript regular expression that uses the Unicode flag. */
 export function printSet(set: CharSet): string {
   if (set.length === 0) return printSet(ANY).replace('[', '[^')
   const escaped = (code: number) => `\\u{${code.toString(16)}}`
   return `[${set.map(([first, last]) => (first === last ? escaped(first) : `${escaped(first)}-${escaped(last)}`)).join('')}]`
 }
 
-/** Adds the other case of each letter. Like Java, this covers only ASCII letters unless `isUnicode` is set. */
+/**
+ * Adds the uppercase or lowercase counterpart of each letter. Like Java, this covers only ASCII letters unless
+ * `isUnicode` is set.
+ */
 export function withBothCases(set: CharSet, isUnicode: boolean): CharSet {
   if (isUnicode) {
     const letters = (casedLetters ??= textOf(propertySet('\\p{Changes_When_Casemapped}')))

@@ -65,7 +65,7 @@ const search = new Script('expression.test(text)')
 let context: object | undefined
 let task: { matches: number; hasTimedOut: boolean } | undefined
 
-/** A script's timeout is the only way to interrupt JavaScript's engine. */
+/** Runs the match in a script, because a script timeout is the only way to interrupt JavaScript's regex engine. */
 function timedMatcher(expression: RegExp, pattern: string): Matcher {
   return (text) => {
     // A task is synchronous, so a microtask runs only after the task has ended.

@@ -14,9 +14,9 @@ const JAVA_ESCAPES: Record<string, string> = {
 }
 
 /**
- * Rewrites a pattern as a JavaScript expression for the Unicode flag. Every character and class becomes a list of code
- * point ranges, because engines disagree on the meaning of `.`, `\s` and `\p{…}`. Group number N is named `gN`. Throws
- * a SyntaxError for invalid syntax, but does not find every error.
+ * Rewrites a pattern as a JavaScript regular expression that uses the Unicode flag. Every character and class becomes a
+ * list of code point ranges, because engines disagree on the meaning of `.`, `\s` and `\p{…}`. Group number N is named
+ * `gN`. Throws a SyntaxError for invalid syntax, but does not find every error.
  */
 export function translate(pattern: string, dialect: Dialect): string {
   return new Translator(dialect === 'java' ? withoutQuotes(pattern) : pattern, dialect).pattern()
@@ -105,7 +105,7 @@ class Translator {
     return `?<g${this.#groups}>`
   }
 
-  /** In Java, classes can be nested, `&&` intersects them, and a leading `]` is a member. */
+  /** In Java, character classes can be nested, `&&` intersects them, and a leading `]` is a literal character. */
   #class(): CharSet {
     const isNegated = this.#take(/\^/y) !== undefined
     const start = this.#at

@@ -77,7 +77,7 @@ export function intendedProblems(failures: readonly Failure[], json: Json): read
   }
 
   candidates = withHighest(candidates, ({ branch }) => knownProperties(branch, json))
-  // A branch that accepts the outer levels of the value is closer than a branch that fails at the top.
+  // A branch that accepts the outer levels of the value is a closer match than a branch that fails at the top level.
   candidates = withHighest(candidates, ({ problems }) =>
     Math.min(...problems.map(({ path }) => path.split('/').length))
   )
@@ -118,7 +118,7 @@ const distinct = (problems: readonly Problem[]): Problem[] => [
 ]
 
 export function describeProblems(problems: readonly Problem[]): string {
-  // If a value has the wrong type, its other problems are only consequences.
+  // If a value has the wrong type, omit its other problems, because they result from the wrong type.
   const mistyped = new Set(problems.filter(({ kinds }) => kinds).map(({ path }) => path))
   return distinct(problems.filter(({ path, kinds }) => kinds || !mistyped.has(path)))
     .slice(0, PROBLEMS_SHOWN)

@@ -2,8 +2,8 @@ import { isJsonArray, type Json, JsonNumber } from '../../json/value.ts'
 import { kindOf } from '../model.ts'
 
 /**
- * Converts between lossless JSON and the plain values that ajv works with. A double cannot hold every number, so a
- * number is represented by a serial number instead. That serial number is an integer only if the original is an
+ * Converts between lossless JSON and the plain values that ajv works with. A double cannot hold every number, so each
+ * number is replaced with a unique placeholder number. The placeholder is an integer only if the original is an
  * integer, which is all that ajv needs to know.
  */
 export class StandIns {

@@ -148,7 +148,7 @@ export class Validator {
     const named = (children: ReadonlyMap<string, Shape> | undefined) =>
       children && Object.fromEntries([...children].map(([name, child]) => [name, one(child)]))
     const { contains, properties, patternProperties } = shape
-    // Ajv skips a property with this name.
+    // Ajv skips a property named `__proto__`.
     const proto = properties?.get('__proto__')
     const checks = [...valueChecks(shape), ...this.#subschemaChecks(shape)]
     const keywords = {

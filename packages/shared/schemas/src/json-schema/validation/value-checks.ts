@@ -5,7 +5,10 @@ import { type Shape, valueKey } from '../model.ts'
 import { checkedFormat } from './formats.ts'
 import { mismatch, type Problem, wrongValue } from './problems.ts'
 
-/** Returns undefined if the value passes. Otherwise returns a function, because most failures are never explained. */
+/**
+ * Returns undefined if the value passes. Otherwise returns a function that builds the problems lazily, because the
+ * details of most failures are never needed.
+ */
 export type Check = (json: Json) => (() => readonly Problem[]) | undefined
 
 const bounds = [

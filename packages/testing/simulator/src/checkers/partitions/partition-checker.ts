@@ -73,7 +73,8 @@ export class PartitionChecker implements Checker {
   }
 
   stopped(node: ObservedNode): void {
-    // The process may have finished a sync and acknowledged it in the event in which it stopped.
+    // The process may have finished a sync and acknowledged it during the same simulation event that stopped the
+    // process.
     for (const { hosted } of this.#watched.get(node.id)?.hostings.values() ?? [])
       if (hosted !== undefined) noteLastFlush(hosted)
     this.#watched.delete(node.id)

@@ -19,7 +19,7 @@ export class SurvivesSiteLoss implements PartitionRule {
     if (this.#cluster.sites === undefined || leaderEpoch < 0 || highWatermark <= before.highWatermark || learned) return
     const led = node.running?.replicas.led(history.state.topicId, history.state.partition)
     if (led?.leaderEpoch !== leaderEpoch || this.#spansSites(led.isr)) return
-    const members = `with [${led.isr.join()}] in sync, which are in one site`
+    const members = `although the in-sync replicas [${led.isr.join()}] are all in one site`
     throw new Violation('P18', `${whereOf(hosted)}: the high watermark moved to ${highWatermark} ${members}`)
   }
 

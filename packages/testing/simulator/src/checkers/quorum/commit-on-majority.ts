@@ -50,7 +50,10 @@ export class CommitOnMajority implements QuorumRule {
     const held = isNew ? log.term(commit) : undefined
     if (held === undefined || held === term) return
     const entry = `entry ${commit} of term ${held}`
-    throw new Violation('R7', `node ${node.id} announced that ${entry} is committed while leader in term ${term}`)
+    throw new Violation(
+      'R7',
+      `node ${node.id} announced that ${entry} is committed while it was the leader in term ${term}`
+    )
   }
 
   #checkRelayed({ from, entries }: AppendMessage): void {

@@ -33,7 +33,7 @@ export function differenceOf(
     return `${name} starts at ${source.start} at the source, but at ${mirror.start} in the mirror`
   for (const bound of ['end', 'stableEnd'] as const)
     if (source[bound] !== mirror[bound])
-      return `${name} has the ${bound} ${source[bound]} at the source, but ${mirror[bound]} in the mirror`
+      return `the ${bound} of ${name} is ${source[bound]} at the source, but ${mirror[bound]} in the mirror`
   if (source.stableEnd < source.end) return `${name} has an open transaction at ${source.stableEnd}`
   if (place.topic === 'compacted' && !comparesKeys) return undefined
   const idsOf =

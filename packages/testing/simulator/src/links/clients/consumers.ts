@@ -80,7 +80,7 @@ class GroupInput {
   }
 }
 
-/** The only member of a consumer group. */
+/** Simulates a consumer that is the only member of its group. */
 export function groupConsumer(scene: Scene, places: readonly KnownPartition[]): Behavior {
   const input = new GroupInput(scene, GROUPS.consumer, places)
   const member = { groupId: input.group, memberId: 'reader' }

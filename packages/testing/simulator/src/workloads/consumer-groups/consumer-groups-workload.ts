@@ -128,7 +128,7 @@ export class ConsumerGroupsWorkload implements Workload {
     while (!this.#isShared(members) || !(await this.#isStable(process, coordinator))) {
       if (process.nowMs > deadlineMs) {
         const seen = members.map(({ epoch, owned }) => `epoch ${epoch} with ${owned.size}`).join(', ')
-        throw this.#history.violation('C5', `it is not stable within ${limitMs} ms: ${seen}`)
+        throw this.#history.violation('C5', `the group did not stabilize within ${limitMs} ms: ${seen}`)
       }
       await process.sleep(POLL_INTERVAL_MS)
     }

@@ -217,8 +217,8 @@ export class ConsumerMember implements Holder {
   }
 
   /**
-   * Static members commit normally instead. A restarted static member inherits its partitions with epoch 0, so no epoch
-   * is known to be stale for it.
+   * Commits with a stale epoch, except for static members, which commit normally. A restarted static member inherits
+   * its partitions with epoch 0, so no epoch is known to be stale for it.
    */
   #commitInOldEpoch(): Promise<void> {
     if (this.#options.instanceId !== null) return this.#commit()

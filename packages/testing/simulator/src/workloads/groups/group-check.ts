@@ -52,7 +52,7 @@ export function checkStable(
       }
       if (world.clock.monotonicMs() < deadlineMs) return void world.scheduler.after(POLL_INTERVAL_MS, poll)
       const seen = members.map(({ generation, owned }) => `${generation} with ${owned.length}`).join(', ')
-      const message = `group ${history.groupId} is not stable within ${settleMs + GRACE_MS} ms: ${seen}`
+      const message = `group ${history.groupId} did not stabilize within ${settleMs + GRACE_MS} ms: ${seen}`
       reject(new Violation('C5', message))
     }
     poll()

@@ -7,7 +7,7 @@ interface Acked {
 }
 
 /**
- * A response in which a leader reported an end offset lower than an offset that had already been acknowledged when the
+ * A response in which the leader's end offset was too low: a higher offset had already been acknowledged when the
  * request was sent.
  */
 interface Shortfall extends Claim {

@@ -81,7 +81,7 @@ export class RecordDeleter extends PeriodicClient {
     checkCode('DeleteRecords', errorCode, `${this.client.name}, ${name}`)
     if (errorCode !== ErrorCode.NONE) return false
     if (lowWatermark < offset || lowWatermark > deletions.most) {
-      const range = `requested ${offset} (the highest request was ${deletions.asked})`
+      const range = `requested ${offset} (the highest offset requested was ${deletions.asked})`
       throw new Violation('P15', `${name}: ${this.client.name}, which ${range}, got low watermark ${lowWatermark}`)
     }
     deletions.done = Math.max(deletions.done, lowWatermark)

@@ -175,7 +175,8 @@ export class StreamThread {
         onRevoke(nodeId)
       }
     }
-    // The rebalance timeout runs until a heartbeat reports the release, and earlier heartbeats do not extend it.
+    // The rebalance timeout runs until a heartbeat reports that the tasks were released, and earlier heartbeats do not
+    // extend it.
     if (this.#pending !== undefined || sentMs <= this.#releasedMs) return
     const untilMs = sentMs + Math.min(sessionTimeoutMs, rebalanceTimeoutMs) * SESSION_SHARE
     this.#asRunner.lease = this.#asSibling.lease = { nodeId, untilMs }

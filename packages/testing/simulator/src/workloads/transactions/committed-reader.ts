@@ -89,7 +89,7 @@ export class CommittedReader {
     checkCode('Fetch', data.errorCode, `${this.#process.name}, ${log.name}`)
     if (data.currentLeader.leaderId >= 0) view.hint(log.topic, log.index, data.currentLeader)
     if (data.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
-      throw log.violation('B32', `${this.#process.name}, at offset ${this.offset}, is out of range`)
+      throw log.violation('B32', `${this.#process.name} got an out-of-range error at offset ${this.offset}`)
     }
     if (data.divergingEpoch.endOffset >= 0) {
       throw log.violation(

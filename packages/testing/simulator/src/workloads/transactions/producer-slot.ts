@@ -15,8 +15,8 @@ export interface ProducerSlotOptions extends TransactionalClientOptions {
 }
 
 /**
- * The percentage of transactions during which the process is killed. The next constant is the percentage during which a
- * second process starts with the same transactional id.
+ * The percentage of transactions during which the process is killed. The next constant is the percentage of
+ * transactions during which a second process starts with the same transactional id.
  */
 const KILLED_OF_100 = 8
 const RIVAL_OF_100 = 6

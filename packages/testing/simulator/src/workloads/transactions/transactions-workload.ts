@@ -120,7 +120,7 @@ class TransactionsWorkload implements Workload {
     }
     for (const offset of committed) {
       if (!view.taken.has(offset))
-        throw log.violation('T6', `consumers do not get offset ${offset}, which is committed`)
+        throw log.violation('T6', `consumers do not receive the committed record at offset ${offset}`)
     }
     return view
   }

@@ -20,7 +20,9 @@ export interface MissingTopic {
 export interface SizedTopology {
   /** The heartbeat status that explains why tasks cannot be assigned, or undefined if the topology is ready. */
   readonly problem: { readonly statusCode: number; readonly statusDetail: string } | undefined
-  /** The sized subtopologies, keyed by id. Undefined if source topics are missing or topics are wrongly partitioned. */
+  /**
+   * The sized subtopologies, keyed by id. Undefined if source topics are missing or topics are incorrectly partitioned.
+   */
   readonly subtopologies: ReadonlyMap<string, SizedSubtopology> | undefined
   /** The partition count of each repartition and changelog topic. */
   readonly partitionCounts: ReadonlyMap<string, number>

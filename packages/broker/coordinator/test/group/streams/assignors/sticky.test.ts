@@ -49,13 +49,13 @@ describe('active tasks', () => {
     expect(held(restarted, 'standby')).toEqual({ a: ['0_0'], b: ['0_1'], c: ['0_2'] })
   })
 
-  test('that no longer exist are dropped', () => {
+  test('are dropped if they no longer exist', () => {
     expect(activeOf(groupOf(1, [member('a', { active: ['0_0', '0_1', '5_0'] })]))).toEqual({ a: ['0_0'] })
   })
 })
 
 describe('standby tasks', () => {
-  test('are left out and counted if there are too few processes', () => {
+  test('stay unassigned and are counted as missing if there are too few processes', () => {
     const input = groupOf(4, [member('a1'), member('a2'), member('b1')], { standbyReplicas: 2 })
     expect(assignSticky(input).missingStandbys).toBe(4)
   })

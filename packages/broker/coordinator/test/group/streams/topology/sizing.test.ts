@@ -33,7 +33,7 @@ const joinOfRepartitions = (left: number, right: number, ...more: Partial<Subtop
   )
 
 describe('sizing a topology', () => {
-  test('derives internal topics from the largest input, and lists those that must be created', () => {
+  test('derives the partition counts of internal topics from the largest input, and lists those that must be created', () => {
     const { problem, subtopologies, missingTopics } = size(wordCount, { a: 2, b: 5 })
     expect(problem).toEqual({ statusCode: 3, statusDetail: 'Internal topics are missing: counts, words.' })
     expect(Object.fromEntries(subtopologies!)).toEqual({
@@ -69,7 +69,7 @@ describe('sizing a topology', () => {
     })
   })
 
-  test('reports an internal topic whose source has grown, and creates nothing', () => {
+  test('reports an internal topic whose source topic has gained partitions, and creates no topics', () => {
     expect(size(wordCount, { a: 6, b: 5, words: 5 })).toMatchObject({
       problem: { statusCode: 2, statusDetail: expect.stringMatching(/words has a partition count of 5.*needs 6/) },
       subtopologies: undefined,
@@ -104,7 +104,7 @@ describe('copartitioning', () => {
       ...joining([0], [0])
     })
 
-  test('gives a repartition topic the size of the source that it is joined with', () => {
+  test('gives a repartition topic the same partition count as the source topic that it is joined with', () => {
     expect(counts(joinWithSource(0), { a: 8, b: 3 })).toEqual({ r: 3, log: 3 })
   })
 
@@ -113,7 +113,7 @@ describe('copartitioning', () => {
     expect(counts(joinOfRepartitions(4, 0), { a: 2, b: 6 })).toEqual({ left: 4, right: 4 })
   })
 
-  test('applies the fixed partition count of a topic outside the join, as Kafka does, unless there are several different counts', () => {
+  test('applies the fixed partition count of a topic outside the join, as Kafka does, unless several such topics have different counts', () => {
     const fixed = (name: string, partitions: number) => ({ repartitionSourceTopics: [topicInfo(name, { partitions })] })
     expect(counts(joinOfRepartitions(0, 0, fixed('x', 9)), { a: 2, b: 6 })).toMatchObject({ left: 9, right: 9 })
     expect(counts(joinOfRepartitions(0, 0, fixed('x', 9), fixed('y', 1)), { a: 2, b: 6 })).toMatchObject({ left: 6 })

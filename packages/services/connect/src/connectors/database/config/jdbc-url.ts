@@ -93,7 +93,7 @@ function tlsModeOf(parameters: ReadonlyMap<string, string>, isMariaDb: boolean):
     if (!['', 'true', 'false'].includes(value)) throw new Error(`The URL parameter ${name} must be true or false.`)
     return value !== 'false'
   }
-  // These older flags have the meanings that the three JDBC drivers give them.
+  // These legacy flags mean the same as they do in the three JDBC drivers.
   if (flag('ssl') === true || (isMariaDb && flag('useSSL') === true)) return 'verify-full'
   if (flag('useSSL') === false) return 'disable'
   if (flag('verifyServerCertificate') === true) return 'verify-ca'

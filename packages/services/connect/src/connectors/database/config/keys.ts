@@ -32,7 +32,8 @@ const keyFields = writes(
   'The fields that make up the primary key. If empty, all fields are used. If the record key is not a struct, set this to the name of the key column.',
   { type: 'LIST' }
 )
-const DELETES = "Whether tombstones and Debezium's delete events delete rows, which needs the key mode record_key."
+const DELETES =
+  "Whether tombstones and Debezium's delete events cause rows to be deleted. This requires the key mode record_key."
 const TRUNCATES = "Whether Debezium's truncate events delete all rows."
 const UNSET = 'If false, such records are skipped. If not set, they are treated as bad records.'
 const placeholder = writes(
@@ -41,10 +42,14 @@ const placeholder = writes(
   { default: '__debezium_unavailable_value' }
 )
 const fieldLists = [
-  writes('field.include.list', 'The only fields to write besides the key, each as FIELD or TOPIC:FIELD.', {
-    type: 'LIST'
-  }),
-  writes('field.exclude.list', 'The fields not to write, each as FIELD or TOPIC:FIELD.', { type: 'LIST' })
+  writes(
+    'field.include.list',
+    'If set, only the key and these fields are written. Specify each as FIELD or TOPIC:FIELD.',
+    {
+      type: 'LIST'
+    }
+  ),
+  writes('field.exclude.list', 'The fields to exclude. Specify each as FIELD or TOPIC:FIELD.', { type: 'LIST' })
 ]
 const timeZone = (name: string): ConfigKey =>
   writes(name, 'The time zone of timestamps in columns without a zone.', {
@@ -67,7 +72,7 @@ const evolution = tables('schema.evolution', 'basic creates missing tables and a
   choices: ['none', 'basic']
 })
 
-/** Debezium's names for keys of Confluent's sink. */
+/** Maps the config keys of Confluent's sink to their Debezium names. */
 export const debeziumNames: ReadonlyMap<string, string> = new Map([
   ['connection.user', 'connection.username'],
   ['pk.mode', 'primary.key.mode'],
@@ -124,14 +129,16 @@ export const confluentKeys: readonly ConfigKey[] = [
   url,
   user,
   password,
-  connection('dialect.name', 'The kind of database, which must agree with the URL.', {
+  connection('dialect.name', 'The database type. It must match the URL.', {
     choices: ['', 'PostgreSqlDatabaseDialect', 'MySqlDatabaseDialect']
   }),
   insertMode,
   keyMode,
   keyFields,
   writes('delete.enabled', `${DELETES} If false, they are bad records.`, isOff),
-  writes('fields.whitelist', 'The only fields to write besides the key.', { type: 'LIST' }),
+  writes('fields.whitelist', 'The fields to write in addition to the key. All other fields are omitted.', {
+    type: 'LIST'
+  }),
   placeholder,
   timeZone('db.timezone'),
   {

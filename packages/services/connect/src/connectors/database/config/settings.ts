@@ -101,7 +101,10 @@ function* conflictsOf(config: Config, settings: Settings): Iterable<Problem> {
     yield { key: 'delete.enabled', message: `Deleting rows needs ${mode}=record_key.` }
   }
   if (keyMode === 'kafka' && keyFields.length !== 0 && keyFields.length !== 3) {
-    yield { key: fields, message: `With ${mode}=kafka, name three columns: for the topic, partition and offset.` }
+    yield {
+      key: fields,
+      message: `With ${mode}=kafka, specify three columns, one each for the topic, partition and offset.`
+    }
   }
   if (keyMode === 'none' && keyFields.length > 0) {
     const message = `${fields} has no effect with ${mode}=none.`

@@ -28,7 +28,7 @@ export async function connectMysql({ url, user, password }: Settings, guard: Gua
         stream: socket,
         charset: 'utf8mb4',
         connectTimeout: CONNECT_TIMEOUT_MS,
-        // With LOCAL_FILES, a server could ask for the broker's files.
+        // Disable LOCAL_FILES, which would let a server request files from the broker's host.
         flags: ['-LOCAL_FILES', 'FOUND_ROWS'],
         rowsAsArray: true,
         // The default conversion would round a BIGINT.

@@ -57,7 +57,7 @@ export function encoderOf(conversion: Conversion): Encoder {
       return (value) => bitsOf(conversion, value, text)
     case 'json':
       return (value) => {
-        // Debezium sends a JSON column as a string. Any other string is itself the JSON value.
+        // Debezium sends a JSON column as a string. Any other string is written as a JSON string value.
         const isDocument = typeof value === 'string' && (isEnvelope || isJsonText(schema, value))
         return isDocument ? text(value) : plainJson(schema, value)
       }

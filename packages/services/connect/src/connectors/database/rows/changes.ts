@@ -57,7 +57,7 @@ export class ChangeReader {
   read(record: SinkRecord): Change | 'skipped' | 'redundant' {
     const { valueSchema, value } = record
     if (value === null) {
-      // A tombstone has no source fields. The delete event before it has deleted the row.
+      // A tombstone has no source fields. The preceding delete event has already deleted the row.
       if (this.#sourceFields.length > 0) return 'redundant'
       return this.#isApplied('delete') ? this.#change(record, 'delete', null, null, false) : 'skipped'
     }
@@ -133,7 +133,7 @@ export class ChangeReader {
     const entries = this.#sourceFields.map((name) => {
       const text = source && fieldOf(source.schema, source.value, name)?.value
       if (typeof text !== 'string')
-        throw new RecordError(`The table name needs source.${name}, which the record lacks.`)
+        throw new RecordError(`The record has no source.${name} field, which is needed to build the table name.`)
       return [name, text] as const
     })
     return new Map(entries)

@@ -59,7 +59,7 @@ const mysqlKeys = new Map([
   ['longblob', 'varbinary(255)']
 ])
 
-/** Chooses the type of a new column. Without a schema, `sample` is a value of the field that is not null. */
+/** Chooses the type of a new column. Without a schema, `sample` is a non-null value of the field. */
 export function columnType(engine: Engine, schema: Schema | null, sample: Value, isKey: boolean): string {
   const [postgres, mysql] = schema === null ? typesOfValue(sample, isKey) : typesOfSchema(schema)
   return engine === 'postgres' ? postgres : ((isKey ? mysqlKeys.get(mysql) : undefined) ?? mysql)
@@ -94,7 +94,7 @@ function typesOfValue(value: Value, isKey: boolean): Types {
   if (typeof value === 'boolean') return physical.boolean
   if (value instanceof Uint8Array) return physical.bytes
   if (typeof value === 'object' && !(value instanceof JsonNumber)) return json
-  // A price of 10 can be followed by one of 10.5, so only a key is assumed to remain an integer.
+  // A price of 10 can be followed by one of 10.5, so only key columns are assumed to always hold integers.
   return isKey && /^-?\d{1,18}$/.test(value instanceof JsonNumber ? value.text : String(value))
     ? physical.int64
     : anyNumber

@@ -26,7 +26,7 @@ export class Mapping {
   readonly table: Table
   /** The positions of the key's columns. */
   readonly key: readonly number[]
-  /** The positions of the shape's fields that have no column. */
+  /** The positions of the shape's fields that have no matching column. */
   readonly missing: readonly number[]
   readonly #shape: Shape
   readonly #targets: readonly number[]
@@ -60,7 +60,7 @@ export class Mapping {
     this.#empty = columns.map(() => undefined)
   }
 
-  /** The caller has checked that the fields without a column are null. */
+  /** The caller has already checked that any field with no matching column is null. */
   map({ action, values }: Change): MappedRow {
     const row = this.#empty.slice()
     let isPartial = false

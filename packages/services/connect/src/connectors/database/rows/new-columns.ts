@@ -8,7 +8,7 @@ import { placeholderTest } from './placeholder.ts'
 import type { RowField, Shape } from './shapes.ts'
 import { foldName, nameProblem } from './table-names.ts'
 
-/** Every table in Postgres has these columns, so quoting does not make their names available. */
+/** Every table in Postgres has these columns, so a new column cannot use these names, even if they are quoted. */
 const systemColumns = new Set(['tableoid', 'xmin', 'cmin', 'xmax', 'cmax', 'ctid'])
 
 export interface NewColumn extends RowField {
@@ -16,8 +16,8 @@ export interface NewColumn extends RowField {
 }
 
 /**
- * Returns the columns that a table lacks for these changes, beginning with the key. A table that does not exist yet
- * has no columns. `missingOf` returns the positions of a shape's fields that have no column.
+ * Returns the columns that must be added to a table for these changes, key columns first. A table that does not exist
+ * yet has no columns. `missingOf` returns the positions of a shape's fields that have no column.
  */
 export function newColumns(
   settings: Settings,
@@ -42,11 +42,12 @@ export function newColumns(
       const isGuess = schema === null && !isKey && (value === null || isPlaceholder(value))
       if (isGuess && settings.canEvolve) continue
       const isReserved = engine === 'postgres' && systemColumns.has(name)
-      const problem = isReserved ? 'is that of a system column in Postgres' : nameProblem(name, engine)
+      const problem = isReserved ? 'is reserved for a system column in Postgres' : nameProblem(name, engine)
       if (problem !== undefined) throw new RecordError(`The field name ${JSON.stringify(field)} ${problem}.`)
       const known = [...columns.values()]
       const similar = columns.has(name) ? undefined : known[columnIndex(known, name)]
-      // Names that differ in case share a column, unless one record has both and the database can keep them apart.
+      // Field names that differ only in case share a column, unless one record has both fields and the database can
+      // distinguish the names.
       if (similar && !(engine === 'postgres' && shape.fields.some((other) => other.name === similar.name))) continue
       columns.set(name, { name, schema, isGuess, type: columnType(engine, schema, isGuess ? '' : value, isKey) })
     }

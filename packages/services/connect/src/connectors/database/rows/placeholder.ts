@@ -22,7 +22,10 @@ export function placeholderTest(placeholder: string): (value: Value) => boolean 
   return bytes.length === 0 ? () => false : test
 }
 
-/** An array of UUIDs has the placeholder's name-based UUID (version 3 of RFC 4122) as its only element. */
+/**
+ * In a UUID array, the placeholder is a single element: the name-based UUID (RFC 4122 version 3) of the placeholder
+ * bytes.
+ */
 function uuidOf(bytes: Buffer): string {
   const hash = createHash('md5').update(bytes).digest()
   hash[6] = (hash[6]! & 0x0f) | 0x30

@@ -10,7 +10,7 @@ export interface RowField {
 /** The fields of a key or value. Equal lists are the same object, so that work can be cached by identity. */
 export type Fields = readonly RowField[]
 
-/** The fields that a record writes, beginning with those of the primary key. */
+/** The fields that a record writes, with the primary key fields first. */
 export interface Shape {
   readonly fields: Fields
   readonly keyCount: number
@@ -79,7 +79,7 @@ export function shapeOf(settings: Settings, topic: string, key: Fields, value: F
   })
   const isIn = (list: readonly string[], name: string): boolean =>
     list.includes(name) || list.includes(`${topic}:${name}`)
-  // An entry for another topic does not restrict this one.
+  // An include-list entry for another topic does not restrict the fields of this topic.
   const isRestricted = included.some((entry) => !entry.includes(':') || entry.startsWith(`${topic}:`))
   for (const [index, { name }] of value.entries()) {
     const isWanted = (!isRestricted || isIn(included, name)) && !isIn(excluded, name)

@@ -12,7 +12,7 @@ export function nameProblem(name: string, engine: Engine): string | undefined {
   return /[\u{10000}-\u{10FFFF}]|\s$/u.test(name) ? 'ends with a space or has a character above U+FFFF' : undefined
 }
 
-/** Postgres converts only ASCII letters when a name is not quoted. */
+/** Postgres lowercases only the ASCII letters of an unquoted name. */
 export const foldName = (name: string, settings: Settings): string =>
   settings.isLowercase ? name.replaceAll(/[A-Z]/g, (letter) => letter.toLowerCase()) : name
 

@@ -33,14 +33,16 @@ export function untypedTemporal(text: string, column: Column, isEnvelope: boolea
   const kind = column.kind === 'time' ? 'time' : 'timestamp'
   const magnitude = Math.abs(Number(amount))
   if (!isEnvelope && kind === 'timestamp' && amount !== 0n && (magnitude < 1e11 || magnitude >= 1e14)) {
-    throw new RecordError('The number does not look like milliseconds since 1970. Send an ISO 8601 string or a schema.')
+    throw new RecordError(
+      'The number does not look like milliseconds since 1970. Send an ISO 8601 string, or include a schema.'
+    )
   }
   const isMicros = isEnvelope && (column.scale ?? FRACTION_DIGITS_MAX) > 3
   // With the wrong unit, a time between 2001 and 2049 would land in January 1970, or far beyond the year 9999.
   const [from, to] = isMicros ? [1e12, 2.5e12] : [1e15, 2.5e15]
   if (kind === 'timestamp' && magnitude >= from && magnitude < to) {
     throw new RecordError(
-      "The source column seems to have another precision than this column. Make them equal, or turn on the source's schemas."
+      'The source column seems to have a different precision from this column. Use the same precision for both, or enable schemas on the source.'
     )
   }
   return temporalText({ kind, nanos: isMicros ? MICRO : MILLI }, amount)
@@ -72,7 +74,10 @@ export function fitTemporal(given: string, { kind, scale }: Column, engine: Engi
   )
 }
 
-/** Converts to UTC. Postgres would ignore the offset of a value for a column without a zone, and MariaDB rejects it. */
+/**
+ * Converts to UTC. For a column without a time zone, Postgres would ignore the value's UTC offset, and MariaDB would
+ * reject it.
+ */
 function withoutZone(text: string): string {
   if (UTC.test(text)) return text.replace(UTC, '')
   if (!ANY_ZONE.test(text)) return text

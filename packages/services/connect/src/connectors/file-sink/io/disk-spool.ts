@@ -12,7 +12,7 @@ const MEMORY_BYTES_MAX = 4 * 1024 * 1024
 const BUFFER_BYTES = 256
 const READ_BYTES = 256 * 1024
 
-/** Creates a spool below `parent`, and removes those of earlier processes. */
+/** Creates a spool under `parent`, and removes any spools left by earlier processes. */
 export async function openDiskSpool(parent: string): Promise<Spool> {
   await mkdir(parent, { recursive: true })
   for (const name of await readdir(parent)) await rm(join(parent, name), { recursive: true, force: true })

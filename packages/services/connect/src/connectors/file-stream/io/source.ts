@@ -71,7 +71,7 @@ async function readChunk(context: TaskContext, start: number, length: number) {
   }
 }
 
-/** The indexes in the lines are relative to the file position `chunkStart`. */
+/** The byte positions of the lines are relative to the file position `chunkStart`. */
 async function* batchesOf(
   { config, clock, reject }: TaskContext,
   lines: ReturnType<typeof completeLines>,

@@ -73,7 +73,7 @@ async function open(address: string, login: PostgresLogin, ssl: ConnectionOption
     connectionTimeoutMillis: CONNECT_TIMEOUT_MS,
     ...(login.isReplication && { replication: 'database' })
   })
-  // Without a listener, losing an idle connection would end the process. The next query reports the loss.
+  // Without an error listener, losing an idle connection would crash the process. The next query reports the loss.
   client.on('error', () => {})
   try {
     await client.connect()

@@ -38,7 +38,7 @@ const variableScale: ColumnType = {
   zero: [0, unscaledBytes(0n)]
 }
 
-/** The digits of the largest amount of the type `money`. */
+/** The number of digits in the largest `money` value. */
 const MONEY_DIGITS = 19
 
 function decimalType(config: Config, scale: number, digits: number | undefined, parameters = {}): ColumnType {

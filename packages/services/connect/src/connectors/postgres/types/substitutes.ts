@@ -5,7 +5,8 @@ import type { ColumnType } from './column-type.ts'
 import { NIL_UUID, type PostgresType } from './lookup.ts'
 
 /**
- * The types for which Debezium includes the default in the schema, each with the text that replaces a computed default.
+ * The types whose default value Debezium includes in the schema. Each type maps to the text that is substituted for a
+ * computed default.
  */
 const computedDefaults = new Map([
   ...['int2', 'int4', 'int8', 'float4', 'float8', 'varbit', 'bit'].map((name) => [name, '0'] as const),
@@ -31,7 +32,7 @@ function defaultText(type: PostgresType, expression: string): string | undefined
   return /^'((?:[^']|'')*)'::[^']+$/.exec(expression)?.[1]!.replaceAll("''", "'")
 }
 
-/** Returns the default for a column's schema, from the expression in the catalog. */
+/** Derives the default value for a column's schema from the default expression in the catalog. */
 export function defaultOf(type: PostgresType, column: ColumnType, expression: string): Value | undefined {
   const { schema } = column
   if (schema.type === 'struct' || !(type.labels || computedDefaults.has(type.name))) return undefined

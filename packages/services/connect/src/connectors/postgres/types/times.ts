@@ -26,7 +26,7 @@ function yearOf(text: string): number {
 
 function epochDays(text: string): number {
   const [year, at] = [yearOf(text), text.indexOf('-')]
-  // Date.UTC does not cover all of PostgreSQL's years, so the date is moved to the cycle that starts in 2000.
+  // Date.UTC does not cover all of PostgreSQL's years, so the date is shifted into the 400-year cycle that starts in 2000.
   const cycles = Math.floor(year / 400) - 5
   return (
     Date.UTC(year - 400 * cycles, twoDigits(text, at + 1) - 1, twoDigits(text, at + 4)) / DAY_MS + cycles * CYCLE_DAYS
@@ -62,7 +62,7 @@ export function timestampType(mode: string, precision: number): ColumnType {
     const [days, time] = [epochDays(text), Math.floor(microsOfDay(text, text.indexOf(' ') + 1) / unitUs)]
     if (Number.isSafeInteger((Math.abs(days) + 1) * perDay)) return days * perDay + time
     const exact = BigInt(days) * BigInt(perDay) + BigInt(time)
-    if (exact !== BigInt.asIntN(64, exact)) throw new RecordError(`${text} is too late for a 64-bit timestamp.`)
+    if (exact !== BigInt.asIntN(64, exact)) throw new RecordError(`${text} is out of range for a 64-bit timestamp.`)
     return exact
   }
   const name = isMillis ? 'Timestamp' : 'MicroTimestamp'
@@ -112,7 +112,9 @@ export function intervalType(mode: string, isExact: boolean): ColumnType {
       ? BigInt(wholeSeconds) * 1_000_000n + BigInt(Math.round(Number(seconds) * 1e6))
       : BigInt(Math.trunc((wholeSeconds + Number(seconds)) * 1e6))
     if (micros !== BigInt.asIntN(64, micros))
-      throw new RecordError(`The interval ${text} is too long for microseconds. Set interval.handling.mode to string.`)
+      throw new RecordError(
+        `The interval ${text} is too long to represent in microseconds. Set interval.handling.mode to string.`
+      )
     return Number.isSafeInteger(Number(micros)) ? Number(micros) : micros
   }
   const schema = mode === 'string' ? debezium('string', 'Interval') : debezium('int64', 'MicroDuration')

@@ -9,7 +9,7 @@ import { Worker } from '../worker.ts'
 import { Receiver } from './receiver.ts'
 
 /**
- * A delivery attempt is used up only when a record's lock is lost, for example in a restart of the task. This is the
+ * A delivery attempt is used up only when a record's lock is lost, for example when the task restarts. This is the
  * highest limit that brokers allow by default.
  */
 const DELIVERY_ATTEMPTS = 10_000

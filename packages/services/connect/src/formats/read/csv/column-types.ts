@@ -6,7 +6,7 @@ import { decimalBytes } from '../../../values/index.ts'
 export interface ColumnType {
   readonly kind: ValueKind
   readonly schema: Schema
-  /** Converts the JSON of a cell. An error continues the sentence "The cell …". */
+  /** Converts the JSON of a cell. An error message must complete the sentence "The cell …". */
   readonly valueOf: (json: string) => Result<Value, string>
 }
 

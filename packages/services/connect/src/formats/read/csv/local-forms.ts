@@ -4,7 +4,10 @@ import { UnreadableFile } from '../reader.ts'
 
 export type DateOrder = 'dmy' | 'mdy'
 
-/** A typed column accepts 007, `,5`, 1.23.456 and 1E5 as numbers. In an untyped column, they are more likely codes. */
+/**
+ * A typed column accepts 007, `,5`, 1.23.456 and 1E5 as numbers. In an untyped column, such values are more likely to
+ * be codes than numbers.
+ */
 const codeLike = /^[-+−]?(?:0\d|,)|[.\s'’]\d\d[.\s'’]|^[^,]*e/i
 const isCommaNumber = (cell: string): boolean => withDecimalPoint(cell, 'comma') !== undefined && !codeLike.test(cell)
 /**
@@ -25,7 +28,7 @@ export interface TextSample {
   readonly rows: readonly (readonly string[])[]
 }
 
-/** Rewrites a number with a decimal point. An error continues the sentence "The cell …". */
+/** Rewrites a number so that it uses a decimal point. An error message must complete the sentence "The cell …". */
 export type Rewriter = (cell: string) => Result<string, string>
 
 /**
@@ -41,7 +44,7 @@ export function decimalColumns({ separator, mark, columns, rows }: TextSample): 
   })
   // A column of numbers can have placeholders such as n/a, or be empty in the sample.
   const mixed = sampled.filter(({ cells, numbers }) => 2 * numbers.length >= cells.length)
-  // A single cell such as 2.75 or 0,1,2 shows that the commas in its column may be something else.
+  // If even one cell looks like 2.75 or 0,1,2, the commas in that column may not be decimal commas.
   const numeric = mixed.filter(
     ({ cells, numbers }) =>
       2 * numbers.length > cells.filter((cell) => /\d/.test(cell)).length &&
@@ -66,8 +69,8 @@ export function decimalColumns({ separator, mark, columns, rows }: TextSample): 
     throw new UnreadableFile(
       `column ${JSON.stringify(grouped.title)} may use a period as a thousands separator; set csv.column.types to ${grouped.title}:integer or ${grouped.title}:string`
     )
-  // A column with only whole numbers in the sample can have fractions later. Only its cells with a comma are rewritten,
-  // because a cell such as 1.234 may be a code.
+  // A column that has only whole numbers in the sample may contain decimals in later rows. In such a column, only cells
+  // that contain a comma are rewritten, because a cell such as 1.234 may be a code.
   const withCommas = [...mixed, ...sampled.filter(({ cells }) => cells.some((cell) => cents.test(cell)))]
   return new Map([
     ...withCommas.map(({ index }) => [index, rewriter(/,/)] as const),
@@ -75,7 +78,10 @@ export function decimalColumns({ separator, mark, columns, rows }: TextSample): 
   ])
 }
 
-/** In a column of codes such as 1.234, every cell has a point. In a column of amounts, values below 1,000 have none. */
+/**
+ * In a column of codes such as 1.234, every cell contains a period. In a column of amounts, the period is a thousands
+ * separator, so values below 1,000 have none.
+ */
 const hasThousandsPoints = (cells: readonly string[]): boolean =>
   cells.some((cell) => cell.includes('.')) && cells.some((cell) => /^-?\d{1,3}$/.test(cell))
 
@@ -84,16 +90,21 @@ const rewriter =
   (cell) =>
     ok(needsChange.test(cell) && !codeLike.test(cell) ? (withDecimalPoint(cell, 'comma') ?? cell) : cell)
 
-/** The sample has not shown the decimal mark, and one later cell cannot show it either. */
+/** The decimal mark could not be determined from the sample, and a single later cell is not enough to determine it. */
 const rejectComma: Rewriter = (cell) => (cell.includes(',') && isCommaNumber(cell) ? err(COMMA_DOUBT) : ok(cell))
 
-/** Moves the year of a date such as 31.01.2026 to the front. An error continues the sentence "The cell …". */
+/**
+ * Moves the year of a date such as 31.01.2026 to the front. An error message is a fragment that completes the sentence
+ * "The cell …".
+ */
 export function yearFirst(cell: string, order: DateOrder | undefined, separator: string): Result<string, string> {
   const [, first, mark, second, year, rest] = /^(\d\d?)([./-])(\d\d?)\2(\d{4})\b,?(.*)$/.exec(cell) ?? []
   if (year === undefined) return ok(cell)
   // The regions that write dates with dots and separate cells with semicolons all put the day first.
   const known = order ?? (mark === '.' && separator === ';' ? 'dmy' : undefined)
   if (known === undefined)
-    return err('does not start with the year; set csv.date.order=dmy if the day is first, or csv.date.order=mdy')
+    return err(
+      'does not start with the year; set csv.date.order=dmy if the day is first, or csv.date.order=mdy if the month is first'
+    )
   return ok(known === 'dmy' ? `${year}-${second}-${first}${rest}` : `${year}-${first}-${second}${rest}`)
 }

@@ -23,7 +23,9 @@ export const csvReader = (options: CsvOptions): FileReader =>
 const rowsOf = (file: InputFile, from: Position, firstLine: number, options: CsvOptions) =>
   joinRows(linesOf(file, from, options), firstLine, options.lineBytesMax)
 
-/** Returns the first rows. They depend only on the file, so a task that continues a file finds the same header. */
+/**
+ * Returns the first rows. They depend only on the file, so a task that resumes reading the file finds the same header.
+ */
 async function sampleOf(file: InputFile, options: CsvOptions): Promise<Line[]> {
   const sample: Line[] = []
   try {
@@ -34,7 +36,7 @@ async function sampleOf(file: InputFile, options: CsvOptions): Promise<Line[]> {
       }
     }
   } catch (error) {
-    // The rows before a quote that is never closed can still be read.
+    // If a quote is never closed, the rows before it can still be read.
     if (!(error instanceof UnreadableFile) || sample.length < 2) throw error
   }
   return sample

@@ -149,7 +149,7 @@ export class Table {
   }
 
   /**
-   * The result depends only on the sample, and not on a decimal mark that a previous task has learned from a later row.
+   * The result depends only on the sample. It ignores any decimal mark that a previous task detected in a later row.
    */
   #decimalColumns(sample: readonly Line[], { types, decimalMark }: CsvOptions): Map<number, Rewriter> {
     const { separator, names } = this.layout

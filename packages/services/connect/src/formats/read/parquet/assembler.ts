@@ -20,7 +20,7 @@ const definitionLevel = (path: Path): number =>
 
 /** Assembles rows from definition and repetition levels, as the Parquet format's "Nested Encoding" describes. */
 export function assemblerOf(root: SchemaTree, bytesMax: number): Assembler {
-  /** Applies the node's repetition. */
+  /** Builds the assembler for a node according to its Parquet repetition type: required, optional or repeated. */
   function field(path: Path): Assembler {
     const node = path.at(-1)!
     if (path.length > DEPTH_MAX) throw new UnreadableFile(`its schema is nested deeper than ${DEPTH_MAX} levels`)

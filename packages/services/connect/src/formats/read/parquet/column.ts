@@ -14,7 +14,7 @@ type PageHeader = ReturnType<typeof parquetHeader>
 
 interface Page {
   readonly count: number
-  /** Empty if every value is present. */
+  /** The definition levels. Empty if no value is null. */
   readonly definitions: readonly number[]
   /** Empty if the column is not repeated. */
   readonly repetitions: readonly number[]
@@ -27,12 +27,12 @@ const readerOf = (bytes: Uint8Array) => ({
   offset: 0
 })
 
-/** A cursor over one column of a row group. It decodes a page at a time, because a row group can exceed the memory. */
+/** A cursor over one column of a row group. It decodes a page at a time, because a row group may not fit in memory. */
 export class Column {
   readonly path: readonly SchemaTree[]
   /** The size of the strings and byte arrays that were read. The caller resets it. */
   bytesRead = 0
-  /** How many rows start in the decoded pages and have not been read. The caller decrements it. */
+  /** The number of unread rows that start in the decoded pages. The caller decrements it. */
   rowStarts = 0
   readonly #type: LeafType
   readonly #bytesMax: number

@@ -57,7 +57,10 @@ function text(bytes: Uint8Array): string {
   return decoded
 }
 
-/** Impala and Spark store timestamps as a Julian day and the nanoseconds of that day. Microseconds cover all years. */
+/**
+ * Impala and Spark store timestamps as a Julian day and the nanoseconds of that day. The result is in microseconds, so
+ * that any year can be represented.
+ */
 const int96Micros = (value: bigint): bigint =>
   (((value >> 64n) - JULIAN_DAY_OF_EPOCH) * NANOS_PER_DAY) / 1000n + BigInt.asUintN(64, value) / 1000n
 
@@ -87,7 +90,7 @@ export function leafTypeOf({
   if (annotation === 'DATE') return leaf('int32', same, logicalTypes.date)
   const [kind, unit] = logical && 'unit' in logical ? [logical.type, logical.unit] : annotation.split('_')
   if (kind === 'TIME') return leaf(physical, same, timeNames.TIME[unit as TimeUnit])
-  // A timestamp that has only a converted type is an instant.
+  // If a timestamp has only a converted type and no logical type, it is treated as a UTC instant.
   if (kind === 'TIMESTAMP') return timestamp(unit as TimeUnit, logical?.type !== 'TIMESTAMP' || logical.isAdjustedToUTC)
   const isUnsigned = logical?.type === 'INTEGER' ? !logical.isSigned : kind === 'UINT'
   if (!isUnsigned) return leaf(physical, same)

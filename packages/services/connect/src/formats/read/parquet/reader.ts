@@ -23,7 +23,7 @@ async function metadataOf(file: InputFile, bytesMax: number): Promise<FileMetaDa
   return decoding('its footer', () => parquetMetadata(new Uint8Array(footer).buffer, { geoparquet: false }))
 }
 
-/** Reads a range in separate requests, so that the columns do not each keep a transfer open. */
+/** Reads a range in separate requests, to avoid keeping one transfer open per column. */
 async function* windowsOf(file: InputFile, start: number, end: number, windowBytes: number): AsyncGenerator<Buffer> {
   for (let at = start; at < end; at += windowBytes) yield await bytesOf(file.read(at, Math.min(end, at + windowBytes)))
 }
@@ -40,7 +40,8 @@ function rangeOf(chunk: ColumnMetaData, fileSize: number): readonly [number, num
 
 async function openGroup(file: InputFile, group: RowGroup, columns: readonly Column[]): Promise<void> {
   const chunks = group.columns.flatMap(({ meta_data: chunk, file_path: path }) => (chunk && !path ? chunk : []))
-  if (chunks.length !== columns.length) throw new UnreadableFile('some of its columns are encrypted or in other files')
+  if (chunks.length !== columns.length)
+    throw new UnreadableFile('some of its columns are encrypted or are stored in other files')
   const codec = chunks.find((chunk) => chunk.codec !== 'UNCOMPRESSED' && !(chunk.codec in compressors))?.codec
   if (codec !== undefined)
     throw new UnreadableFile(`its codec ${codec} is not supported; use one of ${Object.keys(compressors).join(', ')}`)

@@ -6,7 +6,7 @@ test('reads the address, with the default port of each database', () => {
   expect(parseJdbcUrl('jdbc:mariadb://[2001:db8::1]/shop')).toMatchObject({ host: '2001:db8::1', port: 3306 })
 })
 
-test('reads and decodes a login in the URL', () => {
+test('reads and decodes credentials in the URL', () => {
   expect(parseJdbcUrl('jdbc:mysql://db/shop?user=ann&password=a%26b')).toMatchObject({ user: 'ann', password: 'a&b' })
 })
 
@@ -19,7 +19,7 @@ test.each([
   ['mysql://db/shop?verifyServerCertificate=false&useSSL=true&requireSSL=true', 'require'],
   ['mysql://db/shop?verifyServerCertificate=true', 'verify-ca'],
   ['mariadb://db/shop?useSSL=true', 'verify-full']
-])('gives jdbc:%s the TLS mode %s', (url, mode) => {
+])('jdbc:%s uses the TLS mode %s', (url, mode) => {
   expect(parseJdbcUrl(`jdbc:${url}`).tlsMode).toBe(mode)
 })
 

@@ -31,6 +31,6 @@ test.each<[Record<string, string>, string[]]>([
   [{ ...debezium, 'batch.size': '500' }, ['warning batch.size']],
   [{ 'connection.url': 'jdbc:mysql://db/shop?rewriteBatchedStatements=true' }, ['warning connection.url']],
   [{ 'connection.url': 'jdbc:oracle:thin:@db' }, ['connection.url']]
-])('checks %j and reports %j', (given, problems) => {
+])('validating the config %j reports the problems %j', (given, problems) => {
   expect(problemsOf(given)).toEqual(problems)
 })

@@ -86,7 +86,7 @@ export class World {
     return Object.fromEntries([...this.files].map(([path, bytes]) => [path, numbersOf(bytes)]))
   }
 
-  /** A config with `flush.size` is read as one for Confluent's connector. */
+  /** A config that contains `flush.size` is treated as a config for Confluent's connector. */
   async start(given: Record<string, string>, options: TaskOptions = {}) {
     const { onStep, partitions = 1, committed, topicId = 'first', id = 'first' } = options
     const epoch = ++this.#epoch

@@ -7,7 +7,10 @@ import { State } from '../state.ts'
 import { columnsOf, type Sides } from './join-sides.ts'
 import { storeRows, trackTime } from './windows.ts'
 
-/** Holds each left row until the watermark passes it, so that the version that was valid at its time has arrived. */
+/**
+ * Buffers each left row until the watermark passes it. By then, the version of the right row that was valid at the left
+ * row's time has arrived.
+ */
 export function asOfJoin(plan: PlanBuilder, sides: Sides, conditionCount: number): Stage {
   const { type, left, right, on, comparisons } = sides
   if (left.stage.isUpdating || right.stage.isUpdating)
@@ -56,7 +59,7 @@ export function asOfJoin(plan: PlanBuilder, sides: Sides, conditionCount: number
       const candidates = `(SELECT r.* FROM ${versions.name} r SEMI JOIN ${due} l ON ${sameKey})`
       const joined = plan.table(`FROM ${due} l ASOF ${type} JOIN ${candidates} r ON ${on}`)
 
-      // Of the versions before the watermark, only the last one of each key can still match.
+      // Among the row versions that are older than the watermark, only the latest one for each key can still match.
       const isPast = `${rightTime.time} < ${watermark(delay)}`
       const justPassed = `${isPast} AND ${rightTime.time} + to_microseconds(${delay}) >= ${PREVIOUS_WATERMARK}`
       const touched = `(FROM ${versions.name} WHERE ${justPassed} UNION ALL BY NAME FROM ${added})`

@@ -30,7 +30,9 @@ export function join(plan: PlanBuilder, sides: Sides): Stage {
   )
 }
 
-/** Each record sees the table as it is in that step. A later change of the table does not alter the result. */
+/**
+ * Each record is joined with the table's contents as of that step. Later changes to the table do not affect the result.
+ */
 function lookupJoin(plan: PlanBuilder, sides: Sides): Stage {
   const { left, right } = sides
   const stream = left.stage

@@ -81,7 +81,7 @@ export const operandsOf = (calls: readonly AggregateCall[]): string[] =>
     return filter === undefined ? values : [filter, ...onlyIf(filter, values)]
   })
 
-/** A state table needs a key column, so the only group of a query without GROUP BY gets a constant one. */
+/** A state table needs a key column, so a query without GROUP BY uses a constant key for its single group. */
 export function keyOf(plan: PlanBuilder, groups: readonly Id[]): { ids: readonly Id[]; items: readonly string[] } {
   if (groups.length > 0) return { ids: groups, items: groups }
   const id = plan.types.add('BOOLEAN')
@@ -89,8 +89,8 @@ export function keyOf(plan: PlanBuilder, groups: readonly Id[]): { ids: readonly
 }
 
 /**
- * Stores the values that DISTINCT aggregates of one expression have seen, with a flag for each FILTER. Returns the
- * values that are new in this step, and the aggregates rewritten to read them.
+ * Stores the values seen so far by the DISTINCT aggregates over one expression, with a flag for each FILTER. Returns
+ * the values that are new in this step, and the aggregates rewritten to read them.
  */
 function unseenValues(
   plan: PlanBuilder,
@@ -115,7 +115,7 @@ function unseenValues(
   const merged = flags.map(
     ({ id }) => `a.${id} OR b.${id} IS TRUE AS ${id}, a.${id} AND b.${id} IS NOT TRUE AS new${id}`
   )
-  // As in SQL, the value is not computed for a row that no FILTER accepts.
+  // As in SQL, the value is not computed for a row that is rejected by every FILTER.
   const accepted = flags.map(({ filter = 'true' }) => `(${filter})`).join(' OR ')
   const unseen = plan.table(
     `SELECT ${[...key.map((id) => `a.${id}`), ...merged].join(', ')}

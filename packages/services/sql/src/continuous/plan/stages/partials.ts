@@ -12,7 +12,7 @@ export interface Part {
 
 export interface Mergeable {
   readonly parts: readonly Part[]
-  /** Computes the result from the parts. */
+  /** The expression that computes the result from the parts. */
   readonly result: string
 }
 

@@ -58,7 +58,7 @@ export function withColumns(input: Stage, items: readonly Computed[]): Stage {
       const columns = union(without(needed, added), idsIn(...used.map(({ sql }) => sql)))
       const flow = input.emit(columns, [...scalars.map(({ sql }) => sql), ...inlined])
       if (used.length === 0) return flow
-      // The names are given by position, because `unnest` of a struct ignores an alias.
+      // The columns are named by position, because `unnest` of a struct ignores an alias.
       return mapFlow(
         flow,
         (from) => `FROM (SELECT ${used.map(({ sql }) => sql).join(', ')}, * FROM ${from}) t(${added.join(', ')})`

@@ -20,7 +20,9 @@ function use(scan: Scan, input: Input, wanted: Id): string {
 const select = (scan: Scan, input: Input, ids: readonly Id[]): string =>
   list(ids.map((id) => `${use(scan, input, id)} AS ${id}`))
 
-/** Every record is a row. With the role `table`, these include tombstones, and no record is late. */
+/**
+ * Every record becomes a row. If the role is `table`, tombstones also become rows, and no record is treated as late.
+ */
 export function recordsOf(plan: PlanBuilder, topic: Scan, role: Input['role']): Stage {
   const isKeyEscaped = plan.types.addOptional(escapedKeyColumn.type)
   const scan = { ...topic, columns: [...topic.columns, { name: escapedKeyColumn.name, id: isKeyEscaped }] }

@@ -64,7 +64,8 @@ function firstArrivals(plan: PlanBuilder, input: Stage, { id, partition }: Over)
 
 /** Stores the top rows of each partition, and re-ranks the partitions that a step changes. */
 function topRows(plan: PlanBuilder, input: Stage, { id, partition, orders }: Over, limit: number): Stage {
-  // Timestamps often tie. Then the later record should win if the order is descending, and otherwise the earlier one.
+  // Timestamps often tie. In a tie, the later record should win if the order is descending, and the earlier one if it
+  // is ascending.
   const direction = orders[0]?.isDescending ? 'DESC' : 'ASC'
   const tieBreakers: readonly Id[] = input.origin ? [input.origin.offset] : (input.keys[0] ?? [])
   const order = [...orders.map(({ sql }) => sql), ...tieBreakers.map((column) => `${column} ${direction}`)]
@@ -79,7 +80,8 @@ function topRows(plan: PlanBuilder, input: Stage, { id, partition, orders }: Ove
       const state = new State(plan, 'top', [...partition, id], columns)
       const rows = input.isUpdating ? flow.rows : plan.table(`FROM ${flow.rows}`)
       const before = state.read(rows, partition)
-      // In a stream, a row that has left the top can never return, so the stored rows are the only old candidates.
+      // In a stream, a row that has dropped out of the top rows can never return, so the only earlier rows to consider
+      // are the stored ones.
       const candidates = input.isUpdating
         ? matching(flow.snapshot, rows, partition)
         : `(FROM ${before} UNION ALL BY NAME FROM ${rows})`

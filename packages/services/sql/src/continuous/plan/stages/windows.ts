@@ -53,7 +53,7 @@ export function fixedWindows(
   }
 }
 
-/** Keeps the rows of each session until no record can extend it. */
+/** Keeps the rows of each session until no further record can extend the session. */
 export function sessions(plan: PlanBuilder, input: Stage, { time, keys, start, end }: Windows, gap: number): Stage {
   if (input.isUpdating)
     throw unsupported('session() needs a stream, but its input is compacted or aggregated. Use history(topic).')
@@ -76,8 +76,8 @@ export function sessions(plan: PlanBuilder, input: Stage, { time, keys, start, e
         columns,
         later
       )
-      // A key's session can close in this step only if the watermark has just passed the time of one of its rows plus
-      // the gap.
+      // A key's session can close in this step only if the watermark has just passed `time + gap` for one of that key's
+      // rows.
       const gapEnd = plus(time, gap + delay)
       const due = `(FROM ${state.name} WHERE ${gapEnd} < ${watermark(0)} AND ${gapEnd} >= ${PREVIOUS_WATERMARK})`
       // Time is divided into slices that are one gap long. All rows in a slice share a session, so only the first and
@@ -123,7 +123,7 @@ export const windowAmong = (stage: Stage, columns: readonly Id[]): WindowColumn 
       columns.includes(id) && (toEnd !== undefined || sessionKeys?.every((key) => columns.includes(key)))
   )
 
-/** The condition under which the tumbling or hopping window of a row has closed. */
+/** Returns a SQL condition that is true once a row's tumbling or hopping window has closed. */
 export const hasClosed = ({ id, toEnd = 0, track }: WindowColumn): string => `${id} <= ${watermark(track() + toEnd)}`
 
 /**
