@@ -212,17 +212,21 @@ describe('an embedded broker', () => {
 })
 
 test.each(versions)(
-  'Node %s accepts the compiler flags, and versions 24 to 26 optimize a function within 300 calls',
+  'Node %s accepts the compiler flags, and versions 24 to 26 optimize a function within 300 calls only during the warm-up',
   async (version) => {
     const module = pathToFileURL(join(repository, 'packages/apps/server/dist/io/optimize-early.js'))
     const program = `import { optimizeEarly } from '${module.href}'
-      optimizeEarly()
-      function handle(request) { return request.size + request.offset }
-      for (let offset = 0; offset < 300; offset++) handle({ size: 1, offset })`
+      function early(request) { return request.size + request.offset }
+      function late(request) { return request.size + request.offset }
+      optimizeEarly(1)
+      for (let offset = 0; offset < 300; offset++) early({ size: 1, offset })
+      await new Promise((resolve) => setTimeout(resolve, 10))
+      for (let offset = 0; offset < 300; offset++) late({ size: 1, offset })`
     const { stdout, stderr } = await runOk(await nodeOf(version), ['--trace-opt', '--input-type=module', '-e', program])
     const major = Number.parseInt(version || process.versions.node, 10)
     expect(stderr).toBe('')
-    expect(/marking .*JSFunction handle .*MAGLEV/.test(stdout)).toBe(major >= 24 && major <= 26)
+    expect(/marking .*JSFunction early .*MAGLEV/.test(stdout)).toBe(major >= 24 && major <= 26)
+    expect(stdout).not.toMatch(/marking .*JSFunction late /)
   },
   120_000
 )
