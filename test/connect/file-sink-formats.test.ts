@@ -296,7 +296,7 @@ describe('Parquet and Avro', () => {
     ]
     const contents = values.map((value) => ({ valueSchema: schema, value }))
     const { parquet, avro } = await readBoth(contents, [
-      'The field id has a null',
+      'The field id contains a null',
       'more than the 2 digits',
       'ISO 8601'
     ])

@@ -129,7 +129,7 @@ test('promote reports a producer that is still writing, and succeeds if it fence
   })().catch((error: unknown) => error)
   await until('the producer writes', () => acknowledged > 0)
   const refused = await gregor(west, 'link promote dr')
-  expect(refused).toMatchObject({ code: 1, stderr: expect.stringMatching(/writes in orders-1, from producer \d+/) })
+  expect(refused).toMatchObject({ code: 1, stderr: expect.stringMatching(/writes to orders-1, from producer \d+/) })
   expect(await statesOf(west)).toEqual(['copying', 'copying'])
 
   const { partitions } = await link(west, 'promote', { fence: true })
