@@ -98,7 +98,7 @@ export async function planTables(database: Database, config: Config): Promise<Ta
     if (!table.hasIdentity) return lacksIdentity
     return table.isOwned && publication?.isOwned !== false
       ? undefined
-      : 'can be published only by a user who owns both the table and the publication'
+      : 'can be published only by the owner of both the table and the publication'
   }
   const tables = wanted
     .filter((table) => !obstacleOf(table))
