@@ -36,6 +36,6 @@ describe.each<[string, OffsetFields, OffsetFields, OffsetFields[]]>([
   })
 
   test.each(malformed)('rejects %j', (fields) => {
-    expect(() => plugin.checkOffset!({ partition, offset: fields }, config)).toThrow(/offset.* (?:needs|must have) /)
+    expect(() => plugin.checkOffset!({ partition, offset: fields }, config)).toThrow(/offset.* needs/)
   })
 })
