@@ -2,14 +2,13 @@ import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { bufferPool, type FileSystem, untilNextTick } from '@gregor/base'
 import { CollectionPacer } from '../node/collection-pacer.ts'
+import { TrimPacer } from '../node/trim-pacer.ts'
 import { YoungPacer } from '../node/young-pacer.ts'
 import { nodeClock } from './node-ports.ts'
 
 /** How often buffer memory is checked. The longer interval applies while usage is low. */
 const POLL_INTERVAL_MS = 100
 const IDLE_POLL_INTERVAL_MS = 400
-/** An idle process never collects garbage, so a collection is forced once the pool has released this many bytes. */
-const TRIMMED_BYTES_MIN = 8 * 1024 * 1024
 
 /** For the lifetime of the process, triggers a garbage collection whenever buffer memory approaches `bytesMax`. */
 export function limitBuffers(bytesMax: number): void {
@@ -18,17 +17,21 @@ export function limitBuffers(bytesMax: number): void {
   const pacer = new CollectionPacer(bytesMax)
   collectionPacer = pacer
   bufferPool.idleBytesMax = bytesMax / 8
-  bufferPool.onTake = noteTraffic
+  bufferPool.onTake = (bytes) => {
+    trimPacer.notePoolUse()
+    noteTraffic(bytes)
+  }
   const poll = (): void => {
     const bytes = bufferBytes()
-    const isTrimmed = bufferPool.trim(nodeClock.monotonicMs()) >= TRIMMED_BYTES_MIN
-    if (isTrimmed || pacer.isDue(bytes)) collectAll(pacer)
+    const nowMs = nodeClock.monotonicMs()
+    if (trimPacer.isDue(bufferPool.trim(nowMs), nowMs) || pacer.isDue(bytes)) collectAll(pacer)
     setTimeout(poll, untilNextTick(nodeClock, bytes < bytesMax / 8 ? IDLE_POLL_INTERVAL_MS : POLL_INTERVAL_MS)).unref()
   }
   poll()
 }
 
 const youngPacer = new YoungPacer(bufferBytes)
+const trimPacer = new TrimPacer()
 let collectionPacer: CollectionPacer | undefined
 
 /** A busy broker can allocate more than its limit between two timer callbacks, so traffic also triggers the checks. */
@@ -44,6 +47,7 @@ function collectAll(pacer: CollectionPacer): void {
   // for that thread.
   collect({ type: 'minor' })
   pacer.collected(bufferBytes())
+  trimPacer.collected()
 }
 
 /** Wraps a file system so that unpooled read buffers are garbage-collected promptly. */
