@@ -301,8 +301,8 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     }
   }
 
-  scrub(): LogScrub {
-    return new LogScrub(this.#state, this.#services)
+  scrub(upTo: Offset): LogScrub {
+    return new LogScrub(this.#state, this.#services, { upTo })
   }
 
   async reportDamage(damage: CorruptLogError): Promise<void> {

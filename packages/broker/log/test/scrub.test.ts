@@ -199,6 +199,36 @@ describe('the scrubber', () => {
     expect(log.failure).toBeUndefined()
   })
 
+  test('checks every log in a round, even if the logs are written faster than it may read', async () => {
+    const { disk, time, logs, log } = await world()
+    const other = await logs.open({ ...orders, partition: PartitionIndex(1) }, config)
+    for (let index = 0; index < 30; index++) append(other, [`value ${index}`])
+    await flushed(other)
+    const busyLogs = [log, other]
+    const read = new Set<string>()
+    disk.intercept(({ kind, path }) => void (kind === 'read' && read.add(path)))
+    for (let passed = 0; passed < roundMs; passed += 500) {
+      for (const busy of busyLogs) append(busy, ['x'.repeat(rate)])
+      for (const busy of busyLogs) await flushed(busy)
+      await pass(time, 500)
+    }
+    expect([...read]).toEqual(expect.arrayContaining([first, first.replace('orders-0', 'orders-1')]))
+  })
+
+  test('leaves records that are appended during a round for the next round', async () => {
+    const { disk, time, log, counts } = await world()
+    const bytesAtStart = log.sizeBytes
+    await pass(time, 1050)
+    const offset = append(log, ['x'.repeat(rate)])
+    await flushed(log)
+    await flip(disk, `${directory}/${String(offset).padStart(20, '0')}.log`, 100)
+    await pass(time, roundMs)
+    expect([log.failure, counts.get('gregor_log_scrubbed_bytes_total')]).toEqual([undefined, bytesAtStart])
+    time.advance(restMs)
+    await pass(time, roundMs)
+    expect(log.failure).toBeInstanceOf(CorruptLogError)
+  })
+
   test('continues with the other logs after finding a damaged one', async () => {
     const { disk, time, logs, log } = await world()
     const others: PartitionLog[] = []

@@ -51,18 +51,23 @@ interface PartialBatch {
 export class LogScrub {
   readonly #state: LogState
   readonly #services: LogServices
+  readonly #upTo: number
   #from: number
   #segments: number
   #cursor: ScrubCursor | undefined
 
-  /** Checks all segments by default. If `segments` is given, only that many are checked, starting at offset `from`. */
+  /**
+   * Checks all segments by default. If `segments` is given, only that many are checked, starting at offset `from`. If
+   * `upTo` is given, the check ends as soon as it has passed that offset.
+   */
   constructor(
     state: LogState,
     services: LogServices,
-    options: { readonly from?: number; readonly segments?: number } = {}
+    options: { readonly from?: number; readonly segments?: number; readonly upTo?: number }
   ) {
     this.#state = state
     this.#services = services
+    this.#upTo = options.upTo ?? Infinity
     this.#from = options.from ?? 0
     this.#segments = options.segments ?? Infinity
   }
@@ -75,7 +80,7 @@ export class LogScrub {
     for (;;) {
       await this.#state.swapping
       const cursor = this.#cursor ?? this.#nextSegment()
-      if (cursor === undefined) return undefined
+      if (cursor === undefined || cursor.nextOffset > this.#upTo) return undefined
       const checked = await this.#check(cursor, bytes)
       this.#cursor = this.#isStable(cursor) && cursor.position < cursor.endBytes ? cursor : undefined
       if (checked > 0) return checked
@@ -86,7 +91,7 @@ export class LogScrub {
     const { segments, generation, swaps, failure, truncating } = this.#state
     if (failure !== undefined || truncating || this.#segments === 0) return undefined
     const segment = segments.find(({ baseOffset, writtenBytes }) => baseOffset >= this.#from && writtenBytes > 0)
-    if (segment === undefined) return undefined
+    if (segment === undefined || segment.baseOffset >= this.#upTo) return undefined
     this.#from = segment.baseOffset + 1
     this.#segments--
     const { writtenBytes: endBytes, baseOffset: nextOffset } = segment

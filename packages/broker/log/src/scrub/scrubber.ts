@@ -1,9 +1,11 @@
-import type { Counter, Logger, Random, Scheduler, Timer } from '@gregor/base'
+import type { Counter, Logger, Offset, Random, Scheduler, Timer } from '@gregor/base'
 import { CorruptLogError } from '../errors.ts'
 import type { LogScrub } from './scrub-log.ts'
 
 export interface ScrubbedLog {
-  scrub(): LogScrub
+  readonly logEndOffset: Offset
+  /** Returns a check of the records below `upTo`. */
+  scrub(upTo: Offset): LogScrub
   /** Marks the log as failed. */
   reportDamage(damage: CorruptLogError): Promise<void>
 }
@@ -31,8 +33,8 @@ const PIECE_BYTES_MAX = 256 * 1024
 export class Scrubber {
   readonly #options: ScrubberOptions
   #timer: Timer | undefined
-  /** The logs that remain to be checked in this round. */
-  #rest: Iterator<ScrubbedLog> = [].values()
+  /** The logs that remain to be checked in this round, with their end offsets at the start of the round. */
+  #rest: Iterator<{ readonly log: ScrubbedLog; readonly upTo: Offset }> = [].values()
   #current: { readonly log: ScrubbedLog; readonly scrub: LogScrub } | undefined
   #working: Promise<void> | undefined
   #closed = false
@@ -51,7 +53,9 @@ export class Scrubber {
 
   async #beginRound(): Promise<void> {
     const { delayMs, random } = this.#options
-    const logs = [...this.#options.logs()]
+    // Later records are left for the next round. Otherwise, the scrubber would never get past a log that is written
+    // faster than the rate limit.
+    const logs = this.#options.logs().map((log) => ({ log, upTo: log.logEndOffset }))
     // The replicas may not be open yet right after startup. Retry soon instead of waiting for the next round.
     if (logs.length === 0) return this.#after(delayMs, () => this.#beginRound())
     // Start with a randomly chosen log. Otherwise, a broker that restarts often would never reach the last logs in the
@@ -74,7 +78,7 @@ export class Scrubber {
 
   #nextLog(): { readonly log: ScrubbedLog; readonly scrub: LogScrub } | undefined {
     const next = this.#rest.next()
-    return next.done === true ? undefined : { log: next.value, scrub: next.value.scrub() }
+    return next.done === true ? undefined : { log: next.value.log, scrub: next.value.log.scrub(next.value.upTo) }
   }
 
   /** Checks one chunk of a log. Returns undefined if the whole log has been checked or if the log is damaged. */
