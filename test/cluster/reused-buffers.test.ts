@@ -149,7 +149,14 @@ onLinux('sendfile sends only cached pages, and only if Node has FFI and the file
   const script = fileURLToPath(new URL('../support/send-file.mjs', import.meta.url))
   const output = execFileSync(node, [script, join(cluster.layout.folder, 'sent')], { encoding: 'utf8' })
   const received = (await hasFfiAndFileSystem([EXT4])) ? '567890123456' : ''
-  expect(JSON.parse(output)).toEqual({ cached: received.length, evicted: 0, closed: 0, received })
+  expect(JSON.parse(output)).toEqual({
+    cached: received.length,
+    evicted: 0,
+    closed: 0,
+    received,
+    peeked: '567',
+    readAfterClose: 0
+  })
 })
 
 onLinux('only followers use direct I/O, and only if Node has FFI and the file system is ext4 or XFS', async () => {

@@ -43,13 +43,13 @@ export function wrapFileSystem(inner: FileSystem, wrapper: OperationWrapper): Fi
 
 export function wrapFile(file: FileHandle, path: string, wrapper: OperationWrapper): FileHandle {
   return {
+    // The zero-copy send methods are not wrapped, because they neither wait for the disk nor report disk errors.
+    ...file,
     read: (target, position) => wrapper({ kind: 'read', path }, () => file.read(target, position)),
     write: (chunks, position, hint) => wrapper({ kind: 'write', path }, () => file.write(chunks, position, hint)),
     sync: () => wrapper({ kind: 'sync', path }, () => file.sync()),
     truncate: (size) => wrapper({ kind: 'truncate', path }, () => file.truncate(size)),
     size: () => wrapper({ kind: 'look', path }, () => file.size()),
-    // The zero-copy send methods are not wrapped, because they neither wait for the disk nor report disk errors.
-    ...sendingThrough(() => file),
     close: () => wrapper({ kind: 'close', path }, () => file.close())
   }
 }
@@ -57,9 +57,10 @@ export function wrapFile(file: FileHandle, path: string, wrapper: OperationWrapp
 /** Forwards the optional zero-copy send methods. */
 export function sendingThrough(
   inner: () => FileHandle | Promise<FileHandle>
-): Pick<FileHandle, 'isSendable' | 'sendTo'> {
+): Pick<FileHandle, 'isSendable' | 'readCached' | 'sendTo'> {
   return {
     isSendable: async (position, length) => (await inner()).isSendable?.(position, length) ?? false,
+    readCached: async (target, position) => (await inner()).readCached?.(target, position) ?? 0,
     sendTo: async (socket, position, length) => (await inner()).sendTo?.(socket, position, length) ?? 0
   }
 }

@@ -1,3 +1,4 @@
+import { readSync } from 'node:fs'
 import type { SocketDescriptor } from '@gregor/base'
 import { fileSystemType } from './file-system-type.ts'
 import { type Libc, withLibc } from './libc.ts'
@@ -18,6 +19,16 @@ export class FileSender {
   async isSendable(position: number, length: number): Promise<boolean> {
     const isSupported = await (this.#isSupported ??= this.#prepare())
     return isSupported && this.#withFile((libc, file) => isCached(libc, { file, position, length })) === true
+  }
+
+  /** For a few bytes, handing the read to the thread pool would cost much more than the read itself. */
+  readCached(target: Uint8Array, position: number): number {
+    try {
+      return this.#descriptor === undefined ? 0 : readSync(this.#descriptor, target, 0, target.length, position)
+    } catch {
+      // The caller falls back to an ordinary read, which reports the error.
+      return 0
+    }
   }
 
   async sendTo(socket: SocketDescriptor, position: number, length: number): Promise<number> {
@@ -46,9 +57,11 @@ export class FileSender {
   }
 }
 
+let pageBytes: number | undefined
+
 /** Whether every page of the range is in the page cache. The mapping is never accessed, so no page is loaded. */
 function isCached({ functions }: Libc, range: { file: number; position: number; length: number }): boolean {
-  const pageBytes = functions.getpagesize()
+  pageBytes ??= functions.getpagesize()
   const start = range.position - (range.position % pageBytes)
   const pages = Buffer.allocUnsafe(Math.ceil((range.position + range.length - start) / pageBytes))
   const bytes = BigInt(pages.length * pageBytes)

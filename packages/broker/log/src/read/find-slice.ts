@@ -30,9 +30,9 @@ export async function findSlice(
   const length = end.position - position
   const next = Buffer.allocUnsafe(BATCH_HEADER_BYTES)
   const isSendable = await services.files.use(path, 'write', async (file) => {
-    if ((await file.isSendable?.(position, length)) !== true) return false
+    if ((await file.isSendable?.(position, length + next.length)) !== true) return false
     if (!(await file.isSendable!(Math.min(end.position + CACHED_AHEAD_BYTES, writtenBytes - 1), 1))) return false
-    return (await file.read(next, end.position)) === next.length
+    return (await file.readCached!(next, end.position)) === next.length
   })
   // The index may be damaged, so check that the expected batch starts at the end of the slice.
   if (!isSendable || magicOf(next) !== MAGIC_V2 || lastOffsetOf(next, 0) !== end.lastOffset) return undefined

@@ -24,10 +24,14 @@ const filledLog = async (setup: Setup): Promise<PartitionLog> => (await filledLo
 
 async function filledLogs({ batchSizes, cachedBytes = Infinity, config }: Setup) {
   const disk = memoryFileSystem()
-  const open: FileSystem['open'] = async (path, mode) => ({
-    ...(await disk.open(path, mode)),
-    isSendable: async (position, length) => position + length <= cachedBytes
-  })
+  const open: FileSystem['open'] = async (path, mode) => {
+    const file = await disk.open(path, mode)
+    return {
+      ...file,
+      isSendable: async (position, length) => position + length <= cachedBytes,
+      readCached: (target, position) => file.read(target, position)
+    }
+  }
   const fileSystem = new Proxy(disk, {
     get: (target, name: keyof FileSystem) => (name === 'open' ? open : target[name].bind(target))
   })
