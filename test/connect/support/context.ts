@@ -23,11 +23,11 @@ export interface ContextOptions extends Partial<Pick<SinkContext, 'name' | 'id' 
 export interface TestContext extends SinkContext {
   readonly details: Record<string, string | number | null>
   readonly rejected: { readonly record: RejectedRecord; readonly error: Error }[]
-  /** Aborts `stopping` and removes `directory`. */
+  /** Aborts `stopping`. */
   stop(): void
 }
 
-/** Many tests never stop their contexts, so the remaining directories are removed at the end of the test file. */
+/** Many tests never stop their contexts, so the directories are removed at the end of the test file. */
 const directories: string[] = []
 afterAll(() => {
   for (const directory of directories) rmSync(directory, { recursive: true, force: true })
@@ -85,9 +85,6 @@ export function testContext(
         }
       }
     },
-    stop: () => {
-      stop.abort()
-      if (directory !== undefined) rmSync(directory, { recursive: true, force: true })
-    }
+    stop: () => stop.abort()
   }
 }

@@ -3,6 +3,7 @@ import kafkajs, { type Kafka } from 'kafkajs'
 import type { KafkaBroker } from '../src/broker.ts'
 import { Harness } from './support/harness.ts'
 import { realTime } from './support/real-time.ts'
+import { fetchOffsets } from '../../../../test/support/kafka.ts'
 
 let broker: KafkaBroker
 let harness: Harness
@@ -67,7 +68,7 @@ test('a consumer group reads all records from an idempotent producer and commits
 
   const admin = kafka.admin()
   await admin.connect()
-  const [offsets] = await admin.fetchOffsets({ groupId: 'readers', topics: ['flights'] })
+  const [offsets] = await fetchOffsets(admin, 'readers', ['flights'])
   const committed = offsets!.partitions.reduce((sum, { offset }) => sum + Number(offset), 0)
   expect(committed).toBe(values.length)
   const ends = await admin.fetchTopicOffsets('flights')
