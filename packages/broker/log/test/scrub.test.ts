@@ -229,6 +229,24 @@ describe('the scrubber', () => {
     expect(log.failure).toBeInstanceOf(CorruptLogError)
   })
 
+  test('stops in the middle of a segment that has grown since the round began', async () => {
+    const { time, logs, log, counts } = await world()
+    const other = await logs.open({ ...orders, partition: PartitionIndex(1) }, config)
+    append(other, ['first'])
+    await flushed(other)
+    const bytesAtStart = log.sizeBytes + other.sizeBytes
+    for (const growing of [log, other]) growing.setConfig({ ...config, 'segment.bytes': 1 << 30 })
+    time.advance(1000)
+    for (const growing of [log, other]) {
+      for (let index = 0; index < 100; index++) append(growing, ['x'.repeat(100)])
+      await flushed(growing)
+    }
+    await pass(time, 3 * roundMs)
+    const scrubbedBytes = counts.get('gregor_log_scrubbed_bytes_total')
+    expect(scrubbedBytes).toBeGreaterThanOrEqual(bytesAtStart)
+    expect(scrubbedBytes).toBeLessThanOrEqual(bytesAtStart + 4 * rate)
+  })
+
   test('continues with the other logs after finding a damaged one', async () => {
     const { disk, time, logs, log } = await world()
     const others: PartitionLog[] = []
