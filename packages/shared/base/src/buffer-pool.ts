@@ -90,7 +90,7 @@ export class BufferPool {
     while (this.#idleBytes > this.idleBytesMax) this.#dropOne()
   }
 
-  /** Frees the memory that has been unused for several seconds and returns the amount freed. Call this regularly. */
+  /** Drops the buffers that have been unused for several seconds and returns their size. Call this regularly. */
   trim(nowMs: number): number {
     if (nowMs - this.#trimmedMs < TRIM_MS) return 0
     const before = this.#idleBytes

@@ -9,7 +9,7 @@ const DELAY_MS_MAX = 300_000
 
 /**
  * Decides when to collect the buffers that the pool has dropped. V8 does not collect them in a process that allocates
- * little. A full collection pauses requests for tens of milliseconds, so it waits until the broker is idle if it can.
+ * little. A full collection pauses requests for tens of milliseconds, so it is delayed while the pool is in use.
  */
 export class TrimPacer {
   #wasUsed = false
