@@ -53,15 +53,15 @@ export interface FileHandle {
   truncate(size: number): Promise<void>
   size(): Promise<number>
   /**
-   * Whether `sendTo` could send the entire range now. A file that can never be sent directly may omit this method and
-   * the next two.
+   * Whether `sendTo` could send the entire range now. A file implements either all of `isSendable`, `readSendable` and
+   * `sendTo`, or none of them.
    */
   isSendable?(position: number, length: number): Promise<boolean>
   /**
    * Reads on the event loop, so call it only for a range that `isSendable` has just accepted. Resolves with the number
    * of bytes read, which is 0 if the call fails.
    */
-  readCached?(target: Uint8Array, position: number): Promise<number>
+  readSendable?(target: Uint8Array, position: number): Promise<number>
   /**
    * Sends as much of a range as possible without copying it. Resolves with the number of bytes sent. That number is 0
    * if the call fails or if it would block on the socket or the disk.

@@ -43,7 +43,7 @@ export function wrapFileSystem(inner: FileSystem, wrapper: OperationWrapper): Fi
 
 export function wrapFile(file: FileHandle, path: string, wrapper: OperationWrapper): FileHandle {
   return {
-    // The zero-copy send methods are not wrapped, because they neither wait for the disk nor report disk errors.
+    // The methods for file slices are not wrapped, because they neither wait for the disk nor report disk errors.
     ...file,
     read: (target, position) => wrapper({ kind: 'read', path }, () => file.read(target, position)),
     write: (chunks, position, hint) => wrapper({ kind: 'write', path }, () => file.write(chunks, position, hint)),
@@ -54,13 +54,13 @@ export function wrapFile(file: FileHandle, path: string, wrapper: OperationWrapp
   }
 }
 
-/** Forwards the optional zero-copy send methods. */
+/** Forwards the optional methods for file slices. */
 export function sendingThrough(
   inner: () => FileHandle | Promise<FileHandle>
-): Pick<FileHandle, 'isSendable' | 'readCached' | 'sendTo'> {
+): Pick<FileHandle, 'isSendable' | 'readSendable' | 'sendTo'> {
   return {
     isSendable: async (position, length) => (await inner()).isSendable?.(position, length) ?? false,
-    readCached: async (target, position) => (await inner()).readCached?.(target, position) ?? 0,
+    readSendable: async (target, position) => (await inner()).readSendable?.(target, position) ?? 0,
     sendTo: async (socket, position, length) => (await inner()).sendTo?.(socket, position, length) ?? 0
   }
 }

@@ -22,7 +22,7 @@ export class FileSender {
   }
 
   /** For a few bytes, handing the read to the thread pool would cost much more than the read itself. */
-  readCached(target: Uint8Array, position: number): number {
+  readSendable(target: Uint8Array, position: number): number {
     try {
       return this.#descriptor === undefined ? 0 : readSync(this.#descriptor, target, 0, target.length, position)
     } catch {

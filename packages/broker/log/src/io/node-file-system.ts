@@ -159,7 +159,7 @@ function nodeFileHandle(descriptor: number): FileHandle {
     sync: () => settled((done) => fs.fdatasync(descriptor, done)),
     truncate: (size) => settled((done) => fs.ftruncate(descriptor, size, done)),
     isSendable: (position, length) => sender.isSendable(position, length),
-    readCached: async (target, position) => sender.readCached(target, position),
+    readSendable: async (target, position) => sender.readSendable(target, position),
     sendTo: (socket, position, length) => sender.sendTo(socket, position, length),
     async close() {
       sender.close()

@@ -28,11 +28,13 @@ export async function findSlice(
   const end = entryFor(offsetIndex, Offset(upTo - 1), baseOffset, endMax)
   if (end === undefined || end.position - position < SLICE_BYTES_MIN) return undefined
   const length = end.position - position
+  const aheadPosition = Math.min(end.position + CACHED_AHEAD_BYTES, writtenBytes - 1)
   const next = Buffer.allocUnsafe(BATCH_HEADER_BYTES)
   const isSendable = await services.files.use(path, 'write', async (file) => {
-    if ((await file.isSendable?.(position, length + next.length)) !== true) return false
-    if (!(await file.isSendable!(Math.min(end.position + CACHED_AHEAD_BYTES, writtenBytes - 1), 1))) return false
-    return (await file.readCached!(next, end.position)) === next.length
+    // The single page is checked first, because that check is cheaper and is the one that fails for a cold backlog.
+    if ((await file.isSendable?.(aheadPosition, 1)) !== true) return false
+    if (!(await file.isSendable!(position, length + next.length))) return false
+    return (await file.readSendable!(next, end.position)) === next.length
   })
   // The index may be damaged, so check that the expected batch starts at the end of the slice.
   if (!isSendable || magicOf(next) !== MAGIC_V2 || lastOffsetOf(next, 0) !== end.lastOffset) return undefined

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import { type FileSystem, type FileSlice, Offset, sliceOf, TopicId } from '@gregor/base'
+import { type FileHandle, type FileSystem, type FileSlice, Offset, sliceOf, TopicId } from '@gregor/base'
 import { defaultTopicConfig } from '@gregor/config'
 import {
   type LogConfig,
@@ -17,19 +17,22 @@ interface Setup {
   readonly batchSizes: readonly number[]
   /** The number of bytes at the start of each file that are in the page cache. */
   readonly cachedBytes?: number
+  /** Replaces methods of each file. */
+  readonly methods?: Partial<FileHandle>
   readonly config?: Partial<LogConfig>
 }
 
 const filledLog = async (setup: Setup): Promise<PartitionLog> => (await filledLogs(setup)).log
 
-async function filledLogs({ batchSizes, cachedBytes = Infinity, config }: Setup) {
+async function filledLogs({ batchSizes, cachedBytes = Infinity, methods, config }: Setup) {
   const disk = memoryFileSystem()
   const open: FileSystem['open'] = async (path, mode) => {
     const file = await disk.open(path, mode)
     return {
       ...file,
       isSendable: async (position, length) => position + length <= cachedBytes,
-      readCached: (target, position) => file.read(target, position)
+      readSendable: (target, position) => file.read(target, position),
+      ...methods
     }
   }
   const fileSystem = new Proxy(disk, {
@@ -104,10 +107,17 @@ describe('a file slice', () => {
   test.each<[string, Partial<Setup>]>([
     ['its pages are not cached', { cachedBytes: 500_000 }],
     ['the pages after it are not cached', { cachedBytes: 2 * MEBIBYTE }],
+    ['the next batch header cannot be read', { methods: { readSendable: async () => 0 } }],
     ['the log is compacted', { config: { 'cleanup.policy': ['compact'] } }]
   ])('is not used if %s', async (_, setup) => {
     expect(await firstSlice(await filledLog({ batchSizes: largeBatches }))).toBeDefined()
     expect(await firstSlice(await filledLog({ batchSizes: largeBatches, ...setup }))).toBeUndefined()
+  })
+
+  test('is not used if only the next batch header is missing from the page cache', async () => {
+    const { length: headerAt } = (await firstSlice(await filledLog({ batchSizes: largeBatches })))!
+    const isSendable = async (position: number, length: number) => position > headerAt || position + length <= headerAt
+    expect(await firstSlice(await filledLog({ batchSizes: largeBatches, methods: { isSendable } }))).toBeUndefined()
   })
 
   test('is not used unless the reader allows it', async () => {
