@@ -26,13 +26,16 @@ procedure(
 
 procedure(
   ['throttle-replication', 'move-partitions-manually'],
-  'a throttled move is cancelled and then repeated without the throttle',
+  'a throttled move does not block another move, and can be cancelled and repeated without the throttle',
   async ({ site, createTopic }) => {
     const large = await createTopic('large', [1, 2, 3])
     for (let batch = 0; batch < 20; batch++) await large.write(messages(`large-${batch}`, 10, 90_000))
-    const file = await site.reassignment(['large'], [4, 2, 3])
-    await site.kafka('kafka-reassign-partitions', `${file} --execute --throttle 1024`)
+    await createTopic('small', [1, 2, 3])
+    await site.startMoves(await site.reassignment(['large'], [4, 2, 3]), '--throttle 1024')
     await retry('the start of the move', async () => expect(await replicasOf(site, 'large')).toHaveLength(4))
+    await site.startMoves(await site.reassignment(['small'], [4, 1, 2]))
+    await retry('the second move', async () => expect(await replicasOf(site, 'small')).toEqual([4, 1, 2]))
+    const file = await site.reassignment(['large'], [4, 2, 3])
     expect(await site.kafka('kafka-reassign-partitions', `${file} --verify`)).toContain('still in progress')
     await site.kafka('kafka-reassign-partitions', `${file} --cancel`)
     await retry('the cancellation', async () =>

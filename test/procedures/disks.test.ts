@@ -24,7 +24,7 @@ function logOf(site: Site, id: number, topic: string): string {
 /** Moves the replica on the first broker in `replicas` to the given log directory. */
 async function moveToDisk(site: Site, topic: string, replicas: readonly number[], disk: string): Promise<void> {
   const file = await site.reassignment([topic], replicas, [disk, ...replicas.slice(1).map(() => 'any')])
-  await site.kafka('kafka-reassign-partitions', `${file} --execute`)
+  await site.startMoves(file)
   await site.untilMoved(file)
 }
 
@@ -233,7 +233,7 @@ describe('two log dirs', () => {
           })
         expect(moves.length).toBeGreaterThan(10)
         const file = await site.reassignmentOf(await Promise.all(moves))
-        await site.kafka('kafka-reassign-partitions', `${file} --execute --replica-alter-log-dirs-throttle 50000000`)
+        await site.startMoves(file, '--replica-alter-log-dirs-throttle 50000000')
         await site.untilMoved(file)
         await site.stop(3)
         site.edit(3, { 'log.dirs': kept })

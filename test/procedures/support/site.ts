@@ -162,10 +162,18 @@ export class Site {
     return this.reassignmentOf(topics.map((topic) => ({ topic, partition: 0, replicas, log_dirs: logDirs })))
   }
 
+  /**
+   * Starts the moves in `file`. Without `--additional`, the tool refuses to run while any partition is being moved, and
+   * the balancer may start a move at any time.
+   */
+  async startMoves(file: string, ...options: string[]): Promise<void> {
+    await this.kafka('kafka-reassign-partitions', [file, '--execute --additional', ...options].join(' '))
+  }
+
   /** Moves partition 0 of each topic and waits until the first replica is the leader. */
   async move(topics: readonly string[], replicas: readonly number[]): Promise<void> {
     const file = await this.reassignment(topics, replicas)
-    await this.kafka('kafka-reassign-partitions', `${file} --execute`)
+    await this.startMoves(file)
     await this.untilMoved(file)
     await this.untilLeads(replicas[0]!, topics)
   }
