@@ -69,6 +69,9 @@ async function bytesOf(slice: FileSlice): Promise<Buffer> {
 const firstSlice = async (log: PartitionLog): Promise<FileSlice | undefined> =>
   sliceOf((await log.read(Offset(0), optionsOf(log))).records)
 
+const isCachedExcept = (missing: number) => async (position: number, length: number) =>
+  position > missing || position + length <= missing
+
 const largeBatches = Array.from({ length: 20 }, () => 200_000)
 
 describe('a file slice', () => {
@@ -105,7 +108,7 @@ describe('a file slice', () => {
   })
 
   test.each<[string, Partial<Setup>]>([
-    ['its pages are not cached', { cachedBytes: 500_000 }],
+    ['one of its pages is not cached', { methods: { isSendable: isCachedExcept(500_000) } }],
     ['the pages after it are not cached', { cachedBytes: 2 * MEBIBYTE }],
     ['the next batch header cannot be read', { methods: { readSendable: async () => 0 } }],
     ['the log is compacted', { config: { 'cleanup.policy': ['compact'] } }]
@@ -116,7 +119,7 @@ describe('a file slice', () => {
 
   test('is not used if only the next batch header is missing from the page cache', async () => {
     const { length: headerAt } = (await firstSlice(await filledLog({ batchSizes: largeBatches })))!
-    const isSendable = async (position: number, length: number) => position > headerAt || position + length <= headerAt
+    const isSendable = isCachedExcept(headerAt)
     expect(await firstSlice(await filledLog({ batchSizes: largeBatches, methods: { isSendable } }))).toBeUndefined()
   })
 
