@@ -289,7 +289,8 @@ export class Balancer {
     const now = nextMoves(waiting, this.#ledger.running, leaderOf)
     this.#waiting = waiting.filter((move) => !now.includes(move))
     for (const move of now) {
-      this.#ledger.begin(keyOf(move.partition), { from: leaderOf(move), to: move.to, bytes: copiedBy(move) })
+      const copy = { from: leaderOf(move), to: move.to, bytes: copiedBy(move) }
+      this.#ledger.begin(keyOf(move.partition), move.replicas, copy)
       this.#options.logger.info(describe(move), 'moving a replica')
     }
     await this.#reassign(now)
@@ -299,7 +300,9 @@ export class Balancer {
   async #changeLeaders(planned: readonly LeaderChange[]): Promise<number> {
     const changes = planned.filter((change) => stillApplies(this.#image, change))
     if (changes.length === 0) return 0
-    for (const { partition, from, to } of changes) this.#ledger.begin(keyOf(partition), { from, to, bytes: 0 })
+    for (const { partition, replicas, from, to } of changes) {
+      this.#ledger.begin(keyOf(partition), replicas, { from, to, bytes: 0 })
+    }
     const accepted = await this.#reassign(changes)
     for (const { partition } of changes) this.#ledger.end(keyOf(partition))
     const topicPartitions = changes.map(({ partition: { topic, partition } }) => ({ topic, partitions: [partition] }))

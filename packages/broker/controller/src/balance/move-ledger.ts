@@ -14,9 +14,16 @@ export type PartitionKey = `${string} ${number}`
 export const keyOf = ({ topicId, partition }: Pick<PartitionImage, 'topicId' | 'partition'>): PartitionKey =>
   `${topicId} ${partition}`
 
+interface OwnMove {
+  readonly copy: Copy
+  readonly target: readonly BrokerId[]
+  /** Whether the metadata has shown the reassignment yet. */
+  isStarted: boolean
+}
+
 /** Distinguishes the balancer's own moves from those started by operators and other tools. */
 export class MoveLedger {
-  readonly #own = new Map<PartitionKey, Copy>()
+  readonly #own = new Map<PartitionKey, OwnMove>()
 
   /**
    * Adopts the moves that earlier balancers started. A manually placed replica is moved only if its broker is draining
@@ -28,17 +35,18 @@ export class MoveLedger {
       const isByHand = handPlaced(image, topicId, wallMs)
       for (const [partition, move] of moving) {
         const isOwn = !isByHand(partition) || removingReplicas(move).some(mayLeave)
-        if (isOwn) this.#own.set(keyOf({ topicId, partition }), unknownCopy)
+        if (isOwn)
+          this.#own.set(keyOf({ topicId, partition }), { copy: unknownCopy, target: move.target, isStarted: true })
       }
     }
   }
 
   get running(): readonly Copy[] {
-    return [...this.#own.values()]
+    return Array.from(this.#own.values(), ({ copy }) => copy)
   }
 
-  begin(key: PartitionKey, copy: Copy): void {
-    this.#own.set(key, copy)
+  begin(key: PartitionKey, target: readonly BrokerId[], copy: Copy): void {
+    this.#own.set(key, { copy, target, isStarted: false })
   }
 
   /** Called if the controller either rejected the move or completed it immediately. */
@@ -58,17 +66,33 @@ export class MoveLedger {
     return false
   }
 
-  /** Returns whether any move has ended, and whether anything other than the balancer has changed a partition. */
+  /**
+   * Returns whether any move has ended, and whether anything other than the balancer has changed a partition. A move
+   * stops being the balancer's own when someone else changes its target.
+   */
   note(delta: MetadataDelta, image: MetadataImage): { readonly ended: boolean; readonly foreign: boolean } {
     let [ended, foreign] = [false, false]
     for (const { before, after } of delta.partitions) {
-      if (before === undefined) foreign = true
-      if (before === undefined || before.replicas.join() === after.replicas.join()) continue
+      if (before === undefined) {
+        foreign = true
+        continue
+      }
       const key = keyOf(after)
-      const isOver = image.reassignment(after.topicId, after.partition) === undefined
-      if (!this.#own.has(key)) foreign = true
-      else if (isOver) this.#own.delete(key)
-      ended ||= isOver
+      const own = this.#own.get(key)
+      const move = image.reassignment(after.topicId, after.partition)
+      const hasNewReplicas = before.replicas.join() !== after.replicas.join()
+      // The replica list may stay the same when a move gets a new target or ends.
+      if (own === undefined) {
+        foreign ||= hasNewReplicas
+        ended ||= hasNewReplicas && move === undefined
+      } else if (move === undefined) {
+        if (hasNewReplicas || own.isStarted) ended = this.#own.delete(key)
+      } else if (move.target.join() === own.target.join()) {
+        own.isStarted = true
+      } else {
+        this.#own.delete(key)
+        foreign = true
+      }
     }
     for (const { id, partitions } of delta.removedTopics) {
       for (const { partition } of partitions) ended = this.#own.delete(keyOf({ topicId: id, partition })) || ended

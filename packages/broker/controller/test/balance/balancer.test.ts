@@ -87,7 +87,7 @@ async function configure(brokers: readonly (number | '')[], name: string, value:
 
 const drain = async (id: number, value = 'true') => (await configure([id], 'gregor.drain', value))[0]!
 
-async function moveByHand(moved: readonly PartitionImage[], replicas: readonly number[]): Promise<void> {
+async function moveByHand(moved: readonly PartitionImage[], replicas: readonly number[] | null): Promise<void> {
   const topics = [
     { name: 't', partitions: moved.map(({ partition: partitionIndex }) => ({ partitionIndex, replicas })) }
   ]
@@ -441,4 +441,55 @@ test('a new controller recognizes a manual move and does not cancel it', async (
   await cluster.time.pass(75_000)
   expect(moving()).toBe(1)
   expect(await report()).toMatchObject({ reason: 'a manual reassignment is in progress' })
+})
+
+describe('a move that the balancer started', () => {
+  const manual = 'a manual reassignment is in progress'
+
+  async function firstMove() {
+    await beginToFill()
+    const [index, move] = [...active().image.reassignments.get(partitions()[0]!.topicId)!][0]!
+    const unused = [1, 2, 3].find((id) => !move.original.includes(BrokerId(id)))!
+    return { ...move, unused, current: () => partitions()[index]! }
+  }
+
+  test('becomes manual if an operator changes its target, and the partition then stays in place', async () => {
+    const { current, unused } = await firstMove()
+    await moveByHand([current()], [4, unused])
+    expect(await report()).toMatchObject({ reason: manual, moving: 1 })
+    await copyAll(partitions().filter((partition) => partition !== current()))
+    await cluster.time.pass(30_000)
+    expect(moving()).toBe(1)
+    await untilStill()
+    expect(current().replicas).toEqual([4, unused])
+    expect(await report()).toMatchObject({ state: 'balanced', reason: undefined })
+  })
+
+  test('becomes manual if the new target leaves the replica list unchanged', async () => {
+    const { current } = await firstMove()
+    await moveByHand([current()], current().replicas)
+    expect(await report()).toMatchObject({ reason: manual, moving: 1 })
+  })
+
+  test('is not canceled when its target broker dies if an operator has changed the target', async () => {
+    const { current, unused } = await firstMove()
+    await moveByHand([current()], [4, unused])
+    await cluster.kill(4)
+    await cluster.time.pass(75_000)
+    expect([moving(), replicasOn(4)]).toEqual([1, 1])
+  })
+
+  test('remains its own if an operator repeats the target', async () => {
+    const { current, target } = await firstMove()
+    await moveByHand([current()], target)
+    expect(await report()).toMatchObject({ state: 'moving', reason: undefined, moving: 2 })
+  })
+
+  test('is not started again after an operator cancels it', async () => {
+    const { current, original } = await firstMove()
+    await moveByHand([current()], null)
+    await untilStill()
+    expect(current().replicas).toEqual(original)
+    expect(await report()).toMatchObject({ state: 'balanced', moving: 0 })
+  })
 })
