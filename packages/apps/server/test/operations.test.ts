@@ -113,6 +113,34 @@ describe('a new row in the operations table', () => {
   })
 })
 
+describe('a list option of a generated command', () => {
+  const row = operation({
+    name: 'lists echo',
+    summary: 'Returns its input.',
+    route: 'PUT /lists',
+    permission: { cluster: 'Alter' },
+    input: s.object({ ids: s.optional(s.array(s.id())), names: s.optional(s.array(s.string())) }),
+    result: s.object({ input: s.string() }),
+    run: async (_session, input) => ({ input: JSON.stringify(input) })
+  })
+
+  test.each([
+    ['--ids 4,1,2', 'input: {"ids":[4,1,2]}'],
+    ['--ids 4 --ids 1,2', 'input: {"ids":[4,1,2]}'],
+    ['--ids 4,,2', 'gregor: "ids[1]" must be a whole number from 0 to 2147483647.'],
+    ['--names a,b --names c', 'input: {"names":["a,b","c"]}']
+  ])('is split at commas only if it holds numbers: %s', async (flags, expected) => {
+    let output = ''
+    const collect = (text: unknown): boolean => (output += String(text)) !== ''
+    jest.spyOn(process.stdout, 'write').mockImplementation(collect)
+    jest.spyOn(console, 'error').mockImplementation(collect)
+    const program = gregorProgram()
+    await addGeneratedCommands(program, [row])
+    await program.parseAsync(`lists echo ${flags}`.split(' '), { from: 'user' })
+    expect(output.trim()).toBe(expected)
+  })
+})
+
 describe('the operations table', () => {
   const router = new Router(operationRoutes(operations))
 

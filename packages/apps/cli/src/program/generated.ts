@@ -68,8 +68,15 @@ function optionOf({ name, schema, isRequired }: InputField): Option {
   const placeholder = isStructured(item) ? ' <json>' : item.type === 'integer' ? ' <number>' : ' <value>'
   const parse = (text: string): unknown => (isStructured(item) ? parsedJson(text) : text)
   if (items === undefined) return option(placeholder).argParser(parse)
-  const append = (text: string, before: unknown[] | undefined): unknown[] => [...(before ?? []), parse(text)]
-  return option(placeholder, repeatable).argParser(append)
+  // Only numbers are split, because a string may contain a comma.
+  const isNumeric = item.type === 'integer' || item.type === 'number'
+  const append = (text: string, before: unknown[] | undefined): unknown[] => [
+    ...(before ?? []),
+    ...(isNumeric ? text.split(',') : [parse(text)])
+  ]
+  return option(placeholder, isNumeric ? 'may be a comma-separated list or given several times' : repeatable).argParser(
+    append
+  )
 }
 
 const isStructured = ({ type, anyOf = [] }: Schema): boolean =>
