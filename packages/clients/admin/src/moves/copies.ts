@@ -1,5 +1,6 @@
 import * as s from '../schema.ts'
 import type { Session } from '../session.ts'
+import { copyLimits, sustainedRate } from './copy-limits.ts'
 import { copySizes } from './copy-sizes.ts'
 import { logSizes } from './log-sizes.ts'
 import { movingFields, type MovingPartition } from './moves.ts'
@@ -47,15 +48,18 @@ export async function progressOf(
   const after = watches ? await logSizes(cluster, wanted) : before
   const seconds = (clock.monotonicMs() - startMs) / 1000
   const toCopy = await copySizes(cluster, moves)
-  return moves.map((move): MoveProgress => {
-    const copies = move.adding.map((broker): Copy => {
+  const limitsOf = copyLimits(cluster)
+  const progress = moves.map(async (move): Promise<MoveProgress> => {
+    const pending = move.adding.map(async (broker): Promise<Copy> => {
       const state = move.isr.includes(broker) ? 'in sync' : live.has(broker) ? 'copying' : 'down'
       const [bytes, localBytes] = [after(broker, move) ?? null, after(move.leader, move) ?? null]
       // More segments may have been uploaded since the replica started copying.
       const totalBytes = localBytes && Math.min(Math.max(toCopy(move, localBytes), bytes ?? 0), localBytes)
       const growthOf = (id: number): number => ((after(id, move) ?? 0) - (before(id, move) ?? 0)) / seconds
-      const copied = state === 'copying' ? growthOf(broker) : 0
-      const gained = copied - growthOf(move.leader)
+      const growth = { copied: state === 'copying' ? growthOf(broker) : 0, written: growthOf(move.leader) }
+      const limits = growth.copied > 0 && live.has(move.leader) ? await limitsOf(move, broker) : []
+      const copied = sustainedRate(growth, limits)
+      const gained = copied - growth.written
       const left = Math.max((totalBytes ?? 0) - (bytes ?? 0), 0)
       return {
         broker,
@@ -66,8 +70,10 @@ export async function progressOf(
         secondsLeft: state === 'in sync' ? 0 : copied > 0 && gained > 0 ? Math.round(left / gained) : null
       }
     })
+    const copies = await Promise.all(pending)
     return { ...move, copies, secondsLeft: longest(copies.map(({ secondsLeft }) => secondsLeft)) }
   })
+  return Promise.all(progress)
 }
 
 const longest = (times: readonly (number | null)[]): number | null =>

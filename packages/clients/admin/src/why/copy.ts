@@ -1,28 +1,34 @@
 import { duration, sizeText } from '@gregor/base/format'
-
-/** The growth rates of a lagging replica's log and the leader's log, in bytes per second. */
-export interface Growth {
-  readonly copied: number
-  readonly written: number
-}
+import { type CopyLimit, type Growth, sustainedRate } from '../moves/copy-limits.ts'
 
 export interface Copy {
   readonly ownBytes: number
   readonly leaderBytes: number
   readonly growth?: Growth | undefined
+  readonly limits?: readonly CopyLimit[] | undefined
 }
 
-export function explainCopy({ ownBytes, leaderBytes, growth }: Copy): string {
+export function explainCopy({ ownBytes, leaderBytes, growth, limits = [] }: Copy): string {
   const sizes = `it is catching up: it has ${sizeText(ownBytes)} of the leader's ${sizeText(leaderBytes)}`
-  if (growth === undefined) return sizes
-  const rates = `it copies ${perSecond(growth.copied)}, and producers write ${perSecond(growth.written)}`
-  const gain = growth.copied - growth.written
   const left = leaderBytes - ownBytes
-  if (left <= 0) return sizes
-  return `${sizes}; ${rates}: ${gain > 0 ? `about ${duration((1000 * left) / gain)} left` : 'at this rate it will never catch up'}`
+  if (growth === undefined || left <= 0) return sizes
+  const throttles = limits.map(
+    ({ key, broker, bytesPerSecond }) => `it is throttled to ${perSecond(bytesPerSecond)} by ${key} on broker ${broker}`
+  )
+  return [sizes, progressText(left, growth, limits), ...throttles].join('; ')
 }
 
-export const fallsBehind = ({ ownBytes, leaderBytes, growth }: Copy): boolean =>
-  growth !== undefined && leaderBytes > ownBytes && growth.copied <= growth.written
+function progressText(left: number, growth: Growth, limits: readonly CopyLimit[]): string {
+  // The sample can fall between two batches, so it does not show that the replica is stuck.
+  if (growth.copied <= 0) return 'it copied nothing during a short sample, so the remaining time is unknown'
+  const copied = sustainedRate(growth, limits)
+  const gain = copied - growth.written
+  const outlook =
+    gain > 0 ? `about ${duration((1000 * left) / gain)} left` : 'it did not gain on the leader during a short sample'
+  return `it copies ${perSecond(copied)}, and producers write ${perSecond(growth.written)}: ${outlook}`
+}
+
+export const fallsBehind = ({ ownBytes, leaderBytes, growth, limits = [] }: Copy): boolean =>
+  growth !== undefined && leaderBytes > ownBytes && sustainedRate(growth, limits) <= growth.written
 
 const perSecond = (rate: number): string => `${sizeText(Math.round(Math.max(0, rate)))}/s`

@@ -1,11 +1,12 @@
 import { isBarelyEnough, isEnoughInSync, type SiteRule } from '@gregor/base'
 import { count, sizeText } from '@gregor/base/format'
 import type { KnownBroker } from '../brokers/known.ts'
+import type { CopyLimit, Growth } from '../moves/copy-limits.ts'
 import { type Move, requiredReplicas } from '../moves/moves.ts'
 import * as s from '../schema.ts'
 import type { PartitionState } from '../topics/partitions.ts'
 import { sharedHosts } from './shared-hosts.ts'
-import { type Copy, explainCopy, fallsBehind, type Growth } from './copy.ts'
+import { type Copy, explainCopy, fallsBehind } from './copy.ts'
 
 export interface ReplicaFacts {
   /** The reason why the broker could not be queried. Undefined if it responded. */
@@ -15,6 +16,7 @@ export interface ReplicaFacts {
   readonly freeBytes?: number | undefined
   /** The copy rate of a lagging replica, if it was measured. */
   readonly growth?: Growth
+  readonly limits?: readonly CopyLimit[]
   readonly offlineDirs: readonly string[]
   /** The destination log directory of a move, and the number of bytes copied so far. */
   readonly move?: { readonly to: string; readonly copiedBytes: number } | undefined
@@ -117,10 +119,10 @@ function copyOf(
   { leader, isr }: PartitionState,
   replicas: PartitionFacts['replicas']
 ): Copy | undefined {
-  const { logBytes: ownBytes, growth } = replicas.get(broker) ?? {}
+  const { logBytes: ownBytes, growth, limits } = replicas.get(broker) ?? {}
   const leaderBytes = replicas.get(leader)?.logBytes
   if (isr.includes(broker) || ownBytes === undefined || leaderBytes === undefined) return undefined
-  return { ownBytes, leaderBytes, growth }
+  return { ownBytes, leaderBytes, growth, limits }
 }
 
 function judgeAcksAll({

@@ -9,6 +9,7 @@ import {
 import { type KnownBroker, knownBrokers } from '../brokers/known.ts'
 import { logDirsOf } from '../brokers/log-dirs.ts'
 import { configsOfOne } from '../configs/resources.ts'
+import { copyLimits } from '../moves/copy-limits.ts'
 import { moveFields, movesOf } from '../moves/moves.ts'
 import { siteRules } from '../moves/site-rule.ts'
 import { operation } from '../operation.ts'
@@ -61,6 +62,10 @@ export const explainPartition = operation({
     const later = isCopying ? await queryAll([state.leader, ...behind]) : first
     const replicas = withGrowth(first, later, { leader: state.leader, behind, ms: clock.monotonicMs() - startMs })
     const move = (await movesOf(cluster)).get(partitionText(place))
+    const limitsOf = copyLimits(cluster)
+    const source = { topic, ...state, adding: move?.adding ?? [] }
+    for (const id of isCopying ? behind : [])
+      replicas.set(id, { ...replicas.get(id)!, limits: await limitsOf(source, id) })
     const leaderLogFailed = (await failedLeaderLogs(cluster, [place])).size > 0
     const sites = siteRules(brokers)(minInsyncRacks, state.replicas, move)
     const facts = { topic, state, brokers, replicas, minInsyncReplicas, sites, throttled, leaderLogFailed, move }
@@ -75,7 +80,7 @@ function withGrowth(
   first: ReadonlyMap<number, ReplicaFacts>,
   later: ReadonlyMap<number, ReplicaFacts>,
   { leader, behind, ms }: { readonly leader: number; readonly behind: readonly number[]; readonly ms: number }
-): ReadonlyMap<number, ReplicaFacts> {
+): Map<number, ReplicaFacts> {
   const perSecond = (id: number): number | undefined => {
     const [before, after] = [first.get(id)?.logBytes, later.get(id)?.logBytes]
     return before === undefined || after === undefined || ms <= 0 ? undefined : (1000 * (after - before)) / ms

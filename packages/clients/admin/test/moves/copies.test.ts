@@ -5,7 +5,8 @@ import type { Connection } from '../../../client/src/connection.ts'
 import { progressOf } from '../../src/moves/copies.ts'
 import type { Session } from '../../src/session.ts'
 
-test('the remaining time is estimated from the difference between the copy rate and the produce rate', async () => {
+/** Every broker and topic has the given configs. Reading them fails if `errorCode` is set. */
+function progress(configs: Readonly<Record<string, string>> = {}, errorCode = 0, replicas = [1]) {
   let seconds = 0
   // Broker 1 is the leader, and its log grows by 10 bytes per second. Broker 2 copies 30 bytes per second, broker 3
   // copies 10, and broker 4 is down.
@@ -18,6 +19,11 @@ test('the remaining time is estimated from the difference between the copy rate 
     Metadata: () => ({
       brokers: [1, 2, 3].map((nodeId) => ({ nodeId, host: 'h', port: nodeId, rack: null })),
       topics: []
+    }),
+    DescribeConfigs: () => ({
+      results: [
+        { errorCode, errorMessage: null, configs: Object.entries(configs).map(([name, value]) => ({ name, value })) }
+      ]
     }),
     DescribeLogDirs: (broker) => {
       const partitions = [{ partitionIndex: 0, partitionSize: sizes[broker]!(), isFutureKey: false }]
@@ -38,12 +44,33 @@ test('the remaining time is estimated from the difference between the copy rate 
     }
   }
   const place = { topic: 't', partition: 0, leader: 1, isr: [1] }
-  const to = (broker: number) => ({ ...place, replicas: [broker, 1], adding: [broker], removing: [1] })
-  const moves = await progressOf(session as Session, [to(2), to(3), to(4)])
+  const to = (broker: number) => ({ ...place, replicas: [broker, ...replicas], adding: [broker], removing: [1] })
+  return progressOf(session as Session, [to(2), to(3), to(4)])
+}
+
+test('the remaining time is estimated from the difference between the copy rate and the produce rate', async () => {
+  const moves = await progress()
   expect(moves.map(({ copies }) => copies[0])).toEqual([
     { broker: 2, state: 'copying', bytes: 80, totalBytes: 210, bytesPerSecond: 30, secondsLeft: 7 },
     { broker: 3, state: 'copying', bytes: 60, totalBytes: 210, bytesPerSecond: 10, secondsLeft: null },
     { broker: 4, state: 'down', bytes: null, totalBytes: 210, bytesPerSecond: null, secondsLeft: null }
   ])
   expect(moves.map(({ secondsLeft }) => secondsLeft)).toEqual([7, null, null])
+})
+
+const catchUp = { 'replica.catchup.max.bytes.per.second': '2' }
+
+test.each<[Record<string, string>, number, number]>([
+  [catchUp, 12, 65],
+  [{ 'replica.catchup.max.bytes.per.second': '9223372036854775807' }, 30, 7],
+  [{ 'leader.replication.throttled.rate': '15', 'leader.replication.throttled.replicas': '0:1' }, 15, 26],
+  [{ 'follower.replication.throttled.rate': '15', 'follower.replication.throttled.replicas': '*' }, 15, 26],
+  [{ 'follower.replication.throttled.rate': '15', 'follower.replication.throttled.replicas': '0:3' }, 30, 7]
+])('the copy rate is capped at the throttles that apply: %j', async (configs, bytesPerSecond, secondsLeft) => {
+  expect((await progress(configs))[0]!.copies[0]).toMatchObject({ bytesPerSecond, secondsLeft })
+})
+
+test('the catch-up limit is ignored if the partition rejects writes, or if the user may not read the limit', async () => {
+  expect((await progress({ ...catchUp, 'min.insync.replicas': '2' }, 0, [1, 5]))[0]!.secondsLeft).toBe(7)
+  expect((await progress(catchUp, 31))[0]!.secondsLeft).toBe(7)
 })

@@ -121,12 +121,24 @@ describe('the diagnosis of a partition', () => {
     )
   })
 
+  test.each([
+    [0, 'it copied nothing during a short sample, so the remaining time is unknown'],
+    [1 << 20, 'it copies 100.0 KiB/s, and producers write 0 B/s: about 51.2 s left']
+  ])('names the throttle, and does not extrapolate from a sample of %d bytes', (copied, text) => {
+    const limits = [{ key: 'replica.catchup.max.bytes.per.second', broker: 1, bytesPerSecond: 100 << 10 }]
+    const own = { logBytes: 1 << 20, offlineDirs: [], growth: { copied, written: 0 }, limits }
+    const verdict = judge({ isr: [1, 2], replicas: { 1: { logBytes: 6 << 20, offlineDirs: [] }, 3: own } })
+    expect(verdict.replicas[2]!.note).toBe(
+      `it is catching up: it has 1.0 MiB of the leader's 6.0 MiB; ${text}; it is throttled to 100.0 KiB/s by replica.catchup.max.bytes.per.second on broker 1`
+    )
+  })
+
   test('suggests raising the throttle, if one is set, when a replica copies more slowly than producers write', () => {
     const growth = { copied: 10, written: 20 }
     const known = facts({ isr: [1, 2], replicas: { 3: { logBytes: 40, offlineDirs: [], growth } } })
     const verdict = judgePartition({ ...known, throttled: true })
     expect(verdict.replicas[2]!.note).toContain(
-      'it copies 10 B/s, and producers write 20 B/s: at this rate it will never catch up'
+      'it copies 10 B/s, and producers write 20 B/s: it did not gain on the leader during a short sample'
     )
     expect(verdict.todo[0]).toContain('raise leader.replication.throttled.rate of broker 1')
     expect(judgePartition(known).todo[0]).toContain('wait for broker 3')
