@@ -1,6 +1,7 @@
 import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { bufferPool, type FileSystem, untilNextTick } from '@gregor/base'
+import { releaseFreeMemory } from '@gregor/log'
 import { CollectionPacer } from '../node/collection-pacer.ts'
 import { TrimPacer } from '../node/trim-pacer.ts'
 import { YoungPacer } from '../node/young-pacer.ts'
@@ -24,7 +25,9 @@ export function limitBuffers(bytesMax: number): void {
   const poll = (): void => {
     const bytes = bufferBytes()
     const nowMs = nodeClock.monotonicMs()
-    if (trimPacer.isDue(bufferPool.trim(nowMs), nowMs) || pacer.isDue(bytes)) collectAll(pacer)
+    const isTrimDue = trimPacer.isDue(bufferPool.trim(nowMs), nowMs)
+    if (isTrimDue || pacer.isDue(bytes)) collectAll(pacer)
+    if (isTrimDue) releaseFreeMemory()
     setTimeout(poll, untilNextTick(nodeClock, bytes < bytesMax / 8 ? IDLE_POLL_INTERVAL_MS : POLL_INTERVAL_MS)).unref()
   }
   poll()

@@ -1,8 +1,10 @@
 /** The part of `node:ffi` (Node 26) that is used here. */
-interface Ffi {
-  dlopen(path: null, signatures: object): { readonly functions: LibcFunctions }
+export interface Ffi {
+  dlopen<Functions>(path: null, signatures: Signatures<Functions>): { readonly functions: Functions }
   toBuffer(pointer: bigint, length: number, copy: boolean): Buffer
 }
+
+type Signatures<Functions> = Record<keyof Functions, { arguments: string[]; return: string }>
 
 interface LibcFunctions {
   aligned_alloc(alignment: bigint, bytes: bigint): bigint
@@ -15,7 +17,7 @@ interface LibcFunctions {
   sendfile(socket: number, file: number, position: BigInt64Array, bytes: bigint): bigint
 }
 
-const SIGNATURES: Record<keyof LibcFunctions, { arguments: string[]; return: string }> = {
+const SIGNATURES: Signatures<LibcFunctions> = {
   aligned_alloc: { arguments: ['u64', 'u64'], return: 'u64' },
   fcntl: { arguments: ['i32', 'i32', 'i32'], return: 'i32' },
   getpagesize: { arguments: [], return: 'i32' },
@@ -55,7 +57,7 @@ function load(): Libc | null {
   try {
     const ffi = process.getBuiltinModule('node:ffi') as Ffi | undefined
     // The functions remain valid only as long as the library object is referenced.
-    return ffi === undefined ? null : Object.assign(ffi.dlopen(null, SIGNATURES), { ffi })
+    return ffi === undefined ? null : Object.assign(ffi.dlopen<LibcFunctions>(null, SIGNATURES), { ffi })
   } finally {
     process.emitWarning = emitWarning
   }
