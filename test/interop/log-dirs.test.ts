@@ -58,7 +58,7 @@ async function move(to: readonly (readonly [broker: number, dir: string])[], opt
   }))
   const file = join(cluster.layout.folder, 'move.json')
   await writeFile(file, JSON.stringify({ version: 1, partitions }))
-  await tell(`${reassign} --reassignment-json-file ${file} --execute${options}`)
+  await tell(`${reassign} --reassignment-json-file ${file} --execute --additional${options}`)
   await until(
     'the replicas have moved',
     async () => {

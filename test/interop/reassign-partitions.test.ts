@@ -13,7 +13,11 @@ const reassign = `${tools}.reassign.ReassignPartitionsCommand @`
 const records = 3_000
 let cluster: TestCluster
 beforeAll(async () => {
-  cluster = await startTestCluster({ brokers: 3, settings: { 'offsets.topic.replication.factor': '1' } })
+  // The tool refuses to start a move while the balancer is moving a partition.
+  cluster = await startTestCluster({
+    brokers: 3,
+    settings: { 'offsets.topic.replication.factor': '1', 'gregor.balance.enable': 'false' }
+  })
 }, 120_000)
 afterAll(() => cluster?.dispose())
 
