@@ -81,11 +81,11 @@ export class MoveLedger {
       const own = this.#own.get(key)
       const move = image.reassignment(after.topicId, after.partition)
       const hasNewReplicas = before.replicas.join() !== after.replicas.join()
-      // The replica list may stay the same when a move gets a new target or ends.
       if (own === undefined) {
         foreign ||= hasNewReplicas
         ended ||= hasNewReplicas && move === undefined
       } else if (move === undefined) {
+        // A move can end without a change to the replica list.
         if (hasNewReplicas || own.isStarted) ended = this.#own.delete(key)
       } else if (move.target.join() === own.target.join()) {
         own.isStarted = true
