@@ -104,7 +104,10 @@ export async function readPartitions({ cluster }: Session): Promise<PartitionFac
 export async function readMoves(session: Session) {
   const drainOf = async (broker: KnownBroker) =>
     (await isDraining(session.cluster, broker)) ? [await drainStatus(session, broker.id)] : []
-  const moves = await progressOf(session, await movingPartitions(session.cluster), WATCH_MS)
+  const moves = await progressOf(session, await movingPartitions(session.cluster), {
+    watchMs: WATCH_MS,
+    isCapped: () => false
+  })
   const { brokers } = await knownBrokers(session.cluster)
   // A broker that does not respond is reported in a separate finding.
   const drains = await Promise.all(brokers.map((broker) => attempt(drainOf(broker))))

@@ -11,7 +11,7 @@ const copy = s.object(
     state: s.oneOf(['in sync', 'copying', 'down']),
     bytes: s.nullable(s.integer('The number of bytes copied so far. Null if the broker did not report it.')),
     totalBytes: s.nullable(s.number()),
-    bytesPerSecond: s.nullable(s.integer()),
+    bytesPerSecond: s.nullable(s.integer('The sampled copy rate, capped at the throttles that the user may read.')),
     secondsLeft: s.nullable(s.integer('Null if unknown, or if producers write at least as fast as the broker copies.'))
   },
   'The progress of one new replica.'
@@ -27,11 +27,17 @@ export const moveProgress = s.object({
 
 export type MoveProgress = s.Infer<typeof moveProgress>
 
+interface ProgressOptions {
+  readonly watchMs?: number
+  /** Whether to read the throttles of a partition and cap its copy rate at them. Default: true. */
+  readonly isCapped?: (move: MovingPartition) => boolean
+}
+
 /** If a new replica is not in sync yet, this function waits for `watchMs` to measure the copy rate. */
 export async function progressOf(
   session: Session,
   moves: readonly MovingPartition[],
-  watchMs = 1000
+  { watchMs = 1000, isCapped = () => true }: ProgressOptions = {}
 ): Promise<MoveProgress[]> {
   if (moves.length === 0) return []
   const { cluster, clock, pause } = session
@@ -57,7 +63,7 @@ export async function progressOf(
       const totalBytes = localBytes && Math.min(Math.max(toCopy(move, localBytes), bytes ?? 0), localBytes)
       const growthOf = (id: number): number => ((after(id, move) ?? 0) - (before(id, move) ?? 0)) / seconds
       const growth = { copied: state === 'copying' ? growthOf(broker) : 0, written: growthOf(move.leader) }
-      const limits = growth.copied > 0 && live.has(move.leader) ? await limitsOf(move, broker) : []
+      const limits = growth.copied > 0 && localBytes !== null && isCapped(move) ? await limitsOf(move, broker) : []
       const copied = sustainedRate(growth, limits)
       const gained = copied - growth.written
       const left = Math.max((totalBytes ?? 0) - (bytes ?? 0), 0)

@@ -1,6 +1,13 @@
-import { type Cluster, type TopicPartition, unlessFailed } from '@gregor/client'
+import { isEnoughInSync } from '@gregor/base'
+import { type Cluster, unlessFailed } from '@gregor/client'
+import { DescribeClusterApi } from '@gregor/protocol/messages/describe-cluster'
+import { knownBrokers } from '../brokers/known.ts'
 import { configsOfOne, type Resource, resourceText } from '../configs/resources.ts'
+import { type MovingPartition, requiredReplicas } from './moves.ts'
+import { siteRules } from './site-rule.ts'
 
+/** The bit for DescribeConfigs in a set of authorized operations (KIP-430). */
+const DESCRIBE_CONFIGS = 1 << 10
 const CATCH_UP = 'replica.catchup.max.bytes.per.second'
 const keys = {
   broker: [CATCH_UP, 'leader.replication.throttled.rate', 'follower.replication.throttled.rate'],
@@ -25,25 +32,27 @@ export interface Growth {
   readonly written: number
 }
 
-interface Source extends TopicPartition {
-  readonly leader: number
-  readonly replicas: readonly number[]
-  readonly isr: readonly number[]
-  readonly adding: readonly number[]
-}
+/** The highest copy rate that a limit allows. Newly produced records do not count against the catch-up limit. */
+export const capOf = ({ key, bytesPerSecond }: CopyLimit, written: number): number =>
+  bytesPerSecond + (key === CATCH_UP ? Math.max(0, written) : 0)
 
 /**
  * A throttle lets a whole batch through and then pauses, so a short sample can show many times the rate that the
- * replica can sustain. Newly produced records do not count against the catch-up limit.
+ * replica can sustain.
  */
 export const sustainedRate = ({ copied, written }: Growth, limits: readonly CopyLimit[]): number =>
-  Math.min(
-    copied,
-    ...limits.map(({ key, bytesPerSecond }) => bytesPerSecond + (key === CATCH_UP ? Math.max(0, written) : 0))
-  )
+  Math.min(copied, ...limits.map((limit) => capOf(limit, written)))
+
+/** Brokers log a warning for a denied request, but not for this query. */
+async function mayReadBrokerConfigs(cluster: Cluster): Promise<boolean> {
+  const response = await (await cluster.any()).request(DescribeClusterApi, { includeClusterAuthorizedOperations: true })
+  return (response.clusterAuthorizedOperations & DESCRIBE_CONFIGS) !== 0
+}
 
 /** Returns a function that finds a follower's throttles. It omits those that the user is not allowed to read. */
-export function copyLimits(cluster: Cluster): (source: Source, follower: number) => Promise<CopyLimit[]> {
+export function copyLimits(cluster: Cluster): (source: MovingPartition, follower: number) => Promise<CopyLimit[]> {
+  let mayRead: Promise<boolean | undefined> | undefined
+  let known: ReturnType<typeof knownBrokers> | undefined
   const cache = new Map<string, ReturnType<typeof configsOfOne>>()
   const valueOf = async (resource: Resource & { readonly kind: keyof typeof keys }, key: string) => {
     const configs = cache.get(resourceText(resource)) ?? configsOfOne(cluster, resource, keys[resource.kind])
@@ -55,7 +64,9 @@ export function copyLimits(cluster: Cluster): (source: Source, follower: number)
     // The default is the largest 64-bit integer, which means no limit.
     return Number.isSafeInteger(bytesPerSecond) ? [{ key, broker, bytesPerSecond }] : []
   }
-  return async ({ topic, partition, leader, replicas, isr, adding }, follower) => {
+  return async (source, follower) => {
+    if ((await (mayRead ??= unlessFailed(mayReadBrokerConfigs(cluster)))) !== true) return []
+    const { topic, partition, leader, replicas, isr, adding } = source
     const ofTopic = (key: string) => valueOf({ kind: 'topic', name: topic }, key)
     const listedLimit = async (side: 'leader' | 'follower', broker: number): Promise<CopyLimit[]> => {
       const limit = await limitOf(broker, `${side}.replication.throttled.rate`)
@@ -64,10 +75,13 @@ export function copyLimits(cluster: Cluster): (source: Source, follower: number)
         ? limit
         : []
     }
-    const acceptsWrites = async (): Promise<boolean> =>
-      replicas.every((id) => isr.includes(id) || adding.includes(id)) ||
-      (isr.length >= Number(await ofTopic('min.insync.replicas')) &&
-        Number((await ofTopic('min.insync.racks')) ?? 1) <= 1)
+    const acceptsWrites = async (): Promise<boolean> => {
+      if (replicas.every((id) => isr.includes(id) || adding.includes(id))) return true
+      const minIsr = Math.min(Number(await ofTopic('min.insync.replicas')), requiredReplicas(replicas, source))
+      const minSites = Number((await ofTopic('min.insync.racks')) ?? 1)
+      const brokers = minSites > 1 ? (await unlessFailed((known ??= knownBrokers(cluster))))?.brokers : []
+      return brokers !== undefined && isEnoughInSync(isr, minIsr, siteRules(brokers)(minSites, replicas, source))
+    }
     const [catchUp, sent, received] = await Promise.all([
       limitOf(leader, CATCH_UP),
       listedLimit('leader', leader),

@@ -1,5 +1,5 @@
 import { duration, sizeText } from '@gregor/base/format'
-import { type CopyLimit, type Growth, sustainedRate } from '../moves/copy-limits.ts'
+import { capOf, type CopyLimit, type Growth, sustainedRate } from '../moves/copy-limits.ts'
 
 export interface Copy {
   readonly ownBytes: number
@@ -19,7 +19,9 @@ export function explainCopy({ ownBytes, leaderBytes, growth, limits = [] }: Copy
 }
 
 function progressText(left: number, growth: Growth, limits: readonly CopyLimit[]): string {
-  // The sample can fall between two batches, so it does not show that the replica is stuck.
+  if (bindingLimits({ growth, limits }).length > 0)
+    return `producers write ${perSecond(growth.written)}, and its throttle is not above that rate, so it cannot catch up`
+  // The sample can fall between two batches, so an empty sample does not prove that the replica is stuck.
   if (growth.copied <= 0) return 'it copied nothing during a short sample, so the remaining time is unknown'
   const copied = sustainedRate(growth, limits)
   const gain = copied - growth.written
@@ -28,7 +30,8 @@ function progressText(left: number, growth: Growth, limits: readonly CopyLimit[]
   return `it copies ${perSecond(copied)}, and producers write ${perSecond(growth.written)}: ${outlook}`
 }
 
-export const fallsBehind = ({ ownBytes, leaderBytes, growth, limits = [] }: Copy): boolean =>
-  growth !== undefined && leaderBytes > ownBytes && sustainedRate(growth, limits) <= growth.written
+/** Returns the limits that prevent the replica from catching up at the current write rate. */
+export const bindingLimits = ({ growth, limits = [] }: Pick<Copy, 'growth' | 'limits'>): CopyLimit[] =>
+  limits.filter((limit) => growth !== undefined && capOf(limit, growth.written) <= growth.written)
 
 const perSecond = (rate: number): string => `${sizeText(Math.round(Math.max(0, rate)))}/s`

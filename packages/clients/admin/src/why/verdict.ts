@@ -6,7 +6,7 @@ import { type Move, requiredReplicas } from '../moves/moves.ts'
 import * as s from '../schema.ts'
 import type { PartitionState } from '../topics/partitions.ts'
 import { sharedHosts } from './shared-hosts.ts'
-import { type Copy, explainCopy, fallsBehind } from './copy.ts'
+import { bindingLimits, type Copy, explainCopy } from './copy.ts'
 
 export interface ReplicaFacts {
   /** The reason why the broker could not be queried. Undefined if it responded. */
@@ -30,7 +30,6 @@ export interface PartitionFacts {
   readonly minInsyncReplicas: number
   /** What `min.insync.racks` requires, if anything. */
   readonly sites?: SiteRule | undefined
-  readonly throttled?: boolean
   readonly leaderLogFailed?: boolean
   readonly move?: Move | undefined
 }
@@ -159,7 +158,7 @@ function judgeAcksAll({
 }
 
 function whatToDo(facts: PartitionFacts, replicas: readonly ReplicaVerdict[]): string[] {
-  const { topic, state, brokers, replicas: reported, throttled, move, leaderLogFailed } = facts
+  const { topic, state, brokers, replicas: reported, move, leaderLogFailed } = facts
   const todo: string[] = []
   const isDown = (id: number): boolean => brokers.find((broker) => broker.id === id)?.fenced !== false
   if (state.leader < 0) {
@@ -188,11 +187,9 @@ function whatToDo(facts: PartitionFacts, replicas: readonly ReplicaVerdict[]): s
     if (dirs.length > 0) todo.push(`check the disk of ${dirs.join(', ')} on broker ${broker}, then restart that broker`)
     else if (state.leader >= 0 && !isDown(broker) && reported.get(broker)?.unreachable === undefined) {
       const copy = copyOf(broker, state, reported)
-      const isTooSlow = throttled === true && copy !== undefined && fallsBehind(copy)
-      if (isTooSlow)
-        todo.push(
-          `raise leader.replication.throttled.rate of broker ${state.leader} and follower.replication.throttled.rate of broker ${broker}, or remove them`
-        )
+      const binding = copy !== undefined && copy.leaderBytes > copy.ownBytes ? bindingLimits(copy) : []
+      const keys = binding.map((limit) => `${limit.key} of broker ${limit.broker}`).join(' and ')
+      if (binding.length > 0) todo.push(`raise ${keys}, or remove ${binding.length > 1 ? 'them' : 'it'}`)
       else if (role !== 'copying')
         todo.push(`wait for broker ${broker} to catch up; if it makes no progress, see its log`)
     }

@@ -21,7 +21,6 @@ import { judgeTier, tierVerdict } from './why-tier.ts'
 
 /** The interval over which log growth is measured. */
 const MEASURE_MS = 1000
-const throttledKeys = ['leader.replication.throttled.replicas', 'follower.replication.throttled.replicas']
 
 export const explainPartition = operation({
   name: 'why partition',
@@ -48,7 +47,6 @@ export const explainPartition = operation({
     const configs = await configsOfOne(cluster, { kind: 'topic', name: topic })
     const minInsyncReplicas = Number(configs.find((config) => config.name === 'min.insync.replicas')?.value ?? 1)
     const minInsyncRacks = Number(configs.find((config) => config.name === 'min.insync.racks')?.value ?? 1)
-    const throttled = configs.some((config) => throttledKeys.includes(config.name) && (config.value ?? '') !== '')
     const queryAll = async (ids: readonly number[]): Promise<Map<number, ReplicaFacts>> => {
       const brokerOf = (id: number): KnownBroker | undefined => brokers.find((candidate) => candidate.id === id)
       const responses = ids.map(async (id) => [id, await queryReplica(cluster, brokerOf(id), place)] as const)
@@ -63,12 +61,14 @@ export const explainPartition = operation({
     const replicas = withGrowth(first, later, { leader: state.leader, behind, ms: clock.monotonicMs() - startMs })
     const move = (await movesOf(cluster)).get(partitionText(place))
     const limitsOf = copyLimits(cluster)
-    const source = { topic, ...state, adding: move?.adding ?? [] }
-    for (const id of isCopying ? behind : [])
-      replicas.set(id, { ...replicas.get(id)!, limits: await limitsOf(source, id) })
+    const source = { topic, ...state, adding: move?.adding ?? [], removing: move?.removing ?? [] }
+    const measured = [...replicas].filter(([, { growth }]) => growth !== undefined)
+    await Promise.all(
+      measured.map(async ([id, own]) => replicas.set(id, { ...own, limits: await limitsOf(source, id) }))
+    )
     const leaderLogFailed = (await failedLeaderLogs(cluster, [place])).size > 0
     const sites = siteRules(brokers)(minInsyncRacks, state.replicas, move)
-    const facts = { topic, state, brokers, replicas, minInsyncReplicas, sites, throttled, leaderLogFailed, move }
+    const facts = { topic, state, brokers, replicas, minInsyncReplicas, sites, leaderLogFailed, move }
     const verdict = judgePartition(facts)
     const tier = isTieredBy(configs) ? judgeTier(await tierReports(session, { topic, partition }), replicas) : null
     const todo = [...verdict.todo, ...(tier?.todo ?? [])]

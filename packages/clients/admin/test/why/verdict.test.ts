@@ -133,15 +133,30 @@ describe('the diagnosis of a partition', () => {
     )
   })
 
-  test('suggests raising the throttle, if one is set, when a replica copies more slowly than producers write', () => {
-    const growth = { copied: 10, written: 20 }
-    const known = facts({ isr: [1, 2], replicas: { 3: { logBytes: 40, offlineDirs: [], growth } } })
-    const verdict = judgePartition({ ...known, throttled: true })
-    expect(verdict.replicas[2]!.note).toContain(
-      'it copies 10 B/s, and producers write 20 B/s: it did not gain on the leader during a short sample'
-    )
-    expect(verdict.todo[0]).toContain('raise leader.replication.throttled.rate of broker 1')
-    expect(judgePartition(known).todo[0]).toContain('wait for broker 3')
+  const leaderRate = { key: 'leader.replication.throttled.rate', broker: 1, bytesPerSecond: 20 }
+  const followerRate = { key: 'follower.replication.throttled.rate', broker: 3, bytesPerSecond: 21 }
+  const catchUpRate = { key: 'replica.catchup.max.bytes.per.second', broker: 1, bytesPerSecond: 1 }
+
+  test.each([0, 10, 500])(
+    'names the throttle that is not above the write rate, after a sample of %d bytes',
+    (copied) => {
+      const own = { logBytes: 40, offlineDirs: [], growth: { copied, written: 20 }, limits: [leaderRate, followerRate] }
+      const verdict = judge({ isr: [1, 2], replicas: { 3: own } })
+      expect(verdict.replicas[2]!.note).toContain(
+        'producers write 20 B/s, and its throttle is not above that rate, so it cannot catch up'
+      )
+      expect(verdict.todo).toEqual(['raise leader.replication.throttled.rate of broker 1, or remove it'])
+    }
+  )
+
+  test.each([
+    [0, 0, 'it copied nothing during a short sample'],
+    [10, 20, 'it copies 10 B/s, and producers write 20 B/s: it did not gain on the leader during a short sample']
+  ])('suggests waiting if the throttles allow catching up: %d bytes copied, %d written', (copied, written, text) => {
+    const own = { logBytes: 40, offlineDirs: [], growth: { copied, written }, limits: [catchUpRate, followerRate] }
+    const verdict = judge({ isr: [1, 2], replicas: { 3: own } })
+    expect(verdict.replicas[2]!.note).toContain(text)
+    expect(verdict.todo).toEqual(['wait for broker 3 to catch up; if it makes no progress, see its log'])
   })
 
   test("suggests checking the disk if a replica's log directory is offline", () => {

@@ -37,7 +37,9 @@ function movesIn(image: MetadataImage) {
 async function list({ node, caller, session }: HttpRequest): Promise<ReassignmentsResponse> {
   caller.require(permissions.cluster.describe)
   const moves = movesIn(node.metadata.image)
-  const progress = await progressOf(session, moves)
+  const progress = await progressOf(session, moves, {
+    isCapped: ({ topic }) => caller.may(permissions.topic.describeConfigs, topic)
+  })
   const moving = moves.map(({ topic, partition, original, target, leader }, index) => {
     const { copies, secondsLeft } = progress[index]!
     return { topic, partition, original, target, hasLeader: leader >= 0, copies, secondsLeft }
