@@ -1,5 +1,6 @@
 import { isEnoughInSync } from '@gregor/base'
 import { type Cluster, unlessFailed } from '@gregor/client'
+import { AclOperation } from '@gregor/metadata/acls'
 import { DescribeClusterApi } from '@gregor/protocol/messages/describe-cluster'
 import { knownBrokers } from '../brokers/known.ts'
 import { configsOfOne, type Resource, resourceText } from '../configs/resources.ts'
@@ -7,7 +8,7 @@ import { type MovingPartition, requiredReplicas } from './moves.ts'
 import { siteRules } from './site-rule.ts'
 
 /** The bit for DescribeConfigs in a set of authorized operations (KIP-430). */
-const DESCRIBE_CONFIGS = 1 << 10
+const DESCRIBE_CONFIGS = 1 << AclOperation.describeConfigs
 const CATCH_UP = 'replica.catchup.max.bytes.per.second'
 const keys = {
   broker: [CATCH_UP, 'leader.replication.throttled.rate', 'follower.replication.throttled.rate'],
