@@ -1,12 +1,11 @@
 // In these scenarios, the client neither encodes nor decodes records, so the brokers use most of the CPU time. Topics
 // have three replicas. Producers use acks=all without idempotence.
-import { execFile } from 'node:child_process'
 import { setTimeout as pause } from 'node:timers/promises'
-import { promisify } from 'node:util'
 import { batchOf, batchOfCount } from '../batches.mjs'
 import { openFetchConnection, withConnection } from '../connection.mjs'
 import { readAll } from '../consume.mjs'
 import { eventually } from '../eventually.mjs'
+import { waitForIdleDisk } from '../idle-disk.mjs'
 import { costOf } from '../measured.mjs'
 import { openPacedProducers } from '../paced.mjs'
 import { encodeProduce, produceLoop, sendProduce } from '../produce.mjs'
@@ -58,8 +57,7 @@ export class LightRuns {
 
   async measure(scale = this.#scale) {
     this.#topic ??= await this.#createTopic()
-    // Flush the dirty pages that Kafka left behind, because their writeback would slow down this run.
-    await promisify(execFile)('sync')
+    await waitForIdleDisk()
     const metrics = await this.#load.run(this.#cluster, this.#topic, scale)
     metrics['memory of a broker, MB'] = await this.#cluster.memoryMb()
     if (this.#load.fillsDisk) await this.deleteTopic()
