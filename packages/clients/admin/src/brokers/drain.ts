@@ -1,7 +1,7 @@
 import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
 import { drainPreviewSchema, drainStatus, drainStatusSchema } from './drain-status.ts'
-import { isDraining, setDraining } from './draining.ts'
+import { changeDraining, isDraining, setDraining } from './draining.ts'
 import { brokerInput, knownBroker } from './known.ts'
 
 export const drainBroker = operation({
@@ -11,10 +11,11 @@ export const drainBroker = operation({
   permission: { cluster: 'AlterConfigs' },
   input: brokerInput,
   result: s.object({ broker: s.integer(), wasDraining: s.boolean() }),
-  async run({ cluster, audit }, { id }) {
+  async run(session, { id }) {
+    const { cluster, audit } = session
     const wasDraining = await isDraining(cluster, await knownBroker(cluster, id))
     if (!wasDraining) {
-      await setDraining(cluster, id, { draining: true })
+      await changeDraining(session, id, true)
       audit?.({ operation: 'DrainBroker', resource: `broker ${id}` })
     }
     return { broker: id, wasDraining }
@@ -56,9 +57,10 @@ export const undrainBroker = operation({
   permission: { cluster: 'AlterConfigs' },
   input: brokerInput,
   result: s.object({ broker: s.integer(), wasDraining: s.boolean() }),
-  async run({ cluster, audit }, { id }) {
+  async run(session, { id }) {
+    const { cluster, audit } = session
     const wasDraining = await isDraining(cluster, await knownBroker(cluster, id))
-    await setDraining(cluster, id, { draining: false })
+    await changeDraining(session, id, false)
     audit?.({ operation: 'UndrainBroker', resource: `broker ${id}` })
     return { broker: id, wasDraining }
   }

@@ -1,10 +1,11 @@
-import { checked, type Cluster } from '@gregor/client'
+import { checked, type Cluster, unlessFailed } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import { DescribeConfigsApi } from '@gregor/protocol/messages/describe-configs'
 import { IncrementalAlterConfigsApi } from '@gregor/protocol/messages/incremental-alter-configs'
 import { requestName } from '../configs/resources.ts'
 import { ConflictError } from '../errors.ts'
-import type { KnownBroker } from './known.ts'
+import type { Session } from '../session.ts'
+import { type KnownBroker, knownBroker } from './known.ts'
 
 /** If this broker config is true, the controller moves all replicas off the broker. */
 const drainKey = 'gregor.drain'
@@ -46,3 +47,21 @@ export async function setDraining(
 
 /** Before the controller accepts a drain, it has to find a target broker for every replica. */
 const CHECK_MS = 30_000
+
+/** Longer than the default of `broker.session.timeout.ms`, after which a broker without a controller is fenced. */
+const APPLY_WAIT_MS = 10_000
+const POLL_MS = 100
+
+/**
+ * Starts or stops a drain, and waits until `isDraining` reports the change. The broker that `isDraining` asks may apply
+ * the change later than the broker that forwarded it. A timeout is not an error, because the change is committed.
+ */
+export async function changeDraining(session: Session, id: number, draining: boolean): Promise<void> {
+  const { cluster, clock, pause, stopping } = session
+  await setDraining(cluster, id, { draining })
+  const deadlineMs = clock.monotonicMs() + APPLY_WAIT_MS
+  const read = async (): Promise<boolean> => isDraining(cluster, await knownBroker(cluster, id))
+  while ((await unlessFailed(read())) !== draining && !stopping.aborted && clock.monotonicMs() < deadlineMs) {
+    await pause(POLL_MS)
+  }
+}

@@ -1,3 +1,4 @@
+import { undrainBroker } from '@gregor/admin/brokers'
 import { type Address, Cluster, type Connection, logPlace } from '@gregor/client'
 import { ApiKey, ErrorCode } from '@gregor/protocol'
 import { describe, expect, test } from '@jest/globals'
@@ -9,7 +10,10 @@ const logBytes = 1000
 interface Message {
   readonly validateOnly?: boolean
   readonly topics?: readonly { readonly partitions: readonly { readonly timestamp: number }[] }[]
-  readonly resources?: readonly { readonly configurationKeys: readonly string[] }[]
+  readonly resources?: readonly {
+    readonly configurationKeys: readonly string[]
+    readonly configs?: readonly { readonly value: string | null }[]
+  }[]
 }
 
 /**
@@ -20,6 +24,9 @@ class FakeCluster {
   readonly shown: string[] = []
   readonly stopping = new AbortController()
   draining = false
+  /** How long broker 3 keeps reporting the previous value of `draining` after a change. */
+  lagMs = 0
+  #changedMs = Number.NEGATIVE_INFINITY
   moves = true
   refusal: string | undefined
   warning: string | null = null
@@ -43,6 +50,10 @@ class FakeCluster {
   }
 
   drain(options: Partial<DrainOptions> = {}): Promise<{ json: unknown; text: string; healthy?: boolean }> {
+    return drain(this.session(), 3, { wait: true, ...options })
+  }
+
+  session(): TerminalSession {
     const session: Partial<TerminalSession> = {
       cluster: new Cluster({ bootstrap: [{ host: 'broker', port: 1 }], dial: (address) => this.#dial(address) }),
       clock: { wallMs: () => this.nowMs, monotonicMs: () => this.nowMs },
@@ -58,11 +69,13 @@ class FakeCluster {
         return Promise.resolve()
       }
     }
-    return drain(session as TerminalSession, 3, { wait: true, ...options })
+    return session as TerminalSession
   }
 
-  #configs(keys: readonly string[]): object[] {
-    const values: Readonly<Record<string, string>> = { 'gregor.drain': String(this.draining), 'admin.port': '9644' }
+  #configs(broker: number, keys: readonly string[]): object[] {
+    const isStale = broker === 3 && this.nowMs < this.#changedMs + this.lagMs
+    const draining = isStale ? !this.draining : this.draining
+    const values: Readonly<Record<string, string>> = { 'gregor.drain': String(draining), 'admin.port': '9644' }
     return keys.map((name) => ({ name, value: values[name], configSource: 2, documentation: null }))
   }
 
@@ -80,7 +93,7 @@ class FakeCluster {
       case 'DescribeCluster':
         return { errorCode: 0, clusterId: 'c', brokers: brokers.map((each) => ({ ...each, isFenced: false })) }
       case 'DescribeConfigs':
-        return { results: [{ errorCode: 0, configs: this.#configs(message.resources![0]!.configurationKeys) }] }
+        return { results: [{ errorCode: 0, configs: this.#configs(broker, message.resources![0]!.configurationKeys) }] }
       case 'DescribeQuorum': {
         const partition = {
           errorCode: 0,
@@ -96,7 +109,10 @@ class FakeCluster {
         if (this.refusal !== undefined) {
           return { responses: [{ errorCode: ErrorCode.INVALID_CONFIG, errorMessage: this.refusal }] }
         }
-        this.draining = message.validateOnly !== true
+        if (message.validateOnly !== true) {
+          this.draining = message.resources![0]!.configs![0]!.value === 'true'
+          this.#changedMs = this.nowMs
+        }
         return { responses: [{ errorCode: 0, errorMessage: this.warning }] }
       case 'ListPartitionReassignments': {
         const move = { partitionIndex: moving, replicas: [1, 3], addingReplicas: [1], removingReplicas: [3] }
@@ -167,6 +183,29 @@ describe('gregor brokers drain', () => {
     const fake = new FakeCluster()
     fake.onPause = () => (fake.draining = false)
     expect(await fake.drain()).toMatchObject({ text: expect.stringContaining('its drain was stopped'), healthy: false })
+  })
+
+  test('does not report a stopped drain while the broker has yet to apply the change', async () => {
+    const fake = new FakeCluster()
+    fake.lagMs = 300
+    expect(await fake.drain()).toMatchObject({ json: { state: 'drained' }, healthy: true })
+  })
+
+  test('starts a new drain right after an undrain that the broker applied late', async () => {
+    const fake = new FakeCluster()
+    fake.draining = true
+    fake.lagMs = 300
+    await undrainBroker.run(fake.session(), { id: 3 })
+    await fake.drain({ wait: false })
+    expect(fake.draining).toBe(true)
+  })
+
+  test('stops waiting for a broker that never applies an undrain', async () => {
+    const fake = new FakeCluster()
+    fake.draining = true
+    fake.lagMs = Number.MAX_SAFE_INTEGER
+    expect(await undrainBroker.run(fake.session(), { id: 3 })).toEqual({ broker: 3, wasDraining: true })
+    expect(fake.nowMs).toBe(10_000)
   })
 
   test('gives up when no replica can be moved, and explains why for each replica', async () => {
