@@ -252,8 +252,11 @@ describe('the slot', () => {
   })
 
   test('is taken over from a predecessor, but not from another connector', async () => {
-    const predecessor = await start().streaming()
-    const successor = await start({}, { offsets: predecessor.offsets }).streaming()
+    // In a cluster, the predecessor is fenced before its offsets are read, so it cannot commit during the takeover.
+    const takeover: { done?: Promise<SourceRun> } = {}
+    const predecessor = await start({}, { crashesAt: () => takeover.done?.then(() => false) ?? false }).streaming()
+    takeover.done = start({}, { offsets: predecessor.offsets }).streaming()
+    const successor = await takeover.done
     expect(await predecessor.ended).toBeInstanceOf(Error)
     const other = { ...sourceContext(settingsWith(), { id: 'other', name: 'other' }), pause: async () => {} }
     expect(await postgresSource.validate(other)).toEqual([warning('slot.name', 'is in use')])
