@@ -10,10 +10,9 @@ import { readAll } from './reader.ts'
 export async function checkHistory(
   layout: LocalClusterLayout,
   topic: string,
-  { acknowledged, sent, partitions }: Load,
-  timeoutMs = 60_000
+  { acknowledged, sent, partitions }: Load
 ): Promise<void> {
-  const records = await readAll(layout, topic, { partitions, timeoutMs })
+  const records = await readAll(layout, topic, { partitions, timeoutMs: 60_000 })
   const places = new Map<string, number>()
   for (const { value } of records) places.set(value!, (places.get(value!) ?? 0) + 1)
   expect([...acknowledged.keys()].filter((value) => !places.has(value))).toEqual([])

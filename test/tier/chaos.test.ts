@@ -196,8 +196,7 @@ test('every acknowledged record is read once and in order while the bucket keeps
     async () => (await topic.offset('localStart')) > 0.8 * (await topic.offset('end'))
   )
   treatInTurn(rareHiccups)
-  // The load has run during all earlier tests, so a slower machine has more objects to read, often over a thousand.
-  await checkHistory(cluster.layout, topic.name, load, Math.max(60_000, 5 * load.sent.length))
+  await checkHistory(cluster.layout, topic.name, load)
   proxy.treat = pass
 })
 
