@@ -1,21 +1,22 @@
 import { unlessFailed } from '@gregor/client'
 import type { Session } from '../session.ts'
 import { knownBroker } from './known.ts'
+import { poll } from './poll.ts'
 
 /** Longer than the default of `broker.session.timeout.ms`. */
 const FENCING_WAIT_MS = 10_000
-const POLL_MS = 100
 
 /**
  * A broker that has just stopped counts as running until the controller fences it. This function waits for the fencing,
  * unless the broker still accepts connections. Returns whether the broker is fenced.
  */
-export async function awaitFencing({ cluster, clock, pause, stopping }: Session, id: number): Promise<boolean> {
+export async function awaitFencing(session: Session, id: number): Promise<boolean> {
+  const { cluster } = session
   if ((await unlessFailed(cluster.broker(id))) !== undefined) return false
-  const deadlineMs = clock.monotonicMs() + FENCING_WAIT_MS
-  while (!(await knownBroker(cluster, id)).fenced) {
-    if (stopping.aborted || clock.monotonicMs() >= deadlineMs) return false
-    await pause(POLL_MS)
-  }
-  return true
+  const broker = await poll(session, {
+    timeoutMs: FENCING_WAIT_MS,
+    read: () => knownBroker(cluster, id),
+    isDone: ({ fenced }) => fenced
+  })
+  return broker.fenced
 }

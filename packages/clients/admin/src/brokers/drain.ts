@@ -1,7 +1,7 @@
 import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
 import { drainPreviewSchema, drainStatus, drainStatusSchema } from './drain-status.ts'
-import { changeDraining, isDraining, setDraining } from './draining.ts'
+import { awaitDraining, isDraining, setDraining } from './draining.ts'
 import { brokerInput, knownBroker } from './known.ts'
 
 export const drainBroker = operation({
@@ -15,8 +15,9 @@ export const drainBroker = operation({
     const { cluster, audit } = session
     const wasDraining = await isDraining(cluster, await knownBroker(cluster, id))
     if (!wasDraining) {
-      await changeDraining(session, id, true)
+      await setDraining(cluster, id, { draining: true })
       audit?.({ operation: 'DrainBroker', resource: `broker ${id}` })
+      await awaitDraining(session, id, true)
     }
     return { broker: id, wasDraining }
   }
@@ -60,8 +61,9 @@ export const undrainBroker = operation({
   async run(session, { id }) {
     const { cluster, audit } = session
     const wasDraining = await isDraining(cluster, await knownBroker(cluster, id))
-    await changeDraining(session, id, false)
+    await setDraining(cluster, id, { draining: false })
     audit?.({ operation: 'UndrainBroker', resource: `broker ${id}` })
+    await awaitDraining(session, id, false)
     return { broker: id, wasDraining }
   }
 })

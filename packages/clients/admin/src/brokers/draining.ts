@@ -6,6 +6,7 @@ import { requestName } from '../configs/resources.ts'
 import { ConflictError } from '../errors.ts'
 import type { Session } from '../session.ts'
 import { type KnownBroker, knownBroker } from './known.ts'
+import { poll } from './poll.ts'
 
 /** If this broker config is true, the controller moves all replicas off the broker. */
 const drainKey = 'gregor.drain'
@@ -50,18 +51,16 @@ const CHECK_MS = 30_000
 
 /** Longer than the default of `broker.session.timeout.ms`, after which a broker without a controller is fenced. */
 const APPLY_WAIT_MS = 10_000
-const POLL_MS = 100
 
 /**
- * Starts or stops a drain, and waits until `isDraining` reports the change. The broker that `isDraining` asks may apply
- * the change later than the broker that forwarded it. A timeout is not an error, because the change is committed.
+ * Waits until `isDraining` reports a change made by `setDraining`. The broker that `isDraining` asks may apply the
+ * change later than the broker that forwarded it. A timeout is not an error, because the change is committed.
  */
-export async function changeDraining(session: Session, id: number, draining: boolean): Promise<void> {
-  const { cluster, clock, pause, stopping } = session
-  await setDraining(cluster, id, { draining })
-  const deadlineMs = clock.monotonicMs() + APPLY_WAIT_MS
-  const read = async (): Promise<boolean> => isDraining(cluster, await knownBroker(cluster, id))
-  while ((await unlessFailed(read())) !== draining && !stopping.aborted && clock.monotonicMs() < deadlineMs) {
-    await pause(POLL_MS)
-  }
+export async function awaitDraining(session: Session, id: number, draining: boolean): Promise<void> {
+  const { cluster } = session
+  await poll(session, {
+    timeoutMs: APPLY_WAIT_MS,
+    read: () => unlessFailed(knownBroker(cluster, id).then((broker) => isDraining(cluster, broker))),
+    isDone: (reported) => reported === draining
+  })
 }

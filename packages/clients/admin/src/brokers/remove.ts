@@ -11,6 +11,7 @@ import { awaitFencing } from './await-fencing.ts'
 import { isDraining, setDraining } from './draining.ts'
 import { brokerInput, knownBroker } from './known.ts'
 import { giveUpRecords, lossText, lostRecords, type LostRecords, lostRecordsSchema } from './lost-records.ts'
+import { poll } from './poll.ts'
 import { requestVoterRemoval } from './quorum.ts'
 import { quorumState } from './quorum-state.ts'
 
@@ -107,14 +108,14 @@ const REPLACEMENT_MS = 5_000
 
 /** Waits briefly for a replacement voter. `remaining` is the number of voters that will be left if none joins. */
 async function votersAfterReplacement(session: Session, removed: number, remaining: number): Promise<number[]> {
-  const { cluster, clock, pause, stopping } = session
-  const deadlineMs = clock.monotonicMs() + REPLACEMENT_MS
-  for (;;) {
-    const members = (await quorumState(cluster)).members.filter(({ id }) => id !== removed)
-    const voters = members.filter(({ role }) => role !== 'observer').map(({ id }) => id)
-    const isFinal =
-      voters.length > remaining || voters.length === members.length || (remaining >= 3 && remaining % 2 === 1)
-    if (isFinal || stopping.aborted || clock.monotonicMs() >= deadlineMs) return voters
-    await pause(100)
-  }
+  const needsNoReplacement = remaining >= 3 && remaining % 2 === 1
+  const quorum = await poll(session, {
+    timeoutMs: REPLACEMENT_MS,
+    async read() {
+      const members = (await quorumState(session.cluster)).members.filter(({ id }) => id !== removed)
+      return { members, voters: members.filter(({ role }) => role !== 'observer') }
+    },
+    isDone: ({ members, voters }) => needsNoReplacement || voters.length > remaining || voters.length === members.length
+  })
+  return quorum.voters.map(({ id }) => id)
 }

@@ -1,4 +1,4 @@
-import { undrainBroker } from '@gregor/admin/brokers'
+import { drainBroker, undrainBroker } from '@gregor/admin/brokers'
 import { type Address, Cluster, type Connection, logPlace } from '@gregor/client'
 import { ApiKey, ErrorCode } from '@gregor/protocol'
 import { describe, expect, test } from '@jest/globals'
@@ -198,6 +198,19 @@ describe('gregor brokers drain', () => {
     await undrainBroker.run(fake.session(), { id: 3 })
     await fake.drain({ wait: false })
     expect(fake.draining).toBe(true)
+  })
+
+  test.each([
+    ['DrainBroker', drainBroker, false],
+    ['UndrainBroker', undrainBroker, true]
+  ])('audits %s as soon as the change is committed', async (name, change, wasDraining) => {
+    const fake = new FakeCluster()
+    fake.draining = wasDraining
+    fake.lagMs = 300
+    const audited: [string, number][] = []
+    await change.run({ ...fake.session(), audit: ({ operation }) => audited.push([operation, fake.nowMs]) }, { id: 3 })
+    expect(audited).toEqual([[name, 0]])
+    expect(fake.nowMs).toBe(300)
   })
 
   test('stops waiting for a broker that never applies an undrain', async () => {
