@@ -209,23 +209,26 @@ async function replayLog(
 
 interface Run {
   readonly position: number
-  readonly chunks: readonly Buffer[]
-  readonly end: number
+  readonly chunks: Buffer[]
+  end: number
   /** True if the bytes at `end` are damaged. */
-  readonly damaged: boolean
+  damaged: boolean
 }
 
 /** Merges entries that are adjacent in the file. */
 function runsOf(entries: readonly DataEntry[]): Run[] {
   const runs: Run[] = []
   for (const { position, bytes, length } of entries) {
-    const before = runs.at(-1)
-    const chunks = bytes === undefined ? [] : [bytes]
-    const end = position + (bytes === undefined ? 0 : length)
-    const damaged = bytes === undefined
-    if (before?.end === position && !before.damaged) {
-      runs[runs.length - 1] = { position: before.position, chunks: [...before.chunks, ...chunks], end, damaged }
-    } else runs.push({ position, chunks, end, damaged })
+    let run = runs.at(-1)
+    if (run?.end !== position || run.damaged) {
+      run = { position, chunks: [], end: position, damaged: false }
+      runs.push(run)
+    }
+    if (bytes === undefined) run.damaged = true
+    else {
+      run.chunks.push(bytes)
+      run.end += length
+    }
   }
   return runs
 }
