@@ -7,12 +7,19 @@ import { findDamage } from './scrub/scrub-log.ts'
 import { forgetIndexes } from './segment/remove-segment.ts'
 import { indexesOf } from './segment/segment.ts'
 
+interface WorkOptions {
+  readonly rethrow?: boolean
+  readonly repeatable?: boolean
+}
+
 /** Serializes the operations on a log's files. If an operation fails, the log fails permanently. */
 export class LogFiles {
   readonly #state: LogState
   readonly #services: LogServices
   readonly #log: { failed(): void }
-  readonly mutex = new Mutex()
+  /** A flush through the journal needs only this lock. An operation that needs both locks takes this one first. */
+  readonly flushLock = new Mutex()
+  readonly #fileLock = new Mutex()
   #unwrittenDropped = false
 
   constructor(state: LogState, services: LogServices, log: { failed(): void }) {
@@ -25,36 +32,51 @@ export class LogFiles {
    * Runs `work` with exclusive access to the files. If `work` throws, the log fails permanently, unless the work is
    * `repeatable` and has run out of a resource. In that case, the call rejects and the caller retries.
    */
-  exclusively(
-    work: () => Promise<void>,
-    options: { readonly rethrow?: boolean; readonly repeatable?: boolean } = {}
-  ): Promise<void> {
-    return this.mutex.run(async () => {
-      const { impatient } = this.#services
-      if (this.#state.failure !== undefined) {
-        if (options.rethrow === true) throw this.#state.failure
-        return
-      }
-      if (options.repeatable === true) impatient.add(this.#state.directory)
-      try {
-        await work()
-      } catch (error) {
-        if (options.repeatable === true && transientErrorCode(error) !== undefined) throw error
-        if (error instanceof CorruptLogError) await markDamaged(this.#services, this.#state.directory, error)
-        this.fail(asError(error))
-        if (options.rethrow === true) throw error
-      } finally {
-        impatient.delete(this.#state.directory)
-      }
-    })
+  exclusively(work: () => Promise<void>, options: WorkOptions = {}): Promise<void> {
+    return this.#withBothLocks(() => this.#attempt(work, options))
   }
 
   /** Like `exclusively`, but retries if a resource runs out. Disk space may be freed between attempts. */
-  async repeatedly(work: () => Promise<void>): Promise<void> {
+  repeatedly(work: () => Promise<void>): Promise<void> {
+    return this.#retry(() => this.exclusively(work, { repeatable: true }))
+  }
+
+  /**
+   * Like `repeatedly`, but flushes through the journal continue, so producers do not wait for `work`. The flushed offset
+   * and the active segment's `durableBytes` can therefore grow while it runs.
+   */
+  inBackground(work: () => Promise<void>): Promise<void> {
+    return this.#retry(() => this.#fileLock.run(() => this.#attempt(work, { repeatable: true })))
+  }
+
+  #withBothLocks(work: () => Promise<void>): Promise<void> {
+    return this.flushLock.run(() => this.#fileLock.run(work))
+  }
+
+  async #retry(attempt: () => Promise<void>): Promise<void> {
     try {
-      await this.#services.repeat(this.#state.directory, () => this.exclusively(work, { repeatable: true }))
+      await this.#services.repeat(this.#state.directory, attempt)
     } catch (error) {
       this.fail(asError(error))
+    }
+  }
+
+  async #attempt(work: () => Promise<void>, options: WorkOptions): Promise<void> {
+    const { impatient } = this.#services
+    if (this.#state.failure !== undefined) {
+      if (options.rethrow === true) throw this.#state.failure
+      return
+    }
+    if (options.repeatable === true) impatient.add(this.#state.directory)
+    try {
+      await work()
+    } catch (error) {
+      if (options.repeatable === true && transientErrorCode(error) !== undefined) throw error
+      if (error instanceof CorruptLogError) await markDamaged(this.#services, this.#state.directory, error)
+      this.fail(asError(error))
+      if (options.rethrow === true) throw error
+    } finally {
+      impatient.delete(this.#state.directory)
     }
   }
 
@@ -66,7 +88,7 @@ export class LogFiles {
 
   /** Closes the files of a failed or closed log, and frees its memory. */
   release(): Promise<void> {
-    return this.mutex.run(async () => {
+    return this.#withBothLocks(async () => {
       const state = this.#state
       this.#dropUnwritten()
       state.tail.clear()

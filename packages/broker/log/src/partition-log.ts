@@ -13,7 +13,7 @@ import { appendAsFollower, appendAsLeader, appendUnchanged } from './append/appe
 import type { EpochStart } from './checkpoint.ts'
 import { type CompactedLog, LogCompaction } from './compact/log-compaction.ts'
 import { CorruptLogError, type LogDirOfflineError, LogUnusableError, OffsetOutOfRangeError } from './errors.ts'
-import { flushBeforeClose, flushLog, writeBehind } from './flush/flush-log.ts'
+import { flushBeforeClose, flushLog, syncBehind, writeBehind } from './flush/flush-log.ts'
 import { type FlushScheduler, FlushTicket } from './flush/flush-scheduler.ts'
 import { isJournalable, type JournaledLog, JournalFlush } from './flush/journal-flush.ts'
 import { saveEpochs } from './flush/save-log.ts'
@@ -589,7 +589,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
   #scheduleWrite(): void {
     const { writer } = this.#host
     if (this.#writeTicket?.scheduler !== writer) {
-      const flush = (): Promise<void> => this.#files.repeatedly(() => writeBehind(this.#state, this.#services))
+      const flush = (): Promise<void> => this.#files.inBackground(() => writeBehind(this.#state, this.#services))
       this.#writeTicket = new FlushTicket(writer, { flush })
     }
     writer.enqueue(this.#writeTicket)
@@ -616,12 +616,17 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     this.#services.recoveryBudget.note(this)
   }
 
-  /** Makes all appended data durable in the log's own files. Resolves with true on success. */
+  /** Makes all flushed data durable in the log's own files. Resolves with true on success. */
   async settle(): Promise<boolean> {
-    await this.#files.repeatedly(() =>
-      flushLog(this.#state, this.#services, { sync: true, onProgress: () => this.#announce() })
-    )
-    return this.#state.failure === undefined
+    const state = this.#state
+    const { flushedOffset } = state
+    await this.#files.inBackground(() => syncBehind(state, this.#services))
+    if (state.syncedOffset < flushedOffset) {
+      await this.#files.repeatedly(() =>
+        flushLog(state, this.#services, { sync: true, onProgress: () => this.#announce() })
+      )
+    }
+    return state.failure === undefined
   }
 
   /** The number of bytes in the active segment that crash recovery would have to check. */

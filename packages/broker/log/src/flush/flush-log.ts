@@ -10,6 +10,11 @@ import { syncSegment, rewriteSegment } from './rewrite-segment.ts'
 
 /** Pending index entries are written once this many have accumulated. This limits the rebuild work after a crash. */
 const INDEX_ENTRIES_PENDING_MAX = 1024
+/**
+ * Journaled data is synced in the log's file once this much has accumulated. Otherwise all of it would be synced at once
+ * when the journal file is full, and the journal's next writes would wait behind it in the disk's queue.
+ */
+const UNSYNCED_BYTES_MAX = 512 * 1024
 /** A log is considered to have active readers if its files were read within this period. */
 const READER_IDLE_MS = 60_000
 /** Maximum number of closed segments whose indexes and snapshots are written concurrently. */
@@ -61,14 +66,34 @@ export async function flushBeforeClose(state: LogState, services: LogServices, o
   await saveEpochs(state, services)
 }
 
-/** Writes the journaled data to the log's own file. The caller must have exclusive access to the log's files. */
+/** Writes the journaled data to the log's own file. Flushes through the journal may run at the same time. */
 export async function writeBehind(state: LogState, services: LogServices): Promise<void> {
   const segment = activeSegment(state)
-  if (segment.writtenBytes < segment.durableBytes)
+  const unsyncedBytes = segment.durableBytes - (segment.unsyncedFrom ?? segment.writtenBytes)
+  if (unsyncedBytes >= UNSYNCED_BYTES_MAX) await syncBehind(state, services)
+  else if (segment.writtenBytes < segment.durableBytes)
     await writeSegment(state, services, segment, { to: segment.durableBytes, sync: false })
   if (segment.offsetIndex.pendingCount >= INDEX_ENTRIES_PENDING_MAX) {
     await persistIndexes(segment, services, { sync: false })
   }
+}
+
+/**
+ * Makes the journaled data durable in the log's own file. Flushes through the journal may run at the same time. Does
+ * nothing if the log has rolled or has written data that is not in the journal, because those cases need `flushLog`.
+ */
+export async function syncBehind(state: LogState, services: LogServices): Promise<void> {
+  const segment = activeSegment(state)
+  const { flushedOffset } = state
+  if (flushedOffset <= state.syncedOffset || !isJournalAhead(state)) return
+  await writeSegment(state, services, segment, { to: segment.durableBytes, sync: true })
+  advance(state, flushedOffset, true)
+}
+
+/** Whether only the active segment has pending work, and all data in its file is either synced or in the journal. */
+export function isJournalAhead(state: LogState): boolean {
+  const { nameDurable, writtenBytes, durableBytes } = activeSegment(state)
+  return state.closing.length === 0 && state.obsolete.length === 0 && nameDurable && writtenBytes <= durableBytes
 }
 
 async function flushActive(state: LogState, services: LogServices, options: FlushOptions): Promise<void> {
@@ -116,9 +141,11 @@ async function writeSegment(
     await services.fileSystem.syncDirectory(state.directory)
     segment.nameDurable = true
   }
+  // The unwritten bytes of a log that has failed in the meantime are removed from the backlog by `LogFiles`.
+  if (state.failure !== undefined) return
   state.diskSpace.wrote(to - segment.writtenBytes)
   segment.writtenBytes = to
-  if (sync) segment.durableBytes = to
+  if (sync) segment.durableBytes = Math.max(segment.durableBytes, to)
   services.cacheBudget.account(state)
 }
 

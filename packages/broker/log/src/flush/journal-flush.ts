@@ -4,7 +4,7 @@ import type { Journal, JournalWriter } from '../journal/journal.ts'
 import type { LogFiles } from '../log-files.ts'
 import { activeSegment, type LogServices, type LogState } from '../log-state.ts'
 import type { Segment } from '../segment/segment.ts'
-import { advance } from './flush-log.ts'
+import { advance, isJournalAhead } from './flush-log.ts'
 import { isMarkDue } from './recovery-mark.ts'
 
 /** The maximum size of a flush that may go through the journal. */
@@ -21,10 +21,7 @@ export function isJournalable(state: LogState, services: LogServices): boolean {
   return (
     state.config['flush.before.ack'] &&
     state.failure === undefined &&
-    state.closing.length === 0 &&
-    state.obsolete.length === 0 &&
-    segment.nameDurable &&
-    segment.writtenBytes <= segment.durableBytes &&
+    isJournalAhead(state) &&
     segment.sizeBytes - segment.durableBytes <= JOURNAL_BYTES_MAX &&
     !isMarkDue(state, services) &&
     !state.diskSpace.isShort
@@ -64,7 +61,7 @@ export class JournalFlush implements JournalWriter {
   }
 
   start(): void {
-    this.#log.files.mutex.lock(() => {
+    this.#log.files.flushLock.lock(() => {
       const { state, services, journal } = this.#log
       // The log may have changed, or moved to another log dir, while the flush waited for the lock.
       if (!isJournalable(state, services) || !journal().isOpen) return this.#end(false)
@@ -109,7 +106,7 @@ export class JournalFlush implements JournalWriter {
   }
 
   #end(isDurable: boolean): void {
-    this.#log.files.mutex.unlock()
+    this.#log.files.flushLock.unlock()
     this.#done(isDurable)
   }
 }
