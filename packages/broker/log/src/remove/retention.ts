@@ -76,8 +76,9 @@ export async function deleteOldSegments(
   if (count === 0 && !rolls) return 0
   if (state.diskSpace.isFull) return deleteImmediately(state, services, { ...options, count })
   if (rolls) roll(state, services, state.logEndOffset)
-  await createFileOf(state.segments[count]!, services)
+  // Recovery replays the journal only into the last segment, so the closed one must be durable before the next exists.
   await flushLog(state, services, { sync: false, onProgress: options.onProgress })
+  await createFileOf(state.segments[count]!, services)
   if (count === 0) return 0
   // The following steps cannot be retried as a whole, so each operation must wait for disk space instead of failing.
   services.impatient.delete(state.directory)
@@ -131,10 +132,10 @@ function plan(state: LogState, ages: readonly SegmentAge[], nowMs: TimestampMs):
   return { count, rolls: isActiveDue || count === segments.length }
 }
 
-/** Creates the file for an empty first segment, because the file name preserves the log end offset. */
+/** Makes the file name of the first remaining segment durable, because it preserves the offset of an empty log. */
 async function createFileOf(segment: Segment, services: LogServices): Promise<void> {
-  if (segment.sizeBytes > 0 || segment.nameDurable) return
-  await services.files.use(segment.path, 'create', (file) => file.sync())
+  if (segment.nameDurable) return
+  if (segment.writtenBytes === 0) await services.files.use(segment.path, 'create', (file) => file.sync())
   await services.fileSystem.syncDirectory(segment.directory)
   segment.nameDurable = true
 }

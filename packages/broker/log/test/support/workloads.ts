@@ -123,6 +123,19 @@ export const removals = {
     await fill(recorded, 2)
     await recorded.pass(20)
     return recorded
+  },
+  'retention of the active segment': async (options) => {
+    const recorded = await RecordedLog.start({ 'retention.bytes': 0, 'file.delete.delay.ms': 10 }, options)
+    for (let round = 0; round < 3; round++) {
+      for (const value of ['a', 'b', 'c']) {
+        recorded.append([value])
+        await recorded.flushed()
+      }
+      recorded.replicated()
+      await recorded.retain()
+      await recorded.pass(20)
+    }
+    return recorded
   }
 } satisfies Workloads
 
