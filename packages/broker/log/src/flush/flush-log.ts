@@ -58,12 +58,13 @@ export async function flushBeforeClose(state: LogState, services: LogServices, o
   const active = activeSegment(state)
   indexMaxTimestamp(active)
   await persistIndexes(active, services, { sync: true })
+  // Recovery trusts the saved epochs up to the latest snapshot.
+  await saveEpochs(state, services)
   // A log that has never been written to has no segment file, so the next startup would remove its snapshot.
   if (state.snapshotOffset !== state.logEndOffset && active.nameDurable) {
     const snapshot = encodeProducerSnapshot([...state.producers.entries()])
     await writeSnapshot(state, services, { endOffset: state.logEndOffset, snapshot })
   }
-  await saveEpochs(state, services)
 }
 
 /** Writes the journaled data to the log's own file. Flushes through the journal may run at the same time. */
@@ -171,10 +172,11 @@ async function completeSegments(
     await writeSegment(state, services, segment, { to: segment.sizeBytes, sync: true })
     indexMaxTimestamp(segment)
   }
-  // Recovery trusts the transaction indexes up to the latest snapshot, so all indexes must be durable before a snapshot
-  // is written.
-  await allEnded(group.map(({ segment }) => persistIndexes(segment, services, { sync: true })))
-  await allEnded([...group.map((closing) => writeSnapshot(state, services, closing)), saveEpochs(state, services)])
+  // Recovery trusts the indexes and the saved epochs up to the latest snapshot, so they must be durable before a
+  // snapshot is written.
+  const indexWrites = group.map(({ segment }) => persistIndexes(segment, services, { sync: true }))
+  await allEnded([...indexWrites, saveEpochs(state, services)])
+  await allEnded(group.map((closing) => writeSnapshot(state, services, closing)))
   await services.fileSystem.syncDirectory(state.directory)
   advance(state, group.at(-1)!.segment.nextOffset, true)
 }

@@ -1,7 +1,8 @@
 import { expect, test } from '@jest/globals'
 import { TimestampMs } from '@gregor/base'
+import { setBaseOffset, setLeaderEpoch } from '@gregor/protocol'
 import { type MemoryFileSystem, memoryFileSystem } from '../../src/index.ts'
-import { append, at, flushed, openLogs, orders, smallLog } from '../support/logs.ts'
+import { append, at, batchOf, flushed, openLogs, orders, smallLog } from '../support/logs.ts'
 import { ManualTime } from '../../../../../test/support/manual-time.ts'
 
 const config = { ...smallLog, 'segment.bytes': 10_000 }
@@ -51,5 +52,40 @@ test.each([8, 9, 10])(
       }
     }
     expect(kills).toBeGreaterThan(30)
+  }
+)
+
+test.each(['rolls', 'closes'])(
+  'a follower keeps its epochs if it is killed before it can save them while its log %s',
+  async (event) => {
+    const [disk, time] = [memoryFileSystem(), new ManualTime()]
+    const logs = await openLogs(disk, { time })
+    const log = await logs.open(orders, config)
+    const replicate = (offset: number, leaderEpoch: number): void => {
+      const batch = batchOf(['x'.repeat(1000)])
+      setBaseOffset(batch, 0, offset)
+      setLeaderEpoch(batch, 0, leaderEpoch)
+      expect(log.appendAsFollower(batch).ok).toBe(true)
+    }
+    // The first roll saves epoch 0. The later epochs start in the second segment.
+    const epochs = [...Array.from({ length: 11 }, () => 0), 1, 1, 1, 2, 2, 2, 2]
+    for (const [offset, leaderEpoch] of epochs.entries()) {
+      replicate(offset, leaderEpoch)
+      await flushed(log)
+    }
+    time.advance(60_000)
+    await new Promise(setImmediate)
+
+    await new Promise<void>((onBlocked) => {
+      disk.intercept(({ path }) =>
+        path.endsWith('leader-epoch-checkpoint') ? new Promise(() => onBlocked()) : undefined
+      )
+      if (event === 'rolls') replicate(epochs.length, 2)
+      else void logs.close()
+    })
+    await new Promise(setImmediate)
+
+    const recovered = await (await openLogs(disk.kill())).open(orders, config)
+    expect(epochs.map((_, offset) => recovered.epochForOffset(at(offset)))).toEqual(epochs)
   }
 )
