@@ -9,6 +9,7 @@ import {
   failing,
   inState,
   isWholeLink,
+  LEADERS_TIMEOUT_MS,
   move,
   type NamedMirror,
   namedMirrors,
@@ -23,9 +24,6 @@ import {
 } from './mirrors.ts'
 import { openTransactions, transactionalProducers } from './torn-transactions.ts'
 import type { LinkCommand, LinkResults } from './types.ts'
-
-/** Long enough for the election of a new leader. */
-const LEADERS_TIMEOUT_MS = 5000
 
 export async function failover(
   context: CommandContext,

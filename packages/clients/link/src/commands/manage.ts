@@ -1,6 +1,18 @@
-import { incidentsOf } from '@gregor/metadata'
+import { incidentsOf, type Mirror } from '@gregor/metadata'
+import type { PartitionReport } from '../reports.ts'
 import { type CommandContext, problem, problemOf, RefusedError, refuseIfAny, requireLink } from './context.ts'
-import { inState, isWholeLink, move, namedMirrors, namesOf, selectReadOnly } from './mirrors.ts'
+import {
+  awaitReports,
+  failing,
+  inState,
+  isWholeLink,
+  LEADERS_TIMEOUT_MS,
+  move,
+  namedMirrors,
+  namesOf,
+  partitionsOf,
+  selectReadOnly
+} from './mirrors.ts'
 import type { Change, ChangeResult, LinkCommand, LinkResults } from './types.ts'
 
 export const changeResult = (
@@ -33,11 +45,23 @@ export async function pauseLink(context: CommandContext, command: LinkCommand<'p
     'group offsets are still copied while these topics are paused, so after a failover a job that writes to these topics may skip input',
     `If a job writes to them, pause the whole link instead, with \`gregor link pause ${name}\`.`
   )
-  if (command.dryRun !== true) {
-    if (isWholeLink(command)) await context.change({ kind: 'update-link', name, fields: { state: 'paused' } })
-    else await move(context, name, mirrors, () => ({ from: ['copying'], state: 'paused' }))
-  }
-  return changeResult(command, namesOf(mirrors), warnings)
+  if (command.dryRun === true) return changeResult(command, namesOf(mirrors), warnings)
+  if (isWholeLink(command)) await context.change({ kind: 'update-link', name, fields: { state: 'paused' } })
+  else await move(context, name, mirrors, () => ({ from: ['copying'], state: 'paused' }))
+  return changeResult(command, namesOf(mirrors), [...warnings, ...(await confirmPause(context, name, mirrors))])
+}
+
+const hasStoppedCopying = ({ state }: PartitionReport): boolean => state !== 'copying'
+
+/** Waits for the leaders, which keep copying until they have applied the pause. Warns about those that are late. */
+async function confirmPause(context: CommandContext, link: string, mirrors: readonly Mirror[]) {
+  const reports = await awaitReports(context, { link, mirrors, timeoutMs: LEADERS_TIMEOUT_MS }, hasStoppedCopying)
+  return problemOf(
+    failing(partitionsOf(context, mirrors), reports, hasStoppedCopying),
+    'pause-unconfirmed',
+    'the pause is saved, but no leader has confirmed it for these partitions, so they may still copy records',
+    'Run `gregor doctor` to find brokers that are down or slow.'
+  )
 }
 
 /** Also restarts stopped mirrors. Such a mirror stops again if the cause has not been fixed. */

@@ -21,6 +21,8 @@ export interface NamedMirror extends Mirror {
 export type Reports = ReadonlyMap<string, PartitionReport>
 
 export const POLL_MS = 20
+/** How long a command waits for the partitions' leaders to apply its change. It allows for a leader election. */
+export const LEADERS_TIMEOUT_MS = 5000
 
 /** Returns the link's mirrors, sorted by name. */
 export function namedMirrors({ image }: Pick<CommandContext, 'image'>, link: string): NamedMirror[] {

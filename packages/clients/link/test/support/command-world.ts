@@ -120,7 +120,8 @@ export class CommandWorld {
     return namedMirrors(this.controller, 'dr')
       .filter(isReadOnly)
       .flatMap((mirror) => {
-        const { topic, topicId, state } = mirror
+        const { topic, topicId } = mirror
+        const state = mirror.state === 'copying' && this.link.state === 'paused' ? 'paused' : mirror.state
         const end = this.sourceEnd(topic)
         const offsets = { endOffset: end, committedOffset: end, stableOffset: end, sourceEndOffset: end }
         const rest = { sourceEpoch: 3, isVerified: true, recoveryPointMs: 250, openTransactions: [] }
