@@ -8,7 +8,7 @@ import * as s from '../schema.ts'
 import { ADMIN_API } from '../route.ts'
 import type { Session } from '../session.ts'
 import { awaitFencing } from './await-fencing.ts'
-import { isDraining, setDraining } from './draining.ts'
+import { awaitDraining, isDraining, setDraining } from './draining.ts'
 import { brokerInput, knownBroker } from './known.ts'
 import { giveUpRecords, lossText, lostRecords, type LostRecords, lostRecordsSchema } from './lost-records.ts'
 import { poll } from './poll.ts'
@@ -86,6 +86,7 @@ export const acceptLoss = operation({
     // Start the drain first, so that no records are discarded if the broker's other replicas cannot be placed.
     if (!(await isDraining(cluster, broker))) await setDraining(cluster, id, { draining: true })
     if (lost.length > 0) await giveUpRecords(cluster, id, lost)
+    await awaitDraining(session, id, true)
     return { lost }
   }
 })
