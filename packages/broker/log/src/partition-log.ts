@@ -374,6 +374,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     }
     if (offset <= state.highWatermark) return
     state.highWatermark = offset
+    state.producers.forgetReplicated(offset)
     this.#services.cacheBudget.account(state)
     this.#host.noteHighWatermark()
   }

@@ -34,7 +34,7 @@ interface CompletedTransaction {
  */
 export class ProducerStateManager {
   readonly #entries = new SparseMap<ProducerId, ProducerEntry>()
-  /** Completed transactions whose markers are not yet below the high watermark, ordered by first offset. */
+  /** Completed transactions whose markers are not yet below the high watermark, in the order of their markers. */
   #completed: CompletedTransaction[] = []
   /** The first offset of each open transaction. The offsets ascend, because transactions are added in log order. */
   readonly #open = new SparseMap<ProducerId, Offset>()
@@ -154,14 +154,18 @@ export class ProducerStateManager {
     return { producerId: marker.producerId, firstOffset, lastOffset: offset, lastStableOffset }
   }
 
+  /** Forgets the completed transactions whose markers are below the high watermark. */
+  forgetReplicated(highWatermark: Offset): void {
+    if (this.#completed.length === 0 || this.#completed[0]!.lastOffset >= highWatermark) return
+    this.#completed = this.#completed.filter((transaction) => transaction.lastOffset >= highWatermark)
+  }
+
   /**
    * Returns the first offset of the oldest unstable transaction, or -1 if there is none. A transaction is unstable if
    * it is still open or if its marker has not been replicated yet.
    */
   firstUnstableOffset(highWatermark: Offset): Offset {
-    if (this.#completed.length > 0) {
-      this.#completed = this.#completed.filter((transaction) => transaction.lastOffset >= highWatermark)
-    }
+    this.forgetReplicated(highWatermark)
     let first = this.#firstOpen() ?? NO_OFFSET
     for (const { firstOffset } of this.#completed) if (first < 0 || firstOffset < first) first = firstOffset
     return first

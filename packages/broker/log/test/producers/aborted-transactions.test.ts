@@ -1,4 +1,4 @@
-import { describe, expect, test } from '@jest/globals'
+import { describe, expect, jest, test } from '@jest/globals'
 import { ProducerEpoch, ProducerId } from '@gregor/base'
 import { buildEndTransactionBatch, ControlRecordType, ErrorCode } from '@gregor/protocol'
 import {
@@ -8,6 +8,7 @@ import {
   memoryFileSystem,
   type PartitionLog
 } from '../../src/index.ts'
+import { ProducerStateManager } from '../../src/producers/producer-state-manager.ts'
 import { append, at, batchOf, epoch, flushed, openLogs, orders, smallLog } from '../support/logs.ts'
 
 const directory = '/data/orders-0'
@@ -301,4 +302,18 @@ describe('a batch that opens a transaction', () => {
     const late = log.appendAsLeader(batch(0), options)
     expect(late.ok ? undefined : late.error.code).toBe(ErrorCode.INVALID_TXN_STATE)
   })
+})
+
+test('a log that nobody reads keeps only the completed transactions that are not replicated yet', async () => {
+  const appendMarker = jest.spyOn(ProducerStateManager.prototype, 'appendMarker')
+  const log = await (await openLogs(memoryFileSystem())).open(orders, smallLog)
+  for (let transaction = 0; transaction < 500; transaction++) {
+    write(log, 1)
+    end(log, 1, transaction % 2 === 0 ? COMMIT : ABORT)
+  }
+  const producers = appendMarker.mock.contexts[0] as ProducerStateManager
+  appendMarker.mockRestore()
+  log.setHighWatermark(at(997))
+  // For a high watermark of 0, the result is the start of the oldest transaction that is still in memory.
+  expect(producers.firstUnstableOffset(at(0))).toBe(996)
 })
