@@ -7,7 +7,18 @@ import {
   memoryFileSystem,
   type PartitionLog
 } from '../src/index.ts'
-import { append, at, batchOf, epoch, flushed, openLogs, orders, smallLog, valuesOf } from './support/logs.ts'
+import {
+  append,
+  at,
+  batchOf,
+  epoch,
+  flushed,
+  openLogs,
+  orders,
+  runPendingWork,
+  smallLog,
+  valuesOf
+} from './support/logs.ts'
 
 /** A disk that records the operations on segment files. A test can block these operations and release them later. */
 function gatedDisk() {
@@ -29,10 +40,6 @@ function gatedDisk() {
     },
     open: () => open()
   }
-}
-
-const turns = async (count = 5): Promise<void> => {
-  for (let turn = 0; turn < count; turn++) await new Promise(setImmediate)
 }
 
 async function openLog(
@@ -59,10 +66,10 @@ describe('group commit', () => {
     log.onProgress(({ flushedOffset }) => told.push(flushedOffset))
     shut()
     append(log, ['a'])
-    await turns()
+    await runPendingWork()
     append(log, ['b'])
     append(log, ['c'])
-    await turns()
+    await runPendingWork()
     expect(log).toMatchObject({ logEndOffset: 3, flushedOffset: 0 })
     open()
     await flushed(log)
@@ -87,7 +94,7 @@ describe('group commit', () => {
     await flushed(log)
     expect(done).toEqual(['write'])
     log.setConfig({ ...smallLog, 'flush.before.ack': true })
-    await turns()
+    await runPendingWork()
     expect(done).toEqual(['write', 'sync'])
   })
 
@@ -124,7 +131,7 @@ describe('group commit', () => {
     )
     shut()
     for (const log of opened) append(log, ['x'])
-    await turns()
+    await runPendingWork()
     expect(done).toEqual(['write', 'write'])
     open()
     await Promise.all(opened.map(flushed))
@@ -149,7 +156,7 @@ describe('a disk failure', () => {
     log.onProgress(() => told++)
     broken = true
     append(log, ['b'])
-    await turns()
+    await runPendingWork()
     expect(told).toBe(1)
     expect(log.failure).toBeInstanceOf(LogUnusableError)
     expect(log.flushedOffset).toBe(1)
@@ -157,7 +164,7 @@ describe('a disk failure', () => {
     broken = false
     const refused = log.appendAsLeader(batchOf(['c']), { leaderEpoch: epoch(0), origin: 'client' })
     expect(refused).toMatchObject({ ok: false, error: { code: ErrorCode.KAFKA_STORAGE_ERROR } })
-    await turns()
+    await runPendingWork()
     expect(log.flushedOffset).toBe(1)
     expect(logs.unwrittenBytes).toBe(0)
     await logs.close()
@@ -178,7 +185,7 @@ describe('a disk failure', () => {
     append(bad, ['a'])
     append(good, ['a'])
     await flushed(good)
-    await turns()
+    await runPendingWork()
     expect(bad.failure).toBeDefined()
     expect(good.failure).toBeUndefined()
     await expect(bad.truncateTo(at(0))).rejects.toThrow(LogUnusableError)

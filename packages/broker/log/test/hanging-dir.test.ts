@@ -3,12 +3,8 @@ import { PartitionIndex } from '@gregor/base'
 import { parseOffsetCheckpoint } from '../src/checkpoint.ts'
 import { type LogManager, type MemoryFileSystem, memoryFileSystem, type PartitionLog } from '../src/index.ts'
 import { compacted, put } from './support/compacted-log.ts'
-import { append, at, epoch, flushed, openLogs, orders, smallLog, valuesOf } from './support/logs.ts'
+import { append, at, epoch, flushed, openLogs, orders, runPendingWork, smallLog, valuesOf } from './support/logs.ts'
 import { ManualTime } from '../../../../test/support/manual-time.ts'
-
-const turns = async (count = 20): Promise<void> => {
-  for (let turn = 0; turn < count; turn++) await new Promise(setImmediate)
-}
 
 /** Makes all operations in `dir` hang, and counts how many were started. */
 function hang(disk: MemoryFileSystem, dir: string): { begun: number } {
@@ -51,7 +47,7 @@ test('a hanging log dir occupies only a few threads, and logs in other dirs keep
     log.startEpoch(7 as never)
     void log.read(log.logStartOffset, { maxBytes: 100, upTo: log.logEndOffset, minOneBatch: true })
   }
-  await turns()
+  await runPendingWork()
   time.advance(1000)
   for (const log of inA) {
     append(log, ['x'.repeat(100)])
@@ -62,12 +58,12 @@ test('a hanging log dir occupies only a few threads, and logs in other dirs keep
   }
   inA[0]!.setConfig({ ...smallLog, 'segment.bytes': 150, 'retention.bytes': 100 })
   time.advance(1000)
-  await turns()
+  await runPendingWork()
   expect(inA[0]!.logStartOffset).toBeGreaterThan(0)
   const checkpoint = parseOffsetCheckpoint((await disk.readFile('/a/replication-offset-checkpoint')).toString())
   expect(checkpoint?.get('orders-2')).toBe(3)
   const describing = logs.describeDirs()
-  await turns()
+  await runPendingWork()
   time.advance(2000)
   expect((await describing).map(({ path, freeBytes }) => [path, freeBytes])).toEqual([
     ['/a', Infinity],
@@ -204,7 +200,7 @@ const openAll = (logs: LogManager, perDir: number): Promise<PartitionLog[]> =>
 
 async function pass(time: ManualTime): Promise<void> {
   time.advance(500)
-  await turns(3)
+  await runPendingWork(3)
 }
 
 async function flipBit(disk: MemoryFileSystem, log: PartitionLog): Promise<void> {

@@ -9,7 +9,7 @@ import {
 } from '../src/index.ts'
 import { encodeBlock, type JournalEntry, readBlock } from '../src/journal/journal-block.ts'
 import { JournalReader } from '../src/journal/journal-reader.ts'
-import { append, at, batchOf, flushed, openLogs, orders, smallLog, valuesOf } from './support/logs.ts'
+import { append, at, batchOf, flushed, openLogs, orders, runPendingWork, smallLog, valuesOf } from './support/logs.ts'
 import { ManualTime } from '../../../../test/support/manual-time.ts'
 import { seededRandom } from '../../../../test/support/seeded-random.ts'
 
@@ -41,10 +41,6 @@ async function appendToAll(crowd: readonly PartitionLog[], value: string): Promi
   await Promise.all(crowd.map(flushed))
 }
 
-const turns = async (count = 50): Promise<void> => {
-  for (let turn = 0; turn < count; turn++) await new Promise(setImmediate)
-}
-
 const isJournal = (path: string): boolean => path.endsWith('.journal')
 
 describe('many logs flushed together', () => {
@@ -61,10 +57,10 @@ describe('many logs flushed together', () => {
     done.length = 0
     await appendToAll(crowd, 'second')
     expect(done.filter((what) => what.startsWith('sync'))).toEqual(['sync journal'])
-    await turns()
+    await runPendingWork()
     expect(done.filter((what) => what === 'write log')).toEqual([])
     time.advance(1000)
-    await turns()
+    await runPendingWork()
     expect(done.filter((what) => what === 'write log')).toHaveLength(COUNT)
     expect(done.filter((what) => what.startsWith('sync'))).toEqual(['sync journal'])
   })
@@ -139,7 +135,7 @@ describe('journal files', () => {
     const sizes: number[] = []
     for (let round = 0; round < 30; round++) {
       await appendToAll(crowd, `round ${round}`)
-      await turns(10)
+      await runPendingWork(10)
       sizes.push((await disk.list('/data')).filter(isJournal).length)
     }
     expect(Math.max(...sizes)).toBeLessThanOrEqual(2)
@@ -155,7 +151,7 @@ describe('journal files', () => {
     let rounds = 0
     do {
       await appendToAll(crowd, `round ${++rounds}`)
-      await turns(10)
+      await runPendingWork(10)
     } while (rounds < 30 && !(await isWrittenOver(disk)))
     expect(await isWrittenOver(disk)).toBe(true)
     const survivor = disk.crash({ random: seededRandom(rounds), tear: 'sectors' })
@@ -187,7 +183,7 @@ describe('journal files', () => {
         crowd.filter(({ failure }) => failure === undefined),
         `round ${round}`
       )
-      await turns(10)
+      await runPendingWork(10)
     }
     broken = false
     const survivor = disk.crash()
@@ -215,7 +211,7 @@ describe('when the journal fails', () => {
       broken = true
       const [lone, ...others] = crowd
       for (const log of others) append(log, ['lost'])
-      await turns()
+      await runPendingWork()
       for (const log of others) expect(log).toMatchObject({ flushedOffset: 2, failure: expect.any(Error) })
       append(lone!, ['third'])
       await flushed(lone!)
@@ -236,7 +232,7 @@ test('a disk error in the journal takes the entire log dir offline, including lo
   await appendToAll(crowd, 'second')
   broken = true
   for (const log of crowd.slice(1)) append(log, ['lost'])
-  await turns()
+  await runPendingWork()
   for (const log of crowd) expect(log).toMatchObject({ flushedOffset: 2, failure: expect.any(LogDirOfflineError) })
   expect(logs.offlineDirs).toEqual(['/data'])
 })

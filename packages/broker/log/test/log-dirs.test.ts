@@ -13,15 +13,22 @@ import {
   memoryFileSystem,
   noDirectoryLocks
 } from '../src/index.ts'
-import { append, at, batchOf, epoch, flushed, openLogs, orders, smallLog, valuesOf } from './support/logs.ts'
+import {
+  append,
+  at,
+  batchOf,
+  epoch,
+  flushed,
+  openLogs,
+  orders,
+  runPendingWork,
+  smallLog,
+  valuesOf
+} from './support/logs.ts'
 import { ManualTime } from '../../../../test/support/manual-time.ts'
 
 const directories = ['/a', '/b', '/c']
 const partition = (index: number): LogIdentity => ({ ...orders, partition: PartitionIndex(index) })
-
-const turns = async (count = 10): Promise<void> => {
-  for (let turn = 0; turn < count; turn++) await new Promise(setImmediate)
-}
 
 /** A disk on which one mount can fail. Operations on the failed mount are rejected and counted. */
 function mounts(inner: MemoryFileSystem = memoryFileSystem()) {
@@ -91,14 +98,14 @@ describe('a log dir that fails', () => {
       const inB = [logOf(logs, 1), logOf(logs, 4)]
       // Advance the time so that files have to be reopened.
       time.advance(100)
-      await turns()
+      await runPendingWork()
       let told = 0
       for (const log of inB) log.onProgress(() => told++)
       fail('/b', [kind], code)
       append(logOf(logs, 0), ['second'])
       append(inB[0]!, ['lost'])
       append(logOf(logs, 2), ['second'])
-      await Promise.all([flushed(logOf(logs, 0)), flushed(logOf(logs, 2)), turns()])
+      await Promise.all([flushed(logOf(logs, 0)), flushed(logOf(logs, 2)), runPendingWork()])
       expect(told).toBe(2)
       for (const log of inB) {
         expect(log.failure).toBeInstanceOf(LogDirOfflineError)
@@ -115,7 +122,7 @@ describe('a log dir that fails', () => {
       const refused = inB[0]!.appendAsLeader(batchOf(['x']), { leaderEpoch: epoch(0), origin: 'client' })
       expect(refused).toMatchObject({ ok: false, error: { code: ErrorCode.KAFKA_STORAGE_ERROR } })
       time.advance(400_000)
-      await turns()
+      await runPendingWork()
       await logs.close({ brokerEpoch: 7 })
       expect(changes).toEqual([])
       expect(inB[0]!.flushedOffset).toBe(1)
@@ -136,7 +143,7 @@ describe('a log dir that fails', () => {
     for (const index of [0, 1, 2]) logOf(logs, index).setHighWatermark(at(1))
     fail('/b', ['replace'], 'EROFS')
     time.advance(10)
-    await turns()
+    await runPendingWork()
     expect(logs.offlineDirs).toEqual(['/b'])
     expect(logs.get(orders.topicId, PartitionIndex(1))).toBeUndefined()
     for (const [dir, index] of [
@@ -160,7 +167,7 @@ describe('a log dir that fails', () => {
     fail('/a', ['write'], 'ENOSPC')
     append(logOf(logs, 0), ['waits'])
     append(logOf(logs, 1), ['second'])
-    await Promise.all([flushed(logOf(logs, 1)), turns()])
+    await Promise.all([flushed(logOf(logs, 1)), runPendingWork()])
     expect(logOf(logs, 0)).toMatchObject({ failure: undefined, flushedOffset: 1 })
     expect(logs.offlineDirs).toEqual([])
     repair()
@@ -183,10 +190,10 @@ describe('a log dir that fails', () => {
     })
     append(one, ['waits'])
     append(other, ['fails'])
-    await turns()
+    await runPendingWork()
     expect(one.failure).toBeInstanceOf(LogDirOfflineError)
     release()
-    await turns()
+    await runPendingWork()
     expect(one.flushedOffset).toBe(0)
     expect(logs.unwrittenBytes).toBe(0)
   })
@@ -198,11 +205,11 @@ describe('a log dir that fails', () => {
     const logs = await threeLogs(disk, { metadataDirectory: '/c', onFailure })
     fail('/a')
     append(logOf(logs, 0), ['lost'])
-    await turns()
+    await runPendingWork()
     expect(failures).toEqual([])
     fail('/c')
     append(logOf(logs, 2), ['lost'])
-    await turns()
+    await runPendingWork()
     expect(failures).toEqual([expect.stringMatching(/^the log dir \/c is offline: .*; it contains the metadata log: /)])
 
     const only = mounts()
@@ -210,7 +217,7 @@ describe('a log dir that fails', () => {
     const log = await single.open(orders, smallLog)
     only.fail('/b')
     append(log, ['lost'])
-    await turns()
+    await runPendingWork()
     expect(failures[1]).toMatch(/no log dir is left/)
     expect(single.usable).toBe(false)
     await expect(single.open(partition(1), smallLog, { isNew: true })).rejects.toThrow(LogDirOfflineError)

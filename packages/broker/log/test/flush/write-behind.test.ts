@@ -1,16 +1,12 @@
 import { describe, expect, test } from '@jest/globals'
 import { defaultBrokerConfig, defaultTopicConfig } from '@gregor/config'
 import { type LogManagerOptions, memoryFileSystem, type MemoryFileSystem, type PartitionLog } from '../../src/index.ts'
-import { append, at, flushed, openLogs, orders, smallLog, valuesOf } from '../support/logs.ts'
+import { append, at, flushed, openLogs, orders, runPendingWork, smallLog, valuesOf } from '../support/logs.ts'
 import { ManualTime } from '../../../../../test/support/manual-time.ts'
 import { seededRandom } from '../../../../../test/support/seeded-random.ts'
 
 const config = { ...smallLog, ...defaultTopicConfig }
 const journalOn = { 'log.journal.partitions.min': defaultBrokerConfig['log.journal.partitions.min'] }
-
-async function runPendingWork(): Promise<void> {
-  for (let iteration = 0; iteration < 20; iteration++) await new Promise(setImmediate)
-}
 
 async function openLog(disk: MemoryFileSystem, options: Partial<LogManagerOptions> = {}) {
   const time = new ManualTime()

@@ -87,6 +87,11 @@ export function append(
   return appended.value.baseOffset
 }
 
+/** Lets the event loop run, so that the operations that are not blocked can finish. */
+export async function runPendingWork(iterations = 50): Promise<void> {
+  for (let iteration = 0; iteration < iterations; iteration++) await new Promise(setImmediate)
+}
+
 /** Resolves when everything appended so far is durable. */
 export async function flushed(log: PartitionLog): Promise<void> {
   const goal = log.logEndOffset
