@@ -127,7 +127,7 @@ export class GroupCore implements ShardCore<GroupRecord, GroupInput, GroupOutput
   replayEndTransactionMarker(producerId: number, commits: boolean): void {
     const { pendingOffsets, offsets } = this.state
     if (!commits) {
-      pendingOffsets.take(producerId)
+      pendingOffsets.discard(producerId)
       return
     }
     for (const { key, value } of pendingOffsets.takeCommitted(producerId)) if (value !== null) offsets.set(key, value)

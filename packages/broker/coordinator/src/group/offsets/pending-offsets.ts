@@ -5,9 +5,14 @@ import type { GroupRecord, OffsetKey } from '../records.ts'
 type OffsetRecord = Extract<GroupRecord, { readonly type: 'offset' }>
 
 interface PendingOffset {
+  readonly producerId: number
   readonly record: OffsetRecord
-  /** The position relative to other pending offsets in the log. */
-  readonly order: number
+}
+
+/** A linked list, newest first. Its versions share their tails, so adding a key copies nothing. */
+interface KeyList {
+  readonly key: OffsetKey
+  readonly older: KeyList | undefined
 }
 
 /**
@@ -17,18 +22,23 @@ interface PendingOffset {
  * is dropped, because it would have no effect even if its transaction committed.
  */
 export class PendingOffsets {
-  private readonly byProducer: VersionedMap<number, readonly PendingOffset[]>
-  /** The number of pending offsets by group and partition. Most offset commits only need to check this map. */
-  private readonly counts: VersionedMap<string, ReadonlyMap<string, number>>
-  private nextOrder = 1
+  /** Each producer's latest offset for a group and partition, in log order. */
+  private readonly byKey: VersionedMap<string, readonly PendingOffset[]>
+  /** The keys that each open transaction has written, including those whose offsets were dropped since. */
+  private readonly byProducer: VersionedMap<number, KeyList>
+  /** The number of keys with pending offsets, by group. */
+  private readonly counts: VersionedMap<string, number>
 
   constructor(undoLog: UndoLog) {
+    this.byKey = new VersionedMap(undoLog)
     this.byProducer = new VersionedMap(undoLog)
     this.counts = new VersionedMap(undoLog)
   }
 
+  /** The number of producers that have pending offsets. */
   get producerCount(): number {
-    return this.byProducer.size
+    const offsets = Array.from(this.byKey.entries()).flatMap(([, pending]) => pending)
+    return new Set(offsets.map(({ producerId }) => producerId)).size
   }
 
   groupIds(): MapIterator<string> {
@@ -41,7 +51,7 @@ export class PendingOffsets {
 
   /** Whether an open transaction has a pending commit that might change this offset. */
   has(key: OffsetKey): boolean {
-    return this.counts.get(key.group)?.has(partitionText(key)) === true
+    return this.hasAny(key.group) && this.byKey.has(keyText(key))
   }
 
   /**
@@ -50,7 +60,7 @@ export class PendingOffsets {
    * though the marker has not been committed yet.
    */
   isUndecided(key: OffsetKey): boolean {
-    return this.has(key) || this.counts.committed(key.group)?.has(partitionText(key)) === true
+    return this.isAnyUndecided(key.group) && (this.has(key) || this.byKey.committed(keyText(key)) !== undefined)
   }
 
   /** Like `isUndecided`, for any offset of a group. */
@@ -60,64 +70,66 @@ export class PendingOffsets {
 
   /** Returns the group's partitions that have pending offsets. Each partition is listed once. */
   keysOf(group: string): readonly OffsetKey[] {
-    return Array.from(this.counts.get(group)?.keys() ?? [], (text) => {
-      const end = text.lastIndexOf(' ')
-      return { group, topic: text.slice(0, end), partition: Number(text.slice(end + 1)) }
-    })
+    if (!this.hasAny(group)) return []
+    return Array.from(this.byKey.entries(), ([, [first]]) => first!.record.key).filter((key) => key.group === group)
   }
 
   add(producerId: number, record: OffsetRecord): void {
-    const pending = { record, order: this.nextOrder++ }
-    this.byProducer.set(producerId, [...(this.byProducer.get(producerId) ?? []), pending])
-    this.count(record.key, 1)
+    const { key } = record
+    const pending = this.pendingFor(key)
+    const others = pending.filter((offset) => offset.producerId !== producerId)
+    if (others.length === pending.length)
+      this.byProducer.set(producerId, { key, older: this.byProducer.get(producerId) })
+    this.replace(key, [...others, { producerId, record }])
   }
 
-  /** Removes and returns a producer's pending offsets, in order, when its transaction ends. */
-  take(producerId: number): readonly OffsetRecord[] {
-    const pending = this.byProducer.get(producerId)
-    if (pending === undefined) return []
-    this.byProducer.delete(producerId)
-    for (const { record } of pending) this.count(record.key, -1)
-    return pending.map(({ record }) => record)
+  /** Removes the offsets of an aborted transaction. */
+  discard(producerId: number): void {
+    for (const key of this.takeKeys(producerId)) {
+      const others = this.pendingFor(key).filter((offset) => offset.producerId !== producerId)
+      this.replace(key, others)
+    }
   }
 
-  /** Like `take`, but for a committed transaction. Also drops older pending offsets of other producers. */
+  /** Removes and returns the offsets of a committed transaction. Also drops older pending offsets of other producers. */
   takeCommitted(producerId: number): readonly OffsetRecord[] {
-    const orders = new Map(this.byProducer.get(producerId)?.map(({ record, order }) => [record, order]))
-    const records = this.take(producerId)
-    for (const record of records) this.dropBefore(record.key, orders.get(record)!)
+    const records: OffsetRecord[] = []
+    for (const key of this.takeKeys(producerId)) {
+      const pending = this.pendingFor(key)
+      const index = pending.findIndex((offset) => offset.producerId === producerId)
+      if (index < 0) continue
+      records.push(pending[index]!.record)
+      this.replace(key, pending.slice(index + 1))
+    }
     return records
   }
 
   /** Drops a partition's pending offsets. Called on an offset deletion or a non-transactional offset commit. */
   drop(key: OffsetKey): void {
-    this.dropBefore(key, this.nextOrder)
+    if (this.has(key)) this.replace(key, [])
   }
 
-  private dropBefore(key: OffsetKey, before: number): void {
-    if (!this.has(key)) return
-    const isDropped = ({ record, order }: PendingOffset): boolean => order < before && sameKey(record.key, key)
-    for (const [producerId, pending] of this.byProducer.entries()) {
-      const kept = pending.filter((each) => !isDropped(each))
-      if (kept.length === pending.length) continue
-      this.count(key, kept.length - pending.length)
-      if (kept.length === 0) this.byProducer.delete(producerId)
-      else this.byProducer.set(producerId, kept)
-    }
+  private pendingFor(key: OffsetKey): readonly PendingOffset[] {
+    return this.byKey.get(keyText(key)) ?? []
   }
 
-  private count(key: OffsetKey, by: number): void {
-    const partitions = new Map(this.counts.get(key.group))
-    const text = partitionText(key)
-    const count = (partitions.get(text) ?? 0) + by
-    if (count === 0) partitions.delete(text)
-    else partitions.set(text, count)
-    if (partitions.size === 0) this.counts.delete(key.group)
-    else this.counts.set(key.group, partitions)
+  /** Removes and returns the keys of a producer's transaction, oldest first. */
+  private takeKeys(producerId: number): OffsetKey[] {
+    const keys: OffsetKey[] = []
+    for (let list = this.byProducer.get(producerId); list !== undefined; list = list.older) keys.push(list.key)
+    if (keys.length > 0) this.byProducer.delete(producerId)
+    return keys.toReversed()
+  }
+
+  private replace(key: OffsetKey, pending: readonly PendingOffset[]): void {
+    const sizeBefore = this.byKey.size
+    if (pending.length === 0) this.byKey.delete(keyText(key))
+    else this.byKey.set(keyText(key), pending)
+    const count = (this.counts.get(key.group) ?? 0) + this.byKey.size - sizeBefore
+    if (count === 0) this.counts.delete(key.group)
+    else this.counts.set(key.group, count)
   }
 }
 
-const partitionText = ({ topic, partition }: OffsetKey): string => `${topic} ${partition}`
-
-const sameKey = (left: OffsetKey, right: OffsetKey): boolean =>
-  left.partition === right.partition && left.topic === right.topic && left.group === right.group
+/** The group comes last, because it is the only part that can contain spaces. */
+const keyText = ({ group, topic, partition }: OffsetKey): string => `${topic} ${partition} ${group}`
