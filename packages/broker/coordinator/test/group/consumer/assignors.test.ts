@@ -68,6 +68,13 @@ describe('the range assignor', () => {
 })
 
 describe('the uniform assignor', () => {
+  test('gives a second member half of each of 5,000 topics', () => {
+    const forEachTopic = <Value>(value: Value) =>
+      Object.fromEntries(Array.from({ length: 5000 }, (_, index) => [`t${index}`, value]))
+    const members = input(forEachTopic(6), ['a', 'b'], { previous: { a: forEachTopic([0, 1, 2, 3, 4, 5]) } })
+    expect(plan(uniform(members))).toEqual({ a: forEachTopic([0, 1, 2]), b: forEachTopic([3, 4, 5]) })
+  })
+
   test('balances partitions across all topics', () => {
     const sizes = [...uniform(input({ t: 1, u: 1, v: 1 }, ['a', 'b', 'c'])).values()].map(sizeOfAssignment)
     expect(sizes).toEqual([1, 1, 1])

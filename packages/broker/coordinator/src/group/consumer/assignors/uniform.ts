@@ -55,7 +55,7 @@ function balanceEqual({ partitionCounts }: AssignorInput, shares: readonly Share
     share.quota = extras > 0 ? least + 1 : least
     if (extras > 0) extras--
   }
-  for (const share of shares) while (share.size > share.quota) giveBack(share, taken)
+  for (const share of shares) if (share.size > share.quota) releaseExcess(share, taken)
   const free = unassigned(taken)
   let next = 0
   for (const share of shares) {
@@ -64,18 +64,13 @@ function balanceEqual({ partitionCounts }: AssignorInput, shares: readonly Share
 }
 
 /**
- * Releases one of the member's partitions. The partition is taken from the topic in which the member owns the most
- * partitions, so that each topic stays spread across the members.
+ * Releases the partitions that exceed the member's quota. Each is taken from the topic in which the member then owns
+ * the most partitions, so that each topic stays spread across the members.
  */
-function giveBack(share: Share, taken: Taken): void {
-  let most: number[] | undefined
-  let mostTopic = ''
-  for (const [topicId, partitions] of share.kept) {
-    if (most !== undefined && partitions.length <= most.length) continue
-    most = partitions
-    mostTopic = topicId
-  }
-  taken.get(mostTopic)![drop(share, mostTopic)] = 0
+function releaseExcess(share: Share, taken: Taken): void {
+  const owned = [...share.kept].flatMap(([topicId, partitions]) => partitions.map((_, rank) => ({ topicId, rank })))
+  const excess = owned.sort((left, right) => right.rank - left.rank).slice(0, share.size - share.quota)
+  for (const { topicId } of excess) taken.get(topicId)![drop(share, topicId)] = 0
 }
 
 const toAssignment = (kept: ReadonlyMap<string, readonly number[]>): Assignment =>
