@@ -6,6 +6,12 @@ import type { ConsumerMember, ConsumerRecord } from './records.ts'
 import { rejection, type Rejection } from './responses.ts'
 import { normalizedNames, type Regexes, sameNames } from './subscriptions.ts'
 
+/**
+ * After this many changes without a heartbeat, a group stops collecting names and matches all topics again. An empty
+ * group would otherwise collect them indefinitely.
+ */
+const CHANGED_TOPICS_MAX = 1000
+
 interface UpdatedRegexes {
   readonly topics: Regexes
   readonly records: readonly ConsumerRecord[]
@@ -48,7 +54,7 @@ export function updateRegexes(
   for (const regex of group.regexes.keys()) {
     if (!wanted.has(regex)) records.push({ type: 'consumer-regex', group: group.groupId, regex, value: null })
   }
-  soft.changedTopics = new Set()
+  soft.changedTopics = wanted.size > 0 ? new Set() : undefined
   return { topics, records }
 
   /** Returns the matching topics, or an error message if the expression is invalid. */
@@ -81,8 +87,11 @@ function regexesAfter(
 /** Notes that topics were created or deleted. Each group rechecks its regular expressions on its next heartbeat. */
 export function noteChangedTopics({ state }: GroupContext, names: ReadonlySet<string>): void {
   state.topicChanges++
-  for (const { changedTopics } of state.consumerSoftState.values()) {
-    if (changedTopics !== undefined) for (const name of names) changedTopics.add(name)
+  for (const soft of state.consumerSoftState.values()) {
+    const { changedTopics } = soft
+    if (changedTopics === undefined) continue
+    if (changedTopics.size + names.size > CHANGED_TOPICS_MAX) soft.changedTopics = undefined
+    else for (const name of names) changedTopics.add(name)
   }
 }
 

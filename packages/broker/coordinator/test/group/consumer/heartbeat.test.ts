@@ -219,6 +219,18 @@ describe('topic changes', () => {
     expect([...story.core.state.consumerGroups.get('g')!.regexes.keys()]).toEqual([])
   })
 
+  test('a group without heartbeats stops collecting the names of new topics, and still finds those that match', () => {
+    const story = withTopics(new GroupStory(), { 'orders-a': 1 })
+    const member = new StoryConsumer('a', { subscribedTopicNames: null, subscribedTopicRegex: 'orders-.*' })
+    member.join(story)
+    story.createTopic('orders-b', 1)
+    for (let index = 0; index < 1000; index++) story.createTopic(`other-${index}`, 1)
+    story.createTopic('orders-c', 1)
+    expect(story.core.state.consumerSoftState.get('g')!.changedTopics).toBeUndefined()
+    member.beat(story)
+    expect(member.owned).toEqual(['orders-a-0', 'orders-b-0', 'orders-c-0'])
+  })
+
   test.each([
     ['syntax', '(a'],
     ['lookahead', 'a(?=b)'],
