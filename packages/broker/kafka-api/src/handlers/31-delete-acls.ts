@@ -1,4 +1,4 @@
-import { aclFilterOf, matchesAcl, removedAcl } from '@gregor/metadata'
+import { aclFilterOf, aclFinder, removedAcl } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { DeleteAclsApi, type DeleteAclsRequest, type DeleteAclsResponse } from '@gregor/protocol/messages/delete-acls'
 import { forwardRequest, type ForwardPorts } from '../requests/forward.ts'
@@ -31,13 +31,13 @@ export const deleteAclsHandler = serve(DeleteAclsApi, (ports: Ports) => ({
 }))
 
 function deleteAcls(ports: Ports, request: DeleteAclsRequest, context: RequestContext): Promise<DeleteAclsResponse> {
-  const before = [...ports.metadata.image.acls.values()]
+  const findFormerAcls = aclFinder([...ports.metadata.image.acls.values()])
   return forwardRequest(ports, DeleteAclsApi, request, context, (response) => ({
     ...response,
     filterResults: response.filterResults.map((result, index) => {
       if (result.errorCode !== ErrorCode.NONE) return result
       const filter = aclFilterOf(request.filters[index]!)
-      return { ...result, matchingAcls: before.filter((acl) => matchesAcl(filter, acl)).map(removedAcl) }
+      return { ...result, matchingAcls: findFormerAcls(filter).map(removedAcl) }
     })
   }))
 }

@@ -1,3 +1,4 @@
+import { groupBy } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import type { DeleteAclsFilter, DeleteAclsMatchingAcl } from '@gregor/protocol/messages/delete-acls'
 import { type Acl, AclOperation, AclPatternType, AclPermission, AclResourceType, wildcard } from './acl.ts'
@@ -27,6 +28,16 @@ export function aclFilterOf(request: DeleteAclsFilter): AclFilter {
 
 export function removedAcl({ permission: permissionType, ...acl }: Acl): DeleteAclsMatchingAcl {
   return { errorCode: ErrorCode.NONE, errorMessage: null, ...acl, permissionType }
+}
+
+/** Returns a function that finds a filter's ACLs. It uses an index, because a request can have thousands of filters. */
+export function aclFinder(acls: readonly Acl[]): (filter: AclFilter) => Acl[] {
+  const byName = groupBy(acls, ({ resourceName }) => resourceName)
+  return (filter) => {
+    const { resourceName: name, patternType } = filter
+    const candidates = name === null || patternType === AclPatternType.match ? acls : (byName.get(name) ?? [])
+    return candidates.filter((acl) => matchesAcl(filter, acl))
+  }
 }
 
 export function matchesAcl(filter: AclFilter, acl: Acl): boolean {

@@ -8,7 +8,7 @@ export {
   clusterResourceName,
   wildcard
 } from './acl.ts'
-export { type AclFilter, aclFilterOf, isKnownFilter, matchesAcl, removedAcl } from './acl-filter.ts'
+export { type AclFilter, aclFilterOf, aclFinder, isKnownFilter, matchesAcl, removedAcl } from './acl-filter.ts'
 export { aclProblem } from './acl-problem.ts'
 export { type AclDecision, type AclDefaults, AclRules, superUsersOf } from './acl-rules.ts'
 export { isAddress, normalHost } from './host.ts'

@@ -1,12 +1,12 @@
 import {
   type Acl,
   aclFilterOf,
+  aclFinder,
   aclProblem,
   aclText,
   aclVersion,
   isHostRange,
   isKnownFilter,
-  matchesAcl,
   type MetadataRecord,
   removedAcl
 } from '@gregor/metadata'
@@ -57,11 +57,12 @@ export function createAcls(state: ControllerState, { creations }: CreateAclsRequ
 
 /** DeleteAcls (31): atomically removes all ACLs that match any filter. */
 export function deleteAcls(state: ControllerState, { filters }: DeleteAclsRequest): Outcome<DeleteAclsResponseInput> {
+  const findAcls = aclFinder([...state.image.acls.values()])
   const removed = new Set<Acl>()
   const filterResults = filters.map((requested): DeleteAclsFilterResultInput => {
     const filter = aclFilterOf(requested)
     if (!isKnownFilter(filter)) return { ...invalid('The filter has an unknown code'), matchingAcls: [] }
-    const matching = [...state.image.acls.values()].filter((acl) => matchesAcl(filter, acl))
+    const matching = findAcls(filter)
     for (const acl of matching) removed.add(acl)
     return { ...done, matchingAcls: matching.map(removedAcl) }
   })
