@@ -10,6 +10,7 @@ import { decodeOffsetCommitKey, encodeOffsetCommitKey } from '@gregor/protocol/m
 import { decodeOffsetCommitValue, encodeOffsetCommitValue } from '@gregor/protocol/messages/offset-commit-value'
 import type { RecordCodec } from '../runtime/core.ts'
 import { decodeConsumerRecord, encodeConsumerRecord } from './consumer/record-codec.ts'
+import { detachedCopy } from './detached-copy.ts'
 import type { CommittedOffset, GroupRecord } from './records.ts'
 import { decodeShareRecord, encodeShareRecord } from './share/record-codec.ts'
 import { decodeStreamsRecord, encodeStreamsRecord } from './streams/record-codec.ts'
@@ -103,13 +104,12 @@ function encodeGroup(value: GroupMetadataValue): Buffer {
   return encodeVersioned(encodeGroupMetadataValue, value, { version: GROUP_VALUE_VERSION })
 }
 
-/** Copies each member's byte fields, because a slice would keep the entire read buffer in memory. */
 function decodeGroup(value: Buffer): GroupMetadataValue {
   const decoded = decodeVersioned(decodeGroupMetadataValue, value)
   const members = decoded.members.map((member) => ({
     ...member,
-    subscription: Buffer.from(member.subscription),
-    assignment: Buffer.from(member.assignment)
+    subscription: detachedCopy(member.subscription),
+    assignment: detachedCopy(member.assignment)
   }))
   return { ...decoded, members }
 }

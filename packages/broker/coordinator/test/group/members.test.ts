@@ -201,3 +201,10 @@ describe('group.max.size', () => {
     expect(story.join().errorCode).toBe(ErrorCode.GROUP_MAX_SIZE_REACHED)
   })
 })
+
+test("a member's metadata and assignment do not keep larger buffers in memory", () => {
+  const story = new GroupStory()
+  const { leader } = stablePair(story)
+  const { protocols, assignment } = story.core.state.classicGroups.get('g')!.members.get(leader.memberId)!
+  for (const bytes of [protocols[0]!.metadata, assignment]) expect(bytes.buffer.byteLength).toBe(bytes.length)
+})

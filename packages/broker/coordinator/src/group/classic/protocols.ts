@@ -1,5 +1,6 @@
 import type { JoinGroupRequest } from '@gregor/protocol/messages/join-group'
 import { decodeSubscription } from '../consumer-protocol.ts'
+import { detachedCopy } from '../detached-copy.ts'
 import { CONSUMER_PROTOCOL_TYPE, GroupStateName, type ClassicGroup, type Protocol } from './classic-group.ts'
 
 /** Whether a member with these protocols may join. All members must have at least one protocol in common. */
@@ -72,11 +73,11 @@ export function isSubscribedTo(group: ClassicGroup, topic: string): boolean {
 export const rebalanceTimeoutOfJoin = ({ rebalanceTimeoutMs, sessionTimeoutMs }: JoinGroupRequest): number =>
   rebalanceTimeoutMs < 0 ? sessionTimeoutMs : rebalanceTimeoutMs
 
-/** Drops duplicate names, and copies the metadata because a slice would keep the entire request in memory. */
+/** Drops duplicate names, and copies the metadata. */
 export function copyProtocols(protocols: JoinGroupRequest['protocols']): readonly Protocol[] {
   const copies = new Map<string, Protocol>()
   for (const { name, metadata } of protocols) {
-    if (!copies.has(name)) copies.set(name, { name, metadata: Buffer.from(metadata) })
+    if (!copies.has(name)) copies.set(name, { name, metadata: detachedCopy(metadata) })
   }
   return [...copies.values()]
 }

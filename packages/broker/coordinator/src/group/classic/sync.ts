@@ -3,6 +3,7 @@ import type { SyncGroupRequest } from '@gregor/protocol/messages/sync-group'
 import { groupAppendError } from '../responses.ts'
 import { syncWithConsumerGroup } from '../consumer/classic-members/sync.ts'
 import type { GroupContext } from '../context.ts'
+import { detachedCopy } from '../detached-copy.ts'
 import type { SyncInput } from '../inputs.ts'
 import { GroupStateName, NO_ASSIGNMENT, type ClassicGroup } from './classic-group.ts'
 import { groupMetadataRecord } from './group-record.ts'
@@ -51,7 +52,7 @@ const contradicts = (named: string | null, actual: string | null | undefined): b
 function storeAssignment(context: GroupContext, group: ClassicGroup, request: SyncGroupRequest): void {
   const assignments = new Map<string, Buffer>()
   for (const { memberId, assignment } of request.assignments) {
-    if (group.members.has(memberId)) assignments.set(memberId, Buffer.from(assignment))
+    if (group.members.has(memberId)) assignments.set(memberId, detachedCopy(assignment))
   }
   const { groupId, generation } = group
   const whenComplete = (next: GroupContext, errorCode: number): void => {

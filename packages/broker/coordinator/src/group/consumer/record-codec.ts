@@ -47,6 +47,7 @@ import {
   decodeConsumerGroupTargetAssignmentMetadataValue,
   encodeConsumerGroupTargetAssignmentMetadataValue
 } from '@gregor/protocol/messages/consumer-group-target-assignment-metadata-value'
+import { detachedCopy } from '../detached-copy.ts'
 import { assignmentLists, assignmentOf } from './assignment.ts'
 import type { ConsumerGroupValue, ConsumerMember, ConsumerRecord, MemberAssignment } from './records.ts'
 
@@ -188,7 +189,7 @@ function decodeMember(value: Buffer): ConsumerMember {
   if (classic === null) return member
   const supportedProtocols = classic.supportedProtocols.map(({ name, metadata }) => ({
     name,
-    metadata: Buffer.from(metadata)
+    metadata: detachedCopy(metadata)
   }))
   return { ...member, classicMemberMetadata: { ...classic, supportedProtocols } }
 }
