@@ -375,7 +375,7 @@ export class LogDir implements LogHost {
     if (topicId !== undefined) await this.journal.forget({ name, topicId })
     this.noteErased(name)
     // Do this last, because the log must stay registered in this log dir if the rename fails.
-    this.#logs.delete(name)
+    this.release(name)
     this.#forgetUnopened(name)
     await this.#checkpoints.forget(name)
     return aside
@@ -433,7 +433,7 @@ export class LogDir implements LogHost {
     log.diskSpaceChanged()
   }
 
-  /** Releases a log that is now served by another dir. */
+  /** Releases a log that was set aside or is now served by another dir. */
   release(name: string): void {
     const log = this.#logs.get(name)
     if (log?.compaction !== undefined) this.maintenance.cleaner.forget(log.compaction)
