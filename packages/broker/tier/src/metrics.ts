@@ -54,15 +54,20 @@ export class TierMeters {
     return counters
   }
 
+  /** Removes the metrics of all other topics. */
+  keepOnly(topics: ReadonlySet<string>): void {
+    for (const topic of this.#topics.keys()) {
+      if (topics.has(topic)) continue
+      this.#topics.delete(topic)
+      for (const name of [...COUNTERS, ...GAUGE_NAMES, 'behindSeconds' as const])
+        this.#metrics.remove(tierMetrics[name], { topic })
+    }
+  }
+
   measure(reports: readonly TierReport[], { cacheBytes, nowMs, partitionsMax }: Moment): void {
     const metrics = this.#metrics
     const byTopic = groupBy(reports, ({ topic }) => topic)
-    for (const topic of this.#topics.keys()) {
-      if (byTopic.has(topic)) continue
-      this.#topics.delete(topic)
-      for (const name of [...COUNTERS, ...GAUGE_NAMES, 'behindSeconds' as const])
-        metrics.remove(tierMetrics[name], { topic })
-    }
+    this.keepOnly(new Set(byTopic.keys()))
     for (const [topic, ofTopic] of byTopic) {
       this.of(topic)
       for (const name of GAUGE_NAMES) {

@@ -77,11 +77,18 @@ export class RemoteLogManager {
     meters.measure(this.reports(), { cacheBytes: chunks.bytes, nowMs: ports.clock.wallMs(), partitionsMax })
   }
 
+  /** A scrape also removes the metrics of former topics, but a broker might never be scraped. */
+  #pruneMetrics(): void {
+    const partitions = [...Array.from(this.#led.keys(), (log) => log.identity), ...this.remains.reports()]
+    this.#services.meters.keepOnly(new Set(partitions.map(({ topic }) => topic)))
+  }
+
   #tickLater(): void {
     const { ports, settings } = this.#services
     this.#timer = ports.scheduler.after(settings['remote.log.manager.task.interval.ms'], () => {
       this.#tickLater()
       for (const log of this.#led.keys()) this.#partitionOf(log)?.tick()
+      this.#pruneMetrics()
     })
   }
 

@@ -47,3 +47,14 @@ test('the size is reported as a percentage of each retention limit, without coun
   expect(leader.objects).toHaveLength(3)
   expect([percent('retention'), percent('localretention')]).toEqual([sizeBytes / 20, sizeBytes / 10].map(Math.floor))
 })
+
+test("a topic's metrics are removed when the broker no longer leads it, even without a scrape", async () => {
+  const leader = await TieredLeader.start()
+  const uploads = () => leader.metrics.values.get('kafka_server_brokertopicmetrics_remotecopyrequests_total orders')
+  await leader.write(3)
+  for (let round = 0; round < 2; round++) await leader.round()
+  expect(uploads()).toBe(2)
+  leader.manager.resign(leader.log)
+  await leader.round()
+  expect(uploads()).toBeUndefined()
+})
