@@ -163,7 +163,7 @@ export class ShareFetch implements Waiter {
       const before = delivery.records
       const maxBytes = Math.max(1, limits.maxBytes - this.#bytes)
       const room = limits.room && capacityAfter(limits.room, this.#bytes)
-      session.holding.add(partition)
+      session.hold(partition)
       const taken = await partition.take(offset, {
         delivery,
         delivered,

@@ -159,7 +159,7 @@ function acknowledgeOne(
   const found = manager.find(key) ?? openForInheritedLocks(manager, key)
   if (found !== undefined) {
     // A renewal may take over a lock that a previous leader granted. That lock must be released when this session ends.
-    if (isRenewAck) session.holding.add(found)
+    if (isRenewAck) session.hold(found)
     return found.acknowledge(holder, read.value)
   }
   const log = manager.findLog(key)

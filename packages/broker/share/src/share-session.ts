@@ -61,6 +61,14 @@ export class ShareSession {
     partition.join()
   }
 
+  /** Notes that the member has locks in a partition. */
+  hold(partition: SharePartition): void {
+    if (this.holding.has(partition)) return
+    // The session is not notified when a partition closes after the member has stopped fetching from it.
+    for (const held of this.holding) if (held.closed !== undefined) this.holding.delete(held)
+    this.holding.add(partition)
+  }
+
   part(entry: SessionPartition): void {
     const { joined } = entry
     entry.joined = undefined

@@ -1,6 +1,8 @@
 import { expect, test } from '@jest/globals'
 import { PartitionIndex, TopicId } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
+import type { SharePartition } from '../src/share-partition.ts'
+import { ShareSession } from '../src/share-session.ts'
 import { Leader } from './support/leader.ts'
 
 const refusedWith = (errorCode: number) => ({ ok: false, error: { errorCode } })
@@ -145,4 +147,14 @@ test('a partition is unloaded and its metrics are removed when no member is fetc
   expect([leader.report(), leader.log.watchers.size, leader.time.timerCount]).toEqual([undefined, 0, 0])
   leader.metrics.scrape()
   expect([...leader.metrics.values.keys()].filter((name) => name.includes('workers'))).toEqual([])
+})
+
+test('a session does not accumulate partitions that closed after the member stopped fetching from them', () => {
+  const session = new ShareSession('g', { memberId: 'a', clientId: '', host: '' })
+  const [open, former, latest] = ['open', 'former', 'latest'].map((name) => ({ name }) as unknown as SharePartition)
+  session.hold(open!)
+  session.hold(former!)
+  Object.assign(former!, { closed: { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER } })
+  session.hold(latest!)
+  expect([...session.holding]).toEqual([open, latest])
 })
