@@ -1,10 +1,11 @@
 import {
   type Clock,
+  detachedCopy,
   err,
   groupBy,
   invariant,
-  ok,
   type Logger,
+  ok,
   type Random,
   type Result,
   type Scheduler,
@@ -288,7 +289,8 @@ export class RaftDriver {
   /** Atomically appends one entry for each element. Only the leader can propose. */
   propose(data: readonly Uint8Array[]): Result<AcceptedProposal, ProposeRefusal> {
     if (this.#stopped) return err('notLeader')
-    const proposed = this.#node.propose(data)
+    // The entries stay in memory until the next snapshot, which can be months away.
+    const proposed = this.#node.propose(data.map(detachedCopy))
     if (!proposed.ok) {
       if (proposed.reason === 'entryTooLarge') return err('tooLarge')
       return err(proposed.reason === 'uncommittedFull' ? 'overloaded' : 'notLeader')

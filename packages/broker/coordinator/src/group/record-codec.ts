@@ -1,4 +1,4 @@
-import { ZERO_TOPIC_ID } from '@gregor/base'
+import { detachedCopy, ZERO_TOPIC_ID } from '@gregor/base'
 import { decodeVersioned, encodeVersioned, versionedPrefix } from '@gregor/protocol'
 import { decodeGroupMetadataKey, encodeGroupMetadataKey } from '@gregor/protocol/messages/group-metadata-key'
 import {
@@ -10,7 +10,6 @@ import { decodeOffsetCommitKey, encodeOffsetCommitKey } from '@gregor/protocol/m
 import { decodeOffsetCommitValue, encodeOffsetCommitValue } from '@gregor/protocol/messages/offset-commit-value'
 import type { RecordCodec } from '../runtime/core.ts'
 import { decodeConsumerRecord, encodeConsumerRecord } from './consumer/record-codec.ts'
-import { detachedCopy } from './detached-copy.ts'
 import type { CommittedOffset, GroupRecord } from './records.ts'
 import { decodeShareRecord, encodeShareRecord } from './share/record-codec.ts'
 import { decodeStreamsRecord, encodeStreamsRecord } from './streams/record-codec.ts'

@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { invariant, type Offset } from '@gregor/base'
+import { detachedCopy, invariant, type Offset } from '@gregor/base'
 import { CorruptLogError } from '../errors.ts'
 import type { FilePool } from '../files/file-pool.ts'
 import { offsetFileName } from '../layout.ts'
@@ -114,7 +114,7 @@ export class IndexFile {
     const { count } = written
     await write(Buffer.from(written.bytes), this.#persisted * this.entryBytes)
     if (count === 0) return
-    const rest = new IndexEntries(this.entryBytes, Buffer.from(written.bytes.subarray(count * this.entryBytes)))
+    const rest = new IndexEntries(this.entryBytes, detachedCopy(written.bytes.subarray(count * this.entryBytes)))
     written.truncate(count)
     this.#loaded?.append(written)
     this.#persisted += count

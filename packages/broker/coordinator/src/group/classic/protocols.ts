@@ -1,6 +1,6 @@
+import { detachedCopy } from '@gregor/base'
 import type { JoinGroupRequest } from '@gregor/protocol/messages/join-group'
 import { decodeSubscription } from '../consumer-protocol.ts'
-import { detachedCopy } from '../detached-copy.ts'
 import { CONSUMER_PROTOCOL_TYPE, GroupStateName, type ClassicGroup, type Protocol } from './classic-group.ts'
 
 /** Whether a member with these protocols may join. All members must have at least one protocol in common. */

@@ -1,3 +1,4 @@
+import { detachedCopy } from '@gregor/base'
 import { decodeVersioned, encodeVersioned, ProtocolError, type Reader } from '@gregor/protocol'
 import {
   decodeConsumerGroupCurrentMemberAssignmentKey,
@@ -47,7 +48,6 @@ import {
   decodeConsumerGroupTargetAssignmentMetadataValue,
   encodeConsumerGroupTargetAssignmentMetadataValue
 } from '@gregor/protocol/messages/consumer-group-target-assignment-metadata-value'
-import { detachedCopy } from '../detached-copy.ts'
 import { assignmentLists, assignmentOf } from './assignment.ts'
 import type { ConsumerGroupValue, ConsumerMember, ConsumerRecord, MemberAssignment } from './records.ts'
 
