@@ -77,6 +77,7 @@ export class BrokerSession implements BrokerLifecycle {
   #retryMs: number = retryMs.least
   /** The session on which the log end offsets were already sent. */
   #reportedOn: Session | undefined
+  #isHeartbeatScheduled = false
   #started = false
   #askedToShutDown = false
   #stopped = false
@@ -126,6 +127,16 @@ export class BrokerSession implements BrokerLifecycle {
   /** Called after this broker has applied changes that the controller may be waiting for. */
   applied(): void {
     if (this.#epoch >= 0) this.#heartbeat()
+  }
+
+  /** Like `applied`, but sends one heartbeat for all the changes of this event-loop iteration. */
+  scheduleHeartbeat(): void {
+    if (this.#isHeartbeatScheduled) return
+    this.#isHeartbeatScheduled = true
+    this.#options.scheduler.defer(() => {
+      this.#isHeartbeatScheduled = false
+      this.applied()
+    })
   }
 
   controlledShutdown(timeoutMs: number): Promise<{ readonly letGo: boolean }> {

@@ -32,11 +32,13 @@ function concerned({ image }: ControllerState, record: MetadataRecord): readonly
     const isNew = image.partition(record.topicId, record.partition) === undefined
     return isNew && record.leader !== NO_BROKER ? [record.leader] : nobody
   }
-  const affectsAllBrokers =
-    record.type === 'reassignment' ||
-    record.type === 'acl' ||
-    record.type === 'removeAcl' ||
-    (record.type === 'config' && ofSecurityTypes.has(record.resourceType))
-  if (!affectsAllBrokers) return nobody
+  if (!affectsAllBrokers(record)) return nobody
   return [...image.brokers.values()].filter(({ fenced }) => !fenced).map(({ id }) => id)
 }
+
+/** Whether the controller waits for every live broker to apply this record before it responds. */
+export const affectsAllBrokers = (record: MetadataRecord): boolean =>
+  record.type === 'reassignment' ||
+  record.type === 'acl' ||
+  record.type === 'removeAcl' ||
+  (record.type === 'config' && ofSecurityTypes.has(record.resourceType))

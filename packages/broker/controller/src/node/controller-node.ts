@@ -63,6 +63,7 @@ import type { RaftStorage } from '../raft/raft-storage.ts'
 import { raftTiming } from '../raft/raft-timing.ts'
 import type { BrokerLifecycle, ControllerClient, ControllerNode, DeltaListener } from '../types.ts'
 import { ActiveController } from './active-controller.ts'
+import { affectsAllBrokers } from './awaited-brokers.ts'
 import { BrokerProber } from './broker-prober.ts'
 import { logDelta } from './change-log.ts'
 import { ControllerPlacement } from './controller-placement.ts'
@@ -421,11 +422,13 @@ class Node implements ControllerNode {
 
   #apply(index: number, data: Uint8Array): void {
     const hadLargeFormats = hasLargeClusterFormats(this.#image)
-    const delta = this.#image.replay(index, decodeMetadataBatch(data))
+    const records = decodeMetadataBatch(data)
+    const delta = this.#image.replay(index, records)
     // The feature level was lowered for a downgrade. Discard the existing log entries, because the earlier version
     // cannot read them.
     if (hadLargeFormats && !hasLargeClusterFormats(this.#image)) this.#raft.discardLog(index)
     this.#publish(delta)
+    if (records.some(affectsAllBrokers)) this.#session.scheduleHeartbeat()
   }
 
   #publish(delta: MetadataDelta): void {
@@ -444,7 +447,7 @@ class Node implements ControllerNode {
     // The controller waits for new leaders before it reports a topic as created.
     const leads = delta.partitions.some(({ before, after }) => after.leader === nodeId && before?.leader !== nodeId)
     // This broker is unfenced only after the controller learns that the broker has applied the metadata.
-    if (leads || delta.brokers.includes(nodeId)) this.#options.scheduler.defer(() => this.#session.applied())
+    if (leads || delta.brokers.includes(nodeId)) this.#session.scheduleHeartbeat()
   }
 
   #becomeActive(): void {
