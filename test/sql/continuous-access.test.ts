@@ -47,9 +47,16 @@ test("a query needs its owner's permissions, and loses nothing while they are re
   for (const [operation, name] of needed.slice(0, 2)) {
     await setAcl('withdraw', operation, name)
     await pay(10)
-    await untilJob(cluster, 'total', ({ error }) => /authoriz|permission/i.test(error ?? ''), root)
+    await untilJob(
+      cluster,
+      'total',
+      ({ state, error }) => state === 'failed' && /authoriz|permission/i.test(error ?? ''),
+      root
+    )
+    // A fetch that was already waiting may have delivered the first payment, but it cannot deliver this one.
+    await pay(10)
     await setAcl('grant', operation, name)
-    total += 10
+    total += 20
     expect(await eventualRows(cluster, 'FROM total', [[total]], alice)).toEqual(sorted([[total]]))
     await untilJob(cluster, 'total', ({ state }) => state === 'running', root)
   }
