@@ -31,13 +31,13 @@ export const deleteAclsHandler = serve(DeleteAclsApi, (ports: Ports) => ({
 }))
 
 function deleteAcls(ports: Ports, request: DeleteAclsRequest, context: RequestContext): Promise<DeleteAclsResponse> {
-  const findFormerAcls = aclFinder([...ports.metadata.image.acls.values()])
-  return forwardRequest(ports, DeleteAclsApi, request, context, (response) => ({
-    ...response,
-    filterResults: response.filterResults.map((result, index) => {
+  const before = [...ports.metadata.image.acls.values()]
+  return forwardRequest(ports, DeleteAclsApi, request, context, (response) => {
+    const findAcls = aclFinder(before)
+    const filterResults = response.filterResults.map((result, index) => {
       if (result.errorCode !== ErrorCode.NONE) return result
-      const filter = aclFilterOf(request.filters[index]!)
-      return { ...result, matchingAcls: findFormerAcls(filter).map(removedAcl) }
+      return { ...result, matchingAcls: findAcls(aclFilterOf(request.filters[index]!)).map(removedAcl) }
     })
-  }))
+    return { ...response, filterResults }
+  })
 }
