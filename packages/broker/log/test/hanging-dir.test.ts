@@ -47,7 +47,7 @@ test('a hanging log dir occupies only a few threads, and logs in other dirs keep
     log.startEpoch(7 as never)
     void log.read(log.logStartOffset, { maxBytes: 100, upTo: log.logEndOffset, minOneBatch: true })
   }
-  await runPendingWork()
+  await runPendingWork(20)
   time.advance(1000)
   for (const log of inA) {
     append(log, ['x'.repeat(100)])
@@ -58,12 +58,12 @@ test('a hanging log dir occupies only a few threads, and logs in other dirs keep
   }
   inA[0]!.setConfig({ ...smallLog, 'segment.bytes': 150, 'retention.bytes': 100 })
   time.advance(1000)
-  await runPendingWork()
+  await runPendingWork(20)
   expect(inA[0]!.logStartOffset).toBeGreaterThan(0)
   const checkpoint = parseOffsetCheckpoint((await disk.readFile('/a/replication-offset-checkpoint')).toString())
   expect(checkpoint?.get('orders-2')).toBe(3)
   const describing = logs.describeDirs()
-  await runPendingWork()
+  await runPendingWork(20)
   time.advance(2000)
   expect((await describing).map(({ path, freeBytes }) => [path, freeBytes])).toEqual([
     ['/a', Infinity],

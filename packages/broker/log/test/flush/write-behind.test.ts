@@ -13,7 +13,7 @@ async function openLog(disk: MemoryFileSystem, options: Partial<LogManagerOption
   const log = await (await openLogs(disk, { ...journalOn, time, ...options })).open(orders, config)
   const startWriteBehind = (): Promise<void> => {
     time.advance(500)
-    return runPendingWork()
+    return runPendingWork(20)
   }
   return { log, startWriteBehind }
 }
@@ -52,11 +52,11 @@ describe.each([
     await startWriteBehind()
     expect(blocked).toHaveLength(1)
     append(log, [String(batches)])
-    await runPendingWork()
+    await runPendingWork(20)
     const unblock = (): Promise<void> => {
       disk.intercept(undefined)
       blocked[0]!()
-      return runPendingWork()
+      return runPendingWork(20)
     }
     return { disk, log, unblock, startWriteBehind }
   }
@@ -77,7 +77,7 @@ describe.each([
   test('a truncation waits, and the removed records do not reappear', async () => {
     const { disk, log, unblock } = await appendWhileBlocked()
     const truncation = log.truncateTo(at(2))
-    await runPendingWork()
+    await runPendingWork(20)
     expect(log.logEndOffset).toBe(batches + 1)
     await unblock()
     await truncation
