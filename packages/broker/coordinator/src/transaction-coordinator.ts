@@ -10,6 +10,7 @@ import type {
   ListTransactionsResponse,
   TransactionState as ListedTransaction
 } from '@gregor/protocol/messages/list-transactions'
+import { MarkerWaits } from './markers/marker-waits.ts'
 import { type MarkerPorts, MarkerWriter } from './markers/marker-writer.ts'
 import type { RelocationPorts } from './relocation/ports.ts'
 import { Relocation } from './relocation/relocation.ts'
@@ -75,15 +76,20 @@ export class TransactionCoordinator {
   private readonly options: TransactionCoordinatorOptions
   private readonly runtime: TransactionRuntime
   private readonly writer: MarkerWriter
+  private readonly markerWaits: MarkerWaits
   private closed = false
 
   constructor(options: TransactionCoordinatorOptions) {
     const { settings, logger, metrics } = options
     this.options = options
+    this.markerWaits = new MarkerWaits(options.scheduler)
     this.writer = new MarkerWriter({
       ...options,
       ports: options.markers,
-      onWritten: (task, partition) => this.runtime.inject(partition, { type: 'markers-written', task }),
+      onWritten: (task, partition) => {
+        this.runtime.inject(partition, { type: 'markers-written', task })
+        this.markerWaits.end(task.transactionalId)
+      },
       onFailure: (error) => metrics.counter(transactionCoordinatorMetrics.markerFailures, { error }).inc()
     })
     this.relocation = new Relocation({
@@ -110,7 +116,10 @@ export class TransactionCoordinator {
       observer: createTransactionObserver({
         logger,
         metrics,
-        onMarkersDue: (task, partition) => this.writer.write(task, partition),
+        onMarkersDue: (task, partition) => {
+          this.markerWaits.begin(task.transactionalId)
+          this.writer.write(task, partition)
+        },
         onProducerIdDue: (transactionalId, partition) => void this.abortWithProducerId(transactionalId, partition)
       })
     })
@@ -138,6 +147,7 @@ export class TransactionCoordinator {
   /** Fails all pending requests and rejects new ones. */
   close(): void {
     this.closed = true
+    this.markerWaits.close()
     this.writer.close()
     this.relocation.close()
     this.runtime.close()
@@ -161,11 +171,13 @@ export class TransactionCoordinator {
 
   /** Adds partitions to the current transaction, or starts a new transaction. Resolves with an error code. */
   addPartitions(request: AddPartitions): Promise<number> {
-    return this.submit<number>(request.transactionalId, {
-      input: (requestId) => ({ type: 'add-partitions', requestId, ...request }),
-      failure: (errorCode) => errorCode,
-      isUnknownProducer: (errorCode) => errorCode === UNKNOWN_PRODUCER
-    })
+    return this.markerWaits.after(request.transactionalId, () =>
+      this.submit<number>(request.transactionalId, {
+        input: (requestId) => ({ type: 'add-partitions', requestId, ...request }),
+        failure: (errorCode) => errorCode,
+        isUnknownProducer: (errorCode) => errorCode === UNKNOWN_PRODUCER
+      })
+    )
   }
 
   /**
@@ -182,12 +194,14 @@ export class TransactionCoordinator {
 
   /** Commits or aborts a transaction. Resolves when the outcome is final. */
   endTransaction(request: EndTransaction): Promise<ProducerResponse> {
-    return this.submitWithId(request.transactionalId, (requestId, freshProducerId) => ({
-      type: 'end',
-      requestId,
-      freshProducerId,
-      ...request
-    }))
+    return this.markerWaits.after(request.transactionalId, () =>
+      this.submitWithId(request.transactionalId, (requestId, freshProducerId) => ({
+        type: 'end',
+        requestId,
+        freshProducerId,
+        ...request
+      }))
+    )
   }
 
   async describeTransactions({ transactionalIds }: DescribeTransactionsRequest): Promise<DescribeTransactionsResponse> {

@@ -19,6 +19,7 @@ class Coordination {
   readonly coordinator: TransactionCoordinator
   partitionCount = PARTITIONS
   reachesController = true
+  markerWriteMs = 0
   private nextProducerId = 100
 
   constructor(log = new MemoryLog()) {
@@ -36,6 +37,8 @@ class Coordination {
         leaderOf: () => 1,
         send: async (_broker, request) => {
           this.markers.push(request)
+          if (this.markerWriteMs > 0)
+            await new Promise<void>((resolve) => void this.time.after(this.markerWriteMs, resolve))
           return {
             markers: request.markers.map(({ producerId, topics }) => ({
               producerId,
@@ -200,5 +203,59 @@ describe('a transaction coordinator', () => {
     expect(await broker.init()).toMatchObject({ errorCode: ErrorCode.NOT_COORDINATOR })
     broker.coordinator.close()
     expect(await broker.init()).toMatchObject({ errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE })
+  })
+})
+
+describe('while the markers of the previous transaction are being written', () => {
+  async function committed(markerWriteMs: number) {
+    const broker = new Coordination()
+    broker.markerWriteMs = markerWriteMs
+    await broker.lead()
+    const { producerId, producerEpoch } = await broker.init()
+    const claim = { transactionalId: 't', producerId, producerEpoch, clientVersion }
+    await broker.answer(broker.coordinator.addPartitions({ ...claim, topics }))
+    const ended = await broker.answer(broker.coordinator.endTransaction({ ...claim, commit: true }))
+    return { broker, next: { ...claim, producerEpoch: ended.producerEpoch, topics } }
+  }
+
+  test('the next transaction waits for them and then starts', async () => {
+    const { broker, next } = await committed(5)
+    const added = broker.coordinator.addPartitions(next)
+    await broker.settle()
+    broker.time.advance(5)
+    expect(await broker.answer(added)).toBe(ErrorCode.NONE)
+  })
+
+  test('waiting requests are handled in order', async () => {
+    const { broker, next } = await committed(5)
+    const requests = [
+      broker.coordinator.addPartitions(next),
+      broker.coordinator.endTransaction({ ...next, commit: true })
+    ]
+    broker.time.advance(5)
+    expect(await broker.answer(Promise.all(requests))).toMatchObject([0, { errorCode: 0, producerEpoch: 2 }])
+  })
+
+  test('a request waits for at most 50 ms, and its retries do not wait again', async () => {
+    const { broker, next } = await committed(10_000)
+    const added = broker.coordinator.addPartitions(next)
+    broker.time.advance(50)
+    expect(await broker.answer(added)).toBe(ErrorCode.CONCURRENT_TRANSACTIONS)
+    expect(await broker.answer(broker.coordinator.addPartitions(next))).toBe(ErrorCode.CONCURRENT_TRANSACTIONS)
+  })
+
+  test('a waiting request fails if the coordinator resigns', async () => {
+    const { broker, next } = await committed(10_000)
+    const added = broker.coordinator.addPartitions(next)
+    broker.resign(2)
+    broker.time.advance(50)
+    expect(await broker.answer(added)).toBe(ErrorCode.NOT_COORDINATOR)
+  })
+
+  test('a waiting request fails immediately if the coordinator closes', async () => {
+    const { broker, next } = await committed(10_000)
+    const added = broker.coordinator.addPartitions(next)
+    broker.coordinator.close()
+    expect(await added).toBe(ErrorCode.COORDINATOR_NOT_AVAILABLE)
   })
 })

@@ -30,8 +30,8 @@ type CodeOf = (topic: string, partition: number) => number
  * Behavior:
  * - The response is sent once the partitions are in the coordinator's log. Either all are added or none are. If one
  *   does not exist, the others get OPERATION_NOT_ATTEMPTED.
- * - Adding the first partitions starts the transaction. While the previous transaction is completing, the response is
- *   CONCURRENT_TRANSACTIONS.
+ * - Adding the first partitions starts the transaction. If the previous transaction is still completing after a short
+ *   wait, the response is CONCURRENT_TRANSACTIONS.
  *
  * Version notes:
  * - v2: PRODUCER_FENCED

@@ -13,7 +13,7 @@ const BUMP_VERSION = 5
  *
  * Behavior:
  * - The response is sent once the outcome is in the coordinator's log and can no longer change. The markers are written
- *   afterwards. Until all partitions have them, the producer's next transaction gets CONCURRENT_TRANSACTIONS.
+ *   afterwards. The producer's next transaction cannot start until all partitions have them.
  * - A retried request gets the same response as the original.
  *
  * Version notes:
