@@ -33,6 +33,8 @@ export interface BrokerLifecycleOptions {
   readonly isCordoned: () => boolean
   /** Returns the broker's log end offsets if the controller is waiting for them at this applied index. */
   readonly awaitedLogEnds?: (appliedIndex: number) => LogEndsInput | undefined
+  /** Whether the metadata shows that too few voters are running to form a quorum. */
+  readonly isMajorityDown: () => boolean
   readonly leader: LeaderTracker
   readonly linkTo: (controller: BrokerId) => ControllerLink | undefined
   readonly heartbeatIntervalMs: number
@@ -55,6 +57,8 @@ const permanentRejections: ReadonlySet<number> = new Set([
 const REFUSED_RETRY_MS = 2_000
 /** The heartbeat interval while the broker is waiting to be unfenced or to be allowed to shut down. */
 const EAGER_INTERVAL_MS = 50
+/** How long voters that are shutting down have to respond before they are considered stopped. */
+const STOPPING_QUORUM_TIMEOUT_MS = 300
 
 /** Keeps this broker registered with the active controller. */
 export class BrokerSession implements BrokerLifecycle {
@@ -105,6 +109,13 @@ export class BrokerSession implements BrokerLifecycle {
     return this.#askedToShutDown || this.#stopped
   }
 
+  /** True if the other voters have stopped, which is normal for the last nodes when a whole cluster shuts down. */
+  get isQuorumGone(): boolean {
+    const { clock, isMajorityDown } = this.#options
+    const silentMs = clock.monotonicMs() - (this.unansweredSinceMs ?? Infinity)
+    return silentMs >= STOPPING_QUORUM_TIMEOUT_MS && isMajorityDown()
+  }
+
   onBrokerEpoch(listener: (epoch: BrokerEpoch) => void): void {
     this.#epochListeners.push(listener)
   }
@@ -141,8 +152,14 @@ export class BrokerSession implements BrokerLifecycle {
 
   controlledShutdown(timeoutMs: number): Promise<{ readonly letGo: boolean }> {
     this.#askedToShutDown = true
+    const { clock, scheduler } = this.#options
+    const deadlineMs = clock.monotonicMs() + timeoutMs
     return new Promise((resolve) => {
-      const timer = this.#options.scheduler.after(timeoutMs, () => this.#shutdown?.(false))
+      const check = (): void => {
+        if (this.isQuorumGone || clock.monotonicMs() >= deadlineMs) this.#shutdown?.(false)
+        else timer = scheduler.after(EAGER_INTERVAL_MS, check)
+      }
+      let timer = scheduler.after(EAGER_INTERVAL_MS, check)
       this.#shutdown = (letGo) => {
         this.#shutdown = undefined
         timer.cancel()

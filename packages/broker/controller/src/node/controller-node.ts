@@ -63,6 +63,7 @@ import type { RaftStorage } from '../raft/raft-storage.ts'
 import { raftTiming } from '../raft/raft-timing.ts'
 import type { BrokerLifecycle, ControllerClient, ControllerNode, DeltaListener } from '../types.ts'
 import { ActiveController } from './active-controller.ts'
+import { isMajorityDown } from '../core/quorum/majority-down.ts'
 import { affectsAllBrokers } from './awaited-brokers.ts'
 import { BrokerProber } from './broker-prober.ts'
 import { logDelta } from './change-log.ts'
@@ -244,6 +245,7 @@ class Node implements ControllerNode {
         isComparingReplicas(this.#image) && index >= recoveryIndex(this.#image)
           ? { logs: options.logEnds?.() ?? [] }
           : undefined,
+      isMajorityDown: () => isMajorityDown(this.#image, this.#raft.confState?.voters ?? [], nodeId),
       leader: this.#tracker,
       linkTo,
       onRoundTrip,
@@ -324,7 +326,7 @@ class Node implements ControllerNode {
   async stop(): Promise<void> {
     this.#session.stop()
     this.#membership.stop()
-    if (this.isActive && this.#raft.confState!.voters.length > 1) {
+    if (this.isActive && this.#raft.confState!.voters.length > 1 && !this.#session.isQuorumGone) {
       this.#raft.handOver((voter) => this.#placement.rank(voter))
       await this.#tracker.wait(HAND_OVER_WAIT_MS)
     }
@@ -417,7 +419,11 @@ class Node implements ControllerNode {
 
   *#load(index: number, data: Uint8Array): InSlices<() => void> {
     const restore = yield* this.#image.prepareRestore(index, decodeSnapshot(data))
-    return () => this.#publish(restore())
+    return () => {
+      this.#publish(restore())
+      // The snapshot may contain changes that the controller is waiting for.
+      this.#session.scheduleHeartbeat()
+    }
   }
 
   #apply(index: number, data: Uint8Array): void {

@@ -229,6 +229,38 @@ describe('when nodes stop and start', () => {
     expect(partitions.map(({ leader }) => leader)).not.toContain(leaving)
   })
 
+  test.each([
+    { ids: [1, 2, 3], controller: 'first', approvals: [true, true, false] },
+    { ids: [1, 2, 3], controller: 'last', approvals: [true, true, false] },
+    { ids: [1, 2, 3, 4, 5], controller: 'last', approvals: [true, true, true, false, false] }
+  ])(
+    'nodes $ids stop in turn without waiting for a quorum that is gone (controller $controller)',
+    async ({ ids, controller, approvals }) => {
+      await started(ids)
+      await cluster.createTopic(1, 'topic')
+      const order = [cluster.activeId, ...ids.filter((id) => id !== cluster.activeId)]
+      for (const [position, id] of (controller === 'first' ? order : order.toReversed()).entries()) {
+        const [node, startMs] = [cluster.node(id), cluster.time.monotonicMs()]
+        expect(await cluster.finish(node.lifecycle.controlledShutdown(5_000))).toEqual({ letGo: approvals[position] })
+        await cluster.finish(node.stop())
+        cluster.network.kill(id)
+        cluster.nodes.delete(id)
+        expect(cluster.time.monotonicMs() - startMs).toBeLessThan(500)
+      }
+    }
+  )
+
+  test('a controlled shutdown waits for a quorum that is only unreachable, even if another voter is down', async () => {
+    await started()
+    const [leaving, down] = cluster.ids.filter((id) => id !== cluster.activeId) as [number, number]
+    await cluster.kill(down)
+    await cluster.time.until(() => cluster.node(leaving).image.brokers.get(BrokerId(down))?.fenced === true)
+    cluster.network.isolate(leaving)
+    const startMs = cluster.time.monotonicMs()
+    expect(await cluster.finish(cluster.node(leaving).lifecycle.controlledShutdown(5_000))).toEqual({ letGo: false })
+    expect(cluster.time.monotonicMs() - startMs).toBeGreaterThanOrEqual(5_000)
+  })
+
   test('an active controller hands over leadership before it stops', async () => {
     await started()
     const leaving = cluster.activeId
