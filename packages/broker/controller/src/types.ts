@@ -87,6 +87,8 @@ export interface ForwardOptions {
   readonly from: ForwardedFrom
   /** Called on a retry. An earlier attempt may have taken effect, but the response describes only the last attempt. */
   readonly onResent?: (() => void) | undefined
+  /** Receives the metadata log index at which the change is complete, if the controller reports it. */
+  readonly onIndex?: ((index: number) => void) | undefined
 }
 
 /** No active controller responded in time. The change may have taken effect anyway. */
@@ -139,7 +141,7 @@ export interface BrokerLifecycle {
   /** Called when the node's `appliedIndex` has advanced. The controller may be waiting for this event. */
   applied(): void
   onBrokerEpoch(listener: (epoch: BrokerEpoch) => void): void
-  /** Moves leadership to other brokers. Resolves when the controller approves the shutdown, or on timeout. */
+  /** Moves leadership to other brokers. Resolves on approval, on timeout, or when no quorum is left to approve. */
   controlledShutdown(timeoutMs: number): Promise<{ readonly letGo: boolean }>
 }
 

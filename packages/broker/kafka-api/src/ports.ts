@@ -45,6 +45,8 @@ export interface AdminForwarder {
       readonly from: ForwardedFrom
       /** Called on a retry. An earlier attempt may have taken effect, but the caller sees only the last response. */
       readonly onResent?: () => void
+      /** Receives the metadata log index at which the change is complete, if the controller reports it. */
+      readonly onIndex?: (index: number) => void
     }
   ): Promise<Response>
 }

@@ -64,7 +64,7 @@ export class RetryingControllerClient implements ControllerClient {
     api: Api<Request, RequestInput, Response, ResponseInput>,
     version: number,
     request: RequestInput,
-    { timeoutMs, from, onResent }: ForwardOptions
+    { timeoutMs, from, onResent, onIndex }: ForwardOptions
   ): Promise<Response> {
     const writer = new Writer()
     api.encodeRequest(writer, request, version)
@@ -77,8 +77,9 @@ export class RetryingControllerClient implements ControllerClient {
     // Fail fast for DescribeQuorum, which operators use to find out what is wrong.
     const abortReason = api.key === ApiKey.DescribeQuorum ? this.#options.whyQuorumIsLost : undefined
     const response = await this.#request(() => ({ forward }), { what: api.name, timeoutMs, onResent, abortReason })
-    const body = response.forward?.body
-    if (body === undefined) throw rejectionError(api.name, response)
+    if (response.forward === undefined) throw rejectionError(api.name, response)
+    const { body, index } = response.forward
+    if (index > 0) onIndex?.(index)
     return api.decodeResponse(new Reader(Buffer.from(body)), version)
   }
 

@@ -21,6 +21,7 @@ import { ErrorCode } from '@gregor/protocol'
 import type { ControllerCore } from '../core/controller-core.ts'
 import { ENTRY_RECORDS_MAX, type Operation, refusal, type Refusal } from '../core/outcome.ts'
 import type { RaftDriver } from '../raft/raft-driver.ts'
+import type { AwaitedIndexes } from './awaited-brokers.ts'
 
 export interface ActiveControllerOptions {
   readonly core: ControllerCore
@@ -52,7 +53,7 @@ export class ActiveController {
   readonly #options: ActiveControllerOptions
   #timer: Timer | undefined
   #over = false
-  #waiters: { readonly brokers: ReadonlySet<BrokerId>; readonly index: number; readonly resolve: () => void }[] = []
+  #waiters: { readonly indexes: AwaitedIndexes; readonly resolve: () => void }[] = []
 
   constructor(options: ActiveControllerOptions) {
     this.core = options.core
@@ -98,16 +99,16 @@ export class ActiveController {
     return notController()
   }
 
-  /** Resolves when these brokers have applied the log up to `index`, or after `timeoutMs`. */
-  async brokersApplied(brokers: ReadonlySet<BrokerId>, index: number, timeoutMs: number): Promise<void> {
-    if (this.#over || this.#haveApplied(brokers, index)) return
-    const applied = new Promise<void>((resolve) => this.#waiters.push({ brokers, index, resolve }))
+  /** Resolves when each broker has applied the log up to its index, or after `timeoutMs`. */
+  async brokersApplied(indexes: AwaitedIndexes, timeoutMs: number): Promise<void> {
+    if (this.#over || this.#haveApplied(indexes)) return
+    const applied = new Promise<void>((resolve) => this.#waiters.push({ indexes, resolve }))
     await within(this.#options.scheduler, timeoutMs, applied)
   }
 
   /** Called when a broker has reported its applied index. */
   heard(): void {
-    const done = this.#waiters.filter(({ brokers, index }) => this.#haveApplied(brokers, index))
+    const done = this.#waiters.filter(({ indexes }) => this.#haveApplied(indexes))
     if (done.length === 0) return
     this.#waiters = this.#waiters.filter((waiter) => !done.includes(waiter))
     for (const { resolve } of done) resolve()
@@ -118,9 +119,9 @@ export class ActiveController {
   }
 
   /** Does not wait for brokers that have been fenced in the meantime. */
-  #haveApplied(brokers: ReadonlySet<BrokerId>, index: number): boolean {
+  #haveApplied(indexes: AwaitedIndexes): boolean {
     const { sessions } = this.core.state
-    for (const broker of brokers) {
+    for (const [broker, index] of indexes) {
       const fenced = this.registration(broker)?.fenced ?? true
       if (!fenced && (sessions.get(broker)?.appliedIndex ?? 0) < index) return false
     }

@@ -1,7 +1,13 @@
 import { NO_BROKER, type BrokerId } from '@gregor/base'
 import { type MetadataRecord, QUOTA_RESOURCE_TYPE, SCRAM_RESOURCE_TYPE, TOKEN_RESOURCE_TYPE } from '@gregor/metadata'
-import type { Operation } from '../core/outcome.ts'
+import { lastIndexOf, type Operation } from '../core/outcome.ts'
 import type { ControllerState } from '../core/state.ts'
+
+/**
+ * The log index that each broker must reach. The indexes differ, because a broker promptly confirms only the entries
+ * that affect it.
+ */
+export type AwaitedIndexes = ReadonlyMap<BrokerId, number>
 
 /**
  * Wraps an operation in order to track which brokers must apply the operation's changes before the response is sent. If
@@ -10,17 +16,18 @@ import type { ControllerState } from '../core/state.ts'
  */
 export function notingBrokers<Response>(operation: Operation<Response>): {
   readonly operation: Operation<Response>
-  readonly brokers: ReadonlySet<BrokerId>
+  readonly indexes: AwaitedIndexes
 } {
-  const brokers = new Set<BrokerId>()
+  const indexes = new Map<BrokerId, number>()
   const noting =
     (next: Operation<Response>): Operation<Response> =>
     (state, context) => {
       const { rest, ...outcome } = next(state, context)
-      for (const record of outcome.records) for (const broker of concerned(state, record)) brokers.add(broker)
+      const index = lastIndexOf(outcome.records, context)
+      for (const record of outcome.records) for (const broker of concerned(state, record)) indexes.set(broker, index)
       return rest === undefined ? outcome : { ...outcome, rest: noting(rest) }
     }
-  return { brokers, operation: noting(operation) }
+  return { indexes, operation: noting(operation) }
 }
 
 const nobody: readonly BrokerId[] = []

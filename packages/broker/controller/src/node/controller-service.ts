@@ -144,7 +144,7 @@ export class ControllerService {
     const result = await active.run(awaited.operation)
     if (!result.ok) return this.refused(result.refusal)
     if (result.response !== undefined) return this.refused(result.response)
-    if (awaited.brokers.size > 0) await active.brokersApplied(awaited.brokers, result.index, SERVED_WAIT_MS)
+    if (awaited.indexes.size > 0) await active.brokersApplied(awaited.indexes, SERVED_WAIT_MS)
     return { leaderId: NO_BROKER }
   }
 
@@ -182,10 +182,10 @@ export class ControllerService {
       const awaited = notingBrokers(allowance === undefined ? operation : withAllowance(allowance, operation))
       const result = await active.run(awaited.operation)
       if (!result.ok) return this.refused(result.refusal)
-      if (awaited.brokers.size > 0) await active.brokersApplied(awaited.brokers, result.index, SERVED_WAIT_MS)
+      if (awaited.indexes.size > 0) await active.brokersApplied(awaited.indexes, SERVED_WAIT_MS)
       const throttleTimeMs = allowance?.waitMs ?? 0
       const response = throttleTimeMs === 0 ? result.response : { ...(result.response as object), throttleTimeMs }
-      return { leaderId: NO_BROKER, forward: { body: admin.encode(response, apiVersion) } }
+      return { leaderId: NO_BROKER, forward: { body: admin.encode(response, apiVersion), index: result.index } }
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error
       const level = error.code === ErrorCode.UNKNOWN_SERVER_ERROR ? 'error' : 'warn'

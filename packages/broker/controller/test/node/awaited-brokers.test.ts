@@ -1,9 +1,10 @@
-import { afterEach, expect, test } from '@jest/globals'
+import { afterEach, expect, jest, test } from '@jest/globals'
 import { AclOperation, AclPatternType, AclPermission, AclResourceType } from '@gregor/metadata'
 import { AlterClientQuotasApi } from '@gregor/protocol/messages/alter-client-quotas'
 import { AlterPartitionReassignmentsApi } from '@gregor/protocol/messages/alter-partition-reassignments'
 import { AlterUserScramCredentialsApi } from '@gregor/protocol/messages/alter-user-scram-credentials'
 import { CreateAclsApi } from '@gregor/protocol/messages/create-acls'
+import { CreateTopicsApi } from '@gregor/protocol/messages/create-topics'
 import { TestCluster } from '../support/test-cluster.ts'
 
 let cluster: TestCluster
@@ -62,3 +63,30 @@ test.each(Object.entries(changes))(
     }
   }
 )
+
+test('a large request does not wait for a broker to confirm the parts that do not affect it', async () => {
+  cluster = new TestCluster([1, 2, 3])
+  await cluster.start()
+  await cluster.untilReady()
+  // A real broker sends a heartbeat once it has opened the logs of its new partitions.
+  for (const [id, node] of cluster.nodes) {
+    const stop = node.onDelta((_, image) => {
+      if (image.topicByName(id === 1 ? 'topic-0' : 'topic-199') === undefined) return
+      node.lifecycle.applied()
+      stop()
+    })
+  }
+  const topics = Array.from({ length: 200 }, (_, index) => ({
+    name: `topic-${index}`,
+    numPartitions: -1,
+    replicationFactor: -1,
+    assignments: [{ partitionIndex: 0, brokerIds: [index === 0 ? 1 : 2] }],
+    configs: []
+  }))
+  const request = { topics, timeoutMs: 5000, validateOnly: false }
+  const [startMs, onIndex] = [cluster.time.monotonicMs(), jest.fn()]
+  await cluster.finish(cluster.node(3).client.forward(CreateTopicsApi, 7, request, { ...options, onIndex }))
+  expect(cluster.time.monotonicMs() - startMs).toBeLessThan(200)
+  expect(cluster.node(2).image.topics.size).toBe(200)
+  expect(onIndex.mock.calls).toEqual([[cluster.active!.image.appliedIndex]])
+})

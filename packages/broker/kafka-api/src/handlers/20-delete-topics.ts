@@ -7,14 +7,13 @@ import {
   type DeleteTopicsResponseInput
 } from '@gregor/protocol/messages/delete-topics'
 import { splitItems } from '../access/access.ts'
-import { awaitImage } from '../metadata/await-image.ts'
-import { forwardRequest, forwardTimeoutMs, type ForwardPorts } from '../requests/forward.ts'
+import { forwardChange, type ForwardChangePorts } from '../requests/forward-change.ts'
 import { serve } from '../requests/api-registry.ts'
 import type { PortsOf } from '../requests/handler-ports.ts'
 import type { Answer, Failure } from '../requests/handler.ts'
 import type { RequestContext } from '../requests/request-context.ts'
 
-type Ports = ForwardPorts & PortsOf<'clock' | 'scheduler' | 'metadata' | 'topicGuards' | 'settings'>
+type Ports = ForwardChangePorts & PortsOf<'topicGuards' | 'settings'>
 
 /**
  * DeleteTopics: v1-6
@@ -63,12 +62,11 @@ function deleteUnprotected(
   )
 }
 
-async function deleteTopics(
+function deleteTopics(
   ports: Ports,
   request: DeleteTopicsRequest,
   context: RequestContext
 ): Promise<DeleteTopicsResponse> {
-  const deadlineMs = ports.clock.monotonicMs() + forwardTimeoutMs(request.timeoutMs, ports.timeoutMsMax)
   const { image } = ports.metadata
   const there = new Map<string, { readonly name: string; readonly topicId: TopicId }>()
   const byName = request.topicNames.map((name) => ({ name, topicId: ZERO_TOPIC_ID }))
@@ -76,22 +74,20 @@ async function deleteTopics(
     const topic = name === null ? image.topics.get(TopicId(topicId)) : image.topicByName(name)
     if (topic !== undefined) there.set(name ?? topicId, { name: topic.name, topicId: topic.id })
   }
-  const response = await forwardRequest(ports, DeleteTopicsApi, request, context, ({ responses, ...rest }) => ({
-    ...rest,
-    responses: responses.map((result) => {
-      const topic = there.get(result.name ?? result.topicId)
-      const isGone = topic !== undefined && GONE_CODES.has(result.errorCode)
-      return isGone ? { ...result, ...topic, errorCode: ErrorCode.NONE, errorMessage: null } : result
-    })
-  }))
-  const deleted = response.responses.filter(({ errorCode }) => errorCode === ErrorCode.NONE)
-  const leftMs = deadlineMs - ports.clock.monotonicMs()
-  await awaitImage(
-    ports,
-    (image) => deleted.every(({ name }) => name === null || image.topicByName(name) === undefined),
-    leftMs
-  )
-  return response
+  return forwardChange(ports, DeleteTopicsApi, request, context, {
+    afterEarlierAttempt: ({ responses, ...rest }) => ({
+      ...rest,
+      responses: responses.map((result) => {
+        const topic = there.get(result.name ?? result.topicId)
+        const isGone = topic !== undefined && GONE_CODES.has(result.errorCode)
+        return isGone ? { ...result, ...topic, errorCode: ErrorCode.NONE, errorMessage: null } : result
+      })
+    }),
+    isVisible: ({ responses }, now) =>
+      responses.every(
+        ({ name, errorCode }) => errorCode !== ErrorCode.NONE || name === null || now.topicByName(name) === undefined
+      )
+  })
 }
 
 const GONE_CODES: ReadonlySet<number> = new Set([ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, ErrorCode.UNKNOWN_TOPIC_ID])

@@ -7,7 +7,7 @@ import {
 } from '@gregor/protocol/messages/create-partitions'
 import { splitItems } from '../access/access.ts'
 import { awaitImage, topicServes } from '../metadata/await-image.ts'
-import { forwardRequest, forwardTimeoutMs, type ForwardPorts } from '../requests/forward.ts'
+import { forwardChange, type ForwardChangePorts } from '../requests/forward-change.ts'
 import type { PortsOf } from '../requests/handler-ports.ts'
 import type { Failure } from '../requests/handler.ts'
 import { serve } from '../requests/api-registry.ts'
@@ -16,14 +16,14 @@ import type { RequestContext } from '../requests/request-context.ts'
 /** How far this broker's metadata may lag behind the controller's. */
 const EARLIER_WORK_MS = 1000
 
-type Ports = ForwardPorts & PortsOf<'clock' | 'scheduler' | 'metadata' | 'topicGuards'>
+type Ports = ForwardChangePorts & PortsOf<'topicGuards'>
 
 /**
  * CreatePartitions: v0-3
  *
  * Behavior:
  * - The request is forwarded to the active controller. This broker then waits, up to the request's timeout, until its
- *   own metadata shows live leaders for the new partitions.
+ *   own metadata has the new partitions.
  * - Only super users can add partitions to a topic that has gregor.protected set.
  *
  * Version notes:
@@ -49,25 +49,21 @@ function failAll(failure: Failure, { topics }: CreatePartitionsRequest): CreateP
   return { results: topics.map(({ name }) => ({ name, ...failure })) }
 }
 
-async function createPartitions(
+function createPartitions(
   ports: Ports,
   request: CreatePartitionsRequest,
   context: RequestContext
 ): Promise<CreatePartitionsResponse> {
-  const deadlineMs = ports.clock.monotonicMs() + forwardTimeoutMs(request.timeoutMs, ports.timeoutMsMax)
   const { image } = ports.metadata
   const smaller = request.topics.filter(
     ({ name, count }) => (image.topicByName(name)?.partitions.length ?? count) < count
   )
-  const response = await forwardRequest(ports, CreatePartitionsApi, request, context, (result) =>
-    afterEarlierAttempt(ports, smaller, result)
-  )
-  if (request.validateOnly) return response
-  const done = new Set(response.results.filter(({ errorCode }) => errorCode === ErrorCode.NONE).map(({ name }) => name))
-  const grown = request.topics.filter(({ name }) => done.has(name))
-  const leftMs = deadlineMs - ports.clock.monotonicMs()
-  await awaitImage(ports, (image) => grown.every(({ name, count }) => topicServes(image, name, count)), leftMs)
-  return response
+  const counts = new Map(request.topics.map(({ name, count }) => [name, count]))
+  return forwardChange(ports, CreatePartitionsApi, request, context, {
+    afterEarlierAttempt: (response) => afterEarlierAttempt(ports, smaller, response),
+    isVisible: ({ results }, now) =>
+      results.every(({ name, errorCode }) => errorCode !== ErrorCode.NONE || topicServes(now, name, counts.get(name)))
+  })
 }
 
 /** Handles a retry after a controller change. The earlier attempt may already have added the partitions. */

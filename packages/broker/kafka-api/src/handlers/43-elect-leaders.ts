@@ -6,13 +6,9 @@ import {
   type ElectLeadersResponse,
   type PartitionResult
 } from '@gregor/protocol/messages/elect-leaders'
-import { awaitImage } from '../metadata/await-image.ts'
-import { forwardRequest, forwardTimeoutMs, type ForwardPorts } from '../requests/forward.ts'
+import { forwardChange, type ForwardChangePorts } from '../requests/forward-change.ts'
 import { serve } from '../requests/api-registry.ts'
-import type { PortsOf } from '../requests/handler-ports.ts'
 import type { RequestContext } from '../requests/request-context.ts'
-
-type Ports = ForwardPorts & PortsOf<'clock' | 'scheduler' | 'metadata'>
 
 /** Kafka's ElectionType code for a preferred replica election. */
 const PREFERRED = 0
@@ -31,7 +27,7 @@ const PREFERRED = 0
  * Version notes:
  * - v1: unclean elections, top-level error; v0 elects preferred replicas only
  */
-export const electLeadersHandler = serve(ElectLeadersApi, (ports: Ports) => ({
+export const electLeadersHandler = serve(ElectLeadersApi, (ports: ForwardChangePorts) => ({
   handle: (request, context) => elect(ports, request, context),
   failed: ({ errorCode, errorMessage }, { topicPartitions }, { apiVersion }) => ({
     ...(apiVersion >= 1 ? { errorCode } : {}),
@@ -51,12 +47,11 @@ interface ElectionTarget {
   readonly partitionId: number
 }
 
-async function elect(
-  ports: Ports,
+function elect(
+  ports: ForwardChangePorts,
   request: ElectLeadersRequest,
   context: RequestContext
 ): Promise<ElectLeadersResponse> {
-  const deadlineMs = ports.clock.monotonicMs() + forwardTimeoutMs(request.timeoutMs, ports.timeoutMsMax)
   const isLed = (image: MetadataImage, { topic, partitionId }: ElectionTarget): boolean => {
     const partition = image.topicByName(topic)?.partitions[partitionId]
     if (partition === undefined) return true
@@ -65,17 +60,15 @@ async function elect(
   }
   const { image } = ports.metadata
   const waiting = requestedPartitions(image, request).filter((place) => !isLed(image, place))
-  const response = await forwardRequest(ports, ElectLeadersApi, request, context, (result) =>
-    afterEarlierAttempt(result, waiting)
-  )
-  const elected = response.replicaElectionResults.flatMap(({ topic, partitionResult }) =>
-    partitionResult
-      .filter(({ errorCode }) => errorCode === ErrorCode.NONE)
-      .map(({ partitionId }) => ({ topic, partitionId }))
-  )
-  const leftMs = deadlineMs - ports.clock.monotonicMs()
-  await awaitImage(ports, (now) => elected.every((place) => isLed(now, place)), leftMs)
-  return response
+  return forwardChange(ports, ElectLeadersApi, request, context, {
+    afterEarlierAttempt: (response) => afterEarlierAttempt(response, waiting),
+    isVisible: ({ replicaElectionResults }, now) =>
+      replicaElectionResults.every(({ topic, partitionResult }) =>
+        partitionResult.every(
+          ({ partitionId, errorCode }) => errorCode !== ErrorCode.NONE || isLed(now, { topic, partitionId })
+        )
+      )
+  })
 }
 
 function requestedPartitions(

@@ -1,12 +1,8 @@
 import { features, finalizedLevel } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { UpdateFeaturesApi } from '@gregor/protocol/messages/update-features'
-import { awaitImage } from '../metadata/await-image.ts'
-import { forwardRequest, forwardTimeoutMs, type ForwardPorts } from '../requests/forward.ts'
+import { forwardChange, type ForwardChangePorts } from '../requests/forward-change.ts'
 import { serve } from '../requests/api-registry.ts'
-import type { PortsOf } from '../requests/handler-ports.ts'
-
-type Ports = ForwardPorts & PortsOf<'clock' | 'scheduler' | 'metadata'>
 
 /**
  * UpdateFeatures: v0-2
@@ -21,19 +17,15 @@ type Ports = ForwardPorts & PortsOf<'clock' | 'scheduler' | 'metadata'>
  * Version notes:
  * - v1: upgrade types, validateOnly (KIP-778); v2: no per-feature results
  */
-export const updateFeaturesHandler = serve(UpdateFeaturesApi, (ports: Ports) => ({
-  handle: async (request, context) => {
-    const deadlineMs = ports.clock.monotonicMs() + forwardTimeoutMs(request.timeoutMs, ports.timeoutMsMax)
-    const response = await forwardRequest(ports, UpdateFeaturesApi, request, context)
-    if (response.errorCode !== ErrorCode.NONE || request.validateOnly) return response
+export const updateFeaturesHandler = serve(UpdateFeaturesApi, (ports: ForwardChangePorts) => ({
+  handle: (request, context) => {
     const wanted = new Map(request.featureUpdates.map(({ feature, maxVersionLevel }) => [feature, maxVersionLevel]))
     const changed = features.filter(({ name }) => wanted.has(name))
-    await awaitImage(
-      ports,
-      (image) => changed.every((feature) => finalizedLevel(image, feature) === wanted.get(feature.name)),
-      deadlineMs - ports.clock.monotonicMs()
-    )
-    return response
+    return forwardChange(ports, UpdateFeaturesApi, request, context, {
+      isVisible: ({ errorCode }, image) =>
+        errorCode !== ErrorCode.NONE ||
+        changed.every((feature) => finalizedLevel(image, feature) === wanted.get(feature.name))
+    })
   },
   failed: (failure) => ({ ...failure, results: [] })
 }))

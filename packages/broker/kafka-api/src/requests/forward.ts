@@ -17,27 +17,40 @@ export function forwardedFrom(client: Pick<RequestContext, 'connection' | 'clien
   return { principal: client.connection.principal, clientId: client.clientId }
 }
 
+/** Adjusts the response if the request was sent more than once, because an earlier attempt may have taken effect. */
+export type AfterEarlierAttempt<Response> = (response: Response) => Response | Promise<Response>
+
 /**
  * Forwards a request to the active controller, using the same version as the client. On failure, rejects with a
  * ProtocolError that carries the controller's error code. The code is REQUEST_TIMED_OUT if no controller responded.
  */
 export async function forwardRequest<Request, RequestInput, Response, ResponseInput>(
+  ...call: Parameters<typeof forwardWithIndex<Request, RequestInput, Response, ResponseInput>>
+): Promise<Response> {
+  return (await forwardWithIndex(...call)).response
+}
+
+/** Like `forwardRequest`, but also returns the change's index in the metadata log if the controller reports it. */
+export async function forwardWithIndex<Request, RequestInput, Response, ResponseInput>(
   { controller, timeoutMsMax }: ForwardPorts,
   api: Api<Request, RequestInput, Response, ResponseInput>,
   request: RequestInput & { readonly timeoutMs?: number | undefined },
   context: RequestContext,
-  /** Adjusts the response if the request was sent more than once, because an earlier attempt may have taken effect. */
-  afterEarlierAttempt: (response: Response) => Response | Promise<Response> = (response) => response
-): Promise<Response> {
+  afterEarlierAttempt: AfterEarlierAttempt<Response> = (response) => response
+): Promise<{ readonly response: Response; readonly index: number | undefined }> {
   const timeoutMs = forwardTimeoutMs(request.timeoutMs, timeoutMsMax)
   let again = false
+  let index: number | undefined
   const onResent = (): void => {
     again = true
   }
+  const onIndex = (reported: number): void => {
+    index = reported
+  }
   try {
-    const options = { timeoutMs, from: forwardedFrom(context), onResent }
+    const options = { timeoutMs, from: forwardedFrom(context), onResent, onIndex }
     const response = await controller.forward(api, context.apiVersion, request, options)
-    return again ? await afterEarlierAttempt(response) : response
+    return { response: again ? await afterEarlierAttempt(response) : response, index }
   } catch (error) {
     if (error instanceof ProtocolError) throw error
     const message = `${api.name}: no active controller responded within ${timeoutMs} ms. The request may still have taken effect`

@@ -8,6 +8,7 @@ import { DeleteTopicsApi } from '@gregor/protocol/messages/delete-topics'
 import { ElectLeadersApi } from '@gregor/protocol/messages/elect-leaders'
 import { IncrementalAlterConfigsApi } from '@gregor/protocol/messages/incremental-alter-configs'
 import { UnregisterBrokerApi } from '@gregor/protocol/messages/unregister-broker'
+import { UpdateFeaturesApi } from '@gregor/protocol/messages/update-features'
 import { Harness } from '../support/harness.ts'
 
 const ZERO = 'AAAAAAAAAAAAAAAAAAAAAA'
@@ -26,6 +27,60 @@ async function isSettled(promise: Promise<unknown>): Promise<boolean> {
   await new Promise(setImmediate)
   return settled
 }
+
+describe('a request whose change is reverted by a later change', () => {
+  const timeoutMs = 30_000
+  const succeeded = { errorCode: 0, errorMessage: null }
+  const partitionResult = [{ partitionId: 0, ...succeeded }]
+
+  test.each<[keyof typeof ApiKey, (harness: Harness) => Promise<unknown>, object]>([
+    [
+      'CreateTopics',
+      (harness) => harness.call(CreateTopicsApi, 7, creating('gone')),
+      { topics: [{ name: 'gone', topicId: ZERO, ...succeeded, configs: [] }] }
+    ],
+    [
+      'DeleteTopics',
+      (harness) => harness.call(DeleteTopicsApi, 5, { topicNames: ['flights'], timeoutMs }),
+      { responses: [{ name: 'flights', topicId: ZERO, ...succeeded }] }
+    ],
+    [
+      'CreatePartitions',
+      (harness) =>
+        harness.call(CreatePartitionsApi, 3, {
+          topics: [{ name: 'flights', count: 5, assignments: null }],
+          timeoutMs,
+          validateOnly: false
+        }),
+      { results: [{ name: 'flights', ...succeeded }] }
+    ],
+    [
+      'ElectLeaders',
+      (harness) => harness.call(ElectLeadersApi, 2, { electionType: 0, topicPartitions: null, timeoutMs }),
+      { errorCode: 0, replicaElectionResults: [{ topic: 'flights', partitionResult }] }
+    ],
+    [
+      'UpdateFeatures',
+      (harness) =>
+        harness.call(UpdateFeaturesApi, 1, {
+          featureUpdates: [{ feature: 'share.version', maxVersionLevel: 2, upgradeType: 1 }],
+          timeoutMs,
+          validateOnly: false
+        }),
+      { ...succeeded, results: [] }
+    ]
+  ])('%s completes once the broker has applied the index of the change', async (name, call, response) => {
+    const harness = new Harness()
+    harness.cluster.addTopic({ name: 'flights', leaders: [2] })
+    harness.controller.answers.set(ApiKey[name], { throttleTimeMs: 0, ...response })
+    harness.controller.index = harness.cluster.image.appliedIndex + 1
+    const pending = call(harness)
+    expect(await isSettled(pending)).toBe(false)
+    harness.cluster.addTopic({ name: 'unrelated', leaders: [1] })
+    expect(await isSettled(pending)).toBe(true)
+    expect(await pending).toMatchObject(response)
+  })
+})
 
 describe('CreateTopics', () => {
   test("is forwarded on behalf of the client, in the client's request version", async () => {

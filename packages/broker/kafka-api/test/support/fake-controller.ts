@@ -22,6 +22,8 @@ export class FakeController implements AdminForwarder, ProducerIdAllocator {
   reachable = true
   /** Simulates a controller change. Each request is sent twice, and `answers` applies to the second attempt. */
   moves = false
+  /** The log index that is reported with each response. Older controllers report none. */
+  index: number | undefined
   private readonly cluster: FakeCluster
   private nextProducerId = 1000
 
@@ -33,11 +35,12 @@ export class FakeController implements AdminForwarder, ProducerIdAllocator {
     api: Api<Request, RequestInput, Response, ResponseInput>,
     version: number,
     request: RequestInput,
-    { onResent, ...options }: Parameters<AdminForwarder['forward']>[3]
+    { onResent, onIndex, ...options }: Parameters<AdminForwarder['forward']>[3]
   ): Promise<Response> {
     this.forwarded.push({ apiKey: api.key, version, request, ...options })
     if (this.moves) onResent?.()
     if (!this.reachable) return Promise.reject(new Error('no controller'))
+    if (this.index !== undefined) onIndex?.(this.index)
     const response =
       this.answers.get(api.key) ??
       (api.key === ApiKey.CreateTopics ? this.createTopics(request as CreateTopicsRequestInput) : undefined)

@@ -1659,34 +1659,45 @@ export const ForwardRequest: Codec<ForwardRequest, ForwardRequestInput> = codec(
 export interface ForwardResponse {
   /** The response body, without its header. */
   readonly body: Buffer
+  /** A node has the change once it has applied the metadata log up to this index. 0 if unknown. */
+  readonly index: number
 }
 export interface ForwardResponseInput {
   readonly body?: Uint8Array | undefined
+  readonly index?: number | undefined
 }
 function sizeForwardResponse(message: ForwardResponseInput): number {
   let size = 0
   if (message.body !== undefined && message.body.length > 0) size += 1 + sizeBytes(message.body)
+  if (message.index !== undefined && message.index !== 0) size += 1 + sizeSint64(message.index)
   return size
 }
 function writeForwardResponse(message: ForwardResponseInput, writer: WireWriter): void {
   if (message.body !== undefined && message.body.length > 0) {
     writer.uint32(10).bytes(message.body)
   }
+  if (message.index !== undefined && message.index !== 0) {
+    writer.uint32(16).sint64(message.index)
+  }
 }
 function readForwardResponse(reader: Reader, end: number): ForwardResponse {
   let body: Buffer = noBytes
+  let index = 0
   while (reader.pos < end) {
     const tag = reader.tag()
     switch (tag) {
       case 10:
         body = readBytes(reader)
         break
+      case 16:
+        index = readSint64(reader)
+        break
       default:
         reader.skipType(tag & 7)
     }
   }
   checkEnd(reader, end)
-  return { body }
+  return { body, index }
 }
 export const ForwardResponse: Codec<ForwardResponse, ForwardResponseInput> = codec({ size: sizeForwardResponse, write: writeForwardResponse, read: readForwardResponse })
 
