@@ -4,7 +4,7 @@ import { KafkaError } from '../errors.ts'
 import { Alarm } from '../alarm.ts'
 import { unlessFailed } from '../checked.ts'
 import { leadersOf } from '../leaders.ts'
-import { partitionText } from '../partitions.ts'
+import { partitionText, type TopicPartition } from '../partitions.ts'
 import { neverAborted } from '../retry.ts'
 import type { UnpackLimits } from './acquired.ts'
 import type { ConsumerSession, Delivery, Outcome, Verdict } from './deliveries.ts'
@@ -71,6 +71,8 @@ export class ShareConsumer {
   readonly #member: ShareMember
   readonly #locks: Locks
   readonly #links = new Map<number, LeaderLink>()
+  /** The metadata requests in flight, by topic. */
+  readonly #leaderLookups = new Map<string, Promise<ReadonlyMap<string, number>>>()
   readonly #alarm: Alarm
   #routes: Routes | undefined
   #routesEndMs = 0
@@ -220,7 +222,7 @@ export class ShareConsumer {
     const place = this.#locks.get(lock)?.place
     if (place === undefined) return lockIsGone
     try {
-      const leader = (await leadersOf(this.#session.cluster, [place])).get(partitionText(place))
+      const leader = await this.#leaderOf(place)
       if (leader === undefined) throw new KafkaError(`${partitionText(place)} has no leader`)
       const link = this.#linkTo(leader)
       await link.adopt(lock)
@@ -229,6 +231,15 @@ export class ShareConsumer {
       if (!(error instanceof KafkaError)) throw error
       return { status: 'failed', why: error.message, errorCode: error.code }
     }
+  }
+
+  /** During a failover, the acknowledgements of hundreds of records need the leader at once, so they share a request. */
+  async #leaderOf(place: TopicPartition): Promise<number | undefined> {
+    const lookups = this.#leaderLookups
+    const lookup =
+      lookups.get(place.topic) ?? leadersOf(this.#session.cluster, [place]).finally(() => lookups.delete(place.topic))
+    lookups.set(place.topic, lookup)
+    return (await lookup).get(partitionText(place))
   }
 
   readonly #reroute = (): void => {
