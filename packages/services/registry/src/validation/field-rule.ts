@@ -1,6 +1,7 @@
 import type { SchemaTag } from '@gregor/schemas'
 import { unaliased } from '../core/queries.ts'
-import { defaultContext } from '../core/subject.ts'
+import type { Version } from '../core/schema.ts'
+import { contextOf, defaultContext } from '../core/subject.ts'
 import type { Registry } from '../registry.ts'
 import type { Claim, Field } from './claims.ts'
 
@@ -26,15 +27,19 @@ export async function validatorOf(
       `it has no schema id, but topic ${topic} requires one; write it with a serializer that uses the schema registry`
   const { state } = store.reader
   const name = 'id' in tag ? `id ${tag.id}` : `GUID ${tag.guid}`
-  const versions = 'id' in tag ? state.withId(defaultContext, tag.id) : state.withGuid(tag.guid)
-  const subjects = new Set(versions.map(({ subject }) => subject))
-  const problemWith = (subject: string): string | undefined =>
-    subjects.has(unaliased(state, subject)) ? undefined : `${name} is not registered for ${subject}`
+  // This runs for every batch, and thousands of subjects may share a schema, so it searches only the subject's versions.
+  const hasTag = ({ subject, id, guid }: Version): boolean =>
+    'id' in tag ? id === tag.id && contextOf(subject) === defaultContext : guid === tag.guid
+  const registered = new Map<string, boolean>()
+  const problemWith = (subject: string): string | undefined => {
+    if (!registered.has(subject)) registered.set(subject, state.versionsOf(unaliased(state, subject)).some(hasTag))
+    return registered.get(subject) === true ? undefined : `${name} is not registered for ${subject}`
+  }
   if (strategy.endsWith('.TopicNameStrategy')) {
     const problem = problemWith(`${topic}-${field}`)
     return () => problem
   }
-  const [schema] = versions
+  const [schema] = 'id' in tag ? state.withId(defaultContext, tag.id) : state.withGuid(tag.guid)
   if (schema === undefined) return () => `${name} is not registered`
   const facts = await comparer.factsOf(state, schema)
   const prefix = strategy.endsWith('.TopicRecordNameStrategy') ? `${topic}-` : ''

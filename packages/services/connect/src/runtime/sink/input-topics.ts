@@ -14,6 +14,7 @@ export class InputTopics {
   readonly names: readonly string[] | null
   readonly #task: Pick<TaskContext, 'task' | 'taskCount'>
   readonly #selects: (name: string) => boolean
+  readonly #nameIndexes: ReadonlyMap<string, number>
   readonly #topicIds = new Map<string, string>()
   readonly #assigned = new Set<string>()
 
@@ -23,6 +24,7 @@ export class InputTopics {
     if (typeof pattern === 'string') throw new Error(`topics.regex is not valid: ${pattern}.`)
     const deadLetters = config.optional('errors.deadletterqueue.topic.name')
     this.names = pattern === undefined ? names : null
+    this.#nameIndexes = new Map(names.map((name, index) => [name, index]))
     this.#task = { task, taskCount }
     this.#selects = (name) => pattern === undefined || (pattern(name) && name !== deadLetters && !name.startsWith('__'))
   }
@@ -59,7 +61,7 @@ export class InputTopics {
 
   #isOwn({ topic, partition }: AssignedPartition): boolean {
     const { task, taskCount } = this.#task
-    const first = this.names?.indexOf(topic) ?? partitionOfKey(Buffer.from(topic), taskCount)
+    const first = this.#nameIndexes.get(topic) ?? partitionOfKey(Buffer.from(topic), taskCount)
     return (first + partition) % taskCount === task
   }
 }
