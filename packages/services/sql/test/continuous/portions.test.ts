@@ -76,3 +76,18 @@ describe('the records of a step', () => {
     expect(endsWith(100, 4)).toEqual([4, 3])
   })
 })
+
+test('buffered records do not keep the rest of their fetch response in memory', () => {
+  const partition = partitionWith('stream', [])
+  const bytes = Buffer.alloc(4 << 20)
+    .subarray(1000, 1200)
+    .fill('record')
+  const batches = [{ baseOffset: 0, lastOffset: 0, count: 1 } as BatchHeader]
+  partition.accept(
+    { records: { bytes, batches }, nextOffset: 1, highWatermark: 1 },
+    { startedAtMs: 0, hadRecords: true }
+  )
+  const buffered = partition.peek(1).slices[0]!.records.bytes
+  expect(buffered).toEqual(bytes)
+  expect(buffered.buffer.byteLength).toBe(partition.bufferedBytes)
+})

@@ -1,3 +1,4 @@
+import { detachedCopy } from '@gregor/base'
 import { Alarm, type Delivery, KafkaError, recordSize, type ShareConsumer } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import { DataLossError, type QueueSinkContext, RecordError } from '../../kit/index.ts'
@@ -92,7 +93,7 @@ export class Worker {
     try {
       for (const delivery of await this.#queue.take(options)) {
         this.#nextProbeMs = recordsMax === 1 ? startMs + PROBE_MS : 0
-        this.#start({ delivery, lockedUntilMs: startMs + delivery.lockMs })
+        this.#start({ delivery: detached(delivery), lockedUntilMs: startMs + delivery.lockMs })
       }
     } catch (error) {
       if (!(error instanceof KafkaError) || error.code !== ErrorCode.OFFSET_OUT_OF_RANGE) throw error
@@ -171,5 +172,15 @@ export class Worker {
         (error: unknown) => this.#failures.push(error)
       )
     }
+  }
+}
+
+/** Copies a record out of its batch. A held record would otherwise keep the whole batch in memory during retries. */
+function detached({ key, value, headers, ...rest }: Delivery): Delivery {
+  return {
+    ...rest,
+    key: key && detachedCopy(key),
+    value: value && detachedCopy(value),
+    headers: headers.map((header) => ({ ...header, value: header.value && detachedCopy(header.value) }))
   }
 }

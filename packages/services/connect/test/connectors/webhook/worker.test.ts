@@ -1,6 +1,6 @@
 import { pause } from '@gregor/base'
 import type { Delivery, Outcome } from '@gregor/client'
-import { describe, expect, test } from '@jest/globals'
+import { describe, expect, jest, test } from '@jest/globals'
 import { ManualTime } from '../../../../../../test/support/manual-time.ts'
 import { webhookPlugins } from '../../../src/connectors/webhook/plugins.ts'
 import { resultOf, Unreachable, type WebhookResponse } from '../../../src/connectors/webhook/response.ts'
@@ -9,6 +9,7 @@ import { type Queue, Worker, type WorkerContext } from '../../../src/connectors/
 import { Config, logicalTypes } from '../../../src/kit/index.ts'
 
 const lockMs = 15_000
+const batch = Buffer.alloc(1 << 20, 'kvvhhh')
 const responseOf = (status: number, retryAfter?: string): WebhookResponse => ({ status, retryAfter, text: '' })
 
 function unreachable(): WebhookResponse {
@@ -49,9 +50,9 @@ function start(
           partition: 0,
           offset,
           timestamp: 0,
-          key: null,
-          value: null,
-          headers: [],
+          key: batch.subarray(0, 1),
+          value: batch.subarray(1, 3),
+          headers: [{ key: 'trace', value: batch.subarray(3, 6) }],
           deliveryCount: 1,
           lock: offset,
           lockMs
@@ -102,6 +103,18 @@ describe('the webhook worker', () => {
     })
     await advance(60)
     expect(state.taken).toBe(takenBefore)
+  })
+
+  test('does not keep the batch of a held record in memory', async () => {
+    const { context, advance } = start(1, () => responseOf(503))
+    const decode = jest.spyOn(context, 'decode')
+    await advance(1)
+    const { key, value, headers } = decode.mock.calls[0]![0]
+    expect([key, value, headers[0]!.value].map((bytes) => Buffer.from(bytes!.buffer).toString())).toEqual([
+      'k',
+      'vv',
+      'hhh'
+    ])
   })
 
   test('delivers other records while one keeps failing', async () => {

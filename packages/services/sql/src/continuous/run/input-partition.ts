@@ -1,3 +1,4 @@
+import { detachedCopy } from '@gregor/base'
 import type { FetchedRecords, TopicPartition } from '@gregor/client'
 import type { BatchHeader } from '@gregor/protocol'
 import type { PlanInput } from '../plan/plan.ts'
@@ -26,6 +27,16 @@ interface Fetch {
   readonly nextOffset: number
   readonly highWatermark: number
 }
+
+/** Fetched bytes are copied if the buffer that contains them is more than this many times their size. */
+const RETAINED_RATIO_MAX = 2
+
+/**
+ * A partition can stay paused while others replay a backlog. Each of its small fetches would keep a large response in
+ * memory for that long, without counting toward the buffer limit.
+ */
+const withoutResponse = (bytes: Buffer): Buffer =>
+  bytes.buffer.byteLength > bytes.length * RETAINED_RATIO_MAX ? detachedCopy(bytes) : bytes
 
 /** The position in one partition of an input, and the records that are fetched but not yet processed. */
 export class InputPartition {
@@ -67,7 +78,8 @@ export class InputPartition {
     if (fetch.nextOffset >= fetch.highWatermark) this.endSeenAtMs = startedAtMs
     if (isEmpty && !this.hasBuffered) this.caughtUpAtMs = this.endSeenAtMs
     if (isEmpty) return
-    this.#fetches.push({ ...fetch, endSeenAtMs: this.endSeenAtMs })
+    const records = { bytes: withoutResponse(fetch.records.bytes), batches: fetch.records.batches }
+    this.#fetches.push({ ...fetch, records, endSeenAtMs: this.endSeenAtMs })
     this.fetchOffset = fetch.nextOffset
     this.bufferedBytes += fetch.records.bytes.length
   }
