@@ -6,8 +6,13 @@ import { allowCommand, denyingText } from './allow-command.ts'
 import type { RecentUses } from './recent-uses.ts'
 import type { Permission, Permissions } from './permissions.ts'
 
-/** The maximum number of cached decisions per connection. The cache is cleared when it is full. */
-const DECISIONS_MAX = 1000
+/**
+ * The memory for one connection's cached decisions. The cache is cleared when it is full. Each fetch checks every topic
+ * in its session, so the cache must hold thousands of topic names.
+ */
+const CACHE_BYTES_MAX = 1 << 20
+/** The approximate size of a cached decision without its resource name. */
+const DECISION_BYTES = 100
 /** How often the use of a permission is recorded while a connection keeps using it. */
 const RECORD_EVERY_MS = 60_000
 
@@ -35,7 +40,7 @@ export class ClientPermissions {
   readonly #audit: AuditLog
   readonly #uses: RecentUses
   readonly #decisions = new Map<Permission, Map<string, CachedDecision>>()
-  #count = 0
+  #cachedBytes = 0
 
   constructor(connection: ClientConnection, { rules, audit, uses }: ClientPermissionsOptions) {
     this.rules = rules
@@ -96,9 +101,11 @@ export class ClientPermissions {
   }
 
   #remember(permission: Permission, name: string): CachedDecision {
-    if (this.#count++ === DECISIONS_MAX) {
+    const bytes = DECISION_BYTES + name.length
+    this.#cachedBytes += bytes
+    if (this.#cachedBytes > CACHE_BYTES_MAX) {
       this.#decisions.clear()
-      this.#count = 1
+      this.#cachedBytes = bytes
     }
     let byName = this.#decisions.get(permission)
     if (byName === undefined) this.#decisions.set(permission, (byName = new Map()))
