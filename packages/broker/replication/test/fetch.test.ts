@@ -1,4 +1,4 @@
-import { describe, expect, test } from '@jest/globals'
+import { describe, expect, jest, test } from '@jest/globals'
 import { BrokerId, LeaderEpoch, NO_EPOCH, Offset, PartitionIndex, TopicId } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import { NotLeaderError, OffsetSpec, type FetchOutcome, type FetchMemory } from '../src/index.ts'
@@ -429,3 +429,35 @@ describe('a coordinator scan', () => {
     )
   })
 })
+
+test.each([
+  { limit: 'response', maxBytes: 2500, entryBytes: 1 << 20, batches: 2, reads: 6 },
+  { limit: 'partition', maxBytes: 1 << 20, entryBytes: 500, batches: 1, reads: 300 }
+])(
+  'a fetch of 300 uncached entries makes $reads reads if batches exceed the $limit limit',
+  async ({ maxBytes, entryBytes, batches, reads }) => {
+    const cluster = await withRecords(['.'.repeat(1000)])
+    jest.spyOn(cluster.log(1), 'readCached').mockReturnValue(undefined)
+    const read = jest.spyOn(cluster.log(1), 'read')
+    const epochs = { currentLeaderEpoch: NO_EPOCH, lastFetchedEpoch: NO_EPOCH }
+    const entries = Array.from({ length: 300 }, () => ({
+      topicId,
+      partition: p0,
+      fetchOffset: Offset(0),
+      maxBytes: entryBytes,
+      ...epochs
+    }))
+    const outcomes: FetchOutcome[] = []
+    cluster
+      .node(1)
+      .manager.fetch({ maxWaitMs: 500, minBytes: 1, maxBytes, readCommitted: false, entries }, (all) =>
+        outcomes.push(...all)
+      )
+    await cluster.settle()
+    expect(outcomes.map(({ errorCode, highWatermark }) => [errorCode, highWatermark])).toEqual(
+      entries.map(() => [0, 1])
+    )
+    expect(outcomes.flatMap(({ records }) => valuesIn(records))).toHaveLength(batches)
+    expect(read).toHaveBeenCalledTimes(reads)
+  }
+)

@@ -114,7 +114,7 @@ export class FetchSessionCache {
       partitions,
       finish: (outcomes, now) => {
         const session = request.sessionEpoch === INITIAL_EPOCH ? this.create(request, now) : undefined
-        outcomes.forEach((outcome, index) => session?.respond(partitions[index]!, outcome))
+        outcomes.forEach((outcome, index) => session?.respond(session.find(partitions[index]!)!, outcome))
         return ok({ sessionId: session?.id ?? NO_SESSION, included: partitions.map((_partition, index) => index) })
       },
       skip: () => ok(NO_SESSION)
@@ -135,7 +135,7 @@ export class FetchSessionCache {
   private incrementalContext(session: FetchSession): FetchContext {
     const { partitions, epoch } = session
     return {
-      partitions,
+      partitions: partitions.map(({ requested }) => requested),
       finish: (outcomes) => {
         // A later request in the same session completed first. The session state now reflects that request's response.
         if (session.epoch !== epoch) return err(ErrorCode.INVALID_FETCH_SESSION_EPOCH)
@@ -214,13 +214,17 @@ class FetchSession {
     return this.cached.size
   }
 
-  get partitions(): FetchPartition[] {
-    return Array.from(this.cached.values(), ({ requested }) => requested)
+  get partitions(): CachedPartition[] {
+    return [...this.cached.values()]
+  }
+
+  find(requested: FetchPartition): CachedPartition | undefined {
+    return this.cached.get(keyOf(requested))
   }
 
   update(partitions: readonly FetchPartition[]): void {
     for (const requested of partitions) {
-      const known = this.cached.get(keyOf(requested))
+      const known = this.find(requested)
       if (known === undefined) {
         this.cached.set(keyOf(requested), { requested, highWatermark: -1, logStartOffset: -1 })
       } else known.requested = requested
@@ -232,10 +236,7 @@ class FetchSession {
   }
 
   /** Returns true if the response must include the partition. Also remembers what is sent to the client. */
-  respond(requested: FetchPartition, outcome: PartitionOutcome): boolean {
-    const key = keyOf(requested)
-    const partition = this.cached.get(key)
-    if (partition === undefined) return true
+  respond(partition: CachedPartition, outcome: PartitionOutcome): boolean {
     const failed = outcome.errorCode !== ErrorCode.NONE
     const changed =
       failed ||
@@ -248,6 +249,7 @@ class FetchSession {
     partition.highWatermark = failed ? -1 : outcome.highWatermark
     partition.logStartOffset = failed ? -1 : outcome.logStartOffset
     if (outcome.records.length > 0) {
+      const key = keyOf(partition.requested)
       this.cached.delete(key)
       this.cached.set(key, partition)
     }

@@ -63,6 +63,12 @@ type Source = Pick<PartitionLog, 'read'>
 
 const noTier: Source = { read: () => Promise.reject(new Error(noTierAdvice)) }
 
+/**
+ * A response is considered full once this many file reads have found a batch that does not fit. Otherwise a consumer
+ * that lags on hundreds of partitions would wait for a useless read from each of them.
+ */
+const OVERSIZED_READS_MAX = 4
+
 interface WatchedPartition {
   /** The index of the partition's entry in the request. */
   readonly index: number
@@ -89,6 +95,7 @@ class DelayedFetch implements FetchWatcher, Expiring {
   readonly #outcomes: FetchOutcome[] = []
   #bytesLeft: number
   #bytesRead = 0
+  #oversizedReads = 0
   #empty = true
   #requestedMemory = false
 
@@ -109,7 +116,8 @@ class DelayedFetch implements FetchWatcher, Expiring {
   /** Whether the fetch must wait because there is too little data and no error to report. */
   #mustWait(): boolean {
     const { maxWaitMs, minBytes, entries } = this.#request
-    if (entries.length === 0 || (maxWaitMs <= 0 && this.#fetcher.context.coldRecordsOf === undefined)) return false
+    const hasTier = this.#fetcher.context.coldRecordsOf !== undefined
+    if (entries.length === 0 || (maxWaitMs <= 0 && !hasTier)) return false
     for (const [index, entry] of entries.entries()) {
       const plan = planFetch(this.#fetcher.partitions, entry, this.#request)
       if (plan.kind === 'answer') return false
@@ -118,6 +126,8 @@ class DelayedFetch implements FetchWatcher, Expiring {
         continue
       }
       this.#available += plan.bytes
+      // With tiered storage, the loop continues in order to start the downloads for the remaining partitions.
+      if (this.#available >= minBytes && !hasTier) return false
       this.#watched.set(plan.found.partition, { index, bytes: plan.bytes })
     }
     return this.#coldWaitMs === undefined
@@ -257,6 +267,8 @@ class DelayedFetch implements FetchWatcher, Expiring {
 
   /** A leader that was fenced during the file read must not return the records. (P14) */
   #resume(entry: FetchEntry, found: Readable, read: LogRead): void {
+    const didNotFit = read.records.length === 0 && !this.#empty && this.#bytesLeft < entry.maxBytes
+    if (didNotFit && ++this.#oversizedReads === OVERSIZED_READS_MAX) this.#bytesLeft = 0
     const now = this.#findAgain(entry)
     if (now.ok && now.role === found.role) this.#take(found, read)
     else
