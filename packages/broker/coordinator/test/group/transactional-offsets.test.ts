@@ -130,7 +130,7 @@ describe('transactional offsets', () => {
     expect(refused()).toBeUndefined()
     story.refuse()
     expect(refused()).toBe(ErrorCode.COORDINATOR_NOT_AVAILABLE)
-    expect(story.core.state.pendingOffsets.producerCount).toBe(0)
+    expect([...story.core.state.pendingOffsets.groupIds()]).toEqual([])
   })
 
   test('are restored if the log rejects the marker', () => {
@@ -151,7 +151,7 @@ describe('transactional offsets', () => {
   test('are rejected individually if their metadata is too long', () => {
     const story = new GroupStory()
     expect(commit(story, 10, { metadata: 'x'.repeat(5000) })()).toBe(ErrorCode.OFFSET_METADATA_TOO_LARGE)
-    expect(story.core.state.pendingOffsets.producerCount).toBe(0)
+    expect([...story.core.state.pendingOffsets.groupIds()]).toEqual([])
   })
 })
 
@@ -222,7 +222,7 @@ describe('offsets of an open transaction', () => {
     commit(story, 11, { partition: 1 })
     expect(story.deleteOffsets('orders', 1).response!.topics[0]!.partitions[0]!.errorCode).toBe(ErrorCode.NONE)
     story.handle({ type: 'topics-deleted', topics: new Set(['orders']) })
-    expect(story.core.state.pendingOffsets.producerCount).toBe(0)
+    expect([...story.core.state.pendingOffsets.groupIds()]).toEqual([])
     end(story, 'commit')
     expect(story.offsets()).toEqual({})
   })

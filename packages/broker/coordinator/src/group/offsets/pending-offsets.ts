@@ -35,12 +35,6 @@ export class PendingOffsets {
     this.counts = new VersionedMap(undoLog)
   }
 
-  /** The number of producers that have pending offsets. */
-  get producerCount(): number {
-    const offsets = Array.from(this.byKey.entries()).flatMap(([, pending]) => pending)
-    return new Set(offsets.map(({ producerId }) => producerId)).size
-  }
-
   groupIds(): MapIterator<string> {
     return this.counts.keys()
   }
