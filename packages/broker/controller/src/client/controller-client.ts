@@ -55,9 +55,16 @@ const forwardBytesMax = defaultPeerLimits.messageBytesMax - 64 * 1024
 
 export class RetryingControllerClient implements ControllerClient {
   readonly #options: ControllerClientOptions
+  #isStopped = false
 
   constructor(options: ControllerClientOptions) {
     this.#options = options
+  }
+
+  /** Fails pending and later requests. Their retries would keep the process running until they time out. */
+  stop(): void {
+    this.#isStopped = true
+    this.#options.leader.changed()
   }
 
   async forward<Request, RequestInput, Response, ResponseInput>(
@@ -143,7 +150,7 @@ export class RetryingControllerClient implements ControllerClient {
     let last = 'the leader of the quorum is unknown'
     let hint = NO_BROKER
     let sent = false
-    for (;;) {
+    while (!this.#isStopped) {
       const leftMs = deadlineMs - clock.monotonicMs()
       if (leftMs <= 0) throw unavailable(what, timeoutMs, last)
       const reason = abortReason?.()
@@ -161,6 +168,7 @@ export class RetryingControllerClient implements ControllerClient {
       }
       await leader.wait(Math.min(RETRY_MS, Math.max(deadlineMs - clock.monotonicMs(), 0)))
     }
+    throw new ControllerUnavailableError(`${what}: this node stopped before the active controller responded`)
   }
 
   /** Returns the response, or the reason why no response arrived. Stops waiting if another node becomes the leader. */

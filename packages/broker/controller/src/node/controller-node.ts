@@ -61,7 +61,7 @@ import { QuorumMembership } from '../quorum/quorum-membership.ts'
 import { RaftDriver } from '../raft/raft-driver.ts'
 import type { RaftStorage } from '../raft/raft-storage.ts'
 import { raftTiming } from '../raft/raft-timing.ts'
-import type { BrokerLifecycle, ControllerClient, ControllerNode, DeltaListener } from '../types.ts'
+import type { BrokerLifecycle, ControllerNode, DeltaListener } from '../types.ts'
 import { ActiveController } from './active-controller.ts'
 import { isMajorityDown } from '../core/quorum/majority-down.ts'
 import { affectsAllBrokers } from './awaited-brokers.ts'
@@ -183,7 +183,7 @@ class Node implements ControllerNode {
   #awaitedWarning: Timer | undefined
   /** The most recent leader that was not this node. */
   #formerLeader = NO_BROKER
-  readonly client: ControllerClient
+  readonly client: RetryingControllerClient
 
   constructor(options: ControllerNodeOptions) {
     this.#options = options
@@ -330,6 +330,7 @@ class Node implements ControllerNode {
       this.#raft.handOver((voter) => this.#placement.rank(voter))
       await this.#tracker.wait(HAND_OVER_WAIT_MS)
     }
+    this.client.stop()
     await this.#raft.stop()
     this.#book.close()
   }

@@ -261,6 +261,20 @@ describe('when nodes stop and start', () => {
     expect(cluster.time.monotonicMs() - startMs).toBeGreaterThanOrEqual(5_000)
   })
 
+  test('a stopped node fails its pending controller requests instead of retrying them', async () => {
+    await started()
+    for (const id of [1, 2]) await cluster.kill(id)
+    const node = cluster.node(3)
+    const requests = Promise.allSettled([cluster.requestTopic(3, 'topic', 30_000), node.client.allocateProducerIds()])
+    await cluster.time.pass(2_000)
+    await cluster.finish(node.stop())
+    cluster.nodes.delete(3)
+    const stoppedMs = cluster.time.monotonicMs()
+    const failed = { reason: expect.any(ControllerUnavailableError) }
+    expect(await cluster.finish(requests)).toMatchObject([failed, failed])
+    expect(cluster.time.monotonicMs() - stoppedMs).toBeLessThan(100)
+  })
+
   test('an active controller hands over leadership before it stops', async () => {
     await started()
     const leaving = cluster.activeId
