@@ -33,8 +33,8 @@ export interface BrokerLifecycleOptions {
   readonly isCordoned: () => boolean
   /** Returns the broker's log end offsets if the controller is waiting for them at this applied index. */
   readonly awaitedLogEnds?: (appliedIndex: number) => LogEndsInput | undefined
-  /** Whether the metadata shows that too few voters are running to form a quorum. */
-  readonly isMajorityDown: () => boolean
+  /** Whether the metadata shows that the other brokers, and with them the quorum, are stopping or have stopped. */
+  readonly isLastBroker: () => boolean
   readonly leader: LeaderTracker
   readonly linkTo: (controller: BrokerId) => ControllerLink | undefined
   readonly heartbeatIntervalMs: number
@@ -109,11 +109,11 @@ export class BrokerSession implements BrokerLifecycle {
     return this.#askedToShutDown || this.#stopped
   }
 
-  /** True if the other voters have stopped, which is normal for the last nodes when a whole cluster shuts down. */
+  /** True if the other voters have stopped, which is normal for the last broker when a whole cluster shuts down. */
   get isQuorumGone(): boolean {
-    const { clock, isMajorityDown } = this.#options
+    const { clock, isLastBroker } = this.#options
     const silentMs = clock.monotonicMs() - (this.unansweredSinceMs ?? Infinity)
-    return silentMs >= STOPPING_QUORUM_TIMEOUT_MS && isMajorityDown()
+    return silentMs >= STOPPING_QUORUM_TIMEOUT_MS && isLastBroker()
   }
 
   onBrokerEpoch(listener: (epoch: BrokerEpoch) => void): void {

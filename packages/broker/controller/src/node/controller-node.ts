@@ -63,7 +63,7 @@ import type { RaftStorage } from '../raft/raft-storage.ts'
 import { raftTiming } from '../raft/raft-timing.ts'
 import type { BrokerLifecycle, ControllerNode, DeltaListener } from '../types.ts'
 import { ActiveController } from './active-controller.ts'
-import { isMajorityDown } from '../core/quorum/majority-down.ts'
+import { isLastBroker } from '../core/quorum/last-broker.ts'
 import { affectsAllBrokers } from './awaited-brokers.ts'
 import { BrokerProber } from './broker-prober.ts'
 import { logDelta } from './change-log.ts'
@@ -245,7 +245,7 @@ class Node implements ControllerNode {
         isComparingReplicas(this.#image) && index >= recoveryIndex(this.#image)
           ? { logs: options.logEnds?.() ?? [] }
           : undefined,
-      isMajorityDown: () => isMajorityDown(this.#image, this.#raft.confState?.voters ?? [], nodeId),
+      isLastBroker: () => isLastBroker(this.#image, this.#raft.confState?.voters ?? [], nodeId),
       leader: this.#tracker,
       linkTo,
       onRoundTrip,

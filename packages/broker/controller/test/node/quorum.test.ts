@@ -229,19 +229,17 @@ describe('when nodes stop and start', () => {
     expect(partitions.map(({ leader }) => leader)).not.toContain(leaving)
   })
 
-  test.each([
-    { ids: [1, 2, 3], controller: 'first', approvals: [true, true, false] },
-    { ids: [1, 2, 3], controller: 'last', approvals: [true, true, false] },
-    { ids: [1, 2, 3, 4, 5], controller: 'last', approvals: [true, true, true, false, false] }
-  ])(
-    'nodes $ids stop in turn without waiting for a quorum that is gone (controller $controller)',
-    async ({ ids, controller, approvals }) => {
-      await started(ids)
+  test.each(['first', 'last'])(
+    'the last broker does not wait for a quorum that has shut down (the controller stops %s)',
+    async (controller) => {
+      await started()
       await cluster.createTopic(1, 'topic')
-      const order = [cluster.activeId, ...ids.filter((id) => id !== cluster.activeId)]
-      for (const [position, id] of (controller === 'first' ? order : order.toReversed()).entries()) {
+      const order = [cluster.activeId, ...cluster.ids.filter((id) => id !== cluster.activeId)]
+      for (const id of controller === 'first' ? order : order.toReversed()) {
         const [node, startMs] = [cluster.node(id), cluster.time.monotonicMs()]
-        expect(await cluster.finish(node.lifecycle.controlledShutdown(5_000))).toEqual({ letGo: approvals[position] })
+        expect(await cluster.finish(node.lifecycle.controlledShutdown(5_000))).toEqual({
+          letGo: cluster.nodes.size > 1
+        })
         await cluster.finish(node.stop())
         cluster.network.kill(id)
         cluster.nodes.delete(id)
@@ -250,11 +248,10 @@ describe('when nodes stop and start', () => {
     }
   )
 
-  test('a controlled shutdown waits for a quorum that is only unreachable, even if another voter is down', async () => {
-    await started()
-    const [leaving, down] = cluster.ids.filter((id) => id !== cluster.activeId) as [number, number]
-    await cluster.kill(down)
-    await cluster.time.until(() => cluster.node(leaving).image.brokers.get(BrokerId(down))?.fenced === true)
+  test('a controlled shutdown waits for an unresponsive quorum if another broker could take over', async () => {
+    await started([1, 2, 3, 4])
+    const [leaving, ...stopping] = cluster.ids.filter((id) => id !== cluster.activeId) as [number, ...number[]]
+    for (const id of stopping) await cluster.finish(cluster.node(id).lifecycle.controlledShutdown(5_000))
     cluster.network.isolate(leaving)
     const startMs = cluster.time.monotonicMs()
     expect(await cluster.finish(cluster.node(leaving).lifecycle.controlledShutdown(5_000))).toEqual({ letGo: false })
