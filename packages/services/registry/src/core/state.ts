@@ -1,4 +1,5 @@
 import { asError } from '@gregor/base'
+import type { SchemaTag } from '@gregor/schemas'
 import type { Config, Mode } from './config.ts'
 import { type Entry, keyOf, parseRecord, recordOf, salvageId, type StoreRecord } from './records.ts'
 import type { Version } from './schema.ts'
@@ -100,6 +101,11 @@ export class RegistryState {
 
   withGuid(guid: string): Version[] {
     return this.#byGuid.all(guid)
+  }
+
+  /** Returns the oldest version that has this GUID, or this id in the default context. */
+  firstTagged(tag: SchemaTag): Version | undefined {
+    return 'id' in tag ? this.#byId.first(idText(defaultContext, tag.id)) : this.#byGuid.first(tag.guid)
   }
 
   referrersOf(place: VersionKey): Version[] {

@@ -39,7 +39,7 @@ export async function validatorOf(
     const problem = problemWith(`${topic}-${field}`)
     return () => problem
   }
-  const [schema] = 'id' in tag ? state.withId(defaultContext, tag.id) : state.withGuid(tag.guid)
+  const schema = state.firstTagged(tag)
   if (schema === undefined) return () => `${name} is not registered`
   const facts = await comparer.factsOf(state, schema)
   const prefix = strategy.endsWith('.TopicRecordNameStrategy') ? `${topic}-` : ''
