@@ -169,15 +169,18 @@ export class TransactionCoordinator {
     }))
   }
 
-  /** Adds partitions to the current transaction, or starts a new transaction. Resolves with an error code. */
-  addPartitions(request: AddPartitions): Promise<number> {
-    return this.markerWaits.after(request.transactionalId, () =>
+  /**
+   * Adds partitions to the current transaction, or starts a new transaction. Resolves with an error code. Unless
+   * `mayWait` is false, the request first waits briefly for the markers of the previous transaction.
+   */
+  addPartitions(request: AddPartitions, { mayWait = true } = {}): Promise<number> {
+    const add = (): Promise<number> =>
       this.submit<number>(request.transactionalId, {
         input: (requestId) => ({ type: 'add-partitions', requestId, ...request }),
         failure: (errorCode) => errorCode,
         isUnknownProducer: (errorCode) => errorCode === UNKNOWN_PRODUCER
       })
-    )
+    return mayWait ? this.markerWaits.after(request.transactionalId, add) : add()
   }
 
   /**
@@ -194,14 +197,12 @@ export class TransactionCoordinator {
 
   /** Commits or aborts a transaction. Resolves when the outcome is final. */
   endTransaction(request: EndTransaction): Promise<ProducerResponse> {
-    return this.markerWaits.after(request.transactionalId, () =>
-      this.submitWithId(request.transactionalId, (requestId, freshProducerId) => ({
-        type: 'end',
-        requestId,
-        freshProducerId,
-        ...request
-      }))
-    )
+    return this.submitWithId(request.transactionalId, (requestId, freshProducerId) => ({
+      type: 'end',
+      requestId,
+      freshProducerId,
+      ...request
+    }))
   }
 
   async describeTransactions({ transactionalIds }: DescribeTransactionsRequest): Promise<DescribeTransactionsResponse> {

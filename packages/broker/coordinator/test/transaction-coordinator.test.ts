@@ -226,14 +226,15 @@ describe('while the markers of the previous transaction are being written', () =
     expect(await broker.answer(added)).toBe(ErrorCode.NONE)
   })
 
-  test('waiting requests are handled in order', async () => {
+  test('a request that must not wait fails immediately', async () => {
     const { broker, next } = await committed(5)
-    const requests = [
-      broker.coordinator.addPartitions(next),
-      broker.coordinator.endTransaction({ ...next, commit: true })
-    ]
-    broker.time.advance(5)
-    expect(await broker.answer(Promise.all(requests))).toMatchObject([0, { errorCode: 0, producerEpoch: 2 }])
+    expect(await broker.coordinator.addPartitions(next, { mayWait: false })).toBe(ErrorCode.CONCURRENT_TRANSACTIONS)
+  })
+
+  test('EndTxn does not wait, because a delayed duplicate could then end the next transaction', async () => {
+    const { broker, next } = await committed(5)
+    const { errorCode } = await broker.coordinator.endTransaction({ ...next, commit: true })
+    expect(errorCode).toBe(ErrorCode.CONCURRENT_TRANSACTIONS)
   })
 
   test('a request waits for at most 50 ms, and its retries do not wait again', async () => {

@@ -1,8 +1,8 @@
 import type { Scheduler, Timer } from '@gregor/base'
 
 /**
- * The limit counts from the start of the marker writes, not from the arrival of a request. Brokers batch the requests
- * of many producers, and an unavailable partition would otherwise delay all of them on every retry.
+ * The limit counts from the start of the marker writes, not from the arrival of a request. A broker has few requests
+ * in flight to each coordinator, and the retries for an unavailable partition would otherwise occupy all of them.
  */
 const WAIT_MS_MAX = 50
 

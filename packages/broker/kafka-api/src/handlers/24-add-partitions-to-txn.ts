@@ -66,7 +66,7 @@ async function addOne(
     producerId: request.v3AndBelowProducerId,
     producerEpoch: request.v3AndBelowProducerEpoch
   }
-  const codeOf = await add(ports, { ...claim, topics }, TransactionVersion.v0)
+  const codeOf = await add(ports, { ...claim, topics }, { clientVersion: TransactionVersion.v0, mayWait: true })
   const reported: CodeOf = (topic, partition) => fencedCode(codeOf(topic, partition), version >= FENCED_VERSION)
   return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, resultsByTopicV3AndBelow: results(topics, reported) }
 }
@@ -77,12 +77,14 @@ async function addAll(
   version: number
 ): Promise<AddPartitionsToTxnResponseInput> {
   const clientVersion = version >= IMPLICIT_VERSION ? TransactionVersion.v2 : TransactionVersion.v0
+  // A producer that waited for its previous transaction would delay the other producers in the request.
+  const mayWait = transactions.length === 1
   const resultsByTransaction = await Promise.all(
     transactions.map(async (transaction) => {
       const { transactionalId, topics, verifyOnly } = transaction
       const codeOf = verifyOnly
         ? await ports.transactions.verifyPartitions(transaction)
-        : await add(ports, transaction, clientVersion)
+        : await add(ports, transaction, { clientVersion, mayWait })
       return { transactionalId, topicResults: results(topics, codeOf) }
     })
   )
@@ -92,7 +94,7 @@ async function addAll(
 async function add(
   { metadata, transactions }: Ports,
   transaction: Omit<AddPartitionsToTxnTransaction, 'verifyOnly'>,
-  clientVersion: TransactionVersion
+  { clientVersion, mayWait }: { readonly clientVersion: TransactionVersion; readonly mayWait: boolean }
 ): Promise<CodeOf> {
   const { transactionalId, producerId, producerEpoch, topics } = transaction
   const { image } = metadata
@@ -100,13 +102,16 @@ async function add(
     isPartition(image, topic, partition) ? ErrorCode.OPERATION_NOT_ATTEMPTED : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
   const missing = topics.some(({ name, partitions }) => partitions.some((index) => !isPartition(image, name, index)))
   if (missing) return exists
-  const errorCode = await transactions.addPartitions({
-    transactionalId,
-    producerId,
-    producerEpoch,
-    topics: topics.map(({ name, partitions }) => ({ topic: name, partitions })),
-    clientVersion
-  })
+  const errorCode = await transactions.addPartitions(
+    {
+      transactionalId,
+      producerId,
+      producerEpoch,
+      topics: topics.map(({ name, partitions }) => ({ topic: name, partitions })),
+      clientVersion
+    },
+    { mayWait }
+  )
   return () => errorCode
 }
 
