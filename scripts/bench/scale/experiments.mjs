@@ -55,7 +55,7 @@ export const experiments = [
     name: 'partitions-at-once',
     title: 'Many partitions',
     about:
-      'One request adds partitions to a topic. A group commits and reads an offset for each partition, with one request each. Then the topic is deleted.',
+      'One request adds partitions to a topic. It returns after about a second even if the brokers are still creating the logs. A group commits and reads an offset for each partition, with one request each. Then the topic is deleted.',
     unit: 'partitions',
     steps: [
       step('grow', 'add partitions'),
