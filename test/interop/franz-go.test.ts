@@ -12,7 +12,9 @@ const describeWithGo = existsSync(tests) ? describe : describe.skip
 describeWithGo('franz-go', () => {
   let cluster: TestCluster
   beforeAll(async () => {
-    cluster = await startTestCluster({ settings: quickShareSettings })
+    // TestShareGroupETL expects every record to arrive, but its consumers occasionally release one record five times.
+    // With the default limit, the broker would have to archive that record (KIP-932).
+    cluster = await startTestCluster({ settings: { ...quickShareSettings, 'group.share.delivery.count.limit': '25' } })
   })
   afterAll(() => cluster?.dispose())
 
