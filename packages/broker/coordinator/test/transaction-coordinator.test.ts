@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import { noMetrics, silentLogger } from '@gregor/base'
+import { noMetrics, pause, silentLogger } from '@gregor/base'
 import { defaultBrokerConfig } from '@gregor/config'
 import { ErrorCode } from '@gregor/protocol'
 import type { WriteTxnMarkersRequestInput } from '@gregor/protocol/messages/write-txn-markers'
@@ -37,8 +37,7 @@ class Coordination {
         leaderOf: () => 1,
         send: async (_broker, request) => {
           this.markers.push(request)
-          if (this.markerWriteMs > 0)
-            await new Promise<void>((resolve) => void this.time.after(this.markerWriteMs, resolve))
+          if (this.markerWriteMs > 0) await pause(this.time, this.markerWriteMs)
           return {
             markers: request.markers.map(({ producerId, topics }) => ({
               producerId,
