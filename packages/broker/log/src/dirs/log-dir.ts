@@ -331,7 +331,7 @@ export class LogDir implements LogHost {
     }
     // The empty directory may reappear after a crash, which is harmless.
     await this.#context.services.fileSystem.removeDirectory(log.directory)
-    this.#logs.delete(name)
+    this.release(name)
     await this.#checkpoints.forget(name)
   }
 
@@ -438,6 +438,7 @@ export class LogDir implements LogHost {
     const log = this.#logs.get(name)
     if (log?.compaction !== undefined) this.maintenance.cleaner.forget(log.compaction)
     this.#logs.delete(name)
+    this.journal.noteLogRemoved()
   }
 
   /** Removes one directory at a time, because there may be thousands. Leftovers are removed at the next startup. */
@@ -581,8 +582,8 @@ export class LogDir implements LogHost {
       directory: this.path,
       fileBytesMax: settings['log.journal.file.bytes'],
       repeat: (work) => services.repeat(this.path, work),
-      // If the log is not in the map, its directory was deleted or renamed, so there is nothing to sync.
-      settle: (name) => this.#logs.get(name)?.settle() ?? Promise.resolve(true),
+      // Unless the dir is offline, a log that is not in the map was deleted or moved, so there is nothing to sync.
+      settle: (name) => this.#logs.get(name)?.settle() ?? Promise.resolve(this.failure === undefined),
       onCommit: (bytes, grownBytes) => {
         commits.inc()
         bytesWritten.inc(bytes)

@@ -70,6 +70,8 @@ export class Journal {
   /** The previous journal file, which is kept until it is no longer needed. */
   #full: JournalFile | undefined
   #checkpoint: Promise<void> | undefined
+  /** Resumes a checkpoint that is waiting for a log that cannot be synced. */
+  #resumeCheckpoint: (() => void) | undefined
   #sequence = 0
   /** True if a released file is available for reuse. */
   #hasSpare = false
@@ -91,7 +93,8 @@ export class Journal {
   /** False after a failure, or while the journal is growing faster than its data can be written to the logs. */
   get isOpen(): boolean {
     if (this.#failure !== undefined || this.#closed) return false
-    return (this.#file?.sizeBytes ?? 0) < 2 * this.#options.fileBytesMax
+    // Once the previous file has been released, the next block starts a new file.
+    return this.#full === undefined || (this.#file?.sizeBytes ?? 0) < 2 * this.#options.fileBytesMax
   }
 
   /** Resolves when the entry is durable. The caller may retry after a resource shortage, but not after a disk error. */
@@ -116,6 +119,11 @@ export class Journal {
     this.#file?.logs.delete(log.name)
   }
 
+  /** Call this after a log has left the log dir, because a full journal file may have been kept for that log. */
+  noteLogRemoved(): void {
+    this.#resumeCheckpoint?.()
+  }
+
   mayHold(name: string): boolean {
     return this.#written.has(name)
   }
@@ -133,6 +141,7 @@ export class Journal {
   async close(): Promise<void> {
     this.#closed = true
     await this.#running
+    this.#resumeCheckpoint?.()
     await this.#checkpoint
     await this.#file?.handle.close()
   }
@@ -233,16 +242,13 @@ export class Journal {
     return this.#file
   }
 
-  /** Releases a full journal file once its data is durable in the logs. If a log cannot be synced, the file is kept. */
+  /** Releases a full journal file once its data is durable in the logs. */
   async #settle(file: JournalFile, { keepsSpare }: { readonly keepsSpare: boolean }): Promise<void> {
-    const { fileSystem, directory, logger, repeat, settle } = this.#options
+    const { fileSystem, directory, logger, repeat } = this.#options
     try {
       await file.handle.close()
-      let settled = true
-      await forEachBounded(file.logs, CHECKPOINT_CONCURRENCY, async (name) => {
-        settled = (await settle(name)) && settled
-      })
-      if (!settled || this.#closed) return
+      await this.#settleLogs(file.logs)
+      if (this.#closed) return
       await repeat(() => fileSystem.rename(file.path, join(directory, JOURNAL_SPARE_FILE)))
       if (!keepsSpare) await fileSystem.remove(join(directory, JOURNAL_SPARE_FILE))
       // Sync the directory before dropping the reference to the file. Until the file's removal is durable, a truncation
@@ -256,6 +262,21 @@ export class Journal {
         { path: file.path, error },
         'cannot release a full journal file, so the file is kept until the next startup'
       )
+    }
+  }
+
+  /**
+   * Resolves when the logs are synced or the journal is closed. A log that has failed or is being deleted cannot be
+   * synced, so this waits for its removal.
+   */
+  async #settleLogs(names: ReadonlySet<string>): Promise<void> {
+    const pending = new Set(names)
+    while (pending.size > 0 && !this.#closed) {
+      const resumed = new Promise<void>((resolve) => (this.#resumeCheckpoint = resolve))
+      await forEachBounded([...pending], CHECKPOINT_CONCURRENCY, async (name) => {
+        if (await this.#options.settle(name)) pending.delete(name)
+      })
+      if (pending.size > 0) await resumed
     }
   }
 }
