@@ -2,8 +2,7 @@
 // arrive corrupted if a buffer were released while a slow consumer or follower still needed it.
 import { once } from 'node:events'
 import { execFileSync } from 'node:child_process'
-import { constants } from 'node:fs'
-import { readdir, readFile } from 'node:fs/promises'
+import { readFile, stat } from 'node:fs/promises'
 import { connect } from 'node:net'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -21,6 +20,7 @@ import {
 import { CreateTopicsApi } from '@gregor/protocol/messages/create-topics'
 import { FetchApi } from '@gregor/protocol/messages/fetch'
 import { ProduceApi } from '@gregor/protocol/messages/produce'
+import { fileSystemType } from '../../packages/broker/log/src/io/file-system-type.ts'
 import { brokerNode, hasFfiAndFileSystem } from '../support/broker-node.ts'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { type RawClient, rawClient } from '../support/raw-client.ts'
@@ -35,7 +35,8 @@ let producer: RawClient
 const written: Buffer[] = []
 
 beforeAll(async () => {
-  cluster = await startTestCluster()
+  // The scrubber is off, because it would load the segments into the page cache.
+  cluster = await startTestCluster({ settings: { 'log.scrub.bytes.per.second': '0' } })
   producer = await rawClient(cluster.layout.brokers[0]!.kafkaPort)
   const assignments = [{ partitionIndex: 0, brokerIds: [1, 2, 3] }]
   await producer.request(CreateTopicsApi, 5, {
@@ -125,15 +126,8 @@ test('all replicas store exactly the batches that were sent', async () => {
   }
 })
 
-/** Counts the descriptors of a process that have O_DIRECT set. */
-async function directDescriptors(pid: number): Promise<number> {
-  const directory = `/proc/${pid}/fdinfo`
-  const infos = await Promise.all(
-    (await readdir(directory)).map((name) => readFile(join(directory, name), 'utf8').catch(() => ''))
-  )
-  return infos.filter((info) => Number.parseInt(/^flags:\s*(\d+)/m.exec(info)?.[1] ?? '0', 8) & constants.O_DIRECT)
-    .length
-}
+const bytesFromDisk = async (): Promise<number> =>
+  Number(/^read_bytes: (\d+)/m.exec(await readFile('/proc/self/io', 'utf8'))![1])
 
 const onLinux = process.platform === 'linux' ? test : test.skip
 
@@ -151,13 +145,16 @@ onLinux('sendfile sends only cached pages, and only if Node has FFI and the file
   })
 })
 
-onLinux(
-  'only followers write with direct I/O, and only if Node has FFI and the file system is ext4 or XFS',
-  async () => {
-    const expected = (await hasFfiAndFileSystem(cluster.layout.folder, ['ext4', 'xfs'])) ? 1 : 0
-    await produceRounds(1)
-    const counts = await Promise.all([1, 2, 3].map((id) => directDescriptors(cluster.process(id).pid)))
-    expect(counts).toEqual([0, expected, expected])
-    expect(cluster.output.filter(({ line }) => line.includes('ExperimentalWarning'))).toEqual([])
+onLinux('large batches do not enter the page cache of followers if the file system is ext4 or XFS', async () => {
+  for (let count = 0; count < 10; count++) expect(await tryProduce(900_000)).toBe(ErrorCode.NONE)
+  const expected = Buffer.concat(written)
+  const uncachedBytesMin = (await fileSystemType(cluster.layout.folder)) === undefined ? 0 : 8_000_000
+  for (const { id, dataFolder } of cluster.layout.brokers.slice(1)) {
+    const path = join(dataFolder, `${topic}-0`, '00000000000000000000.log')
+    await until(`broker ${id} has written all batches`, async () => (await stat(path)).size >= expected.length)
+    const before = await bytesFromDisk()
+    expect((await readFile(path)).equals(expected)).toBe(true)
+    expect((await bytesFromDisk()) - before).toBeGreaterThanOrEqual(uncachedBytesMin)
   }
-)
+  expect(cluster.output.filter(({ line }) => line.includes('ExperimentalWarning'))).toEqual([])
+})

@@ -7,11 +7,8 @@ import { BLOCK_BYTES, Stages } from './stages.ts'
 /** For smaller writes, the two extra writes for the unaligned ends cost more than direct I/O saves. */
 const DIRECT_BYTES_MIN = 192 * 1024
 const STAGE_BYTES = HUGE_PAGE_BYTES / 2
-/**
- * Direct I/O needs a second descriptor per file. This limit keeps those descriptors within the number that the broker
- * reserves.
- */
-const FILES_MAX = 16
+/** Each write in progress needs a stage, and one of the file descriptors that the broker reserves. */
+const WRITES_MAX = 16
 
 type Write = (chunks: readonly Uint8Array[], position: number) => Promise<void>
 
@@ -26,9 +23,9 @@ interface Data {
   readonly position: number
 }
 
-const [open, write, close] = [promisify(fs.open), promisify(fs.write), promisify(fs.close)]
+const write = promisify(fs.write)
 
-let openFiles = 0
+let writes = 0
 
 const sharedStages = new Stages(STAGE_BYTES)
 
@@ -41,8 +38,8 @@ export class DirectWriter {
   readonly #path: string
   readonly #writeBuffered: Write
   readonly #stages: Stages
-  #direct: Promise<number | undefined> | undefined
-  #isSupported = true
+  #isCoherent: Promise<boolean> | undefined
+  #isEnabled = true
 
   constructor(descriptor: number, writeBuffered: Write, stages = sharedStages) {
     // This path refers to the open file even if the file has been renamed or replaced.
@@ -54,16 +51,31 @@ export class DirectWriter {
   /** The parts are written in sequence, because concurrent direct and buffered writes could leave stale cached pages. */
   async write(chunks: readonly Uint8Array[], position: number): Promise<void> {
     const bytes = chunks.reduce((sum, chunk) => sum + chunk.length, 0)
-    const stage = bytes < DIRECT_BYTES_MIN || !this.#isSupported ? undefined : this.#stages.take()
-    if (stage === undefined) return this.#writeBuffered(chunks, position)
-    let done = 0
+    const done = bytes < DIRECT_BYTES_MIN ? 0 : await this.#writeDirect({ chunks, bytes, position })
+    await this.#writeBuffered(done === 0 ? chunks : slice(chunks, done, bytes), position + done)
+  }
+
+  /** Call this before closing the file, because its descriptor may be reused for another file. */
+  close(): void {
+    this.#isEnabled = false
+  }
+
+  /** Returns the number of bytes written, which is 0 if direct I/O is not available at the moment. */
+  async #writeDirect(data: Data): Promise<number> {
+    // On ext4 and XFS, direct I/O and buffered I/O to the same file are coherent.
+    this.#isCoherent ??= fileSystemType(this.#path).then((type) => type !== undefined)
+    if (!(await this.#isCoherent) || !this.#isEnabled || writes >= WRITES_MAX) return 0
+    const stage = this.#stages.take()
+    if (stage === undefined) return 0
+    const descriptor = openDirect(this.#path)
+    if (descriptor !== undefined) writes++
     try {
-      const descriptor = await this.#open()
-      if (descriptor !== undefined) done = await this.#writeAligned({ descriptor, stage }, { chunks, bytes, position })
+      return descriptor === undefined ? 0 : await this.#writeAligned({ descriptor, stage }, data)
     } finally {
       this.#stages.put(stage)
+      // Closing may wait for the disk, for example on XFS. The caller's sync reports any write error.
+      if (descriptor !== undefined) fs.close(descriptor, () => writes--)
     }
-    await this.#writeBuffered(slice(chunks, done, bytes), position + done)
   }
 
   /** Writes everything up to the last block boundary, and returns the number of bytes written. */
@@ -80,27 +92,6 @@ export class DirectWriter {
     return done
   }
 
-  async close(): Promise<void> {
-    const opening = this.#direct
-    this.#isSupported = false
-    this.#direct = undefined
-    const descriptor = await opening
-    if (descriptor === undefined) return
-    openFiles--
-    await close(descriptor)
-  }
-
-  #open(): Promise<number | undefined> | undefined {
-    if (!this.#isSupported) return undefined
-    if (this.#direct !== undefined || openFiles >= FILES_MAX) return this.#direct
-    openFiles++
-    this.#direct = openDirect(this.#path).then((descriptor) => {
-      if (descriptor === undefined) openFiles--
-      return descriptor
-    })
-    return this.#direct
-  }
-
   async #writeBlocks({ descriptor, stage }: Target, chunks: readonly Uint8Array[], position: number): Promise<number> {
     let length = 0
     for (const chunk of chunks) {
@@ -112,16 +103,19 @@ export class DirectWriter {
     } catch (error) {
       // The disk requires a larger alignment.
       if ((error as NodeJS.ErrnoException).code !== 'EINVAL') throw error
-      this.#isSupported = false
+      this.#isEnabled = false
       return 0
     }
   }
 }
 
-async function openDirect(path: string): Promise<number | undefined> {
-  // On ext4 and XFS, direct I/O and buffered I/O to the same file are coherent.
-  if ((await fileSystemType(path)) === undefined) return undefined
-  return open(path, fs.constants.O_WRONLY | fs.constants.O_DIRECT).catch(() => undefined)
+/** The file is already open, so opening it again does not wait for the disk. */
+function openDirect(path: string): number | undefined {
+  try {
+    return fs.openSync(path, fs.constants.O_WRONLY | fs.constants.O_DIRECT)
+  } catch {
+    return undefined
+  }
 }
 
 /** Treats the chunks as one contiguous buffer, and returns views of the bytes from `start` to `end`. */

@@ -165,11 +165,8 @@ function nodeFileHandle(descriptor: number): FileHandle {
     sendTo: (socket, position, length) => sender.sendTo(socket, position, length),
     async close() {
       sender.close()
-      try {
-        await writer?.close()
-      } finally {
-        await settled((done) => fs.close(descriptor, done))
-      }
+      writer?.close()
+      await settled((done) => fs.close(descriptor, done))
     },
     size: async () => (await settled<fs.Stats>((done) => fs.fstat(descriptor, done))).size
   }

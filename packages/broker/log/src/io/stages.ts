@@ -1,15 +1,19 @@
-import { allocateHugePage } from './huge-pages.ts'
+import { allocateAlignedPages } from './aligned-pages.ts'
+import { allocateHugePage, HUGE_PAGE_BYTES } from './huge-pages.ts'
 
 /** Direct I/O requires file positions, lengths and memory addresses to have this alignment on common disks. */
 export const BLOCK_BYTES = 4096
 
-/** Aligned buffers for direct I/O. They use huge pages, because small pages can halve a virtual disk's throughput. */
+/** Huge pages are preferred, because ordinary pages can lower a virtual disk's throughput. */
+const allocateAligned = (): Uint8Array | undefined => allocateHugePage() ?? allocateAlignedPages(HUGE_PAGE_BYTES)
+
+/** Aligned buffers for direct I/O. */
 export class Stages {
   readonly #stageBytes: number
   readonly #allocate: () => Uint8Array | undefined
   readonly #unused: Uint8Array[] = []
 
-  constructor(stageBytes: number, allocate = allocateHugePage as () => Uint8Array | undefined) {
+  constructor(stageBytes: number, allocate = allocateAligned) {
     this.#stageBytes = stageBytes
     this.#allocate = allocate
   }

@@ -6,7 +6,7 @@ import { DirectReader } from '../../src/io/direct-reader.ts'
 import { fileSystemType } from '../../src/io/file-system-type.ts'
 import { HUGE_PAGE_BYTES } from '../../src/io/huge-pages.ts'
 import { Stages } from '../../src/io/stages.ts'
-import { alignedPage, directDescriptors } from '../support/direct-io.ts'
+import { directDescriptors } from '../support/direct-io.ts'
 import { seededRandom } from '../../../../../test/support/seeded-random.ts'
 
 const MEBIBYTE = 1024 * 1024
@@ -31,7 +31,7 @@ describe.each([tmpdir(), ...(isLinux ? ['/dev/shm'] : [])])('direct reads in %s'
   })
 
   const readerOf = (system: Partial<ConstructorParameters<typeof DirectReader>[1]> = {}): DirectReader =>
-    new DirectReader(file.fd, { stages: new Stages(HUGE_PAGE_BYTES, alignedPage), isCached: () => false, ...system })
+    new DirectReader(file.fd, { stages: new Stages(HUGE_PAGE_BYTES), isCached: () => false, ...system })
 
   async function read(reader: DirectReader, position: number, length: number): Promise<Buffer> {
     const target = Buffer.alloc(length)

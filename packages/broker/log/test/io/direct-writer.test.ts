@@ -6,23 +6,29 @@ import { nodeFileSystem } from '../../src/index.ts'
 import { DirectWriter } from '../../src/io/direct-writer.ts'
 import { HUGE_PAGE_BYTES } from '../../src/io/huge-pages.ts'
 import { Stages } from '../../src/io/stages.ts'
-import { alignedPage, directDescriptors } from '../support/direct-io.ts'
+import { directDescriptors } from '../support/direct-io.ts'
 import { seededRandom } from '../../../../../test/support/seeded-random.ts'
+import { until } from '../../../../../test/support/until.ts'
 
 const KIBIBYTE = 1024
 const isLinux = process.platform === 'linux'
 
-const aligned = new Stages(HUGE_PAGE_BYTES / 2, alignedPage)
-
-async function openFile(path: string, stages = aligned) {
+async function openFile(path: string, stages?: Stages) {
   const handle = await open(path, 'w+')
-  const writeBuffered = async (chunks: readonly Uint8Array[], position: number): Promise<void> =>
-    void (await handle.writev(chunks, position))
+  let bufferedBytes = 0
+  const writeBuffered = async (chunks: readonly Uint8Array[], position: number): Promise<void> => {
+    const { bytesWritten } = await handle.writev(chunks, position)
+    bufferedBytes += bytesWritten
+  }
   const writer = new DirectWriter(handle.fd, writeBuffered, stages)
   return {
     write: (chunks: readonly Uint8Array[], position: number) => writer.write(chunks, position),
+    bufferedBytes: () => bufferedBytes,
     truncate: (size: number) => handle.truncate(size),
-    close: () => writer.close().then(() => handle.close())
+    close() {
+      writer.close()
+      return handle.close()
+    }
   }
 }
 
@@ -37,7 +43,12 @@ describe.each([tmpdir(), ...(isLinux ? ['/dev/shm'] : [])])('direct writes in %s
     directory = await mkdtemp(join(parent, 'gregor-direct-'))
     isDirect = isLinux && [0xef53, 0x58465342].includes((await statfs(directory)).type)
   })
-  afterEach(() => rm(directory, { recursive: true, force: true }))
+  afterEach(async () => {
+    await untilDescriptorsClosed()
+    await rm(directory, { recursive: true, force: true })
+  })
+  const untilDescriptorsClosed = () =>
+    until('the direct descriptors are closed', async () => (await directDescriptors(directory)) === 0)
 
   test('store the same bytes as buffered writes, regardless of alignment and even when they are interleaved with reads and truncations', async () => {
     const random = seededRandom(5)
@@ -56,9 +67,15 @@ describe.each([tmpdir(), ...(isLinux ? ['/dev/shm'] : [])])('direct writes in %s
       expected = expected.subarray(0, expected.length - random.int(300 * KIBIBYTE))
       await file.truncate(expected.length)
     }
-    expect(await directDescriptors(directory)).toBe(isDirect ? 1 : 0)
     await file.close()
-    expect(await directDescriptors(directory)).toBe(0)
+  })
+
+  test('use the page cache only for the unaligned ends, if the file system supports direct I/O', async () => {
+    const file = await openFile(join(directory, 'file'))
+    const bytes = 96 + 3000 * KIBIBYTE + 50
+    await file.write([bytesOf(bytes, 0)], 4000)
+    await file.close()
+    expect(file.bufferedBytes()).toBe(isDirect ? 96 + 50 : bytes)
   })
 
   test.each([
@@ -84,13 +101,29 @@ describe.each([tmpdir(), ...(isLinux ? ['/dev/shm'] : [])])('direct writes in %s
     expect(await readFile(path, 'utf8')).toBe('other')
   })
 
-  test('use at most 16 extra descriptors for 40 files', async () => {
-    const paths = Array.from({ length: 40 }, (_, index) => join(directory, `file-${index}`))
-    const files = await Promise.all(paths.map((path) => openFile(path)))
-    await Promise.all(files.map((file, index) => file.write([bytesOf(200_000, index)], 0)))
-    expect(await directDescriptors(directory)).toBe(isDirect ? 16 : 0)
+  test('bypass the page cache for each of 40 open files', async () => {
+    const files = await Promise.all(Array.from({ length: 40 }, (_, index) => openFile(join(directory, `${index}`))))
+    for (const file of files) {
+      await file.write([bytesOf(256 * KIBIBYTE, 0)], 0)
+      await untilDescriptorsClosed()
+    }
     await Promise.all(files.map((file) => file.close()))
-    for (const [index, path] of paths.entries())
-      expect((await readFile(path)).equals(bytesOf(200_000, index))).toBe(true)
+    expect(files.filter((file) => file.bufferedBytes() === 0)).toHaveLength(isDirect ? 40 : 0)
+  })
+
+  test('use at most 16 extra descriptors for 40 concurrent writes', async () => {
+    const handle = await open(join(directory, 'file'), 'w+')
+    const blocked: (() => void)[] = []
+    const writeBuffered = (): Promise<void> =>
+      blocked.length < 40 ? new Promise((resolve) => blocked.push(resolve)) : Promise.resolve()
+    const writes = Array.from({ length: 40 }, (_, index) =>
+      new DirectWriter(handle.fd, writeBuffered).write([bytesOf(200_000, index)], 1)
+    )
+    await until('all writes have started', () => blocked.length === 40)
+    const descriptors = await directDescriptors(directory)
+    for (const resume of blocked) resume()
+    await Promise.all(writes)
+    await handle.close()
+    expect(descriptors).toBe(isDirect ? 16 : 0)
   })
 })

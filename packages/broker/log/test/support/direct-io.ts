@@ -1,12 +1,5 @@
 import { constants } from 'node:fs'
 import { readdir, readFile, readlink } from 'node:fs/promises'
-import { HUGE_PAGE_BYTES } from '../../src/io/huge-pages.ts'
-
-const Resizable = ArrayBuffer as new (bytes: number, options: { maxByteLength: number }) => ArrayBuffer
-
-/** A resizable buffer starts at a page boundary, so it can stand in for a huge page on every Node version. */
-export const alignedPage = (): Uint8Array =>
-  new Uint8Array(new Resizable(HUGE_PAGE_BYTES, { maxByteLength: HUGE_PAGE_BYTES }))
 
 /** Counts the file descriptors of this process that have O_DIRECT set and refer to files in `directory`. */
 export async function directDescriptors(directory: string): Promise<number> {
