@@ -27,6 +27,14 @@ export class IndexMemory {
     }
   }
 
+  /** Like `touch`, for an index whose size has not changed. Never unloads another index. */
+  noteRead(index: IndexFile): void {
+    const bytes = this.#used.get(index)
+    if (bytes === undefined) return
+    this.#used.delete(index)
+    this.#used.set(index, bytes)
+  }
+
   forget(index: IndexFile): void {
     this.#bytes -= this.#used.get(index) ?? 0
     this.#used.delete(index)

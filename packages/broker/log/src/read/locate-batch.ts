@@ -14,6 +14,8 @@ export async function positionOf(
   segment: Segment,
   from: Offset
 ): Promise<number | undefined> {
+  // Even if the position is known, sendfile and direct reads need the index to find where the read should end.
+  services.indexMemory.noteRead(segment.offsetIndex)
   const known = state.readAhead.get(from)
   if (known !== undefined && known.segment === segment && known.position < segment.writtenBytes) return known.position
   const { offsetIndex, baseOffset } = segment

@@ -1,5 +1,13 @@
 import { describe, expect, test } from '@jest/globals'
-import { type FileHandle, type FileSystem, type FileSlice, Offset, sliceOf, TopicId } from '@gregor/base'
+import {
+  type FileHandle,
+  type FileSystem,
+  type FileSlice,
+  Offset,
+  PartitionIndex,
+  sliceOf,
+  TopicId
+} from '@gregor/base'
 import { defaultTopicConfig } from '@gregor/config'
 import {
   type LogConfig,
@@ -20,11 +28,12 @@ interface Setup {
   /** Replaces methods of each file. */
   readonly methods?: Partial<FileHandle>
   readonly config?: Partial<LogConfig>
+  readonly indexBytesMax?: number
 }
 
 const filledLog = async (setup: Setup): Promise<PartitionLog> => (await filledLogs(setup)).log
 
-async function filledLogs({ batchSizes, cachedBytes = Infinity, methods, config }: Setup) {
+async function filledLogs({ batchSizes, cachedBytes = Infinity, methods, config, ...settings }: Setup) {
   const disk = memoryFileSystem()
   const open: FileSystem['open'] = async (path, mode) => {
     const file = await disk.open(path, mode)
@@ -38,7 +47,7 @@ async function filledLogs({ batchSizes, cachedBytes = Infinity, methods, config 
   const fileSystem = new Proxy(disk, {
     get: (target, name: keyof FileSystem) => (name === 'open' ? open : target[name].bind(target))
   })
-  const logs = await openLogs(fileSystem, { cacheBytesMaxPerLog: 0 })
+  const logs = await openLogs(fileSystem, { cacheBytesMaxPerLog: 0, ...settings })
   const log = await logs.open(orders, {
     ...smallLog,
     'segment.bytes': defaultTopicConfig['segment.bytes'],
@@ -173,4 +182,21 @@ describe('a file slice', () => {
     await log.truncateTo(Offset(2))
     await expect(bytesOf(slice!)).rejects.toThrow('was truncated or replaced before its records were sent')
   })
+})
+
+test('a sequential reader keeps getting slices while the indexes of new segments fill the index memory', async () => {
+  const { logs, log } = await filledLogs({
+    batchSizes: Array.from({ length: 130 }, () => 100_000),
+    config: { 'segment.bytes': 12 * MEBIBYTE },
+    indexBytesMax: 6000
+  })
+  const other = await logs.open({ ...orders, partition: PartitionIndex(1) }, { ...smallLog, 'segment.bytes': 1024 })
+  let from = Offset(0)
+  for (let reads = 0; reads < 10; reads++) {
+    const read = await log.read(from, optionsOf(log))
+    expect(sliceOf(read.records)).toBeDefined()
+    from = read.nextOffset
+    for (let count = 0; count < 20; count++) append(other, ['x'.repeat(300)])
+    await flushed(other)
+  }
 })
