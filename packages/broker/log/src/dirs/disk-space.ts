@@ -4,6 +4,8 @@ import type { DiskSpaceState } from '../types.ts'
 
 /** To avoid flapping, appends resume only when the free space exceeds the reserve multiplied by this factor. */
 const RESUME_FACTOR = 1.1
+/** With less free space than this, even a checkpoint file may not fit. */
+const EXHAUSTED_BYTES = 4 * 1024 * 1024
 
 export interface DiskSpaceOptions {
   readonly fileSystem: FileSystem
@@ -38,6 +40,11 @@ export class DiskSpace {
 
   get isFull(): boolean {
     return this.#options.isFull()
+  }
+
+  /** Whether the next write is likely to fail. Another program can use up the reserve while no write is waiting. */
+  get isExhausted(): boolean {
+    return this.isFull || this.#freeBytes < Math.min(EXHAUSTED_BYTES, this.#options.reservedBytes / 2)
   }
 
   get room(): DiskSpaceState {

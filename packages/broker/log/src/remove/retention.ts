@@ -74,7 +74,10 @@ export async function deleteOldSegments(
   const { count } = planned
   const rolls = planned.rolls || (isOverdue && activeSegment(state).sizeBytes > 0)
   if (count === 0 && !rolls) return 0
-  if (state.diskSpace.isFull) return deleteImmediately(state, services, { ...options, count })
+  if (state.diskSpace.isExhausted) {
+    const bytes = await deleteImmediately(state, services, { ...options, count })
+    if (bytes > 0 || state.diskSpace.isFull) return bytes
+  }
   if (rolls) roll(state, services, state.logEndOffset)
   // Recovery replays the journal only into the last segment, so the closed one must be durable before the next exists.
   await flushLog(state, services, { sync: false, onProgress: options.onProgress })

@@ -111,6 +111,28 @@ describe('a log dir whose disk is nearly full', () => {
     expect(log.logStartOffset).toBeGreaterThan(0)
     await logs.close()
   })
+
+  test.each([
+    { expired: 'some', retentionBytes: 200, kept: 3 },
+    { expired: 'all', retentionBytes: 0, kept: 1 }
+  ])(
+    'frees space if $expired segments have expired and another program has filled the disk',
+    async ({ retentionBytes, kept }) => {
+      const config = { 'segment.bytes': 100, 'retention.bytes': retentionBytes }
+      const { disk, time, log } = await onDisk(reservedBytes * 3, config)
+      for (let count = 0; count < 10; count++) append(log, ['some value'])
+      await flushed(log)
+      log.setHighWatermark(log.logEndOffset)
+      // Let the pending checkpoints finish, so that no write is waiting when retention starts.
+      for (let seconds = 0; seconds < 61; seconds++) await nextLook(time)
+      disk.room = () => 0
+      disk.intercept(({ kind }) => {
+        if (kind === 'write' || kind === 'replace') throw Object.assign(new Error('ENOSPC'), { code: 'ENOSPC' })
+      })
+      await nextLook(time)
+      expect((await disk.list('/data/orders-0')).filter((name) => name.includes('.log'))).toHaveLength(kept)
+    }
+  )
 })
 
 async function restarted(
