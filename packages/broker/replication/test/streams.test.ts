@@ -171,6 +171,28 @@ describe('pushes', () => {
     expect(cluster.log(2, 0).flushedOffset).toBe(100)
   })
 
+  test('a partition catches up if the partitions that were being read ahead of it change their leader', async () => {
+    const last = defaultReplicationLimits.catchUpReadsMax
+    const cluster = await SimCluster.start({ partitions: last + 1 })
+    await cluster.kill(2)
+    for (let partition = 0; partition <= last; partition++) {
+      for (let index = 0; index < 100; index++) cluster.append(1, ['v'.repeat(200)], { partition })
+    }
+    await cluster.advance(1000)
+    let resumeReads!: () => void
+    const resumed = new Promise<void>((resolve) => (resumeReads = resolve))
+    cluster.node(1).disk.intercept(({ kind }) => (kind === 'read' ? resumed : undefined))
+    await cluster.bootFenced(2)
+    await cluster.settle()
+    for (let partition = 0; partition < last; partition++)
+      cluster.controller.moveLeader(topicId, partition, BrokerId(3))
+    await cluster.advance(100)
+    expect(cluster.log(2, last).logEndOffset).toBe(0)
+    resumeReads()
+    await cluster.advance(1000)
+    expect(cluster.log(2, last).logEndOffset).toBe(100)
+  })
+
   test('the high watermark is sent with a push, or separately after a short delay if there is no push', async () => {
     const cluster = await SimCluster.start()
     cluster.append(1, ['a'])

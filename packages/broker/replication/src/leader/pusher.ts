@@ -394,6 +394,8 @@ export class Pusher implements SessionOwner {
   #endRead(session: PushSession): void {
     session.reading = false
     this.#catchUpOf(session).reads--
+    // Other partitions may be waiting for this read, even if its own session has ended.
+    if (this.#hasToRead()) this.#pump.ask()
   }
 
   /** The maximum number of bytes to read for one push. The first batch may exceed this limit. */
