@@ -110,7 +110,7 @@ export class BrokerSession implements BrokerLifecycle {
   }
 
   /** True if the other voters have stopped, which is normal for the last broker when a whole cluster shuts down. */
-  get isQuorumGone(): boolean {
+  get #isQuorumGone(): boolean {
     const { clock, isLastBroker } = this.#options
     const silentMs = clock.monotonicMs() - (this.unansweredSinceMs ?? Infinity)
     return silentMs >= STOPPING_QUORUM_TIMEOUT_MS && isLastBroker()
@@ -156,7 +156,7 @@ export class BrokerSession implements BrokerLifecycle {
     const deadlineMs = clock.monotonicMs() + timeoutMs
     return new Promise((resolve) => {
       const check = (): void => {
-        if (this.isQuorumGone || clock.monotonicMs() >= deadlineMs) this.#shutdown?.(false)
+        if (this.#isQuorumGone || clock.monotonicMs() >= deadlineMs) this.#shutdown?.(false)
         else timer = scheduler.after(EAGER_INTERVAL_MS, check)
       }
       let timer = scheduler.after(EAGER_INTERVAL_MS, check)

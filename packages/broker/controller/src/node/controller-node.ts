@@ -74,6 +74,7 @@ import { keepRoundTripGauges, NodeMetrics } from './node-metrics.ts'
 import { measuredStorage } from './raft-metrics.ts'
 import { QuorumAdmin } from './quorum-admin.ts'
 import { QuorumChanges } from './quorum-changes.ts'
+import { Resignation } from './resignation.ts'
 import { SessionServer } from './session-server.ts'
 
 export interface BrokerDescription {
@@ -178,6 +179,7 @@ class Node implements ControllerNode {
   readonly #memberDirectories = new Map<BrokerId, string | undefined>()
   readonly #memberRacks = new Map<BrokerId, string | undefined>()
   readonly #placement: ControllerPlacement
+  #resignation: Resignation | undefined
   #active: ActiveController | undefined
   #balancer: Balancer | undefined
   #awaitedWarning: Timer | undefined
@@ -326,9 +328,10 @@ class Node implements ControllerNode {
   async stop(): Promise<void> {
     this.#session.stop()
     this.#membership.stop()
-    if (this.isActive && this.#raft.confState!.voters.length > 1 && !this.#session.isQuorumGone) {
-      this.#raft.handOver((voter) => this.#placement.rank(voter))
-      await this.#tracker.wait(HAND_OVER_WAIT_MS)
+    if (this.isActive) {
+      const rank = (voter: number): number => this.#placement.rank(voter)
+      this.#resignation = new Resignation(this.#tracker, () => this.#raft.handOver(rank))
+      await this.#resignation.run()
     }
     this.client.stop()
     await this.#raft.stop()
@@ -511,6 +514,7 @@ class Node implements ControllerNode {
 
   #peerLost(peer: BrokerId): void {
     if (this.#active !== undefined) void this.#service.suspect(this.#active, peer)
+    this.#resignation?.peerLost(peer)
     this.#options.onPeerLost?.(peer)
   }
 
@@ -548,6 +552,3 @@ class Node implements ControllerNode {
     }
   }
 }
-
-/** How long a leader that is shutting down waits for its successor. */
-const HAND_OVER_WAIT_MS = 1_000

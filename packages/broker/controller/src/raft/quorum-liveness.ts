@@ -24,6 +24,7 @@ export class QuorumLiveness {
    * that they are slow.
    */
   readonly #relayed = new Set<NodeId>()
+  readonly #lost = new Set<NodeId>()
   #awaited: SoftState = { leaderId: noNode, role: 'follower', term: 0 }
 
   constructor(clock: Clock, detector: FailureDetector) {
@@ -55,8 +56,18 @@ export class QuorumLiveness {
     asked.count = 0
   }
 
+  lost(member: NodeId): void {
+    this.#lost.add(member)
+  }
+
+  /** Whether the connection to a member has broken since its last message. */
+  isLost(member: NodeId): boolean {
+    return this.#lost.has(member)
+  }
+
   heard(message: RaftMessage): void {
     const { from, type } = message
+    this.#lost.delete(from)
     if (type === 'heartbeatResponse' || type === 'preVoteResponse') this.#measure(from)
     const { role, leaderId } = this.#awaited
     if (role !== 'leader' && originOf(message) !== leaderId) return

@@ -321,21 +321,22 @@ export class RaftDriver {
   }
 
   /**
-   * Transfers leadership to the most up-to-date voter. `rank` decides between voters that are equally up to date, and
-   * excludes those for which it returns Infinity. Returns immediately, before there is a new leader.
+   * Transfers leadership to the most up-to-date reachable voter. `rank` decides between voters that are equally up to
+   * date, and excludes those for which it returns Infinity. Returns the chosen voter before it has become the leader.
    */
-  handOver(rank: (voter: NodeId) => number = () => 0): void {
+  handOver(rank: (voter: NodeId) => number = () => 0): NodeId | undefined {
     const { members, role, id } = this.#node.status()
-    const others =
-      role === 'leader'
-        ? members.filter((member) => member.id !== id && !member.learner && rank(member.id) < Infinity)
-        : []
+    if (role !== 'leader') return undefined
+    const others = members.filter(
+      (member) => member.id !== id && !member.learner && !this.#liveness.isLost(member.id) && rank(member.id) < Infinity
+    )
     const best = others.toSorted(
       (left, right) => right.matchIndex - left.matchIndex || rank(left.id) - rank(right.id)
     )[0]
-    if (best === undefined) return
+    if (best === undefined) return undefined
     this.#node.transferLeadership(best.id)
     this.#pump()
+    return best.id
   }
 
   async stop(): Promise<void> {
@@ -394,6 +395,7 @@ export class RaftDriver {
   #peerLost(peer: NodeId): void {
     if (this.#stopped) return
     this.#node.reportUnreachable(peer)
+    this.#liveness.lost(peer)
     this.#options.listener.onPeerLost(peer)
     if (peer === this.#soft.leaderId) this.#replaceLeader()
     this.#pump()

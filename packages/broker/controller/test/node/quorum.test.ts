@@ -284,6 +284,22 @@ describe('when nodes stop and start', () => {
     expect(cluster.time.monotonicMs() - atMs).toBeLessThan(300)
   })
 
+  test.each([
+    { voters: 'the first voter', positions: [0] },
+    { voters: 'the second voter', positions: [1] },
+    { voters: 'both other voters', positions: [0, 1] }
+  ])('a stopping controller does not wait for $voters after a simultaneous exit', async ({ positions }) => {
+    await started()
+    const leaving = cluster.activeId
+    const others = cluster.ids.filter((id) => id !== leaving)
+    const startMs = cluster.time.monotonicMs()
+    const stopping = cluster.node(leaving).stop()
+    await Promise.all(positions.map((position) => cluster.kill(others[position]!)))
+    await cluster.finish(stopping)
+    cluster.nodes.delete(leaving)
+    expect(cluster.time.monotonicMs() - startMs).toBeLessThan(300)
+  })
+
   test('all nodes keep their metadata after being killed and restarted', async () => {
     await started()
     await cluster.createTopic(1, 'topic')
