@@ -51,6 +51,8 @@ export class LeaderState {
   readonly #followers = new Map<BrokerId, FollowerProgress>()
   #replicas: readonly BrokerId[]
   #requiredReplicas: number
+  /** The partition epoch of the metadata that the replicas were taken from. */
+  #replicasEpoch: number
   /** The high watermark waits for these followers. They are either in the maximal ISR or about to join it. */
   #gating: FollowerProgress[] = []
   /** The rule for `min.insync.racks`, if there is one. Every check of `min.insync.replicas` also applies this rule. */
@@ -70,6 +72,7 @@ export class LeaderState {
     this.epochStartOffset = position.logEndOffset
     this.#replicas = leadership.replicas
     this.#requiredReplicas = leadership.requiredReplicas ?? leadership.replicas.length
+    this.#replicasEpoch = leadership.partitionEpoch
     this.isr = new IsrState(leadership, position.nowMs)
     this.#trackFollowers(position)
   }
@@ -95,12 +98,22 @@ export class LeaderState {
     return this.#followers.get(broker)
   }
 
+  /**
+   * An AlterPartition response may arrive before the metadata of the same partition epoch. That metadata must still be
+   * applied, because the ISR change may have completed a reassignment, which the response does not show.
+   */
+  isNewMetadata({ partitionEpoch }: Leadership): boolean {
+    return partitionEpoch > this.#replicasEpoch && partitionEpoch >= this.isr.partitionEpoch
+  }
+
   /** Applies a change to the replicas or the ISR within this epoch. Older metadata is ignored. */
   applyMetadata(leadership: Leadership, position: LogPosition): boolean {
     invariant(leadership.leaderEpoch === this.leaderEpoch, 'the metadata must be for the current leader epoch', {
       ...leadership
     })
-    if (!this.isr.applyMetadata(leadership, position.nowMs)) return false
+    if (!this.isNewMetadata(leadership)) return false
+    this.isr.applyMetadata(leadership, position.nowMs)
+    this.#replicasEpoch = leadership.partitionEpoch
     this.#replicas = leadership.replicas
     this.#requiredReplicas = leadership.requiredReplicas ?? leadership.replicas.length
     this.#trackFollowers(position)

@@ -64,7 +64,7 @@ export class PartitionState {
     const role = this.#role
     if (metadata.leaderEpoch < role.leaderEpoch) return 'unchanged'
     if (role.kind === 'leader' && metadata.leaderEpoch === role.leaderEpoch) {
-      return metadata.partitionEpoch > role.isr.partitionEpoch ? 'isr' : 'unchanged'
+      return role.isNewMetadata(metadata) ? 'isr' : 'unchanged'
     }
     // An epoch has only one leader, so nothing changes for a follower within an epoch.
     if (metadata.leaderEpoch === role.leaderEpoch && role.kind !== 'none') return 'unchanged'

@@ -35,6 +35,20 @@ describe('the role of a replica', () => {
     expect(leading(5).classify(metadata(one, 5, 5))).toBe('unchanged')
   })
 
+  test('a leader requires more in-sync replicas once the ISR change that it proposed has completed a reassignment', () => {
+    const state = new PartitionState(one)
+    const position = { logEndOffset: Offset(0), nowMs: 0 }
+    const leader = state.becomeLeader({ ...metadata(one, 5), isr: [one], requiredReplicas: 1 }, position)
+    const completed = metadata(one, 5, 6)
+    // The response to the proposal updates the ISR before the metadata arrives.
+    leader.isr.applyMetadata(completed, 0)
+    expect(leader.neededInSync(2)).toBe(1)
+    expect(state.classify(completed)).toBe('isr')
+    leader.applyMetadata(completed, position)
+    expect(leader.neededInSync(2)).toBe(2)
+    expect(state.classify(completed)).toBe('unchanged')
+  })
+
   test('a replica goes through the become-leader transition in each new epoch, even if it was already the leader', () => {
     expect(leading(5).classify(metadata(one, 6))).toBe('become leader')
     expect(leading(5).classify(metadata(NO_BROKER, 6))).toBe('become follower')
