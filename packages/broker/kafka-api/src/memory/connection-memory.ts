@@ -37,7 +37,7 @@ export class ConnectionMemory {
   }
 
   tryRequest(bytes: number): boolean {
-    if (!this.#memory.requests.tryTake(bytes)) return false
+    if (this.#closed || !this.#memory.requests.tryTake(bytes)) return false
     this.#requestBytes += bytes
     return true
   }
@@ -67,7 +67,7 @@ export class ConnectionMemory {
     const least = leastOf(atLeastBytes, wantedBytes)
     const fair = Math.max(least, Math.min(wantedBytes, Math.floor(answers.freeBytes * RESPONSE_SHARE_OF_FREE)))
     const short = answers.freeBytes < answers.bytesMax / 2
-    if (!answers.tryTake(fair)) return 0
+    if (this.#closed || !answers.tryTake(fair)) return 0
     this.#readingBytes += fair
     return short ? Math.min(fair, SMALL_RESPONSE_BYTES) : fair
   }

@@ -79,6 +79,7 @@ test('a closed connection releases its memory, stops waiting for more, and ignor
   one.releaseRequest(80)
   one.responseSent(900)
   one.recordsRead(10)
+  expect([one.tryRequest(10), one.tryRead(1, 1000), one.tryBatch(1000)]).toEqual([false, 0, false])
   expect([granted, shares.requests.usedBytes, shares.answers.usedBytes, shares.requests.waiting]).toEqual([[], 0, 0, 0])
 })
 
