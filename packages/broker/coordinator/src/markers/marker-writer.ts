@@ -149,9 +149,9 @@ export class MarkerWriter {
   }
 
   private async flush(broker: number, destination: Destination): Promise<void> {
-    if (destination.busy || this.closed) return
+    if (destination.busy || this.closed || destination.waiting.length === 0) return
     const items = destination.waiting.splice(0, BATCH_MARKERS_MAX).filter(({ ending }) => !ending.dropped)
-    if (items.length === 0) return
+    if (items.length === 0) return this.flushLater()
     destination.busy = true
     try {
       const response = await this.options.ports.send(broker, markerRequest(items))

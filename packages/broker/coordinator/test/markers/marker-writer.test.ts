@@ -261,6 +261,16 @@ describe('MarkerWriter', () => {
     expect(cluster.sent.length).toBe(1)
   })
 
+  test('sends a marker that is queued behind thousands of dropped markers', async () => {
+    const cluster = new Cluster()
+    cluster.lead(1, 'a-0', 'a-1')
+    for (let id = 0; id < 5000; id++) cluster.writer.write(task(`dropped-${id}`, id, [0]), 4)
+    cluster.writer.write(task('kept', 5000, [1]), 5)
+    cluster.writer.forget(4)
+    await cluster.run(1_000)
+    expect(cluster.asked()).toEqual(['1: a-1'])
+  })
+
   test('sends no more requests after it is closed', async () => {
     const cluster = new Cluster()
     cluster.lead(1, 'a-0')
