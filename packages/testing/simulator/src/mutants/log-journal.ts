@@ -40,8 +40,8 @@ export const logJournalMutants: readonly Mutant[] = [
   {
     name: 'journal-gone-too-soon',
     in: 'settle',
-    find: 'settled = (await settle(name)) && settled;',
-    replace: 'settled = Boolean(name) && settled;',
+    find: 'await this.#settleLogs(file.logs);',
+    replace: '',
     breaks: 'A full journal file is deleted before its data is durable in the logs.',
     violates: ['P3', 'P5', 'P7', 'S1']
   },
