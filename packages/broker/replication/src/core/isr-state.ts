@@ -77,11 +77,9 @@ export class IsrState {
     return this.#proposal
   }
 
-  /** Returns whether the metadata was newer than the current state. */
-  applyMetadata(metadata: IsrMetadata, nowMs: number): boolean {
-    if (metadata.partitionEpoch <= this.#partitionEpoch) return false
-    this.#settle(metadata, nowMs)
-    return true
+  /** Ignores metadata that is not newer than the current state. */
+  applyMetadata(metadata: IsrMetadata, nowMs: number): void {
+    if (metadata.partitionEpoch > this.#partitionEpoch) this.#settle(metadata, nowMs)
   }
 
   applyOutcome(outcome: IsrChangeOutcome, leaderEpoch: LeaderEpoch, nowMs: number): IsrResult {
