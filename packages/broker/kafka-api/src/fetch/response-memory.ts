@@ -43,7 +43,8 @@ export class ResponseMemory implements FetchMemory {
       this.#timer?.cancel()
       granted(bytes)
     })
-    this.#timer = this.#scheduler.after(this.#waitMs, () => {
+    // A closed connection never gets memory, and the other members of a share group may be waiting for its read to end.
+    this.#timer = this.#scheduler.after(this.#memory.isClosed ? 0 : this.#waitMs, () => {
       this.#giveUp?.()
       granted(0)
     })

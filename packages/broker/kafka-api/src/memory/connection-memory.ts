@@ -30,6 +30,10 @@ export class ConnectionMemory {
     this.#memory = memory
   }
 
+  get isClosed(): boolean {
+    return this.#closed
+  }
+
   /** Whether another connection is waiting for memory that this connection holds. */
   get isBlockingOthers(): boolean {
     const { requests, answers } = this.#memory

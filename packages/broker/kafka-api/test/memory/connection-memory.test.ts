@@ -1,6 +1,8 @@
 import { describe, expect, test } from '@jest/globals'
 import { createBrokerMemory, planMemory } from '../../src/memory/broker-memory.ts'
 import { ConnectionMemory } from '../../src/memory/connection-memory.ts'
+import { ResponseMemory } from '../../src/fetch/response-memory.ts'
+import { ManualTime } from '../../../../../test/support/manual-time.ts'
 
 const mebibyte = 1024 * 1024
 
@@ -81,6 +83,16 @@ test('a closed connection releases its memory, stops waiting for more, and ignor
   one.recordsRead(10)
   expect([one.tryRequest(10), one.tryRead(1, 1000), one.tryBatch(1000)]).toEqual([false, 0, false])
   expect([granted, shares.requests.usedBytes, shares.answers.usedBytes, shares.requests.waiting]).toEqual([[], 0, 0, 0])
+})
+
+test('a read for a closed connection ends without waiting for the timeout of its fetch', () => {
+  const { one } = connections()
+  const time = new ManualTime()
+  const granted: number[] = []
+  one.close()
+  new ResponseMemory(one, time, 500).wait(1, 1000, (bytes) => void granted.push(bytes))
+  time.advance(1)
+  expect(granted).toEqual([0])
 })
 
 test('a connection is reported as blocking if it holds memory that other connections are waiting for', () => {
