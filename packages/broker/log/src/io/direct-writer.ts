@@ -68,13 +68,17 @@ export class DirectWriter {
     const stage = this.#stages.take()
     if (stage === undefined) return 0
     const descriptor = openDirect(this.#path)
-    if (descriptor !== undefined) writes++
+    if (descriptor === undefined) {
+      this.#stages.put(stage)
+      return 0
+    }
+    writes++
     try {
-      return descriptor === undefined ? 0 : await this.#writeAligned({ descriptor, stage }, data)
+      return await this.#writeAligned({ descriptor, stage }, data)
     } finally {
       this.#stages.put(stage)
       // Closing may wait for the disk, for example on XFS. The caller's sync reports any write error.
-      if (descriptor !== undefined) fs.close(descriptor, () => writes--)
+      fs.close(descriptor, () => writes--)
     }
   }
 
