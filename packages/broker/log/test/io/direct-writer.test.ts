@@ -50,23 +50,43 @@ describe.each([tmpdir(), ...(isLinux ? ['/dev/shm'] : [])])('direct writes in %s
   const untilDescriptorsClosed = () =>
     until('the direct descriptors are closed', async () => (await directDescriptors(directory)) === 0)
 
+  // This test comes first, because an earlier write counts toward the limit until its close callback has run.
+  test('use at most 16 extra descriptors for 40 concurrent writes', async () => {
+    const handle = await open(join(directory, 'file'), 'w+')
+    const blocked: (() => void)[] = []
+    const writeBuffered = (): Promise<void> =>
+      blocked.length < 40 ? new Promise((resolve) => blocked.push(resolve)) : Promise.resolve()
+    const writes = Array.from({ length: 40 }, (_, index) =>
+      new DirectWriter(handle.fd, writeBuffered).write([bytesOf(200_000, index)], 1)
+    )
+    await until('all writes have started', () => blocked.length === 40)
+    const descriptors = await directDescriptors(directory)
+    for (const resume of blocked) resume()
+    await Promise.all(writes)
+    await handle.close()
+    expect(descriptors).toBe(isDirect ? 16 : 0)
+  })
+
   test('store the same bytes as buffered writes, regardless of alignment and even when they are interleaved with reads and truncations', async () => {
     const random = seededRandom(5)
     const path = join(directory, 'file')
     const file = await openFile(path)
     const sizes = [256 * KIBIBYTE, 1, 192 * KIBIBYTE, 4095, 1024 * KIBIBYTE + 4096, 2500 * KIBIBYTE + 7]
     let expected = Buffer.alloc(0)
+    let writtenBytes = 0
     for (let round = 0; round < 18; round++) {
       const bytes = bytesOf((sizes[round] ?? random.int(600 * KIBIBYTE)) || 1, round)
       const cuts = [0, random.int(bytes.length), random.int(bytes.length), bytes.length].sort((a, b) => a - b)
       const chunks = cuts.slice(1).map((end, index) => bytes.subarray(cuts[index], end))
       await file.write(chunks, expected.length)
+      writtenBytes += bytes.length
       expected = Buffer.concat([expected, bytes])
       expect((await readFile(path)).equals(expected)).toBe(true)
       if (round < sizes.length || round % 3 !== 0) continue
       expected = expected.subarray(0, expected.length - random.int(300 * KIBIBYTE))
       await file.truncate(expected.length)
     }
+    expect(file.bufferedBytes() < writtenBytes).toBe(isDirect)
     await file.close()
   })
 
@@ -111,19 +131,12 @@ describe.each([tmpdir(), ...(isLinux ? ['/dev/shm'] : [])])('direct writes in %s
     expect(files.filter((file) => file.bufferedBytes() === 0)).toHaveLength(isDirect ? 40 : 0)
   })
 
-  test('use at most 16 extra descriptors for 40 concurrent writes', async () => {
-    const handle = await open(join(directory, 'file'), 'w+')
-    const blocked: (() => void)[] = []
-    const writeBuffered = (): Promise<void> =>
-      blocked.length < 40 ? new Promise((resolve) => blocked.push(resolve)) : Promise.resolve()
-    const writes = Array.from({ length: 40 }, (_, index) =>
-      new DirectWriter(handle.fd, writeBuffered).write([bytesOf(200_000, index)], 1)
-    )
-    await until('all writes have started', () => blocked.length === 40)
-    const descriptors = await directDescriptors(directory)
-    for (const resume of blocked) resume()
-    await Promise.all(writes)
-    await handle.close()
-    expect(descriptors).toBe(isDirect ? 16 : 0)
+  test('store the right bytes if 40 files are written concurrently', async () => {
+    const paths = Array.from({ length: 40 }, (_, index) => join(directory, `file-${index}`))
+    const files = await Promise.all(paths.map((path) => openFile(path)))
+    await Promise.all(files.map((file, index) => file.write([bytesOf(200_000, index)], 0)))
+    await Promise.all(files.map((file) => file.close()))
+    for (const [index, path] of paths.entries())
+      expect((await readFile(path)).equals(bytesOf(200_000, index))).toBe(true)
   })
 })

@@ -7,7 +7,9 @@ export async function directDescriptors(directory: string): Promise<number> {
   for (const descriptor of process.platform === 'linux' ? await readdir('/proc/self/fd') : []) {
     const target = await readlink(`/proc/self/fd/${descriptor}`).catch(() => '')
     if (!target.startsWith(directory)) continue
-    const flags = /^flags:\s*(\d+)/m.exec(await readFile(`/proc/self/fdinfo/${descriptor}`, 'utf8'))![1]!
+    // A writer may have closed the descriptor in the meantime.
+    const info = await readFile(`/proc/self/fdinfo/${descriptor}`, 'utf8').catch(() => '')
+    const flags = /^flags:\s*(\d+)/m.exec(info)?.[1] ?? '0'
     if ((Number.parseInt(flags, 8) & constants.O_DIRECT) !== 0) count++
   }
   return count
