@@ -1,7 +1,6 @@
 // A consumer that reads a backlog is served from the segment files, with sendfile (ADR 0025) or direct I/O (ADR 0033)
 // where they are available. These tests combine those paths with authentication, aborted transactions and quotas.
 import { execFileSync } from 'node:child_process'
-import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { ErrorCode } from '@gregor/protocol'
@@ -9,6 +8,7 @@ import { AlterClientQuotasApi } from '@gregor/protocol/messages/alter-client-quo
 import { FetchApi } from '@gregor/protocol/messages/fetch'
 import kafkajs, { type Kafka } from 'kafkajs'
 import { hasFfiAndFileSystem } from '../support/broker-node.ts'
+import { bytesFromDisk } from '../support/bytes-from-disk.ts'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { ServerWithUsers, settingsFor } from '../support/server-with-users.ts'
 import { until } from '../support/until.ts'
@@ -79,14 +79,12 @@ onLinux(
     // Only pages that have been written to the disk can be evicted.
     execFileSync('sync', [path])
     execFileSync('dd', [`if=${path}`, 'iflag=nocache', 'count=0', 'status=none'])
-    const bytesFromDisk = async (): Promise<number> =>
-      Number(/^read_bytes: (\d+)/m.exec(await readFile(`/proc/${cluster.process(1).pid}/io`, 'utf8'))![1])
     const committed = written.filter(({ isCommitted }) => isCommitted).map(({ key }) => key)
     expect(await readAll(false, 'first')).toEqual(committed)
     if (!(await hasFfiAndFileSystem(cluster.layout.folder, ['ext4', 'xfs']))) return
-    const before = await bytesFromDisk()
+    const before = await bytesFromDisk(cluster.process(1).pid)
     expect(await readAll(false, 'second')).toEqual(committed)
-    expect((await bytesFromDisk()) - before).toBeGreaterThanOrEqual(SEGMENT_BYTES / 2)
+    expect((await bytesFromDisk(cluster.process(1).pid)) - before).toBeGreaterThanOrEqual(SEGMENT_BYTES / 2)
   },
   60_000
 )

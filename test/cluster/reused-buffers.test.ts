@@ -22,6 +22,7 @@ import { FetchApi } from '@gregor/protocol/messages/fetch'
 import { ProduceApi } from '@gregor/protocol/messages/produce'
 import { fileSystemType } from '../../packages/broker/log/src/io/file-system-type.ts'
 import { brokerNode, hasFfiAndFileSystem } from '../support/broker-node.ts'
+import { bytesFromDisk } from '../support/bytes-from-disk.ts'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { type RawClient, rawClient } from '../support/raw-client.ts'
 import { until } from '../support/until.ts'
@@ -126,9 +127,6 @@ test('all replicas store exactly the batches that were sent', async () => {
   }
 })
 
-const bytesFromDisk = async (): Promise<number> =>
-  Number(/^read_bytes: (\d+)/m.exec(await readFile('/proc/self/io', 'utf8'))![1])
-
 const onLinux = process.platform === 'linux' ? test : test.skip
 
 onLinux('sendfile sends only cached pages, and only if Node has FFI and the file system is ext4', async () => {
@@ -152,9 +150,9 @@ onLinux('large batches do not enter the page cache of followers if the file syst
   for (const { id, dataFolder } of cluster.layout.brokers.slice(1)) {
     const path = join(dataFolder, `${topic}-0`, '00000000000000000000.log')
     await until(`broker ${id} has written all batches`, async () => (await stat(path)).size >= expected.length)
-    const before = await bytesFromDisk()
+    const before = await bytesFromDisk(process.pid)
     expect((await readFile(path)).equals(expected)).toBe(true)
-    expect((await bytesFromDisk()) - before).toBeGreaterThanOrEqual(uncachedBytesMin)
+    expect((await bytesFromDisk(process.pid)) - before).toBeGreaterThanOrEqual(uncachedBytesMin)
   }
   expect(cluster.output.filter(({ line }) => line.includes('ExperimentalWarning'))).toEqual([])
 })
