@@ -1,5 +1,5 @@
 import fs from 'node:fs'
-import { promisify } from 'node:util'
+import { readSome, settled } from './descriptor-calls.ts'
 import { fileSystemType } from './file-system-type.ts'
 import { HUGE_PAGE_BYTES } from './huge-pages.ts'
 import { isCached } from './page-cache.ts'
@@ -7,8 +7,6 @@ import { BLOCK_BYTES, Stages } from './stages.ts'
 
 /** Each read in progress needs a file descriptor and a huge page. */
 const READS_MAX = 4
-
-const [read, close] = [promisify(fs.read), promisify(fs.close)]
 
 /** A whole huge page per read lets a consumer's default fetch of 1 MiB take one system call at any alignment. */
 const defaults = { stages: new Stages(HUGE_PAGE_BYTES), isCached }
@@ -62,7 +60,7 @@ export class DirectReader {
         const skipped = (position + filled) % BLOCK_BYTES
         const end = Math.min(skipped + target.length - filled, stage.length)
         const length = Math.ceil(end / BLOCK_BYTES) * BLOCK_BYTES
-        const { bytesRead } = await read(descriptor, stage, 0, length, position + filled - skipped)
+        const bytesRead = await readSome(descriptor, stage.subarray(0, length), 0, position + filled - skipped)
         const part = stage.subarray(skipped, Math.min(bytesRead, end))
         target.set(part, filled)
         filled += part.length
@@ -70,7 +68,7 @@ export class DirectReader {
       }
       return filled
     } finally {
-      await close(descriptor)
+      await settled((done) => fs.close(descriptor, done))
     }
   }
 }

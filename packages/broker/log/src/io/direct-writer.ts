@@ -1,5 +1,5 @@
 import fs from 'node:fs'
-import { promisify } from 'node:util'
+import { writeSome } from './descriptor-calls.ts'
 import { fileSystemType } from './file-system-type.ts'
 import { HUGE_PAGE_BYTES } from './huge-pages.ts'
 import { BLOCK_BYTES, Stages } from './stages.ts'
@@ -22,8 +22,6 @@ interface Data {
   readonly bytes: number
   readonly position: number
 }
-
-const write = promisify(fs.write)
 
 let writes = 0
 
@@ -103,7 +101,7 @@ export class DirectWriter {
       length += chunk.length
     }
     try {
-      return (await write(descriptor, stage, 0, length, position)).bytesWritten
+      return await writeSome(descriptor, [stage.subarray(0, length)], position)
     } catch (error) {
       // The disk requires a larger alignment.
       if ((error as NodeJS.ErrnoException).code !== 'EINVAL') throw error

@@ -5,6 +5,7 @@ import type { FileHandle, FileSystem } from '@gregor/base'
 import { Coalesced } from '../concurrency.ts'
 import { ignoreMissing } from '../errors.ts'
 import { syncAfterWrites } from '../files/wrap-files.ts'
+import { readSome, settled, writeSome } from './descriptor-calls.ts'
 import { DirectReader } from './direct-reader.ts'
 import { DirectWriter } from './direct-writer.ts'
 import { diskSpace } from './disk-space.ts'
@@ -13,9 +14,6 @@ import { copyOnWrite } from './own-copy.ts'
 
 /** Maximum number of buffers per writev call (IOV_MAX on Linux and macOS). */
 const VECTOR_MAX = 1024
-
-/** Node cannot read 2 GiB or more in one call. */
-const READ_BYTES_MAX = 1024 * 1024 * 1024
 
 /**
  * Whether a write with O_DSYNC is durable. Windows has no such flag. On macOS the flag leaves the data in the drive's
@@ -170,27 +168,6 @@ function nodeFileHandle(descriptor: number): FileHandle {
     },
     size: async () => (await settled<fs.Stats>((done) => fs.fstat(descriptor, done))).size
   }
-}
-
-function settled<Value = void>(start: (done: (error: Error | null, value?: Value) => void) => void): Promise<Value> {
-  return new Promise((resolve, reject) => {
-    start((error, value) => {
-      if (error === null || error === undefined) resolve(value as Value)
-      else reject(error)
-    })
-  })
-}
-
-function readSome(descriptor: number, target: Uint8Array, offset: number, position: number): Promise<number> {
-  const length = Math.min(target.length - offset, READ_BYTES_MAX)
-  return settled((done) => fs.read(descriptor, target, offset, length, position, done))
-}
-
-function writeSome(descriptor: number, chunks: readonly Uint8Array[], position: number): Promise<number> {
-  return settled((done) => {
-    if (chunks.length === 1) fs.write(descriptor, chunks[0]!, 0, chunks[0]!.length, position, done)
-    else fs.writev(descriptor, chunks, position, done)
-  })
 }
 
 /** Returns the part of `chunks` that follows the first `written` bytes. This is needed after a partial write. */
