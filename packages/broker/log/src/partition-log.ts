@@ -240,7 +240,8 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
       if (options.checkCrc === true && !this.mayHaveGaps) await this.#checkGaps(from, read)
       return read
     } catch (error) {
-      if (error instanceof CorruptLogError) await this.#files.verify({ from, segments: 1 })
+      // If compaction has removed the end of a segment, the read continues in the next one.
+      if (error instanceof CorruptLogError) await this.#files.verify({ from, segments: this.mayHaveGaps ? 2 : 1 })
       throw error
     }
   }

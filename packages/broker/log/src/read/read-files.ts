@@ -38,10 +38,11 @@ export async function readFiles(
       moveReader(state, { from, nextOffset: found.nextOffset }, place)
       return { records: placeholderFor(found.slice), nextOffset: found.nextOffset }
     }
-    const { path, writtenBytes } = segment
+    const { path, writtenBytes, nextOffset: endOffset } = segment
     const uncachedBytes = continueFirstPass(state, services, { segment, position }, options.maxBytes)
     const limits = uncachedBytes === undefined ? options : uncachedRead(options, uncachedBytes)
-    const read = await services.files.use(path, 'write', (file) => readComplete(file, position, writtenBytes, limits))
+    const range = { position, to: writtenBytes, endOffset }
+    const read = await services.files.use(path, 'write', (file) => readComplete(file, range, limits))
     if (typeof read === 'number') return { records: NOTHING, nextOffset: from, neededBytes: read }
     if (read === undefined) throw new CorruptLogError(`${path} has no record batch at position ${position}`)
     const { records, lease } = read
@@ -60,6 +61,14 @@ function uncachedRead({ upTo, minOneBatch, batchBytesMax = Infinity }: ReadOptio
   return { hint: 'uncached', maxBytes, upTo, minOneBatch, batchBytesMax }
 }
 
+/** The part of a segment file that may be read. */
+interface FileRange {
+  readonly position: number
+  readonly to: number
+  /** All valid batches in the range end below this offset. */
+  readonly endOffset: Offset
+}
+
 interface LeasedRecords {
   readonly records: Buffer
   readonly lease: Lease
@@ -67,27 +76,30 @@ interface LeasedRecords {
 
 /**
  * Reads complete batches from `position` until a limit is reached, but always reads at least one batch. If the first
- * batch exceeds `batchBytesMax`, returns only its size. Returns undefined if there is no batch.
+ * batch exceeds `batchBytesMax`, returns only its size. Returns undefined if the first batch is invalid or cut off,
+ * because after an empty result, the reader would request the same offset forever.
  */
 async function readComplete(
   file: FileHandle,
-  position: number,
-  to: number,
+  { position, to, endOffset }: FileRange,
   { maxBytes, upTo, minOneBatch, batchBytesMax = Infinity, hint }: FileReadOptions
 ): Promise<LeasedRecords | number | undefined> {
   let read = await readLeased(file, position, Math.min(Math.max(maxBytes, BATCH_HEADER_BYTES), to - position), hint)
   if (read.records.length < BATCH_HEADER_BYTES || magicOf(read.records) !== MAGIC_V2) return undefined
   const firstBytes = batchBytesOf(read.records)
   if (firstBytes < BATCH_HEADER_BYTES || firstBytes > to - position) return undefined
+  if (lastOffsetOf(read.records) >= endOffset) return undefined
   if (minOneBatch && firstBytes > Math.max(maxBytes, batchBytesMax)) return firstBytes
   if (minOneBatch && firstBytes > read.records.length) {
     read.lease.release()
     read = await readLeased(file, position, firstBytes)
   }
   const { records, lease } = read
+  if (records.length < firstBytes && (minOneBatch || firstBytes <= maxBytes)) return undefined
+  const offsetLimit = Math.min(upTo, endOffset)
   let end = 0
   while (hasWholeBatch(records, end) && magicOf(records, end) === MAGIC_V2) {
-    if (lastOffsetOf(records, end) >= upTo) break
+    if (lastOffsetOf(records, end) >= offsetLimit) break
     const next = end + batchBytesOf(records, end)
     if (next > maxBytes && !(minOneBatch && end === 0)) break
     end = next
