@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import { BrokerId, type Logger } from '@gregor/base'
 import { CorruptLogError, type MemoryFileSystem } from '@gregor/log'
-import { ErrorCode } from '@gregor/protocol'
+import { BATCH, ErrorCode } from '@gregor/protocol'
 import { p0, SimCluster, topicId, valuesOf } from './support/sim-cluster.ts'
 
 const segment = '/data/orders-0/00000000000000000000.log'
@@ -142,6 +142,38 @@ describe('a damaged replica', () => {
     expect(cluster.image.leader).toBe(2)
     await expectRepaired(cluster, 1)
     expect(await valuesOf(cluster.log(3))).toEqual(await valuesOf(cluster.log(2)))
+  })
+
+  test('is detected when a follower reaches the end of a file that was cut off while the leader was running', async () => {
+    const cluster = await filled({}, 40)
+    await cluster.kill(3)
+    cluster.disks.delete(3)
+    const file = await cluster.node(1).disk.open(segment, 'write')
+    await file.truncate(1000)
+    await file.close()
+    await cluster.boot(3)
+    await cluster.advance(5_000)
+    await expectRepaired(cluster, 1)
+    expect(await valuesOf(cluster.log(3))).toHaveLength(40)
+  })
+
+  test('makes a follower warn once a minute if the leader cannot detect the damage', async () => {
+    const lines: string[] = []
+    const warnings = (): string[] => lines.filter((line) => line.startsWith('Cannot replicate from the leader'))
+    const cluster = await filled({ logger: recordingLogger(lines) }, 40)
+    await cluster.kill(3)
+    cluster.disks.delete(3)
+    // The checksum does not cover the leader epoch.
+    const file = await cluster.node(1).disk.open(segment, 'write')
+    await file.write([Buffer.of(0x80)], BATCH.LEADER_EPOCH)
+    await file.close()
+    await cluster.boot(3)
+    await cluster.advance(5_000)
+    expect(warnings()).toEqual([])
+    await cluster.advance(55_000)
+    expect(warnings()).toEqual([expect.stringContaining("the leader's batch at offset 0 has epoch -")])
+    await cluster.advance(60_000)
+    expect(warnings()).toHaveLength(2)
   })
 
   test('hands over leadership to an intact replica if it was elected leader before it could report the damage', async () => {

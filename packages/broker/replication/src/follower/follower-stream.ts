@@ -28,6 +28,10 @@ export interface FollowerStreamHost {
 
 /** Maximum number of follow requests per message. */
 const FOLLOWS_PER_MESSAGE_MAX = 1000
+/** A few failed attempts are normal while a leader change spreads through the cluster. */
+const FAILURES_BEFORE_WARNING = 10
+/** Thousands of partitions may fail for the same reason, so each stream logs at most one warning in this period. */
+const WARNING_INTERVAL_MS = 60_000
 
 /**
  * The stream to one leader. All partitions that are replicated from that leader share the stream. If the stream closes
@@ -46,6 +50,7 @@ export class FollowerStream {
   #liveness: Liveness | undefined
   #reconnectTimer: Timer | undefined
   #retryTimer: Timer | undefined
+  #nextWarningMs = -Infinity
   #attempts = 0
   #nextHandle = 1
   #mustSendBrokerEpoch = false
@@ -299,6 +304,7 @@ export class FollowerStream {
       if (partition.openLog.failure === undefined) this.#fail(following, refusal.message)
       return
     }
+    following.failures = 0
     if (partition.durableOffset > durable) this.acknowledge(partition)
     partition.maybeIncrementLogStartOffset(push.logStartOffset)
     if (push.tierEndOffset > 0) partition.learnTierEndOffset(push.tierEndOffset)
@@ -323,14 +329,17 @@ export class FollowerStream {
 
   #fail(following: Following, error: unknown): void {
     following.phase = 'failed'
-    const { logger, scheduler, limits } = this.#host.context
+    const { logger, clock, scheduler, limits } = this.#host.context
     const fields = {
       partition: following.partition.name,
       leader: this.leader,
       leaderEpoch: following.leaderEpoch,
+      attempts: ++following.failures,
       error
     }
-    logger.debug(fields, 'Cannot replicate from the leader; retrying soon')
+    const warns = following.failures >= FAILURES_BEFORE_WARNING && clock.monotonicMs() >= this.#nextWarningMs
+    if (warns) this.#nextWarningMs = clock.monotonicMs() + WARNING_INTERVAL_MS
+    logger[warns ? 'warn' : 'debug'](fields, 'Cannot replicate from the leader; retrying soon')
     if (this.#closed) return
     this.#retryTimer ??= scheduler.after(limits.followRetryMs, () => {
       this.#retryTimer = undefined

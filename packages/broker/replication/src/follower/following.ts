@@ -22,6 +22,8 @@ export class Following {
   isEqual = false
   /** True if the log has rejected records because its disk is full. */
   refused = false
+  /** The number of failed attempts since replication last made progress. */
+  failures = 0
   /** Bytes that have arrived since the last acknowledgement. */
   takenBytes = 0
   /** The leader's high watermark. This replica is out of sync if its log end offset is below this value. */
