@@ -39,8 +39,10 @@ export class Coalesced {
   }
 
   run(): Promise<void> {
+    // A queued run starts a few microtasks after the previous one has ended, so it must be checked first.
+    if (this.#next !== undefined) return this.#next
     if (this.#running === undefined) return this.#start()
-    this.#next ??= this.#running.catch(() => undefined).then(() => this.#start())
+    this.#next = this.#running.catch(() => undefined).then(() => this.#start())
     return this.#next
   }
 
