@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import type { Random } from '@gregor/base'
+import { type FileSystem, PartitionIndex, type Random } from '@gregor/base'
 import {
   attributesOf,
   baseOffsetOf,
@@ -16,7 +16,6 @@ import {
   recordsOf,
   setBaseOffset
 } from '@gregor/protocol'
-import type { FileSystem } from '@gregor/base'
 import { isCompacted, type LogManager, type PartitionLog, surveyBy } from '../../src/index.ts'
 import { append, at, epoch, flushed, openLogs, orders, readAll } from './logs.ts'
 import type { Expected, Recording } from './recorded-log.ts'
@@ -138,6 +137,7 @@ async function checkStart(
   const surveyed = again.seed % 3 === 0
   const { manager, log } = await start(disk, recording, surveyed)
   const found = await checkLog(log, { manager, expected, compacts: isCompacted(recording.config) })
+  if (again.depth === 0 && again.seed % 3 === 1) await checkSecondCut(content, expected, recording)
   append(log, ['one more'], { inEpoch: 1000, key: Buffer.from('one more') })
   await flushed(log)
   const grown = await readAll(log)
@@ -149,6 +149,22 @@ async function checkStart(
   same(grown.subarray(0, found.length).equals(found), true, 'an append changes nothing before it')
   await next.manager.close()
   return found
+}
+
+/**
+ * Simulates another power failure after the recovered log's recovery point has been saved. The second recovery skips
+ * most of the log, so it depends on everything that the first one rebuilt.
+ */
+async function checkSecondCut(content: DiskContent, expected: Expected, recording: Recording): Promise<void> {
+  const disk = diskOf(content)
+  const first = await start(disk, recording)
+  // Resetting one log saves the recovery points of all logs in its log dir.
+  const neighbor = await first.manager.open({ ...orders, partition: PartitionIndex(1) }, recording.config)
+  await neighbor.resetTo(at(1))
+  const { manager, log } = await start(disk.crash(), recording)
+  same(log.logEndOffset, first.log.logEndOffset, 'the end after a second power failure')
+  await checkLog(log, { manager, expected, compacts: isCompacted(recording.config) })
+  await manager.close()
 }
 
 /** Simulates a power failure at a random operation during recovery. The result must pass the same checks. */

@@ -129,6 +129,11 @@ export class RecordedLog {
     }
   }
 
+  /** Like a follower, the log learns of the next epoch only from its batches, and does not save it right away. */
+  followEpoch(): void {
+    this.#epoch++
+  }
+
   beginEpoch(): void {
     this.#epoch++
     this.log.startEpoch(epoch(this.#epoch))

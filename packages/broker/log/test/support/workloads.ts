@@ -8,6 +8,7 @@ async function fill(recorded: RecordedLog, batches: number): Promise<void> {
   for (let index = 0; index < batches; index++) {
     recorded.append([value(index), value(index + 1)].slice(0, 1 + (index % 2)), { producer: index % 3 })
     if (index % 4 === 3) await recorded.flushed()
+    if (index % 6 === 2) recorded.followEpoch()
     if (index % 6 === 5) recorded.beginEpoch()
   }
 }
@@ -36,6 +37,18 @@ export const appends = {
   'appends, flushes and rolls': async (options) => {
     const recorded = await RecordedLog.start({}, options)
     await fill(recorded, 24)
+    await recorded.flushed()
+    return recorded
+  },
+  'several segments and epochs in one flush': async (options) => {
+    const recorded = await RecordedLog.start({}, options)
+    await fill(recorded, 8)
+    for (let index = 0; index < 8; index++) {
+      recorded.followEpoch()
+      recorded.append([value(index)], { producer: 10, transactional: true })
+      recorded.end(10, ControlRecordType.ABORT)
+      recorded.append([value(index)])
+    }
     await recorded.flushed()
     return recorded
   },
