@@ -54,6 +54,8 @@ export interface ReaderPlace {
   readonly position: number
   /** The number of consecutive reads that copied their records instead of using a file slice. */
   readonly copiedReads: number
+  /** The log's generation when the read began. A read that overlaps a truncation ends at an invalid position. */
+  readonly generation: number
 }
 
 /**

@@ -1,7 +1,19 @@
 import { describe, expect, test } from '@jest/globals'
 import { ErrorCode } from '@gregor/protocol'
 import { type MemoryFileSystem, memoryFileSystem, OffsetOutOfRangeError, type PartitionLog } from '../src/index.ts'
-import { append, at, batchOf, epoch, flushed, openLogs, orders, smallLog, valuesOf } from './support/logs.ts'
+import { wrapFileSystem } from '../src/files/wrap-files.ts'
+import {
+  append,
+  at,
+  batchOf,
+  epoch,
+  flushed,
+  openLogs,
+  orders,
+  runPendingWork,
+  smallLog,
+  valuesOf
+} from './support/logs.ts'
 
 const config = { ...smallLog, 'segment.bytes': 400 }
 
@@ -128,4 +140,31 @@ describe('the log start offset', () => {
     const log = await filledLog(memoryFileSystem())
     await expect(log.setLogStartOffset(at(21))).rejects.toThrow(OffsetOutOfRangeError)
   })
+})
+
+test('a read that overlaps a truncation leaves no outdated file position for later reads', async () => {
+  const disk = memoryFileSystem()
+  let resume = (): void => {}
+  const hold = new Promise<void>((resolve) => (resume = resolve))
+  // The second file read fetches the records. Its result arrives only after the truncation.
+  let reads = 0
+  const slowDisk = wrapFileSystem(disk, async ({ kind, path }, work) => {
+    const result = await work()
+    if (kind === 'read' && path.endsWith('.log') && ++reads === 2) await hold
+    return result
+  })
+  const log = await (await openLogs(slowDisk, { cacheBytesMaxPerLog: 0 })).open(orders, smallLog)
+  const fill = async (count: number, value: string): Promise<void> => {
+    for (let index = 0; index < count; index++) append(log, [value])
+    await flushed(log)
+    log.setHighWatermark(log.logEndOffset)
+  }
+  await fill(10, 'a rather long value')
+  const reading = log.read(at(0), { maxBytes: 10_000, upTo: at(8), minOneBatch: true })
+  await runPendingWork()
+  await log.truncateTo(at(2))
+  resume()
+  expect((await reading).nextOffset).toBe(2)
+  await fill(12, 'short')
+  expect(await valuesOf(log, at(8))).toEqual([8, 9, 10, 11, 12, 13].map((offset) => `${offset}:short`))
 })

@@ -17,7 +17,8 @@ export async function positionOf(
   // Even if the position is known, sendfile and direct reads need the index to find where the read should end.
   services.indexMemory.noteRead(segment.offsetIndex)
   const known = state.readAhead.get(from)
-  if (known !== undefined && known.segment === segment && known.position < segment.writtenBytes) return known.position
+  const isCurrent = known?.segment === segment && known.generation === state.generation
+  if (isCurrent && known.position < segment.writtenBytes) return known.position
   const { offsetIndex, baseOffset } = segment
   if (!canLocate(offsetIndex, from, baseOffset)) {
     const isNew = await offsetIndex.load(services.files)

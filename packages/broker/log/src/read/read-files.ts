@@ -27,6 +27,7 @@ export async function readFiles(
   options: ReadOptions
 ): Promise<LogRead> {
   state.fileReadMs = services.clock.monotonicMs()
+  const { generation } = state
   for (const segment of state.segments.slice(segmentIndexOf(state, from))) {
     const position = await positionOf(state, services, segment, from)
     if (position === undefined) continue
@@ -34,7 +35,7 @@ export async function readFiles(
     const triesSlice = options.allowsSlice === true && isSliceAttemptDue(copiedReads)
     const found = triesSlice ? await findSlice(state, services, { segment, position }, options) : undefined
     if (found !== undefined) {
-      const place = { segment, position: position + found.slice.length, copiedReads: 0 }
+      const place = { segment, position: position + found.slice.length, copiedReads: 0, generation }
       moveReader(state, { from, nextOffset: found.nextOffset }, place)
       return { records: placeholderFor(found.slice), nextOffset: found.nextOffset }
     }
@@ -47,7 +48,8 @@ export async function readFiles(
     if (read === undefined) throw new CorruptLogError(`${path} has no record batch at position ${position}`)
     const { records, lease } = read
     if (options.checkCrc === true) checkCrcs(records, { path, position })
-    return { records, nextOffset: finishRead(state, { segment, position, copiedReads }, from, records), lease }
+    const start = { segment, position, copiedReads, generation }
+    return { records, nextOffset: finishRead(state, start, from, records), lease }
   }
   return { records: NOTHING, nextOffset: from }
 }
@@ -130,7 +132,7 @@ export const wrongChecksum = (path: string, position: number): CorruptLogError =
 /** Returns the offset that follows the records. Remembers the file position of that offset for the next read. */
 function finishRead(
   state: LogState,
-  { segment, position, copiedReads }: ReaderPlace,
+  { segment, position, copiedReads, generation }: ReaderPlace,
   from: Offset,
   records: Buffer
 ): Offset {
@@ -145,7 +147,7 @@ function finishRead(
   moveReader(
     state,
     { from, nextOffset },
-    { segment, position: position + records.length, copiedReads: copiedReads + 1 }
+    { segment, position: position + records.length, copiedReads: copiedReads + 1, generation }
   )
   return nextOffset
 }
