@@ -50,6 +50,9 @@ export async function startProcessSite(settings: Readonly<Record<string, string>
       await cluster.stop(30_000)
       return (id) => broker(id).dataFolder
     },
-    dispose: () => cluster.dispose()
+    dispose() {
+      operator?.letEnd()
+      return cluster.dispose()
+    }
   }
 }

@@ -22,3 +22,9 @@ export async function keepEvidence(report: RunReport, output: TestCluster['outpu
   await finished(file)
   return directory
 }
+
+/** Returns the brokers' last warnings and errors, because a CI machine may keep only the printed output. */
+export function lastWarnings(output: TestCluster['output']): string[] {
+  const warnings = output.filter(({ line }) => /"level":[4-6]0,/.test(line))
+  return warnings.slice(-10).map(({ line }) => line.slice(0, 400))
+}

@@ -18,7 +18,7 @@ import { socketWorld } from '../../support/socket-world.ts'
 import { TransactionLoad } from '../clients/transaction-load.ts'
 import { Observer } from '../faults/observer.ts'
 import { drawFaults } from './draw-faults.ts'
-import { keepEvidence } from './evidence.ts'
+import { keepEvidence, lastWarnings } from './evidence.ts'
 import type { RunReport, Strike } from './report.ts'
 import type { Fault, Site, Trial } from './site.ts'
 
@@ -119,6 +119,9 @@ class Run {
     groups.stop()
     this.#observer.close()
     if (isWatched) await this.#site.stop()
+    // No fault corrupts a file, and the automatic repair could hide that a broker wrote the wrong bytes.
+    const damage = this.#site.output.find(({ line }) => line.includes('is damaged'))
+    if (damage !== undefined) this.#stage.complain(`a broker found damage: ${damage.line}`)
     const report = {
       seed: this.#options.seed,
       minutes: this.#options.minutes,
@@ -129,6 +132,7 @@ class Run {
       anomalies: checkHistory(isWatched ? { ...emptyHistory(), complaints: this.#history.complaints } : this.#history)
     }
     if (report.anomalies.length > 0) {
+      for (const line of lastWarnings(this.#site.output)) this.#options.print(line)
       this.#options.print(`history and logs are kept in ${await keepEvidence(report, this.#site.output)}`)
     }
     return report
