@@ -1,5 +1,6 @@
 import { Offset } from '@gregor/base'
 import { readBatchHeader } from '@gregor/protocol'
+import { CorruptLogError } from '../errors.ts'
 import type { LogServices } from '../log-state.ts'
 import { emptiedSegment, indexBatch, scanSegment } from '../segment/scan-segment.ts'
 import { indexMaxTimestamp, type Segment } from '../segment/segment.ts'
@@ -16,10 +17,14 @@ const INTERVAL_BYTES = 4096
 export async function rebuildIndexes(services: LogServices, segment: Segment): Promise<Segment> {
   services.logger.warn({ segment: segment.path }, 'an index does not match its segment; rebuilding it in memory')
   const rebuilt = emptiedSegment(segment)
-  await scanSegment(services, segment, {
-    from: 0,
-    visit: (buffer, at) => indexBatch(rebuilt, readBatchHeader(buffer, at), INTERVAL_BYTES)
-  })
+  const visit = (buffer: Buffer, at: number): void => {
+    const header = readBatchHeader(buffer, at)
+    if (header.baseOffset < rebuilt.nextOffset) {
+      throw new CorruptLogError(`${segment.path} has an offset that is out of order at position ${rebuilt.sizeBytes}`)
+    }
+    indexBatch(rebuilt, header, INTERVAL_BYTES)
+  }
+  await scanSegment(services, segment, { from: 0, visit })
   indexMaxTimestamp(rebuilt)
   const position = segment.offsetIndex.pending.at(0)
   const time = segment.timeIndex.pending.at(0)

@@ -34,7 +34,8 @@ export async function findSlice(
   const use = fileUser(state, services, segment)
   const { path, writtenBytes, offsetIndex, baseOffset } = segment
   const endMax = Math.min(position + Math.min(maxBytes, SLICE_BYTES_MAX), writtenBytes - BATCH_HEADER_BYTES)
-  const end = entryFor(offsetIndex, Offset(upTo - 1), baseOffset, endMax)
+  // A truncation lowers the segment's end offset before it shortens the index and the file.
+  const end = entryFor(offsetIndex, Offset(Math.min(upTo, segment.nextOffset) - 1), baseOffset, endMax)
   if (end === undefined || end.position - position < SLICE_BYTES_MIN) return undefined
   const length = end.position - position
   const aheadPosition = Math.min(end.position + CACHED_AHEAD_BYTES, writtenBytes - 1)

@@ -1,5 +1,5 @@
 import type { Offset } from '@gregor/base'
-import { lastOffsetOf } from '@gregor/protocol'
+import { baseOffsetOf, lastOffsetOf } from '@gregor/protocol'
 import { CorruptLogError } from '../errors.ts'
 import { canLocate, entryFor, isAscending } from '../index/offset-index.ts'
 import { rebuildIndexes } from '../index/rebuild-indexes.ts'
@@ -35,9 +35,10 @@ export async function positionOf(
 }
 
 /**
- * Looks up a batch in the current offset index. Returns 'misled' if the index entry points to a position where no batch
- * starts. Also returns 'misled' if the batch at that position ends after the entry's offset, because the search would
- * then skip earlier batches.
+ * Looks up a batch in the current offset index. Returns 'misled' if the search could skip records:
+ *
+ * - No batch starts at the entry's position, or that batch ends after the entry's offset.
+ * - No batch contains the entry's offset, or the batches are out of order.
  */
 async function locate(services: LogServices, segment: Segment, from: Offset): Promise<number | undefined | 'misled'> {
   const entry = entryFor(segment.offsetIndex, from, segment.baseOffset)
@@ -45,16 +46,20 @@ async function locate(services: LogServices, segment: Segment, from: Offset): Pr
   const to = segment.writtenBytes
   if (start < 0 || (start > 0 && start >= segment.sizeBytes)) return 'misled'
   if (start >= to) return undefined
+  const indexed = entry?.lastOffset ?? -1
   let misled = false
+  let lastOffset = segment.baseOffset - 1
   const visit = (buffer: Buffer, at: number, position: number): boolean => {
-    const lastOffset = lastOffsetOf(buffer, at)
-    if (position === start && entry !== undefined && lastOffset > entry.lastOffset) misled = true
+    const baseOffset = baseOffsetOf(buffer, at)
+    if (baseOffset <= lastOffset || (lastOffset < indexed && baseOffset > indexed)) misled = true
+    lastOffset = lastOffsetOf(buffer, at)
+    if (position === start && entry !== undefined && lastOffset > indexed) misled = true
     return !misled && lastOffset < from
   }
   const end = await services.files.use(segment.path, 'write', (file) =>
     scanBatches(file, { from: start, to, chunkBytes: 16_384, visit })
   )
-  if (misled || (end.reason === 'broken' && start > 0)) return 'misled'
+  if (misled || lastOffset < indexed || (end.reason === 'broken' && start > 0)) return 'misled'
   if (end.reason === 'broken')
     throw new CorruptLogError(`${segment.path} has no record batch at position ${end.position}`)
   return end.reason === 'end' ? undefined : end.position

@@ -1,6 +1,7 @@
 import { bufferPool, type FileHandle, type Lease, Offset, placeholderFor } from '@gregor/base'
 import {
   BATCH_HEADER_BYTES,
+  baseOffsetOf,
   batchBytesOf,
   hasValidCrc,
   hasWholeBatch,
@@ -78,8 +79,8 @@ interface LeasedRecords {
 
 /**
  * Reads complete batches from `position` until a limit is reached, but always reads at least one batch. If the first
- * batch exceeds `batchBytesMax`, returns only its size. Returns undefined if the first batch is invalid or cut off,
- * because after an empty result, the reader would request the same offset forever.
+ * batch exceeds `batchBytesMax`, returns only its size. Returns undefined if the file looks damaged, because a reader
+ * that gets an empty result requests the same offset forever.
  */
 async function readComplete(
   file: FileHandle,
@@ -100,8 +101,12 @@ async function readComplete(
   if (records.length < firstBytes && (minOneBatch || firstBytes <= maxBytes)) return undefined
   const offsetLimit = Math.min(upTo, endOffset)
   let end = 0
+  let lastOffset = -1
   while (hasWholeBatch(records, end) && magicOf(records, end) === MAGIC_V2) {
-    if (lastOffsetOf(records, end) >= offsetLimit) break
+    // The checksum does not cover the base offset, so a consumer would silently skip this batch.
+    if (baseOffsetOf(records, end) <= lastOffset) return undefined
+    lastOffset = lastOffsetOf(records, end)
+    if (lastOffset >= offsetLimit) break
     const next = end + batchBytesOf(records, end)
     if (next > maxBytes && !(minOneBatch && end === 0)) break
     end = next

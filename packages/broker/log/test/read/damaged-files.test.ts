@@ -25,8 +25,8 @@ async function openLog(segment: number) {
   return { logs, log, file: await disk.open(path, 'write'), bytes: await disk.readFile(path) }
 }
 
-async function readToEnd(log: PartitionLog, reader: Reader): Promise<string> {
-  for (let next = at(0); next < log.logEndOffset;) {
+async function readToEnd(log: PartitionLog, reader: Reader, from = 0): Promise<string> {
+  for (let next = at(from); next < log.logEndOffset;) {
     const options = { upTo: log.logEndOffset, minOneBatch: true, ...reader }
     const read = await log.read(next, options).catch(() => undefined)
     if (log.failure instanceof CorruptLogError) return 'detected'
@@ -73,6 +73,21 @@ describe.each<[string, number, Reader]>([
     expect(await undetected([8, 10, 16, 23], (file, position) => file.write([Buffer.of(64)], position))).toEqual([])
   })
 })
+
+test.each([1, 1 << 20])(
+  'a consumer that reads %i bytes at a time detects a base offset that is too low',
+  async (maxBytes) => {
+    for (const { position, baseOffset } of batchesOf((await openLog(-1)).bytes)) {
+      for (const from of [0, baseOffset]) {
+        const { logs, log, file } = await openLog(-1)
+        await file.write([Buffer.of(baseOffset - 1)], position + 7)
+        const outcome = await readToEnd(log, { maxBytes }, from)
+        expect({ baseOffset, from, outcome }).toEqual({ baseOffset, from, outcome: 'detected' })
+        await logs.close()
+      }
+    }
+  }
+)
 
 test('a read that starts in an offset gap at the end of a segment detects damage in the next segment', async () => {
   const disk = memoryFileSystem()

@@ -16,7 +16,7 @@ import {
   type PartitionLog,
   type ReadOptions
 } from '../../src/index.ts'
-import { append, flushed, openLogs, orders, readAll, smallLog } from '../support/logs.ts'
+import { append, flushed, openLogs, orders, readAll, runPendingWork, smallLog } from '../support/logs.ts'
 import { seededRandom } from '../../../../../test/support/seeded-random.ts'
 
 const MEBIBYTE = 1024 * 1024
@@ -59,7 +59,7 @@ async function filledLogs({ batchSizes, cachedBytes = Infinity, methods, config,
     await flushed(log)
     log.setHighWatermark(log.logEndOffset)
   }
-  return { logs, log }
+  return { disk, logs, log }
 }
 
 const optionsOf = (log: PartitionLog): ReadOptions => ({
@@ -174,6 +174,19 @@ describe('a file slice', () => {
     append(recreated, ['new'.repeat(300_000)])
     await flushed(recreated)
     await expect(bytesOf(slice!)).rejects.toThrow(LogUnusableError)
+  })
+
+  test('excludes records that a truncation is about to remove from the file', async () => {
+    const { disk, log } = await filledLogs({ batchSizes: largeBatches })
+    const options = optionsOf(log)
+    let resume = (): void => {}
+    const held = new Promise<void>((resolve) => (resume = resolve))
+    disk.intercept(({ path }) => (path.includes('checkpoint') ? held : undefined))
+    const truncation = log.truncateTo(Offset(2))
+    await runPendingWork()
+    expect((await log.read(Offset(0), options)).nextOffset).toBeLessThanOrEqual(2)
+    resume()
+    await truncation
   })
 
   test('cannot be read after a truncation', async () => {
