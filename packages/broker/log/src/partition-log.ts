@@ -74,6 +74,8 @@ export interface LogHost {
   readonly writer: FlushScheduler
   /** Resolves when the current recovery points and log start offsets are durable in the checkpoints. */
   saveCheckpoints(): Promise<void>
+  /** Resolves when no checkpoint has an offset beyond the end of the truncated log. */
+  lowerCheckpoints(log: FilePartitionLog): Promise<void>
   noteHighWatermark(): void
   /** Schedules a call to `saveEpochs`. */
   noteEpochs(log: FilePartitionLog): void
@@ -457,7 +459,8 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
   async #cut(offset: Offset, work: () => Promise<void>): Promise<void> {
     try {
       await this.#files.exclusively(work, { rethrow: true })
-      await this.#compaction?.truncateTo(offset)
+      await this.#compaction?.truncateTo(Offset(Math.min(offset, this.logEndOffset)))
+      await this.#host.lowerCheckpoints(this)
     } finally {
       this.#state.truncating = false
       this.#announcedOffset = this.#state.flushedOffset

@@ -98,6 +98,19 @@ export class LogDirCheckpoints {
     return this.#cleanedOffsets.run()
   }
 
+  /**
+   * Lowers any saved offsets that are beyond a log's end. This must happen before the log grows, or its new records
+   * would count as committed and compacted after a restart.
+   */
+  async lowerTo(name: string, logEndOffset: Offset): Promise<void> {
+    const saved = this.#options.saved.get(name)
+    if (saved === undefined) return
+    if ((saved.cleanedOffset ?? 0) > logEndOffset) await this.saveCleanedOffset(name, logEndOffset)
+    if ((saved.highWatermark ?? 0) <= logEndOffset) return
+    saved.highWatermark = logEndOffset
+    await this.saveHighWatermarks()
+  }
+
   /** Saves the offsets of a log that is being moved here from another log dir. Call it before the final rename. */
   async put(name: string, offsets: SavedOffsets): Promise<void> {
     this.#options.saved.set(name, { ...offsets })

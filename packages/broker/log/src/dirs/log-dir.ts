@@ -284,10 +284,12 @@ export class LogDir implements LogHost {
     }
     const read = (): Promise<LogState> => loadLog(services, options)
     const loading = known ? surveyed.during(path, { logs: this.partitionCount }, read) : read()
-    return loading.catch((error: unknown) => {
+    const state = await loading.catch((error: unknown) => {
       if (error instanceof CorruptLogError) this.noteDamage()
       throw error
     })
+    await this.#checkpoints.lowerTo(name, state.logEndOffset)
+    return state
   }
 
   /** Opens a log that `load` returned. */
@@ -522,6 +524,10 @@ export class LogDir implements LogHost {
 
   saveCleanedOffset(log: FilePartitionLog, offset: Offset): Promise<void> {
     return this.#checkpoints.saveCleanedOffset(basename(log.directory), offset)
+  }
+
+  lowerCheckpoints(log: FilePartitionLog): Promise<void> {
+    return this.#checkpoints.lowerTo(basename(log.directory), log.logEndOffset)
   }
 
   noteHighWatermark(): void {

@@ -118,10 +118,10 @@ function isHousekeepingFile(name: string): boolean {
 async function takeCleanMarker(fileSystem: FileSystem, directory: string): Promise<number | undefined> {
   const path = join(directory, CLEAN_SHUTDOWN_FILE)
   const text = await readText(fileSystem, path)
-  if (text === undefined) return undefined
-  await fileSystem.remove(path)
+  if (text !== undefined) await fileSystem.remove(path)
+  // A killed process may have removed the marker or a journal file without syncing the directory.
   await fileSystem.syncDirectory(directory)
-  return parseCleanShutdown(text)
+  return text === undefined ? undefined : parseCleanShutdown(text)
 }
 
 async function listPartitions(fileSystem: FileSystem, directory: string): Promise<Map<string, string | undefined>> {

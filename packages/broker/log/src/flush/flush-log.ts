@@ -56,6 +56,9 @@ export async function flushLog(state: LogState, services: LogServices, options: 
 export async function flushBeforeClose(state: LogState, services: LogServices, onProgress: () => void): Promise<void> {
   await flushLog(state, services, { sync: true, onProgress })
   const active = activeSegment(state)
+  // Recovery may have left the file's size unsynced, and the next startup will trust that size.
+  if (active.unsyncedFrom !== undefined)
+    await writeSegment(state, services, active, { to: active.writtenBytes, sync: true })
   indexMaxTimestamp(active)
   await persistIndexes(active, services, { sync: true })
   // Recovery trusts the saved epochs up to the latest snapshot.

@@ -40,6 +40,8 @@ export function copyOnWrite(shared: FileHandle, path: string, open: () => Promis
   const copy = async (): Promise<FileHandle> => {
     // Another handle may already have made the copy, or the other hard link may have been removed.
     if ((await fs.stat(path)).nlink > 1) await makeOwnCopy(path)
+    // An earlier attempt may have failed after its rename.
+    else await syncPath(dirname(path))
     return (current = await open())
   }
   const own = (): Promise<FileHandle> =>

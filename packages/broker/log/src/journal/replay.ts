@@ -39,8 +39,11 @@ const CONCURRENT_LOGS = 4
 /** Removes the journal. Its data must already be durable in the log files. */
 export async function removeJournal(fileSystem: FileSystem, directory: string): Promise<void> {
   const names = (await fileSystem.list(directory)).filter((name) => isJournalFile(name) || name === JOURNAL_SPARE_FILE)
-  for (const name of names) await fileSystem.remove(join(directory, name))
-  if (names.length > 0) await fileSystem.syncDirectory(directory)
+  // An older file must not outlive a newer one, which may have invalidated its entries.
+  for (const name of names) {
+    await fileSystem.remove(join(directory, name))
+    await fileSystem.syncDirectory(directory)
+  }
 }
 
 /**

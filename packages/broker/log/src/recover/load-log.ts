@@ -3,7 +3,7 @@ import { Offset, SparseMap, TimestampMs } from '@gregor/base'
 import { type EpochStart, formatEpochCheckpoint, parseEpochCheckpoint } from '../checkpoint.ts'
 import type { DiskSpace } from '../dirs/disk-space.ts'
 import { readText } from '../files/read-text.ts'
-import { identifyDirectory, replaceIndexes, saveEpochs } from '../flush/save-log.ts'
+import { identifyDirectory, replaceIndexes } from '../flush/save-log.ts'
 import { LEADER_EPOCH_FILE, offsetFileName, SNAPSHOT_SUFFIX } from '../layout.ts'
 import { LeaderEpochCache } from '../leader-epoch-cache.ts'
 import { isCompacted, isTiered, type LogConfig } from '../log-config.ts'
@@ -19,6 +19,7 @@ import { indexMaxTimestamp, Segment } from '../segment/segment.ts'
 import type { LogIdentity } from '../types.ts'
 import { type DirectoryContent, loadSegments } from './load-segments.ts'
 import { firstToCheck, recoverSegments } from './recover-log.ts'
+import { saveRecovered } from './save-recovered.ts'
 
 export interface LoadOptions {
   readonly identity: LogIdentity
@@ -64,13 +65,12 @@ export async function loadLog(services: LogServices, options: LoadOptions): Prom
   epochs.truncateFromEnd(state.logEndOffset)
   epochs.truncateFromStart(state.logStartOffset)
   state.epochsChanged = formatEpochCheckpoint(epochs.entries) !== formatEpochCheckpoint(saved ?? [])
-  // The recovery point now moves to the active segment, so the next recovery will trust the saved epochs before it.
-  const checkedSegments = options.clean ? 0 : segments.length - firstToCheck(segments, options.recoveryPoint ?? START)
-  if (checkedSegments > 1) await saveEpochs(state, services)
   const snapshots = await dropInvalidSnapshots(state, services, content.snapshots)
   state.producers = await loadProducersAndAborted(state, services, snapshots)
   const newest = snapshots.at(-1) ?? -1
   if (newest > activeSegment(state).baseOffset) state.markOffset = newest
+  const checkedSegments = options.clean ? 0 : segments.length - firstToCheck(segments, options.recoveryPoint ?? START)
+  if (checkedSegments > 1) await saveRecovered(state, services, newest)
   noteDuration(services, state, { startedMs, ...options })
   return state
 }

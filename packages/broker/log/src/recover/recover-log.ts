@@ -159,6 +159,8 @@ async function makeDurable(
   for (const [index, segment] of segments.entries()) {
     const isLast = index === segments.length - 1
     if (!isDurable) await services.repeat(directory, () => syncFound(services, segment))
+    // The file's size is not durable if the previous process was killed during a truncation.
+    else if (isLast) segment.unsyncedFrom = segment.sizeBytes
     if (!isLast) indexMaxTimestamp(segment)
     // If the aborted transactions are unknown, do not write the indexes. The next startup then rebuilds them.
     if (segment.transactionsLost || (isLast && (await areIndexesUnwritten(services, segment)))) continue

@@ -139,6 +139,7 @@ async function cutSegment(state: LogState, services: LogServices, segment: Segme
   segment.sizeBytes = cut.position
   segment.writtenBytes = cut.position
   segment.durableBytes = cut.position
+  segment.unsyncedFrom = undefined
   segment.nextOffset = cut.offset
   segment.bytesSinceIndexEntry = 0
   segment.markedBytes = Math.min(segment.markedBytes, cut.position)

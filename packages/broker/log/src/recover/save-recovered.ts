@@ -1,0 +1,17 @@
+import { saveEpochs, writeSnapshot } from '../flush/save-log.ts'
+import type { LogServices, LogState } from '../log-state.ts'
+import { producersAt } from '../producers/load-producers.ts'
+import { encodeProducerSnapshot } from '../producers/producer-snapshot.ts'
+
+/**
+ * Saves the epochs and producer state that recovery has rebuilt from closed segments. The next recovery will skip those
+ * segments, and retention may have deleted them by then. Their indexes must already be durable.
+ */
+export async function saveRecovered(state: LogState, services: LogServices, newestSnapshot: number): Promise<void> {
+  await saveEpochs(state, services)
+  for (const { baseOffset: endOffset } of state.segments.slice(1)) {
+    if (endOffset <= newestSnapshot) continue
+    const producers = await producersAt(state, services, endOffset)
+    await writeSnapshot(state, services, { endOffset, snapshot: encodeProducerSnapshot([...producers.entries()]) })
+  }
+}
