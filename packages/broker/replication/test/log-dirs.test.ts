@@ -67,6 +67,27 @@ describe('a broker with one failed log dir', () => {
     expect(cluster.node(1).alive).toBe(true)
   })
 
+  test('re-replicates a partition whose truncation was still waiting for the disk when the dir failed', async () => {
+    const cluster = await filled()
+    const [diverged, other] = await partitionsIn(cluster, 1, '/b')
+    for (const link of cluster.liveLinks()) link.end('broken')
+    for (const link of ['2>1', '3>1']) cluster.cut.add(link)
+    cluster.append(1, ['not replicated'], { partition: diverged!, acks: 1 })
+    await cluster.settle()
+    cluster.stickDisk(1, `/b/orders-${diverged}`)
+    cluster.controller.moveLeader(topicId, diverged!, BrokerId(2))
+    await cluster.settle()
+    cluster.cut.clear()
+    await cluster.advance(1_000)
+    expect([1, 2].map((id) => cluster.log(id, diverged).logEndOffset)).toEqual([2, 1])
+    cluster.failDirs(1, '/b')
+    cluster.append(1, ['fails'], { partition: other!, acks: 1 })
+    await cluster.advance(2_000)
+    cluster.freeDisk(1)
+    await cluster.advance(20_000)
+    for (const partition of partitions) await expectInSync(cluster, partition)
+  })
+
   test('does not recreate a log while the controller still relies on the old one', async () => {
     const cluster = await filled()
     const [lost] = await partitionsIn(cluster, 2, '/b')

@@ -168,6 +168,8 @@ export class PartitionLifecycle implements PartitionHost {
   /** Asks the controller to remove an unusable replica from the ISR and to elect another leader. */
   logFailed(partition: Partition, failure: Error): void {
     if (partition.removed || this.#closed) return
+    // A slow operation reports the failure again when it ends. Going offline in the new epoch would block the repair.
+    if (this.#damaged.damageOf(partition) !== undefined) return
     const { state, metadata, leader } = partition
     if (state.role.kind === 'offline' && state.leaderEpoch >= metadata.leaderEpoch) return
     this.#takeOffline(partition, failure.message, levelOf(failure))
