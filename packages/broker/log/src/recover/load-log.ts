@@ -69,7 +69,9 @@ export async function loadLog(services: LogServices, options: LoadOptions): Prom
   state.producers = await loadProducersAndAborted(state, services, snapshots)
   const newest = snapshots.at(-1) ?? -1
   if (newest > activeSegment(state).baseOffset) state.markOffset = newest
-  const checkedSegments = options.clean ? 0 : segments.length - firstToCheck(segments, options.recoveryPoint ?? START)
+  const checkedSegments = options.clean
+    ? 0
+    : state.segments.length - firstToCheck(state.segments, options.recoveryPoint ?? START)
   if (checkedSegments > 1) await saveRecovered(state, services, newest)
   noteDuration(services, state, { startedMs, ...options })
   return state

@@ -1,5 +1,5 @@
 import { saveEpochs, writeSnapshot } from '../flush/save-log.ts'
-import type { LogServices, LogState } from '../log-state.ts'
+import { activeSegment, type LogServices, type LogState } from '../log-state.ts'
 import { producersAt } from '../producers/load-producers.ts'
 import { encodeProducerSnapshot } from '../producers/producer-snapshot.ts'
 
@@ -9,9 +9,8 @@ import { encodeProducerSnapshot } from '../producers/producer-snapshot.ts'
  */
 export async function saveRecovered(state: LogState, services: LogServices, newestSnapshot: number): Promise<void> {
   await saveEpochs(state, services)
-  for (const { baseOffset: endOffset } of state.segments.slice(1)) {
-    if (endOffset <= newestSnapshot) continue
-    const producers = await producersAt(state, services, endOffset)
-    await writeSnapshot(state, services, { endOffset, snapshot: encodeProducerSnapshot([...producers.entries()]) })
-  }
+  const endOffset = activeSegment(state).baseOffset
+  if (endOffset <= newestSnapshot) return
+  const producers = await producersAt(state, services, endOffset)
+  await writeSnapshot(state, services, { endOffset, snapshot: encodeProducerSnapshot([...producers.entries()]) })
 }
