@@ -16,9 +16,14 @@ const { values } = parseArgs({ options: { minutes: { type: 'string', default: '3
 const seconds = Math.round(Number(values.minutes) * 60)
 if (!(seconds >= 4)) throw new Error('--minutes must be a number, and at least 0.1')
 
-// A deleted segment must be kept until the slowest reader has received its response.
-const settings = { ...promptDeletion, 'log.segment.delete.delay.ms': '10000' }
-const cluster = await startCluster({ node: fastNode(), settings })
+// A deleted segment must be kept until the slowest reader has received its response. The clients do not follow a change
+// of leader, so the balancer must not move partitions.
+const settings = { ...promptDeletion, 'log.segment.delete.delay.ms': '10000', 'gregor.balance.enable': 'false' }
+// These lines show the cause if a run fails.
+const onLine = (_broker, line) => {
+  if (/"level":[4-6]0,|is fenced/.test(line)) console.error(line)
+}
+const cluster = await startCluster({ node: fastNode(), settings, onLine })
 const retention = (segmentMib, retentionMib) => ({
   'segment.bytes': String(segmentMib << 20),
   'retention.bytes': String(retentionMib << 20)
