@@ -35,6 +35,8 @@ interface PartitionLoad {
  */
 export class ReplicaLoads {
   readonly #topics = new Map<string, PartitionLoad[]>()
+  /** Cached by topic, because a plan looks up every partition. */
+  readonly #meanRates = new Map<string, number>()
   readonly #volumes = new Map<BrokerId, Volumes>()
 
   /** Only leaders are measured. The `counts` callback decides whether a replica is included. */
@@ -43,6 +45,7 @@ export class ReplicaLoads {
     report: { readonly dirs: readonly ReportedDir[]; readonly nowMs: number },
     counts: (topic: string, partition: number) => boolean
   ): void {
+    this.#meanRates.clear()
     this.#volumes.set(broker, volumesOf(report.dirs))
     for (const { replicas } of report.dirs) {
       for (const { topic, partition, bytes, copyBytes } of replicas) {
@@ -53,15 +56,30 @@ export class ReplicaLoads {
 
   forgetTopic(topic: string): void {
     this.#topics.delete(topic)
+    this.#meanRates.delete(topic)
   }
 
   partition(topic: string, partition: number): ReplicaSize & { readonly rate: number } {
     const load = this.#topics.get(topic)?.[partition]
-    return { bytes: load?.bytes ?? 0, copyBytes: load?.copyBytes, rate: load?.rate ?? 0 }
+    return { bytes: load?.bytes ?? 0, copyBytes: load?.copyBytes, rate: load?.rate ?? this.#meanRate(topic) }
   }
 
   volumes(broker: BrokerId): Volumes {
     return this.#volumes.get(broker) ?? unknownVolumes
+  }
+
+  /**
+   * Estimates the rate of a partition that has not been measured yet. With a rate of 0, a broker that missed a report
+   * would look idle, and the balancer would make it the leader of more busy partitions.
+   */
+  #meanRate(topic: string): number {
+    let mean = this.#meanRates.get(topic)
+    if (mean === undefined) {
+      const rates = this.#topics.get(topic)?.flatMap(({ rate }) => rate ?? []) ?? []
+      mean = rates.reduce((sum, rate) => sum + rate / rates.length, 0)
+      this.#meanRates.set(topic, mean)
+    }
+    return mean
   }
 
   #measure(topic: string, partition: number, now: ReplicaSize & { readonly atMs: number }): void {
