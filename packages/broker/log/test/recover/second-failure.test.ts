@@ -159,7 +159,7 @@ test('a tombstone removes its value if it is appended to a compacted range that 
   }
   for await (const disk of killsDuring(compacted, ({ log }) => log.truncateTo(at(1)))) {
     const broker = await start(disk, config)
-    await broker.log.truncateTo(at(1))
+    if (broker.log.logEndOffset > 1) await broker.log.truncateTo(at(1))
     await put(broker, null, 4)
     const restarted = await start(disk.crash(), config)
     await compact(restarted)
