@@ -106,7 +106,8 @@ export class SourceWriter {
     const topicData = byTopic(writes).map(({ name, items }) => ({
       name,
       topicId: ZERO_TOPIC_ID,
-      partitionData: items.map(({ partition, entry }) => ({ index: partition, records: entry.records }))
+      // An interrupted write frees the request's buffer for reuse, even if the socket has not sent the batch yet.
+      partitionData: items.map(({ partition, entry }) => ({ index: partition, records: Buffer.from(entry.records) }))
     }))
     // A promotion copies only up to the source's high watermark, so it could miss a batch acknowledged with acks=1.
     const request = { transactionalId: null, acks: -1, timeoutMs, topicData }

@@ -83,6 +83,18 @@ describe('forwarding', () => {
     expect(result).toMatchObject({ errorCode: 0, baseOffset: 42, logAppendTimeMs: 7, logStartOffset: 3 })
   })
 
+  test('keeps an unsent batch intact if the write is interrupted and its buffer is reused', async () => {
+    const { source, broker, forwarder, write } = setUp()
+    const result = await write()
+    const original = Buffer.from(result.records)
+    broker.leads = false
+    forwarder.apply()
+    await settled()
+    expect(result.errorCode).toBeGreaterThan(0)
+    result.records.fill(0xdb)
+    expect(source.produces[0]!.request.topicData[0]!.partitionData[0]!.records).toEqual(original)
+  })
+
   test('follows a new leader at the source', async () => {
     const { source, write, respond } = setUp()
     const result = await write()
