@@ -56,6 +56,11 @@ export interface ReaderPlace {
   readonly copiedReads: number
   /** The log's generation when the read began. A read that overlaps a truncation ends at an invalid position. */
   readonly generation: number
+  /**
+   * The size of the batch at this place if it was too large for the last read, and otherwise 0. A consumer requests
+   * such a batch in every fetch until its partition comes first (KIP-74).
+   */
+  readonly batchBytes: number
 }
 
 /**

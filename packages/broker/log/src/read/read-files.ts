@@ -19,6 +19,7 @@ import { positionOf } from './locate-batch.ts'
 const NOTHING = Buffer.alloc(0)
 /** The position of the next read is cached for each sequential reader, up to this many readers per log. */
 const READ_AHEAD_MAX = 16
+const EXCESS_BYTES_MAX = 16 * 1024
 
 /** Reads complete batches from the first segment with data at or after `from`. The files may change during the read. */
 export async function readFiles(
@@ -32,27 +33,54 @@ export async function readFiles(
   for (const segment of state.segments.slice(segmentIndexOf(state, from))) {
     const position = await positionOf(state, services, segment, from)
     if (position === undefined) continue
-    const copiedReads = state.readAhead.get(from)?.copiedReads ?? 0
+    const last = state.readAhead.get(from)
+    const copiedReads = last?.copiedReads ?? 0
+    const isSamePlace = last?.segment === segment && last.generation === generation
+    const isOversized = isSamePlace && last.batchBytes > options.maxBytes
+    if (isOversized && !options.minOneBatch) break
     const triesSlice = options.allowsSlice === true && isSliceAttemptDue(copiedReads)
     const found = triesSlice ? await findSlice(state, services, { segment, position }, options) : undefined
     if (found !== undefined) {
-      const place = { segment, position: position + found.slice.length, copiedReads: 0, generation }
+      const place = { segment, position: position + found.slice.length, copiedReads: 0, generation, batchBytes: 0 }
       moveReader(state, { from, nextOffset: found.nextOffset }, place)
       return { records: placeholderFor(found.slice), nextOffset: found.nextOffset }
     }
-    const { path, writtenBytes, nextOffset: endOffset } = segment
-    const uncachedBytes = continueFirstPass(state, services, { segment, position }, options.maxBytes)
-    const limits = uncachedBytes === undefined ? options : uncachedRead(options, uncachedBytes)
-    const range = { position, to: writtenBytes, endOffset }
-    const read = await services.files.use(path, 'write', (file) => readComplete(file, range, limits))
-    if (typeof read === 'number') return { records: NOTHING, nextOffset: from, neededBytes: read }
-    if (read === undefined) throw new CorruptLogError(`${path} has no record batch at position ${position}`)
-    const { records, lease } = read
-    if (options.checkCrc === true) checkCrcs(records, { path, position })
-    const start = { segment, position, copiedReads, generation }
-    return { records, nextOffset: finishRead(state, start, from, records), lease }
+    const start = { segment, position, copiedReads, generation, batchBytes: isOversized ? last.batchBytes : 0 }
+    return copyRecords(state, services, { from, start }, options)
   }
   return { records: NOTHING, nextOffset: from }
+}
+
+async function copyRecords(
+  state: LogState,
+  services: LogServices,
+  { from, start }: { readonly from: Offset; readonly start: ReaderPlace },
+  options: ReadOptions
+): Promise<LogRead> {
+  const { segment, position, batchBytes } = start
+  const { path, writtenBytes, nextOffset: endOffset } = segment
+  const uncachedBytes = continueFirstPass(state, services, start, options.maxBytes)
+  const limits = uncachedBytes === undefined ? options : uncachedRead(options, uncachedBytes)
+  const range = { position, to: writtenBytes, endOffset, isOversized: batchBytes > options.maxBytes }
+  const read = await services.files.use(path, 'write', (file) => readComplete(file, range, limits))
+  if (read === undefined) throw new CorruptLogError(`${path} has no record batch at position ${position}`)
+  if (typeof read === 'number') {
+    moveReader(state, { from, nextOffset: from }, { ...start, batchBytes: read })
+    return { records: NOTHING, nextOffset: from, ...(options.minOneBatch && { neededBytes: read }) }
+  }
+  const { records, lease } = withoutExcess(read)
+  if (options.checkCrc === true) checkCrcs(records, { path, position })
+  return { records, nextOffset: finishRead(state, start, from, records), lease }
+}
+
+/** The broker's memory limit counts only the records, so a few records must not keep a large buffer in use. */
+function withoutExcess(read: LeasedRecords): LeasedRecords {
+  const { length } = read.records
+  if (read.lease.bytes.length <= 2 * length + EXCESS_BYTES_MAX) return read
+  const lease = bufferPool.take(length)
+  read.records.copy(lease.bytes)
+  read.lease.release()
+  return { records: lease.bytes.subarray(0, length), lease }
 }
 
 interface FileReadOptions extends Pick<ReadOptions, 'maxBytes' | 'upTo' | 'minOneBatch' | 'batchBytesMax'> {
@@ -70,6 +98,8 @@ interface FileRange {
   readonly to: number
   /** All valid batches in the range end below this offset. */
   readonly endOffset: Offset
+  /** True if the first batch is known to exceed the size limit. */
+  readonly isOversized: boolean
 }
 
 interface LeasedRecords {
@@ -78,27 +108,31 @@ interface LeasedRecords {
 }
 
 /**
- * Reads complete batches from `position` until a limit is reached, but always reads at least one batch. If the first
- * batch exceeds `batchBytesMax`, returns only its size. Returns undefined if the file looks damaged, because a reader
- * that gets an empty result requests the same offset forever.
+ * Reads complete batches from `position` until a limit is reached. If the first batch is too large, returns only its
+ * size. Returns undefined if the file looks damaged, because a reader that gets an empty result requests the same
+ * offset forever.
  */
 async function readComplete(
   file: FileHandle,
-  { position, to, endOffset }: FileRange,
+  { position, to, endOffset, isOversized }: FileRange,
   { maxBytes, upTo, minOneBatch, batchBytesMax = Infinity, hint }: FileReadOptions
 ): Promise<LeasedRecords | number | undefined> {
-  let read = await readLeased(file, position, Math.min(Math.max(maxBytes, BATCH_HEADER_BYTES), to - position), hint)
+  const length = isOversized ? BATCH_HEADER_BYTES : Math.max(maxBytes, BATCH_HEADER_BYTES)
+  let read = await readLeased(file, position, Math.min(length, to - position), hint)
   if (read.records.length < BATCH_HEADER_BYTES || magicOf(read.records) !== MAGIC_V2) return undefined
   const firstBytes = batchBytesOf(read.records)
   if (firstBytes < BATCH_HEADER_BYTES || firstBytes > to - position) return undefined
   if (lastOffsetOf(read.records) >= endOffset) return undefined
-  if (minOneBatch && firstBytes > Math.max(maxBytes, batchBytesMax)) return firstBytes
+  if (firstBytes > maxBytes && (!minOneBatch || firstBytes > batchBytesMax)) {
+    read.lease.release()
+    return firstBytes
+  }
   if (minOneBatch && firstBytes > read.records.length) {
     read.lease.release()
     read = await readLeased(file, position, firstBytes)
   }
   const { records, lease } = read
-  if (records.length < firstBytes && (minOneBatch || firstBytes <= maxBytes)) return undefined
+  if (records.length < firstBytes) return undefined
   const offsetLimit = Math.min(upTo, endOffset)
   let end = 0
   let lastOffset = -1
@@ -108,7 +142,7 @@ async function readComplete(
     lastOffset = lastOffsetOf(records, end)
     if (lastOffset >= offsetLimit) break
     const next = end + batchBytesOf(records, end)
-    if (next > maxBytes && !(minOneBatch && end === 0)) break
+    if (next > maxBytes && end > 0) break
     end = next
   }
   return { records: records.subarray(0, end), lease }
@@ -152,7 +186,7 @@ function finishRead(
   moveReader(
     state,
     { from, nextOffset },
-    { segment, position: position + records.length, copiedReads: copiedReads + 1, generation }
+    { segment, position: position + records.length, copiedReads: copiedReads + 1, generation, batchBytes: 0 }
   )
   return nextOffset
 }

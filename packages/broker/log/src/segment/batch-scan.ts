@@ -12,6 +12,8 @@ export interface ScanOptions {
    */
   readonly visit: (buffer: Buffer, at: number, position: number) => boolean
   readonly chunkBytes?: number
+  /** If true, `buffer` may contain only the batch's header. The rest of a large batch is then not read. */
+  readonly headersOnly?: boolean
 }
 
 /** Where a scan ended and why. A scan ends at `to`, when `visit` returns false, or when no complete batch follows. */
@@ -26,8 +28,9 @@ export async function scanBatches(file: FileHandle, options: ScanOptions): Promi
   let buffer: Buffer = Buffer.alloc(0)
   let start = position
   while (position < options.to) {
-    const needed = bytesNeeded(buffer, position - start, options.to - position)
-    if (needed === 0) return { position, reason: 'broken' }
+    const bytes = bytesNeeded(buffer, position - start, options.to - position)
+    if (bytes === 0) return { position, reason: 'broken' }
+    const needed = options.headersOnly === true ? BATCH_HEADER_BYTES : bytes
     if (needed > buffer.length - (position - start)) {
       const wanted = Math.max(needed, options.chunkBytes ?? SCAN_BYTES)
       buffer = await readExactly(file, position, Math.min(wanted, options.to - position))
@@ -36,7 +39,7 @@ export async function scanBatches(file: FileHandle, options: ScanOptions): Promi
       continue
     }
     if (!options.visit(buffer, position - start, position)) return { position, reason: 'stopped' }
-    position += needed
+    position += bytes
   }
   return { position, reason: 'end' }
 }

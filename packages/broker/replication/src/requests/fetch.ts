@@ -267,8 +267,10 @@ class DelayedFetch implements FetchWatcher, Expiring {
 
   /** A leader that was fenced during the file read must not return the records. (P14) */
   #resume(entry: FetchEntry, found: Readable, read: LogRead): void {
-    const didNotFit = read.records.length === 0 && !this.#empty && this.#bytesLeft < entry.maxBytes
-    if (didNotFit && ++this.#oversizedReads === OVERSIZED_READS_MAX) this.#bytesLeft = 0
+    const didNotFit = read.records.length === 0 && !this.#empty
+    // A local log remembers a batch that exceeds the partition's limit, so it does not repeat the read.
+    const isCostly = this.#bytesLeft < entry.maxBytes || entry.fetchOffset < found.log.localStartOffset
+    if (didNotFit && isCostly && ++this.#oversizedReads === OVERSIZED_READS_MAX) this.#bytesLeft = 0
     const now = this.#findAgain(entry)
     if (now.ok && now.role === found.role) this.#take(found, read)
     else
