@@ -49,6 +49,8 @@ export class ShareFetch implements Waiter {
   /** Partitions that appear to have records, but from which nothing could be read since the last wait. */
   readonly #exhausted = new Set<SharePartition>()
   #bytes = 0
+  /** True once a batch did not fit. Trying the remaining partitions could waste a large read on each of them. */
+  #isFull = false
   #isGone = false
   #endWait: (() => void) | undefined
 
@@ -141,9 +143,8 @@ export class ShareFetch implements Waiter {
   }
 
   #wantsMore(): boolean {
-    return (
-      !this.#isGone && this.#delivery.wantsMore && (this.#bytes === 0 || this.#bytes < this.#options.limits.maxBytes)
-    )
+    if (this.#isGone || this.#isFull || !this.#delivery.wantsMore) return false
+    return this.#bytes === 0 || this.#bytes < this.#options.limits.maxBytes
   }
 
   /** Reads until the delivery is full or a read yields nothing. */
@@ -172,7 +173,8 @@ export class ShareFetch implements Waiter {
         // A fetch waits for a slow tiered storage read at most once, and never while it holds record locks.
         waitsForTier: this.#bytes === 0 && this.#exhausted.size === 0,
         room,
-        isWanted
+        isWanted,
+        onFull: () => (this.#isFull = true)
       })
       this.#bytes = bytesBefore + delivered.bytes
       if (!taken.ok) this.#refused.set(this.#entries.get(partition)!, taken.error)

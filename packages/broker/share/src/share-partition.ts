@@ -3,7 +3,7 @@ import type { SharePartitionKey } from '@gregor/coordinator'
 import { batchBytesOf, ErrorCode, errorInfo, recordCountOf } from '@gregor/protocol'
 import type { FetchMemory, LedLog, LogWatcher } from '@gregor/replication'
 import { type Acknowledgement, AcknowledgeType, type Refusal } from './core/acknowledgements.ts'
-import { admitRead, deliver, type Delivered, fetchOffsetOf, windowStallOf } from './core/deliver.ts'
+import { admitRead, deliver, type Delivered, fetchOffsetOf, recordsToRead, windowStallOf } from './core/deliver.ts'
 import type { Delivery } from './core/delivery.ts'
 import { type Now, nowOf } from './core/now.ts'
 import { type GroupRules, readsCommitted, savesDeliveries, skipsDeleted } from './core/rules.ts'
@@ -41,6 +41,8 @@ export interface TakeOptions {
   readonly room: FetchMemory | undefined
   /** Whether the member is still connected when the read completes. */
   readonly isWanted: () => boolean
+  /** Called if the next batch does not fit into the response. */
+  readonly onFull: () => void
 }
 
 /** How long a partition stays loaded after its last session ends. The delay allows for a worker restart. */
@@ -195,7 +197,7 @@ export class SharePartition implements LogWatcher {
     const { delivery, delivered, room, waitsForTier } = taking
     const state = this.state!
     const readCommitted = readsCommitted(state.rules)
-    const wantedBytes = Math.ceil(Math.min(delivery.recordsLeft, state.locksLeft) * this.#bytesPerRecord * 1.25)
+    const wantedBytes = Math.ceil(recordsToRead(state, fetchOffset, delivery) * this.#bytesPerRecord * 1.25)
     const maxBytes = Math.min(taking.maxBytes, Math.max(READ_BYTES.min, Math.min(READ_BYTES.max, wantedBytes)))
     const beganMs = ports.clock.monotonicMs()
     this.#isReading = true
@@ -218,8 +220,9 @@ export class SharePartition implements LogWatcher {
         : ok(isDeleted)
     }
     if (errorCode !== ErrorCode.NONE) return err({ errorCode, errorMessage: errorInfo(errorCode).message })
-    if (!taking.isWanted() || records.length === 0 || (records.length > taking.maxBytes && !taking.isFirst))
-      return ok(false)
+    const fits = records.length <= taking.maxBytes || taking.isFirst
+    if (!fits) taking.onFull()
+    if (!taking.isWanted() || records.length === 0 || !fits) return ok(false)
     const before = delivery.records
     const read = { fetchOffset, records, aborted }
     deliver(state, read, { delivery, delivered, now, isLowOnMemory: this.isLowOnMemory })

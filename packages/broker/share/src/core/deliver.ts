@@ -55,6 +55,16 @@ export function fetchOffsetOf(state: ShareState, endOffset: number, isLowOnMemor
   return fetchOffset < endOffset ? fetchOffset : undefined
 }
 
+/** Returns how many records to read. Released records can be far apart, and the records between them are not needed. */
+export function recordsToRead(state: ShareState, fetchOffset: number, delivery: Delivery): number {
+  const wanted = Math.min(delivery.recordsLeft, state.locksLeft)
+  if (fetchOffset + wanted > state.position.offset) return wanted
+  let lastOffset = fetchOffset
+  for (const range of state.window.available.between(fetchOffset, fetchOffset + wanted - 1))
+    lastOffset = range.lastOffset
+  return Math.min(wanted, lastOffset + 1 - fetchOffset)
+}
+
 export function deliver(
   state: ShareState,
   read: Read,
@@ -115,7 +125,10 @@ function isAborted({ attributes, producerId, baseOffset }: BatchHeader, { aborte
   )
 }
 
-/** Slices batches out of a read buffer without copying. Adjacent batches stay in one slice. */
+/**
+ * Slices batches out of a read buffer. Adjacent batches stay in one slice. A small slice is copied, because a view would
+ * keep the whole buffer in memory.
+ */
 class BatchRuns {
   readonly #records: Buffer
   readonly #delivered: Delivered
@@ -138,6 +151,8 @@ class BatchRuns {
   }
 
   end(): void {
-    if (this.#end > this.#start) this.#delivered.batches.push(this.#records.subarray(this.#start, this.#end))
+    if (this.#end === this.#start) return
+    const run = this.#records.subarray(this.#start, this.#end)
+    this.#delivered.batches.push(run.length < this.#records.length / 4 ? Buffer.from(run) : run)
   }
 }
