@@ -149,6 +149,10 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
   get logEndOffset(): Offset {
     return this.#state.logEndOffset
   }
+  get hasWriteBacklog(): boolean {
+    return this.#state.diskSpace.unwrittenBytes > this.#services.unwrittenBytesMax / 2
+  }
+
   get flushedOffset(): Offset {
     return this.#state.flushedOffset
   }

@@ -153,6 +153,8 @@ export interface PartitionLog {
   /** The start offset that would survive a crash. It lags `logStartOffset` until the checkpoint is written. */
   readonly savedStartOffset: Offset
   readonly logEndOffset: Offset
+  /** Whether the log dir uses more than half of its memory for unwritten records. Appends fail once it uses all. */
+  readonly hasWriteBacklog: boolean
   /** All records below this offset are durable. */
   readonly flushedOffset: Offset
   /** Set by replication and saved in a checkpoint. Retention and compaction never go past the high watermark. */

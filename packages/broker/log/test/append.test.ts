@@ -144,6 +144,18 @@ describe('a leader', () => {
     expect(log.activeProducers()).toMatchObject([{ producerId: 8, currentTransactionStartOffset: -1 }])
   })
 
+  test('reports a write backlog before it rejects appends', async () => {
+    const logs = await openLogs(memoryFileSystem(), { unwrittenBytesMax: 1_000_000 })
+    const log = await logs.open(orders, { ...smallLog, 'segment.bytes': 1 << 30 })
+    const backlogs = [1, 2, 3].map(() => {
+      append(log, ['x'.repeat(300_000)])
+      return log.hasWriteBacklog
+    })
+    expect(backlogs).toEqual([false, true, true])
+    await flushed(log)
+    expect(log.hasWriteBacklog).toBe(false)
+  })
+
   test('rejects appends while too many bytes are waiting to be written', async () => {
     const logs = await openLogs(memoryFileSystem(), { unwrittenBytesMax: 1000 })
     const log = await logs.open(orders, smallLog)

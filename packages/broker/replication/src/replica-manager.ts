@@ -38,6 +38,7 @@ import type {
 import { Appender } from './requests/append.ts'
 import type { ColdRecordsOf, TierRemainsOf } from './requests/cold-records.ts'
 import { RecordDeleter } from './requests/delete-records.ts'
+import { DiskWaits } from './requests/disk-waits.ts'
 import { Fetcher } from './requests/fetch.ts'
 import { PartitionQueries } from './requests/partition-queries.ts'
 import { readCopies } from './requests/read-copies.ts'
@@ -96,6 +97,7 @@ export class ReplicaManager implements Replicas, MirrorLogs {
   readonly #listeners: ((event: LeadershipEvent) => void)[] = []
 
   readonly append: Replicas['append']
+  readonly waitForDisk: Replicas['waitForDisk']
   readonly fetch: Replicas['fetch']
   readonly listOffset: Replicas['listOffset']
   readonly endOffsetForEpoch: Replicas['endOffsetForEpoch']
@@ -145,6 +147,7 @@ export class ReplicaManager implements Replicas, MirrorLogs {
     const newTimeouts = (): Timeouts => new Timeouts(clock, scheduler)
     const timeouts = { produce: newTimeouts(), fetch: newTimeouts(), deleteRecords: newTimeouts() }
     this.#timeouts = timeouts
+    this.waitForDisk = new DiskWaits(context.scheduler, partitions).wait
     this.append = new Appender({
       context,
       partitions,

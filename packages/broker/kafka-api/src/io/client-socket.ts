@@ -24,6 +24,9 @@ const nextTick = process.nextTick.bind(process)
  */
 const UNSENT_BYTES_MAX = 128 * 1024 * 1024
 
+/** A connection is not read while its requests use this part of the request memory, so that others do not wait. */
+const REQUEST_MEMORY_PART_MAX = 1 / 4
+
 export interface ClientSocketOptions {
   readonly socket: Socket
   readonly connection: ClientConnection
@@ -61,6 +64,7 @@ export class ClientSocket {
   private draining = false
   private gathering = false
   private closing = false
+  private hasClientClosed = false
 
   constructor(options: ClientSocketOptions) {
     this.options = options
@@ -77,7 +81,7 @@ export class ClientSocket {
       connection: options.connection,
       memory: this.memory,
       requestsMax: options.requestsMax,
-      bytesMax: options.frameBytesMax,
+      bytesMax: Math.min(options.frameBytesMax, options.memory.requests.bytesMax * REQUEST_MEMORY_PART_MAX),
       clock: options.clock,
       scheduler: options.scheduler,
       effects: { send: this.send, close: this.refuse, ready: this.pump }
@@ -153,7 +157,8 @@ export class ClientSocket {
     if (this.connection.sendsSlices === true) sendSlicesFromFiles(socket, this.logFailedSlice)
     socket.on('data', this.onData)
     socket.on('drain', this.pump)
-    socket.on('end', () => this.pipeline.abort())
+    socket.allowHalfOpen = true
+    socket.on('end', this.onEnd)
     // Ignore the error. Connection resets and broken pipes are normal, and a 'close' event always follows.
     socket.on('error', () => {})
     socket.on('close', () => {
@@ -170,6 +175,18 @@ export class ClientSocket {
     this.pump()
   }
 
+  /** A producer with acks=0 closes its connection without waiting, so the requests it has sent must still be served. */
+  private readonly onEnd = (): void => {
+    this.hasClientClosed = true
+    this.pump()
+  }
+
+  private finish(): void {
+    this.closing = true
+    this.pipeline.abort()
+    this.socket.end()
+  }
+
   /** Feeds frames to the pipeline. Pauses the socket if the pipeline is not ready or the client stops reading. */
   private readonly pump = (): void => {
     if (this.draining) this.endWhenDrained()
@@ -182,7 +199,8 @@ export class ClientSocket {
     this.pumping = false
     if (this.closing) return
     if (this.mayTake()) this.socket.resume()
-    else if (this.reader.bufferedBytes > 0) this.socket.pause()
+    else if (this.reader.bufferedBytes > 0) return void this.socket.pause()
+    if (this.hasClientClosed && !this.pipeline.isProducing) this.finish()
   }
 
   private mayTake(): boolean {
@@ -306,6 +324,6 @@ export class ClientSocket {
   }
 
   private endWhenDrained(): void {
-    if (this.pipeline.idle) this.socket.destroySoon()
+    if (this.pipeline.idle || this.hasClientClosed) this.socket.destroySoon()
   }
 }

@@ -93,6 +93,11 @@ export class RequestPipeline {
     return this.slots.length === 0 && this.held === undefined
   }
 
+  /** Whether pipelined requests are in progress. Unlike other requests, they continue after `abort`. */
+  get isProducing(): boolean {
+    return this.pipelined && this.slots.length > 0
+  }
+
   /** The current load: the number of queued requests, the number of queued responses, and the total request size. */
   get load(): { readonly requestsQueued: number; readonly responsesQueued: number; readonly bytes: number } {
     const { held } = this
@@ -157,8 +162,8 @@ export class RequestPipeline {
   private flush(): void {
     while (!this.closed && this.slots[0]?.done === true) {
       const { request, response, bytes, reservedBytes, lease } = this.slots.shift()!
-      // Only Produce requests are pipelined, and their records have already been copied to the logs. Other handlers may
-      // still hold views of the request buffer.
+      // Only Produce requests are pipelined, and their records have already been copied. Other handlers may still hold
+      // views of the request buffer.
       if (request.pipelined && request.hasThrown !== true) lease?.release()
       this.bytes -= bytes
       request.leaving?.()

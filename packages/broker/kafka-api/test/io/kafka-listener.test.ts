@@ -107,6 +107,51 @@ describe('a connection', () => {
     expect(decodeResponse(ProduceApi, (await client.next())!, 13).correlationId).toBe(2)
   })
 
+  test('keeps its appends in order while a request with acks=0 waits for the disk', async () => {
+    const { harness, port } = await start()
+    const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
+    const waits: (() => void)[] = []
+    harness.replicas.waitForDisk = () => new Promise((resolve) => waits.push(resolve))
+    const [client, other] = [await connect(port), await connect(port)]
+    client.socket.write(
+      Buffer.concat([0, 1].map((acks) => client.frame(ProduceApi, 13, produceTo(topicId, acks, 'x'))))
+    )
+    while (waits.length === 0) await new Promise(setImmediate)
+    await other.call(ProduceApi, 13, produceTo(topicId, -1, 'x'))
+    waits[0]!()
+    await client.next()
+    expect(harness.replicas.appends.map(({ acks }) => acks)).toEqual([-1, 0, 1])
+  })
+
+  test.each([0, 10])(
+    'serves all complete requests after the client closes it with %i extra bytes',
+    async (extraBytes) => {
+      const { harness, broker, port } = await start()
+      const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
+      harness.replicas.waitForDisk = () => new Promise(setImmediate)
+      const client = await connect(port)
+      const frames = Array.from({ length: 2000 }, () => client.frame(ProduceApi, 13, produceTo(topicId, 0, 'x')))
+      client.socket.end(Buffer.concat([...frames, frames[0]!.subarray(0, extraBytes)]))
+      await client.untilClosed()
+      while (broker.connectionCount > 0) await new Promise(setImmediate)
+      expect(harness.replicas.appends).toHaveLength(2000)
+    }
+  )
+
+  test('cannot use up the memory that other producers need', async () => {
+    const { harness, port } = await start()
+    const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
+    harness.replicas.held = []
+    const [client, other] = [await connect(port), await connect(port)]
+    const frame = client.frame(ProduceApi, 13, produceTo(topicId, -1, 'x'.repeat(1 << 20)))
+    for (let sent = 0; sent < 100; sent++) client.socket.write(frame)
+    while (harness.replicas.held.length < 24) await new Promise(setImmediate)
+    for (let round = 0; round < 50; round++) await other.call(MetadataApi, 9, anyTopics)
+    expect(harness.replicas.held).toHaveLength(24)
+    for (const complete of harness.replicas.held) complete()
+    harness.replicas.held = undefined
+  })
+
   test('cancels its pending fetch when it closes', async () => {
     const { harness, broker, port } = await start()
     const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })

@@ -63,6 +63,18 @@ describe('the connection of a client that has exceeded its quota', () => {
     }
   })
 
+  test('still serves the requests that a producer with acks=0 sent before it closed', async () => {
+    const { harness, topicId, connect } = await start('user', 'producer_byte_rate', 1)
+    const [client, other] = [await connect(), await connect()]
+    const frame = client.frame(ProduceApi, 13, { ...produceTo(topicId), acks: 0 })
+    client.socket.end(Buffer.concat([frame, frame, frame]))
+    while (!client.closed) {
+      await other.call(MetadataApi, 13, anyTopics)
+      harness.time.advance(10_000)
+    }
+    expect(harness.replicas.appends).toHaveLength(3)
+  })
+
   test('does not count as idle while throttled', async () => {
     const config = { 'connections.max.idle.ms': '2000' }
     const { harness, broker: running, topicId, connect } = await start('user', 'producer_byte_rate', 1, config)

@@ -61,6 +61,8 @@ export class FakeReplicas implements Replicas {
   /** Share group tests use a separate log. */
   readonly ledLog: Replicas['ledLog'] = () => err(ErrorCode.NOT_LEADER_OR_FOLLOWER)
 
+  waitForDisk: Replicas['waitForDisk'] = () => undefined
+
   postpone(entry: AppendEntry): void {
     this.postponed.push(entry)
   }
