@@ -179,17 +179,6 @@ export function lastEpochOf({
   return logEndOffset > logStartOffset ? epochs.epochForOffset((logEndOffset - 1) as Offset) : epochs.latestEpoch
 }
 
-/** Estimates the number of bytes between two offsets, assuming that all records in a segment have the same size. */
-export function bytesBetween(state: LogState, from: Offset, to: Offset): number {
-  let bytes = 0
-  for (const segment of state.segments.slice(segmentIndexOf(state, from), segmentIndexOf(state, to) + 1)) {
-    const offsets = segment.nextOffset - segment.baseOffset
-    const wanted = Math.min(to, segment.nextOffset) - Math.max(from, segment.baseOffset)
-    if (offsets > 0 && wanted > 0) bytes += (segment.sizeBytes * wanted) / offsets
-  }
-  return Math.round(bytes)
-}
-
 export function logSizeBytes(state: LogState): number {
   return state.segments.reduce((bytes, segment) => bytes + segment.sizeBytes, 0)
 }

@@ -23,7 +23,6 @@ import { isCompacted, isTiered, type LogConfig } from './log-config.ts'
 import { LogFiles } from './log-files.ts'
 import {
   activeSegment,
-  bytesBetween,
   lastEpochOf,
   localStartOf,
   logName,
@@ -41,6 +40,7 @@ import { LogCopy } from './move/copy-log.ts'
 import { firstGap } from './offset-gaps.ts'
 import { abortedBetween, cachedAborted } from './producers/aborted-transactions.ts'
 import { producedBatch } from './producers/track-producer.ts'
+import { bytesBetween } from './read/bytes-between.ts'
 import { findMaxTimestamp, findTimestamp } from './read/find-timestamp.ts'
 import { readFiles } from './read/read-files.ts'
 import { deleteOldSegments } from './remove/retention.ts'

@@ -97,6 +97,14 @@ export class TailCache {
     return { records: lease.bytes.subarray(0, bytes), nextOffset, lease }
   }
 
+  /** Returns the file position of the batch that contains `offset`, or undefined if that batch is not cached. */
+  positionOf(segment: Segment, offset: Offset): number | undefined {
+    const index = this.#slabIndexOf(offset)
+    const slab = index < 0 ? undefined : this.#slabs[index]
+    if (slab?.segment !== segment) return undefined
+    return slab.filePosition + (slab.positions[firstBatchWith(slab, offset)] ?? slab.usedBytes)
+  }
+
   /**
    * Returns the cached bytes of `segment` between two file positions. Unwritten bytes are always cached. The views are
    * valid only until their bytes are written to the file. After that, the slab may be evicted and reused.

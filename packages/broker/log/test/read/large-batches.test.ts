@@ -1,26 +1,13 @@
 import { expect, test } from '@jest/globals'
-import { type FileSystem, Offset } from '@gregor/base'
-import { defaultTopicConfig } from '@gregor/config'
-import { wrapFileSystem } from '../../src/files/wrap-files.ts'
-import { memoryFileSystem } from '../../src/index.ts'
-import { append, flushed, openLogs, orders, smallLog } from '../support/logs.ts'
+import { Offset } from '@gregor/base'
+import { append, flushed } from '../support/logs.ts'
+import { meteredLog } from '../support/metered-log.ts'
 
 const FETCH_BYTES = 256 * 1024
 
 /** Returns an uncached log with one record of each size. */
 async function logWith(sizes: readonly number[]) {
-  const memory = memoryFileSystem()
-  const disk = { bytesRead: 0 }
-  const open: FileSystem['open'] = async (path, mode) => {
-    const file = await memory.open(path, mode)
-    const read: typeof file.read = (target, position) => {
-      disk.bytesRead += target.length
-      return file.read(target, position)
-    }
-    return { ...file, read }
-  }
-  const logs = await openLogs({ ...wrapFileSystem(memory, (_, work) => work()), open }, { cacheBytesMaxPerLog: 0 })
-  const log = await logs.open(orders, { ...smallLog, 'segment.bytes': defaultTopicConfig['segment.bytes'] })
+  const { log, disk } = await meteredLog()
   for (const size of sizes) append(log, ['x'.repeat(size)])
   await flushed(log)
   const read = (offset: number, { minOneBatch = false, maxBytes = FETCH_BYTES } = {}) =>
