@@ -1,6 +1,5 @@
 import { Offset, TimestampMs } from '@gregor/base'
 import { readInt64, writeInt64 } from '@gregor/protocol'
-import type { IndexEntries } from './index-entries.ts'
 import type { IndexFile } from './index-file.ts'
 
 /**
@@ -33,18 +32,25 @@ export function readTimeEntry(buffer: Buffer, at: number, baseOffset: Offset): T
  * `timestampMs`. The index must already be loaded.
  */
 export function entryBefore(index: IndexFile, timestampMs: TimestampMs, baseOffset: Offset): TimeEntry | undefined {
-  return before(index.pending, timestampMs, baseOffset) ?? before(index.loaded, timestampMs, baseOffset)
+  return lastEntry(index, baseOffset, (buffer, at) => readInt64(buffer, at) >= timestampMs)
 }
 
-function before(
-  entries: IndexEntries | undefined,
-  timestampMs: TimestampMs,
-  baseOffset: Offset
+/** Returns the last entry whose offset is below `offset`. The index must already be loaded. */
+export function entryBelow(index: IndexFile, offset: Offset, baseOffset: Offset): TimeEntry | undefined {
+  return lastEntry(index, baseOffset, (buffer, at) => baseOffset + buffer.readInt32BE(at + 8) >= offset)
+}
+
+function lastEntry(
+  index: IndexFile,
+  baseOffset: Offset,
+  isBeyond: (buffer: Buffer, at: number) => boolean
 ): TimeEntry | undefined {
-  if (entries === undefined) return undefined
-  const count = entries.countUntil((buffer, at) => readInt64(buffer, at) >= timestampMs)
-  const entry = count === 0 ? undefined : entries.at(count - 1)
-  return entry === undefined ? undefined : readTimeEntry(entry.buffer, entry.at, baseOffset)
+  for (const entries of [index.pending, index.loaded]) {
+    const count = entries?.countUntil(isBeyond) ?? 0
+    const entry = count === 0 ? undefined : entries?.at(count - 1)
+    if (entry !== undefined) return readTimeEntry(entry.buffer, entry.at, baseOffset)
+  }
+  return undefined
 }
 
 /** Number of entries up to `lastOffset`. All entries must be loaded. */

@@ -1,5 +1,6 @@
 import { LeaderEpoch, Offset, TimestampMs } from '@gregor/base'
 import {
+  BATCH_HEADER_BYTES,
   baseOffsetOf,
   batchBytesOf,
   hasLogAppendTime,
@@ -12,9 +13,9 @@ import {
 import { forEachBounded } from '../concurrency.ts'
 import { CorruptLogError } from '../errors.ts'
 import { rebuildIndexes } from '../index/rebuild-indexes.ts'
-import { entryBefore, isInOrder, type TimeEntry } from '../index/time-index.ts'
+import { entryBefore, entryBelow, isInOrder, type TimeEntry } from '../index/time-index.ts'
 import { localStartOf, type LogServices, type LogState } from '../log-state.ts'
-import { scanBatches } from '../segment/batch-scan.ts'
+import { scanBatches, type ScanOptions } from '../segment/batch-scan.ts'
 import { loadMaxTimestamp } from '../segment/resume-segment.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { TimestampedOffset } from '../types.ts'
@@ -56,38 +57,52 @@ async function searchSegment(
   segment: Segment,
   wanted: { readonly timestampMs: TimestampMs }
 ): Promise<TimestampedOffset | undefined> {
+  const position = await startOfSearch(state, services, segment, () =>
+    entryBefore(segment.timeIndex, wanted.timestampMs, segment.baseOffset)
+  )
+  let found: TimestampedOffset | undefined
+  const needsRecords = (buffer: Buffer, at: number): boolean => maxTimestampOf(buffer, at) >= wanted.timestampMs
+  const isMatch = (timestamp: number, offset: number): boolean =>
+    timestamp >= wanted.timestampMs && offset >= state.logStartOffset
+  const visit = (buffer: Buffer, at: number): boolean => {
+    if (needsRecords(buffer, at)) found = firstRecord(buffer, at, isMatch)
+    return found === undefined
+  }
+  await scanFrom(services, segment, position, { needsRecords, visit })
+  return found
+}
+
+/** Returns the position of a time index entry's batch, or of the log start offset if that comes later. */
+async function startOfSearch(
+  state: LogState,
+  services: LogServices,
+  segment: Segment,
+  findEntry: () => TimeEntry | undefined
+): Promise<number | undefined> {
   const isNew = await segment.timeIndex.load(services.files)
   if (isNew && !isInOrder(segment.timeIndex)) await rebuildIndexes(services, segment)
   services.indexMemory.touch(segment.timeIndex)
-  let before = entryBefore(segment.timeIndex, wanted.timestampMs, segment.baseOffset)
-  if (before !== undefined && !(await fits(state, services, segment, before))) {
+  let entry = findEntry()
+  if (entry !== undefined && !(await fits(state, services, segment, entry))) {
     await rebuildIndexes(services, segment)
-    before = entryBefore(segment.timeIndex, wanted.timestampMs, segment.baseOffset)
+    entry = findEntry()
   }
-  const from = Offset(Math.max(state.logStartOffset, before?.offset ?? segment.baseOffset))
-  const position = await positionOf(state, services, segment, from)
-  let found: TimestampedOffset | undefined
-  await scanFrom(services, segment, position, (buffer, at) => {
-    if (maxTimestampOf(buffer, at) < wanted.timestampMs) return true
-    found = firstRecord(
-      buffer,
-      at,
-      (timestamp, offset) => timestamp >= wanted.timestampMs && offset >= state.logStartOffset
-    )
-    return found === undefined
-  })
-  return found
+  const from = Offset(Math.max(state.logStartOffset, entry?.offset ?? segment.baseOffset))
+  return positionOf(state, services, segment, from)
 }
 
 /** Whether a time index entry points to an existing batch with the same timestamp. */
 async function fits(state: LogState, services: LogServices, segment: Segment, entry: TimeEntry): Promise<boolean> {
   if (entry.offset < segment.baseOffset || entry.offset >= segment.nextOffset) return false
+  // A batch that was appended during the lookup may not be in the file yet.
+  if ((state.tail.positionOf(segment, entry.offset) ?? -1) >= segment.writtenBytes) return true
   const position = await positionOf(state, services, segment, entry.offset)
   let matches = false
-  await scanFrom(services, segment, position, (buffer, at) => {
+  const visit = (buffer: Buffer, at: number): boolean => {
     matches = maxTimestampOf(buffer, at) === entry.timestampMs
     return false
-  })
+  }
+  await scanFrom(services, segment, position, { needsRecords: () => false, chunkBytes: BATCH_HEADER_BYTES, visit })
   return matches
 }
 
@@ -123,24 +138,30 @@ async function findMaxWithin(
   services: LogServices,
   upTo: Offset
 ): Promise<TimestampedOffset | undefined> {
-  const isWithin = (first: Offset, end: Offset): boolean => first >= state.logStartOffset && end <= upTo
+  const isWithin = (first: number, end: number): boolean => first >= state.logStartOffset && end <= upTo
+  const isPartlyWithin = (buffer: Buffer, at: number): boolean =>
+    baseOffsetOf(buffer, at) < upTo && !isWithin(baseOffsetOf(buffer, at), lastOffsetOf(buffer, at) + 1)
   let largest = -1
+  const noteRecord = (timestamp: number, offset: number): boolean => {
+    if (isWithin(offset, offset + 1)) largest = Math.max(largest, timestamp)
+    return false
+  }
+  const visit = (buffer: Buffer, at: number): boolean => {
+    if (baseOffsetOf(buffer, at) >= upTo) return false
+    if (isPartlyWithin(buffer, at)) firstRecord(buffer, at, noteRecord)
+    else largest = Math.max(largest, maxTimestampOf(buffer, at))
+    return true
+  }
   for (const segment of segmentsBelow(state, upTo)) {
     if (isWithin(segment.baseOffset, segment.nextOffset)) {
       largest = Math.max(largest, await loadMaxTimestamp(services, segment))
       continue
     }
-    await scanFrom(services, segment, 0, (buffer, at) => {
-      const end = Offset(lastOffsetOf(buffer, at) + 1)
-      if (isWithin(Offset(baseOffsetOf(buffer, at)), end)) largest = Math.max(largest, maxTimestampOf(buffer, at))
-      else if (end > state.logStartOffset && baseOffsetOf(buffer, at) < upTo) {
-        firstRecord(buffer, at, (timestamp, offset) => {
-          if (isWithin(Offset(offset), Offset(offset + 1))) largest = Math.max(largest, timestamp)
-          return false
-        })
-      }
-      return true
-    })
+    // No earlier batch has a larger timestamp than the batch of this entry.
+    const position = await startOfSearch(state, services, segment, () =>
+      entryBelow(segment.timeIndex, upTo, segment.baseOffset)
+    )
+    await scanFrom(services, segment, position, { needsRecords: isPartlyWithin, visit })
   }
   return largest < 0 ? undefined : findTimestamp(state, services, { timestampMs: TimestampMs(largest), upTo })
 }
@@ -149,12 +170,12 @@ async function scanFrom(
   services: LogServices,
   segment: Segment,
   position: number | undefined,
-  visit: (buffer: Buffer, at: number) => boolean
+  scan: Omit<ScanOptions, 'from' | 'to'>
 ): Promise<void> {
   if (position === undefined) return
   const to = segment.writtenBytes
   const end = await services.files.use(segment.path, 'write', (file) =>
-    scanBatches(file, { from: position, to, visit })
+    scanBatches(file, { ...scan, from: position, to })
   )
   if (end.reason === 'broken')
     throw new CorruptLogError(`${segment.path} has no record batch at position ${end.position}`)
@@ -174,7 +195,9 @@ export function firstRecord(
     timestampMs: TimestampMs(timestamp),
     epoch
   })
-  if (hasLogAppendTime(header.attributes)) return answer(header.baseOffset, header.maxTimestamp)
+  const isAppendTime = hasLogAppendTime(header.attributes)
+  if (isAppendTime && test(header.maxTimestamp, header.baseOffset))
+    return answer(header.baseOffset, header.maxTimestamp)
   try {
     for (const record of recordsOf(whole, { decompressedBytesMax: UNPACKED_BYTES_MAX })) {
       if (test(record.timestamp, record.offset)) return answer(record.offset, record.timestamp)

@@ -57,7 +57,7 @@ async function locate(services: LogServices, segment: Segment, from: Offset): Pr
     return !misled && lastOffset < from
   }
   const end = await services.files.use(segment.path, 'write', (file) =>
-    scanBatches(file, { from: start, to, chunkBytes: 16_384, headersOnly: true, visit })
+    scanBatches(file, { from: start, to, chunkBytes: 16_384, needsRecords: () => false, visit })
   )
   if (misled || lastOffset < indexed || (end.reason === 'broken' && start > 0)) return 'misled'
   if (end.reason === 'broken')

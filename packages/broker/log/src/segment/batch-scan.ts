@@ -2,6 +2,8 @@ import type { FileHandle } from '@gregor/base'
 import { BATCH_HEADER_BYTES, batchBytesOf, MAGIC_V2, magicOf } from '@gregor/protocol'
 
 const SCAN_BYTES = 256 * 1024
+/** After skipping a batch of this size, a scan expects another large batch and reads only the next header. */
+const LARGE_BATCH_BYTES = 128 * 1024
 
 export interface ScanOptions {
   readonly from: number
@@ -12,8 +14,8 @@ export interface ScanOptions {
    */
   readonly visit: (buffer: Buffer, at: number, position: number) => boolean
   readonly chunkBytes?: number
-  /** If true, `buffer` may contain only the batch's header. The rest of a large batch is then not read. */
-  readonly headersOnly?: boolean
+  /** Receives a batch's header. If it returns false, `visit` may also get only the header. The default is true. */
+  readonly needsRecords?: (buffer: Buffer, at: number) => boolean
 }
 
 /** Where a scan ended and why. A scan ends at `to`, when `visit` returns false, or when no complete batch follows. */
@@ -27,12 +29,14 @@ export async function scanBatches(file: FileHandle, options: ScanOptions): Promi
   let position = options.from
   let buffer: Buffer = Buffer.alloc(0)
   let start = position
+  let skippedLargeBatch = false
   while (position < options.to) {
     const bytes = bytesNeeded(buffer, position - start, options.to - position)
     if (bytes === 0) return { position, reason: 'broken' }
-    const needed = options.headersOnly === true ? BATCH_HEADER_BYTES : bytes
+    const isSkipped = bytes > BATCH_HEADER_BYTES && options.needsRecords?.(buffer, position - start) === false
+    const needed = isSkipped ? BATCH_HEADER_BYTES : bytes
     if (needed > buffer.length - (position - start)) {
-      const wanted = Math.max(needed, options.chunkBytes ?? SCAN_BYTES)
+      const wanted = skippedLargeBatch ? needed : Math.max(needed, options.chunkBytes ?? SCAN_BYTES)
       buffer = await readExactly(file, position, Math.min(wanted, options.to - position))
       start = position
       if (buffer.length < needed) return { position, reason: 'broken' }
@@ -40,6 +44,7 @@ export async function scanBatches(file: FileHandle, options: ScanOptions): Promi
     }
     if (!options.visit(buffer, position - start, position)) return { position, reason: 'stopped' }
     position += bytes
+    skippedLargeBatch = isSkipped && bytes >= LARGE_BATCH_BYTES
   }
   return { position, reason: 'end' }
 }
