@@ -147,7 +147,7 @@ export class ReplicaManager implements Replicas, MirrorLogs {
     const newTimeouts = (): Timeouts => new Timeouts(clock, scheduler)
     const timeouts = { produce: newTimeouts(), fetch: newTimeouts(), deleteRecords: newTimeouts() }
     this.#timeouts = timeouts
-    this.waitForDisk = new DiskWaits(context.scheduler, partitions).wait
+    this.waitForDisk = new DiskWaits(context, partitions).wait
     this.append = new Appender({
       context,
       partitions,

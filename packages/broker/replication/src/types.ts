@@ -221,7 +221,7 @@ export interface Replicas {
     partition: PartitionIndex,
     producer: { readonly producerId: ProducerId; readonly producerEpoch: ProducerEpoch }
   ): ProducerTransaction & { readonly errorCode: number }
-  /** Resolves when the disks of these partitions have no write backlog. Returns undefined if they have none now. */
+  /** Waits for a limited time while these partitions have a write backlog. Returns undefined if there is no wait. */
   waitForDisk(entries: readonly AppendEntry[]): Promise<void> | undefined
   /** Reports that a batch was rejected before it reached `append` and will be retried. See `PartitionLog.postpone`. */
   postpone(entry: AppendEntry): void

@@ -40,3 +40,16 @@ test('requests stop waiting when the broker no longer leads the partition', asyn
   await cluster.advance(1000)
   expect(resumed).toHaveLength(100)
 })
+
+test('requests stop waiting for a backlog that lasts ten seconds, but wait for the next one', async () => {
+  const { cluster, backlog, resumed } = await withWaitingRequests()
+  await cluster.advance(9800)
+  expect(resumed).toEqual([])
+  await cluster.advance(300)
+  expect(resumed).toHaveLength(100)
+  const waits = [true, false, true].map((hasBacklog) => {
+    backlog.mockReturnValue(hasBacklog)
+    return cluster.node(1).manager.waitForDisk(entries) !== undefined
+  })
+  expect(waits).toEqual([false, false, true])
+})

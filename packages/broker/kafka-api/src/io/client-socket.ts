@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net'
 import { addressText, type Clock, type HostPort, isAnyHost, plainAddress, type Scheduler } from '@gregor/base'
+import { ApiKey } from '@gregor/protocol'
 import type { AuditLog } from '../audit/audit-log.ts'
 import { SaslAuthenticator, type SaslListener } from '../authentication/sasl-authenticator.ts'
 import type { Dispatcher } from '../requests/dispatcher.ts'
@@ -177,8 +178,11 @@ export class ClientSocket {
 
   /** A producer with acks=0 closes its connection without waiting, so the requests it has sent must still be served. */
   private readonly onEnd = (): void => {
+    const { reader, pipeline } = this
+    const isProducer = pipeline.hasProduced || (reader.nextBytes !== undefined && reader.nextApiKey === ApiKey.Produce)
     this.hasClientClosed = true
-    this.pump()
+    if (isProducer) this.pump()
+    else this.finish()
   }
 
   private finish(): void {

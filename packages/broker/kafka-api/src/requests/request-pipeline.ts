@@ -32,6 +32,8 @@ export interface PipelineEffects {
  * time.
  */
 export class RequestPipeline {
+  /** True once a pipelined request has been taken. */
+  hasProduced = false
   private readonly dispatcher: RequestServer
   private readonly effects: PipelineEffects
   private readonly origin: RequestOrigin
@@ -109,6 +111,7 @@ export class RequestPipeline {
   take(frame: Buffer, reservedBytes = 0, lease?: Lease): void {
     const request = this.dispatcher.prepare(frame, this.origin)
     const slot = { request, bytes: frame.length, reservedBytes, lease, done: false, response: undefined }
+    this.hasProduced ||= request.pipelined
     if (this.slots.length === 0 || request.pipelined) this.start(slot)
     else this.held = slot
   }

@@ -152,12 +152,13 @@ describe('a connection', () => {
     harness.replicas.held = undefined
   })
 
-  test('cancels its pending fetch when it closes', async () => {
+  test.each([0, 1])('cancels its pending fetch when it closes with %i more requests queued', async (queued) => {
     const { harness, broker, port } = await start()
     const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     const client = await connect(port)
     client.socket.write(client.frame(FetchApi, 13, fetchOf(topicId)))
     while (harness.replicas.waiting.size === 0) await new Promise(setImmediate)
+    if (queued > 0) client.socket.write(client.frame(MetadataApi, 9, anyTopics))
     client.close()
     while (harness.replicas.waiting.size > 0) await new Promise(setImmediate)
     while (broker.connectionCount > 0) await new Promise(setImmediate)

@@ -7,10 +7,12 @@ import { type Logger, LoggerTree, noMetrics } from '@gregor/base'
 import { parseBrokerConfig } from '@gregor/config'
 import { nodeFileSystem } from '@gregor/log'
 import { MetadataApi } from '@gregor/protocol/messages/metadata'
+import { ProduceApi } from '@gregor/protocol/messages/produce'
 import { ListenerTls, tryParameters } from '@gregor/tls'
 import { CertificateAuthority, type IssuedCertificate } from '../../../../../test/support/certificates.ts'
 import type { KafkaBroker } from '../../src/broker.ts'
 import { Harness } from '../support/harness.ts'
+import { batchOf } from '../support/records.ts'
 import { TestClient } from '../support/test-client.ts'
 
 const authority = new CertificateAuthority()
@@ -48,7 +50,7 @@ async function start(settings: Readonly<Record<string, string>> = {}) {
   const broker = harness.listen(tls)
   brokers.push(broker)
   await broker.start()
-  return { broker, port: broker.addresses[0]!.port, lines, tls }
+  return { harness, broker, port: broker.addresses[0]!.port, lines, tls }
 }
 
 const identity = ({ file }: IssuedCertificate): ConnectionOptions => ({
@@ -158,3 +160,19 @@ describe('a TLS listener', () => {
     expect((await client.call(MetadataApi, 9, { topics: null })).brokers).toHaveLength(3)
   })
 })
+
+test.each(['TLSv1.2', 'TLSv1.3'] as const)(
+  'requests with acks=0 are served after a %s client closes',
+  async (maxVersion) => {
+    const { harness, broker, port } = await start()
+    const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
+    harness.replicas.waitForDisk = () => new Promise(setImmediate)
+    const client = new TestClient(connect({ port, host: '127.0.0.1', ca, maxVersion }))
+    const topicData = [{ topicId, partitionData: [{ index: 0, records: batchOf(['x']) }] }]
+    const frame = client.frame(ProduceApi, 13, { acks: 0, timeoutMs: 1000, topicData })
+    client.socket.end(Buffer.concat(Array.from({ length: 2000 }, () => frame)))
+    await client.untilClosed()
+    while (broker.connectionCount > 0) await new Promise(setImmediate)
+    expect(harness.replicas.appends).toHaveLength(2000)
+  }
+)

@@ -148,7 +148,7 @@ export class LogDir implements LogHost {
       concurrencyMax: settings.flushConcurrencyMax,
       journalLogsMin: settings['log.journal.partitions.min'] || Infinity
     })
-    const urgentBytesMax = Math.max(BEHIND_BYTES, settings.unwrittenBytesMax / 4)
+    const urgentBytesMax = settings.unwrittenBytesMax / settings.directories.length / 4
     this.writer = new FlushScheduler({
       scheduler,
       concurrencyMax: WRITERS_BEHIND,
