@@ -63,7 +63,7 @@ const HINTS_VERSION = 10
  *   partition wait for the recompression, to preserve order.
  * - Each partition has its own result: some may be appended and others rejected.
  * - acks=0 has no response. An error closes the connection, so that the producer refreshes its metadata.
- *   While the disk has a backlog, the request waits, and so do later requests on the connection.
+ * - While a partition's disk has a write backlog, the request waits, and so do later requests on the connection.
  * - Requests on one connection may overlap, but are appended and completed in order.
  * - Writes to internal topics are rejected for every client. (Kafka makes an exception for the client id
  *   `__admin_client`, but a client id is not a credential.)
@@ -171,7 +171,7 @@ function produce(
   const { connection, apiVersion: version } = context
   const verified = order.next<Routed>(connection, () => {
     const call = { request, version, connection }
-    const waiting = acks === 0 ? ports.replicas.waitForDisk(plan.entries) : undefined
+    const waiting = ports.replicas.waitForDisk(plan.entries)
     return waiting === undefined ? check(ports, plan, call) : waiting.then(() => check(ports, plan, call))
   })
   return verified instanceof Promise ? verified.then(append) : append(verified)

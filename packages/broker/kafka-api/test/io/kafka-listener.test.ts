@@ -107,20 +107,20 @@ describe('a connection', () => {
     expect(decodeResponse(ProduceApi, (await client.next())!, 13).correlationId).toBe(2)
   })
 
-  test('keeps its appends in order while a request with acks=0 waits for the disk', async () => {
+  test.each([0, 1, -1])('keeps its appends in order while a request with acks=%i waits for the disk', async (first) => {
     const { harness, port } = await start()
     const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     const waits: (() => void)[] = []
-    harness.replicas.waitForDisk = () => new Promise((resolve) => waits.push(resolve))
+    harness.replicas.waitForDisk = () => (waits.length > 0 ? undefined : new Promise((resolve) => waits.push(resolve)))
     const [client, other] = [await connect(port), await connect(port)]
     client.socket.write(
-      Buffer.concat([0, 1].map((acks) => client.frame(ProduceApi, 13, produceTo(topicId, acks, 'x'))))
+      Buffer.concat([first, 1].map((acks) => client.frame(ProduceApi, 13, produceTo(topicId, acks, 'x'))))
     )
     while (waits.length === 0) await new Promise(setImmediate)
     await other.call(ProduceApi, 13, produceTo(topicId, -1, 'x'))
     waits[0]!()
     await client.next()
-    expect(harness.replicas.appends.map(({ acks }) => acks)).toEqual([-1, 0, 1])
+    expect(harness.replicas.appends.map(({ acks }) => acks)).toEqual([-1, first, 1])
   })
 
   test.each([0, 10])(

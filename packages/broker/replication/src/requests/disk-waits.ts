@@ -17,8 +17,8 @@ interface Waiting {
 }
 
 /**
- * Delays requests while their disk has a backlog. A producer with acks=0 never waits for a response, so it would
- * otherwise fill the memory for unwritten records, and the logs would reject records that it does not send again.
+ * Delays produce requests while their disk has a backlog. Fast producers would otherwise fill the memory for unwritten
+ * records, and the logs would reject their batches. With acks=0 or retries=0, those batches would be lost.
  */
 export class DiskWaits {
   readonly #context: ReplicationContext
