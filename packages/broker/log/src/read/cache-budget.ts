@@ -11,7 +11,7 @@ const UNCOMMITTED_FACTOR = 8
 export class CacheBudget {
   readonly #bytesMax: number
   readonly #bytesMaxPerLog: number
-  /** The caches that currently use memory, ordered by the time of their last size change, oldest first. */
+  /** The caches that may have batches to evict, ordered by the time of their last size change, oldest first. */
   readonly #caches = new Set<TailCache>()
   #bytes = 0
 
@@ -31,20 +31,21 @@ export class CacheBudget {
   account({ tail: cache, highWatermark }: { readonly tail: TailCache; readonly highWatermark: Offset }): void {
     cache.evict(this.#bytesMaxPerLog, highWatermark)
     cache.evict(this.#bytesMaxPerLog * UNCOMMITTED_FACTOR)
-    if (cache.memoryBytes === cache.accountedBytes) return
+    if (cache.memoryBytes === cache.accountedBytes && this.#caches.has(cache)) return
     this.#caches.delete(cache)
     this.#record(cache)
+    if (cache.memoryBytes > 0) this.#caches.add(cache)
     for (const oldest of this.#caches) {
       if (this.#bytes <= this.#bytesMax) return
       oldest.evict(0)
       this.#record(oldest)
+      // Any remaining batches are unwritten. Their write adds the cache again, so other appends need not visit it.
+      this.#caches.delete(oldest)
     }
   }
 
   #record(cache: TailCache): void {
     this.#bytes += cache.memoryBytes - cache.accountedBytes
     cache.accountedBytes = cache.memoryBytes
-    if (cache.memoryBytes > 0) this.#caches.add(cache)
-    else this.#caches.delete(cache)
   }
 }
