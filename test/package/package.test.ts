@@ -239,7 +239,7 @@ test.each(versions)(
 )
 
 test.each(versions)(
-  "V8's memory reducer is delayed for an hour only on version 26: Node %s",
+  "V8's memory reducer is delayed for an hour only on version 26 and with few partitions: Node %s",
   async (version) => {
     const module = pathToFileURL(join(repository, 'packages/apps/server/dist/io/memory-reducer.js'))
     const isDelayed = Number.parseInt(version || process.versions.node, 10) === 26
@@ -249,7 +249,9 @@ test.each(versions)(
       const tag = cachedDataVersionTag()
       globalThis.live = Array.from({ length: 500_000 }, (_, index) => ({ index }))
       gc()
-      delayMemoryReducer()
+      delayMemoryReducer(1000)
+      if (cachedDataVersionTag() !== tag) console.error('delayed with many partitions')
+      delayMemoryReducer(10)
       gc()
       if (cachedDataVersionTag() === tag) console.log('the flags are unchanged')
       setImmediate(() => setTimeout(() => {}, 1000))`

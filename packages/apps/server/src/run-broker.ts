@@ -5,7 +5,6 @@ import type { Host } from './host/io/join-host.ts'
 import { limitBuffers } from './io/collect-garbage.ts'
 import { onHangup } from './io/hangup.ts'
 import { growHeap } from './io/heap-growth.ts'
-import { delayMemoryReducer } from './io/memory-reducer.ts'
 import { explained, openLog, traceOf } from './io/open-log.ts'
 import { optimizeEarly } from './io/optimize-early.ts'
 import { startStopWatchdog } from './io/stop-watchdog.ts'
@@ -24,7 +23,6 @@ const noReload =
 export async function runBroker(config: NodeConfig, host?: Host): Promise<number> {
   sizeThreadPool(config.logDirs.length)
   growHeap()
-  delayMemoryReducer()
   limitBuffers(planMemory(config.values['gregor.memory.max.bytes']).buffers)
   const { loggers, logger, output } = await openLog({
     fields: { node: config.nodeId },

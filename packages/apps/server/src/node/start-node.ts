@@ -10,6 +10,7 @@ import type { NodeConfig } from '../config/node-config.ts'
 import type { AdminHttp } from '../io/admin-http.ts'
 import { warnOfUnreachable } from '../io/advertised-check.ts'
 import { avoidNodeAbort } from '../io/avoid-node-abort.ts'
+import { delayMemoryReducer } from '../io/memory-reducer.ts'
 import { BatchPreparer } from '../io/batch-preparer.ts'
 import { checkPorts } from '../io/check-ports.ts'
 import { collectingAfterReads } from '../io/collect-garbage.ts'
@@ -182,6 +183,7 @@ async function startOnDirectories(
     throw error
   }
   const running = node
+  if (ownsProcess) delayMemoryReducer(running.logs.found.length + running.logs.foundUnwritten.length)
   const migrationCheck = migration?.start(running)
   const started = new RunningServices(services, { node: running, metrics, logger })
   const listeners = [...tls.clients.values(), ...(tls.peers === undefined ? [] : [tls.peers.tls])]
