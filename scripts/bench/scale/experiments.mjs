@@ -175,7 +175,7 @@ export const experiments = [
     name: 'offered-load',
     title: 'Latency under load',
     about:
-      'Records are offered at a fixed rate, whether or not earlier ones are acknowledged. Latency is measured from the scheduled send time to the acknowledgement. The last row is the first rate that was too high for the machine.',
+      'Records are offered at a fixed rate, whether or not earlier ones are acknowledged. Latency is measured from the scheduled send time to the acknowledgement. The measurement stops early if a rate is too high for the machine.',
     secondsMax: 120,
     x: { field: 'offered', label: 'records offered per second', log: true },
     panels: [
