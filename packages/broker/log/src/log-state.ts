@@ -158,6 +158,12 @@ export function uncacheThrough(state: LogState, services: LogServices, last: Seg
   services.cacheBudget.account(state)
 }
 
+/** Returns where an earlier read ended at `offset`, if that place is in `segment` and is still valid. */
+export function readerPlaceAt(state: LogState, segment: Segment, offset: Offset): ReaderPlace | undefined {
+  const place = state.readAhead.get(offset)
+  return place?.segment === segment && place.generation === state.generation ? place : undefined
+}
+
 /** Returns the index of the segment that contains `offset`, or 0 if the offset precedes all segments. */
 export function segmentIndexOf(state: LogState, offset: Offset): number {
   let low = 0

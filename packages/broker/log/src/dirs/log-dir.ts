@@ -148,7 +148,7 @@ export class LogDir implements LogHost {
       concurrencyMax: settings.flushConcurrencyMax,
       journalLogsMin: settings['log.journal.partitions.min'] || Infinity
     })
-    const urgentBytesMax = settings.unwrittenBytesMax / settings.directories.length / 4
+    const urgentBytesMax = context.services.unwrittenBytesMax / 4
     this.writer = new FlushScheduler({
       scheduler,
       concurrencyMax: WRITERS_BEHIND,

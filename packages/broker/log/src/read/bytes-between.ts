@@ -1,6 +1,6 @@
 import type { Offset } from '@gregor/base'
 import { canLocate, entryFor } from '../index/offset-index.ts'
-import { type LogState, segmentIndexOf } from '../log-state.ts'
+import { type LogState, readerPlaceAt, segmentIndexOf } from '../log-state.ts'
 import type { Segment } from '../segment/segment.ts'
 
 /** Estimates the number of bytes between two offsets without I/O. The result is exact if the batches are cached. */
@@ -14,14 +14,14 @@ export function bytesBetween(state: LogState, from: Offset, to: Offset): number 
   return Math.max(0, bytes)
 }
 
-function estimatePosition({ tail, readAhead, generation }: LogState, segment: Segment, offset: Offset): number {
+function estimatePosition(state: LogState, segment: Segment, offset: Offset): number {
   const { baseOffset, nextOffset, sizeBytes, offsetIndex } = segment
   if (offset <= baseOffset) return 0
   if (offset >= nextOffset) return sizeBytes
-  const cached = tail.positionOf(segment, offset)
+  const cached = state.tail.positionOf(segment, offset)
   if (cached !== undefined) return cached
-  const reader = readAhead.get(offset)
-  if (reader?.segment === segment && reader.generation === generation) return reader.position
+  const reader = readerPlaceAt(state, segment, offset)
+  if (reader !== undefined) return reader.position
   if (canLocate(offsetIndex, offset, baseOffset)) return entryFor(offsetIndex, offset, baseOffset)?.position ?? 0
   // The average record size can be far off, but a consumer's position is known after its first read.
   return Math.round((sizeBytes * (offset - baseOffset)) / (nextOffset - baseOffset))

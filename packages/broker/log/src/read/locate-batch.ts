@@ -3,7 +3,7 @@ import { baseOffsetOf, lastOffsetOf } from '@gregor/protocol'
 import { CorruptLogError } from '../errors.ts'
 import { canLocate, entryFor, isAscending } from '../index/offset-index.ts'
 import { rebuildIndexes } from '../index/rebuild-indexes.ts'
-import type { LogServices, LogState } from '../log-state.ts'
+import { type LogServices, type LogState, readerPlaceAt } from '../log-state.ts'
 import { scanBatches } from '../segment/batch-scan.ts'
 import type { Segment } from '../segment/segment.ts'
 
@@ -16,9 +16,8 @@ export async function positionOf(
 ): Promise<number | undefined> {
   // Even if the position is known, sendfile and direct reads need the index to find where the read should end.
   services.indexMemory.noteRead(segment.offsetIndex)
-  const known = state.readAhead.get(from)
-  const isCurrent = known?.segment === segment && known.generation === state.generation
-  if (isCurrent && known.position < segment.writtenBytes) return known.position
+  const known = readerPlaceAt(state, segment, from)
+  if (known !== undefined && known.position < segment.writtenBytes) return known.position
   const { offsetIndex, baseOffset } = segment
   if (!canLocate(offsetIndex, from, baseOffset)) {
     const isNew = await offsetIndex.load(services.files)

@@ -10,7 +10,7 @@ import {
   magicOf
 } from '@gregor/protocol'
 import { CorruptLogError } from '../errors.ts'
-import { segmentIndexOf, type LogServices, type LogState, type ReaderPlace } from '../log-state.ts'
+import { readerPlaceAt, segmentIndexOf, type LogServices, type LogState, type ReaderPlace } from '../log-state.ts'
 import type { LogRead, ReadOptions } from '../types.ts'
 import { findSlice, isSliceAttemptDue } from './find-slice.ts'
 import { continueFirstPass } from './first-pass.ts'
@@ -33,11 +33,9 @@ export async function readFiles(
   for (const segment of state.segments.slice(segmentIndexOf(state, from))) {
     const position = await positionOf(state, services, segment, from)
     if (position === undefined) continue
-    const last = state.readAhead.get(from)
-    const copiedReads = last?.copiedReads ?? 0
-    const isSamePlace = last?.segment === segment && last.generation === generation
-    const isOversized = isSamePlace && last.batchBytes > options.maxBytes
-    if (isOversized && !options.minOneBatch) break
+    const batchBytes = readerPlaceAt(state, segment, from)?.batchBytes ?? 0
+    if (batchBytes > options.maxBytes && !options.minOneBatch) break
+    const copiedReads = state.readAhead.get(from)?.copiedReads ?? 0
     const triesSlice = options.allowsSlice === true && isSliceAttemptDue(copiedReads)
     const found = triesSlice ? await findSlice(state, services, { segment, position }, options) : undefined
     if (found !== undefined) {
@@ -45,7 +43,7 @@ export async function readFiles(
       moveReader(state, { from, nextOffset: found.nextOffset }, place)
       return { records: placeholderFor(found.slice), nextOffset: found.nextOffset }
     }
-    const start = { segment, position, copiedReads, generation, batchBytes: isOversized ? last.batchBytes : 0 }
+    const start = { segment, position, copiedReads, generation, batchBytes }
     return copyRecords(state, services, { from, start }, options)
   }
   return { records: NOTHING, nextOffset: from }
