@@ -67,7 +67,12 @@ describe('the connection of a client that has exceeded its quota', () => {
     const { harness, topicId, connect } = await start('user', 'producer_byte_rate', 1)
     const [client, other] = [await connect(), await connect()]
     const frame = client.frame(ProduceApi, 13, { ...produceTo(topicId), acks: 0 })
-    client.socket.end(Buffer.concat([frame, frame, frame]))
+    client.socket.write(frame)
+    while (harness.replicas.appends.length === 0) await other.call(MetadataApi, 13, anyTopics)
+    client.socket.end(Buffer.concat([frame, frame]))
+    // These round trips let the broker see the end of the stream while the connection is throttled.
+    for (let request = 0; request < 10; request++) await other.call(MetadataApi, 13, anyTopics)
+    expect(harness.replicas.appends).toHaveLength(1)
     while (!client.closed) {
       await other.call(MetadataApi, 13, anyTopics)
       harness.time.advance(10_000)
