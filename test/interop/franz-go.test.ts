@@ -3,11 +3,24 @@ import { existsSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { fetchOffsets, kafkaClient } from '../support/kafka.ts'
 import { quickShareSettings } from '../support/queues.ts'
 import { runOk } from '../support/run.ts'
 
 const tests = fileURLToPath(new URL('../../.tmp/franz-go/kgo.test', import.meta.url))
 const describeWithGo = existsSync(tests) ? describe : describe.skip
+
+/** franz-go does not retry AlterShareGroupOffsets if the coordinator of a new cluster is still starting. */
+async function waitForCoordinators({ bootstrap }: TestCluster): Promise<void> {
+  const admin = kafkaClient(bootstrap).admin()
+  await admin.connect()
+  try {
+    // These ids hash to the three partitions of __consumer_offsets.
+    for (const groupId of ['a', 'b', 'c']) await fetchOffsets(admin, groupId, [])
+  } finally {
+    await admin.disconnect()
+  }
+}
 
 describeWithGo('franz-go', () => {
   let cluster: TestCluster
@@ -15,6 +28,7 @@ describeWithGo('franz-go', () => {
     // TestShareGroupETL expects every record to arrive, but its consumers occasionally release one record five times.
     // With the default limit, the broker would have to archive that record (KIP-932).
     cluster = await startTestCluster({ settings: { ...quickShareSettings, 'group.share.delivery.count.limit': '25' } })
+    await waitForCoordinators(cluster)
   })
   afterAll(() => cluster?.dispose())
 
