@@ -132,14 +132,18 @@ const onLinux = process.platform === 'linux' ? test : test.skip
 onLinux('sendfile sends only cached pages, and only if Node has FFI and the file system is ext4', async () => {
   const script = fileURLToPath(new URL('../support/send-file.mjs', import.meta.url))
   const output = execFileSync(brokerNode, [script, join(cluster.layout.folder, 'sent')], { encoding: 'utf8' })
-  const received = (await hasFfiAndFileSystem(cluster.layout.folder, ['ext4'])) ? '567890123456' : ''
+  const sends = await hasFfiAndFileSystem(cluster.layout.folder, ['ext4'])
   expect(JSON.parse(output)).toEqual({
-    cached: received.length,
+    wasSendable: sends,
+    cached: sends ? 12 : 0,
     evicted: 0,
+    far: sends ? 3 : 0,
     closed: 0,
-    received,
+    received: sends ? '567890123456far' : '',
     peeked: '567',
-    readAfterClose: 0
+    mappings: sends ? 1 : 0,
+    readAfterClose: 0,
+    mappingsAfterClose: 0
   })
 })
 

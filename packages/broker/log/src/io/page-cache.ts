@@ -1,24 +1,65 @@
-import { withLibc } from './libc.ts'
+import { type Libc, withLibc } from './libc.ts'
 
 /** From mmap(2). */
 const [PROT_READ, MAP_SHARED] = [1, 1]
+/** A mapping grows in steps of this size, so that a sequential reader rarely needs a new one. */
+const MAPPING_STEP_BYTES = 64 * 1024 * 1024
 
 let pageBytes: number | undefined
 
+interface Mapping {
+  readonly address: bigint
+  readonly bytes: number
+}
+
 /**
- * Whether every page of a file range is in the page cache. Returns undefined if that cannot be determined. The mapping
- * is never accessed, so no page is loaded.
+ * Checks which parts of an open file are in the page cache. mincore(2) needs a memory mapping, which is kept until
+ * `close` because creating it costs more than the check. The mapping is never accessed, so no page is loaded.
  */
-export function isCached(descriptor: number, position: number, length: number): boolean | undefined {
-  return withLibc(({ functions }) => {
-    pageBytes ??= functions.getpagesize()
-    const start = position - (position % pageBytes)
-    const pages = Buffer.allocUnsafe(Math.ceil((position + length - start) / pageBytes))
-    const bytes = BigInt(pages.length * pageBytes)
-    const address = functions.mmap(0n, bytes, PROT_READ, MAP_SHARED, descriptor, BigInt(start))
+export class PageCacheProbe {
+  readonly #descriptor: number
+  #mapping: Mapping | undefined
+
+  constructor(descriptor: number) {
+    this.#descriptor = descriptor
+  }
+
+  /** Whether every page of the range is cached. Returns undefined if that cannot be determined. */
+  isCached(position: number, length: number): boolean | undefined {
+    return withLibc((libc) => {
+      const address = this.#mapUpTo(libc, position + length)
+      if (address === undefined) return undefined
+      pageBytes ??= libc.functions.getpagesize()
+      const start = position - (position % pageBytes)
+      const pages = Buffer.allocUnsafe(Math.ceil((position + length - start) / pageBytes))
+      const isKnown = libc.functions.mincore(address + BigInt(start), BigInt(pages.length * pageBytes), pages) === 0
+      return isKnown ? !pages.includes(0) : undefined
+    })
+  }
+
+  /** Call this before closing the file. A mapping would keep a deleted file's disk space in use. */
+  close(): void {
+    const mapping = this.#mapping
+    this.#mapping = undefined
+    if (mapping !== undefined) withLibc(({ functions }) => functions.munmap(mapping.address, BigInt(mapping.bytes)))
+  }
+
+  /** Returns the address of the file's first byte, or undefined if the file cannot be mapped. */
+  #mapUpTo({ functions }: Libc, end: number): bigint | undefined {
+    if (this.#mapping !== undefined && end <= this.#mapping.bytes) return this.#mapping.address
+    this.close()
+    const bytes = Math.ceil(end / MAPPING_STEP_BYTES) * MAPPING_STEP_BYTES
+    const address = functions.mmap(0n, BigInt(bytes), PROT_READ, MAP_SHARED, this.#descriptor, 0n)
     if (address === -1n) return undefined
-    const isKnown = functions.mincore(address, bytes, pages) === 0
-    functions.munmap(address, bytes)
-    return isKnown ? !pages.includes(0) : undefined
-  })
+    this.#mapping = { address, bytes }
+    return address
+  }
+}
+
+/** Checks one range without keeping a mapping. */
+export function isCached(descriptor: number, position: number, length: number): boolean | undefined {
+  const probe = new PageCacheProbe(descriptor)
+  const result = probe.isCached(position, length)
+  probe.close()
+  return result
 }
