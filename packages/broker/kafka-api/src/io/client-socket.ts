@@ -14,6 +14,7 @@ import type { ListenerInstruments, ListenerLoad } from '../network/listener-metr
 import type { ClientConnection } from '../requests/request-context.ts'
 import { RequestPipeline } from '../requests/request-pipeline.ts'
 import { sendSlicesFromFiles } from './send-slices.ts'
+import { readArrived } from './socket-descriptor.ts'
 
 // Saved when the module loads, so that a test's fake timers do not stall brokers in the same process.
 const nextTick = process.nextTick.bind(process)
@@ -27,6 +28,9 @@ const UNSENT_BYTES_MAX = 128 * 1024 * 1024
 
 /** A connection is not read while its requests use this part of the request memory, so that others do not wait. */
 const REQUEST_MEMORY_PART_MAX = 1 / 4
+
+/** Node reads at most this much at a time. After a chunk of this size, more bytes have probably arrived. */
+const FULL_CHUNK_BYTES = 64 * 1024
 
 export interface ClientSocketOptions {
   readonly socket: Socket
@@ -173,6 +177,15 @@ export class ClientSocket {
     if (this.closing) return
     this.options.instruments.received.inc(chunk.length)
     this.reader.push(chunk)
+    this.pump()
+    if (chunk.length >= FULL_CHUNK_BYTES && !this.draining && this.mayTake()) this.readRestOfFrame()
+  }
+
+  /** Node would allocate a buffer for each further chunk, and each chunk would then have to be copied (ADR 0023). */
+  private readRestOfFrame(): void {
+    const bytes = this.reader.fillInPlace((missing) => readArrived(this.socket, missing))
+    if (bytes === 0) return
+    this.options.instruments.received.inc(bytes)
     this.pump()
   }
 

@@ -2,6 +2,7 @@
 import type { Socket } from 'node:net'
 import { callbackify } from 'node:util'
 import { asError, bufferPool, type FileSlice, sliceOf } from '@gregor/base'
+import { descriptorOf } from './socket-descriptor.ts'
 
 /**
  * If no bytes can be sent directly from the file, this many bytes are copied into a buffer and written instead. That
@@ -84,13 +85,4 @@ async function sendPart({ socket, write, onFailed }: Target, slice: FileSlice, f
   await write([part.bytes])
   part.lease.release()
   return part.bytes.length
-}
-
-/**
- * Node has no public API for a socket's file descriptor. If the descriptor is unavailable, all data is copied through a
- * buffer.
- */
-function descriptorOf(socket: Socket): number | undefined {
-  const descriptor = socket.destroyed ? undefined : (socket as { _handle?: { fd?: number } })._handle?.fd
-  return descriptor !== undefined && descriptor >= 0 ? descriptor : undefined
 }

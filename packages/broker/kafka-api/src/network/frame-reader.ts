@@ -40,7 +40,7 @@ interface LargeFrame {
  * Splits a connection's bytes into frames. Each frame is a four-byte size followed by that many bytes. (Kafka protocol
  * guide, "Common request and response structure".)
  *
- * If a frame lies within one chunk, it is returned as a view of that chunk. Any other frame is copied once. A small
+ * If a frame lies within one chunk, it is returned as a view of that chunk. Any other frame is copied at most once. A small
  * frame is copied when it is complete, and a large frame is copied as it arrives. Memory usage depends on the bytes
  * received, never on the size that a client claims.
  */
@@ -81,6 +81,18 @@ export class FrameReader {
     this.pieces.push(rest)
     this.bytes += rest.length
     if (this.pieces.length > PIECES_MIN + this.bytes / PIECE_BYTES_MIN) this.merge()
+  }
+
+  /**
+   * If a large frame is incomplete, lets `read` write the frame's next bytes in place. `read` returns the number of
+   * bytes that it wrote, and so does this method.
+   */
+  fillInPlace(read: (missing: Buffer) => number): number {
+    const { large } = this
+    if (large === undefined || large.filled === large.frame.length) return 0
+    const bytes = read(large.frame.subarray(large.filled))
+    large.filled += bytes
+    return bytes
   }
 
   /**

@@ -94,6 +94,28 @@ describe('a connection', () => {
     }
   })
 
+  test('delivers large and small produce requests intact when they follow each other without a pause', async () => {
+    const { harness, port } = await start()
+    const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
+    const client = await connect(port)
+    const sizes = [900_000, 10, 65_400, 65_600, 262_144, 16_000, 5_000_000, 131_072, 1, 700_000]
+    const values = sizes.map((size, index) => ''.padEnd(size, `request ${index};`))
+    const stored: Buffer[] = []
+    const append = harness.replicas.append.bind(harness.replicas)
+    harness.replicas.append = (request, done) => {
+      // The request's buffer is reused once it has completed.
+      stored.push(Buffer.from(request.entries[0]!.records))
+      append(request, done)
+    }
+    client.socket.write(
+      Buffer.concat(values.map((value) => client.frame(ProduceApi, 13, produceTo(topicId, 1, value))))
+    )
+    for (let expected = 1; expected <= values.length; expected++) {
+      expect(decodeResponse(ProduceApi, (await client.next())!, 13).correlationId).toBe(expected)
+    }
+    expect(stored.map((records, index) => records.equals(batchOf([values[index]!])))).toEqual(values.map(() => true))
+  })
+
   test('does not start its next request until a pending fetch has completed', async () => {
     const { harness, port } = await start()
     const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })

@@ -105,6 +105,26 @@ describe('memory', () => {
     }
   })
 
+  test('a large frame can be filled in place, but not beyond its end', () => {
+    const body = Buffer.alloc(300_000, 'abcdefg')
+    const stream = Buffer.concat([frameOf(body), frameOf(Buffer.from('the next'))])
+    const reader = new FrameReader(body.length)
+    let at = 65_536
+    const fill = (bytesMax: number): number => {
+      const bytes = reader.fillInPlace((missing) => stream.copy(missing, 0, at, at + bytesMax))
+      at += bytes
+      return bytes
+    }
+    expect(fill(100)).toBe(0)
+    reader.push(stream.subarray(0, at))
+    expect(reader.next()).toBeUndefined()
+    expect([fill(0), fill(100_000), reader.bufferedBytes]).toEqual([0, 100_000, 165_536])
+    reader.push(stream.subarray(at, (at += 1000)))
+    expect([fill(200_000), fill(200_000)]).toEqual([133_468, 0])
+    reader.push(stream.subarray(at))
+    expect(drain(reader)).toEqual([body.toString(), 'the next'])
+  })
+
   test('a large frame that arrives in tiny chunks is assembled without retaining the chunks', () => {
     const body = Buffer.alloc(50_000, 'abcdefg')
     const reader = new FrameReader(100_000)

@@ -115,8 +115,9 @@ export class MessageSplitter {
       this.#lease = bufferPool.take(this.#missingBytes)
       this.#filledBytes = 0
     }
-    if (this.#lease === undefined) this.#pieces.push(piece)
-    else this.#filledBytes += piece.copy(this.#lease.bytes, this.#filledBytes)
+    if (this.#lease === undefined) return void this.#pieces.push(piece)
+    this.#lease.bytes.set(piece, this.#filledBytes)
+    this.#filledBytes += piece.length
   }
 
   #completedBy(last: Buffer): Buffer {
