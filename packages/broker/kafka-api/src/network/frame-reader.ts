@@ -40,8 +40,8 @@ interface LargeFrame {
  * Splits a connection's bytes into frames. Each frame is a four-byte size followed by that many bytes. (Kafka protocol
  * guide, "Common request and response structure".)
  *
- * If a frame lies within one chunk, it is returned as a view of that chunk. Any other frame is copied at most once. A small
- * frame is copied when it is complete, and a large frame is copied as it arrives. Memory usage depends on the bytes
+ * If a frame lies within one chunk, it is returned as a view of that chunk. Any other frame is copied at most once. A
+ * small frame is copied when it is complete, and a large frame as it arrives. Memory usage depends on the bytes
  * received, never on the size that a client claims.
  */
 export class FrameReader {
