@@ -11,7 +11,8 @@ USER 1000:1000
 VOLUME /var/lib/gregor
 EXPOSE 9092 19092 9644
 STOPSIGNAL SIGTERM
+# The check uses http.get, because loading fetch would triple its CPU time. A failed connection exits with code 1.
 HEALTHCHECK --interval=5s --timeout=3s --start-period=20s \
-  CMD ["node", "-e", "fetch('http://127.0.0.1:9644/healthz').then((answer) => process.exit(answer.ok ? 0 : 1), () => process.exit(1))"]
+  CMD ["node", "-e", "http.get('http://127.0.0.1:9644/healthz', (response) => process.exit(response.statusCode === 200 ? 0 : 1))"]
 ENTRYPOINT ["gregor"]
 CMD ["server", "/etc/gregor/server.properties"]
