@@ -121,6 +121,9 @@ const jest = [
   '--single-threaded-gc',
   // V8's compilation cache never gets a hit across test files, but it still keeps their modules in memory.
   '--no-compilation-cache',
+  // Node 20 has only one optimizing compiler, which is slow, and most test files end before its work pays off. Later
+  // versions do not have this flag.
+  ...(process.versions.node.startsWith('20.') ? ['--interrupt-budget=500000'] : []),
   '--disable-warning=ExperimentalWarning',
   'node_modules/jest/bin/jest.js',
   '--config',
