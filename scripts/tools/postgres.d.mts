@@ -1,6 +1,8 @@
 export interface Postgres {
   readonly host: string
   readonly port: number
+  /** The directory of the Unix socket, which accepts every user without a password. */
+  readonly socketDirectory: string
   /** A superuser. */
   readonly user: string
   readonly password: string

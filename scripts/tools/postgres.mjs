@@ -26,13 +26,15 @@ export async function startPostgres(freePorts, { settings = {}, files = {} } = {
   }
   if (owner) chownSync(directory, owner.uid, owner.gid)
   write(join(directory, 'password'), login.password)
-  const flags = ['--no-sync', '--auth=scram-sha-256', '--pwfile=password', '--encoding=UTF8', '--locale=C']
+  // The Unix socket needs no password, because only the owner of the directory can reach it.
+  const authentication = ['--auth-host=scram-sha-256', '--auth-local=trust', '--pwfile=password']
+  const flags = ['--no-sync', ...authentication, '--encoding=UTF8', '--locale=C']
   await promisify(execFile)(program('initdb'), [...flags, `--username=${login.user}`, data], options)
   for (const [name, text] of Object.entries(files)) write(join(data, name), text)
   const allSettings = {
     port,
     listen_addresses: login.host,
-    unix_socket_directories: '',
+    unix_socket_directories: directory,
     wal_level: 'logical',
     max_replication_slots: 64,
     max_wal_senders: 32,
@@ -65,7 +67,15 @@ export async function startPostgres(freePorts, { settings = {}, files = {} } = {
     await dispose()
     throw error
   })
-  return { ...login, port, start, stop: () => end('SIGINT'), kill: () => end('SIGQUIT'), dispose }
+  return {
+    ...login,
+    port,
+    socketDirectory: directory,
+    start,
+    stop: () => end('SIGINT'),
+    kill: () => end('SIGQUIT'),
+    dispose
+  }
 }
 
 function untilReady(child, ended) {

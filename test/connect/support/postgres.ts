@@ -13,10 +13,11 @@ export interface TestPostgres extends Postgres {
 
 export async function startTestPostgres(options?: PostgresOptions): Promise<TestPostgres> {
   const server = await startPostgres(freePorts, options)
-  const { host, port, user, password } = server
+  // Tests open hundreds of connections. The Unix socket saves the password hashing that each TCP login needs.
+  const { socketDirectory: host, port, user } = server
   const connect = async (database = server.database) => {
     const types = { getTypeParser: () => (text: string) => text }
-    const client = new pg.Client({ host, port, user, password, database, types })
+    const client = new pg.Client({ host, port, user, database, types })
     // Tests stop the server on purpose. The next query reports the error.
     client.on('error', () => {})
     await client.connect()
