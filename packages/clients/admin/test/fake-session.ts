@@ -1,4 +1,5 @@
 import { KafkaError } from '@gregor/client'
+import { ShareGroupDescribeApi } from '@gregor/protocol/messages/share-group-describe'
 import type { Session } from '../src/session.ts'
 
 interface Broker {
@@ -11,7 +12,8 @@ interface Broker {
 export function fakeSession({ respond, isReachable = true }: Broker): Session {
   let nowMs = 0
   const request = ({ name }: { name: string }, message: never) => Promise.resolve(respond(name, message))
-  const connection = { served: new Map(), request }
+  const served = new Map([[ShareGroupDescribeApi.key, { min: 1, max: 1 }]])
+  const connection = { served, features: { 'share.version': 2 }, request }
   const connect = () => Promise.resolve(connection)
   const cluster = {
     request,

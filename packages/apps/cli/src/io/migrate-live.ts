@@ -24,7 +24,6 @@ export interface LiveOptions extends ClusterOptions {
 }
 
 export async function runMigrateLive(session: Session, options: LiveOptions): Promise<Report> {
-  const { cluster: gregor, pause } = session
   const { from, fromConfig, commandConfig, output } = options
   const isAddress = from.split(',').every((part) => parseAddress(part.trim()) !== undefined)
   const bootstrap = isAddress ? from : clientAddress(from, await textOf(from))
@@ -44,7 +43,7 @@ export async function runMigrateLive(session: Session, options: LiveOptions): Pr
       return await migrateByLink(session, kafka, { ...link, bootstrap: addresses })
     }
     return await migrateLive(
-      { kafka, gregor, pause },
+      { ...session, kafka, gregor: session.cluster },
       {
         kafka: { bootstrap, client },
         gregor: { bootstrap: options.bootstrap, client: await textOf(commandConfig) },

@@ -13,6 +13,7 @@ import {
 import { type KafkaRecord, redriveGroupOf } from '@gregor/protocol'
 import type { Session } from '../session.ts'
 import { offsetsByPartition } from '../groups/committed.ts'
+import { withCoordinator } from '../groups/coordinator.ts'
 import { setStartOffsets, shareStarts } from '../groups/share-offsets.ts'
 import { findShareGroup, unknownGroup } from '../groups/state.ts'
 import { type DeadLetter, letterOf } from './letters.ts'
@@ -40,11 +41,10 @@ export class DeadLetterReader {
 
   /** Throws if the group has no dead-letter topic. */
   static async open(session: Session, group: string): Promise<DeadLetterReader> {
-    const { cluster, pause } = session
-    const topic = deadLetterTopicIn(await settingsOf(cluster, { kind: 'group', name: group }))
+    const topic = deadLetterTopicIn(await settingsOf(session.cluster, { kind: 'group', name: group }))
     if (topic === undefined) {
-      if ((await findShareGroup(await cluster.coordinator(group, pause), group)) === undefined)
-        throw unknownGroup(group)
+      const found = await withCoordinator(session, group, (coordinator) => findShareGroup(coordinator, group))
+      if (found === undefined) throw unknownGroup(group)
       throw new KafkaError(
         `group ${group} has no dead-letter topic; specify one with \`gregor queue setup --dead-letters TOPIC\``
       )

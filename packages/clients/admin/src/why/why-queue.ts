@@ -1,4 +1,5 @@
 import { InvalidInputError, partitionText } from '@gregor/client'
+import { retryWhileMoving } from '../groups/coordinator.ts'
 import { sharePartitionFields } from '../groups/describe-share.ts'
 import { groupMember } from '../groups/state.ts'
 import { finding } from '../health/finding.ts'
@@ -34,7 +35,7 @@ export const explainQueue = operation({
     if (topic !== undefined && partition !== undefined) await requirePartition(session.cluster, { topic, partition })
     else if ((topic ?? partition) !== undefined)
       throw new InvalidInputError('"topic" and "partition" must be given together')
-    const facts = await queueFacts(session, question)
+    const facts = await retryWhileMoving(session, () => queueFacts(session, question))
     const { state, reports, offsetReset } = facts
     const reportAt = new Map(reports.partitions.map((report) => [partitionText(report), report]))
     const partitions = facts.partitions.map((at) => ({ ...at, report: reportAt.get(partitionText(at)) ?? null }))

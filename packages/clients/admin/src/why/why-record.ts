@@ -1,5 +1,6 @@
 import { count, printable, time } from '@gregor/base/format'
 import { endOffsets, type FetchPosition, ifAllowed, logPlace, offsetsAt, partitionText } from '@gregor/client'
+import { retryWhileMoving } from '../groups/coordinator.ts'
 import { finding } from '../health/finding.ts'
 import { operation } from '../operation.ts'
 import { DeadLetterReader } from '../queues/dead-letter-reader.ts'
@@ -48,7 +49,7 @@ export const explainRecord = operation({
     await requirePartition(cluster, question)
     const [start] = await offsetsAt(cluster, [question], logPlace.earliest)
     const [end] = await endOffsets(cluster, [question])
-    const queue = await queueFacts(session, question)
+    const queue = await retryWhileMoving(session, () => queueFacts(session, question))
     const mayBeDead =
       queue.deadLetterTopic !== undefined && (queue.reports.partitions[0]?.record.state ?? 'done') === 'done'
     const deadLetter =

@@ -4,7 +4,9 @@ import { deleteGroup } from '../../src/groups/delete.ts'
 import { deleteOffsets } from '../../src/groups/delete-offsets.ts'
 import { describeGroup } from '../../src/groups/describe.ts'
 import { resetOffsets } from '../../src/groups/reset-offsets.ts'
+import { DeadLetterReader } from '../../src/queues/dead-letter-reader.ts'
 import type { Session } from '../../src/session.ts'
+import { explainQueue } from '../../src/why/why-queue.ts'
 import { fakeSession } from '../fake-session.ts'
 
 const group = 'billing'
@@ -13,6 +15,7 @@ const group = 'billing'
 function failing(code: number, times: number): Session {
   return fakeSession({
     respond(api) {
+      if (api === 'DescribeConfigs') return { results: [{ errorCode: ErrorCode.NONE, configs: [] }] }
       const isFailing = times-- > 0
       const notFound = api === 'OffsetFetch' ? ErrorCode.NONE : ErrorCode.GROUP_ID_NOT_FOUND
       const results = [{ errorCode: isFailing ? code : notFound, topics: [] }]
@@ -22,11 +25,13 @@ function failing(code: number, times: number): Session {
 }
 
 describe.each<[string, (session: Session) => Promise<unknown>]>([
-  ['describe', (session) => describeGroup.run(session, { group })],
-  ['delete', (session) => deleteGroup.run(session, { group })],
-  ['delete-offsets', (session) => deleteOffsets.run(session, { group, topics: ['orders'] })],
-  ['reset-offsets', (session) => resetOffsets.run(session, { group, target: { kind: 'shift', by: 1 } })]
-])('groups %s', (_, run) => {
+  ['groups describe', (session) => describeGroup.run(session, { group })],
+  ['groups delete', (session) => deleteGroup.run(session, { group })],
+  ['groups delete-offsets', (session) => deleteOffsets.run(session, { group, topics: ['orders'] })],
+  ['groups reset-offsets', (session) => resetOffsets.run(session, { group, target: { kind: 'shift', by: 1 } })],
+  ['why --group', (session) => explainQueue.run(session, { group })],
+  ['reading dead letters', (session) => DeadLetterReader.open(session, group)]
+])('%s', (_, run) => {
   test.each(['NOT_COORDINATOR', 'COORDINATOR_LOAD_IN_PROGRESS'] as const)('is retried after %s', async (name) => {
     await expect(run(failing(ErrorCode[name], 3))).rejects.toMatchObject({ code: ErrorCode.GROUP_ID_NOT_FOUND })
   })

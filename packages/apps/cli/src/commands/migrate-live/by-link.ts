@@ -30,7 +30,7 @@ export async function migrateByLink(session: Session, kafka: Cluster, options: L
     throw new InvalidInputError(
       `link ${name} copies from cluster ${link.sourceClusterId}, but --from is cluster ${clusterId}; choose another name with --link NAME`
     )
-  const groups = await runningGroups({ kafka, gregor: session.cluster, pause: session.pause })
+  const groups = await runningGroups({ ...session, kafka, gregor: session.cluster })
   const stage = stageOf(link)
   const rows = groups.map((group) => [group.id, groupStep(group, stage)])
   const parts = [

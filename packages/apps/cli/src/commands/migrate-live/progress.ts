@@ -1,5 +1,5 @@
-import { committedOffsets, type ListedGroup, offsetsByPartition } from '@gregor/admin/groups'
-import { type CommittedOffset, partitionText, type TopicPartition } from '@gregor/client'
+import { committedOffsets, type ListedGroup, offsetsByPartition, retryWhileMoving } from '@gregor/admin/groups'
+import { type Cluster, type CommittedOffset, partitionText, type TopicPartition } from '@gregor/client'
 import type { KafkaTopic } from './left-behind.ts'
 import { copyName, positionsTopic } from './mirror-file.ts'
 import { isNothingLeft, mirrorPositions, offsetMap } from './positions.ts'
@@ -67,20 +67,23 @@ export async function mirrorProgress(sides: Sides, inventory: Inventory): Promis
 }
 
 async function groupsProgress(
-  { kafka, gregor, pause }: Sides,
+  sides: Sides,
   { topics, groups, copies, gregorGroups }: Inventory,
   { starts, ends }: { readonly starts: Offsets; readonly ends: Offsets }
 ): Promise<GroupProgress[]> {
+  const { kafka, gregor, pause } = sides
+  const committedIn = (cluster: Cluster, id: string): Promise<CommittedOffset[]> =>
+    retryWhileMoving(sides, async () => committedOffsets(await cluster.coordinator(id, pause), id))
   const copied = topics.flatMap(({ name }) => partitionsOf(copyName(name), copies.get(copyName(name)) ?? 0))
   const copyEnds = await offsetMap(gregor, copied, 'latest')
   const hasRecords = (key: string): boolean => ends.get(key) !== starts.get(key)
   const found: GroupProgress[] = []
   for (const { id, state } of groups) {
-    const all = await committedOffsets(await kafka.coordinator(id, pause), id)
+    const all = await committedIn(kafka, id)
     const inKafka = all.filter((offset) => hasRecords(partitionText(offset)))
     if (inKafka.length === 0) continue
     const twin = gregorGroups.find((group) => group.id === id)
-    const inGregor = twin === undefined ? [] : await committedOffsets(await gregor.coordinator(id, pause), id)
+    const inGregor = twin === undefined ? [] : await committedIn(gregor, id)
     const translated = offsetsByPartition(inGregor)
     const missing = inKafka.filter(
       (at) => at.offset > starts.get(partitionText(at))! && !translated.has(partitionText(copyOf(at)))

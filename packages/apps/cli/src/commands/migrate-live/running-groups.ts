@@ -1,9 +1,8 @@
-import type { Session } from '@gregor/admin'
-import { allGroups, type ListedGroup } from '@gregor/admin/groups'
-import { checked, type Cluster, KafkaError } from '@gregor/client'
+import { allGroups, type ListedGroup, retryWhileMoving } from '@gregor/admin/groups'
+import { checked, type Cluster, KafkaError, type RetryContext } from '@gregor/client'
 import { DescribeGroupsApi } from '@gregor/protocol/messages/describe-groups'
 
-export interface Sides extends Pick<Session, 'pause'> {
+export interface Sides extends RetryContext {
   readonly kafka: Cluster
   readonly gregor: Cluster
 }
@@ -23,16 +22,18 @@ export async function groupsOf(cluster: Cluster): Promise<ListedGroup[]> {
 }
 
 /** Returns the groups that have members in either cluster. */
-export async function runningGroups({ kafka, gregor, pause }: Sides): Promise<RunningGroup[]> {
-  const [inKafka, inGregor] = await Promise.all([runningIn(kafka, pause), runningIn(gregor, pause)])
+export async function runningGroups(sides: Sides): Promise<RunningGroup[]> {
+  const [inKafka, inGregor] = await Promise.all([runningIn(sides.kafka, sides), runningIn(sides.gregor, sides)])
   const ids = [...new Set([...inKafka, ...inGregor])].toSorted()
   return ids.map((id) => ({ id, runsInKafka: inKafka.has(id), runsInGregor: inGregor.has(id) }))
 }
 
-async function runningIn(cluster: Cluster, pause: Sides['pause']): Promise<ReadonlySet<string>> {
+async function runningIn(cluster: Cluster, context: RetryContext): Promise<ReadonlySet<string>> {
   const running = new Set<string>()
-  for (const { id, state } of await groupsOf(cluster))
-    if (hasMembers(state || (await describedState(cluster, id, pause)))) running.add(id)
+  for (const { id, state } of await groupsOf(cluster)) {
+    const known = state || (await retryWhileMoving(context, () => describedState(cluster, id, context.pause)))
+    if (hasMembers(known)) running.add(id)
+  }
   return running
 }
 
