@@ -287,6 +287,13 @@ describe('from Apache Kafka to Gregor and back', () => {
       const lines = await java('dump')
       return lines.length >= inKafka.length ? lines : undefined
     }
-    expect(await until('Kafka serves all of its records', dumpIfComplete, timeoutMs)).toEqual(inKafka)
+    // After a timeout, the comparison shows which lines are missing.
+    const served = await until('Kafka serves all of its records', dumpIfComplete, timeoutMs).catch((error: unknown) =>
+      java('dump').then((lines) => {
+        expect(lines).toEqual(inKafka)
+        throw error
+      })
+    )
+    expect(served).toEqual(inKafka)
   })
 })
