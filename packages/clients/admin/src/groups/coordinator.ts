@@ -12,7 +12,7 @@ export const retryWhileMoving = <Value>(context: RetryContext, attempt: () => Pr
 
 /** Runs `attempt` with the group's coordinator, and repeats it while the coordinator is moving or loading its groups. */
 export function withCoordinator<Value>(
-  session: Session,
+  session: RetryContext & Pick<Session, 'cluster'>,
   group: string,
   attempt: (coordinator: Connection) => Promise<Value>
 ): Promise<Value> {

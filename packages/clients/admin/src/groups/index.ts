@@ -1,6 +1,6 @@
 export { allGroups, type ListedGroup } from './all-groups.ts'
 export { commitOffsets, committedOffsets, offsetsByPartition } from './committed.ts'
-export { retryWhileMoving } from './coordinator.ts'
+export { withCoordinator } from './coordinator.ts'
 export { deleteGroup } from './delete.ts'
 export { deleteCommittedOffsets, deleteOffsets } from './delete-offsets.ts'
 export { describeGroup, lagsOfGroup, withMembers } from './describe.ts'

@@ -1,4 +1,4 @@
-import { committedOffsets, type ListedGroup, offsetsByPartition, retryWhileMoving } from '@gregor/admin/groups'
+import { committedOffsets, type ListedGroup, offsetsByPartition, withCoordinator } from '@gregor/admin/groups'
 import { type Cluster, type CommittedOffset, partitionText, type TopicPartition } from '@gregor/client'
 import type { KafkaTopic } from './left-behind.ts'
 import { copyName, positionsTopic } from './mirror-file.ts'
@@ -71,9 +71,9 @@ async function groupsProgress(
   { topics, groups, copies, gregorGroups }: Inventory,
   { starts, ends }: { readonly starts: Offsets; readonly ends: Offsets }
 ): Promise<GroupProgress[]> {
-  const { kafka, gregor, pause } = sides
+  const { kafka, gregor } = sides
   const committedIn = (cluster: Cluster, id: string): Promise<CommittedOffset[]> =>
-    retryWhileMoving(sides, async () => committedOffsets(await cluster.coordinator(id, pause), id))
+    withCoordinator({ ...sides, cluster }, id, (coordinator) => committedOffsets(coordinator, id))
   const copied = topics.flatMap(({ name }) => partitionsOf(copyName(name), copies.get(copyName(name)) ?? 0))
   const copyEnds = await offsetMap(gregor, copied, 'latest')
   const hasRecords = (key: string): boolean => ends.get(key) !== starts.get(key)

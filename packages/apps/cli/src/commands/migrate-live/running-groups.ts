@@ -1,5 +1,5 @@
-import { allGroups, type ListedGroup, retryWhileMoving } from '@gregor/admin/groups'
-import { checked, type Cluster, KafkaError, type RetryContext } from '@gregor/client'
+import { allGroups, type ListedGroup, withCoordinator } from '@gregor/admin/groups'
+import { checked, type Cluster, type Connection, KafkaError, type RetryContext } from '@gregor/client'
 import { DescribeGroupsApi } from '@gregor/protocol/messages/describe-groups'
 
 export interface Sides extends RetryContext {
@@ -31,15 +31,14 @@ export async function runningGroups(sides: Sides): Promise<RunningGroup[]> {
 async function runningIn(cluster: Cluster, context: RetryContext): Promise<ReadonlySet<string>> {
   const running = new Set<string>()
   for (const { id, state } of await groupsOf(cluster)) {
-    const known = state || (await retryWhileMoving(context, () => describedState(cluster, id, context.pause)))
+    const known = state || (await withCoordinator({ ...context, cluster }, id, (at) => describedState(at, id)))
     if (hasMembers(known)) running.add(id)
   }
   return running
 }
 
 /** Before Kafka 2.6, ListGroups returns no states (KIP-518). */
-async function describedState(cluster: Cluster, id: string, pause: Sides['pause']): Promise<string> {
-  const coordinator = await cluster.coordinator(id, pause)
+async function describedState(coordinator: Connection, id: string): Promise<string> {
   const { groups } = await coordinator.request(DescribeGroupsApi, { groups: [id], includeAuthorizedOperations: false })
   checked(groups[0]!.errorCode, `group ${id}`)
   return groups[0]!.groupState
