@@ -97,11 +97,12 @@ async function withKafkajs(name: string): Promise<string[]> {
   return read
 }
 
-async function allInSync(): Promise<void> {
+async function allInSync(brokerCount = ids.length): Promise<void> {
   const areInSync = (): Promise<boolean> =>
     withAdmin(kafkaClient(bootstrap), async (admin) => {
       const lists = await Promise.all((await admin.listTopics()).map((topic) => inSyncReplicas(admin, topic)))
-      return (await admin.describeCluster()).brokers.length === 3 && lists.flat().every((isr) => isr.length === 3)
+      const { brokers } = await admin.describeCluster()
+      return brokers.length === brokerCount && lists.flat().every((isr) => isr.length === brokerCount)
     }).catch(() => false)
   await until('all replicas are in sync', areInSync, timeoutMs).catch((error: Error) => {
     throw new Error(
@@ -279,7 +280,11 @@ describe('from Apache Kafka to Gregor and back', () => {
     const insideChecksums = () =>
       Promise.all(['a', 'b'].map((disk) => directoryChecksums(join(homeOf(2), disk, inside))))
     const ofGregor = await insideChecksums()
-    for (const id of ids) start('kafka', id)
+    // Node 3 lacks the last records of `orders`, which allows unclean elections. Kafka would make node 3 the leader and
+    // lose those records if that node were ready first.
+    for (const id of [1, 2]) start('kafka', id)
+    await allInSync(2)
+    start('kafka', 3)
     await allInSync()
     expect(await insideChecksums()).toEqual(ofGregor)
     // The last records become readable only after Kafka has replicated them to node 3, which was stopped first.
