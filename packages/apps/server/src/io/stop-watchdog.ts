@@ -7,16 +7,17 @@ const POLL_INTERVAL_SECONDS = 0.2
 /**
  * The script uses only bash builtins, so the watchdog never forks and needs only about 3 MB of memory. The watchdog's
  * input is closed when the broker exits. `read` blocks, and returns a code above 128 on timeout. The process state is T
- * if the process is stopped, t if it is being traced, and D if it is waiting for disk I/O.
+ * if the process is stopped, t if it is being traced, and D if it is waiting for disk I/O. The state is within
+ * the first 40 bytes of the main thread's stat file, which is cheaper to read than the totals for all threads.
  */
 const script = `
 broker=$1 polls=$2 node=$3 message=$4 stopped=0
 while :; do
   read -r -t ${POLL_INTERVAL_SECONDS}
   [ $? -le 128 ] && exit 0
-  read -r stat < /proc/$broker/stat || exit 0
+  read -r -n 40 stat < /proc/$broker/task/$broker/stat || exit 0
   after=\${stat##*) }
-  if [ "\${after%% *}" = T ]; then stopped=$((stopped + 1)); else stopped=0; fi
+  if [[ $after == T* ]]; then stopped=$((stopped + 1)); else stopped=0; fi
   if [ $stopped -ge $polls ]; then
     printf '{"level":50,"time":"%(%FT%T)T.000Z","node":%d,"msg":"%s"}\\n' -1 "$node" "$message" >&2
     kill -KILL $broker
