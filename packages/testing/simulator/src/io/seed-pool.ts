@@ -9,7 +9,15 @@ const worker = fileURLToPath(new URL('./seed-worker.js', import.meta.url))
  * With a young generation of this size, most of a run's objects are collected before they are promoted. Full
  * collections should be rare, because each one also discards the optimized code that refers to earlier runs.
  */
-export const workerFlags = ['--max-semi-space-size=256', '--initial-old-space-size=1024', '--single-threaded-gc']
+export const workerFlags = [
+  '--max-semi-space-size=256',
+  '--initial-old-space-size=1024',
+  '--heap-growing-percent=1000',
+  '--no-memory-reducer',
+  '--single-threaded-gc',
+  // Buffers otherwise have their own, much lower limit. Not every version of V8 has this flag.
+  ...(process.versions.node.startsWith('26.') ? ['--external-memory-accounted-in-global-limit'] : [])
+]
 
 interface SeedPoolOptions {
   readonly jobs: number
