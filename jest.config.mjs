@@ -3,6 +3,9 @@ import { availableParallelism } from 'node:os'
 /** Everything that needs only Node: unit tests of every package and the cluster suites. */
 export default {
   testEnvironment: '<rootDir>/test/support/environment.mjs',
+  // By default, Jest walks the properties of all globals and built-in modules for each test file, only to print
+  // deprecation warnings.
+  testEnvironmentOptions: { globalsCleanup: 'off' },
   setupFiles: ['<rootDir>/test/support/poison-buffers.ts'],
   extensionsToTreatAsEsm: ['.ts'],
   testMatch: ['<rootDir>/packages/*/*/test/**/*.test.ts', '<rootDir>/test/{cluster,deploy,tidy}/**/*.test.ts'],

@@ -37,6 +37,7 @@ const esModuleTests = [
 
 /**
  * Each suite lists its overrides for jest.config.mjs. It also lists the scripts that install its non-npm dependencies.
+ * `usesRegistry` marks the suites whose tests may download npm packages.
  */
 const suites = {
   /** Fast tests that need only Node. */
@@ -80,7 +81,7 @@ const suites = {
   /** Tests the web console in Chromium. */
   console: { config: { ...oneByOne, testTimeout: 120_000 }, before: [['scripts/install/chromium.sh']] },
   /** Tests the commands in the README and the docs. */
-  docs: { config: { ...oneByOne, testTimeout: 420_000 } },
+  docs: { config: { ...oneByOne, testTimeout: 420_000 }, usesRegistry: true },
   /**
    * Checks that the tests detect deliberately injected bugs. This suite is a simulator command with its own options.
    */
@@ -90,7 +91,7 @@ const suites = {
   /** Runs real Kafka clients against real brokers. `scripts/install/interop.sh` installs the clients. */
   interop: { config: { testTimeout: 180_000 } },
   /** Installs the published packages outside the repository and runs them on several Node versions. */
-  package: { config: { ...oneByOne, testTimeout: 60_000 } },
+  package: { config: { ...oneByOne, testTimeout: 60_000 }, usesRegistry: true },
   /** Runs a real Prometheus server that scrapes real brokers. */
   observability: { config: { ...oneByOne, testTimeout: 90_000 }, before: [['scripts/install/prometheus.sh']] },
   /**
@@ -119,6 +120,8 @@ const jest = [
   '--max-semi-space-size=64',
   '--initial-old-space-size=600',
   '--single-threaded-gc',
+  // While a test waits, V8 would shrink the heap with several full collections, and then grow it again.
+  '--no-memory-reducer',
   // V8's compilation cache never gets a hit across test files, but it still keeps their modules in memory.
   '--no-compilation-cache',
   // Node 20 has only one optimizing compiler, which is slow, and most test files end before its work pays off. Later
@@ -129,6 +132,8 @@ const jest = [
   '--config',
   JSON.stringify(config)
 ]
+// Each Node 20 process reads the machine's extra CA certificates at startup, which can double its startup time.
+if (!suite.usesRegistry) delete process.env.NODE_EXTRA_CA_CERTS
 run('node', ...(suite.command ?? jest), ...options)
 
 /** Runs a command. If the command fails, exits with the command's exit code. */

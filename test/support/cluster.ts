@@ -10,7 +10,6 @@ import {
   startLocalCluster
 } from '@gregor/server'
 import { freePorts } from './ports.ts'
-import { withoutExtraCertificates } from './run.ts'
 import { SecuredCluster } from './secured-cluster.ts'
 
 const spaciousDisk = fileURLToPath(new URL('spacious-disk.cjs', import.meta.url))
@@ -73,7 +72,6 @@ export async function startTestCluster(options: TestClusterOptions = {}): Promis
       ...security?.settings(broker)
     }),
     environment: {
-      ...withoutExtraCertificates,
       ...environment,
       NODE_OPTIONS: `--require ${JSON.stringify(spaciousDisk)} ${nodeOptions}`.trim()
     },

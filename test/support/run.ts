@@ -15,17 +15,13 @@ export interface RunOptions {
   readonly cwd?: string
 }
 
-/** Node 20 spends a third of a `gregor` command's CPU time on reading the machine's extra CA certificates. */
-export const withoutExtraCertificates = { NODE_EXTRA_CA_CERTS: undefined }
-
 /** Runs a program to completion, or kills it if it times out. Rejects if the program cannot be started. */
 export async function run(command: string, args: readonly string[], options: RunOptions = {}): Promise<RunResult> {
-  const isGregor = [command, args[0] ?? ''].some((path) => /\/gregor(?:\.cjs)?$/.test(path))
   // Node's pipes are sockets, so bash can mistake them for a remote login and run ~/.bashrc, which would pollute the
   // output.
   const child = spawn(command, command === 'bash' ? ['--norc', ...args] : args, {
     stdio: ['pipe', 'pipe', 'pipe'],
-    env: { ...process.env, ...(isGregor && withoutExtraCertificates), ...options.environment },
+    env: { ...process.env, ...options.environment },
     cwd: options.cwd,
     timeout: options.timeoutMs ?? 60_000,
     killSignal: 'SIGKILL'
