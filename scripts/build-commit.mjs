@@ -33,7 +33,7 @@ function build() {
     linkModules(staging)
     const packages = packagesOf(staging)
     const compiler = join(root, 'node_modules/typescript/bin/tsc')
-    run(staging, compiler, '-b', packages.get('@gregor/testing') ?? packages.get('@gregor/server'))
+    run(staging, compiler, '-b', '--noCheck', packages.get('@gregor/testing') ?? packages.get('@gregor/server'))
     if (existsSync(join(staging, 'scripts/bundle.mjs'))) run(staging, 'scripts/bundle.mjs')
     renameSync(staging, folder)
   } catch (error) {

@@ -29,6 +29,6 @@ jars debezium
 readers=(backports.zstd cramjam fastavro kafka-connect-py pyarrow)
 if [ "$(cat "$folder/readers" 2>/dev/null)" != "${readers[*]}" ]; then
   python3 -m venv "$folder/venv"
-  "$folder/venv/bin/pip" install --quiet --disable-pip-version-check "${readers[@]}"
+  "$folder/venv/bin/pip" install --quiet --no-compile --disable-pip-version-check "${readers[@]}"
   echo "${readers[*]}" >"$folder/readers"
 fi

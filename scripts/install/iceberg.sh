@@ -9,5 +9,5 @@ pom=$root/scripts/tools/connect/iceberg.xml
 cmp -s "$pom" "$folder/iceberg.xml" && exit
 rm -rf "$folder/iceberg"
 mvn -q -B -f "$pom" dependency:copy-dependencies -DincludeScope=runtime -DoutputDirectory="$folder/iceberg"
-"$folder/venv/bin/pip" install --quiet --disable-pip-version-check 'pyiceberg[sql-sqlite]'
+"$folder/venv/bin/pip" install --quiet --no-compile --disable-pip-version-check 'pyiceberg[sql-sqlite]'
 cp "$pom" "$folder/iceberg.xml"

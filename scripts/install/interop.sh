@@ -13,7 +13,7 @@ fi
 venv=$root/.tmp/venv
 if ! "$venv/bin/python" -c 'import confluent_kafka, fastavro, jsonschema, google.protobuf' 2>/dev/null; then
   python3 -m venv "$venv" >&2
-  "$venv/bin/pip" install --quiet --disable-pip-version-check 'confluent-kafka[avro,json,protobuf]' >&2
+  "$venv/bin/pip" install --quiet --no-compile --disable-pip-version-check 'confluent-kafka[avro,json,protobuf]' >&2
 fi
 [ -x "$kafka" ] || { echo "no Kafka tools at $kafka: set GREGOR_KAFKA_SH" >&2; exit 1; }
 "$kafka" fetch >&2

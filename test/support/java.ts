@@ -45,7 +45,8 @@ export async function compileJava(): Promise<void> {
   classes = await classesDirectory()
   if (existsSync(classes)) return
   const unfinished = `${classes}.${process.pid}`
-  await runOk('javac', ['-cp', jars, '-d', unfinished, ...(await sourceFiles())], { timeoutMs: 120_000 })
+  const args = [...jvmOptions.map((option) => `-J${option}`), '-cp', jars, '-d', unfinished, ...(await sourceFiles())]
+  await runOk('javac', args, { timeoutMs: 120_000 })
   await rename(unfinished, classes).catch(async (error: unknown) => {
     if (!existsSync(classes)) throw error
     await rm(unfinished, { recursive: true })
