@@ -7,6 +7,7 @@ import { defaultBrokerConfig, parseBrokerConfig } from '@gregor/config'
 import { type LogConfig, nodeFileSystem, noDirectoryLocks, openLogManager } from '@gregor/log'
 import { MetadataStore } from '@gregor/metadata'
 import { buildRecordBatch } from '@gregor/protocol'
+import { garbageCollector } from '../../src/io/collect-garbage.ts'
 import { CompactionThread } from '../../src/io/compaction-thread.ts'
 import { nodeClock, nodeRandom, nodeScheduler } from '../../src/io/node-ports.ts'
 import { topicSettings } from '../../src/node/topic-settings.ts'
@@ -63,6 +64,9 @@ onLinux(
       if (first % 20_000 === 0) await new Promise((resolve) => log.onProgress(resolve))
     }
     while (log.flushedOffset < log.logEndOffset) await new Promise((resolve) => setTimeout(resolve, 10))
+    // The heap also holds the modules of earlier test files. Collecting it takes longer than the whole compaction, so
+    // a collection must not become due during the measurement.
+    garbageCollector()()
     const before = { sizeBytes: log.sizeBytes, loop: eventLoopMs(), all: process.cpuUsage() }
     log.setHighWatermark(log.logEndOffset)
     log.setConfig(logConfig())
