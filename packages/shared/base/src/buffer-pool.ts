@@ -80,9 +80,14 @@ export class BufferPool {
     return new Lease({ bytes: reused ?? Buffer.allocUnsafeSlow(size), pool: this, leases: 0 })
   }
 
+  /** In tests, overwrites a buffer that is about to be reused. */
+  poison(bytes: Buffer): void {
+    if (this.poisons) bytes.fill(POISON)
+  }
+
   /** Called when the last lease of a buffer is released. */
   recycle(bytes: Buffer): void {
-    if (this.poisons) bytes.fill(POISON)
+    this.poison(bytes)
     if (bytes.length > POOLED_BYTES_MAX) return
     const idle = this.#idle.get(bytes.length)
     if (idle === undefined) this.#idle.set(bytes.length, [bytes])

@@ -2,6 +2,7 @@ import { Duplex } from 'node:stream'
 import type { PreparedMessage } from '../wire/codec.ts'
 import { frameMessage, MessageSplitter } from '../wire/message-frames.ts'
 import { asPayload } from './payload.ts'
+import { reuseReceiveBuffer } from './receive-buffer.ts'
 
 interface Call {
   write(bytes: Buffer, written: () => void): unknown
@@ -49,10 +50,11 @@ export class MessagePipe {
     // Node pushes each 16 KiB HTTP/2 frame separately. Bypassing the stream's bookkeeping saves one tick per frame.
     const push = stream.push.bind(stream)
     stream.push = (chunk: Buffer | null): boolean => {
-      if (chunk === null || stream.readableFlowing !== true || stream.readableLength > 0) return push(chunk)
+      if (chunk === null || mustQueue(stream)) return push(chunk)
       this.#receive(stream, chunk)
       return true
     }
+    this.#reuseReceiveBuffer()
   }
 
   /** Calls `written` once the message has been written to the connection. */
@@ -75,6 +77,7 @@ export class MessagePipe {
     this.#reader = reader
     this.#splitter.reusesBuffers = reader.copiesBytes
     this.#call.on('data', reader.onMessage)
+    this.#reuseReceiveBuffer()
     this.#direct?.resume()
   }
 
@@ -93,12 +96,24 @@ export class MessagePipe {
     })
   }
 
+  /** Takes effect once the call is established and has a reader, which can happen in either order. */
+  #reuseReceiveBuffer(): void {
+    const stream = this.#direct
+    if (stream === undefined || this.#reader?.copiesBytes !== true) return
+    reuseReceiveBuffer(stream, (chunk) => stream.push(mustQueue(stream) ? Buffer.from(chunk) : chunk))
+  }
+
   #receive(stream: Duplex, chunk: Buffer): void {
     if (this.#discards) return
     if (this.#reader === undefined) return stream.pause().unshift(chunk)
     const unreadable = this.#splitter.push(chunk, this.#reader.onMessage)
     if (unreadable !== undefined) this.#reader.onUnreadable(unreadable)
   }
+}
+
+/** Whether a new chunk has to wait, because the stream is paused or has not yet delivered earlier chunks. */
+function mustQueue(stream: Duplex): boolean {
+  return stream.readableFlowing !== true || stream.readableLength > 0
 }
 
 /** The private fields that link a grpc-js call to the layer below it. They exist on both clients and servers. */

@@ -68,7 +68,7 @@ class ChunkWriter extends WireWriter {
 
 /** Splits a byte stream into messages. A message is copied if it spans chunks. Otherwise it is returned as a view. */
 export class MessageSplitter {
-  /** If true, a message is valid only until `onMessage` returns, and its buffer is then reused. */
+  /** If true, a message is valid only until `onMessage` returns, and the caller may reuse a chunk after `push`. */
   reusesBuffers = false
   readonly #messageBytesMax: number
   /** The bytes received so far for an incomplete prefix or message. They are kept as pieces or in a pooled buffer. */
@@ -115,7 +115,7 @@ export class MessageSplitter {
       this.#lease = bufferPool.take(this.#missingBytes)
       this.#filledBytes = 0
     }
-    if (this.#lease === undefined) return void this.#pieces.push(piece)
+    if (this.#lease === undefined) return void this.#pieces.push(this.reusesBuffers ? Buffer.from(piece) : piece)
     this.#lease.bytes.set(piece, this.#filledBytes)
     this.#filledBytes += piece.length
   }

@@ -1,7 +1,17 @@
+import { createHash } from 'node:crypto'
 import { afterEach, describe, expect, jest, test } from '@jest/globals'
 import { StreamDecoder } from '@grpc/grpc-js/build/src/stream-decoder.js'
-import type { FollowerMessage, LeaderMessageInput, PeerIdentity, PeerStream } from '../../src/index.ts'
+import type {
+  FollowerMessage,
+  FollowerMessageInput,
+  LeaderMessage,
+  LeaderMessageInput,
+  PeerIdentity,
+  PeerStream,
+  StreamEnd
+} from '../../src/index.ts'
 import { cleanUp, collect, connectTo, deferred, startNode } from '../support/nodes.ts'
+import { seededRandom } from '../../../../../test/support/seeded-random.ts'
 
 type LeaderEnd = PeerStream<LeaderMessageInput, FollowerMessage>
 
@@ -164,6 +174,65 @@ describe('a stream between two nodes', () => {
     ]
     stream.send(batch)
     expect(await collect(stream).arrived(1)).toEqual([batch])
+  })
+})
+
+describe('a stream whose listener copies the bytes that it needs', () => {
+  afterEach(cleanUp)
+
+  type FollowerEnd = PeerStream<FollowerMessageInput, LeaderMessage>
+
+  const listen = (follower: FollowerEnd, onRecords: (records: Buffer) => void): Promise<StreamEnd> =>
+    new Promise((resolve) => {
+      follower.listen({
+        copiesBytes: true,
+        onMessage: (message) => onRecords(message.push[0]!.records!),
+        onEnd: resolve
+      })
+    })
+  const digestOf = (bytes: Buffer): string => createHash('sha1').update(bytes).digest('hex')
+
+  test.each(['before', 'after'])('reuses one receive buffer if it listens %s it is established', async (when) => {
+    const { connection, follower, leader } = await followStream()
+    if (when === 'after') await connection.ping({ deadlineMs: 10_000 })
+    const buffers: ArrayBufferLike[] = []
+    const ended = listen(follower, (records) => buffers.push(records.buffer))
+    for (let handle = 1; handle <= 5; handle++) {
+      await connection.ping({ deadlineMs: 10_000 })
+      leader.send(push(handle, Buffer.alloc(10_000)))
+    }
+    leader.close()
+    await ended
+    expect(buffers).toHaveLength(5)
+    expect(new Set(buffers).size).toBe(1)
+  })
+
+  test('delivers all message sizes intact on concurrent streams, including those sent before it listens', async () => {
+    const random = seededRandom(3)
+    const transfers = [0, 1, 5].map(async (pings) => {
+      const sizes = [...Array.from({ length: 200 }, () => 1 + random.int(40_000)), 5_000_000, 262_144, 1]
+      const batches = sizes.map((size) => Buffer.alloc(size, random.bytes(251)))
+      const { connection, follower, leader } = await followStream()
+      for (const batch of batches) leader.send(push(1, batch))
+      for (let ping = 0; ping < pings; ping++) await connection.ping({ deadlineMs: 10_000 })
+      const digests: string[] = []
+      await listen(follower, (records) => {
+        if (digests.push(digestOf(records)) === batches.length) leader.close()
+      })
+      expect(digests).toEqual(batches.map(digestOf))
+    })
+    await Promise.all(transfers)
+  })
+
+  test.each(['follower', 'connection'] as const)('stops delivering if the listener closes the %s', async (closed) => {
+    const ends = await followStream()
+    let received = 0
+    const ended = listen(ends.follower, () => {
+      if (++received === 3) ends[closed].close()
+    })
+    for (let handle = 1; handle <= 100; handle++) ends.leader.send(push(handle, Buffer.alloc(10_000)))
+    await Promise.all([ended, collect(ends.leader).ended])
+    expect(received).toBe(3)
   })
 })
 
