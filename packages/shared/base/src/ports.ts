@@ -49,7 +49,10 @@ export interface FileHandle {
    * hint 'uncached' means that the data is unlikely to be read again soon.
    */
   read(target: Uint8Array, position: number, hint?: 'uncached'): Promise<number>
-  /** Writes all of `chunks` at `position`. The hint 'uncached' means that the data is unlikely to be read soon. */
+  /**
+   * Writes all of `chunks` at `position`. The hint 'uncached' means that the data is unlikely to be read soon. With that
+   * hint, the file must be changed only through this handle, and only by one call at a time.
+   */
   write(chunks: readonly Uint8Array[], position: number, hint?: 'uncached'): Promise<void>
   /** fdatasync: resolves when all completed writes are durable. */
   sync(): Promise<void>

@@ -4,7 +4,7 @@ import { fileSystemType } from './file-system-type.ts'
 import { HUGE_PAGE_BYTES } from './huge-pages.ts'
 import { BLOCK_BYTES, Stages } from './stages.ts'
 
-/** For smaller writes, the two extra writes for the unaligned ends cost more than direct I/O saves. */
+/** For smaller writes, the extra writes for the unaligned ends cost more than direct I/O saves. */
 const DIRECT_BYTES_MIN = 192 * 1024
 const STAGE_BYTES = HUGE_PAGE_BYTES / 2
 /** Each write in progress needs a stage, and one of the file descriptors that the broker reserves. */
@@ -38,6 +38,8 @@ export class DirectWriter {
   readonly #stages: Stages
   #isCoherent: Promise<boolean> | undefined
   #isEnabled = true
+  /** A copy of the incomplete block at the end of the previous write. */
+  #lastBlock: Data | undefined
 
   constructor(descriptor: number, writeBuffered: Write, stages = sharedStages) {
     // This path refers to the open file even if the file has been renamed or replaced.
@@ -49,13 +51,37 @@ export class DirectWriter {
   /** The parts are written in sequence, because concurrent direct and buffered writes could leave stale cached pages. */
   async write(chunks: readonly Uint8Array[], position: number): Promise<void> {
     const bytes = chunks.reduce((sum, chunk) => sum + chunk.length, 0)
-    const done = bytes < DIRECT_BYTES_MIN ? 0 : await this.#writeDirect({ chunks, bytes, position })
-    await this.#writeBuffered(done === 0 ? chunks : slice(chunks, done, bytes), position + done)
+    if (bytes < DIRECT_BYTES_MIN) {
+      this.forgetLastBlock()
+      return this.#writeBuffered(chunks, position)
+    }
+    const data = this.#withLastBlock({ chunks, bytes, position })
+    this.#lastBlock = lastBlockOf(data)
+    try {
+      const done = await this.#writeDirect(data)
+      if (done === 0) await this.#writeBuffered(chunks, position)
+      else await this.#writeBuffered(slice(data.chunks, done, data.bytes), data.position + done)
+    } catch (error) {
+      this.forgetLastBlock()
+      throw error
+    }
+  }
+
+  /** Call this before changing the file in any other way. The next write could otherwise restore outdated bytes. */
+  forgetLastBlock(): void {
+    this.#lastBlock = undefined
   }
 
   /** Call this before closing the file, because its descriptor may be reused for another file. */
   close(): void {
     this.#isEnabled = false
+  }
+
+  /** Extends an append back to a block boundary, so that its first block needs no separate disk write. */
+  #withLastBlock(data: Data): Data {
+    const last = this.#lastBlock
+    if (last === undefined || last.position + last.bytes !== data.position) return data
+    return { chunks: [...last.chunks, ...data.chunks], bytes: last.bytes + data.bytes, position: last.position }
   }
 
   /** Returns the number of bytes written, which is 0 if direct I/O is not available at the moment. */
@@ -83,7 +109,7 @@ export class DirectWriter {
   /** Writes everything up to the last block boundary, and returns the number of bytes written. */
   async #writeAligned(target: Target, { chunks, bytes, position }: Data): Promise<number> {
     let done = (BLOCK_BYTES - (position % BLOCK_BYTES)) % BLOCK_BYTES
-    await this.#writeBuffered(slice(chunks, 0, done), position)
+    if (done > 0) await this.#writeBuffered(slice(chunks, 0, done), position)
     while (bytes - done >= BLOCK_BYTES) {
       const length = Math.min(target.stage.length, bytes - done - ((bytes - done) % BLOCK_BYTES))
       const written = await this.#writeBlocks(target, slice(chunks, done, done + length), position + done)
@@ -109,6 +135,13 @@ export class DirectWriter {
       return 0
     }
   }
+}
+
+/** The copy gets its own memory, because a small Buffer would keep a whole slab of Node's buffer pool alive. */
+function lastBlockOf({ chunks, bytes, position }: Data): Data {
+  const start = bytes - ((position + bytes) % BLOCK_BYTES)
+  const copy = new Uint8Array(Buffer.concat(slice(chunks, start, bytes)))
+  return { chunks: [copy], bytes: copy.length, position: position + start }
 }
 
 /** The file is already open, so opening it again does not wait for the disk. */

@@ -151,13 +151,17 @@ function nodeFileHandle(descriptor: number): FileHandle {
     },
 
     write(chunks, position, hint) {
-      if (hint === undefined) return write(chunks, position)
-      writer ??= new DirectWriter(descriptor, write)
-      return writer.write(chunks, position)
+      if (hint !== undefined) return (writer ??= new DirectWriter(descriptor, write)).write(chunks, position)
+      writer?.forgetLastBlock()
+      return write(chunks, position)
+    },
+
+    truncate(size) {
+      writer?.forgetLastBlock()
+      return settled((done) => fs.ftruncate(descriptor, size, done))
     },
 
     sync: () => settled((done) => fs.fdatasync(descriptor, done)),
-    truncate: (size) => settled((done) => fs.ftruncate(descriptor, size, done)),
     isSendable: (position, length) => sender.isSendable(position, length),
     readSendable: async (target, position) => sender.readSendable(target, position),
     sendTo: (socket, position, length) => sender.sendTo(socket, position, length),

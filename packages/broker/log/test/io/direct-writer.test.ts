@@ -1,6 +1,7 @@
 import { mkdtemp, open, readFile, rename, rm, statfs } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import type { FileHandle } from '@gregor/base'
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals'
 import { nodeFileSystem } from '../../src/index.ts'
 import { DirectWriter } from '../../src/io/direct-writer.ts'
@@ -96,6 +97,56 @@ describe.each([tmpdir(), ...(isLinux ? ['/dev/shm'] : [])])('direct writes in %s
     await file.write([bytesOf(bytes, 0)], 4000)
     await file.close()
     expect(file.bufferedBytes()).toBe(isDirect ? 96 + 50 : bytes)
+  })
+
+  test('use the page cache only for the last block of each append, even if the caller reuses its buffer', async () => {
+    const path = join(directory, 'file')
+    const file = await openFile(path)
+    const bytes = 256 * KIBIBYTE + 100
+    for (let index = 0; index < 3; index++) {
+      const chunk = bytesOf(bytes, index)
+      await file.write([chunk], index * bytes)
+      chunk.fill(0)
+    }
+    await file.close()
+    expect((await readFile(path)).equals(Buffer.concat([0, 1, 2].map((index) => bytesOf(bytes, index))))).toBe(true)
+    expect(file.bufferedBytes()).toBe(isDirect ? 100 + 200 + 300 : 3 * bytes)
+  })
+
+  test.each<[string, (file: FileHandle, position: number) => Promise<void>]>([
+    ['a buffered write', (file, position) => file.write([Buffer.alloc(10)], position)],
+    ['a small uncached write', (file, position) => file.write([Buffer.alloc(10)], position, 'uncached')],
+    ['a truncation', (file, position) => file.truncate(position)]
+  ])('do not restore bytes of the last block that %s has changed', async (_, clearEnd) => {
+    const path = join(directory, 'file')
+    const file = await nodeFileSystem.open(path, 'create')
+    const [first, second] = [bytesOf(300_001, 0), bytesOf(300_001, 1)]
+    await file.write([first], 0, 'uncached')
+    await clearEnd(file, first.length - 10)
+    await file.write([second], first.length, 'uncached')
+    await file.close()
+    expect((await readFile(path)).equals(Buffer.concat([first.subarray(0, -10), Buffer.alloc(10), second]))).toBe(true)
+  })
+
+  test('leave no stale page in the cache if the last block is read during each append', async () => {
+    const path = join(directory, 'file')
+    const file = await nodeFileSystem.open(path, 'create')
+    const bytes = 200_001
+    const expected = bytesOf(40 * bytes, 0)
+    await file.write([expected.subarray(0, bytes)], 0, 'uncached')
+    for (let end = bytes; end < expected.length; end += bytes) {
+      const readEnd = async (): Promise<void> => {
+        const found = Buffer.alloc(100)
+        for (let attempt = 0; attempt < 10; attempt++) {
+          await file.read(found, end - 100)
+          expect(found.equals(expected.subarray(end - 100, end))).toBe(true)
+        }
+      }
+      await Promise.all([file.write([expected.subarray(end, end + bytes)], end, 'uncached'), readEnd()])
+    }
+    await file.sync()
+    await file.close()
+    expect((await readFile(path)).equals(expected)).toBe(true)
   })
 
   test.each([
