@@ -26,11 +26,33 @@ async function residentMebibytes(pid: number): Promise<number> {
   return Number(/^RssAnon:\s*(\d+)/m.exec(await readFile(`/proc/${pid}/status`, 'utf8'))![1]) / 1024
 }
 
+async function hugePageStatus(pid: number): Promise<string | undefined> {
+  return /^THP_enabled:.*/m.exec(await readFile(`/proc/${pid}/status`, 'utf8'))?.[0]
+}
+
 async function produce(producer: RawClient, index: number): Promise<number> {
   const topicData = [{ name: topic, topicId: ZERO_TOPIC_ID, partitionData: [{ index, records }] }]
   const request = { transactionalId: null, acks: -1, timeoutMs: 20_000, topicData }
   return (await producer.request(ProduceApi, 11, request)).responses[0]!.partitionResponses[0]!.errorCode
 }
+
+whereSupported(
+  'a new broker holds no huge pages for its native modules, but may still request them',
+  async () => {
+    const own = await startTestCluster({ brokers: 1 })
+    try {
+      const { pid } = own.process(1)
+      // The kernel sets the flag `hg` on each mapping for which the process has requested huge pages.
+      const mappings = (await readFile(`/proc/${pid}/smaps`, 'utf8')).split(/^Size:/m)
+      const requested = mappings.filter((mapping) => /^VmFlags:.* hg/m.test(mapping))
+      expect(requested.filter((mapping) => /^AnonHugePages: +[1-9]/m.test(mapping))).toEqual([])
+      expect(await hugePageStatus(pid)).toBe(await hugePageStatus(process.pid))
+    } finally {
+      await own.dispose()
+    }
+  },
+  120_000
+)
 
 whereSupported(
   'an idle broker returns most of the memory that a burst of writes needed to the operating system',

@@ -1,6 +1,7 @@
 import { addCommandsFor, addMigrate, addOperatorCommands } from '@gregor/cli'
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander'
 import type { DevOptions } from './dev/command.ts'
+import { commitNativeMemoryOnDemand } from './io/native-allocator.ts'
 import type { RecoverOptions } from './recover/command.ts'
 import { version } from './version.ts'
 
@@ -44,6 +45,7 @@ function brokerCommands(): Command {
         const { checkConfig } = await import('./check-command.ts')
         process.exitCode = await checkConfig(file, (text) => console.log(text))
       } else {
+        commitNativeMemoryOnDemand()
         const { runServer } = await import('./server-command.ts')
         process.exitCode = await runServer(file, options)
       }
