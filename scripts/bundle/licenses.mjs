@@ -11,22 +11,26 @@ export function licenses(fileName) {
           .flatMap((chunk) => chunk.moduleIds ?? [])
           .flatMap((id) => /^.*\/node_modules\/(?:@[^/]+\/)?[^/]+/.exec(id) ?? [])
       )
-      // Identical texts are placed next to each other, where they compress well.
-      const body = (text) => text.slice(text.indexOf('\n'))
-      const texts = [...directories]
-        .map(licenseOf)
-        .sort()
-        .sort((a, b) => body(a).localeCompare(body(b), 'en'))
+      const texts = mergeIdentical([...directories].map(licenseOf))
       const source = `This package contains code of the packages below, under their licenses.\n\n${texts.join('\n')}`
       this.emitFile({ type: 'asset', fileName, source })
     }
   }
 }
 
+/** Prints each text once, below the headings of all packages that use it. Sorted texts compress better. */
+function mergeIdentical(entries) {
+  const texts = [...new Set(entries.map(({ text }) => text))].sort((a, b) => a.localeCompare(b, 'en'))
+  return texts.map((text) => {
+    const headings = entries.filter((entry) => entry.text === text).map(({ heading }) => heading)
+    return `${headings.sort((a, b) => a.localeCompare(b, 'en')).join('\n')}\n${text}`
+  })
+}
+
 function licenseOf(directory) {
   const { name, version, license } = JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8'))
   const texts = licenseFiles(directory).map((file) => `\n${readFileSync(file, 'utf8').trim()}\n`)
-  return `=== ${name} ${version}: ${license}\n${texts.join('')}`
+  return { heading: `=== ${name} ${version}: ${license}`, text: texts.join('') }
 }
 
 /**
