@@ -1,4 +1,5 @@
 import fs from 'node:fs'
+import { detachedCopy } from '@gregor/base'
 import { writeSome } from './descriptor-calls.ts'
 import { fileSystemType } from './file-system-type.ts'
 import { HUGE_PAGE_BYTES } from './huge-pages.ts'
@@ -137,10 +138,9 @@ export class DirectWriter {
   }
 }
 
-/** The copy gets its own memory, because a small Buffer would keep a whole slab of Node's buffer pool alive. */
 function lastBlockOf({ chunks, bytes, position }: Data): Data {
   const start = bytes - ((position + bytes) % BLOCK_BYTES)
-  const copy = new Uint8Array(Buffer.concat(slice(chunks, start, bytes)))
+  const copy = detachedCopy(Buffer.concat(slice(chunks, start, bytes)))
   return { chunks: [copy], bytes: copy.length, position: position + start }
 }
 
