@@ -7,6 +7,8 @@ const replacements = [
   [/\/node-forge\/lib\/(?!(?:index|baseN|forge|rc2|util)\.js$)|\/jks-js\/lib\/keystore\/PKCS12Parser\.js$/, ''],
   // jks-js uses node-rsa only on Node versions that lack crypto.createPrivateKey.
   [/\/node_modules\/node-rsa\//, ''],
+  // mysql2 reads Amazon's CA certificates only if its `ssl` option is a profile name. Gregor passes an object.
+  [/\/mysql2\/lib\/constants\/ssl_profiles\.js$/, ''],
   // MessagePack values are only decoded.
   [/\/@msgpack\/msgpack\/dist\.cjs\/(?:Encoder|encode|decodeAsync)\.cjs$/, ''],
   // prom-client uses OpenTelemetry only for exemplars.
