@@ -52,20 +52,13 @@ export class DirectWriter {
   /** The parts are written in sequence, because concurrent direct and buffered writes could leave stale cached pages. */
   async write(chunks: readonly Uint8Array[], position: number): Promise<void> {
     const bytes = chunks.reduce((sum, chunk) => sum + chunk.length, 0)
-    if (bytes < DIRECT_BYTES_MIN) {
-      this.forgetLastBlock()
-      return this.#writeBuffered(chunks, position)
-    }
-    const data = this.#withLastBlock({ chunks, bytes, position })
+    const data = bytes < DIRECT_BYTES_MIN ? undefined : this.#withLastBlock({ chunks, bytes, position })
+    this.forgetLastBlock()
+    if (data === undefined) return this.#writeBuffered(chunks, position)
+    const done = await this.#writeDirect(data)
+    if (done === 0) await this.#writeBuffered(chunks, position)
+    else await this.#writeBuffered(slice(data.chunks, done, data.bytes), data.position + done)
     this.#lastBlock = lastBlockOf(data)
-    try {
-      const done = await this.#writeDirect(data)
-      if (done === 0) await this.#writeBuffered(chunks, position)
-      else await this.#writeBuffered(slice(data.chunks, done, data.bytes), data.position + done)
-    } catch (error) {
-      this.forgetLastBlock()
-      throw error
-    }
   }
 
   /** Call this before changing the file in any other way. The next write could otherwise restore outdated bytes. */

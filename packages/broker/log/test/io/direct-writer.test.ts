@@ -113,6 +113,22 @@ describe.each([tmpdir(), ...(isLinux ? ['/dev/shm'] : [])])('direct writes in %s
     expect(file.bufferedBytes()).toBe(isDirect ? 100 + 200 + 300 : 3 * bytes)
   })
 
+  test('do not store the last block of a failed write as part of the next write', async () => {
+    const path = join(directory, 'file')
+    const handle = await open(path, 'w+')
+    let isFull = true
+    const writer = new DirectWriter(handle.fd, async (chunks, position) => {
+      if (isFull) throw new Error('The disk is full')
+      await handle.writev(chunks, position)
+    })
+    const [alignedBytes, second] = [256 * KIBIBYTE, bytesOf(300_001, 1)]
+    await expect(writer.write([bytesOf(alignedBytes + 100, 0)], 0)).rejects.toThrow('The disk is full')
+    isFull = false
+    await writer.write([second], alignedBytes + 100)
+    await handle.close()
+    expect((await readFile(path)).subarray(alignedBytes).equals(Buffer.concat([Buffer.alloc(100), second]))).toBe(true)
+  })
+
   test.each<[string, (file: FileHandle, position: number) => Promise<void>]>([
     ['a buffered write', (file, position) => file.write([Buffer.alloc(10)], position)],
     ['a small uncached write', (file, position) => file.write([Buffer.alloc(10)], position, 'uncached')],
