@@ -51,36 +51,25 @@ describe('MessageSplitter', () => {
     }
   )
 
-  test('with reusesBuffers, keeps no view of a chunk, even if a chunk ends inside a prefix', () => {
-    fc.assert(
-      fc.property(fc.array(fc.string()), fc.integer({ min: 1, max: 40 }), (texts, chunkBytes) => {
-        const bytes = Buffer.concat(texts.map((text) => prefixed(Buffer.from(text))))
-        const splitter = new MessageSplitter(1000)
-        splitter.reusesBuffers = true
-        const found: string[] = []
-        for (let at = 0; at < bytes.length; at += chunkBytes) {
-          const chunk = bytes.subarray(at, at + chunkBytes)
-          splitter.push(chunk, (message) => found.push(message.toString()))
-          chunk.fill(0xff)
-        }
-        expect(found).toEqual(texts)
-      })
-    )
-  })
-
-  test('finds all messages, including empty ones, regardless of the chunk boundaries', () => {
-    fc.assert(
-      fc.property(fc.array(fc.string()), fc.integer({ min: 1, max: 40 }), (texts, chunkBytes) => {
-        const bytes = Buffer.concat(texts.map((text) => prefixed(Buffer.from(text))))
-        const splitter = new MessageSplitter(1000)
-        const found: string[] = []
-        for (let at = 0; at < bytes.length; at += chunkBytes) {
-          splitter.push(bytes.subarray(at, at + chunkBytes), (message) => found.push(message.toString()))
-        }
-        expect(found).toEqual(texts)
-      })
-    )
-  })
+  test.each([false, true])(
+    'finds all messages, including empty ones, at any chunk boundaries (reuse: %s)',
+    (reuses) => {
+      fc.assert(
+        fc.property(fc.array(fc.string()), fc.integer({ min: 1, max: 40 }), (texts, chunkBytes) => {
+          const bytes = Buffer.concat(texts.map((text) => prefixed(Buffer.from(text))))
+          const splitter = new MessageSplitter(1000)
+          splitter.reusesBuffers = reuses
+          const found: string[] = []
+          for (let at = 0; at < bytes.length; at += chunkBytes) {
+            const chunk = bytes.subarray(at, at + chunkBytes)
+            splitter.push(chunk, (message) => found.push(message.toString()))
+            if (reuses) chunk.fill(0xff)
+          }
+          expect(found).toEqual(texts)
+        })
+      )
+    }
+  )
 
   test.each([
     [[0, 0, 0, 0, 100], undefined],
