@@ -1,6 +1,7 @@
 // Runs each example by following its README, and checks the results.
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { blocksOf } from '../docs/blocks.ts'
 import { type TestCluster, startTestCluster } from '../support/cluster.ts'
@@ -193,10 +194,15 @@ test('event-sourcing: derives state from events, and the table survives a restar
   await expectCleanStop(shop)
 
   const again = await startPage('event-sourcing', ['node', 'server.js'])
-  const orders = await messageToPage(`${again.url}/live`, (message: Message) => message.length > 0)
+  const shownStates = async () => {
+    const orders = await messageToPage(`${again.url}/live`, (message: Message) => message.length > 0)
+    return new Map(orders.map(([id, { state }]) => [id, state]))
+  }
+  expect((await shownStates()).get('T-1')).toBe('packed')
   const events = await recordsOf('order-events')
   const lastStates = new Map(events.map(({ key, value }) => [key, JSON.parse(value!).state as string]))
-  expect(new Map(orders.map(([id, { state }]) => [id, state]))).toEqual(lastStates)
+  // An event that was written just before the stop is applied only after the restart.
+  await until('the table matches the events', async () => isDeepStrictEqual(await shownStates(), lastStates))
   await expectCleanStop(again)
 }, 60_000)
 
