@@ -70,7 +70,9 @@ export async function checkSegment(
   if (hasFlippedBit(bad, gaps ? undefined : nextOffset)) return { position, nextOffset, rest: 'damaged' }
   const expected = { nextOffset, baseOffset, gaps }
   const good = await findGoodBatch(file, await searchFrom(file, position, { to: segment.sizeBytes, expected }))
-  const torn = good === undefined || (await hasLostSector(file, position, good))
+  // A base offset starts with zeros, so a batch that begins in the last bytes of a lost sector can still be valid.
+  const torn =
+    good === undefined || (await hasLostSector(file, position, Math.ceil(good / SECTOR_BYTES) * SECTOR_BYTES))
   return { position, nextOffset, rest: torn ? 'torn' : 'damaged' }
 }
 
