@@ -1,5 +1,6 @@
 import { NO_BROKER, type Logger } from '@gregor/base'
 import type { MetadataDelta, MetadataImage, PartitionImage } from '@gregor/metadata'
+import { electionKind } from './election-kind.ts'
 
 /** If a batch has more than this many changes of one kind, they are summarized in one line. */
 const LINES_MAX = 20
@@ -13,6 +14,7 @@ export function logDelta(
 ): void {
   logBrokers(logger, delta, image)
   logTopics(logger, delta, image)
+  logUncleanElections(logger, delta)
   const changed = delta.partitions.filter((change) => change.before !== undefined)
   if (changed.length <= LINES_MAX) {
     for (const { before, after } of changed) {
@@ -26,6 +28,16 @@ export function logDelta(
   const offline = changed.filter(({ after }) => after.leader === NO_BROKER)
   const counts = { partitions: changed.length, leaderChanges: moved.length, withoutLeader: offline.length }
   logger.info(counts, 'partitions changed')
+}
+
+function logUncleanElections(logger: Logger, delta: MetadataDelta): void {
+  const unclean = delta.partitions.filter(({ before, after }) => electionKind(before, after) === 'unclean')
+  if (unclean.length === 0) return
+  const first = unclean.slice(0, LINES_MAX).map(({ after }) => `${after.topic}-${after.partition}`)
+  logger.warn(
+    { partitions: unclean.length, first },
+    'unclean leader election: the new leader may be missing acknowledged records'
+  )
 }
 
 function logTopics(logger: Logger, delta: MetadataDelta, image: MetadataImage): void {

@@ -1,8 +1,9 @@
 import { NO_BROKER, type Clock, type Counter, type Histogram, type Metrics } from '@gregor/base'
-import type { MetadataDelta, MetadataImage, PartitionImage } from '@gregor/metadata'
+import type { MetadataDelta, MetadataImage } from '@gregor/metadata'
 import type { RaftStatus } from 'raft-ts'
 import type { FailureDetector } from '@gregor/rpc'
 import { controllerMetrics } from '../metrics.ts'
+import { electionKind } from './election-kind.ts'
 import { keepRaftMetrics } from './raft-metrics.ts'
 import { RecentValues } from './recent.ts'
 
@@ -43,21 +44,12 @@ export class NodeMetrics {
   noteChanges(delta: MetadataDelta, image: MetadataImage): void {
     for (const id of delta.brokers) if (image.brokers.get(id)?.fenced === true) this.#fencings.inc()
     for (const { before, after } of delta.partitions) {
-      if (before === undefined || after.leader === before.leader || after.leader === NO_BROKER) continue
-      if (before.isr.includes(after.leader) || completesMove(before, after)) continue
-      ;(before.elr.includes(after.leader) ? this.#eligibleElections : this.#uncleanElections).inc()
+      const kind = electionKind(before, after)
+      if (kind === 'eligible') this.#eligibleElections.inc()
+      else if (kind === 'unclean') this.#uncleanElections.inc()
     }
   }
 }
-
-/**
- * A new replica can join the ISR and become the leader in the change that completes a reassignment. While a partition
- * moves, its target replicas are listed first, so the completing change only drops replicas from the end of the list.
- */
-const completesMove = (before: PartitionImage, after: PartitionImage): boolean =>
-  before.leader !== NO_BROKER &&
-  !after.replicas.includes(before.leader) &&
-  after.replicas.every((broker, index) => broker === before.replicas[index])
 
 function measuredOperations(metrics: Metrics, clock: Clock): Histogram {
   const seconds = metrics.histogram(controllerMetrics.operationSeconds)

@@ -7,10 +7,12 @@ import {
   PartitionIndex,
   TopicId,
   noMetrics,
+  silentLogger,
   type Metrics
 } from '@gregor/base'
 import { MetadataStore, type MetadataDelta, type PartitionImage } from '@gregor/metadata'
 import type { RaftStatus } from 'raft-ts'
+import { logDelta } from '../../src/node/change-log.ts'
 import { NodeMetrics } from '../../src/node/node-metrics.ts'
 import { measuredStorage } from '../../src/node/raft-metrics.ts'
 
@@ -78,10 +80,15 @@ describe('elections are counted separately for each set of replicas that a leade
     ],
     ['eligible', change(partition(NO_BROKER, [], [3]), partition(3, [3])), { [eligible]: 1 }],
     ['neither', change(partition(NO_BROKER, [], [3]), partition(2, [2])), { [unclean]: 1 }]
-  ])('updates the election counters for the new leader (%s)', (_what, delta, counts) => {
+  ])('counts the election, and warns if it was unclean (%s)', (_what, delta, counts) => {
     const { node, image, values } = watched()
     node.noteChanges(delta, image)
     expect(Object.fromEntries(values)).toEqual(counts)
+    const warnings: string[] = []
+    logDelta({ ...silentLogger, warn: (_, message) => void warnings.push(message) }, delta, image, {
+      isStopping: false
+    })
+    expect(warnings.some((message) => message.startsWith('unclean leader election'))).toBe(unclean in counts)
   })
 })
 
