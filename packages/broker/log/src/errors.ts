@@ -24,6 +24,18 @@ export class CorruptLogError extends Error {
   override readonly name = 'CorruptLogError'
 }
 
+/** Thrown if a log must be complete, but its directory is missing or it ends before its checkpoint. */
+export class IncompleteLogError extends Error {
+  override readonly name = 'IncompleteLogError'
+  /** The end offset of what is left of the log. */
+  readonly logEndOffset: Offset
+
+  constructor(message: string, logEndOffset: Offset) {
+    super(message)
+    this.logEndOffset = logEndOffset
+  }
+}
+
 /** Another live process has locked the directory. */
 export class DirectoryLockedError extends Error {
   override readonly name = 'DirectoryLockedError'

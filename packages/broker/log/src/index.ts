@@ -4,6 +4,7 @@ export { type ClaimedDirectories, claimDirectories, type ClaimDirectoriesOptions
 export {
   CorruptLogError,
   DirectoryLockedError,
+  IncompleteLogError,
   LogDirOfflineError,
   LogUnusableError,
   OffsetOutOfRangeError

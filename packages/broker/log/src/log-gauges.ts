@@ -13,11 +13,14 @@ export function registerGauges(
   {
     dirs,
     watch,
+    rejected,
     seriesMax
   }: {
     /** The online log dirs. A dir is removed from the list when it fails. */
     readonly dirs: readonly LogDir[]
     readonly watch: LogDirWatch
+    /** The logs that could not be opened. */
+    readonly rejected: ReadonlySet<string>
     /** The maximum number of logs that get their own time series. The logs that were opened first take precedence. */
     readonly seriesMax: number
   }
@@ -38,7 +41,7 @@ export function registerGauges(
     cacheBytes.set(services.cacheBudget.memoryBytes)
     unwrittenBytes.set(dirs.reduce((bytes, { diskSpace }) => bytes + diskSpace.unwrittenBytes, 0))
     offlineDirs.set(watch.failures.length)
-    failedLogs.set(present.filter((log) => log.failure !== undefined).length)
+    failedLogs.set(present.filter((log) => log.failure !== undefined).length + rejected.size)
     const dirtyRatio = present.reduce((most, { compaction }) => Math.max(most, compaction?.dirtyRatio ?? 0), 0)
     dirtiest.set(Math.floor(100 * dirtyRatio))
     cleanerIdle.set(dirs.reduce((longest, { maintenance }) => Math.max(longest, maintenance.cleaner.idleMs), 0))

@@ -1,10 +1,17 @@
-import { KeyedSemaphore, type PartitionIndex, type Shortage, type ShortageRetry, type TopicId } from '@gregor/base'
+import {
+  KeyedSemaphore,
+  Offset,
+  type PartitionIndex,
+  type Shortage,
+  type ShortageRetry,
+  type TopicId
+} from '@gregor/base'
 import { BackgroundWork } from './dirs/background-work.ts'
 import { isBetterCopy, isSameLog } from './dirs/log-copies.ts'
 import type { LogDir, LogDirContext, LogToOpen } from './dirs/log-dir.ts'
 import { openLogDirs, type OpenedLogDirs } from './dirs/open-log-dirs.ts'
 import { Placement } from './dirs/placement.ts'
-import { LogDirOfflineError, LogUnusableError } from './errors.ts'
+import { CorruptLogError, IncompleteLogError, LogDirOfflineError, LogUnusableError } from './errors.ts'
 import { FilePool } from './files/file-pool.ts'
 import { layerLogDirFiles, type LogDirFiles, NO_SPACE_CODES } from './files/log-dir-files.ts'
 import { fatalFailure } from './files/log-dir-watch.ts'
@@ -27,6 +34,7 @@ import type {
   LogDirSettings,
   LogIdentity,
   LogManager,
+  OpenLogOptions,
   PartitionLog
 } from './types.ts'
 
@@ -72,6 +80,8 @@ class FileLogManager implements LogManager {
   /** The directory name of every partition in all log dirs, whether or not the partition is open. */
   readonly #names = new Map<string, string>()
   readonly #opening = new Map<string, Promise<PartitionLog>>()
+  /** The logs that could not be opened because they are damaged or incomplete. */
+  readonly #rejected = new Set<string>()
   readonly #loads = new KeyedSemaphore<LogDir>(LOG_CONCURRENCY)
   readonly #deletions = new KeyedSemaphore<LogDir>(LOG_CONCURRENCY)
   readonly #placement = new Placement()
@@ -96,7 +106,12 @@ class FileLogManager implements LogManager {
     for (const identity of this.found) this.#noteName(identity)
     this.cleanShutdown = watch.failures.length === 0 && dirs.every(({ cleanEpoch }) => cleanEpoch !== undefined)
     this.cleanShutdownEpoch = this.cleanShutdown ? Math.min(...dirs.map(({ cleanEpoch }) => cleanEpoch ?? -1)) : -1
-    registerGauges(settings.metrics, services, { dirs, watch, seriesMax: settings['metrics.partitions.max'] })
+    registerGauges(settings.metrics, services, {
+      dirs,
+      watch,
+      rejected: this.#rejected,
+      seriesMax: settings['metrics.partitions.max']
+    })
     watch.onFailure = (failure) => this.#dirFailed(failure)
     retry.waitUpTo(Infinity)
     for (const dir of dirs) dir.start()
@@ -132,16 +147,17 @@ class FileLogManager implements LogManager {
     return this.#dirs.length > 0
   }
 
-  async open(
-    identity: LogIdentity,
-    config: LogConfig,
-    options: { readonly isNew?: boolean } = {}
-  ): Promise<PartitionLog> {
+  async open(identity: LogIdentity, config: LogConfig, options: OpenLogOptions = {}): Promise<PartitionLog> {
     const key = keyOf(identity.topicId, identity.partition)
     const existing = this.get(identity.topicId, identity.partition) ?? this.#opening.get(key)
     if (existing !== undefined) return existing
     if (this.#closing !== undefined) throw closingError()
-    const opening = this.#open(identity, config, options.isNew ?? false).finally(() => this.#opening.delete(key))
+    const opening = this.#open(identity, config, options)
+      .catch((error: unknown) => {
+        if (error instanceof CorruptLogError || error instanceof IncompleteLogError) this.#rejected.add(key)
+        throw error
+      })
+      .finally(() => this.#opening.delete(key))
     this.#opening.set(key, opening)
     return opening
   }
@@ -162,6 +178,10 @@ class FileLogManager implements LogManager {
 
   async removeUnwritten(name: string): Promise<void> {
     for (const dir of this.#dirs.slice()) await this.#deletions.of(dir).run(() => dir.removeUnwritten(name))
+  }
+
+  forgetMissingExcept(hosted: ReadonlySet<string>): void {
+    for (const { missing } of this.#dirs) missing.forgetAllExcept(hosted)
   }
 
   async setAsideDamaged(topicId: TopicId, partition: PartitionIndex): Promise<string | undefined> {
@@ -219,7 +239,8 @@ class FileLogManager implements LogManager {
     return this.#closing
   }
 
-  async #open(identity: LogIdentity, config: LogConfig, isNew: boolean): Promise<PartitionLog> {
+  async #open(identity: LogIdentity, config: LogConfig, options: OpenLogOptions): Promise<PartitionLog> {
+    const { isNew = false, mustBeComplete = false } = options
     const name = this.#noteName(identity)
     // A missing dir may hold a copy of this log. Before opening the log, persist the fact that the dir is offline.
     const away = this.#unreachable.map(({ dir }) => dir)
@@ -227,8 +248,9 @@ class FileLogManager implements LogManager {
     for (const dir of this.#dirs.slice()) await dir.setAsideSameName(name, identity)
     const places = this.#dirs.filter((dir) => dir.has(name))
     if (!isNew) this.#rejectIfUncertain(name, places)
-    if (places.length === 0) await this.#forgetMissing(name, isNew)
-    const wanted = { name, identity, config }
+    if (places.length === 0 && mustBeComplete) await this.#rejectIfRemoved(name)
+    await this.#forgetMissing(name, { isLost: places.length === 0 && !isNew })
+    const wanted = { name, identity, config, mustBeComplete }
     const { dir, state } =
       places.length > 1
         ? await this.#keepOne(places, wanted)
@@ -240,14 +262,21 @@ class FileLogManager implements LogManager {
     return log
   }
 
+  async #rejectIfRemoved(name: string): Promise<void> {
+    const dir = this.#dirs.find(({ missing }) => missing.mayInclude(name))
+    if (dir === undefined) return
+    await dir.missing.remember(name)
+    throw new IncompleteLogError(`the directory of the log ${name} is missing`, Offset(0))
+  }
+
   /**
    * If an operator has removed a log's directory, this lets the log start over as an empty log. The removal may have
    * been a mistake, so an error is logged.
    */
-  async #forgetMissing(name: string, isNew: boolean): Promise<void> {
+  async #forgetMissing(name: string, { isLost }: { readonly isLost: boolean }): Promise<void> {
     for (const dir of this.#dirs.slice()) {
-      const endOffset = await dir.forgetMissing(name)
-      if (endOffset === undefined || isNew) continue
+      const endOffset = await dir.missing.forget(name)
+      if (endOffset === 0 || !isLost) continue
       this.#context.services.logger.error(
         { folder: dir.path, partition: name, endOffset },
         'the directory of a log is missing. The log previously had records, but is being recreated as an empty log. Those records are lost unless another replica or the bucket has them. If this was unintended, stop the broker and restore the directory'
@@ -343,6 +372,7 @@ class FileLogManager implements LogManager {
 
   #remember(log: FilePartitionLog): void {
     const { topicId, partition } = log.identity
+    this.#rejected.delete(keyOf(topicId, partition))
     const partitions = this.#logs.get(topicId) ?? new Map<PartitionIndex, FilePartitionLog>()
     partitions.set(partition, log)
     this.#logs.set(topicId, partitions)
@@ -360,12 +390,13 @@ class FileLogManager implements LogManager {
     return dir
   }
 
-  /** Runs `work` on a partition's log. The log is not opened or moved while `work` runs. */
+  /** Runs `work`, which removes a partition's log. The log is not opened or moved while `work` runs. */
   async #undisturbed(topicId: TopicId, partition: PartitionIndex, work: () => Promise<void>): Promise<void> {
     const key = keyOf(topicId, partition)
     await this.#opening.get(key)?.catch(() => undefined)
     const name = this.#names.get(key)
     if (name !== undefined) await this.#moves.without(name, work)
+    this.#rejected.delete(key)
   }
 
   async #close(brokerEpoch: number): Promise<void> {

@@ -79,6 +79,8 @@ export interface LogState {
    * recreated topic does not inherit the old records.
    */
   identified: boolean
+  /** The checkpoints of the log dir in which the log was opened. Used only until the log is `identified`. */
+  readonly checkpoints: { list(name: string): Promise<void> }
   diskSpace: DiskSpace
   config: LogConfig
   readonly segments: Segment[]

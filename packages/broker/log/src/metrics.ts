@@ -112,7 +112,7 @@ export const logMetrics = defineMetrics({
   failedLogs: {
     name: 'gregor_log_failed',
     type: 'gauge',
-    help: 'Number of logs that have had a disk failure or were found to be damaged since the broker started.'
+    help: 'Number of logs that cannot be used because of a disk failure, damage or removed files.'
   },
   damages: {
     name: 'gregor_log_damaged_batches_total',

@@ -44,7 +44,7 @@ import { bytesBetween } from './read/bytes-between.ts'
 import { findMaxTimestamp, findTimestamp } from './read/find-timestamp.ts'
 import { readFiles } from './read/read-files.ts'
 import { deleteOldSegments } from './remove/retention.ts'
-import { resetLog, truncateLog } from './remove/truncate-log.ts'
+import { type CutOptions, resetLog, truncateLog } from './remove/truncate-log.ts'
 import { LogScrub } from './scrub/scrub-log.ts'
 import type { ScrubbedLog } from './scrub/scrubber.ts'
 import { contentOf, copyStartOf, describeSegments, prefixAt } from './tier/local-segments.ts'
@@ -393,12 +393,12 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
         flushLog(this.#state, this.#services, { sync: true, onProgress: () => this.#announce() })
       await this.#services.repeat(this.#state.directory, flush)
       await this.#forgetJournaled()
-      await truncateLog(this.#state, this.#services, offset, this.#host)
+      await truncateLog(this.#state, this.#services, offset, this.#cutOptions)
     })
   }
 
   resetTo(offset: Offset): Promise<void> {
-    return this.#empty(offset, () => resetLog(this.#state, this.#services, offset, this.#host))
+    return this.#empty(offset, () => resetLog(this.#state, this.#services, offset, this.#cutOptions))
   }
 
   async #empty(offset: Offset, work: () => Promise<void>): Promise<void> {
@@ -412,7 +412,6 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
   /** The object is created on each access, so that non-tiered logs have no overhead. */
   get tier(): TieredLog {
     const [state, services] = [this.#state, this.#services]
-    const saveCheckpoints = (): Promise<void> => this.#host.saveCheckpoints()
     return {
       copyStartOffset: copyStartOf(state),
       setTierEndOffset: (offset) => {
@@ -425,7 +424,9 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
       abortedBetween: (from, to) => withStableFiles(state, () => abortedBetween(state, services, from, to)),
       prefixAt: (offset) => this.#whenWritten(() => prefixAt(state, services, offset)),
       restartAfter: (prefix, logStartOffset) =>
-        this.#empty(logStartOffset, () => restartAfter(state, services, { prefix, logStartOffset, saveCheckpoints }))
+        this.#empty(logStartOffset, () =>
+          restartAfter(state, services, { prefix, logStartOffset, ...this.#cutOptions })
+        )
     }
   }
 
@@ -460,11 +461,20 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     return this.#host.journal.forget({ name: basename(directory), topicId: identity.topicId })
   }
 
+  /** If a saved offset were still beyond the log's end after a crash, the log would appear to have lost files. */
+  get #cutOptions(): CutOptions {
+    return {
+      saveCheckpoints: async () => {
+        await this.#host.saveCheckpoints()
+        await this.#host.lowerCheckpoints(this)
+      }
+    }
+  }
+
   async #cut(offset: Offset, work: () => Promise<void>): Promise<void> {
     try {
       await this.#files.exclusively(work, { rethrow: true })
       await this.#compaction?.truncateTo(Offset(Math.min(offset, this.logEndOffset)))
-      await this.#host.lowerCheckpoints(this)
     } finally {
       this.#state.truncating = false
       this.#announcedOffset = this.#state.flushedOffset

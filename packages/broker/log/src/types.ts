@@ -338,15 +338,16 @@ export interface LogManager {
   readonly usable: boolean
   /**
    * Opens or creates a log. Recovers it after an unclean shutdown. Rejects with a LogDirOfflineError if an offline log
-   * dir may hold the log or a newer copy of it. `isNew` skips that check. Set it only if nothing relies on records that
-   * this broker may previously have stored for the partition.
+   * dir may hold the log or a newer copy of it.
    */
-  open(identity: LogIdentity, config: LogConfig, options?: { readonly isNew?: boolean }): Promise<PartitionLog>
+  open(identity: LogIdentity, config: LogConfig, options?: OpenLogOptions): Promise<PartitionLog>
   get(topicId: TopicId, partition: PartitionIndex): PartitionLog | undefined
   /** Deletes a log. Its directory is renamed immediately, and removed after file.delete.delay.ms. */
   delete(topicId: TopicId, partition: PartitionIndex): Promise<void>
   /** Removes a directory in `foundUnwritten`, provided that it is empty. Do not open the log concurrently. */
   removeUnwritten(name: string): Promise<void>
+  /** Removes the checkpoint entries of logs that have no directory, unless their names are in `hosted`. */
+  forgetMissingExcept(hosted: ReadonlySet<string>): void
   /**
    * Renames a damaged log's directory, so that an operator can inspect it. The next `open` creates an empty log.
    * Resolves with the new path, or with undefined if there is no such log.
@@ -370,4 +371,14 @@ export interface LogManager {
   configureCleaner(settings: CleanerSettings): void
   /** Flushes and closes all logs. Writes the checkpoints and a clean-shutdown marker that contains the broker epoch. */
   close(options?: { readonly brokerEpoch?: number }): Promise<void>
+}
+
+export interface OpenLogOptions {
+  /**
+   * Opens the log even if an offline log dir may hold another copy. Set it only if nothing relies on records that this
+   * broker may previously have stored for the partition.
+   */
+  readonly isNew?: boolean
+  /** Rejects with an IncompleteLogError if the log has lost files. A later attempt, even after a restart, does so too. */
+  readonly mustBeComplete?: boolean
 }

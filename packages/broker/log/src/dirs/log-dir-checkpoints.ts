@@ -72,12 +72,18 @@ export class LogDirCheckpoints {
   readonly #recoveryPoints = new Coalesced(() => this.#writeRecoveryPoints())
   readonly #highWatermarks = new Coalesced(() => this.#writeHighWatermarks())
   readonly #cleanedOffsets = new Coalesced(() => this.#write('cleanedOffset'))
+  /** The logs that entered the high watermark checkpoint before their first write. */
+  readonly #listed = new WeakSet<FilePartitionLog>()
   /** Whether an offset has moved since the last write. */
   recoveryPointsChanged = false
   highWatermarksChanged = false
 
   constructor(options: LogDirCheckpointsOptions) {
     this.#options = options
+  }
+
+  get names(): string[] {
+    return [...this.#options.saved.keys()]
   }
 
   get(name: string): Readonly<SavedOffsets> | undefined {
@@ -93,6 +99,12 @@ export class LogDirCheckpoints {
     return this.#highWatermarks.run()
   }
 
+  /** Ensures that a new log has a durable entry. One write covers all logs that are open. */
+  async list(name: string): Promise<void> {
+    const log = this.#options.logs.get(name)
+    if (log !== undefined && !this.#listed.has(log)) await this.saveHighWatermarks()
+  }
+
   saveCleanedOffset(name: string, offset: Offset): Promise<void> {
     savedOf(this.#options.saved, name).cleanedOffset = offset
     return this.#cleanedOffsets.run()
@@ -100,18 +112,22 @@ export class LogDirCheckpoints {
 
   /**
    * Lowers any saved offsets that are beyond a log's end. This must happen before the log grows, or its new records
-   * would count as committed and compacted after a restart.
+   * would count as durable, committed and compacted after a restart.
    */
   async lowerTo(name: string, logEndOffset: Offset): Promise<void> {
     const saved = this.#options.saved.get(name)
     if (saved === undefined) return
     if ((saved.cleanedOffset ?? 0) > logEndOffset) await this.saveCleanedOffset(name, logEndOffset)
+    if ((saved.recoveryPoint ?? 0) > logEndOffset) {
+      saved.recoveryPoint = logEndOffset
+      await this.saveRecoveryPoints()
+    }
     if ((saved.highWatermark ?? 0) <= logEndOffset) return
     saved.highWatermark = logEndOffset
     await this.saveHighWatermarks()
   }
 
-  /** Saves the offsets of a log that is being moved here from another log dir. Call it before the final rename. */
+  /** Saves the offsets of a log that is not open. For a move from another log dir, call it before the final rename. */
   async put(name: string, offsets: SavedOffsets): Promise<void> {
     this.#options.saved.set(name, { ...offsets })
     await Promise.all([this.saveRecoveryPoints(), this.saveHighWatermarks()])
@@ -149,7 +165,9 @@ export class LogDirCheckpoints {
     this.highWatermarksChanged = false
     const { logs, saved } = this.#options
     for (const [name, log] of logs) savedOf(saved, name).highWatermark = log.highWatermark
+    const unwritten = [...logs.values()].filter((log) => log.isUnwritten)
     await this.#write('highWatermark')
+    for (const log of unwritten) this.#listed.add(log)
   }
 
   async #write(key: keyof SavedOffsets): Promise<void> {

@@ -30,6 +30,7 @@ import type { LogConfig } from '../log-config.ts'
 import type { LogState } from '../log-state.ts'
 import { logMetrics } from '../metrics.ts'
 import { FilePartitionLog, type LogHost } from '../partition-log.ts'
+import { checkComplete } from '../recover/check-complete.ts'
 import { loadLog, type LoadOptions } from '../recover/load-log.ts'
 import type { LogDirDescription, LogIdentity } from '../types.ts'
 import { BackgroundWork } from './background-work.ts'
@@ -37,6 +38,7 @@ import type { DiskSpace } from './disk-space.ts'
 import type { DirectoryLock } from './locks.ts'
 import { LogDirCheckpoints, type SavedOffsets } from './log-dir-checkpoints.ts'
 import { LogDirMaintenance, type MaintenanceContext } from './log-dir-maintenance.ts'
+import { MissingLogs } from './missing-logs.ts'
 
 /** How long to wait for a disk to respond to a query. The timeout is needed because the disk may hang. */
 const DESCRIBE_MS = 1000
@@ -82,8 +84,8 @@ export interface FoundLogDir {
   readonly unopened: Map<string, string | undefined>
   readonly futures: ReadonlyMap<string, FutureDirectory>
   readonly saved: Map<string, SavedOffsets>
-  /** The checkpointed end offsets of non-empty logs whose directories are missing. */
-  readonly missing: Map<string, number>
+  /** Whether the high watermark checkpoint exists. */
+  readonly hasCheckpoint: boolean
 }
 
 /** A log to open. `name` is the name of its directory. */
@@ -91,6 +93,7 @@ export interface LogToOpen {
   readonly name: string
   readonly identity: LogIdentity
   readonly config: LogConfig
+  readonly mustBeComplete: boolean
 }
 
 /** Manages the logs, checkpoints and journal of one log dir. A hung disk does not block the other log dirs. */
@@ -108,6 +111,7 @@ export class LogDir implements LogHost {
   readonly journal: Journal
   readonly writer: FlushScheduler
   readonly maintenance: LogDirMaintenance
+  readonly missing: MissingLogs
   readonly #context: LogDirContext
   readonly #background: BackgroundWork
   readonly #checkpoints: LogDirCheckpoints
@@ -116,7 +120,6 @@ export class LogDir implements LogHost {
   readonly #unopened: Map<string, string | undefined>
   /** Unopened partitions whose directories have no topic id. */
   readonly #unidentified: Set<string>
-  readonly #missing: Map<string, number>
   readonly #removing = new Mutex()
   /** Logs that are about to be created here. They are counted so that concurrent creations spread across the dirs. */
   readonly #expected = new Set<string>()
@@ -139,9 +142,9 @@ export class LogDir implements LogHost {
     this.#context = context
     this.#background = new BackgroundWork(settings)
     this.#unopened = unopened
-    this.#missing = found.missing
     this.#unidentified = new Set(Array.from(unopened.keys()).filter((name) => unopened.get(name) === undefined))
     this.#checkpoints = new LogDirCheckpoints({ fileSystem, path, logs: this.#logs, saved })
+    this.missing = new MissingLogs(this.#checkpoints, found)
     this.journal = this.#createJournal()
     this.flusher = new FlushScheduler({
       scheduler,
@@ -243,25 +246,13 @@ export class LogDir implements LogHost {
     await this.setAside(name, { suffix: strayDirectory, delayMs: undefined })
   }
 
-  /**
-   * Removes the checkpoint entries of a log whose directory is gone. Otherwise, the stale entries would make the
-   * replacement log look damaged after a crash. Returns the checkpointed end offset.
-   */
-  async forgetMissing(name: string): Promise<number | undefined> {
-    const endOffset = this.#missing.get(name)
-    if (endOffset === undefined) return undefined
-    await Promise.all([this.#checkpoints.saveRecoveryPoints(), this.#checkpoints.saveHighWatermarks()])
-    this.#missing.delete(name)
-    return endOffset
-  }
-
   /** Announces that `load` will be called for this log. */
   expect(name: string): void {
     if (!this.has(name)) this.#expected.add(name)
   }
 
   /** Loads a log, or creates it if it does not exist. After a crash, the tail of the log is checked first. */
-  async load({ name, identity, config }: LogToOpen): Promise<LogState> {
+  async load({ name, identity, config, mustBeComplete }: LogToOpen): Promise<LogState> {
     this.#expected.delete(name)
     const { services, surveyed } = this.#context
     const path = join(this.path, name)
@@ -275,6 +266,7 @@ export class LogDir implements LogHost {
       diskSpace: this.diskSpace,
       config,
       isNew: !known,
+      checkpoints: this.#checkpoints,
       identified: !this.#unidentified.has(name),
       clean: this.cleanEpoch !== undefined || !known,
       recoveryPoint: saved?.recoveryPoint,
@@ -288,6 +280,7 @@ export class LogDir implements LogHost {
       if (error instanceof CorruptLogError) this.noteDamage()
       throw error
     })
+    checkComplete(services, state, { ...options, mustBeComplete })
     await this.#checkpoints.lowerTo(name, state.logEndOffset)
     return state
   }
@@ -500,7 +493,8 @@ export class LogDir implements LogHost {
   async #leaveClean(brokerEpoch: number): Promise<void> {
     const { fileSystem, logger } = this.#context.services
     await this.#checkpoints.saveRecoveryPoints()
-    await this.#checkpoints.saveHighWatermarks()
+    // If the checkpoint was removed and no log has been opened since, the next startup must still find it missing.
+    if (this.#logs.size > 0) await this.#checkpoints.saveHighWatermarks()
     const unchecked = this.cleanEpoch === undefined ? this.#unopened.size : 0
     const failed = this.logs.filter((log) => !log.closedCleanly).length
     if (unchecked + failed === 0) {

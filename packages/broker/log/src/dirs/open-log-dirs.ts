@@ -10,6 +10,7 @@ import {
   BROKERS_DIRECTORY,
   CLEAN_SHUTDOWN_FILE,
   DIR_HISTORY_FILE,
+  HIGH_WATERMARK_FILE,
   LOCK_FILE,
   parseFutureDirectory,
   parsePartitionDirectory,
@@ -90,20 +91,16 @@ async function lockAndRead(path: string, { settings, services }: LogDirContext):
     const isFull = (): boolean => services.isFull(path)
     const diskSpace = new DiskSpace({ fileSystem, path, reservedBytes, isFull, logger })
     await diskSpace.measure()
-    const isEmpty = (await fileSystem.list(path)).every(isHousekeepingFile)
+    const files = await fileSystem.list(path)
+    const isEmpty = files.every(isHousekeepingFile)
+    const hasCheckpoint = files.includes(HIGH_WATERMARK_FILE)
     const cleanEpoch = await takeCleanMarker(fileSystem, path)
     const saved = await loadSavedOffsets(services, path)
     const unopened = await listPartitions(fileSystem, path)
     const futures = await listFutures(fileSystem, path)
-    const missing = new Map<string, number>()
-    for (const [name, { recoveryPoint = 0, highWatermark = 0 }] of saved) {
-      if (unopened.has(name)) continue
-      saved.delete(name)
-      if (recoveryPoint + highWatermark > 0) missing.set(name, Math.max(recoveryPoint, highWatermark))
-    }
     if (cleanEpoch === undefined) await replayJournal(services, { path, partitions: unopened })
     else await removeJournal(fileSystem, path)
-    return { path, lock, diskSpace, cleanEpoch, unopened, futures, saved, missing, isEmpty }
+    return { path, lock, diskSpace, cleanEpoch, unopened, futures, saved, hasCheckpoint, isEmpty }
   } catch (error) {
     await lock.release().catch(() => undefined)
     throw error

@@ -1,4 +1,4 @@
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import type { Offset } from '@gregor/base'
 import { formatEpochCheckpoint, formatPartitionMetadata } from '../checkpoint.ts'
 import { allEnded } from '../concurrency.ts'
@@ -7,14 +7,20 @@ import { LEADER_EPOCH_FILE, offsetFileName, PARTITION_METADATA_FILE, SNAPSHOT_SU
 import type { LogServices, LogState } from '../log-state.ts'
 import type { Segment } from '../segment/segment.ts'
 
-/** Writes the topic id into the log's directory. To speed up topic creation, this is deferred until the first write. */
+/**
+ * Writes the topic id into the log's directory, and lists the log in the checkpoints so that a removal of the directory
+ * can be detected. To speed up topic creation, this is deferred until the first write.
+ */
 export async function identifyDirectory(
-  log: Pick<LogState, 'directory' | 'identity' | 'identified'>,
+  log: Pick<LogState, 'directory' | 'identity' | 'identified' | 'checkpoints'>,
   services: LogServices
 ): Promise<void> {
   if (log.identified) return
   const path = join(log.directory, PARTITION_METADATA_FILE)
-  await services.fileSystem.replaceFile(path, formatPartitionMetadata(log.identity.topicId))
+  await allEnded([
+    services.fileSystem.replaceFile(path, formatPartitionMetadata(log.identity.topicId)),
+    log.checkpoints.list(basename(log.directory))
+  ])
   log.identified = true
 }
 

@@ -29,6 +29,7 @@ export interface LoadOptions {
   readonly isNew: boolean
   /** True if `partition.metadata` is already synced. */
   readonly identified: boolean
+  readonly checkpoints: LogState['checkpoints']
   readonly clean: boolean
   /** Offsets from the checkpoints. Each is undefined if its checkpoint has no entry for the log. */
   readonly recoveryPoint: Offset | undefined
@@ -39,7 +40,7 @@ export interface LoadOptions {
 }
 
 const START = Offset(0)
-const NOTHING: DirectoryContent = { segments: [], snapshots: [], hasMirrorHistory: false }
+const NOTHING: DirectoryContent = { segments: [], snapshots: [], hasMirrorHistory: false, hadLaterSegment: false }
 /** If opening a log takes longer than this, the broker logs an info message. */
 const SLOW_MS = 1_000
 
@@ -51,8 +52,8 @@ const SLOW_MS = 1_000
 export async function loadLog(services: LogServices, options: LoadOptions): Promise<LogState> {
   const startedMs = services.clock.monotonicMs()
   const content = options.isNew ? NOTHING : await loadSegments(services, options)
-  const { identity, directory } = options
-  const place = { identity, directory, identified: options.identified }
+  const { identity, directory, checkpoints } = options
+  const place = { identity, directory, checkpoints, identified: options.identified }
   if (content.segments.length > 0) await identifyDirectory(place, services)
   const saved = options.isNew ? [] : await loadEpochs(services, directory)
   const epochs = new LeaderEpochCache(saved)
@@ -136,11 +137,11 @@ async function openSegments(
     : recover(services, indexed, { ...options, recoveryPoint, snapshots: content.snapshots })
 }
 
-/** After a clean shutdown the newest snapshot is at the end of the log. */
+/** After a clean shutdown the newest snapshot is at the end of the log, unless the last segment was removed. */
 async function resume(services: LogServices, segments: Segment[], content: DirectoryContent): Promise<Segment[]> {
   const last = segments.at(-1)!
   const newest = Offset(content.snapshots.at(-1) ?? -1)
-  await resumeSegment(services, last, newest > last.baseOffset ? newest : undefined)
+  await resumeSegment(services, last, newest > last.baseOffset && !content.hadLaterSegment ? newest : undefined)
   return segments
 }
 
@@ -233,6 +234,7 @@ async function assemble(
     identity: options.identity,
     directory,
     identified: options.identified,
+    checkpoints: options.checkpoints,
     diskSpace: options.diskSpace,
     config: options.config,
     segments: kept,

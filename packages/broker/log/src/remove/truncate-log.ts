@@ -18,8 +18,8 @@ import { indexesOf, NO_TIMESTAMP, Segment } from '../segment/segment.ts'
 
 export interface CutOptions {
   /**
-   * Saves the recovery point and the log start offset. Called after the log has been truncated in memory, but before
-   * any files are changed.
+   * Saves the log's offsets in the checkpoints. Called after the log has been truncated in memory, but before any
+   * files are changed.
    */
   readonly saveCheckpoints: () => Promise<void>
 }
