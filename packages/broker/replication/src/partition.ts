@@ -62,6 +62,12 @@ export interface FetchWatcher {
   lost(): void
 }
 
+/** The position that a follower reports when it asks to replicate. */
+export interface FollowerPosition {
+  readonly leaderEpoch: number
+  readonly logEndOffset: number
+}
+
 /** Opens the log of a partition and decides when the partition becomes a leader or a follower. */
 export interface PartitionHost {
   logFailed(partition: Partition, failure: Error): void
@@ -69,6 +75,7 @@ export interface PartitionHost {
   logFreed(partition: Partition): void
   /** Called when a request needs the partition. The partition's role change may still be queued. */
   takeRoleNow(partition: Partition): void
+  followerRejected(partition: Partition, follower: BrokerId, position: FollowerPosition): void
 }
 
 export interface PartitionPorts {
@@ -188,6 +195,11 @@ export class Partition {
   /** Takes the assigned role immediately, instead of waiting in the queue after a metadata change. */
   takeRoleNow(): void {
     if (this.state.role.kind === 'none') this.#ports.host.takeRoleNow(this)
+  }
+
+  /** Called when this broker has responded to a follow request with an error. */
+  followerRejected(follower: BrokerId, position: FollowerPosition): void {
+    this.#ports.host.followerRejected(this, follower, position)
   }
 
   becomeLeader(): void {

@@ -1,7 +1,8 @@
 import { describe, expect, test } from '@jest/globals'
-import { BrokerId, type Logger } from '@gregor/base'
+import { BrokerId } from '@gregor/base'
 import { CorruptLogError, type MemoryFileSystem } from '@gregor/log'
 import { BATCH, ErrorCode } from '@gregor/protocol'
+import { recordingLogger } from './support/recording-logger.ts'
 import { p0, SimCluster, topicId, valuesOf } from './support/sim-cluster.ts'
 
 const segment = '/data/orders-0/00000000000000000000.log'
@@ -11,12 +12,6 @@ const inFirstBatch = 70
 const scrubMs = 11_000
 const offline = 'A replica is offline on this broker'
 const rebuilt = 'A damaged replica has been rebuilt and is in sync again'
-
-function recordingLogger(lines: string[]): Logger {
-  const keep = (fields: object, message: string): void => void lines.push(`${message} ${JSON.stringify(fields)}`)
-  const quiet = (): void => {}
-  return { trace: quiet, debug: quiet, info: keep, warn: keep, error: keep, child: () => recordingLogger(lines) }
-}
 
 async function flip(disk: MemoryFileSystem, path = segment, position = inFirstBatch): Promise<void> {
   const file = await disk.open(path, 'write')
@@ -55,7 +50,7 @@ async function expectRepaired(cluster: SimCluster, id: number): Promise<void> {
 describe('a damaged replica', () => {
   test('is copied from the leader again if its log cannot be opened, and the old log is kept as a backup', async () => {
     const lines: string[] = []
-    const cluster = await filled({ logger: recordingLogger(lines) })
+    const cluster = await filled({ logger: recordingLogger(lines, 'info') })
     await cluster.kill(3)
     cluster.append(1, ['later'])
     await cluster.settle()
@@ -86,7 +81,7 @@ describe('a damaged replica', () => {
   test.each([1, 2])('on broker %i is logged once as offline, and once more when it is back in sync', async (id) => {
     const lines: string[] = []
     const count = (text: string): number => lines.filter((line) => line.startsWith(text)).length
-    const cluster = await filled({ logger: recordingLogger(lines) })
+    const cluster = await filled({ logger: recordingLogger(lines, 'info') })
     await flip(cluster.node(id).disk)
     cluster.controllerSilent = true
     await cluster.advance(scrubMs)
@@ -160,7 +155,7 @@ describe('a damaged replica', () => {
   test('makes a follower warn once a minute if the leader cannot detect the damage', async () => {
     const lines: string[] = []
     const warnings = (): string[] => lines.filter((line) => line.startsWith('Cannot replicate from the leader'))
-    const cluster = await filled({ logger: recordingLogger(lines) }, 40)
+    const cluster = await filled({ logger: recordingLogger(lines, 'info') }, 40)
     await cluster.kill(3)
     cluster.disks.delete(3)
     // The checksum does not cover the leader epoch.
@@ -198,7 +193,7 @@ describe('a damaged replica', () => {
 
   test('stays offline and keeps its data if no other replica can replace it, and the reason is logged', async () => {
     const lines: string[] = []
-    const cluster = await filled({ replicas: [1], minIsr: 1, logger: recordingLogger(lines) })
+    const cluster = await filled({ replicas: [1], minIsr: 1, logger: recordingLogger(lines, 'info') })
     expect(cluster.node(1).manager.isOffline(topicId, p0)).toBe(false)
     await flip(cluster.node(1).disk)
     await cluster.advance(scrubMs)

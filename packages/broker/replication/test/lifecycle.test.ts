@@ -1,17 +1,12 @@
 import { describe, expect, test } from '@jest/globals'
-import { BrokerId, TopicId, type Logger } from '@gregor/base'
+import { BrokerId, TopicId } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import type { LeadershipEvent } from '../src/index.ts'
 import { recordingMetrics } from './support/recording-metrics.ts'
+import { recordingLogger } from './support/recording-logger.ts'
 import { p0, SimCluster, topic, topicId, valuesOf } from './support/sim-cluster.ts'
 
 /** A logger that records `error` and `warn` lines. */
-function recordingLogger(lines: string[]): Logger {
-  const keep = (fields: object, message: string): void => void lines.push(`${message} ${JSON.stringify(fields)}`)
-  const quiet = (): void => {}
-  return { trace: quiet, debug: quiet, info: quiet, warn: keep, error: keep, child: () => recordingLogger(lines) }
-}
-
 describe('topics', () => {
   test('deleting a topic removes its logs, streams and pending requests', async () => {
     const cluster = await SimCluster.start()
@@ -118,6 +113,20 @@ describe('topics', () => {
     expect(appended.outcome).toMatchObject({ errorCode: ErrorCode.NONE, baseOffset: 0 })
     expect(await valuesOf(cluster.node(3).log(again, p0)!)).toEqual(['0:new'])
   })
+})
+
+test('a broker does not report a recreated topic as served while the old log is still being deleted', async () => {
+  const cluster = await SimCluster.start({ replicas: [1] })
+  cluster.append(1, ['old'])
+  await cluster.advance(6_000)
+  cluster.stickDisk(1)
+  cluster.controller.removeTopic(topicId)
+  cluster.controller.createTopic(TopicId('AAAAAAAAAAAAAAAAAAAAAQ'), topic, [[BrokerId(1)]])
+  await cluster.settle()
+  expect(cluster.node(1).manager.settled).toBe(false)
+  cluster.freeDisk(1)
+  await cluster.settle()
+  expect(cluster.node(1).manager.settled).toBe(true)
 })
 
 test('a broker reports when it is serving all the partitions that it should lead', async () => {

@@ -1,15 +1,10 @@
 import { describe, expect, test } from '@jest/globals'
-import { BrokerId, LeaderEpoch, type Logger, type Offset, PartitionIndex, TopicId } from '@gregor/base'
+import { BrokerId, LeaderEpoch, type Offset, PartitionIndex, TopicId } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
+import { recordingLogger } from './support/recording-logger.ts'
 import { SimCluster, topicId, valuesOf } from './support/sim-cluster.ts'
 
 const partitions = [0, 1, 2, 3]
-
-function recordingLogger(lines: string[]): Logger {
-  const keep = (fields: object, message: string): void => void lines.push(`${message} ${JSON.stringify(fields)}`)
-  const quiet = (): void => {}
-  return { trace: quiet, debug: quiet, info: quiet, warn: keep, error: keep, child: () => recordingLogger(lines) }
-}
 
 /** Starts brokers with two log dirs. The dirs hold four partitions, and each partition has one record. */
 async function filled(options: Parameters<typeof SimCluster.start>[0] = {}): Promise<SimCluster> {

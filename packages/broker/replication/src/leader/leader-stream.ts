@@ -220,7 +220,10 @@ export class LeaderStream {
       this.#pusher.say({ ...push, mirrorHistory: historyToSend(partition.openLog) })
     else if (verdict.kind === 'reset')
       restartFollower(partition.openLog, (restart) => this.#pusher.say({ ...push, ...restart }))
-    else this.#pusher.say({ ...push, errorCode: verdict.errorCode })
+    else {
+      this.#pusher.say({ ...push, errorCode: verdict.errorCode })
+      partition.followerRejected(this.follower, request)
+    }
   }
 
   #acknowledge(acknowledge: Acknowledge): void {

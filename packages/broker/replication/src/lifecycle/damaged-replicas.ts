@@ -5,6 +5,7 @@ import { ErrorCode, errorInfo } from '@gregor/protocol'
 import type { ReplicationContext } from '../context.ts'
 import type { AlterPartitionItem, AlterPartitionManager } from '../isr/alter-partition-manager.ts'
 import type { Partition } from '../partition.ts'
+import { withdrawalBackoffMs, withdrawalOf } from './withdrawal.ts'
 
 export interface DamagedReplicasPorts {
   readonly context: ReplicationContext
@@ -25,9 +26,6 @@ interface Damaged {
   withdrawnIn: LeaderEpoch | undefined
   refusals: number
 }
-
-/** The maximum backoff after the controller rejects an ISR removal. The backoff doubles up to this limit. */
-const RETRY_MS_MAX = 10_000
 
 /**
  * Handles local replicas whose logs are damaged or in an offline log dir. The broker withdraws each such replica: it
@@ -128,9 +126,7 @@ export class DamagedReplicas {
   #withdrawalOf(partition: Partition): IsrChange | undefined {
     const damaged = this.#damaged.get(partition)
     if (damaged === undefined || damaged.withdrawnIn !== undefined) return undefined
-    const { topicId, index, metadata } = partition
-    const { leaderEpoch, partitionEpoch } = metadata
-    return { topicId, partition: index, leaderEpoch, partitionEpoch, isr: [], withdraw: true }
+    return withdrawalOf(partition)
   }
 
   #onResponse(partition: Partition, outcome: IsrChangeOutcome): number | undefined {
@@ -155,6 +151,6 @@ export class DamagedReplicas {
       if (damaged.refusals === 0) logger.error({ ...fields, reason: damaged.damage.message }, advice)
     } else
       logger.info(fields, 'The controller has not yet made a damaged replica ineligible for leadership; retrying soon')
-    return Math.min(RETRY_MS_MAX, limits.isrRetryMs * 2 ** Math.min(damaged.refusals++, 10))
+    return withdrawalBackoffMs(limits, damaged.refusals++)
   }
 }

@@ -87,7 +87,7 @@ export class MetadataApplier {
     // Start with the partitions that this broker leads, since clients are waiting for them.
     for (const each of hosted) if (each.leader === self.brokerId) lifecycle.host(each, { isNew: false })
     for (const each of hosted) if (each.leader !== self.brokerId) lifecycle.host(each, { isNew: false })
-    this.#removeUnwritten()
+    this.#removeLeftovers()
     this.#handleStrays()
   }
 
@@ -145,11 +145,12 @@ export class MetadataApplier {
     }
   }
 
-  /** Removes the directories of empty topics that were deleted while this broker was down. */
-  #removeUnwritten(): void {
+  /** Removes the empty directories and the stale checkpoint entries of partitions that this broker no longer hosts. */
+  #removeLeftovers(): void {
     const { partitions, logs, lifecycle } = this.#ports
     const hosted = new Set(Array.from(partitions.all(), ({ name }) => name))
     for (const name of logs.foundUnwritten) if (!hosted.has(name)) lifecycle.removeUnwritten(name)
+    logs.forgetMissingExcept(hosted)
   }
 
   /**

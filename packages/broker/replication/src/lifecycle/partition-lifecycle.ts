@@ -1,6 +1,7 @@
-import { asError, TimeSlicedQueue } from '@gregor/base'
+import { asError, type BrokerId, TimeSlicedQueue } from '@gregor/base'
 import {
   CorruptLogError,
+  IncompleteLogError,
   LogDirOfflineError,
   type LogConfig,
   type LogIdentity,
@@ -15,9 +16,10 @@ import { mirrorPreparationOf } from '../mirror/prepare-leader.ts'
 import { followsSourceRetention, readOnlyMirrorOf, withoutRetention } from '../mirror/read-only.ts'
 import { rewriteAsLeader } from '../mirror/rewrite.ts'
 import { lastTermEpoch } from '../mirror/terms.ts'
-import { Partition, type PartitionHost, type PartitionPorts } from '../partition.ts'
+import { type FollowerPosition, Partition, type PartitionHost, type PartitionPorts } from '../partition.ts'
 import { DamagedReplicas } from './damaged-replicas.ts'
 import { EmptyLeaders } from './empty-leaders.ts'
+import { IncompleteReplicas } from './incomplete-replicas.ts'
 import { Resignation } from './resignation.ts'
 import { restartOf } from './restored-logs.ts'
 
@@ -40,6 +42,7 @@ export class PartitionLifecycle implements PartitionHost {
   readonly #context: ReplicationContext
   readonly #partitionPorts: PartitionPorts
   readonly #damaged: DamagedReplicas
+  readonly #incomplete: IncompleteReplicas
   readonly #emptyLeaders: EmptyLeaders
   /** Partitions that have given up their old role (leader or follower) and are waiting for the new one. */
   readonly #next: TimeSlicedQueue<Partition>
@@ -60,6 +63,8 @@ export class PartitionLifecycle implements PartitionHost {
     )
     const onWithdrawn = (partition: Partition): void => this.#onWithdrawn(partition)
     this.#damaged = new DamagedReplicas({ context, alterPartition, logs, onWithdrawn })
+    const onReleased = (partition: Partition): void => this.#leaveOffline(partition)
+    this.#incomplete = new IncompleteReplicas({ context, alterPartition, onReleased })
     this.#emptyLeaders = new EmptyLeaders({ context, logs, onResponse: (partition) => this.settle(partition) })
   }
 
@@ -88,6 +93,7 @@ export class PartitionLifecycle implements PartitionHost {
     partition.removed = true
     partitions.remove(partition)
     this.#damaged.forget(partition)
+    this.#incomplete.forget(partition)
     this.#emptyLeaders.cancel(partition)
     partition.leaveRole()
     this.#noteDeletion(name, this.#delete(partition))
@@ -187,6 +193,10 @@ export class PartitionLifecycle implements PartitionHost {
     if (opened) this.#maybeSettled()
   }
 
+  followerRejected(partition: Partition, follower: BrokerId, position: FollowerPosition): void {
+    this.#incomplete.noteFollower(partition, follower, position)
+  }
+
   takeRoleNow(partition: Partition): void {
     this.#next.runNow(partition)
   }
@@ -214,7 +224,7 @@ export class PartitionLifecycle implements PartitionHost {
     partition.mirror = readOnlyMirrorOf(this.#context.image, topicId)
     partitions.add(partition)
     const deleting = this.#deleting.get(partition.name)
-    if (deleting !== undefined) void partition.exclusively(() => deleting)
+    if (deleting !== undefined) this.#prepare(partition, () => deleting)
     return partition
   }
 
@@ -276,6 +286,11 @@ export class PartitionLifecycle implements PartitionHost {
   /** The metadata update that removes the replica from the ISR may have arrived before the controller's response. */
   #onWithdrawn(partition: Partition): void {
     if (!this.#damaged.mayStartEmpty(partition) || partition.busy !== undefined) return
+    this.#leaveOffline(partition)
+  }
+
+  /** Lets an offline replica take its role without waiting for the next leader epoch. */
+  #leaveOffline(partition: Partition): void {
     partition.leaveRole()
     this.settle(partition)
   }
@@ -283,7 +298,17 @@ export class PartitionLifecycle implements PartitionHost {
   #open(partition: Partition): void {
     this.#prepare(partition, async () => {
       const { identity, settings, isNew } = partition
-      partition.opened(await this.#ports.logs.open(identity, settings, { isNew }))
+      const mustBeComplete = this.#incomplete.mustBeComplete(partition)
+      try {
+        partition.opened(await this.#ports.logs.open(identity, settings, { isNew, mustBeComplete }))
+        this.#incomplete.forget(partition)
+      } catch (error) {
+        if (!(error instanceof IncompleteLogError)) throw error
+        // If the replica was withdrawn during this attempt, `logFreed` starts the next one.
+        if (partition.removed || !this.#incomplete.mustBeComplete(partition)) return
+        this.#takeOffline(partition, error.message, 'warn')
+        this.#incomplete.add(partition, error)
+      }
     })
   }
 

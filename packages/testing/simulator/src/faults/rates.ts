@@ -33,7 +33,8 @@ const maxRates = {
   swapAddresses: 30,
   cutSites: 40,
   loseSite: 40,
-  strikeRevocation: 60
+  strikeRevocation: 60,
+  removeLogs: 30
 }
 
 export type FaultKind = keyof typeof maxRates
@@ -55,7 +56,8 @@ const minRates = {
   swapAddresses: 5,
   cutSites: 5,
   loseSite: 10,
-  strikeRevocation: 10
+  strikeRevocation: 10,
+  removeLogs: 10
 } satisfies Partial<Record<FaultKind, number>>
 
 /** Enables one more kind of fault, at a random rate. */

@@ -7,6 +7,7 @@ import type { SeededRandom } from '../world/random.ts'
 import { type DiskFaults, spareDir, workingDisk } from '../world/sim-disk.ts'
 import { damageSomeBatch } from './bit-flip.ts'
 import type { FaultKind } from './rates.ts'
+import { removeLogs } from './remove-logs.ts'
 import type { Step, Steps } from './steps.ts'
 import { swapAddresses } from './swap-addresses.ts'
 
@@ -150,6 +151,14 @@ const strikes: Record<FaultKind, (context: FaultContext) => boolean> = {
       node.powerCut()
       node.wipe()
       bootWhenDown(context, node, context.random.skewed(200, 4_000))
+    }),
+  removeLogs: (context) =>
+    withLossyNode(context, (node) => {
+      // A node that goes down alone usually leaves the ISR before it returns.
+      if (context.random.chance(0.5)) strikes.clusterPowerCut(context)
+      else powerCutAndBoot(context, node)
+      void removeLogs(node.disk)
+      node.damaged = true
     }),
   logDirFails: (context) =>
     withNode(context, context.cluster.logDirs.includes(spareDir) ? disksAtRisk(context) : [], (node) => {

@@ -23,9 +23,17 @@ export const replicationFollowerMutants: readonly Mutant[] = [
     }
   },
   {
+    name: 'removed-log-stays-electable',
+    in: 'open',
+    find: 'logs.open(identity, settings, { isNew, mustBeComplete })',
+    replace: 'logs.open(identity, settings, { isNew })',
+    breaks: 'A replica whose directory was removed starts with an empty log while it can still be elected.',
+    violates: ['P3', 'P6', 'P7']
+  },
+  {
     name: 'lost-log-recreated-uncounted',
     in: 'open',
-    find: 'logs.open(identity, settings, { isNew })',
+    find: 'logs.open(identity, settings, { isNew, mustBeComplete })',
     replace: 'logs.open(identity, settings, { isNew: true })',
     breaks:
       'A log is recreated while its replica is in sync or eligible, although the original log may be in an offline directory.',

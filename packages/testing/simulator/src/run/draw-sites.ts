@@ -41,7 +41,7 @@ export function withSteadyLoad(draw: Draw, seed: number): Draw {
 export const hasSites = (seed: number): boolean => new SeededRandom(seed ^ 0x517e5).chance(0.025)
 
 /** The loss of a site already destroys replicas. Together with one of these faults, it could destroy the last copy. */
-const diskLosses: readonly FaultKind[] = ['wipe', 'bitFlip', 'logDirFails', 'diskErrors']
+const diskLosses: readonly FaultKind[] = ['wipe', 'bitFlip', 'removeLogs', 'logDirFails', 'diskErrors']
 
 /**
  * Places five nodes in three sites, with a latency for each pair of sites. Two sites have two nodes each, so

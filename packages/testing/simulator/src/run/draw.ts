@@ -79,7 +79,7 @@ function drawFaultyRun(seed: number): Draw {
     topicConfigs: {},
     network: drawNetwork(random),
     disk: drawDisk(random),
-    faults: withHostFaults(withDirFailures(drawFaults(random)), seed),
+    faults: withRemovedLogs(withHostFaults(withDirFailures(drawFaults(random)), seed), seed),
     warmUpMs: 0,
     safetyMs: random.between(1_000, 4_500),
     properties: [
@@ -101,6 +101,12 @@ function withHostFaults(faults: FaultRates, seed: number): FaultRates {
   const [swaps, shortages] = [new SeededRandom(seed ^ 0xadd2), new SeededRandom(seed ^ 0xf11e)]
   const withSwaps = swaps.chance(0.15) ? withFault(faults, 'swapAddresses', swaps) : faults
   return shortages.chance(0.7) ? withSwaps : withFault(withSwaps, 'noDescriptors', shortages)
+}
+
+/** In half of the runs that damage logs, the same node also loses entire logs. */
+function withRemovedLogs(faults: FaultRates, seed: number): FaultRates {
+  const random = new SeededRandom(seed ^ 0x4e30)
+  return faults.has('bitFlip') && random.chance(0.5) ? withFault(faults, 'removeLogs', random) : faults
 }
 
 /** In most runs, the node count equals the replication factor. Runs with reassignments usually have more nodes. */
