@@ -15,7 +15,7 @@ broker=$1 polls=$2 node=$3 message=$4 stopped=0
 while :; do
   read -r -t ${POLL_INTERVAL_SECONDS}
   [ $? -le 128 ] && exit 0
-  read -r -n 40 stat < /proc/$broker/task/$broker/stat || exit 0
+  read -r -n 40 stat 2> /dev/null < /proc/$broker/task/$broker/stat || exit 0
   after=\${stat##*) }
   if [[ $after == T* ]]; then stopped=$((stopped + 1)); else stopped=0; fi
   if [ $stopped -ge $polls ]; then
