@@ -22,7 +22,7 @@ test('problems, warnings and incomplete checks are labelled and counted separate
     'PROBLEM  partitions: 1 partition has no leader (t-0): clients can neither produce nor consume',
     '         run `gregor why t-0` to see which broker needs attention',
     'warning  metrics: broker 1 cannot use 1 of its logs',
-    '         bring the other replicas back online, so that the broker can replicate from them',
+    '         start any replicas that are down; if none is down, check the log of this broker',
     'unknown  groups: not checked: timed out',
     '1 problem and 1 warning found, and 1 check is incomplete. Start here: 1 partition has no leader.'
   ])

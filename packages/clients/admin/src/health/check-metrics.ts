@@ -60,7 +60,7 @@ function brokerRules(own: BrokerVitals): Rule[] {
   // prettier-ignore
   return [
     ['log-failed', { count: own.failedLogs }, `${broker} cannot use ${own.failedLogs} of its logs`,
-      'bring the other replicas back online, so that the broker can replicate from them'],
+      'start any replicas that are down; if none is down, check the log of this broker'],
     ['log-damaged', events('damages', 60), `${broker} found corrupt data on its disks`,
       'the broker will replicate the data again; if this recurs, replace the disk and test the memory'],
     ['produce-fails', ongoing('failedProduces'),

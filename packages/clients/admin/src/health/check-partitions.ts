@@ -51,7 +51,7 @@ export function checkPartitions(facts: Facts): CheckResult {
   const risk = `${plural(atRisk, 'partition')} would reject acks=all writes after the next failure`
   const observations = [
     unhealthy('offline-partitions', offline, 'has no leader', 'clients can neither produce nor consume'),
-    unhealthy('leader-log-failed', failed, 'is offline', "the leader's log is corrupt or its disk is missing"),
+    unhealthy('leader-log-failed', failed, 'is offline', "the leader's log is corrupt or its files are missing"),
     unhealthy('under-min-isr', underMinIsr, 'rejects writes with acks=all', tooFew),
     unhealthy('under-replicated', underReplicated, 'is under-replicated', atRisk > 0 ? risk : 'writes continue'),
     ...adviceFor([...inSync, ...underReplicated, ...underMinIsr])

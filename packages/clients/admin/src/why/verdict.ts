@@ -98,7 +98,7 @@ function noteOf({ state, brokers, replicas, leaderLogFailed }: PartitionFacts, b
   const missing = facts.logBytes === undefined
   if (missing && facts.offlineDirs.length > 0)
     return `broker ${broker} has no log for this partition in its online log directories; ${facts.offlineDirs.join(', ')} is offline`
-  if (leaderLogFailed === true && broker === state.leader) return 'its log is damaged, or its disk is missing'
+  if (leaderLogFailed === true && broker === state.leader) return 'its log is damaged, or its files are missing'
   if (missing) return `broker ${broker} has no log for this partition yet`
   if (state.offline.includes(broker)) return `its log on broker ${broker} is offline`
   if (state.isr.includes(broker)) return moveOf(facts)
@@ -189,7 +189,7 @@ function whatToDo(facts: PartitionFacts, replicas: readonly ReplicaVerdict[]): s
       const binding = copy !== undefined && copy.leaderBytes > copy.ownBytes ? bindingLimits(copy) : []
       const keys = binding.map((limit) => `${limit.key} of broker ${limit.broker}`).join(' and ')
       if (binding.length > 0) todo.push(`raise ${keys}, or remove ${binding.length > 1 ? 'them' : 'it'}`)
-      else if (role !== 'copying')
+      else if (role !== 'copying' && leaderLogFailed !== true)
         todo.push(`wait for broker ${broker} to catch up; if it makes no progress, see its log`)
     }
   }

@@ -247,7 +247,7 @@ describe('the partition check', () => {
 
   test('reports a partition whose leader cannot use its log', () => {
     expect(reported({ failedLogs: { value: new Set(['t-0']) } })).toEqual([
-      "problem: 1 partition is offline (t-0): the leader's log is corrupt or its disk is missing"
+      "problem: 1 partition is offline (t-0): the leader's log is corrupt or its files are missing"
     ])
   })
 

@@ -53,9 +53,9 @@ describe('the diagnosis of a partition', () => {
   })
 
   test('is "offline" if the leader cannot use its log, even though the metadata lists a leader', () => {
-    const verdict = judgePartition({ ...facts({ isr: [1, 2, 3] }), leaderLogFailed: true })
+    const verdict = judgePartition({ ...facts({ isr: [1] }), leaderLogFailed: true })
     expect(verdict).toMatchObject({ status: 'offline', acksAll: { accepted: false } })
-    expect(verdict.replicas[0]!.note).toBe('its log is damaged, or its disk is missing')
+    expect(verdict.replicas[0]!.note).toBe('its log is damaged, or its files are missing')
     expect(verdict.todo).toEqual([expect.stringContaining('docs/runbooks/log-failed.md')])
   })
 
