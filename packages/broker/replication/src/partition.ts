@@ -4,6 +4,7 @@ import {
   Offset,
   SparseMap,
   SparseSet,
+  type BrokerEpoch,
   type BrokerId,
   type LeaderEpoch,
   type PartitionIndex,
@@ -64,7 +65,10 @@ export interface FetchWatcher {
 
 /** The position that a follower reports when it asks to replicate. */
 export interface FollowerPosition {
+  readonly brokerId: BrokerId
+  readonly brokerEpoch: BrokerEpoch
   readonly leaderEpoch: number
+  readonly lastEpoch: number
   readonly logEndOffset: number
 }
 
@@ -75,7 +79,7 @@ export interface PartitionHost {
   logFreed(partition: Partition): void
   /** Called when a request needs the partition. The partition's role change may still be queued. */
   takeRoleNow(partition: Partition): void
-  followerRejected(partition: Partition, follower: BrokerId, position: FollowerPosition): void
+  followerRejected(partition: Partition, position: FollowerPosition): void
 }
 
 export interface PartitionPorts {
@@ -198,8 +202,8 @@ export class Partition {
   }
 
   /** Called when this broker has responded to a follow request with an error. */
-  followerRejected(follower: BrokerId, position: FollowerPosition): void {
-    this.#ports.host.followerRejected(this, follower, position)
+  followerRejected(position: FollowerPosition): void {
+    this.#ports.host.followerRejected(this, position)
   }
 
   becomeLeader(): void {

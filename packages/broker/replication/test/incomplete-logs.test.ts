@@ -79,6 +79,18 @@ describe.each(Object.entries(losses))('an electable replica that has lost %s', (
     await expectInSync(cluster, RECORDS)
   })
 
+  test.each([2, 3])(
+    'hands over to the intact replica in an unclean election, if broker %i has the same loss',
+    async (other) => {
+      const cluster = await stoppedCluster({ minIsr: 1 })
+      for (const id of [1, other]) await lose(cluster.disks.get(id)!)
+      await boot(cluster, [1, 2, 3])
+      cluster.setSettings(topic, { 'unclean.leader.election.enable': true })
+      await cluster.advance(12_000)
+      await expectInSync(cluster, RECORDS)
+    }
+  )
+
   test('stays offline if it is the only candidate and other replicas have more records', async () => {
     const lines: string[] = []
     const cluster = await stoppedCluster({ minIsr: 1, logger: recordingLogger(lines) })

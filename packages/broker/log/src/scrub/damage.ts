@@ -5,7 +5,7 @@ import { DAMAGE_FILE } from '../layout.ts'
 
 /** Explains what happens to a damaged log and what an operator can do about it. */
 export const DAMAGE_ADVICE =
-  'The log stays closed to avoid silently losing acknowledged records. Once another broker leads the partition, the directory is renamed and the records are copied from the leader. If no other replica can become leader, restore the directory from a backup, or allow an unclean election. If there is no other replica, you can stop the broker and move the directory away to start with an empty log.'
+  'The log stays closed to avoid silently losing acknowledged records. Once another broker leads the partition, the directory is renamed and the records are copied from the leader. If no other replica can become leader, restore the directory from a backup, or see docs/runbooks/log-failed.md. If there is no other replica, you can stop the broker and move the directory away to start with an empty log.'
 
 /**
  * Marks a log as damaged by writing a file to its directory. Without this file, a startup that checks only the tail of

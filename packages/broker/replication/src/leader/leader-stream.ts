@@ -222,7 +222,7 @@ export class LeaderStream {
       restartFollower(partition.openLog, (restart) => this.#pusher.say({ ...push, ...restart }))
     else {
       this.#pusher.say({ ...push, errorCode: verdict.errorCode })
-      partition.followerRejected(this.follower, request)
+      partition.followerRejected({ ...request, brokerId: this.follower, brokerEpoch: this.#brokerEpoch })
     }
   }
 

@@ -4,8 +4,8 @@ import { LogDirOfflineError, type LogManager } from '@gregor/log'
 import { ErrorCode, errorInfo } from '@gregor/protocol'
 import type { ReplicationContext } from '../context.ts'
 import type { AlterPartitionItem, AlterPartitionManager } from '../isr/alter-partition-manager.ts'
-import type { Partition } from '../partition.ts'
-import { withdrawalBackoffMs, withdrawalOf } from './withdrawal.ts'
+import type { FollowerPosition, Partition } from '../partition.ts'
+import { Withdrawal } from './withdrawal.ts'
 
 export interface DamagedReplicasPorts {
   readonly context: ReplicationContext
@@ -18,13 +18,13 @@ export interface DamagedReplicasPorts {
 /** A replica whose log is damaged (a CorruptLogError) or inaccessible (a LogDirOfflineError). */
 interface Damaged {
   readonly damage: Error
-  readonly withdrawal: AlterPartitionItem
+  readonly request: AlterPartitionItem
+  withdrawal: Withdrawal
   /**
    * The leader epoch in which the controller removed the replica from the ISR, or undefined if the replica has not been
    * removed yet.
    */
   withdrawnIn: LeaderEpoch | undefined
-  refusals: number
 }
 
 /**
@@ -53,12 +53,13 @@ export class DamagedReplicas {
   add(partition: Partition, damage: Error): void {
     if (this.#damaged.has(partition)) return
     this.#rebuilding.delete(partition)
-    const withdrawal: AlterPartitionItem = {
+    const withdrawal = new Withdrawal(this.#ports.context, partition)
+    const request: AlterPartitionItem = {
       change: () => this.#withdrawalOf(partition),
       answered: (outcome) => this.#onResponse(partition, outcome)
     }
-    this.#damaged.set(partition, { damage, withdrawal, withdrawnIn: undefined, refusals: 0 })
-    this.#ports.alterPartition.submit(withdrawal)
+    this.#damaged.set(partition, { damage, request, withdrawal, withdrawnIn: undefined })
+    this.#ports.alterPartition.submit(request)
   }
 
   /**
@@ -81,7 +82,7 @@ export class DamagedReplicas {
     const leads = partition.metadata.leader === this.#ports.context.self.brokerId
     if (damaged === undefined || (damaged.withdrawnIn !== undefined && !leads)) return
     damaged.withdrawnIn = undefined
-    this.#ports.alterPartition.submit(damaged.withdrawal)
+    this.#ports.alterPartition.submit(damaged.request)
   }
 
   /** Renames the log directory, but does not create a new log. If this fails, the replica stays marked as damaged. */
@@ -102,7 +103,7 @@ export class DamagedReplicas {
     this.forget(partition)
     context.logger.warn(
       { partition: partition.name, leader, leaderEpoch, folder: directory },
-      'The directory of a damaged replica was renamed, and its records are being copied from the leader. Remove the renamed directory when it is no longer needed'
+      'The directory of a damaged replica was renamed, and its records are being copied from the leader. Keep the renamed directory until you have checked that the partition has all its records'
     )
   }
 
@@ -118,6 +119,10 @@ export class DamagedReplicas {
     logger.info({ partition: partition.name, leader, isr }, 'A damaged replica has been rebuilt and is in sync again')
   }
 
+  noteFollower(partition: Partition, position: FollowerPosition): void {
+    this.#damaged.get(partition)?.withdrawal.noteFollower(position)
+  }
+
   forget(partition: Partition): void {
     this.#damaged.delete(partition)
   }
@@ -126,7 +131,7 @@ export class DamagedReplicas {
   #withdrawalOf(partition: Partition): IsrChange | undefined {
     const damaged = this.#damaged.get(partition)
     if (damaged === undefined || damaged.withdrawnIn !== undefined) return undefined
-    return withdrawalOf(partition)
+    return damaged.withdrawal.change()
   }
 
   #onResponse(partition: Partition, outcome: IsrChangeOutcome): number | undefined {
@@ -134,7 +139,7 @@ export class DamagedReplicas {
     if (damaged === undefined) return undefined
     if (outcome.errorCode !== ErrorCode.NONE) return this.#refused(partition, damaged, outcome.errorCode)
     const { leaderEpoch, leader, isr } = outcome
-    damaged.refusals = 0
+    damaged.withdrawal = new Withdrawal(this.#ports.context, partition)
     damaged.withdrawnIn = leaderEpoch
     const fields = { partition: partition.name, leader, leaderEpoch, isr }
     this.#ports.context.logger.info(fields, 'A damaged replica can no longer be elected leader')
@@ -143,14 +148,14 @@ export class DamagedReplicas {
   }
 
   #refused(partition: Partition, damaged: Damaged, errorCode: number): number {
-    const { logger, limits } = this.#ports.context
+    const { logger } = this.#ports.context
     const fields = { partition: partition.name, error: errorInfo(errorCode).name }
     if (errorCode === ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE) {
       const advice =
         'A replica is unusable, and no other replica can lead its partition. No data is discarded. The partition stays offline until another replica returns or the directory is restored'
-      if (damaged.refusals === 0) logger.error({ ...fields, reason: damaged.damage.message }, advice)
+      if (!damaged.withdrawal.isLastCandidate) logger.error({ ...fields, reason: damaged.damage.message }, advice)
     } else
       logger.info(fields, 'The controller has not yet made a damaged replica ineligible for leadership; retrying soon')
-    return withdrawalBackoffMs(limits, damaged.refusals++)
+    return damaged.withdrawal.refused(errorCode)
   }
 }

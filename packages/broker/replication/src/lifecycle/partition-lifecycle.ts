@@ -1,4 +1,4 @@
-import { asError, type BrokerId, TimeSlicedQueue } from '@gregor/base'
+import { asError, TimeSlicedQueue } from '@gregor/base'
 import {
   CorruptLogError,
   IncompleteLogError,
@@ -193,8 +193,9 @@ export class PartitionLifecycle implements PartitionHost {
     if (opened) this.#maybeSettled()
   }
 
-  followerRejected(partition: Partition, follower: BrokerId, position: FollowerPosition): void {
-    this.#incomplete.noteFollower(partition, follower, position)
+  followerRejected(partition: Partition, position: FollowerPosition): void {
+    this.#damaged.noteFollower(partition, position)
+    this.#incomplete.noteFollower(partition, position)
   }
 
   takeRoleNow(partition: Partition): void {
