@@ -52,8 +52,8 @@ describe('the diagnosis of a partition', () => {
     })
   })
 
-  test('is "offline" if the leader cannot use its log, even though the metadata lists a leader', () => {
-    const verdict = judgePartition({ ...facts({ isr: [1] }), leaderLogFailed: true })
+  test.each([[[1, 2, 3]], [[1]]])('is "offline" if the listed leader cannot use its log (ISR %j)', (isr) => {
+    const verdict = judgePartition({ ...facts({ isr }), leaderLogFailed: true })
     expect(verdict).toMatchObject({ status: 'offline', acksAll: { accepted: false } })
     expect(verdict.replicas[0]!.note).toBe('its log is damaged, or its files are missing')
     expect(verdict.todo).toEqual([expect.stringContaining('docs/runbooks/log-failed.md')])
