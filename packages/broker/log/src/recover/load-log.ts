@@ -17,6 +17,7 @@ import { resumeSegment } from '../segment/resume-segment.ts'
 import { reindexSegment, scanEpochs } from '../segment/scan-segment.ts'
 import { indexMaxTimestamp, Segment } from '../segment/segment.ts'
 import type { LogIdentity } from '../types.ts'
+import { confirmEnd } from './confirm-end.ts'
 import { type DirectoryContent, loadSegments } from './load-segments.ts'
 import { firstToCheck, recoverSegments } from './recover-log.ts'
 import { saveRecovered } from './save-recovered.ts'
@@ -40,7 +41,7 @@ export interface LoadOptions {
 }
 
 const START = Offset(0)
-const NOTHING: DirectoryContent = { segments: [], snapshots: [], hasMirrorHistory: false, hadLaterSegment: false }
+const NOTHING: DirectoryContent = { segments: [], snapshots: [], hasMirrorHistory: false }
 /** If opening a log takes longer than this, the broker logs an info message. */
 const SLOW_MS = 1_000
 
@@ -141,7 +142,9 @@ async function openSegments(
 async function resume(services: LogServices, segments: Segment[], content: DirectoryContent): Promise<Segment[]> {
   const last = segments.at(-1)!
   const newest = Offset(content.snapshots.at(-1) ?? -1)
-  await resumeSegment(services, last, newest > last.baseOffset && !content.hadLaterSegment ? newest : undefined)
+  const end = newest > last.baseOffset && last.sizeBytes > 0 ? newest : undefined
+  await resumeSegment(services, last, end)
+  if (end !== undefined) last.nextOffset = await confirmEnd(services, last)
   return segments
 }
 

@@ -32,8 +32,6 @@ export interface DirectoryContent {
   /** End offsets of the producer snapshots, ascending. */
   readonly snapshots: number[]
   readonly hasMirrorHistory: boolean
-  /** True if an index shows that there used to be a segment after the last one. */
-  readonly hadLaterSegment: boolean
 }
 
 /**
@@ -68,8 +66,7 @@ export async function loadSegments(
   const segments = await Promise.all(
     bases.map((baseOffset) => statSegment(services, directory, { baseOffset: Offset(baseOffset), names: present }))
   )
-  const hadLaterSegment = offsetsOf(OFFSET_INDEX_SUFFIX).some((base) => base > (all.at(-1) ?? -1))
-  return { segments, snapshots, hasMirrorHistory: present.has(MIRROR_HISTORY_FILE), hadLaterSegment }
+  return { segments, snapshots, hasMirrorHistory: present.has(MIRROR_HISTORY_FILE) }
 }
 
 /**

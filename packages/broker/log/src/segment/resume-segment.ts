@@ -1,5 +1,7 @@
 import { Offset, TimestampMs } from '@gregor/base'
 import { BATCH_HEADER_BYTES, lastOffsetOf, maxTimestampOf } from '@gregor/protocol'
+import { CorruptLogError } from '../errors.ts'
+import { OFFSET_INDEX_ENTRY_BYTES } from '../index/offset-index.ts'
 import { rebuildIndexes } from '../index/rebuild-indexes.ts'
 import { readTimeEntry, TIME_INDEX_ENTRY_BYTES, type TimeEntry } from '../index/time-index.ts'
 import type { LogServices } from '../log-state.ts'
@@ -62,12 +64,24 @@ function isTrue(segment: Segment, before: TimeEntry | undefined, last: TimeEntry
 }
 
 /** Finds the offset after the last batch. Scans from the last offset index entry, or from 0 if the entry is invalid. */
-async function findEnd(services: LogServices, segment: Segment): Promise<Offset> {
-  await segment.offsetIndex.load(services.files)
-  const last = segment.offsetIndex.loaded?.at(-1)
-  const position = last === undefined ? 0 : last.buffer.readInt32BE(last.at + 4)
-  const end = position > 0 && position < segment.sizeBytes ? await endFrom(services, segment, position) : undefined
-  return end ?? endFrom(services, segment, 0)
+export async function findEnd(services: LogServices, segment: Segment): Promise<Offset> {
+  const position = await lastIndexedPosition(services, segment)
+  try {
+    if (position > 0 && position < segment.sizeBytes) return await endFrom(services, segment, position)
+  } catch (error) {
+    if (!(error instanceof CorruptLogError)) throw error
+  }
+  return endFrom(services, segment, 0)
+}
+
+async function lastIndexedPosition(services: LogServices, { offsetIndex }: Segment): Promise<number> {
+  const unwritten = offsetIndex.pending.at(-1)
+  if (unwritten !== undefined) return unwritten.buffer.readInt32BE(unwritten.at + 4)
+  if (offsetIndex.count === 0) return 0
+  const entry = await services.files.use(offsetIndex.path, 'write', (file) =>
+    readExactly(file, (offsetIndex.count - 1) * OFFSET_INDEX_ENTRY_BYTES, OFFSET_INDEX_ENTRY_BYTES)
+  )
+  return entry.length === OFFSET_INDEX_ENTRY_BYTES ? entry.readInt32BE(4) : 0
 }
 
 async function endFrom(services: LogServices, segment: Segment, from: number): Promise<Offset> {

@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import { PartitionIndex } from '@gregor/base'
+import { BATCH, batchBytesOf } from '@gregor/protocol'
 import { IncompleteLogError, type MemoryFileSystem, memoryFileSystem } from '../../src/index.ts'
 import { append, at, flushed, openLogs, orders, smallLog } from '../support/logs.ts'
 
@@ -31,6 +32,11 @@ const losses: Record<string, (disk: MemoryFileSystem, segments: string[]) => Pro
   },
   'all its segments were removed': (disk, segments) => Promise.all(segments.map((path) => disk.remove(path))),
   'its last segment was removed': (disk, segments) => disk.remove(segments.at(-1)!),
+  'its last segment was removed together with its indexes': async (disk, segments) => {
+    for (const suffix of ['.log', '.index', '.timeindex', '.snapshot']) {
+      await disk.remove(segments.at(-1)!.replace('.log', suffix))
+    }
+  },
   'its last segment was emptied': (disk, segments) => disk.replaceFile(segments.at(-1)!, '')
 }
 
@@ -58,6 +64,28 @@ describe.each(Object.entries(losses))('a cleanly stopped log, after %s,', (_, lo
     const reopened = await (await openLogs(disk.crash())).open(orders, config, complete)
     expect(reopened.logEndOffset).toBe(log.logEndOffset)
   })
+})
+
+test.each(['with', 'without'])('a log %s snapshots is complete even if its offset index is wrong', async (kind) => {
+  const { disk, segments } = await stoppedLog()
+  const snapshots = (await disk.list(directory)).filter((name) => name.endsWith('.snapshot'))
+  for (const name of kind === 'without' ? snapshots : []) await disk.remove(`${directory}/${name}`)
+  const entryInsideFirstBatch = Uint8Array.of(0, 0, 0, 1, 0, 0, 0, 7)
+  await disk.replaceFile(segments.at(-1)!.replace('.log', '.index'), entryInsideFirstBatch)
+  expect(await (await openLogs(disk)).open(orders, config, complete)).toMatchObject({ logEndOffset: RECORDS })
+})
+
+test("a flipped bit in the last batch's offsets or length does not change the log end offset", async () => {
+  const { disk, segments } = await stoppedLog()
+  const intact = await disk.readFile(segments.at(-1)!)
+  const lastBatch = intact.length - batchBytesOf(intact)
+  for (let bit = 0; bit < BATCH.BASE_TIMESTAMP * 8; bit++) {
+    const [copy, damaged] = [disk.kill(), Buffer.from(intact)]
+    damaged[lastBatch + (bit >> 3)]! ^= 1 << (bit & 7)
+    await copy.replaceFile(segments.at(-1)!, damaged)
+    const { logEndOffset } = await (await openLogs(copy)).open(orders, config)
+    expect({ bit, logEndOffset }).toEqual({ bit, logEndOffset: RECORDS })
+  }
 })
 
 describe('a log without a directory', () => {
