@@ -76,7 +76,10 @@ function fileUser(state: LogState, services: LogServices, segment: Segment): Fil
       if (errorCode(error) !== 'ENOENT') throw error
     }
     // Retention renames a segment and keeps it for file.delete.delay.ms, so responses in progress can still finish.
-    const renamed = await services.fileSystem.open(segment.path + DELETED_SUFFIX, 'read')
+    const renamed = await services.fileSystem.open(segment.path + DELETED_SUFFIX, 'read').catch((error: unknown) => {
+      if (errorCode(error) !== 'ENOENT') throw error
+      throw new Error(`a segment of ${logName(state)} was deleted or moved before its records were sent`)
+    })
     try {
       return await checked(renamed)
     } finally {

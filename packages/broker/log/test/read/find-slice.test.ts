@@ -166,6 +166,15 @@ describe('a file slice', () => {
     expect((await bytesOf(slice!)).equals(before)).toBe(true)
   })
 
+  test('names its partition if its file has been deleted in the meantime', async () => {
+    const config = { 'segment.bytes': 1_500_000, 'retention.bytes': 1_000_000 }
+    const { disk, log } = await filledLogs({ batchSizes: largeBatches, config })
+    const slice = await firstSlice(log)
+    await log.applyRetention()
+    await disk.remove('/data/orders-0/00000000000000000000.log.deleted')
+    await expect(bytesOf(slice!)).rejects.toThrow(/orders-0.* was deleted or moved before its records were sent/)
+  })
+
   test('cannot be read after the topic was deleted and recreated', async () => {
     const { logs, log } = await filledLogs({ batchSizes: largeBatches })
     const slice = await firstSlice(log)
