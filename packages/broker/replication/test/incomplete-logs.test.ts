@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import type { MemoryFileSystem } from '@gregor/log'
+import { originRecord, recoveryRecords } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { recordingLogger } from './support/recording-logger.ts'
 import { p0, SimCluster, type SimClusterOptions, topic, topicId, valuesOf } from './support/sim-cluster.ts'
@@ -149,6 +150,27 @@ describe('a missing directory', () => {
     await boot(cluster, [3])
     await expectInSync(cluster, RECORDS)
     expect(cluster.image.leaderEpoch).toBe(leaderEpoch)
+  })
+
+  test('is opened as an empty log during a quorum recovery, so that the controller can compare it', async () => {
+    const cluster = await stoppedCluster({ minIsr: 1 })
+    await lose(cluster.disks.get(1)!)
+    cluster.controller.commit(recoveryRecords(cluster.controller.store, 1))
+    await cluster.bootFenced(1)
+    await cluster.advance(3_000)
+    expect(cluster.log(1).logEndOffset).toBe(0)
+  })
+
+  test.each([
+    ['is accepted if the followers have only records that are in the bucket', RECORDS, false],
+    ['stays offline if the followers have later records than the bucket', RECORDS - 1, true]
+  ])('of a restored topic %s', async (_, endOffset, isOffline) => {
+    const cluster = await stoppedCluster({ minIsr: 1 })
+    await lose(cluster.disks.get(1)!)
+    const origin = { epoch: 0, partitions: [{ startOffset: 0, endOffset, epochs: [[0, 0] as const] }] }
+    cluster.controller.commit([originRecord(topicId, origin)])
+    await boot(cluster, [1, 2, 3])
+    expect(cluster.node(1).manager.isOffline(topicId, p0)).toBe(isOffline)
   })
 
   test('is no longer reported to the controller after its topic is deleted', async () => {
