@@ -309,7 +309,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
   }
 
   scrub(upTo: Offset): LogScrub {
-    return new LogScrub(this.#state, this.#services, { upTo })
+    return new LogScrub(this.#state, this.#services, { upTo, mayHaveGaps: () => this.mayHaveGaps })
   }
 
   async reportDamage(damage: CorruptLogError): Promise<void> {

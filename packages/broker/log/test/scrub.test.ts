@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import { type MetricDefinition, type Metrics, noMetrics, PartitionIndex } from '@gregor/base'
+import { type MetricDefinition, type Metrics, noMetrics, PartitionIndex, silentLogger } from '@gregor/base'
 import { baseOffsetOf, batchBytesOf } from '@gregor/protocol'
 import {
   CorruptLogError,
@@ -80,6 +80,24 @@ describe('the scrubber', () => {
     await logs.close()
     const again = await openLogs(disk)
     await expect(again.open(orders, config)).rejects.toThrow(/damaged\.txt says: .* wrong checksum/)
+  })
+
+  test.each([
+    ['reports the offsets of a removed middle segment', 'delete', true],
+    ['does not report a gap between the segments of a compacted log', 'compact', false]
+  ] as const)('%s', async (_, policy, isReported) => {
+    const { disk, logs } = await world()
+    await logs.close()
+    const [, second, third] = (await disk.list(directory)).filter((name) => name.endsWith('.log'))
+    await disk.remove(`${directory}/${second}`)
+    const [time, errors] = [new ManualTime(), new Array<object>()]
+    const logger = { ...silentLogger, error: (fields: object) => void errors.push(fields) }
+    const reopened = await openLogs(disk, { time, logger, 'log.scrub.bytes.per.second': 1 << 20, scrubDelayMs: 0 })
+    const log = await reopened.open(orders, { ...config, 'cleanup.policy': [policy] })
+    await pass(time, 1000)
+    const gap = { from: Number.parseInt(second!, 10), to: Number.parseInt(third!, 10) - 1 }
+    expect(errors).toMatchObject(isReported ? [gap] : [])
+    expect(log.failure).toBeUndefined()
   })
 
   test('leaves an intact log unchanged and pauses after a full pass', async () => {

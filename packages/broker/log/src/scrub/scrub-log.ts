@@ -44,6 +44,14 @@ interface PartialBatch {
   crcSoFar: number
 }
 
+interface ScrubOptions {
+  readonly from?: number
+  readonly segments?: number
+  readonly upTo?: number
+  /** If this returns false, offsets that are missing between two segments are logged. */
+  readonly mayHaveGaps?: () => boolean
+}
+
 /**
  * Checks that every batch in a log's files is complete, is in order, and matches its checksum. The log stays in use
  * during the check. A segment is skipped if it is truncated, removed or replaced while it is being checked.
@@ -52,6 +60,7 @@ export class LogScrub {
   readonly #state: LogState
   readonly #services: LogServices
   readonly #upTo: number
+  readonly #mayHaveGaps: () => boolean
   #from: number
   #segments: number
   #cursor: ScrubCursor | undefined
@@ -60,14 +69,11 @@ export class LogScrub {
    * Checks all segments by default. If `segments` is given, only that many are checked, starting at offset `from`. If
    * `upTo` is given, the check ends as soon as it has passed that offset.
    */
-  constructor(
-    state: LogState,
-    services: LogServices,
-    options: { readonly from?: number; readonly segments?: number; readonly upTo?: number }
-  ) {
+  constructor(state: LogState, services: LogServices, options: ScrubOptions) {
     this.#state = state
     this.#services = services
     this.#upTo = options.upTo ?? Infinity
+    this.#mayHaveGaps = options.mayHaveGaps ?? (() => true)
     this.#from = options.from ?? 0
     this.#segments = options.segments ?? Infinity
   }
@@ -120,7 +126,20 @@ export class LogScrub {
     }
     const fault = this.#isStable(cursor) ? checkPiece(cursor, piece) : undefined
     if (fault !== undefined) throw this.#damage(cursor, fault)
+    if (cursor.position === segment.sizeBytes && this.#isStable(cursor)) this.#reportGapAfter(cursor)
     return piece.length
+  }
+
+  /** A gap does not fail the log, because Kafka may have compacted the files before Gregor first opened them. */
+  #reportGapAfter({ segment, nextOffset }: ScrubCursor): void {
+    const { segments, logStartOffset } = this.#state
+    const next = segments.slice(segments.indexOf(segment) + 1).find(({ sizeBytes }) => sizeBytes > 0)
+    const from = Math.max(nextOffset, logStartOffset)
+    if (next === undefined || next.baseOffset <= from || this.#mayHaveGaps()) return
+    this.#services.logger.error(
+      { log: logName(this.#state), from, to: next.baseOffset - 1 },
+      'Offsets are missing between two segments, so consumers of this replica skip them. Unless the topic was once compacted, a segment file has been lost. See docs/runbooks/log-failed.md'
+    )
   }
 
   #damage({ segment, position, nextOffset }: ScrubCursor, fault: string): CorruptLogError {
