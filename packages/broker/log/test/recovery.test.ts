@@ -15,13 +15,19 @@ const step = Number(process.env['DAMAGE_STEP'] ?? 1)
  */
 async function stoppedLog(
   stopped: 'clean' | 'killed',
-  batches = 30
+  batches = 30,
+  intervalMs = 0
 ): Promise<{ disk: MemoryFileSystem; content: Buffer }> {
   const disk = memoryFileSystem()
   const logs = await openLogs(disk)
   const log = await logs.open(orders, config)
   for (let index = 0; index < batches; index++) {
-    append(log, [`value ${index}`], { inEpoch: index >> 3, producerId: 1, producerEpoch: 0, baseSequence: index })
+    const producer = { producerId: 1, producerEpoch: 0, baseSequence: index }
+    append(log, [`value ${index}`], {
+      ...producer,
+      inEpoch: index >> 3,
+      timestamp: 1_700_000_000_000 + index * intervalMs
+    })
   }
   await flushed(log)
   const content = await readAll(log)
@@ -275,14 +281,17 @@ describe('after a crash', () => {
 })
 
 describe('after a clean shutdown', () => {
-  test('opening a log reads only one batch header from its segments', async () => {
-    const { disk, content } = await stoppedLog('clean')
+  test.each([
+    ['only one batch header if the time index confirms the log end', 1, 1],
+    ['the last batches as well if their timestamps do not increase', 0, 2]
+  ])('opening a log reads %s', async (_, intervalMs, expectedReads) => {
+    const { disk, content } = await stoppedLog('clean', 30, intervalMs)
     let reads = 0
     disk.intercept(({ kind, path }) => {
       if (kind === 'read' && path.endsWith('.log')) reads++
     })
     const log = await reopen(disk)
-    expect(reads).toBe(1)
+    expect(reads).toBe(expectedReads)
     expect(log).toMatchObject({ logEndOffset: 30, flushedOffset: 30, lastEpoch: 3 })
     expect((await readAll(log)).equals(content)).toBe(true)
   })
