@@ -54,7 +54,7 @@ function floorEntry(
 ): OffsetEntry | undefined {
   if (entries === undefined) return undefined
   const count = entries.countUntil(
-    (buffer, at) => baseOffset + buffer.readInt32BE(at) > offset || buffer.readInt32BE(at + 4) > positionMax
+    (buffer, at) => baseOffset + buffer.readInt32BE(at) > offset || readEntryPosition(buffer, at) > positionMax
   )
   const entry = count === 0 ? undefined : entries.at(count - 1)
   if (entry === undefined) return undefined
@@ -62,7 +62,11 @@ function floorEntry(
 }
 
 export function readOffsetEntry(buffer: Buffer, at: number, baseOffset: Offset): OffsetEntry {
-  return { lastOffset: Offset(baseOffset + buffer.readInt32BE(at)), position: buffer.readInt32BE(at + 4) }
+  return { lastOffset: Offset(baseOffset + buffer.readInt32BE(at)), position: readEntryPosition(buffer, at) }
+}
+
+export function readEntryPosition(buffer: Buffer, at: number): number {
+  return buffer.readInt32BE(at + 4)
 }
 
 export function isAscending(index: IndexFile): boolean {
@@ -78,6 +82,6 @@ export function isAscending(index: IndexFile): boolean {
 
 /** Number of entries whose batch begins before `position`. All entries must be loaded. */
 export function countBefore(index: IndexFile, position: number): number {
-  const isBeyond = (buffer: Buffer, at: number): boolean => buffer.readInt32BE(at + 4) >= position
+  const isBeyond = (buffer: Buffer, at: number): boolean => readEntryPosition(buffer, at) >= position
   return (index.loaded?.countUntil(isBeyond) ?? 0) + index.pending.countUntil(isBeyond)
 }

@@ -1,9 +1,9 @@
-import { Offset } from '@gregor/base'
 import { readBatchHeader } from '@gregor/protocol'
 import { CorruptLogError } from '../errors.ts'
 import type { LogServices } from '../log-state.ts'
 import { emptiedSegment, indexBatch, scanSegment } from '../segment/scan-segment.ts'
 import { indexMaxTimestamp, type Segment } from '../segment/segment.ts'
+import { readEntryPosition } from './offset-index.ts'
 import { readTimeEntry } from './time-index.ts'
 
 /** The number of log bytes between two index entries. This is Kafka's default for index.interval.bytes. */
@@ -28,12 +28,12 @@ export async function rebuildIndexes(services: LogServices, segment: Segment): P
   indexMaxTimestamp(rebuilt)
   const position = segment.offsetIndex.pending.at(0)
   const time = segment.timeIndex.pending.at(0)
-  const firstPosition = position === undefined ? Infinity : position.buffer.readInt32BE(position.at + 4)
+  const firstPosition = position === undefined ? Infinity : readEntryPosition(position.buffer, position.at)
   const firstOffset = time === undefined ? Infinity : readTimeEntry(time.buffer, time.at, segment.baseOffset).offset
-  segment.offsetIndex.replaceLoaded(rebuilt.offsetIndex, (buffer, at) => buffer.readInt32BE(at + 4) >= firstPosition)
+  segment.offsetIndex.replaceLoaded(rebuilt.offsetIndex, (buffer, at) => readEntryPosition(buffer, at) >= firstPosition)
   segment.timeIndex.replaceLoaded(
     rebuilt.timeIndex,
-    (buffer, at) => Offset(segment.baseOffset + buffer.readInt32BE(at + 8)) >= firstOffset
+    (buffer, at) => readTimeEntry(buffer, at, segment.baseOffset).offset >= firstOffset
   )
   return rebuilt
 }

@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { Offset, TimestampMs } from '@gregor/base'
 import { BATCH_HEADER_BYTES, baseOffsetOf, lastOffsetOf, maxTimestampOf } from '@gregor/protocol'
 import { identifyDirectory, replaceIndexes, saveEpochs } from '../flush/save-log.ts'
-import { countBefore } from '../index/offset-index.ts'
+import { countBefore, readEntryPosition } from '../index/offset-index.ts'
 import { countUpTo, readTimeEntry } from '../index/time-index.ts'
 import { countAbortedBefore } from '../index/transaction-index.ts'
 import { offsetFileName, parseOffsetFileName, SNAPSHOT_SUFFIX } from '../layout.ts'
@@ -157,7 +157,7 @@ async function findMaxTimestamp(services: LogServices, segment: Segment): Promis
   let max = { timestampMs: NO_TIMESTAMP, offset: Offset(-1) }
   if (time !== undefined) max = readTimeEntry(time.buffer, time.at, segment.baseOffset)
   segment.indexedTimestampMs = max.timestampMs
-  const from = time === undefined || indexed === undefined ? 0 : indexed.buffer.readInt32BE(indexed.at + 4)
+  const from = time === undefined || indexed === undefined ? 0 : readEntryPosition(indexed.buffer, indexed.at)
   const visit = (buffer: Buffer, at: number): void => {
     const timestampMs = TimestampMs(maxTimestampOf(buffer, at))
     if (timestampMs > max.timestampMs) max = { timestampMs, offset: Offset(lastOffsetOf(buffer, at)) }

@@ -132,10 +132,11 @@ export class LogScrub {
 
   /** A gap does not fail the log, because Kafka may have compacted the files before Gregor first opened them. */
   #reportGapAfter({ segment, nextOffset }: ScrubCursor): void {
+    if (this.#mayHaveGaps()) return
     const { segments, logStartOffset } = this.#state
     const next = segments.slice(segments.indexOf(segment) + 1).find(({ sizeBytes }) => sizeBytes > 0)
     const from = Math.max(nextOffset, logStartOffset)
-    if (next === undefined || next.baseOffset <= from || this.#mayHaveGaps()) return
+    if (next === undefined || next.baseOffset <= from) return
     this.#services.logger.error(
       { log: logName(this.#state), from, to: next.baseOffset - 1 },
       'Offsets are missing between two segments, so consumers of this replica skip them. Unless the topic was once compacted, a segment file has been lost. See docs/runbooks/log-failed.md'

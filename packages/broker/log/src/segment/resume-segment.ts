@@ -1,7 +1,7 @@
 import { Offset, TimestampMs } from '@gregor/base'
 import { BATCH_HEADER_BYTES, lastOffsetOf, maxTimestampOf } from '@gregor/protocol'
 import { CorruptLogError } from '../errors.ts'
-import { OFFSET_INDEX_ENTRY_BYTES } from '../index/offset-index.ts'
+import { OFFSET_INDEX_ENTRY_BYTES, readEntryPosition } from '../index/offset-index.ts'
 import { rebuildIndexes } from '../index/rebuild-indexes.ts'
 import { readTimeEntry, TIME_INDEX_ENTRY_BYTES, type TimeEntry } from '../index/time-index.ts'
 import type { LogServices } from '../log-state.ts'
@@ -76,12 +76,12 @@ export async function findEnd(services: LogServices, segment: Segment): Promise<
 
 async function lastIndexedPosition(services: LogServices, { offsetIndex }: Segment): Promise<number> {
   const unwritten = offsetIndex.pending.at(-1)
-  if (unwritten !== undefined) return unwritten.buffer.readInt32BE(unwritten.at + 4)
+  if (unwritten !== undefined) return readEntryPosition(unwritten.buffer, unwritten.at)
   if (offsetIndex.count === 0) return 0
   const entry = await services.files.use(offsetIndex.path, 'write', (file) =>
     readExactly(file, (offsetIndex.count - 1) * OFFSET_INDEX_ENTRY_BYTES, OFFSET_INDEX_ENTRY_BYTES)
   )
-  return entry.length === OFFSET_INDEX_ENTRY_BYTES ? entry.readInt32BE(4) : 0
+  return entry.length === OFFSET_INDEX_ENTRY_BYTES ? readEntryPosition(entry, 0) : 0
 }
 
 async function endFrom(services: LogServices, segment: Segment, from: number): Promise<Offset> {
