@@ -281,20 +281,20 @@ describe('after a crash', () => {
 })
 
 describe('after a clean shutdown', () => {
-  test.each([
-    ['only one batch header if the time index confirms the log end', 1, 1],
-    ['the last batches as well if their timestamps do not increase', 0, 2]
-  ])('opening a log reads %s', async (_, intervalMs, expectedReads) => {
-    const { disk, content } = await stoppedLog('clean', 30, intervalMs)
-    let reads = 0
-    disk.intercept(({ kind, path }) => {
-      if (kind === 'read' && path.endsWith('.log')) reads++
-    })
-    const log = await reopen(disk)
-    expect(reads).toBe(expectedReads)
-    expect(log).toMatchObject({ logEndOffset: 30, flushedOffset: 30, lastEpoch: 3 })
-    expect((await readAll(log)).equals(content)).toBe(true)
-  })
+  test.each([0, 1])(
+    'opening a log reads only its first and last batches (timestamps %i ms apart)',
+    async (intervalMs) => {
+      const { disk, content } = await stoppedLog('clean', 30, intervalMs)
+      let reads = 0
+      disk.intercept(({ kind, path }) => {
+        if (kind === 'read' && path.endsWith('.log')) reads++
+      })
+      const log = await reopen(disk)
+      expect(reads).toBe(2)
+      expect(log).toMatchObject({ logEndOffset: 30, flushedOffset: 30, lastEpoch: 3 })
+      expect((await readAll(log)).equals(content)).toBe(true)
+    }
+  )
 
   test('the clean-shutdown marker is trusted only once', async () => {
     const { disk } = await stoppedLog('clean')

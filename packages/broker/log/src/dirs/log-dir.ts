@@ -272,7 +272,8 @@ export class LogDir implements LogHost {
       recoveryPoint: saved?.recoveryPoint,
       logStartOffset: saved?.logStartOffset,
       highWatermark: saved?.highWatermark,
-      compacted: saved?.cleanedOffset !== undefined
+      compacted: saved?.cleanedOffset !== undefined,
+      mustBeComplete
     }
     const read = (): Promise<LogState> => loadLog(services, options)
     const loading = known ? surveyed.during(path, { logs: this.partitionCount }, read) : read()
@@ -280,7 +281,7 @@ export class LogDir implements LogHost {
       if (error instanceof CorruptLogError) this.noteDamage()
       throw error
     })
-    checkComplete(services, state, { ...options, mustBeComplete })
+    checkComplete(services, state, options)
     await this.#checkpoints.lowerTo(name, state.logEndOffset)
     return state
   }

@@ -4,7 +4,7 @@ import { CorruptLogError } from '../errors.ts'
 import { canLocate, entryFor, isAscending } from '../index/offset-index.ts'
 import { rebuildIndexes } from '../index/rebuild-indexes.ts'
 import { type LogServices, type LogState, readerPlaceAt } from '../log-state.ts'
-import { scanBatches } from '../segment/batch-scan.ts'
+import { HEADER_SCAN, scanBatches } from '../segment/batch-scan.ts'
 import type { Segment } from '../segment/segment.ts'
 
 /** Finds the batch that contains `from`, or the next one. Returns undefined if the segment ends before `from`. */
@@ -56,7 +56,7 @@ async function locate(services: LogServices, segment: Segment, from: Offset): Pr
     return !misled && lastOffset < from
   }
   const end = await services.files.use(segment.path, 'write', (file) =>
-    scanBatches(file, { from: start, to, chunkBytes: 16_384, needsRecords: () => false, visit })
+    scanBatches(file, { from: start, to, visit, ...HEADER_SCAN })
   )
   if (misled || lastOffset < indexed || (end.reason === 'broken' && start > 0)) return 'misled'
   if (end.reason === 'broken')

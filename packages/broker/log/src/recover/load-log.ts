@@ -2,8 +2,9 @@ import { join } from 'node:path'
 import { Offset, SparseMap, TimestampMs } from '@gregor/base'
 import { type EpochStart, formatEpochCheckpoint, parseEpochCheckpoint } from '../checkpoint.ts'
 import type { DiskSpace } from '../dirs/disk-space.ts'
+import { CorruptLogError } from '../errors.ts'
 import { readText } from '../files/read-text.ts'
-import { identifyDirectory, replaceIndexes } from '../flush/save-log.ts'
+import { identifyDirectory } from '../flush/save-log.ts'
 import { LEADER_EPOCH_FILE, offsetFileName, SNAPSHOT_SUFFIX } from '../layout.ts'
 import { LeaderEpochCache } from '../leader-epoch-cache.ts'
 import { isCompacted, isTiered, type LogConfig } from '../log-config.ts'
@@ -12,14 +13,16 @@ import { loadMirrorHistory } from '../mirror/history-file.ts'
 import { loadProducersAndAborted } from '../producers/load-producers.ts'
 import { ProducerStateManager } from '../producers/producer-state-manager.ts'
 import { TailCache } from '../read/tail-cache.ts'
+import { DAMAGE_ADVICE } from '../scrub/damage.ts'
 import { removeSegment } from '../segment/remove-segment.ts'
 import { resumeSegment } from '../segment/resume-segment.ts'
-import { reindexSegment, scanEpochs } from '../segment/scan-segment.ts'
-import { indexMaxTimestamp, Segment } from '../segment/segment.ts'
+import { scanEpochs } from '../segment/scan-segment.ts'
+import { Segment } from '../segment/segment.ts'
 import type { LogIdentity } from '../types.ts'
 import { confirmEnd } from './confirm-end.ts'
 import { type DirectoryContent, loadSegments } from './load-segments.ts'
 import { firstToCheck, recoverSegments } from './recover-log.ts'
+import { rebuildIndexFiles, reindexWhereMissing } from './reindex.ts'
 import { saveRecovered } from './save-recovered.ts'
 
 export interface LoadOptions {
@@ -38,6 +41,8 @@ export interface LoadOptions {
   readonly highWatermark: Offset | undefined
   /** True if compaction has changed the log, so offsets may be missing. */
   readonly compacted: boolean
+  /** True if other replicas could lose records because this log has lost some. */
+  readonly mustBeComplete: boolean
 }
 
 const START = Offset(0)
@@ -46,7 +51,7 @@ const NOTHING: DirectoryContent = { segments: [], snapshots: [], hasMirrorHistor
 const SLOW_MS = 1_000
 
 /**
- * Loads the log in a directory. After a clean shutdown, this reads little more than file names and sizes. After a
+ * Loads the log in a directory. After a clean shutdown, this reads little more than its last batch headers. After a
  * crash, it checks the batches from the recovery point onward and truncates any torn tail. It then rebuilds the
  * indexes, epochs and producer state. A crash during recovery is harmless.
  */
@@ -134,18 +139,32 @@ async function openSegments(
   const trusted = options.clean ? segments.length : firstToCheck(segments, recoveryPoint)
   const indexed = await reindexWhereMissing(services, segments, { count: trusted, config: options.config })
   return options.clean
-    ? resume(services, indexed, content)
+    ? resume(services, indexed, content.snapshots, options)
     : recover(services, indexed, { ...options, recoveryPoint, snapshots: content.snapshots })
 }
 
-/** After a clean shutdown the newest snapshot is at the end of the log, unless the last segment was removed. */
-async function resume(services: LogServices, segments: Segment[], content: DirectoryContent): Promise<Segment[]> {
-  const last = segments.at(-1)!
-  const newest = Offset(content.snapshots.at(-1) ?? -1)
-  const end = newest > last.baseOffset && last.sizeBytes > 0 ? newest : undefined
+/** After a clean shutdown the newest snapshot is at the end of the log, unless files have been changed since then. */
+async function resume(
+  services: LogServices,
+  segments: readonly Segment[],
+  snapshots: readonly number[],
+  options: LoadOptions
+): Promise<Segment[]> {
+  let last = segments.at(-1)!
+  const newest = Offset(snapshots.at(-1) ?? -1)
+  let end: Offset | undefined
+  if (newest > last.baseOffset && last.sizeBytes > 0) {
+    end = await confirmEnd(services, last, newest)
+    if (end === undefined && options.mustBeComplete) {
+      const fault = `${last.path} does not end with a valid record batch at offset ${newest - 1}`
+      throw new CorruptLogError(`the log ${logName(options)} is damaged: ${fault}. ${DAMAGE_ADVICE}`)
+    }
+    // A damaged log keeps the snapshot's offset, so that no offset is assigned twice. A read or the scrubber reports it.
+    end ??= newest
+    if (end !== newest) last = await rebuildIndexFiles(services, last, options.config)
+  }
   await resumeSegment(services, last, end)
-  if (end !== undefined) last.nextOffset = await confirmEnd(services, last)
-  return segments
+  return segments.with(-1, last)
 }
 
 async function recover(
@@ -167,30 +186,6 @@ async function recover(
     marks: options.snapshots,
     logStartOffset: options.logStartOffset ?? START
   })
-}
-
-/** Rebuilds any missing indexes of the first `count` segments. */
-async function reindexWhereMissing(
-  services: LogServices,
-  segments: readonly Segment[],
-  options: { readonly count: number; readonly config: LogConfig }
-): Promise<Segment[]> {
-  const indexed = [...segments]
-  const indexIntervalBytes = options.config['index.interval.bytes']
-  const sparseBytes = 2 * (indexIntervalBytes + options.config['max.message.bytes'])
-  for (const [index, segment] of segments.slice(0, options.count).entries()) {
-    const sparse = segment.offsetIndex.count === 0 && segment.sizeBytes > sparseBytes
-    if (segment.sizeBytes === 0 || (segment.timeIndex.count > 0 && !sparse)) continue
-    services.logger.warn({ segment: segment.path }, 'an index is missing; rebuilding it')
-    const rebuilt = await reindexSegment(services, segment, { indexIntervalBytes })
-    indexMaxTimestamp(rebuilt)
-    // Never write the offset and time indexes without the transaction index. Otherwise, after a crash, the broker would
-    // not notice that the transaction index is missing.
-    if (!rebuilt.transactionsLost) await replaceIndexes(rebuilt, services)
-    rebuilt.nextOffset = segments[index + 1]?.baseOffset ?? rebuilt.nextOffset
-    indexed[index] = rebuilt
-  }
-  return indexed
 }
 
 async function rebuildEpochs(

@@ -5,6 +5,9 @@ const SCAN_BYTES = 256 * 1024
 /** After skipping a batch of this size, a scan expects another large batch and reads only the next header. */
 const LARGE_BATCH_BYTES = 128 * 1024
 
+/** Options for a short scan from an index entry that needs only the batch headers. */
+export const HEADER_SCAN = { chunkBytes: 16 * 1024, needsRecords: () => false }
+
 export interface ScanOptions {
   readonly from: number
   readonly to: number

@@ -5,7 +5,7 @@ import { OFFSET_INDEX_ENTRY_BYTES, readEntryPosition } from '../index/offset-ind
 import { rebuildIndexes } from '../index/rebuild-indexes.ts'
 import { readTimeEntry, TIME_INDEX_ENTRY_BYTES, type TimeEntry } from '../index/time-index.ts'
 import type { LogServices } from '../log-state.ts'
-import { readExactly } from './batch-scan.ts'
+import { HEADER_SCAN, readExactly } from './batch-scan.ts'
 import { scanSegment } from './scan-segment.ts'
 import { NO_TIMESTAMP, type Segment } from './segment.ts'
 
@@ -89,6 +89,6 @@ async function endFrom(services: LogServices, segment: Segment, from: number): P
   const visit = (buffer: Buffer, at: number): void => {
     next = Offset(lastOffsetOf(buffer, at) + 1)
   }
-  await scanSegment(services, segment, { from, visit })
+  await scanSegment(services, segment, { from, visit, ...HEADER_SCAN })
   return next
 }

@@ -3,7 +3,7 @@ import { type BatchHeader, baseOffsetOf, isControl, leaderEpochOf, readBatchHead
 import { CorruptLogError } from '../errors.ts'
 import type { LeaderEpochCache } from '../leader-epoch-cache.ts'
 import type { LogServices } from '../log-state.ts'
-import { scanBatches } from './batch-scan.ts'
+import { scanBatches, type ScanOptions } from './batch-scan.ts'
 import { removeIndexFiles } from './remove-segment.ts'
 import { placeBatch, Segment } from './segment.ts'
 
@@ -58,14 +58,16 @@ export async function scanEpochs(services: LogServices, segment: Segment, epochs
 export async function scanSegment(
   services: LogServices,
   segment: Segment,
-  scan: { readonly from: number; readonly visit: (buffer: Buffer, at: number) => void }
+  scan: Pick<ScanOptions, 'from' | 'chunkBytes' | 'needsRecords'> & {
+    readonly visit: (buffer: Buffer, at: number) => void
+  }
 ): Promise<void> {
   const visit = (buffer: Buffer, at: number): boolean => {
     scan.visit(buffer, at)
     return true
   }
   const end = await services.files.use(segment.path, 'write', (file) =>
-    scanBatches(file, { from: scan.from, to: segment.writtenBytes, visit })
+    scanBatches(file, { ...scan, to: segment.writtenBytes, visit })
   )
   if (end.reason === 'broken')
     throw new CorruptLogError(`${segment.path} has no record batch at position ${end.position}`)

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import { PartitionIndex } from '@gregor/base'
 import { BATCH, batchBytesOf } from '@gregor/protocol'
-import { IncompleteLogError, type MemoryFileSystem, memoryFileSystem } from '../../src/index.ts'
+import { CorruptLogError, IncompleteLogError, type MemoryFileSystem, memoryFileSystem } from '../../src/index.ts'
 import { append, at, flushed, openLogs, orders, smallLog } from '../support/logs.ts'
 
 const directory = '/data/orders-0'
@@ -85,6 +85,17 @@ test("a flipped bit in the last batch's offsets or length does not change the lo
     await copy.replaceFile(segments.at(-1)!, damaged)
     const { logEndOffset } = await (await openLogs(copy)).open(orders, config)
     expect({ bit, logEndOffset }).toEqual({ bit, logEndOffset: RECORDS })
+  }
+})
+
+test('a log is rejected at every start if its last segment was removed and the previous one is damaged', async () => {
+  const { disk, segments } = await stoppedLog()
+  await disk.remove(segments.at(-1)!)
+  await disk.replaceFile(segments.at(-2)!, (await disk.readFile(segments.at(-2)!)).subarray(0, -10))
+  for (let start = 0; start < 2; start++) {
+    const logs = await openLogs(disk)
+    await expect(logs.open(orders, config, complete)).rejects.toThrow(CorruptLogError)
+    await logs.close()
   }
 })
 
