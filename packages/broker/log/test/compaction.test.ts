@@ -230,6 +230,32 @@ describe('compaction', () => {
     expect(hasDeleteHorizon(first!.attributes)).toBe(true)
   })
 
+  test('does not reopen a transaction whose marker it removed, if a crash interrupts the index write', async () => {
+    const disk = memoryFileSystem()
+    const time = new ManualTime()
+    const config = { ...compacted, 'segment.bytes': 1000 }
+    const log = await openLog(disk, time, { config })
+    const transaction = { producerEpoch: 0, baseSequence: 0, transactional: true }
+    put(log, ['a=1'], { ...transaction, producerId: 7 })
+    put(log, [`b=${'x'.repeat(700)}`])
+    // The second segment starts here, so its snapshot has an open transaction.
+    put(log, [`c=${'x'.repeat(700)}`], { ...transaction, producerId: 8 })
+    end(log, 7, ControlRecordType.ABORT)
+    end(log, 8, ControlRecordType.COMMIT)
+    for (let day = 0; day < 5; day++) {
+      for (let fill = 0; fill < 12; fill++) put(log, [`fill=${'x'.repeat(300)}`])
+      await seal(log)
+      await maintain(disk, time)
+      time.nowMs += DAY_MS
+    }
+    expect([...batchesOf(await readAll(log))].filter(({ producerId }) => producerId === 7)).toEqual([])
+    const crashed = disk.crash()
+    for (const suffix of ['.index', '.timeindex']) await crashed.remove(`/data/orders-0/00000000000000000002${suffix}`)
+    const reopened = await openLog(crashed, time, { config })
+    reopened.setHighWatermark(reopened.logEndOffset)
+    expect(reopened.lastStableOffset).toBe(log.logEndOffset)
+  })
+
   test('does not disturb concurrent reads', async () => {
     const disk = memoryFileSystem()
     const time = new ManualTime()

@@ -78,8 +78,8 @@ export function countAbortedBefore(index: IndexFile, offset: Offset): number {
   return (index.loaded?.countUntil(isBeyond) ?? 0) + index.pending.countUntil(isBeyond)
 }
 
-/** Returns the number of leading entries that are valid for a segment that starts at `baseOffset`. */
-export function countValid(entries: IndexEntries, baseOffset: Offset): number {
+/** Whether any entry is invalid for a segment that starts at `baseOffset`. */
+export function hasInvalidEntry(entries: IndexEntries, baseOffset: Offset): boolean {
   let before = -1
   for (let number = 0; number < entries.count; number++) {
     const { buffer, at } = entries.at(number)!
@@ -93,8 +93,8 @@ export function countValid(entries: IndexEntries, baseOffset: Offset): number {
       lastOffset > before &&
       lastStableOffset >= 0 &&
       lastStableOffset <= lastOffset + 1
-    if (!isValid) return number
+    if (!isValid) return true
     before = lastOffset
   }
-  return entries.count
+  return false
 }

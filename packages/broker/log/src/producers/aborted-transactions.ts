@@ -1,7 +1,7 @@
 import type { Offset } from '@gregor/base'
 import { CorruptLogError, errorCode } from '../errors.ts'
 import type { IndexFile } from '../index/index-file.ts'
-import { abortedFrom, countValid, readAborted } from '../index/transaction-index.ts'
+import { abortedFrom, hasInvalidEntry, readAborted } from '../index/transaction-index.ts'
 import { type LogServices, type LogState, segmentIndexOf } from '../log-state.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { AbortedTransaction } from '../types.ts'
@@ -81,7 +81,7 @@ export async function loadTransactionIndex(state: LogState, services: LogService
   const { transactionIndex, baseOffset } = segment
   try {
     const isNew = await transactionIndex.load(services.files)
-    if (isNew && countValid(transactionIndex.loaded!, baseOffset) < transactionIndex.loaded!.count)
+    if (isNew && hasInvalidEntry(transactionIndex.loaded!, baseOffset))
       await rebuildTransactionIndex(state, services, segment)
   } catch (error) {
     if (!(error instanceof CorruptLogError) && errorCode(error) !== 'ENOENT') throw error

@@ -1,8 +1,7 @@
 import { join } from 'node:path'
 import { Offset } from '@gregor/base'
 import { lastOffsetOf, readBatchHeader } from '@gregor/protocol'
-import { replaceIndexes, replaceTransactionIndex } from '../flush/save-log.ts'
-import { countAbortedBefore, countValid, pushAborted, readAborted } from '../index/transaction-index.ts'
+import { pushAborted, readAborted } from '../index/transaction-index.ts'
 import { offsetFileName, parseOffsetFileName, SNAPSHOT_SUFFIX } from '../layout.ts'
 import { type LogServices, type LogState, segmentIndexOf } from '../log-state.ts'
 import { forgetAmbiguousProducers } from '../mirror/forget-producers.ts'
@@ -27,54 +26,6 @@ export async function loadProducers(
   const { producers, from } = await restoreProducers(state, services, snapshots)
   await scanProducers(state, services, { producers, from, to: state.logEndOffset, onAborted: () => {} })
   return producers
-}
-
-/**
- * Like `loadProducers`, but also brings the transaction indexes up to date. Called at startup. When a snapshot is
- * taken, the indexes are durable up to the offset of that snapshot. Later entries are rebuilt from the batches, which
- * have to be read for the producer state anyway. If an entire index is lost, the scan starts at or before the start of
- * the segment that the index belongs to.
- */
-export async function loadProducersAndAborted(
-  state: LogState,
-  services: LogServices,
-  snapshots: readonly number[]
-): Promise<ProducerStateManager> {
-  const lost = state.segments.find(({ transactionsLost }) => transactionsLost)
-  const usable = snapshots.filter((offset) => offset <= (lost?.baseOffset ?? state.logEndOffset))
-  const { producers, from } = await restoreProducers(state, services, usable)
-  const changed = new Set<Segment>()
-  for (const segment of state.segments.slice(segmentIndexOf(state, from))) {
-    if (await dropAbortedFrom(services, segment, from)) changed.add(segment)
-    segment.transactionsLost = false
-  }
-  const onAborted = (segment: Segment, aborted: AbortedTransaction): void => {
-    pushAborted(segment.transactionIndex, aborted)
-    changed.add(segment)
-  }
-  await scanProducers(state, services, { producers, from, to: state.logEndOffset, onAborted })
-  for (const segment of changed) {
-    // If the offset and time indexes were rebuilt but not written yet, write all three indexes. Recovery trusts either
-    // all of a segment's indexes or none of them.
-    const isUnwritten = [segment.offsetIndex, segment.timeIndex].every(
-      ({ count, pendingCount }) => count === pendingCount
-    )
-    await (isUnwritten ? replaceIndexes(segment, services) : replaceTransactionIndex(segment, services))
-  }
-  return producers
-}
-
-/** Drops the in-memory index entries at or above `from`. Returns false if nothing was dropped. */
-async function dropAbortedFrom(services: LogServices, segment: Segment, from: Offset): Promise<boolean> {
-  const { transactionIndex, baseOffset, transactionsLost } = segment
-  if (transactionIndex.count === 0) return transactionsLost
-  while (transactionIndex.loaded === undefined) await transactionIndex.load(services.files)
-  const sound = countValid(transactionIndex.loaded, baseOffset)
-  const kept = sound < transactionIndex.loaded.count ? sound : transactionIndex.count
-  const below = transactionsLost ? 0 : Math.min(kept, countAbortedBefore(transactionIndex, from))
-  if (below === transactionIndex.count) return false
-  transactionIndex.truncate(below)
-  return true
 }
 
 /** Returns the producer state as of an offset. All batches before that offset must already be in the log's files. */
@@ -111,14 +62,14 @@ export async function rebuildTransactionIndex(state: LogState, services: LogServ
   )
 }
 
-interface FoundProducers {
+export interface FoundProducers {
   readonly producers: ProducerStateManager
   readonly from: Offset
   /** End offset of the snapshot that was used, or -1 if there is none. */
   readonly snapshotOffset: number
 }
 
-async function restoreProducers(
+export async function restoreProducers(
   state: LogState,
   services: LogServices,
   snapshots: readonly number[]
@@ -129,7 +80,7 @@ async function restoreProducers(
 }
 
 /** Reads the newest valid snapshot. If there is none, starts from the first segment with empty producer state. */
-async function findProducers(
+export async function findProducers(
   state: LogState,
   services: LogServices,
   snapshots: readonly number[]
@@ -166,7 +117,7 @@ async function readSnapshot(
   return entries
 }
 
-async function scanProducers(
+export async function scanProducers(
   state: LogState,
   services: LogServices,
   scan: {

@@ -158,7 +158,10 @@ async function statSegment(
     timeEntries: entriesIn(timeIndex, TIME_INDEX_ENTRY_BYTES),
     transactionEntries: Math.floor((transactionIndex?.size ?? 0) / TRANSACTION_INDEX_ENTRY_BYTES)
   })
-  segment.transactionsLost = (transactionIndex?.size ?? 0) % TRANSACTION_INDEX_ENTRY_BYTES > 0
+  // The transaction index is created for its first entry, so an empty file has lost its content too.
+  segment.transactionsLost =
+    transactionIndex !== undefined &&
+    (transactionIndex.size === 0 || transactionIndex.size % TRANSACTION_INDEX_ENTRY_BYTES > 0)
   segment.nameDurable = true
   return segment
 }

@@ -12,12 +12,11 @@ import {
 import type { IndexEntries } from '../index/index-entries.ts'
 import { type OffsetEntry, pushOffsetEntry, readOffsetEntry } from '../index/offset-index.ts'
 import { pushTimeEntry, readTimeEntry, type TimeEntry } from '../index/time-index.ts'
-import { countValid, pushAborted, readAborted } from '../index/transaction-index.ts'
+import { hasInvalidEntry, pushAborted, readAborted } from '../index/transaction-index.ts'
 import type { LogServices } from '../log-state.ts'
 import { readExactly } from '../segment/batch-scan.ts'
 import { emptiedSegment } from '../segment/scan-segment.ts'
 import { indexesOf, type Segment } from '../segment/segment.ts'
-import type { AbortedTransaction } from '../types.ts'
 
 /**
  * A segment whose state was restored up to an index entry below its recovery mark. Recovery continues from that entry.
@@ -39,6 +38,10 @@ export async function resumeAtMark(
   } catch {
     return undefined
   }
+  const transactions = segment.transactionIndex.loaded!
+  // An invalid entry has no offset that would show whether it was written before or after the mark.
+  if (segment.transactionsLost || hasInvalidEntry(transactions, segment.baseOffset)) return undefined
+  const aborted = Array.from(eachOf(transactions), ([buffer, at]) => readAborted(buffer, at))
   const offsets = offsetEntries(segment, mark)
   const last = offsets.at(-1)
   if (last === undefined || segment.timeIndex.count === 0) return undefined
@@ -54,7 +57,7 @@ export async function resumeAtMark(
     resumed.indexedTimestampMs = entry.timestampMs
   }
   // Entries after the newest snapshot are dropped when the producer state is loaded.
-  for (const aborted of validAborted(segment)) pushAborted(resumed.transactionIndex, aborted)
+  for (const entry of aborted) pushAborted(resumed.transactionIndex, entry)
   resumed.firstTimestampMs = heads.firstTimestampMs
   resumed.sizeBytes = last.position
   resumed.writtenBytes = last.position
@@ -87,12 +90,6 @@ function timeEntries(segment: Segment, lastOffset: Offset): TimeEntry[] {
     entries.push(entry)
   }
   return entries
-}
-
-function validAborted({ transactionIndex, baseOffset }: Segment): AbortedTransaction[] {
-  const { loaded } = transactionIndex
-  const entries = Array.from(eachOf(loaded), ([buffer, at]) => readAborted(buffer, at))
-  return entries.slice(0, loaded === undefined ? 0 : countValid(loaded, baseOffset))
 }
 
 function* eachOf(entries: IndexEntries | undefined): Generator<readonly [Buffer, number]> {

@@ -35,13 +35,13 @@ describe.each([200, 300_000])(
     })
 
     async function shortenedTo(batches: number): Promise<MemoryFileSystem> {
-      const disk = stopped.kill()
+      const disk = stopped.crash()
       await disk.replaceFile(pathOf(0, '.log'), content.subarray(0, Math.floor(batches * batchBytesOf(content))))
       return disk
     }
 
     test('keeps all its records if its newest snapshot was removed', async () => {
-      const disk = stopped.kill()
+      const disk = stopped.crash()
       await disk.remove(pathOf(BATCHES, '.snapshot'))
       expect(await disk.stat(pathOf(EARLIER_STOP, '.snapshot'))).toBeDefined()
       const log = await (await openLogs(disk)).open(orders, config)

@@ -1,0 +1,93 @@
+import { Offset } from '@gregor/base'
+import { replaceIndexes, replaceTransactionIndex } from '../flush/save-log.ts'
+import { countAbortedBefore, hasInvalidEntry, pushAborted } from '../index/transaction-index.ts'
+import { activeSegment, type LogServices, type LogState, segmentIndexOf } from '../log-state.ts'
+import { findProducers, type FoundProducers, restoreProducers, scanProducers } from '../producers/load-producers.ts'
+import type { ProducerStateManager } from '../producers/producer-state-manager.ts'
+import type { Segment } from '../segment/segment.ts'
+import type { AbortedTransaction } from '../types.ts'
+
+/**
+ * Loads the producer state at startup, and brings the transaction indexes up to date. When a snapshot is taken, the
+ * indexes are durable up to the offset of that snapshot. Later entries are rebuilt from the batches, which have to be
+ * read for the producer state anyway.
+ *
+ * A lost index of an earlier segment is rebuilt separately. An old snapshot must not determine the producer state,
+ * because compaction may since have removed the end marker of a transaction that is open in that snapshot.
+ */
+export async function loadProducersAndAborted(
+  state: LogState,
+  services: LogServices,
+  snapshots: readonly number[]
+): Promise<ProducerStateManager> {
+  const last = activeSegment(state)
+  const snapshotsUpTo = (end: Offset): number[] => snapshots.filter((offset) => offset <= end)
+  await checkTransactionIndex(services, last)
+  const newest = await restoreProducers(
+    state,
+    services,
+    snapshotsUpTo(last.transactionsLost ? last.baseOffset : state.logEndOffset)
+  )
+  for (const segment of state.segments.slice(0, segmentIndexOf(state, newest.from))) {
+    if (!segment.transactionsLost) continue
+    const earlier = await findProducers(state, services, snapshotsUpTo(segment.baseOffset))
+    // Continue to the next snapshot. Otherwise, each segment without a snapshot would repeat this scan.
+    const to = Offset(
+      Math.min(
+        snapshots.find((offset) => offset > segment.baseOffset)!,
+        last.baseOffset
+      )
+    )
+    await replay(state, services, { ...earlier, to })
+  }
+  await replay(state, services, { ...newest, to: state.logEndOffset })
+  return newest.producers
+}
+
+/**
+ * Applies the batches in an offset range to the producer state, and replaces the index entries in that range.
+ * The range must end at the start of a segment or at the end of the log.
+ */
+async function replay(
+  state: LogState,
+  services: LogServices,
+  scan: FoundProducers & { readonly to: Offset }
+): Promise<void> {
+  const changed = new Set<Segment>()
+  const end = scan.to < state.logEndOffset ? segmentIndexOf(state, scan.to) : undefined
+  for (const segment of state.segments.slice(segmentIndexOf(state, scan.from), end)) {
+    if (await dropAbortedFrom(services, segment, scan.from)) changed.add(segment)
+    segment.transactionsLost = false
+  }
+  const onAborted = (segment: Segment, aborted: AbortedTransaction): void => {
+    pushAborted(segment.transactionIndex, aborted)
+    changed.add(segment)
+  }
+  await scanProducers(state, services, { ...scan, onAborted })
+  for (const segment of changed) {
+    // If the offset and time indexes were rebuilt but not written yet, write all three indexes. Recovery trusts either
+    // all of a segment's indexes or none of them.
+    const isUnwritten = [segment.offsetIndex, segment.timeIndex].every(
+      ({ count, pendingCount }) => count === pendingCount
+    )
+    await (isUnwritten ? replaceIndexes(segment, services) : replaceTransactionIndex(segment, services))
+  }
+}
+
+/** Marks the segment's transaction index as lost if it has an invalid entry. */
+async function checkTransactionIndex(services: LogServices, segment: Segment): Promise<void> {
+  const { transactionIndex, baseOffset } = segment
+  while (transactionIndex.loaded === undefined) await transactionIndex.load(services.files)
+  if (hasInvalidEntry(transactionIndex.loaded, baseOffset)) segment.transactionsLost = true
+}
+
+/** Drops the in-memory index entries at or above `from`. Returns false if nothing was dropped. */
+async function dropAbortedFrom(services: LogServices, segment: Segment, from: Offset): Promise<boolean> {
+  const { transactionIndex, baseOffset, transactionsLost } = segment
+  if (transactionIndex.count === 0) return transactionsLost
+  while (transactionIndex.loaded === undefined) await transactionIndex.load(services.files)
+  const below = from <= baseOffset ? 0 : countAbortedBefore(transactionIndex, from)
+  if (below === transactionIndex.count) return false
+  transactionIndex.truncate(below)
+  return true
+}
