@@ -164,7 +164,7 @@ async function resume(
     if (end !== newest) last = await rebuildIndexFiles(services, last, options.config)
   }
   await resumeSegment(services, last, end)
-  return segments.with(-1, last)
+  return [...segments.slice(0, -1), last]
 }
 
 async function recover(
