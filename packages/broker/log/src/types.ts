@@ -379,9 +379,6 @@ export interface OpenLogOptions {
    * broker may previously have stored for the partition.
    */
   readonly isNew?: boolean
-  /**
-   * Rejects with an IncompleteLogError if the log has lost files, or with a CorruptLogError if its end is damaged. A later
-   * attempt, even after a restart, is rejected too.
-   */
+  /** Rejects with an IncompleteLogError if the log has lost files. A later attempt, even after a restart, does so too. */
   readonly mustBeComplete?: boolean
 }

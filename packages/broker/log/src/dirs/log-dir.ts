@@ -254,7 +254,7 @@ export class LogDir implements LogHost {
   /** Loads a log, or creates it if it does not exist. After a crash, the tail of the log is checked first. */
   async load({ name, identity, config, mustBeComplete }: LogToOpen): Promise<LogState> {
     this.#expected.delete(name)
-    const { services, surveyed } = this.#context
+    const { services, settings, surveyed } = this.#context
     const path = join(this.path, name)
     const known = this.#unopened.has(name)
     if (!known) await this.#makePartitionDirectory(name)
@@ -273,7 +273,9 @@ export class LogDir implements LogHost {
       logStartOffset: saved?.logStartOffset,
       highWatermark: saved?.highWatermark,
       compacted: saved?.cleanedOffset !== undefined,
-      mustBeComplete
+      mustBeComplete,
+      // An operator disables the scrubber in order to read the intact records of a damaged log.
+      toleratesDamage: !mustBeComplete && settings['log.scrub.bytes.per.second'] === 0
     }
     const read = (): Promise<LogState> => loadLog(services, options)
     const loading = known ? surveyed.during(path, { logs: this.partitionCount }, read) : read()

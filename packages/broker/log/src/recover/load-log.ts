@@ -18,7 +18,7 @@ import { resumeSegment } from '../segment/resume-segment.ts'
 import { scanEpochs } from '../segment/scan-segment.ts'
 import { Segment } from '../segment/segment.ts'
 import type { LogIdentity } from '../types.ts'
-import { confirmEnd } from './confirm-end.ts'
+import { checkEnd } from './check-end.ts'
 import { type DirectoryContent, loadSegments } from './load-segments.ts'
 import { firstToCheck, recoverSegments } from './recover-log.ts'
 import { loadProducersAndAborted } from './recover-transactions.ts'
@@ -43,6 +43,8 @@ export interface LoadOptions {
   readonly compacted: boolean
   /** True if other replicas could lose records because this log has lost some. */
   readonly mustBeComplete: boolean
+  /** If true, a cleanly stopped log opens even if its end is damaged. */
+  readonly toleratesDamage: boolean
 }
 
 const START = Offset(0)
@@ -150,21 +152,17 @@ async function resume(
   snapshots: readonly number[],
   options: LoadOptions
 ): Promise<Segment[]> {
-  let last = segments.at(-1)!
+  const last = segments.at(-1)!
   const newest = Offset(snapshots.at(-1) ?? -1)
-  let end: Offset | undefined
-  if (newest > last.baseOffset && last.sizeBytes > 0) {
-    end = await confirmEnd(services, last, newest)
-    if (end === undefined && options.mustBeComplete) {
-      const fault = `${last.path} does not end with a valid record batch at offset ${newest - 1}`
-      throw new CorruptLogError(`the log ${logName(options)} is damaged: ${fault}. ${DAMAGE_ADVICE}`)
-    }
-    // A damaged log keeps the snapshot's offset, so that no offset is assigned twice. A read or the scrubber reports it.
-    end ??= newest
-    if (end !== newest) last = await rebuildIndexFiles(services, last, options.config)
+  const end = await checkEnd(services, last, newest)
+  if (end === 'damaged' && !options.toleratesDamage) {
+    const fault = `${last.path} does not end with a valid record batch at offset ${newest - 1}`
+    throw new CorruptLogError(`the log ${logName(options)} is damaged: ${fault}. ${DAMAGE_ADVICE}`)
   }
-  await resumeSegment(services, last, end)
-  return [...segments.slice(0, -1), last]
+  const resumed = end === 'changed' ? await rebuildIndexFiles(services, last, options.config) : last
+  // A damaged log also keeps the snapshot's offset, so that no offset is assigned twice.
+  await resumeSegment(services, resumed, end === 'changed' ? resumed.nextOffset : newest)
+  return [...segments.slice(0, -1), resumed]
 }
 
 async function recover(

@@ -12,8 +12,8 @@ import type { AbortedTransaction } from '../types.ts'
  * indexes are durable up to the offset of that snapshot. Later entries are rebuilt from the batches, which have to be
  * read for the producer state anyway.
  *
- * A lost index of an earlier segment is rebuilt separately. An old snapshot must not determine the producer state,
- * because compaction may since have removed the end marker of a transaction that is open in that snapshot.
+ * A lost index is rebuilt in a separate scan, so that the producer state still comes from the newest valid snapshot. A
+ * transaction that is open in an older snapshot would never end if compaction has removed its marker.
  */
 export async function loadProducersAndAborted(
   state: LogState,
@@ -21,24 +21,15 @@ export async function loadProducersAndAborted(
   snapshots: readonly number[]
 ): Promise<ProducerStateManager> {
   const last = activeSegment(state)
-  const snapshotsUpTo = (end: Offset): number[] => snapshots.filter((offset) => offset <= end)
   await checkTransactionIndex(services, last)
-  const newest = await restoreProducers(
-    state,
-    services,
-    snapshotsUpTo(last.transactionsLost ? last.baseOffset : state.logEndOffset)
-  )
-  for (const segment of state.segments.slice(0, segmentIndexOf(state, newest.from))) {
-    if (!segment.transactionsLost) continue
-    const earlier = await findProducers(state, services, snapshotsUpTo(segment.baseOffset))
+  const newest = await restoreProducers(state, services, snapshots)
+  for (const { baseOffset, transactionsLost } of state.segments) {
+    if (!transactionsLost || baseOffset >= newest.from) continue
+    const older = snapshots.filter((offset) => offset <= baseOffset)
     // Continue to the next snapshot. Otherwise, each segment without a snapshot would repeat this scan.
-    const to = Offset(
-      Math.min(
-        snapshots.find((offset) => offset > segment.baseOffset)!,
-        last.baseOffset
-      )
-    )
-    await replay(state, services, { ...earlier, to })
+    const next = Offset(snapshots[older.length]!)
+    const to = next <= last.baseOffset ? next : state.logEndOffset
+    await replay(state, services, { ...(await findProducers(state, services, older)), to })
   }
   await replay(state, services, { ...newest, to: state.logEndOffset })
   return newest.producers

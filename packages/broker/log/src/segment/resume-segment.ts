@@ -1,19 +1,16 @@
 import { Offset, TimestampMs } from '@gregor/base'
-import { BATCH_HEADER_BYTES, lastOffsetOf, maxTimestampOf } from '@gregor/protocol'
-import { CorruptLogError } from '../errors.ts'
-import { OFFSET_INDEX_ENTRY_BYTES, readEntryPosition } from '../index/offset-index.ts'
+import { BATCH_HEADER_BYTES, maxTimestampOf } from '@gregor/protocol'
 import { rebuildIndexes } from '../index/rebuild-indexes.ts'
 import { readTimeEntry, TIME_INDEX_ENTRY_BYTES, type TimeEntry } from '../index/time-index.ts'
 import type { LogServices } from '../log-state.ts'
-import { HEADER_SCAN, readExactly } from './batch-scan.ts'
-import { scanSegment } from './scan-segment.ts'
+import { readExactly } from './batch-scan.ts'
 import { NO_TIMESTAMP, type Segment } from './segment.ts'
 
-/** Loads the state needed to append to the active segment. `end` is the offset after its last batch, if known. */
-export async function resumeSegment(services: LogServices, segment: Segment, end: Offset | undefined): Promise<void> {
+/** Loads the state needed to append to the active segment. `end` is the offset after its last batch. */
+export async function resumeSegment(services: LogServices, segment: Segment, end: Offset): Promise<void> {
   if (segment.sizeBytes === 0) return
   segment.firstTimestampMs = await firstTimestamp(services, segment)
-  segment.nextOffset = end ?? (await findEnd(services, segment))
+  segment.nextOffset = end
   await loadMaxTimestamp(services, segment)
   segment.markedBytes = segment.sizeBytes
 }
@@ -61,34 +58,4 @@ function isTrue(segment: Segment, before: TimeEntry | undefined, last: TimeEntry
   if (last === undefined) return firstTimestampMs < 0
   const ascends = before === undefined || (before.timestampMs < last.timestampMs && before.offset < last.offset)
   return ascends && last.timestampMs >= firstTimestampMs && last.offset >= baseOffset && last.offset < nextOffset
-}
-
-/** Finds the offset after the last batch. Scans from the last offset index entry, or from 0 if the entry is invalid. */
-export async function findEnd(services: LogServices, segment: Segment): Promise<Offset> {
-  const position = await lastIndexedPosition(services, segment)
-  try {
-    if (position > 0 && position < segment.sizeBytes) return await endFrom(services, segment, position)
-  } catch (error) {
-    if (!(error instanceof CorruptLogError)) throw error
-  }
-  return endFrom(services, segment, 0)
-}
-
-async function lastIndexedPosition(services: LogServices, { offsetIndex }: Segment): Promise<number> {
-  const unwritten = offsetIndex.pending.at(-1)
-  if (unwritten !== undefined) return readEntryPosition(unwritten.buffer, unwritten.at)
-  if (offsetIndex.count === 0) return 0
-  const entry = await services.files.use(offsetIndex.path, 'write', (file) =>
-    readExactly(file, (offsetIndex.count - 1) * OFFSET_INDEX_ENTRY_BYTES, OFFSET_INDEX_ENTRY_BYTES)
-  )
-  return entry.length === OFFSET_INDEX_ENTRY_BYTES ? readEntryPosition(entry, 0) : 0
-}
-
-async function endFrom(services: LogServices, segment: Segment, from: number): Promise<Offset> {
-  let next: Offset = segment.baseOffset
-  const visit = (buffer: Buffer, at: number): void => {
-    next = Offset(lastOffsetOf(buffer, at) + 1)
-  }
-  await scanSegment(services, segment, { from, visit, ...HEADER_SCAN })
-  return next
 }

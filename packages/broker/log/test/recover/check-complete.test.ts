@@ -83,7 +83,7 @@ test("a flipped bit in the last batch's offsets or length does not change the lo
     const [copy, damaged] = [disk.kill(), Buffer.from(intact)]
     damaged[lastBatch + (bit >> 3)]! ^= 1 << (bit & 7)
     await copy.replaceFile(segments.at(-1)!, damaged)
-    const { logEndOffset } = await (await openLogs(copy)).open(orders, config)
+    const { logEndOffset } = await (await openLogs(copy, { 'log.scrub.bytes.per.second': 0 })).open(orders, config)
     expect({ bit, logEndOffset }).toEqual({ bit, logEndOffset: RECORDS })
   }
 })

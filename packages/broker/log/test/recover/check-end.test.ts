@@ -48,7 +48,13 @@ describe.each([200, 300_000])(
       expect(append(log, ['new'])).toBe(BATCHES)
     })
 
-    describe.each([1, EARLIER_STOP, EARLIER_STOP + 1, BATCHES - 1])('if only %i batches remain,', (batches) => {
+    test('opens despite a damaged end only if the scrubber is off and no other replica depends on it', async () => {
+      const logs = await openLogs(await shortenedTo(BATCHES - 0.5), { 'log.scrub.bytes.per.second': 0 })
+      await expect(logs.open(orders, config, complete)).rejects.toThrow(CorruptLogError)
+      expect(await logs.open(orders, config)).toMatchObject({ logEndOffset: BATCHES })
+    })
+
+    describe.each([0, 1, EARLIER_STOP, EARLIER_STOP + 1, BATCHES - 1])('if only %i batches remain,', (batches) => {
       test('is rejected at every start, until the file is restored', async () => {
         const disk = await shortenedTo(batches)
         for (let start = 0; start < 2; start++) {
@@ -59,7 +65,9 @@ describe.each([200, 300_000])(
           await logs.close()
         }
         await disk.replaceFile(pathOf(0, '.log'), content)
-        expect(await (await openLogs(disk)).open(orders, config, complete)).toMatchObject({ logEndOffset: BATCHES })
+        const log = await (await openLogs(disk)).open(orders, config, complete)
+        expect(log.logEndOffset).toBe(BATCHES)
+        expect(await log.maxTimestampOffset(log.logEndOffset)).toMatchObject({ offset: BATCHES - 1 })
       })
 
       test('continues with correct indexes once the loss has been accepted', async () => {
@@ -76,7 +84,7 @@ describe.each([200, 300_000])(
 
       test('is rejected as damaged when part of the next batch remains too', async () => {
         const logs = await openLogs(await shortenedTo(batches + 0.5))
-        await expect(logs.open(orders, config, complete)).rejects.toThrow(CorruptLogError)
+        await expect(logs.open(orders, config)).rejects.toThrow(CorruptLogError)
       })
     })
   }
