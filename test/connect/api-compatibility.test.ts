@@ -160,6 +160,8 @@ async function transcript(url: string, side: string): Promise<unknown[]> {
   await reach('SIDE-in', 'STOPPED', 0)
   await see('GET /connectors/SIDE-in/offsets')
   await see('DELETE /connectors/SIDE-in/offsets')
+  // Right after a reset, Kafka Connect can still list the partition with a null offset. Gregor must be correct at once.
+  if (url !== gregorUrl) await waitFor('GET /connectors/SIDE-in/offsets', ({ text }) => !text.includes('"offset":null'))
   await see('GET /connectors/SIDE-in/offsets')
 
   await see('PUT /connectors/SIDE-out/config', sink, withoutTasks)
