@@ -94,8 +94,7 @@ function planLog(
       ...(hasIndexes ? indexSuffixes.flatMap((suffix) => file(offsetFileName(base, suffix), how)) : [])
     ]
   })
-  // If a producer snapshot had an offset inside the last segment, Gregor would mistake that offset for the end of the
-  // log.
+  // Gregor would treat a producer snapshot inside the last segment as one of its own recovery marks.
   const snapshots = offsetsOf(log, SNAPSHOT_SUFFIX)
     .filter(
       (offset) => offset === log.endOffset || (bases.includes(offset) && offset <= (log.endOffset ?? log.recoveryPoint))
