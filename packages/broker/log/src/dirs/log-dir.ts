@@ -273,7 +273,6 @@ export class LogDir implements LogHost {
       logStartOffset: saved?.logStartOffset,
       highWatermark: saved?.highWatermark,
       compacted: saved?.cleanedOffset !== undefined,
-      mustBeComplete,
       // An operator disables the scrubber in order to read the intact records of a damaged log.
       toleratesDamage: !mustBeComplete && settings['log.scrub.bytes.per.second'] === 0
     }
@@ -283,7 +282,7 @@ export class LogDir implements LogHost {
       if (error instanceof CorruptLogError) this.noteDamage()
       throw error
     })
-    checkComplete(services, state, options)
+    checkComplete(services, state, { ...options, mustBeComplete })
     await this.#checkpoints.lowerTo(name, state.logEndOffset)
     return state
   }

@@ -10,7 +10,7 @@ import type { LoadOptions } from './load-log.ts'
 export function checkComplete(
   services: LogServices,
   state: LogState,
-  options: Pick<LoadOptions, 'recoveryPoint' | 'highWatermark' | 'mustBeComplete'>
+  options: Pick<LoadOptions, 'recoveryPoint' | 'highWatermark'> & { readonly mustBeComplete: boolean }
 ): void {
   const { recoveryPoint = 0, highWatermark = 0, mustBeComplete } = options
   const { logEndOffset, config, segments } = state

@@ -41,8 +41,6 @@ export interface LoadOptions {
   readonly highWatermark: Offset | undefined
   /** True if compaction has changed the log, so offsets may be missing. */
   readonly compacted: boolean
-  /** True if other replicas could lose records because this log has lost some. */
-  readonly mustBeComplete: boolean
   /** If true, a cleanly stopped log opens even if its end is damaged. */
   readonly toleratesDamage: boolean
 }

@@ -2,10 +2,11 @@ import { beforeAll, describe, expect, test } from '@jest/globals'
 import { defaultTopicConfig } from '@gregor/config'
 import { batchBytesOf } from '@gregor/protocol'
 import { CorruptLogError, IncompleteLogError, type MemoryFileSystem, memoryFileSystem } from '../../src/index.ts'
+import { offsetFileName } from '../../src/layout.ts'
 import { append, at, flushed, openLogs, orders, smallLog, valuesOf } from '../support/logs.ts'
 
 const directory = '/data/orders-0'
-const pathOf = (offset: number, suffix: string): string => `${directory}/${String(offset).padStart(20, '0')}${suffix}`
+const pathOf = (offset: number, suffix: string): string => `${directory}/${offsetFileName(offset, suffix)}`
 const config = { ...smallLog, ...defaultTopicConfig }
 const complete = { mustBeComplete: true }
 const BATCHES = 60
