@@ -4,7 +4,7 @@ import { expect, test } from '@jest/globals'
 import { batchesOf, ControlRecordType, isControl, recordsOf } from '@gregor/protocol'
 import { type LogConfig, memoryFileSystem, type MemoryFileSystem, type PartitionLog } from '../src/index.ts'
 import { compacted, end, maintain, openCompacted, put } from './support/compacted-log.ts'
-import { flushed, readAll } from './support/logs.ts'
+import { at, flushed, readAll } from './support/logs.ts'
 import { ManualTime } from '../../../../test/support/manual-time.ts'
 import { seededRandom } from '../../../../test/support/seeded-random.ts'
 
@@ -38,6 +38,7 @@ class Life {
   /** For each tombstone, when the value that it deletes was last seen in the log. */
   readonly #deletedSeenMs = new Map<number, number>()
   readonly #sequences = new Map<number, number>()
+  readonly #markers: { readonly producer: number; readonly offset: number }[] = []
   #latestMs = 0
   #disk: MemoryFileSystem = memoryFileSystem()
   #log!: PartitionLog
@@ -65,6 +66,30 @@ class Life {
       if (this.#random.int(6) === 0) this.#time.skewMs += this.#random.int(6 * HOUR_MS) - 2 * HOUR_MS
       await this.#compact()
       if (this.#random.int(5) === 0) await this.#restart()
+    }
+    await this.#rewind()
+  }
+
+  /** Truncates the log in steps, so that each old snapshot is used again, before and after a restart. */
+  async #rewind(): Promise<void> {
+    while (this.#log.logEndOffset > 0) {
+      await this.#log.truncateTo(at(Math.max(this.#log.logEndOffset - 1 - this.#random.int(20), 0)))
+      await this.#checkOpenTransactions()
+      await this.#restart()
+    }
+  }
+
+  async #checkOpenTransactions(): Promise<void> {
+    const firstUnmarked = new Map<number, number>()
+    for (const { producerId, attributes, baseOffset } of batchesOf(await readAll(this.#log))) {
+      if (isControl(attributes)) firstUnmarked.delete(producerId)
+      else if (!firstUnmarked.has(producerId)) firstUnmarked.set(producerId, baseOffset)
+    }
+    for (const { producerId, currentTransactionStartOffset } of this.#log.activeProducers()) {
+      const start = currentTransactionStartOffset < 0 ? Infinity : currentTransactionStartOffset
+      const marker = this.#markers.findLast((one) => one.producer === producerId && one.offset < this.#log.logEndOffset)
+      expect(start).toBeGreaterThan(marker?.offset ?? -1)
+      expect(start).toBeLessThanOrEqual(firstUnmarked.get(producerId) ?? Infinity)
     }
   }
 
@@ -106,6 +131,7 @@ class Life {
   #endTransaction(): void {
     const producer = PRODUCERS[this.#random.int(PRODUCERS.length)]!
     const aborts = this.#random.int(2) === 0
+    this.#markers.push({ producer, offset: this.#log.logEndOffset })
     end(this.#log, producer, aborts ? ControlRecordType.ABORT : ControlRecordType.COMMIT)
     for (const record of this.#written.values()) {
       if (record.producer === producer && record.fate === 'open') record.fate = aborts ? 'aborted' : 'committed'
@@ -174,7 +200,7 @@ class Life {
 const byProducer = (left: { readonly producerId: number }, right: { readonly producerId: number }): number =>
   left.producerId - right.producerId
 
-test('compaction never removes a record that is needed by a consumer reading from the start', async () => {
+test('compaction never removes a record that is needed by a consumer reading from the start, and a later truncation reopens no completed transaction', async () => {
   for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
     try {
       await new Life(seed).run(25)

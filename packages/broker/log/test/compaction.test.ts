@@ -230,30 +230,54 @@ describe('compaction', () => {
     expect(hasDeleteHorizon(first!.attributes)).toBe(true)
   })
 
-  test('does not reopen a transaction whose marker it removed, if a crash interrupts the index write', async () => {
-    const disk = memoryFileSystem()
-    const time = new ManualTime()
-    const config = { ...compacted, 'segment.bytes': 1000 }
-    const log = await openLog(disk, time, { config })
-    const transaction = { producerEpoch: 0, baseSequence: 0, transactional: true }
-    put(log, ['a=1'], { ...transaction, producerId: 7 })
-    put(log, [`b=${'x'.repeat(700)}`])
-    // The second segment starts here, so its snapshot has an open transaction.
-    put(log, [`c=${'x'.repeat(700)}`], { ...transaction, producerId: 8 })
-    end(log, 7, ControlRecordType.ABORT)
-    end(log, 8, ControlRecordType.COMMIT)
-    for (let day = 0; day < 5; day++) {
-      for (let fill = 0; fill < 12; fill++) put(log, [`fill=${'x'.repeat(300)}`])
-      await seal(log)
-      await maintain(disk, time)
-      time.nowMs += DAY_MS
+  describe('does not reopen a transaction whose marker it removed', () => {
+    async function logWithRemovedMarker() {
+      const disk = memoryFileSystem()
+      const time = new ManualTime()
+      const config = { ...compacted, 'segment.bytes': 1000 }
+      const log = await openLog(disk, time, { config })
+      const transaction = { producerEpoch: 0, baseSequence: 0, transactional: true }
+      put(log, ['a=1'], { ...transaction, producerId: 7 })
+      put(log, [`b=${'x'.repeat(700)}`])
+      // The second segment starts here, so its snapshot has an open transaction.
+      put(log, [`c=${'x'.repeat(700)}`], { ...transaction, producerId: 8 })
+      end(log, 7, ControlRecordType.ABORT)
+      end(log, 8, ControlRecordType.COMMIT)
+      for (let day = 0; day < 5; day++) {
+        for (let fill = 0; fill < 12; fill++) put(log, [`fill=${'x'.repeat(300)}`])
+        await seal(log)
+        await maintain(disk, time)
+        time.nowMs += DAY_MS
+      }
+      expect([...batchesOf(await readAll(log))].filter(({ producerId }) => producerId === 7)).toEqual([])
+      return { disk, time, config, log }
     }
-    expect([...batchesOf(await readAll(log))].filter(({ producerId }) => producerId === 7)).toEqual([])
-    const crashed = disk.crash()
-    for (const suffix of ['.index', '.timeindex']) await crashed.remove(`/data/orders-0/00000000000000000002${suffix}`)
-    const reopened = await openLog(crashed, time, { config })
-    reopened.setHighWatermark(reopened.logEndOffset)
-    expect(reopened.lastStableOffset).toBe(log.logEndOffset)
+
+    test('if a crash interrupts the index write', async () => {
+      const { disk, time, config, log } = await logWithRemovedMarker()
+      const crashed = disk.crash()
+      for (const suffix of ['.index', '.timeindex'])
+        await crashed.remove(`/data/orders-0/00000000000000000002${suffix}`)
+      const reopened = await openLog(crashed, time, { config })
+      reopened.setHighWatermark(reopened.logEndOffset)
+      expect(reopened.lastStableOffset).toBe(log.logEndOffset)
+    })
+
+    test('if the log is truncated into the segment that had the marker', async () => {
+      const { log } = await logWithRemovedMarker()
+      await log.truncateTo(at(5))
+      expect([log.logEndOffset, log.lastStableOffset]).toEqual([5, 5])
+    })
+
+    test('if all later snapshots are lost', async () => {
+      const { disk, time, config, log } = await logWithRemovedMarker()
+      const crashed = disk.crash()
+      for (const name of await crashed.list('/data/orders-0'))
+        if (name.endsWith('.snapshot') && Number.parseInt(name, 10) > 2) await crashed.remove(`/data/orders-0/${name}`)
+      const reopened = await openLog(crashed, time, { config })
+      reopened.setHighWatermark(reopened.logEndOffset)
+      expect(reopened.lastStableOffset).toBe(log.logEndOffset)
+    })
   })
 
   test('does not disturb concurrent reads', async () => {

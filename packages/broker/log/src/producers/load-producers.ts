@@ -9,6 +9,7 @@ import { positionOf } from '../read/locate-batch.ts'
 import { emptiedSegment, scanSegment } from '../segment/scan-segment.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { AbortedTransaction } from '../types.ts'
+import { dropCompactedTransactions } from './compacted-transactions.ts'
 import { decodeProducerSnapshot } from './producer-snapshot.ts'
 import { ProducerStateManager } from './producer-state-manager.ts'
 import { trackProducer } from './track-producer.ts'
@@ -128,6 +129,7 @@ export async function scanProducers(
   }
 ): Promise<void> {
   let next: number = scan.from
+  let hasGap = false
   for (const segment of scan.from < scan.to ? state.segments.slice(segmentIndexOf(state, scan.from)) : []) {
     if (segment.baseOffset >= scan.to) break
     const position = await positionOf(state, services, segment, scan.from)
@@ -136,6 +138,7 @@ export async function scanProducers(
       if (lastOffsetOf(buffer, at) < scan.from) return
       const header = readBatchHeader(buffer, at)
       forgetAmbiguousProducers(scan.producers, state.mirrorHistory, next, header.baseOffset)
+      hasGap ||= header.baseOffset > next
       next = header.lastOffset + 1
       const aborted = trackProducer(scan.producers, buffer, header)
       if (aborted !== undefined) scan.onAborted(segment, aborted)
@@ -143,4 +146,5 @@ export async function scanProducers(
     await scanSegment(services, segment, { from: position, visit })
   }
   forgetAmbiguousProducers(scan.producers, state.mirrorHistory, next, scan.to)
+  if (hasGap || next < scan.to) await dropCompactedTransactions(state, services, scan)
 }

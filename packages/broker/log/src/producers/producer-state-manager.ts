@@ -201,7 +201,18 @@ export class ProducerStateManager {
 
   restore(entries: readonly ProducerEntry[]): void {
     for (const entry of entries) this.#entries.set(entry.producerId, entry)
-    const open = entries.filter(({ transactionStartOffset }) => transactionStartOffset >= 0)
+    this.#listOpen()
+  }
+
+  /** Changes the first offset of an open transaction. Without an offset, the transaction is no longer open. */
+  moveTransactionStart(producerId: ProducerId, offset = NO_OFFSET): void {
+    this.#entryFor(producerId).transactionStartOffset = offset
+    this.#listOpen()
+  }
+
+  #listOpen(): void {
+    this.#open.clear()
+    const open = [...this.#entries.values()].filter(({ transactionStartOffset }) => transactionStartOffset >= 0)
     open.sort((left, right) => left.transactionStartOffset - right.transactionStartOffset)
     for (const { producerId, transactionStartOffset } of open) this.#open.set(producerId, transactionStartOffset)
   }

@@ -12,8 +12,8 @@ import type { AbortedTransaction } from '../types.ts'
  * indexes are durable up to the offset of that snapshot. Later entries are rebuilt from the batches, which have to be
  * read for the producer state anyway.
  *
- * A lost index is rebuilt in a separate scan, so that the producer state still comes from the newest valid snapshot. A
- * transaction that is open in an older snapshot would never end if compaction has removed its marker.
+ * A lost index is rebuilt in a separate scan, so that the producer state still comes from the newest valid snapshot.
+ * Compaction may have removed batches and markers that follow an older snapshot.
  */
 export async function loadProducersAndAborted(
   state: LogState,

@@ -100,7 +100,8 @@ async function baseOffsetAt(services: LogServices, segment: Segment, position: n
 /** Finds where to truncate. The batch that contains the offset is removed completely. */
 async function findCut(state: LogState, services: LogServices, segment: Segment, offset: Offset): Promise<Cut> {
   const position = offset <= segment.baseOffset ? 0 : await positionOf(state, services, segment, offset)
-  if (position === undefined) return { position: segment.sizeBytes, offset }
+  // Compaction can leave a segment empty.
+  if (position === undefined || segment.sizeBytes === 0) return { position: segment.sizeBytes, offset }
   return { position, offset: Offset(Math.min(offset, await baseOffsetAt(services, segment, position))) }
 }
 
