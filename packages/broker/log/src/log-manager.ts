@@ -17,6 +17,7 @@ import { layerLogDirFiles, type LogDirFiles, NO_SPACE_CODES } from './files/log-
 import { fatalFailure } from './files/log-dir-watch.ts'
 import { SurveyedFiles } from './files/surveyed-files.ts'
 import { RecoveryBudget } from './flush/recovery-budget.ts'
+import { WriteLoad } from './flush/write-load.ts'
 import { IndexMemory } from './index/index-memory.ts'
 import { damagedDirectory, deletedDirectory, partitionDirectory, strayDirectory } from './layout.ts'
 import type { LogConfig } from './log-config.ts'
@@ -482,6 +483,7 @@ function createServices(settings: LogSettings, { fileSystem, dirOf, retry, impat
       dirOf,
       dirs: settings.directories.length
     }),
+    leaderWrites: new WriteLoad(),
     indexMemory: new IndexMemory(settings.indexBytesMax),
     cacheBudget: new CacheBudget({ bytesMax: settings.cacheBytesMax, bytesMaxPerLog: settings.cacheBytesMaxPerLog }),
     openCompactionPass: settings.openCompactionPass,

@@ -3,6 +3,7 @@ import type { OpenCompactionPass } from './compact/compaction-pass.ts'
 import type { DiskSpace } from './dirs/disk-space.ts'
 import type { FilePool } from './files/file-pool.ts'
 import type { RecoveryBudget } from './flush/recovery-budget.ts'
+import type { WriteLoad } from './flush/write-load.ts'
 import type { IndexMemory } from './index/index-memory.ts'
 import type { LeaderEpochCache } from './leader-epoch-cache.ts'
 import { isTiered, type LogConfig } from './log-config.ts'
@@ -31,6 +32,7 @@ export interface LogServices {
   readonly logger: Logger
   readonly indexMemory: IndexMemory
   readonly cacheBudget: CacheBudget
+  readonly leaderWrites: WriteLoad
   /** Leaders reject appends when the unwritten bytes of a log dir exceed this limit. */
   readonly unwrittenBytesMax: number
   /** The distance in bytes between two recovery marks of a log. */

@@ -4,6 +4,7 @@ import { activeSegment, type ClosingSegment, type LogServices, type LogState } f
 import { encodeProducerSnapshot } from '../producers/producer-snapshot.ts'
 import { removeSegment } from '../segment/remove-segment.ts'
 import { indexMaxTimestamp, type Segment } from '../segment/segment.ts'
+import { bypassesPageCache } from './cache-bypass.ts'
 import { dueMark, placeMark } from './recovery-mark.ts'
 import { identifyDirectory, persistIndexes, saveEpochs, writeSnapshot } from './save-log.ts'
 import { syncSegment, rewriteSegment } from './rewrite-segment.ts'
@@ -15,8 +16,6 @@ const INDEX_ENTRIES_PENDING_MAX = 1024
  * when the journal file is full, and the journal's next writes would wait behind it in the disk's queue.
  */
 const UNSYNCED_BYTES_MAX = 512 * 1024
-/** A log is considered to have active readers if its files were read within this period. */
-const READER_IDLE_MS = 60_000
 /** Maximum number of closed segments whose indexes and snapshots are written concurrently. */
 const COMPLETED_TOGETHER_MAX = 8
 
@@ -137,7 +136,9 @@ async function writeSegment(
     if (chunks.length > 0) {
       segment.unsyncedFrom ??= segment.writtenBytes
       state.fileWriteMs = services.clock.monotonicMs()
-      await file.write(chunks, segment.writtenBytes, sync && isUnread(state, services) ? 'uncached' : undefined)
+      if (!state.isFollowing) services.leaderWrites.add(to - segment.writtenBytes, state.fileWriteMs)
+      const hint = sync && bypassesPageCache(state, services) ? 'uncached' : undefined
+      await file.write(chunks, segment.writtenBytes, hint)
     }
     if (sync) await syncSegment(file, segment)
   })
@@ -151,14 +152,6 @@ async function writeSegment(
   segment.writtenBytes = to
   if (sync) segment.durableBytes = Math.max(segment.durableBytes, to)
   services.cacheBudget.account(state)
-}
-
-/**
- * Whether the log is a follower's and has no recent readers. A follower's data is rarely read unless consumers fetch
- * from it (KIP-392).
- */
-function isUnread(state: LogState, services: LogServices): boolean {
-  return state.isFollowing && services.clock.monotonicMs() - state.fileReadMs > READER_IDLE_MS
 }
 
 /**

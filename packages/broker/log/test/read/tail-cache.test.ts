@@ -1,11 +1,8 @@
 import { describe, expect, test } from '@jest/globals'
-import { type FileSystem, Offset } from '@gregor/base'
+import { Offset } from '@gregor/base'
 import { defaultTopicConfig } from '@gregor/config'
-import { setBaseOffset, setLeaderEpoch } from '@gregor/protocol'
 import { type LogRead, memoryFileSystem, type PartitionLog } from '../../src/index.ts'
-import { wrapFileSystem } from '../../src/files/wrap-files.ts'
 import { append, batchOf, flushed, openLogs, orders, smallLog } from '../support/logs.ts'
-import { ManualTime } from '../../../../../test/support/manual-time.ts'
 
 const KIBIBYTE = 1024
 const config = { ...smallLog, 'segment.bytes': defaultTopicConfig['segment.bytes'] }
@@ -18,8 +15,8 @@ const optionsOf = (log: PartitionLog, maxBytes = 1024 * KIBIBYTE) => ({
   minOneBatch: true
 })
 
-async function openLog(disk: FileSystem = memoryFileSystem(), time = new ManualTime()): Promise<PartitionLog> {
-  return (await openLogs(disk, { time })).open(orders, config)
+async function openLog(): Promise<PartitionLog> {
+  return (await openLogs(memoryFileSystem())).open(orders, config)
 }
 
 async function appendCommitted(log: PartitionLog, batches: number, kibibytes: number): Promise<void> {
@@ -93,35 +90,4 @@ describe('the tail cache', () => {
     log.setHighWatermark(log.logEndOffset)
     expect([isCached(36), isCached(37)]).toEqual([false, true])
   })
-})
-
-test('the page cache is bypassed only on a follower that has had no recent readers', async () => {
-  const memory = memoryFileSystem()
-  const hints: (string | undefined)[] = []
-  const open: FileSystem['open'] = async (path, mode) => {
-    const file = await memory.open(path, mode)
-    const write: typeof file.write = (chunks, position, hint) => {
-      if (path.endsWith('.log')) hints.push(hint)
-      return file.write(chunks, position)
-    }
-    return { ...file, write }
-  }
-  const time = new ManualTime()
-  const log = await openLog({ ...wrapFileSystem(memory, (_, work) => work()), open }, time)
-  const follow = async (): Promise<void> => {
-    const batch = batchOf([valueOf(0, 900)])
-    setBaseOffset(batch, 0, log.logEndOffset)
-    setLeaderEpoch(batch, 0, 0)
-    log.appendAsFollower(batch)
-    await flushed(log)
-    log.setHighWatermark(log.logEndOffset)
-  }
-  await follow()
-  await follow()
-  await log.read(Offset(0), optionsOf(log))
-  await follow()
-  time.advance(61_000)
-  await follow()
-  await appendCommitted(log, 1, 900)
-  expect(hints).toEqual(['uncached', 'uncached', undefined, 'uncached', undefined])
 })
