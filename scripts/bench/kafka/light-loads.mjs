@@ -141,7 +141,7 @@ function paced({ records, recordBytes, rate, clients, partitions }) {
   }
 }
 
-/** Writes large batches for a fixed time, with default topic configs. One minute needs up to 40 GB of disk space. */
+/** Writes large batches for a fixed time, with default topic configs. One minute needs up to 60 GB of disk space. */
 function sustained({ seconds }) {
   return {
     fillsDisk: true,

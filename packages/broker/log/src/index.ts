@@ -22,6 +22,7 @@ export { makeOwnCopy, syncPath } from './io/own-copy.ts'
 export { FilePool } from './files/file-pool.ts'
 export { isDiskFailure } from './files/log-dir-watch.ts'
 export { nodeFileSystem } from './io/node-file-system.ts'
+export { tuneThreadsForBulkWrites } from './io/bulk-writes.ts'
 export { releaseFreeMemory } from './io/release-free-memory.ts'
 export { nodeDirectoryLocks } from './io/node-directory-locks.ts'
 export {

@@ -1,6 +1,7 @@
-import fs from 'node:fs'
 import { detachedCopy } from '@gregor/base'
+import { countDirectWrite } from './bulk-writes.ts'
 import { writeSome } from './descriptor-calls.ts'
+import { DirectDescriptor } from './direct-descriptor.ts'
 import { fileSystemType } from './file-system-type.ts'
 import { HUGE_PAGE_BYTES } from './huge-pages.ts'
 import { BLOCK_BYTES, Stages } from './stages.ts'
@@ -8,8 +9,6 @@ import { BLOCK_BYTES, Stages } from './stages.ts'
 /** For smaller writes, the extra writes for the unaligned ends cost more than direct I/O saves. */
 const DIRECT_BYTES_MIN = 192 * 1024
 const STAGE_BYTES = HUGE_PAGE_BYTES / 2
-/** Each write in progress needs a stage, and one of the file descriptors that the broker reserves. */
-const WRITES_MAX = 16
 
 type Write = (chunks: readonly Uint8Array[], position: number) => Promise<void>
 
@@ -24,8 +23,6 @@ interface Data {
   readonly position: number
 }
 
-let writes = 0
-
 const sharedStages = new Stages(STAGE_BYTES)
 
 /**
@@ -35,16 +32,17 @@ const sharedStages = new Stages(STAGE_BYTES)
  */
 export class DirectWriter {
   readonly #path: string
+  readonly #direct: DirectDescriptor
   readonly #writeBuffered: Write
   readonly #stages: Stages
   #isCoherent: Promise<boolean> | undefined
-  #isEnabled = true
   /** A copy of the incomplete block at the end of the previous write. */
   #lastBlock: Data | undefined
 
   constructor(descriptor: number, writeBuffered: Write, stages = sharedStages) {
     // This path refers to the open file even if the file has been renamed or replaced.
     this.#path = `/proc/self/fd/${descriptor}`
+    this.#direct = new DirectDescriptor(this.#path)
     this.#writeBuffered = writeBuffered
     this.#stages = stages
   }
@@ -68,7 +66,7 @@ export class DirectWriter {
 
   /** Call this before closing the file, because its descriptor may be reused for another file. */
   close(): void {
-    this.#isEnabled = false
+    this.#direct.close()
   }
 
   /** Extends an append back to a block boundary, so that its first block needs no separate disk write. */
@@ -82,21 +80,14 @@ export class DirectWriter {
   async #writeDirect(data: Data): Promise<number> {
     // On ext4 and XFS, direct I/O and buffered I/O to the same file are coherent.
     this.#isCoherent ??= fileSystemType(this.#path).then((type) => type !== undefined)
-    if (!(await this.#isCoherent) || !this.#isEnabled || writes >= WRITES_MAX) return 0
+    const descriptor = (await this.#isCoherent) ? this.#direct.acquire() : undefined
+    if (descriptor === undefined) return 0
     const stage = this.#stages.take()
-    if (stage === undefined) return 0
-    const descriptor = openDirect(this.#path)
-    if (descriptor === undefined) {
-      this.#stages.put(stage)
-      return 0
-    }
-    writes++
     try {
-      return await this.#writeAligned({ descriptor, stage }, data)
+      return stage === undefined ? 0 : await this.#writeAligned({ descriptor, stage }, data)
     } finally {
-      this.#stages.put(stage)
-      // Closing may wait for the disk, for example on XFS. The caller's sync reports any write error.
-      fs.close(descriptor, () => writes--)
+      if (stage !== undefined) this.#stages.put(stage)
+      this.#direct.release(descriptor)
     }
   }
 
@@ -120,12 +111,13 @@ export class DirectWriter {
       stage.set(chunk, length)
       length += chunk.length
     }
+    countDirectWrite(length)
     try {
       return await writeSome(descriptor, [stage.subarray(0, length)], position)
     } catch (error) {
       // The disk requires a larger alignment.
       if ((error as NodeJS.ErrnoException).code !== 'EINVAL') throw error
-      this.#isEnabled = false
+      this.#direct.close()
       return 0
     }
   }
@@ -135,15 +127,6 @@ function lastBlockOf({ chunks, bytes, position }: Data): Data {
   const start = bytes - ((position + bytes) % BLOCK_BYTES)
   const copy = detachedCopy(Buffer.concat(slice(chunks, start, bytes)))
   return { chunks: [copy], bytes: copy.length, position: position + start }
-}
-
-/** The file is already open, so opening it again does not wait for the disk. */
-function openDirect(path: string): number | undefined {
-  try {
-    return fs.openSync(path, fs.constants.O_WRONLY | fs.constants.O_DIRECT)
-  } catch {
-    return undefined
-  }
 }
 
 /** Treats the chunks as one contiguous buffer, and returns views of the bytes from `start` to `end`. */

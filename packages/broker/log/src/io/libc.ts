@@ -14,6 +14,8 @@ interface LibcFunctions {
   mincore(pointer: bigint, bytes: bigint, pages: Uint8Array): number
   mmap(...call: [hint: bigint, bytes: bigint, protection: number, flags: number, file: number, at: bigint]): bigint
   munmap(pointer: bigint, bytes: bigint): number
+  sched_getscheduler(thread: number): number
+  sched_setscheduler(thread: number, policy: number, parameters: Int32Array): number
   sendfile(socket: number, file: number, position: BigInt64Array, bytes: bigint): bigint
 }
 
@@ -25,6 +27,8 @@ const SIGNATURES: Signatures<LibcFunctions> = {
   mincore: { arguments: ['i64', 'u64', 'pointer'], return: 'i32' },
   mmap: { arguments: ['u64', 'u64', 'i32', 'i32', 'i32', 'i64'], return: 'i64' },
   munmap: { arguments: ['i64', 'u64'], return: 'i32' },
+  sched_getscheduler: { arguments: ['i32'], return: 'i32' },
+  sched_setscheduler: { arguments: ['i32', 'i32', 'pointer'], return: 'i32' },
   sendfile: { arguments: ['i32', 'i32', 'pointer', 'u64'], return: 'i64' }
 }
 

@@ -1,8 +1,9 @@
+import fs from 'node:fs'
 import { mkdtemp, open, readFile, rename, rm, statfs } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { FileHandle } from '@gregor/base'
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals'
+import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals'
 import { nodeFileSystem } from '../../src/index.ts'
 import { DirectWriter } from '../../src/io/direct-writer.ts'
 import { HUGE_PAGE_BYTES } from '../../src/io/huge-pages.ts'
@@ -36,6 +37,8 @@ async function openFile(path: string, stages?: Stages) {
 const noise = Buffer.from(seededRandom(1).bytes(65_537))
 const bytesOf = (length: number, seed: number): Buffer => Buffer.alloc(length, noise.subarray(seed))
 
+const stopTimeouts = (): unknown => jest.useFakeTimers({ doNotFake: ['nextTick', 'queueMicrotask', 'setImmediate'] })
+
 // /dev/shm is a tmpfs, so it exercises the buffered fallback.
 describe.each([tmpdir(), ...(isLinux ? ['/dev/shm'] : [])])('direct writes in %s', (parent) => {
   let directory = ''
@@ -45,6 +48,8 @@ describe.each([tmpdir(), ...(isLinux ? ['/dev/shm'] : [])])('direct writes in %s
     isDirect = isLinux && [0xef53, 0x58465342].includes((await statfs(directory)).type)
   })
   afterEach(async () => {
+    jest.useRealTimers()
+    jest.restoreAllMocks()
     await untilDescriptorsClosed()
     await rm(directory, { recursive: true, force: true })
   })
@@ -196,6 +201,46 @@ describe.each([tmpdir(), ...(isLinux ? ['/dev/shm'] : [])])('direct writes in %s
     }
     await Promise.all(files.map((file) => file.close()))
     expect(files.filter((file) => file.bufferedBytes() === 0)).toHaveLength(isDirect ? 40 : 0)
+  })
+
+  test('share one descriptor between consecutive writes, and close it with the file', async () => {
+    stopTimeouts()
+    const opens = jest.spyOn(fs, 'openSync')
+    const file = await openFile(join(directory, 'file'))
+    for (let index = 0; index < 5; index++) await file.write([bytesOf(200_000, index)], index * 200_000)
+    await file.close()
+    expect(opens.mock.calls.filter(([path]) => String(path).startsWith('/proc/'))).toHaveLength(isDirect ? 1 : 0)
+  })
+
+  test('keep at most 8 unused descriptors, so that other files can still bypass the page cache', async () => {
+    stopTimeouts()
+    const closes = jest.spyOn(fs, 'close')
+    const files = await Promise.all(Array.from({ length: 14 }, (_, index) => openFile(join(directory, `${index}`))))
+    for (const file of files) await file.write([bytesOf(256 * KIBIBYTE, 0)], 0)
+    const closed = closes.mock.calls.length
+    await Promise.all(files.map((file) => file.close()))
+    expect(closed).toBeGreaterThanOrEqual(isDirect ? 6 : 0)
+    expect(files.filter((file) => file.bufferedBytes() === 0)).toHaveLength(isDirect ? 14 : 0)
+  })
+
+  test.each<[string, (writer: DirectWriter) => void]>([
+    ['the idle timeout expires', () => jest.advanceTimersByTime(1000)],
+    ['the file is closed', (writer) => writer.close()]
+  ])('keep the descriptor of a write in progress if %s', async (_, interrupt) => {
+    stopTimeouts()
+    const handle = await open(join(directory, 'file'), 'w+')
+    const closes = jest.spyOn(fs, 'close')
+    let closedDuringWrite = -1
+    const writer: DirectWriter = new DirectWriter(handle.fd, async (_chunks, position) => {
+      if (position !== 1) return
+      interrupt(writer)
+      closedDuringWrite = closes.mock.calls.length
+    })
+    await writer.write([bytesOf(200_000, 0)], 0)
+    await writer.write([bytesOf(200_000, 1)], 1)
+    writer.close()
+    await handle.close()
+    expect(closedDuringWrite).toBe(0)
   })
 
   test('store the right bytes if 40 files are written concurrently', async () => {
