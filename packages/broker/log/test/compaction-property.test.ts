@@ -85,8 +85,9 @@ class Life {
       if (isControl(attributes)) firstUnmarked.delete(producerId)
       else if (!firstUnmarked.has(producerId)) firstUnmarked.set(producerId, baseOffset)
     }
-    for (const { producerId, currentTransactionStartOffset } of this.#log.activeProducers()) {
-      const start = currentTransactionStartOffset < 0 ? Infinity : currentTransactionStartOffset
+    const open = this.#log.activeProducers().filter((one) => one.currentTransactionStartOffset >= 0)
+    for (const producerId of PRODUCERS) {
+      const start = open.find((one) => one.producerId === producerId)?.currentTransactionStartOffset ?? Infinity
       const marker = this.#markers.findLast((one) => one.producer === producerId && one.offset < this.#log.logEndOffset)
       expect(start).toBeGreaterThan(marker?.offset ?? -1)
       expect(start).toBeLessThanOrEqual(firstUnmarked.get(producerId) ?? Infinity)

@@ -1,9 +1,10 @@
 import { describe, expect, test } from '@jest/globals'
 import { ProducerEpoch, ProducerId } from '@gregor/base'
-import { baseOffsetOf, buildEndTransactionBatch } from '@gregor/protocol'
+import { baseOffsetOf, buildEndTransactionBatch, setBaseOffset, setLeaderEpoch } from '@gregor/protocol'
 import { ManualTime } from '../../../../test/support/manual-time.ts'
+import { until } from '../../../../test/support/until.ts'
 import { decodeProducerSnapshot, type LogConfig, memoryFileSystem, OffsetOutOfRangeError } from '../src/index.ts'
-import { append, at, epoch, flushed, openLogs, orders, readAll, smallLog } from './support/logs.ts'
+import { append, at, batchOf, epoch, flushed, openLogs, orders, readAll, smallLog } from './support/logs.ts'
 
 const tiered: LogConfig = { ...smallLog, 'segment.bytes': 200, 'remote.storage.enable': true }
 const producer = { producerId: ProducerId(7), producerEpoch: ProducerEpoch(0) }
@@ -58,6 +59,20 @@ describe('local retention', () => {
     log.tier.setTierEndOffset(at(6))
     await log.applyRetention()
     expect([log.logStartOffset, log.localStartOffset, log.sizeBytes]).toEqual([0, 6, 0])
+  })
+
+  test('a transaction whose records are only in tiered storage stays open after a crash, even if the log has a gap', async () => {
+    const { disk, log } = await sixSegments({ 'local.retention.bytes': 300 })
+    log.tier.setTierEndOffset(at(5))
+    await log.applyRetention()
+    log.setConfig({ ...tiered, 'segment.bytes': 10_000 })
+    const batch = batchOf(['after the gap'])
+    setBaseOffset(batch, 0, 9)
+    setLeaderEpoch(batch, 0, 2)
+    await until('the follower accepts the gap', () => log.appendAsFollower(batch, 6).ok)
+    await flushed(log)
+    const again = await (await openLogs(disk.crash())).open(orders, tiered)
+    expect([again.localStartOffset, again.logEndOffset, again.lastStableOffset]).toEqual([4, 10, 1])
   })
 
   test('local.retention.bytes: the log start offset survives a crash, and disabling tiering advances it to the first local offset', async () => {

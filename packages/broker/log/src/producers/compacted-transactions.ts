@@ -1,5 +1,6 @@
 import { Offset, type ProducerId } from '@gregor/base'
-import { readBatchHeader } from '@gregor/protocol'
+import { isControl, readBatchHeader } from '@gregor/protocol'
+import { isTiered } from '../log-config.ts'
 import { type LogServices, type LogState, segmentIndexOf } from '../log-state.ts'
 import { positionOf } from '../read/locate-batch.ts'
 import { scanSegment } from '../segment/scan-segment.ts'
@@ -16,17 +17,19 @@ export async function dropCompactedTransactions(
   services: LogServices,
   { producers, from, to }: { readonly producers: ProducerStateManager; readonly from: Offset; readonly to: Offset }
 ): Promise<void> {
+  // Records before the first segment may still exist in tiered storage. Otherwise, nobody can read them anymore.
+  const startMin = isTiered(state.config) ? state.segments[0]!.baseOffset : 0
   const starts = new Map<ProducerId, Offset>()
   for (const { producerId, transactionStartOffset: start } of producers.entries()) {
-    // Records in tiered storage still exist, even if the local files no longer have them.
-    if (start >= Math.max(state.tierEndOffset, 0) && start < from) starts.set(producerId, start)
+    if (start >= startMin && start < from) starts.set(producerId, start)
   }
   if (starts.size === 0) return
   const found = await findFirstBatches(state, services, starts, to)
-  for (const producerId of starts.keys()) producers.moveTransactionStart(producerId, found.get(producerId))
+  for (const [producerId, start] of starts)
+    if (found.get(producerId) !== start) producers.moveTransactionStart(producerId, found.get(producerId))
 }
 
-/** Finds each producer's first batch between its offset in `starts` and `to`. */
+/** Finds each producer's first data batch between its offset in `starts` and `to`. */
 async function findFirstBatches(
   state: LogState,
   services: LogServices,
@@ -35,7 +38,9 @@ async function findFirstBatches(
 ): Promise<Map<number, Offset>> {
   const found = new Map<number, Offset>()
   const visit = (buffer: Buffer, at: number): void => {
-    const { producerId, baseOffset } = readBatchHeader(buffer, at)
+    const { producerId, baseOffset, attributes } = readBatchHeader(buffer, at)
+    // Kafka's compaction can leave an empty batch in place of a marker.
+    if (isControl(attributes)) return
     const isInRange = baseOffset >= (starts.get(producerId) ?? Infinity) && baseOffset < to
     if (isInRange && !found.has(producerId)) found.set(producerId, Offset(baseOffset))
   }
