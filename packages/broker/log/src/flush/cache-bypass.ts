@@ -6,11 +6,12 @@ const READER_IDLE_MS = 60_000
 
 /**
  * Whether a log's synced writes should bypass the page cache (ADR 0024). A follower's data is rarely read unless
- * consumers fetch from it (KIP-392). A leader's data is more likely to be read, so it is cached unless that is expensive.
+ * consumers fetch from it (KIP-392). A leader's data is more likely to be read, so it is cached unless the broker is
+ * under a sustained write load.
  */
 export function bypassesPageCache(state: LogState, { clock, leaderWrites }: LogServices): boolean {
   if (clock.monotonicMs() - state.fileReadMs <= READER_IDLE_MS) return false
   if (state.isFollowing) return true
-  // Uploads and compaction read each segment soon after it is closed.
-  return leaderWrites.isSustained && !isTiered(state.config) && !isCompacted(state.config)
+  // A move to another log dir, an upload or compaction would soon read the data back.
+  return leaderWrites.isSustained && !state.moving && !isTiered(state.config) && !isCompacted(state.config)
 }

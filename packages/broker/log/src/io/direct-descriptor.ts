@@ -2,7 +2,7 @@ import fs from 'node:fs'
 
 /** These descriptors are part of the broker's reserve. The limit also bounds the memory for stages. */
 const OPEN_MAX = 16
-/** The other descriptors must remain available to files that do not have one yet. */
+/** At most half of the descriptors may be idle, so that other files can still get one. */
 const IDLE_MAX = OPEN_MAX / 2
 const IDLE_MS = 50
 
@@ -35,6 +35,7 @@ export class DirectDescriptor {
   }
 
   release(descriptor: number): void {
+    this.#closeIdle()
     this.#idle = descriptor
     if (this.#isClosed || openCount > IDLE_MAX) this.#closeIdle()
     else this.#timer = this.#timer?.refresh() ?? setTimeout(() => this.#closeIdle(), IDLE_MS).unref()

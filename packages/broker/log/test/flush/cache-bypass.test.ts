@@ -34,6 +34,7 @@ async function openBroker() {
     manager.open({ ...orders, partition: PartitionIndex(partitions++) }, { ...config, ...changes })
   const busyLog = await openLog()
   const write = async (log: PartitionLog, role: Role): Promise<string> => {
+    lastHint = 'not written'
     setBaseOffset(batch, 0, role === 'leader' ? 0 : log.logEndOffset)
     setLeaderEpoch(batch, 0, 0)
     const options = { leaderEpoch: epoch(0), origin: 'coordinator' } as const
