@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { planMemory } from '@gregor/kafka-api'
-import { tuneThreadsForBulkWrites } from '@gregor/log'
+import { tuneThreadsForBulkWrites, useAlignedArena } from '@gregor/log'
 import type { NodeConfig } from './config/node-config.ts'
 import type { Host } from './host/io/join-host.ts'
 import { limitBuffers } from './io/collect-garbage.ts'
@@ -25,7 +25,9 @@ export async function runBroker(config: NodeConfig, host?: Host): Promise<number
   sizeThreadPool(config.logDirs.length)
   tuneThreadsForBulkWrites()
   growHeap()
-  limitBuffers(planMemory(config.values['gregor.memory.max.bytes']).buffers)
+  const memory = planMemory(config.values['gregor.memory.max.bytes'])
+  limitBuffers(memory.buffers)
+  useAlignedArena(memory.recentRecords)
   const { loggers, logger, output } = await openLog({
     fields: { node: config.nodeId },
     ...(host && { prefix: `broker ${config.nodeId} | ` })

@@ -4,10 +4,15 @@ import { invariant } from './invariant.ts'
 const POOLED_BYTES_MIN = 4096
 export const POOLED_BYTES_MAX = 4 * 1024 * 1024
 
+/** Direct I/O requires file positions, lengths and memory addresses to have this alignment on common disks. */
+export const BLOCK_BYTES = 4096
+
 /** A buffer is dropped after it has been unused for this long. */
 const TRIM_MS = 10_000
 
 const POISON = 0xdb
+
+type Allocate = (bytes: number) => Buffer | undefined
 
 interface Block {
   readonly bytes: Buffer
@@ -59,6 +64,8 @@ export class BufferPool {
   poisons = false
   /** Called with the size of each buffer taken from the pool. The sizes indicate the volume of record traffic. */
   onTake: ((bytes: number) => void) | undefined
+  /** Supplies the memory for `takeAligned`. If it is unset or returns undefined, the pool uses ordinary buffers. */
+  allocateAligned: Allocate | undefined
   /** Unused buffers by size. The most recently used one is last, as it is most likely to be in the CPU cache. */
   readonly #idle = new Map<number, Buffer[]>()
   #idleBytes = 0
@@ -72,12 +79,23 @@ export class BufferPool {
   }
 
   take(bytesMin: number): Lease {
-    const size = sizeClassOf(bytesMin)
+    return this.#take(sizeClassOf(bytesMin), undefined)
+  }
+
+  /**
+   * Takes a buffer that starts at a block boundary, if such memory is available. The buffer has one extra block, so
+   * that the data can start anywhere in the first one. This also gives large aligned buffers their own size classes.
+   */
+  takeAligned(bytesMin: number): Lease {
+    return this.#take(sizeClassOf(bytesMin) + BLOCK_BYTES, this.allocateAligned)
+  }
+
+  #take(size: number, allocate: Allocate | undefined): Lease {
     this.onTake?.(size)
     const reused = this.#idle.get(size)?.pop()
     if (reused !== undefined) this.#idleBytes -= size
     if (this.#idleBytes < this.#unneededBytes) this.#unneededBytes = this.#idleBytes
-    return new Lease({ bytes: reused ?? Buffer.allocUnsafeSlow(size), pool: this, leases: 0 })
+    return new Lease({ bytes: reused ?? allocate?.(size) ?? Buffer.allocUnsafeSlow(size), pool: this, leases: 0 })
   }
 
   /** In tests, overwrites a buffer that is about to be reused. */

@@ -1,9 +1,10 @@
 import fs from 'node:fs'
+import { BLOCK_BYTES } from '@gregor/base'
 import { readSome, settled } from './descriptor-calls.ts'
 import { fileSystemType } from './file-system-type.ts'
 import { HUGE_PAGE_BYTES } from './huge-pages.ts'
 import { isCached } from './page-cache.ts'
-import { BLOCK_BYTES, Stages } from './stages.ts'
+import { Stages } from './stages.ts'
 
 /** Each read in progress needs a file descriptor and a huge page. */
 const READS_MAX = 4

@@ -1,13 +1,13 @@
-import { detachedCopy } from '@gregor/base'
+import { BLOCK_BYTES, detachedCopy } from '@gregor/base'
+import { alignChunks, bytesToNextBlock, DIRECT_BYTES_MIN, floorToBlock } from '../files/direct-io.ts'
+import { isAligned } from './aligned-arena.ts'
 import { countDirectWrite } from './bulk-writes.ts'
 import { writeSome } from './descriptor-calls.ts'
 import { DirectDescriptor } from './direct-descriptor.ts'
 import { fileSystemType } from './file-system-type.ts'
 import { HUGE_PAGE_BYTES } from './huge-pages.ts'
-import { BLOCK_BYTES, Stages } from './stages.ts'
+import { Stages } from './stages.ts'
 
-/** For smaller writes, the extra writes for the unaligned ends cost more than direct I/O saves. */
-const DIRECT_BYTES_MIN = 192 * 1024
 const STAGE_BYTES = HUGE_PAGE_BYTES / 2
 
 type Write = (chunks: readonly Uint8Array[], position: number) => Promise<void>
@@ -49,11 +49,13 @@ export class DirectWriter {
 
   /** The parts are written in sequence, because concurrent direct and buffered writes could leave stale cached pages. */
   async write(chunks: readonly Uint8Array[], position: number): Promise<void> {
-    const bytes = chunks.reduce((sum, chunk) => sum + chunk.length, 0)
-    const data = bytes < DIRECT_BYTES_MIN ? undefined : this.#withLastBlock({ chunks, bytes, position })
+    const bytes = lengthOf(chunks)
+    const data = this.#withLastBlock({ chunks, bytes, position })
     this.forgetLastBlock()
-    if (data === undefined) return this.#writeBuffered(chunks, position)
-    const done = await this.#writeDirect(data)
+    const isLarge = bytes >= DIRECT_BYTES_MIN
+    // A small write that starts at a block boundary is usually the end of a large flush.
+    if (!isLarge && position % BLOCK_BYTES !== 0) return this.#writeBuffered(chunks, position)
+    const done = isLarge ? await this.#writeDirect(data) : 0
     if (done === 0) await this.#writeBuffered(chunks, position)
     else await this.#writeBuffered(slice(data.chunks, done, data.bytes), data.position + done)
     this.#lastBlock = lastBlockOf(data)
@@ -92,12 +94,15 @@ export class DirectWriter {
   }
 
   /** Writes everything up to the last block boundary, and returns the number of bytes written. */
-  async #writeAligned(target: Target, { chunks, bytes, position }: Data): Promise<number> {
-    let done = (BLOCK_BYTES - (position % BLOCK_BYTES)) % BLOCK_BYTES
+  async #writeAligned({ descriptor, stage }: Target, { chunks, bytes, position }: Data): Promise<number> {
+    let done = bytesToNextBlock(position)
     if (done > 0) await this.#writeBuffered(slice(chunks, 0, done), position)
-    while (bytes - done >= BLOCK_BYTES) {
-      const length = Math.min(target.stage.length, bytes - done - ((bytes - done) % BLOCK_BYTES))
-      const written = await this.#writeBlocks(target, slice(chunks, done, done + length), position + done)
+    const end = done + floorToBlock(bytes - done)
+    while (done < end) {
+      const blocks = alignChunks(slice(chunks, done, end), stage, isAligned)
+      const length = lengthOf(blocks)
+      countDirectWrite(length)
+      const written = await this.#writeBlocks(descriptor, blocks, position + done)
       done += written
       // After a short write, the final buffered write either writes the remaining data or reports the error.
       if (written < length) break
@@ -105,15 +110,9 @@ export class DirectWriter {
     return done
   }
 
-  async #writeBlocks({ descriptor, stage }: Target, chunks: readonly Uint8Array[], position: number): Promise<number> {
-    let length = 0
-    for (const chunk of chunks) {
-      stage.set(chunk, length)
-      length += chunk.length
-    }
-    countDirectWrite(length)
+  async #writeBlocks(descriptor: number, blocks: readonly Uint8Array[], position: number): Promise<number> {
     try {
-      return await writeSome(descriptor, [stage.subarray(0, length)], position)
+      return await writeSome(descriptor, blocks, position)
     } catch (error) {
       // The disk requires a larger alignment.
       if ((error as NodeJS.ErrnoException).code !== 'EINVAL') throw error
@@ -123,8 +122,11 @@ export class DirectWriter {
   }
 }
 
-function lastBlockOf({ chunks, bytes, position }: Data): Data {
+const lengthOf = (chunks: readonly Uint8Array[]): number => chunks.reduce((sum, chunk) => sum + chunk.length, 0)
+
+function lastBlockOf({ chunks, bytes, position }: Data): Data | undefined {
   const start = bytes - ((position + bytes) % BLOCK_BYTES)
+  if (start === bytes) return undefined
   const copy = detachedCopy(Buffer.concat(slice(chunks, start, bytes)))
   return { chunks: [copy], bytes: copy.length, position: position + start }
 }

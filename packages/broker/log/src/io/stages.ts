@@ -1,9 +1,6 @@
 import { allocateAlignedPages } from './aligned-pages.ts'
 import { allocateHugePage, HUGE_PAGE_BYTES } from './huge-pages.ts'
 
-/** Direct I/O requires file positions, lengths and memory addresses to have this alignment on common disks. */
-export const BLOCK_BYTES = 4096
-
 /** Huge pages are preferred, because ordinary pages can lower a virtual disk's throughput. */
 const allocateAligned = (): Uint8Array | undefined => allocateHugePage() ?? allocateAlignedPages(HUGE_PAGE_BYTES)
 

@@ -1,10 +1,14 @@
-import { bufferPool, invariant, type Lease, type Offset, POOLED_BYTES_MAX } from '@gregor/base'
+import { BLOCK_BYTES, bufferPool, invariant, type Lease, type Offset, POOLED_BYTES_MAX } from '@gregor/base'
 import type { Segment } from '../segment/segment.ts'
 import type { LogRead, ReadOptions } from '../types.ts'
 
 const NO_RECORDS = Buffer.alloc(0)
 const FIRST_SLAB_BYTES = 4096
 const SLAB_BYTES_MAX = 256 * 1024
+/** Smaller batches rarely add up to a flush that is large enough for direct I/O. */
+const ALIGNED_BATCH_BYTES_MIN = 64 * 1024
+/** An aligned slab has an extra block, and must still be small enough to be pooled. */
+const ALIGNED_BATCH_BYTES_MAX = POOLED_BYTES_MAX / 2
 /**
  * Each batch has 32 bytes of overhead. The overhead is counted for this many batches at a time, so that most appends do
  * not change the total.
@@ -146,8 +150,7 @@ export class TailCache {
       invariant(last.filePosition + last.usedBytes === filePosition, 'the batches in a slab must be contiguous')
       return last
     }
-    const lease = isWorthAdopting(batch) ? undefined : bufferPool.take(Math.max(this.#nextSlabBytes, batch.sizeBytes))
-    const bytes = lease?.bytes ?? batch.source.subarray(batch.at, batch.at + batch.sizeBytes)
+    const { bytes, lease } = slabMemory(batch, Math.max(this.#nextSlabBytes, batch.sizeBytes), filePosition)
     this.#nextSlabBytes = Math.min(this.#nextSlabBytes * 2, SLAB_BYTES_MAX)
     const { baseOffset } = batch
     const slab: Slab = { segment, filePosition, bytes, lease, usedBytes: 0, baseOffset, nextOffsets: [], positions: [] }
@@ -174,6 +177,19 @@ export class TailCache {
     this.#memoryBytes -= slab.bytes.length + steps * OVERHEAD_STEP_BYTES
     slab.lease?.release()
   }
+}
+
+function slabMemory(batch: CachedBatch, bytesMin: number, filePosition: number): Pick<Slab, 'bytes' | 'lease'> {
+  const { source, at, sizeBytes } = batch
+  if (isWorthAdopting(batch)) return { bytes: source.subarray(at, at + sizeBytes), lease: undefined }
+  if (sizeBytes < ALIGNED_BATCH_BYTES_MIN || sizeBytes > ALIGNED_BATCH_BYTES_MAX) {
+    const lease = bufferPool.take(bytesMin)
+    return { bytes: lease.bytes, lease }
+  }
+  // Direct I/O needs no copy if the block boundaries in memory match those in the file (ADR 0035).
+  const lease = bufferPool.takeAligned(bytesMin)
+  const start = filePosition % BLOCK_BYTES
+  return { bytes: lease.bytes.subarray(start, start + lease.bytes.length - BLOCK_BYTES), lease }
 }
 
 /** The source buffer of a batch this large is never reused, so the cache can keep the buffer instead of copying it. */

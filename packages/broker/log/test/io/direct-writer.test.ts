@@ -118,6 +118,18 @@ describe.each([tmpdir(), ...(isLinux ? ['/dev/shm'] : [])])('direct writes in %s
     expect(file.bufferedBytes()).toBe(isDirect ? 100 + 200 + 300 : 3 * bytes)
   })
 
+  test('continue from the last block if a flush wrote that block separately', async () => {
+    const path = join(directory, 'file')
+    const file = await openFile(path)
+    const expected = bytesOf(512 * KIBIBYTE + 200, 0)
+    const cuts = [0, 256 * KIBIBYTE, 256 * KIBIBYTE + 5000, 512 * KIBIBYTE, expected.length]
+    for (const [index, end] of cuts.slice(1).entries())
+      await file.write([expected.subarray(cuts[index], end)], cuts[index]!)
+    await file.close()
+    expect((await readFile(path)).equals(expected)).toBe(true)
+    expect(file.bufferedBytes()).toBe(isDirect ? 5000 + 200 : expected.length)
+  })
+
   test('do not store the last block of a failed write as part of the next write', async () => {
     const path = join(directory, 'file')
     const handle = await open(path, 'w+')

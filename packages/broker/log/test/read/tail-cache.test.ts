@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import { Offset } from '@gregor/base'
+import { BLOCK_BYTES, Offset } from '@gregor/base'
 import { defaultTopicConfig } from '@gregor/config'
 import { type LogRead, memoryFileSystem, type PartitionLog } from '../../src/index.ts'
 import { append, batchOf, flushed, openLogs, orders, smallLog } from '../support/logs.ts'
@@ -75,6 +75,17 @@ describe('the tail cache', () => {
       expect(log.readCached(Offset(0), optionsOf(log))!.records.equals(stamped)).toBe(true)
     }
   )
+
+  test('stores each large batch at the same offset within a block as the file does', async () => {
+    const log = await openLog()
+    let position = 0
+    for (const [offset, kibibytes] of [64, 250, 256, 70, 70, 70, 900, 130].entries()) {
+      append(log, [valueOf(offset, kibibytes)])
+      const { records } = log.readCached(Offset(offset), optionsOf(log))!
+      expect(records.byteOffset % BLOCK_BYTES).toBe(position % BLOCK_BYTES)
+      position += records.length
+    }
+  })
 
   test('keeps up to 8 MiB while batches are above the high watermark, and 1 MiB once they are replicated', async () => {
     const log = await openLog()
