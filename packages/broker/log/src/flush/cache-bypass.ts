@@ -10,8 +10,9 @@ const READER_IDLE_MS = 60_000
  * under a sustained write load.
  */
 export function bypassesPageCache(state: LogState, { clock, leaderWrites }: LogServices): boolean {
-  if (clock.monotonicMs() - state.fileReadMs <= READER_IDLE_MS) return false
+  const nowMs = clock.monotonicMs()
+  if (nowMs - state.fileReadMs <= READER_IDLE_MS) return false
   if (state.isFollowing) return true
   // A move to another log dir, an upload or compaction would soon read the data back.
-  return leaderWrites.isSustained && !state.moving && !isTiered(state.config) && !isCompacted(state.config)
+  return leaderWrites.isSustained(nowMs) && !state.moving && !isTiered(state.config) && !isCompacted(state.config)
 }

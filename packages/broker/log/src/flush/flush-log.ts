@@ -5,6 +5,7 @@ import { encodeProducerSnapshot } from '../producers/producer-snapshot.ts'
 import { removeSegment } from '../segment/remove-segment.ts'
 import { indexMaxTimestamp, type Segment } from '../segment/segment.ts'
 import { bypassesPageCache } from './cache-bypass.ts'
+import { isExtensible, writeLeadingBlocks } from './extend-flush.ts'
 import { dueMark, placeMark } from './recovery-mark.ts'
 import { identifyDirectory, persistIndexes, saveEpochs, writeSnapshot } from './save-log.ts'
 import { syncSegment, rewriteSegment } from './rewrite-segment.ts'
@@ -104,8 +105,10 @@ async function flushActive(state: LogState, services: LogServices, options: Flus
   const flushBeforeAck = state.config['flush.before.ack']
   const mark = dueMark(state, services)
   const sync = (options.sync || flushBeforeAck || mark !== undefined) && segment.nextOffset > state.syncedOffset
+  let from = segment.writtenBytes
+  if (sync && isExtensible(state, services, segment)) from = await writeLeadingBlocks(state, services, segment)
   const { nextOffset } = segment
-  await writeSegment(state, services, segment, { to: segment.sizeBytes, sync })
+  await writeSegment(state, services, segment, { from, to: segment.sizeBytes, sync })
   advance(state, nextOffset, sync)
   options.onProgress()
   if (mark !== undefined) await placeMark(state, services, mark)
@@ -121,24 +124,31 @@ export function advance(state: LogState, offset: Offset, synced: boolean): void 
   invariant(false, 'the flushed offset must not exceed the appended offset', { log: state.directory })
 }
 
+interface SegmentWrite {
+  /** The position to continue from, if `writeLeadingBlocks` has written the start. */
+  readonly from?: number
+  readonly to: number
+  readonly sync: boolean
+}
+
 /** Writes a segment's unwritten batches to its file, up to file position `to`. */
 async function writeSegment(
   state: LogState,
   services: LogServices,
   segment: Segment,
-  { to, sync }: { readonly to: number; readonly sync: boolean }
+  { from = segment.writtenBytes, to, sync }: SegmentWrite
 ): Promise<void> {
-  const chunks = state.tail.bytesOf(segment, segment.writtenBytes, to)
+  const chunks = state.tail.bytesOf(segment, from, to)
   if (chunks.length === 0 && !sync) return
   await identifyDirectory(state, services)
   if (sync && segment.syncFailed) await rewriteSegment(services, segment, state.tail)
   await services.files.use(segment.path, segment.nameDurable ? 'write' : 'create', async (file) => {
-    if (chunks.length > 0) {
+    if (to > segment.writtenBytes) {
       segment.unsyncedFrom ??= segment.writtenBytes
       state.fileWriteMs = services.clock.monotonicMs()
       if (!state.isFollowing) services.leaderWrites.add(to - segment.writtenBytes, state.fileWriteMs)
       const hint = sync && bypassesPageCache(state, services) ? 'uncached' : undefined
-      await file.write(chunks, segment.writtenBytes, hint)
+      await file.write(chunks, from, hint)
     }
     if (sync) await syncSegment(file, segment)
   })

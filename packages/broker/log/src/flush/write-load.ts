@@ -10,18 +10,21 @@ export class WriteLoad {
   /** The number of consecutive busy seconds before the current one. */
   #busySeconds = 0
 
-  /** Whether the load was sustained at the time of the last write. */
-  get isSustained(): boolean {
+  isSustained(nowMs: number): boolean {
+    this.#advance(nowMs)
     return this.#busySeconds >= BURST_SECONDS_MAX
   }
 
   add(bytes: number, nowMs: number): void {
-    if (nowMs >= this.#secondEndMs) {
-      const continues = this.#bytes >= BUSY_BYTES_PER_SECOND && nowMs < this.#secondEndMs + SECOND_MS
-      this.#busySeconds = continues ? this.#busySeconds + 1 : 0
-      this.#secondEndMs = (continues ? this.#secondEndMs : nowMs) + SECOND_MS
-      this.#bytes = 0
-    }
+    this.#advance(nowMs)
     this.#bytes += bytes
+  }
+
+  #advance(nowMs: number): void {
+    if (nowMs < this.#secondEndMs) return
+    const continues = this.#bytes >= BUSY_BYTES_PER_SECOND && nowMs < this.#secondEndMs + SECOND_MS
+    this.#busySeconds = continues ? this.#busySeconds + 1 : 0
+    this.#secondEndMs = (continues ? this.#secondEndMs : nowMs) + SECOND_MS
+    this.#bytes = 0
   }
 }

@@ -118,6 +118,6 @@ test.each([
   [[90, 90, 90, 90, 90, 90, 0], false]
 ])('a load of %j MiB in consecutive seconds is sustained: %s', (mebibytes, expected) => {
   const load = new WriteLoad()
-  for (const [second, count] of [...mebibytes, 1].entries()) if (count > 0) load.add(count * MEBIBYTE, second * 1000)
-  expect(load.isSustained).toBe(expected)
+  for (const [second, count] of mebibytes.entries()) if (count > 0) load.add(count * MEBIBYTE, second * 1000)
+  expect(load.isSustained(mebibytes.length * 1000)).toBe(expected)
 })
