@@ -22,15 +22,19 @@ export interface ReplicationLimits {
   /** The limit on unacknowledged bytes, split evenly among followers. It counts toward `gregor.memory.max.bytes`. */
   readonly streamsWindowBytes: number
   /**
-   * The maximum number of unacknowledged pushes per partition. While a partition is at this limit, newly appended
-   * records accumulate for the next push, so pushes get larger as the load increases. In a test under heavy write load,
-   * a limit of two used 10% more CPU time than a limit of one. A high-latency follower gets a higher limit (see
-   * `pushSpacingMs`).
+   * The maximum number of unacknowledged small pushes per partition. While a partition is at this limit, newly appended
+   * records accumulate for the next push, so pushes get larger as the load increases. A high-latency follower gets a
+   * higher limit (see `pushSpacingMs`).
    */
   readonly pushesAheadMax: number
   /**
+   * Pushes of at least this size usually come from producers that pipeline their requests. Up to `largePushesAheadMax`
+   * of them may be in flight to a nearby follower, so that the follower can flush a producer's requests together.
+   */
+  readonly pipelinedPushBytes: number
+  /**
    * Beyond this size, a larger push gains very little efficiency. Up to `largePushesAheadMax` pushes of this size may
-   * be in flight, so that the next push is transferred while the follower flushes the previous one.
+   * be in flight to any follower, so that the next push is transferred while the follower flushes the previous one.
    */
   readonly largePushBytes: number
   readonly largePushesAheadMax: number
@@ -76,6 +80,7 @@ export interface ReplicationLimits {
 export const defaultReplicationLimits: ReplicationLimits = {
   streamsWindowBytes: 33_554_432,
   pushesAheadMax: 1,
+  pipelinedPushBytes: 1024,
   largePushBytes: 131_072,
   largePushesAheadMax: 8,
   pushSpacingMs: 5,

@@ -36,7 +36,8 @@ describe('pushes', () => {
   })
 
   test.each([
-    { batchBytes: 16_000, inFlight: 1 },
+    { batchBytes: 500, inFlight: 1 },
+    { batchBytes: 16_000, inFlight: defaultReplicationLimits.largePushesAheadMax },
     { batchBytes: 256_000, inFlight: defaultReplicationLimits.largePushesAheadMax }
   ])(
     'with batches of $batchBytes bytes, at most $inFlight can be in flight while the follower flushes',
@@ -55,6 +56,27 @@ describe('pushes', () => {
     }
   )
 
+  test.each([
+    { batchBytes: 500, received: 1 },
+    { batchBytes: 16_000, received: 20 }
+  ])(
+    'of 20 batches of $batchBytes bytes in one event-loop iteration, $received are in the first push',
+    async ({ batchBytes, received }) => {
+      const cluster = await SimCluster.start({ replicas: [1, 2], config: { largePushesAheadMax: 1 } })
+      const append = (): unknown => cluster.append(1, ['v'.repeat(batchBytes)])
+      append()
+      await cluster.settle()
+      cluster.stickDisk(2)
+      for (let index = 0; index < 20; index++) {
+        append()
+        // Microtasks also run between two socket reads.
+        await Promise.resolve()
+      }
+      await cluster.settle()
+      expect(cluster.log(2).logEndOffset).toBe(1 + received)
+    }
+  )
+
   test('replica.fetch.response.max.bytes: pushes stop when the window is full, and resume as the follower acknowledges', async () => {
     const config = { 'replica.fetch.response.max.bytes': 10_000, 'replica.fetch.max.bytes': 2000, pushesAheadMax: 100 }
     const cluster = await SimCluster.start({ replicas: [1, 2], config })
@@ -70,7 +92,11 @@ describe('pushes', () => {
   })
 
   test('replica.fetch.max.bytes: each push carries about this many bytes per partition', async () => {
-    const config = { 'replica.fetch.response.max.bytes': 1_000_000, 'replica.fetch.max.bytes': 3000, pushesAheadMax: 2 }
+    const config = {
+      'replica.fetch.response.max.bytes': 1_000_000,
+      'replica.fetch.max.bytes': 3000,
+      largePushesAheadMax: 2
+    }
     const cluster = await SimCluster.start({ replicas: [1, 2], config })
     cluster.stickDisk(2)
     cluster.append(1, ['v'.repeat(1000)])

@@ -82,6 +82,7 @@ export class Pusher implements SessionOwner {
   #awaitsOverdue = false
   #windowBytes = 0
   #catchUpBytes = 0
+  #lastPushBytes = 0
   #outgoing: PushInput[] = []
   #outgoingBytes = 0
   #closed = false
@@ -97,10 +98,14 @@ export class Pusher implements SessionOwner {
     })
   }
 
-  /** Holds back new records while the follower is busy, since they would have to wait for its next flush anyway. */
+  /**
+   * Small writes go to an idle follower at once. Other records wait for the end of the event-loop iteration, so that
+   * pipelined requests that arrive in separate socket reads share one push and one flush.
+   */
   wake(session: PushSession): void {
     this.#dirty.add(session)
-    if (this.#inFlight.size === 0) this.#pump.scheduleNow()
+    const isSmall = this.#lastPushBytes < this.#context.limits.pipelinedPushBytes
+    if (isSmall && this.#inFlight.size === 0) this.#pump.scheduleNow()
     else this.#pump.ask()
   }
 
@@ -238,17 +243,20 @@ export class Pusher implements SessionOwner {
 
   /** Whether the in-flight pushes are so large that the next push should be sent before they are acknowledged. */
   #mayOverlap(session: PushSession): boolean {
-    const { largePushBytes, largePushesAheadMax } = this.#context.limits
+    const { pipelinedPushBytes, largePushBytes, largePushesAheadMax } = this.#context.limits
     const { pushes, bytes } = session.window
-    const areLarge = bytes.catchUp === 0 && bytes.total >= pushes * largePushBytes
+    const bytesMin = this.#isDistant() ? largePushBytes : pipelinedPushBytes
+    const areLarge = bytes.catchUp === 0 && bytes.total >= pushes * bytesMin
     return areLarge && pushes < largePushesAheadMax && !this.#isPacedByFollower(session)
   }
 
   /** A push may be cut short to avoid a buffer copy, unless the number of pushes limits the follower's throughput. */
   #enoughBytes(session: PushSession): number {
-    const { largePushBytes, pushSpacingMs } = this.#context.limits
-    const isDistant = this.#stream.roundTripMs() >= pushSpacingMs
-    return isDistant || this.#isPacedByFollower(session) ? Infinity : largePushBytes
+    return this.#isDistant() || this.#isPacedByFollower(session) ? Infinity : this.#context.limits.largePushBytes
+  }
+
+  #isDistant(): boolean {
+    return this.#stream.roundTripMs() >= this.#context.limits.pushSpacingMs
   }
 
   #endSpacing(): void {
@@ -284,6 +292,7 @@ export class Pusher implements SessionOwner {
     const countedBytes = Math.min(records.length, this.#stream.windowBytes / 2)
     session.window.sent(nextOffset, countedBytes, catchUp, this.#context.clock.monotonicMs(), lease)
     this.#inFlight.add(session)
+    this.#lastPushBytes = records.length
     this.#windowBytes += countedBytes
     if (catchUp) this.#catchUpBytes += countedBytes
     this.#meter(session, records.length)
