@@ -1,10 +1,11 @@
+import type { Offset } from '@gregor/base'
 import { DIRECT_BYTES_MIN, floorToBlock } from '../files/direct-io.ts'
 import type { LogServices, LogState } from '../log-state.ts'
 import type { Segment } from '../segment/segment.ts'
 import { bypassesPageCache } from './cache-bypass.ts'
 
-/** A flush of this size takes no further batches, so that its first batch is not delayed indefinitely. */
-const EXTENDED_BYTES_MAX = 2 * 1024 * 1024
+/** A flush is not extended beyond this size, so that its first batch is not delayed indefinitely. */
+const EXTENDED_BYTES_MAX = 4 * 1024 * 1024
 
 /**
  * Whether a synced flush can take the batches that arrive while it writes. A direct write waits for the disk, so a busy
@@ -12,7 +13,7 @@ const EXTENDED_BYTES_MAX = 2 * 1024 * 1024
  */
 export function isExtensible(state: LogState, services: LogServices, segment: Segment): boolean {
   return (
-    hasBlocksAfter(segment, segment.writtenBytes) &&
+    isLarge(segment.writtenBytes, segment.sizeBytes) &&
     state.identified &&
     segment.nameDurable &&
     !segment.syncFailed &&
@@ -20,25 +21,34 @@ export function isExtensible(state: LogState, services: LogServices, segment: Se
   )
 }
 
+/** The part of a segment that a flush still has to write. */
+export interface FlushRange {
+  readonly from: number
+  readonly to: number
+  readonly nextOffset: Offset
+}
+
+export function rangeFrom({ sizeBytes, nextOffset }: Segment, from: number): FlushRange {
+  return { from, to: sizeBytes, nextOffset }
+}
+
 /**
- * Writes whole blocks for as long as large appends keep arriving, and returns the file position that it has reached.
- * That position may be inside a batch, so the bytes count as unwritten until the caller has written the rest.
+ * Writes whole blocks for as long as large appends keep arriving, and returns the rest of the flush. The rest may start
+ * inside a batch, so all the bytes count as unwritten until the caller has written it.
  */
-export function writeLeadingBlocks(state: LogState, services: LogServices, segment: Segment): Promise<number> {
+export function writeLeadingBlocks(state: LogState, services: LogServices, segment: Segment): Promise<FlushRange> {
+  let rest = rangeFrom(segment, segment.writtenBytes)
   return services.files.use(segment.path, 'write', async (file) => {
-    let position = segment.writtenBytes
-    segment.unsyncedFrom ??= position
+    segment.unsyncedFrom ??= rest.from
     state.fileWriteMs = services.clock.monotonicMs()
-    while (hasBlocksAfter(segment, position)) {
-      const end = floorToBlock(segment.sizeBytes)
-      await file.write(state.tail.bytesOf(segment, position, end), position, 'uncached')
-      position = end
+    while (isLarge(rest.from, rest.to)) {
+      const end = floorToBlock(rest.to)
+      await file.write(state.tail.bytesOf(segment, rest.from, end), rest.from, 'uncached')
+      const takesMore = state.failure === undefined && segment.sizeBytes - segment.writtenBytes <= EXTENDED_BYTES_MAX
+      rest = takesMore ? rangeFrom(segment, end) : { ...rest, from: end }
     }
-    return position
+    return rest
   })
 }
 
-function hasBlocksAfter(segment: Segment, position: number): boolean {
-  const end = floorToBlock(segment.sizeBytes)
-  return end - position >= DIRECT_BYTES_MIN && end - segment.writtenBytes < EXTENDED_BYTES_MAX
-}
+const isLarge = (from: number, to: number): boolean => floorToBlock(to) - from >= DIRECT_BYTES_MIN

@@ -5,7 +5,7 @@ import { encodeProducerSnapshot } from '../producers/producer-snapshot.ts'
 import { removeSegment } from '../segment/remove-segment.ts'
 import { indexMaxTimestamp, type Segment } from '../segment/segment.ts'
 import { bypassesPageCache } from './cache-bypass.ts'
-import { isExtensible, writeLeadingBlocks } from './extend-flush.ts'
+import { isExtensible, rangeFrom, writeLeadingBlocks } from './extend-flush.ts'
 import { dueMark, placeMark } from './recovery-mark.ts'
 import { identifyDirectory, persistIndexes, saveEpochs, writeSnapshot } from './save-log.ts'
 import { syncSegment, rewriteSegment } from './rewrite-segment.ts'
@@ -105,10 +105,11 @@ async function flushActive(state: LogState, services: LogServices, options: Flus
   const flushBeforeAck = state.config['flush.before.ack']
   const mark = dueMark(state, services)
   const sync = (options.sync || flushBeforeAck || mark !== undefined) && segment.nextOffset > state.syncedOffset
-  let from = segment.writtenBytes
-  if (sync && isExtensible(state, services, segment)) from = await writeLeadingBlocks(state, services, segment)
-  const { nextOffset } = segment
-  await writeSegment(state, services, segment, { from, to: segment.sizeBytes, sync })
+  const { from, to, nextOffset } =
+    sync && isExtensible(state, services, segment)
+      ? await writeLeadingBlocks(state, services, segment)
+      : rangeFrom(segment, segment.writtenBytes)
+  await writeSegment(state, services, segment, { from, to, sync })
   advance(state, nextOffset, sync)
   options.onProgress()
   if (mark !== undefined) await placeMark(state, services, mark)

@@ -47,7 +47,8 @@ describe('a flush that bypasses the page cache', () => {
     ['ends with its own batch if no other arrives', [], [2]],
     ['includes the large batches that arrive during its writes', [LARGE, LARGE, LARGE], [5]],
     ['ends with the first small batch that arrives', [100, LARGE], [3, 4]],
-    ['ends at 2 MiB even if batches keep arriving', Array.from({ length: 20 }, () => LARGE), [10, 19, 22]]
+    ['ends below 4 MiB even if batches keep arriving', Array.from({ length: 20 }, () => LARGE), [17, 22]],
+    ['leaves a large backlog to the next flush', [5_000_000], [2, 3]]
   ])('%s', async (_, arrivals, expected) => {
     const { log, run } = await openFollower(arrivals)
     const offsetsAtSync: number[] = []
@@ -65,7 +66,7 @@ describe('a flush that bypasses the page cache', () => {
       log.setHighWatermark(log.logEndOffset)
       results.push((await readAll(log, at(1))).equals(Buffer.concat(batches.slice(1))))
     })
-    expect(results).toEqual([true, true, true, true])
+    expect(results).toEqual([true, true, true, true, true])
   })
 
   describe.each([
