@@ -26,5 +26,11 @@ onLinux('a direct write copies only the 7 of its 488 blocks that span two batche
 onLinux('the arena reuses the memory of collected buffers, and leaves referenced buffers intact', () => {
   // 64 MiB hold 252 buffers of 260 KiB, and the script keeps every other one.
   const count = hasFfi() ? 126 : 0
-  expect(run('reuse')).toEqual({ kept: count, intact: count, reused: count })
+  expect(run('reuse')).toEqual({
+    kept: count,
+    intact: count,
+    reused: count,
+    usedBytes: 2 * count * 260 * 1024,
+    isCountedByV8: true
+  })
 })

@@ -1,7 +1,8 @@
 // Uses the arena of aligned buffers, and prints the results as JSON. Needs --expose-gc.
 import fs from 'node:fs'
 import { setTimeout as pause } from 'node:timers/promises'
-import { nodeFileSystem, useAlignedArena } from '../../packages/broker/log/dist/index.js'
+import { getHeapStatistics } from 'node:v8'
+import { alignedBufferBytes, nodeFileSystem, useAlignedArena } from '../../packages/broker/log/dist/index.js'
 import { isAligned } from '../../packages/broker/log/dist/io/aligned-arena.js'
 import { BLOCK_BYTES, bufferPool } from '../../packages/shared/base/dist/index.js'
 
@@ -9,8 +10,8 @@ const SLAB_BYTES = 256 << 10
 
 /** Takes more buffers than fit into the arena, and returns views of those that it supplied. No lease is released. */
 function exhaustArena(fillOf) {
-  const views = Array.from({ length: 300 }, () => bufferPool.takeAligned(SLAB_BYTES).bytes.subarray())
-  return views.filter(({ buffer }) => isAligned(buffer)).map((view, index) => view.fill(fillOf(index)))
+  const views = Array.from({ length: 300 }, () => bufferPool.takeAligned(SLAB_BYTES)?.bytes.subarray())
+  return views.filter((view) => view !== undefined).map((view, index) => view.fill(fillOf(index)))
 }
 
 /** Writes eight batches that are laid out as in the tail cache. */
@@ -18,7 +19,7 @@ async function writeBatches(path) {
   const batchBytes = 250_001
   const chunks = Array.from({ length: 8 }, (_, index) => {
     const start = (index * batchBytes) % BLOCK_BYTES
-    const { bytes } = bufferPool.takeAligned(batchBytes)
+    const { bytes } = bufferPool.takeAligned(batchBytes) ?? bufferPool.take(start + batchBytes)
     return bytes.subarray(start, start + batchBytes).fill(`batch ${index}; `)
   })
   let uncopiedBytes = 0
@@ -45,8 +46,15 @@ async function reuseCollectedBuffers() {
     await pause(10)
     reused.push(...exhaustArena(() => 255))
   }
-  const intact = kept.filter((view, index) => view.equals(Buffer.alloc(view.length, 2 * index + 1)))
-  return { kept: kept.length, intact: intact.length, reused: reused.length }
+  const expected = Buffer.alloc(SLAB_BYTES + BLOCK_BYTES)
+  const intact = kept.filter((view, index) => view.equals(expected.fill(2 * index + 1)))
+  return {
+    kept: kept.length,
+    intact: intact.length,
+    reused: reused.length,
+    usedBytes: alignedBufferBytes(),
+    isCountedByV8: getHeapStatistics().external_memory >= alignedBufferBytes()
+  }
 }
 
 useAlignedArena(64 << 20)

@@ -12,8 +12,6 @@ const TRIM_MS = 10_000
 
 const POISON = 0xdb
 
-type Allocate = (bytes: number) => Buffer | undefined
-
 interface Block {
   readonly bytes: Buffer
   readonly pool: BufferPool
@@ -64,8 +62,8 @@ export class BufferPool {
   poisons = false
   /** Called with the size of each buffer taken from the pool. The sizes indicate the volume of record traffic. */
   onTake: ((bytes: number) => void) | undefined
-  /** Supplies the memory for `takeAligned`. If it is unset or returns undefined, the pool uses ordinary buffers. */
-  allocateAligned: Allocate | undefined
+  /** Supplies the memory for `takeAligned`. */
+  allocateAligned: ((bytes: number) => Buffer | undefined) | undefined
   /** Unused buffers by size. The most recently used one is last, as it is most likely to be in the CPU cache. */
   readonly #idle = new Map<number, Buffer[]>()
   #idleBytes = 0
@@ -79,23 +77,28 @@ export class BufferPool {
   }
 
   take(bytesMin: number): Lease {
-    return this.#take(sizeClassOf(bytesMin), undefined)
+    const size = sizeClassOf(bytesMin)
+    this.onTake?.(size)
+    return new Lease({ bytes: this.#reuse(size) ?? Buffer.allocUnsafeSlow(size), pool: this, leases: 0 })
   }
 
   /**
-   * Takes a buffer that starts at a block boundary, if such memory is available. The buffer has one extra block, so
-   * that the data can start anywhere in the first one. This also gives large aligned buffers their own size classes.
+   * Takes a buffer that starts at a block boundary, or returns undefined if none is available. The buffer has one extra
+   * block, so that the data can start anywhere in the first one. From 16 KiB on, no ordinary buffer has the same size.
    */
-  takeAligned(bytesMin: number): Lease {
-    return this.#take(sizeClassOf(bytesMin) + BLOCK_BYTES, this.allocateAligned)
+  takeAligned(bytesMin: number): Lease | undefined {
+    const size = sizeClassOf(bytesMin) + BLOCK_BYTES
+    const bytes = this.#reuse(size) ?? this.allocateAligned?.(size)
+    if (bytes === undefined) return undefined
+    this.onTake?.(size)
+    return new Lease({ bytes, pool: this, leases: 0 })
   }
 
-  #take(size: number, allocate: Allocate | undefined): Lease {
-    this.onTake?.(size)
+  #reuse(size: number): Buffer | undefined {
     const reused = this.#idle.get(size)?.pop()
     if (reused !== undefined) this.#idleBytes -= size
     if (this.#idleBytes < this.#unneededBytes) this.#unneededBytes = this.#idleBytes
-    return new Lease({ bytes: reused ?? allocate?.(size) ?? Buffer.allocUnsafeSlow(size), pool: this, leases: 0 })
+    return reused
   }
 
   /** In tests, overwrites a buffer that is about to be reused. */

@@ -3,6 +3,7 @@ import { totalmem } from 'node:os'
 import { performance, type EventLoopUtilization } from 'node:perf_hooks'
 import { getHeapStatistics } from 'node:v8'
 import { type Metrics, untilNextTick } from '@gregor/base'
+import { alignedBufferBytes } from '@gregor/log'
 import { processMetrics } from '../metrics/process-metrics.ts'
 import { nodeClock } from './node-ports.ts'
 
@@ -81,8 +82,9 @@ function trackMemory(metrics: Metrics): void {
     const usage = process.memoryUsage()
     resident.set(usage.rss)
     heap.set(usage.heapTotal)
-    buffers.set(usage.arrayBuffers)
-    other.set(Math.max(0, usage.external - usage.arrayBuffers))
+    const bufferBytes = usage.arrayBuffers + alignedBufferBytes()
+    buffers.set(bufferBytes)
+    other.set(Math.max(0, usage.external - bufferBytes))
     limit.set(memoryLimit())
     heapLimit.set(getHeapStatistics().heap_size_limit)
   })

@@ -11,6 +11,10 @@ interface Blocks {
 }
 
 const alignedBuffers = new WeakSet<ArrayBufferLike>()
+let arena: AlignedArena | undefined
+
+/** The size of the arena's buffers. Node does not include them in `process.memoryUsage().arrayBuffers`. */
+export const alignedBufferBytes = (): number => arena?.usedBytes ?? 0
 
 /** Whether a buffer is known to start at a block boundary. */
 export const isAligned = (buffer: ArrayBufferLike): boolean => alignedBuffers.has(buffer)
@@ -20,7 +24,6 @@ export const isAligned = (buffer: ArrayBufferLike): boolean => alignedBuffers.ha
  * has no effect without `node:ffi`. The memory is reserved when the first large batch arrives.
  */
 export function useAlignedArena(bytesMax: number): void {
-  let arena: AlignedArena | undefined
   bufferPool.allocateAligned = (bytes) => withLibc((libc) => (arena ??= openArena(libc, bytesMax))?.allocate(bytes))
 }
 
@@ -34,6 +37,7 @@ function openArena(libc: Libc, bytesMax: number): AlignedArena | undefined {
 
 /** Divides a memory region into buffers. Like any other buffer, each is freed when it is garbage-collected. */
 class AlignedArena {
+  usedBytes = 0
   readonly #libc: Libc
   readonly #address: bigint
   /** One byte for each block, which is 0 if the block is free. */
@@ -52,6 +56,7 @@ class AlignedArena {
     const first = this.#used.indexOf(Buffer.alloc(count))
     if (first < 0) return undefined
     this.#used.fill(1, first, first + count)
+    this.usedBytes += count * BLOCK_BYTES
     const view = this.#libc.ffi.toBuffer(this.#addressOf(first), bytes, false)
     // A subarray refers to the ArrayBuffer, and may outlive this view.
     this.#collected.register(view.buffer, { first, count })
@@ -62,6 +67,7 @@ class AlignedArena {
   #free({ first, count }: Blocks): void {
     this.#libc.functions.madvise(this.#addressOf(first), BigInt(count * BLOCK_BYTES), MADV_DONTNEED)
     this.#used.fill(0, first, first + count)
+    this.usedBytes -= count * BLOCK_BYTES
   }
 
   #addressOf(block: number): bigint {

@@ -182,14 +182,15 @@ export class TailCache {
 function slabMemory(batch: CachedBatch, bytesMin: number, filePosition: number): Pick<Slab, 'bytes' | 'lease'> {
   const { source, at, sizeBytes } = batch
   if (isWorthAdopting(batch)) return { bytes: source.subarray(at, at + sizeBytes), lease: undefined }
-  if (sizeBytes < ALIGNED_BATCH_BYTES_MIN || sizeBytes > ALIGNED_BATCH_BYTES_MAX) {
+  const isWorthAligning = sizeBytes >= ALIGNED_BATCH_BYTES_MIN && sizeBytes <= ALIGNED_BATCH_BYTES_MAX
+  const aligned = isWorthAligning ? bufferPool.takeAligned(bytesMin) : undefined
+  if (aligned === undefined) {
     const lease = bufferPool.take(bytesMin)
     return { bytes: lease.bytes, lease }
   }
   // Direct I/O needs no copy if the block boundaries in memory match those in the file (ADR 0035).
-  const lease = bufferPool.takeAligned(bytesMin)
   const start = filePosition % BLOCK_BYTES
-  return { bytes: lease.bytes.subarray(start, start + lease.bytes.length - BLOCK_BYTES), lease }
+  return { bytes: aligned.bytes.subarray(start, start + aligned.bytes.length - BLOCK_BYTES), lease: aligned }
 }
 
 /** The source buffer of a batch this large is never reused, so the cache can keep the buffer instead of copying it. */

@@ -1,5 +1,5 @@
-import { describe, expect, test } from '@jest/globals'
-import { BLOCK_BYTES, Offset } from '@gregor/base'
+import { afterEach, describe, expect, test } from '@jest/globals'
+import { BLOCK_BYTES, bufferPool, Offset } from '@gregor/base'
 import { defaultTopicConfig } from '@gregor/config'
 import { type LogRead, memoryFileSystem, type PartitionLog } from '../../src/index.ts'
 import { append, batchOf, flushed, openLogs, orders, smallLog } from '../support/logs.ts'
@@ -64,6 +64,10 @@ describe('the records of a read', () => {
 })
 
 describe('the tail cache', () => {
+  afterEach(() => {
+    bufferPool.allocateAligned = undefined
+  })
+
   test.each([100, 70 * KIBIBYTE, 900 * KIBIBYTE])(
     "does not keep a reference to the caller's buffer of %i bytes",
     async (bytes) => {
@@ -77,6 +81,7 @@ describe('the tail cache', () => {
   )
 
   test('stores each large batch at the same offset within a block as the file does', async () => {
+    bufferPool.allocateAligned = (bytes) => Buffer.allocUnsafeSlow(bytes)
     const log = await openLog()
     let position = 0
     for (const [offset, kibibytes] of [64, 250, 256, 70, 70, 70, 900, 130].entries()) {
