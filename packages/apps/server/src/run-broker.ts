@@ -27,7 +27,8 @@ export async function runBroker(config: NodeConfig, host?: Host): Promise<number
   growHeap()
   const memory = planMemory(config.values['gregor.memory.max.bytes'])
   limitBuffers(memory.buffers)
-  useAlignedArena(memory.recentRecords)
+  // The arena cannot use memory that malloc has kept, so it adds to the peak usage and must stay small.
+  useAlignedArena(memory.recentRecords / 2)
   const { loggers, logger, output } = await openLog({
     fields: { node: config.nodeId },
     ...(host && { prefix: `broker ${config.nodeId} | ` })
