@@ -109,12 +109,13 @@ describe('a leader', () => {
 })
 
 test.each([
-  [[32, 32, 32, 32, 32], true],
+  [[16, 16, 16, 16, 16], true],
+  [[28, 32, 27, 36, 31, 30], true],
   [[0, 1, 90, 90, 90, 90, 90, 90], true],
-  [[31, 31, 31, 31, 31, 31, 31], false],
+  [[15, 15, 15, 15, 15, 15, 15], false],
   [[900, 900, 900, 900], false],
   [[90, 90, 90, 0, 90, 90, 90], false],
-  [[90, 90, 90, 90, 90, 90, 31], false],
+  [[90, 90, 90, 90, 90, 90, 15], false],
   [[90, 90, 90, 90, 90, 90, 0], false]
 ])('a load of %j MiB in consecutive seconds is sustained: %s', (mebibytes, expected) => {
   const load = new WriteLoad()
