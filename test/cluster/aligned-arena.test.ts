@@ -23,6 +23,12 @@ onLinux('a direct write copies only the 7 of its 488 blocks that span two batche
   expect(run('write', join(directory, 'file'))).toEqual({ uncopiedBlocks, isIntact: true })
 })
 
+onLinux('direct reads need no copy until the arena is full, if Node has FFI', async () => {
+  // 64 MiB hold 42 buffers of 1,540 KiB.
+  const uncopiedPieces = (await hasFfiAndFileSystem(directory, ['ext4', 'xfs'])) ? 42 : 0
+  expect(run('read', join(directory, 'backlog'))).toEqual({ uncopiedPieces, isIntact: true })
+})
+
 onLinux('the arena reuses the memory of collected buffers, and leaves referenced buffers intact', () => {
   // 64 MiB hold 252 buffers of 260 KiB, and the script keeps every other one.
   const count = hasFfi() ? 126 : 0

@@ -1,9 +1,11 @@
 // Uses the arena of aligned buffers, and prints the results as JSON. Needs --expose-gc.
+import { execFileSync } from 'node:child_process'
 import fs from 'node:fs'
 import { setTimeout as pause } from 'node:timers/promises'
 import { getHeapStatistics } from 'node:v8'
 import { alignedBufferBytes, nodeFileSystem, useAlignedArena } from '../../packages/broker/log/dist/index.js'
 import { isAligned } from '../../packages/broker/log/dist/io/aligned-arena.js'
+import { readLeased } from '../../packages/broker/log/dist/read/read-leased.js'
 import { BLOCK_BYTES, bufferPool } from '../../packages/shared/base/dist/index.js'
 
 const SLAB_BYTES = 256 << 10
@@ -37,6 +39,29 @@ async function writeBatches(path) {
   return { uncopiedBlocks: uncopiedBytes / BLOCK_BYTES, isIntact: fs.readFileSync(path).equals(Buffer.concat(chunks)) }
 }
 
+/** Reads an uncached file in 50 pieces. No lease is released, so the arena fills up. */
+async function readPieces(path) {
+  const pieceBytes = 1_500_001
+  const content = Buffer.alloc(50 * pieceBytes, 'piece; ')
+  fs.writeFileSync(path, content, { flush: true })
+  execFileSync('dd', [`if=${path}`, 'iflag=nocache', 'count=0', 'status=none'])
+  let uncopiedPieces = 0
+  const { read } = fs
+  fs.read = (descriptor, target, ...rest) => {
+    const flags = /^flags:\s*(\d+)/m.exec(fs.readFileSync(`/proc/self/fdinfo/${descriptor}`, 'utf8'))[1]
+    if ((Number.parseInt(flags, 8) & fs.constants.O_DIRECT) !== 0 && isAligned(target.buffer)) uncopiedPieces++
+    read(descriptor, target, ...rest)
+  }
+  const file = await nodeFileSystem.open(path, 'write')
+  const pieces = []
+  for (let at = 0; at < content.length; at += pieceBytes) {
+    pieces.push((await readLeased(file, at, pieceBytes, 'uncached')).records)
+  }
+  await file.close()
+  fs.read = read
+  return { uncopiedPieces, isIntact: Buffer.concat(pieces).equals(content) }
+}
+
 async function reuseCollectedBuffers() {
   const keepEveryOther = () => exhaustArena((index) => index + 1).filter((_, index) => index % 2 === 0)
   const kept = keepEveryOther()
@@ -59,4 +84,5 @@ async function reuseCollectedBuffers() {
 
 useAlignedArena(64 << 20)
 const [command, path] = process.argv.slice(2)
-console.log(JSON.stringify(await (command === 'write' ? writeBatches(path) : reuseCollectedBuffers())))
+const commands = { write: writeBatches, read: readPieces, reuse: reuseCollectedBuffers }
+console.log(JSON.stringify(await commands[command](path)))

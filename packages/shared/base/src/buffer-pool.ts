@@ -3,6 +3,8 @@ import { invariant } from './invariant.ts'
 /** The minimum and maximum size of a pooled buffer. Larger buffers are not reused. */
 const POOLED_BYTES_MIN = 4096
 export const POOLED_BYTES_MAX = 4 * 1024 * 1024
+/** An aligned buffer has an extra block, and must still be small enough to be pooled. */
+export const ALIGNED_BYTES_MAX = POOLED_BYTES_MAX / 2
 
 /** Direct I/O requires file positions, lengths and memory addresses to have this alignment on common disks. */
 export const BLOCK_BYTES = 4096

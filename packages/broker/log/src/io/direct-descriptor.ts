@@ -8,15 +8,17 @@ const IDLE_MS = 50
 
 let openCount = 0
 
-/** A second descriptor for writing to an open file with O_DIRECT. It stays open between closely spaced writes. */
+/** A second descriptor for using an open file with O_DIRECT. It stays open between closely spaced reads or writes. */
 export class DirectDescriptor {
   readonly #path: string
+  readonly #flags: number
   #idle: number | undefined
   #timer: NodeJS.Timeout | undefined
   #isClosed = false
 
-  constructor(path: string) {
+  constructor(path: string, mode: 'read' | 'write') {
     this.#path = path
+    this.#flags = (mode === 'read' ? fs.constants.O_RDONLY : fs.constants.O_WRONLY) | fs.constants.O_DIRECT
   }
 
   /** Returns undefined if no descriptor is available. Otherwise, the caller must pass the result to `release`. */
@@ -26,7 +28,7 @@ export class DirectDescriptor {
     if (idle !== undefined || this.#isClosed || openCount >= OPEN_MAX) return idle
     try {
       // The file is already open, so opening it again does not wait for the disk.
-      const descriptor = fs.openSync(this.#path, fs.constants.O_WRONLY | fs.constants.O_DIRECT)
+      const descriptor = fs.openSync(this.#path, this.#flags)
       openCount++
       return descriptor
     } catch {

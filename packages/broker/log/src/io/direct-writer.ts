@@ -42,7 +42,7 @@ export class DirectWriter {
   constructor(descriptor: number, writeBuffered: Write, stages = sharedStages) {
     // This path refers to the open file even if the file has been renamed or replaced.
     this.#path = `/proc/self/fd/${descriptor}`
-    this.#direct = new DirectDescriptor(this.#path)
+    this.#direct = new DirectDescriptor(this.#path, 'write')
     this.#writeBuffered = writeBuffered
     this.#stages = stages
   }

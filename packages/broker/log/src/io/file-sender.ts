@@ -2,7 +2,7 @@ import { readSync } from 'node:fs'
 import type { SocketDescriptor } from '@gregor/base'
 import { fileSystemType } from './file-system-type.ts'
 import { type Libc, withLibc } from './libc.ts'
-import { PageCacheProbe } from './page-cache.ts'
+import type { PageCacheProbe } from './page-cache.ts'
 
 /** From fcntl(2) and open(2). */
 const [F_SETFL, O_NOATIME] = [4, 0o1_000_000]
@@ -14,14 +14,14 @@ export class FileSender {
   readonly #pages: PageCacheProbe
   #isSupported: Promise<boolean> | undefined
 
-  constructor(descriptor: number) {
+  constructor(descriptor: number, pages: PageCacheProbe) {
     this.#descriptor = descriptor
-    this.#pages = new PageCacheProbe(descriptor)
+    this.#pages = pages
   }
 
   async isSendable(position: number, length: number): Promise<boolean> {
     const isSupported = await (this.#isSupported ??= this.#prepare())
-    return isSupported && this.#descriptor !== undefined && this.#pages.isCached(position, length) === true
+    return isSupported && this.#pages.isCached(position, length) === true
   }
 
   /** For a few bytes, handing the read to the thread pool would cost much more than the read itself. */
@@ -45,7 +45,6 @@ export class FileSender {
 
   close(): void {
     this.#descriptor = undefined
-    this.#pages.close()
   }
 
   async #prepare(): Promise<boolean> {

@@ -11,6 +11,7 @@ import { DirectWriter } from './direct-writer.ts'
 import { diskSpace } from './disk-space.ts'
 import { FileSender } from './file-sender.ts'
 import { copyOnWrite } from './own-copy.ts'
+import { PageCacheProbe } from './page-cache.ts'
 
 /** Maximum number of buffers per writev call (IOV_MAX on Linux and macOS). */
 const VECTOR_MAX = 1024
@@ -129,7 +130,8 @@ function isShared(descriptor: number): Promise<boolean> {
 function nodeFileHandle(descriptor: number): FileHandle {
   let reader: DirectReader | undefined
   let writer: DirectWriter | undefined
-  const sender = new FileSender(descriptor)
+  const pages = new PageCacheProbe(descriptor)
+  const sender = new FileSender(descriptor, pages)
   const write = async (chunks: readonly Uint8Array[], position: number): Promise<void> => {
     let at = position
     let rest = dropWritten(chunks, 0)
@@ -141,7 +143,8 @@ function nodeFileHandle(descriptor: number): FileHandle {
   }
   return {
     async read(target, position, hint) {
-      let filled = hint === undefined ? 0 : await (reader ??= new DirectReader(descriptor)).read(target, position)
+      let filled = 0
+      if (hint !== undefined) filled = await (reader ??= new DirectReader(descriptor, pages)).read(target, position)
       while (filled < target.length) {
         const count = await readSome(descriptor, target, filled, position + filled)
         if (count === 0) break
@@ -167,6 +170,8 @@ function nodeFileHandle(descriptor: number): FileHandle {
     sendTo: (socket, position, length) => sender.sendTo(socket, position, length),
     async close() {
       sender.close()
+      pages.close()
+      reader?.close()
       writer?.close()
       await settled((done) => fs.close(descriptor, done))
     },

@@ -17,7 +17,8 @@ interface Mapping {
  * `close` because creating it costs more than the check. The mapping is never accessed, so no page is loaded.
  */
 export class PageCacheProbe {
-  readonly #descriptor: number
+  /** Undefined once the file has been closed, because the descriptor may have been reused for another file. */
+  #descriptor: number | undefined
   #mapping: Mapping | undefined
 
   constructor(descriptor: number) {
@@ -39,6 +40,11 @@ export class PageCacheProbe {
 
   /** Call this before closing the file. A mapping would keep a deleted file's disk space in use. */
   close(): void {
+    this.#descriptor = undefined
+    this.#unmap()
+  }
+
+  #unmap(): void {
     const mapping = this.#mapping
     this.#mapping = undefined
     if (mapping !== undefined) withLibc(({ functions }) => functions.munmap(mapping.address, BigInt(mapping.bytes)))
@@ -47,19 +53,12 @@ export class PageCacheProbe {
   /** Returns the address of the file's first byte, or undefined if the file cannot be mapped. */
   #mapUpTo({ functions }: Libc, end: number): bigint | undefined {
     if (this.#mapping !== undefined && end <= this.#mapping.bytes) return this.#mapping.address
-    this.close()
+    if (this.#descriptor === undefined) return undefined
+    this.#unmap()
     const bytes = Math.ceil(end / MAPPING_STEP_BYTES) * MAPPING_STEP_BYTES
     const address = functions.mmap(0n, BigInt(bytes), PROT_READ, MAP_SHARED, this.#descriptor, 0n)
     if (address === -1n) return undefined
     this.#mapping = { address, bytes }
     return address
   }
-}
-
-/** Checks one range without keeping a mapping. */
-export function isCached(descriptor: number, position: number, length: number): boolean | undefined {
-  const probe = new PageCacheProbe(descriptor)
-  const result = probe.isCached(position, length)
-  probe.close()
-  return result
 }

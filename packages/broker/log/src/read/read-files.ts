@@ -1,4 +1,4 @@
-import { bufferPool, type FileHandle, type Lease, Offset, placeholderFor } from '@gregor/base'
+import { type FileHandle, Offset, placeholderFor } from '@gregor/base'
 import {
   BATCH_HEADER_BYTES,
   baseOffsetOf,
@@ -15,11 +15,11 @@ import type { LogRead, ReadOptions } from '../types.ts'
 import { findSlice, isSliceAttemptDue } from './find-slice.ts'
 import { continueFirstPass } from './first-pass.ts'
 import { positionOf } from './locate-batch.ts'
+import { type LeasedRecords, readLeased, withoutExcess } from './read-leased.ts'
 
 const NOTHING = Buffer.alloc(0)
 /** The position of the next read is cached for each sequential reader, up to this many readers per log. */
 const READ_AHEAD_MAX = 16
-const EXCESS_BYTES_MAX = 16 * 1024
 
 /** Reads complete batches from the first segment with data at or after `from`. The files may change during the read. */
 export async function readFiles(
@@ -71,16 +71,6 @@ async function copyRecords(
   return { records, nextOffset: finishRead(state, start, from, records), lease }
 }
 
-/** The broker's memory limit counts only the records, so a few records must not keep a large buffer in use. */
-function withoutExcess(read: LeasedRecords): LeasedRecords {
-  const { length } = read.records
-  if (read.lease.bytes.length <= 2 * length + EXCESS_BYTES_MAX) return read
-  const lease = bufferPool.take(length)
-  read.records.copy(lease.bytes)
-  read.lease.release()
-  return { records: lease.bytes.subarray(0, length), lease }
-}
-
 interface FileReadOptions extends Pick<ReadOptions, 'maxBytes' | 'upTo' | 'minOneBatch' | 'batchBytesMax'> {
   readonly hint?: 'uncached'
 }
@@ -98,11 +88,6 @@ interface FileRange {
   readonly endOffset: Offset
   /** True if the first batch is known to exceed the size limit. */
   readonly isOversized: boolean
-}
-
-interface LeasedRecords {
-  readonly records: Buffer
-  readonly lease: Lease
 }
 
 /**
@@ -144,17 +129,6 @@ async function readComplete(
     end = next
   }
   return { records: records.subarray(0, end), lease }
-}
-
-async function readLeased(
-  file: FileHandle,
-  position: number,
-  length: number,
-  hint?: 'uncached'
-): Promise<LeasedRecords> {
-  const lease = bufferPool.take(length)
-  const filled = await file.read(lease.bytes.subarray(0, length), position, hint)
-  return { records: lease.bytes.subarray(0, filled), lease }
 }
 
 export function checkCrcs(records: Buffer, where: { readonly path: string; readonly position: number }): void {

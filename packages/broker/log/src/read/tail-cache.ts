@@ -1,4 +1,12 @@
-import { BLOCK_BYTES, bufferPool, invariant, type Lease, type Offset, POOLED_BYTES_MAX } from '@gregor/base'
+import {
+  ALIGNED_BYTES_MAX,
+  BLOCK_BYTES,
+  bufferPool,
+  invariant,
+  type Lease,
+  type Offset,
+  POOLED_BYTES_MAX
+} from '@gregor/base'
 import type { Segment } from '../segment/segment.ts'
 import type { LogRead, ReadOptions } from '../types.ts'
 
@@ -7,8 +15,6 @@ const FIRST_SLAB_BYTES = 4096
 const SLAB_BYTES_MAX = 256 * 1024
 /** Smaller batches rarely add up to a flush that is large enough for direct I/O. */
 const ALIGNED_BATCH_BYTES_MIN = 64 * 1024
-/** An aligned slab has an extra block, and must still be small enough to be pooled. */
-const ALIGNED_BATCH_BYTES_MAX = POOLED_BYTES_MAX / 2
 /**
  * Each batch has 32 bytes of overhead. The overhead is counted for this many batches at a time, so that most appends do
  * not change the total.
@@ -182,7 +188,7 @@ export class TailCache {
 function slabMemory(batch: CachedBatch, bytesMin: number, filePosition: number): Pick<Slab, 'bytes' | 'lease'> {
   const { source, at, sizeBytes } = batch
   if (isWorthAdopting(batch)) return { bytes: source.subarray(at, at + sizeBytes), lease: undefined }
-  const isWorthAligning = sizeBytes >= ALIGNED_BATCH_BYTES_MIN && sizeBytes <= ALIGNED_BATCH_BYTES_MAX
+  const isWorthAligning = sizeBytes >= ALIGNED_BATCH_BYTES_MIN && sizeBytes <= ALIGNED_BYTES_MAX
   const aligned = isWorthAligning ? bufferPool.takeAligned(bytesMin) : undefined
   if (aligned === undefined) {
     const lease = bufferPool.take(bytesMin)

@@ -2,22 +2,32 @@ import { mkdtemp, open, rename, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals'
+import { allocateAlignedPages } from '../../src/io/aligned-pages.ts'
 import { DirectReader } from '../../src/io/direct-reader.ts'
 import { fileSystemType } from '../../src/io/file-system-type.ts'
 import { HUGE_PAGE_BYTES } from '../../src/io/huge-pages.ts'
 import { Stages } from '../../src/io/stages.ts'
 import { directDescriptors } from '../support/direct-io.ts'
 import { seededRandom } from '../../../../../test/support/seeded-random.ts'
+import { until } from '../../../../../test/support/until.ts'
 
 const MEBIBYTE = 1024 * 1024
 const isLinux = process.platform === 'linux'
 const content = Buffer.alloc(6 * MEBIBYTE + 1234, seededRandom(1).bytes(65_537))
+const noStages = new Stages(HUGE_PAGE_BYTES, () => undefined)
+
+interface System {
+  readonly isCached?: (position: number) => boolean | undefined
+  readonly stages?: Stages
+  readonly isAligned?: () => boolean
+}
 
 // /dev/shm is a tmpfs, so the reader must leave everything there to the buffered read.
 describe.each([tmpdir(), ...(isLinux ? ['/dev/shm'] : [])])('direct reads in %s', (parent) => {
   let directory = ''
   let isDirect = false
   let file: Awaited<ReturnType<typeof open>>
+  const readers: DirectReader[] = []
   beforeEach(async () => {
     directory = await mkdtemp(join(parent, 'gregor-direct-'))
     isDirect = isLinux && (await fileSystemType(directory)) !== undefined
@@ -26,12 +36,21 @@ describe.each([tmpdir(), ...(isLinux ? ['/dev/shm'] : [])])('direct reads in %s'
     file = await open(join(directory, 'file'), 'r+')
   })
   afterEach(async () => {
+    for (const reader of readers.splice(0)) reader.close()
+    await untilDescriptorsClosed()
     await file.close()
     await rm(directory, { recursive: true, force: true })
   })
 
-  const readerOf = (system: Partial<ConstructorParameters<typeof DirectReader>[1]> = {}): DirectReader =>
-    new DirectReader(file.fd, { stages: new Stages(HUGE_PAGE_BYTES), isCached: () => false, ...system })
+  const untilDescriptorsClosed = () =>
+    until('the direct descriptors are closed', async () => (await directDescriptors(directory)) === 0)
+
+  function readerOf(system: System = {}): DirectReader {
+    const { isCached = () => false, stages = new Stages(HUGE_PAGE_BYTES), isAligned = () => false } = system
+    const reader = new DirectReader(file.fd, { isCached }, { stages, isAligned })
+    readers.push(reader)
+    return reader
+  }
 
   async function read(reader: DirectReader, position: number, length: number): Promise<Buffer> {
     const target = Buffer.alloc(length)
@@ -58,7 +77,41 @@ describe.each([tmpdir(), ...(isLinux ? ['/dev/shm'] : [])])('direct reads in %s'
     for (const [position, length] of ranges) {
       expect((await read(reader, position, length)).equals(expected(position, length))).toBe(true)
     }
-    expect(await directDescriptors(directory)).toBe(0)
+  })
+
+  test.each([
+    [0, MEBIBYTE],
+    [4096, 3 * MEBIBYTE],
+    [6 * MEBIBYTE - 4096, MEBIBYTE]
+  ])('need no stage to read whole blocks into aligned memory (position %i, %i bytes)', async (position, length) => {
+    const target = allocateAlignedPages(length)!
+    const bytesRead = await readerOf({ stages: noStages, isAligned: () => true }).read(target, position)
+    expect(expected(position, length).equals(target.subarray(0, bytesRead))).toBe(true)
+  })
+
+  test.each([
+    ['position', { position: 1, start: 0, length: MEBIBYTE }],
+    ['address', { position: 0, start: 1, length: MEBIBYTE }],
+    ['length', { position: 0, start: 0, length: MEBIBYTE - 1 }]
+  ])('use a stage for aligned memory if the %s is not a multiple of the block size', async (_, range) => {
+    const { position, start, length } = range
+    const target = allocateAlignedPages(2 * MEBIBYTE)!.subarray(start, start + length)
+    const bytesRead = await readerOf({ isAligned: () => true }).read(target, position)
+    expect(expected(position, length).equals(target.subarray(0, bytesRead))).toBe(true)
+  })
+
+  test('close the extra descriptor when the reader is idle, and open it again for the next read', async () => {
+    const reader = readerOf()
+    await read(reader, 0, MEBIBYTE)
+    await untilDescriptorsClosed()
+    expect((await read(reader, 5, MEBIBYTE)).equals(expected(5, MEBIBYTE))).toBe(true)
+  })
+
+  test('read nothing after the reader is closed, because its descriptor may belong to another file', async () => {
+    const reader = readerOf()
+    await read(reader, 0, MEBIBYTE)
+    reader.close()
+    expect(await read(reader, 0, MEBIBYTE)).toHaveLength(0)
   })
 
   test('still read the open file after it was renamed and another file was created at its path', async () => {
@@ -68,16 +121,15 @@ describe.each([tmpdir(), ...(isLinux ? ['/dev/shm'] : [])])('direct reads in %s'
   })
 
   test.each([
-    ['the end of the range is cached', { isCached: (_: number, position: number) => position >= MEBIBYTE - 4096 }],
+    ['the end of the range is cached', { isCached: (position: number) => position >= MEBIBYTE - 4096 }],
     ['the page cache cannot be examined', { isCached: () => undefined }],
-    ['aligned memory is unavailable', { stages: new Stages(HUGE_PAGE_BYTES, () => undefined) }],
+    ['aligned memory is unavailable', { stages: noStages }],
     [
       'the disk rejects the alignment',
       { stages: new Stages(HUGE_PAGE_BYTES, () => new Uint8Array(HUGE_PAGE_BYTES + 1).subarray(1)) }
     ]
   ])('read nothing if %s', async (_, system) => {
     expect(await read(readerOf(system), 0, MEBIBYTE)).toHaveLength(0)
-    expect(await directDescriptors(directory)).toBe(0)
   })
 
   test('are limited to four at a time', async () => {
