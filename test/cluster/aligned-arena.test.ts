@@ -23,10 +23,10 @@ onLinux('a direct write copies only the 7 of its 488 blocks that span two batche
   expect(run('write', join(directory, 'file'))).toEqual({ uncopiedBlocks, isIntact: true })
 })
 
-onLinux('direct reads need no copy until the arena is full, if Node has FFI', async () => {
-  // 64 MiB hold 42 buffers of 1,540 KiB.
-  const uncopiedPieces = (await hasFfiAndFileSystem(directory, ['ext4', 'xfs'])) ? 42 : 0
-  expect(run('read', join(directory, 'backlog'))).toEqual({ uncopiedPieces, isIntact: true })
+onLinux('direct reads need no copy until their own arena is full, if Node has FFI', async () => {
+  // 8 MiB hold 7 buffers of 1,032 KiB.
+  const uncopiedPieces = (await hasFfiAndFileSystem(directory, ['ext4', 'xfs'])) ? 7 : 0
+  expect(run('read', join(directory, 'backlog'))).toEqual({ slabs: hasFfi() ? 252 : 0, uncopiedPieces, isIntact: true })
 })
 
 onLinux('the arena reuses the memory of collected buffers, and leaves referenced buffers intact', () => {

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process'
 import fs from 'node:fs'
 import { setTimeout as pause } from 'node:timers/promises'
 import { getHeapStatistics } from 'node:v8'
-import { alignedBufferBytes, nodeFileSystem, useAlignedArena } from '../../packages/broker/log/dist/index.js'
+import { alignedBufferBytes, nodeFileSystem, useAlignedArenas } from '../../packages/broker/log/dist/index.js'
 import { isAligned } from '../../packages/broker/log/dist/io/aligned-arena.js'
 import { readLeased } from '../../packages/broker/log/dist/read/read-leased.js'
 import { BLOCK_BYTES, bufferPool } from '../../packages/shared/base/dist/index.js'
@@ -12,7 +12,7 @@ const SLAB_BYTES = 256 << 10
 
 /** Takes more buffers than fit into the arena, and returns views of those that it supplied. No lease is released. */
 function exhaustArena(fillOf) {
-  const views = Array.from({ length: 300 }, () => bufferPool.takeAligned(SLAB_BYTES)?.bytes.subarray())
+  const views = Array.from({ length: 300 }, () => bufferPool.takeAligned(SLAB_BYTES, 'write')?.bytes.subarray())
   return views.filter((view) => view !== undefined).map((view, index) => view.fill(fillOf(index)))
 }
 
@@ -21,7 +21,7 @@ async function writeBatches(path) {
   const batchBytes = 250_001
   const chunks = Array.from({ length: 8 }, (_, index) => {
     const start = (index * batchBytes) % BLOCK_BYTES
-    const { bytes } = bufferPool.takeAligned(batchBytes) ?? bufferPool.take(start + batchBytes)
+    const { bytes } = bufferPool.takeAligned(batchBytes, 'write') ?? bufferPool.take(start + batchBytes)
     return bytes.subarray(start, start + batchBytes).fill(`batch ${index}; `)
   })
   let uncopiedBytes = 0
@@ -39,10 +39,11 @@ async function writeBatches(path) {
   return { uncopiedBlocks: uncopiedBytes / BLOCK_BYTES, isIntact: fs.readFileSync(path).equals(Buffer.concat(chunks)) }
 }
 
-/** Reads an uncached file in 50 pieces. No lease is released, so the arena fills up. */
+/** Reads an uncached file in 20 pieces while the arena for writes is full. No lease is released. */
 async function readPieces(path) {
-  const pieceBytes = 1_500_001
-  const content = Buffer.alloc(50 * pieceBytes, 'piece; ')
+  const slabs = exhaustArena(() => 1)
+  const pieceBytes = 1_000_001
+  const content = Buffer.alloc(20 * pieceBytes, 'piece; ')
   fs.writeFileSync(path, content, { flush: true })
   execFileSync('dd', [`if=${path}`, 'iflag=nocache', 'count=0', 'status=none'])
   let uncopiedPieces = 0
@@ -59,7 +60,7 @@ async function readPieces(path) {
   }
   await file.close()
   fs.read = read
-  return { uncopiedPieces, isIntact: Buffer.concat(pieces).equals(content) }
+  return { slabs: slabs.length, uncopiedPieces, isIntact: Buffer.concat(pieces).equals(content) }
 }
 
 async function reuseCollectedBuffers() {
@@ -82,7 +83,7 @@ async function reuseCollectedBuffers() {
   }
 }
 
-useAlignedArena(64 << 20)
+useAlignedArenas({ write: 64 << 20, read: 8 << 20 })
 const [command, path] = process.argv.slice(2)
 const commands = { write: writeBatches, read: readPieces, reuse: reuseCollectedBuffers }
 console.log(JSON.stringify(await commands[command](path)))

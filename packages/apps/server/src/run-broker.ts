@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { planMemory } from '@gregor/kafka-api'
-import { tuneThreadsForBulkWrites, useAlignedArena } from '@gregor/log'
+import { tuneThreadsForBulkWrites, useAlignedArenas } from '@gregor/log'
 import type { NodeConfig } from './config/node-config.ts'
 import type { Host } from './host/io/join-host.ts'
 import { limitBuffers } from './io/collect-garbage.ts'
@@ -27,8 +27,8 @@ export async function runBroker(config: NodeConfig, host?: Host): Promise<number
   growHeap()
   const memory = planMemory(config.values['gregor.memory.max.bytes'])
   limitBuffers(memory.buffers)
-  // The arena cannot use memory that malloc has kept, so it adds to the peak usage and must stay small.
-  useAlignedArena(memory.recentRecords / 2)
+  // The arenas cannot use memory that malloc has kept, so they add to the peak usage and must stay small.
+  useAlignedArenas({ write: memory.recentRecords / 2, read: memory.recentRecords / 8 })
   const { loggers, logger, output } = await openLog({
     fields: { node: config.nodeId },
     ...(host && { prefix: `broker ${config.nodeId} | ` })

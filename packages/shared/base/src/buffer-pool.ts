@@ -3,7 +3,7 @@ import { invariant } from './invariant.ts'
 /** The minimum and maximum size of a pooled buffer. Larger buffers are not reused. */
 const POOLED_BYTES_MIN = 4096
 export const POOLED_BYTES_MAX = 4 * 1024 * 1024
-/** An aligned buffer has an extra block, and must still be small enough to be pooled. */
+/** An aligned buffer has extra blocks, and must still be small enough to be pooled. */
 export const ALIGNED_BYTES_MAX = POOLED_BYTES_MAX / 2
 
 /** Direct I/O requires file positions, lengths and memory addresses to have this alignment on common disks. */
@@ -13,6 +13,12 @@ export const BLOCK_BYTES = 4096
 const TRIM_MS = 10_000
 
 const POISON = 0xdb
+
+/** The direct I/O operation that an aligned buffer is used for. */
+export type AlignedUse = 'write' | 'read'
+
+/** The sizes differ, so that the tail cache cannot take the idle buffers of reads and keep them for a long time. */
+const EXTRA_BYTES: Readonly<Record<AlignedUse, number>> = { write: BLOCK_BYTES, read: 2 * BLOCK_BYTES }
 
 interface Block {
   readonly bytes: Buffer
@@ -65,7 +71,7 @@ export class BufferPool {
   /** Called with the size of each buffer taken from the pool. The sizes indicate the volume of record traffic. */
   onTake: ((bytes: number) => void) | undefined
   /** Supplies the memory for `takeAligned`. */
-  allocateAligned: ((bytes: number) => Buffer | undefined) | undefined
+  allocateAligned: ((bytes: number, use: AlignedUse) => Buffer | undefined) | undefined
   /** Unused buffers by size. The most recently used one is last, as it is most likely to be in the CPU cache. */
   readonly #idle = new Map<number, Buffer[]>()
   #idleBytes = 0
@@ -85,12 +91,12 @@ export class BufferPool {
   }
 
   /**
-   * Takes a buffer that starts at a block boundary, or returns undefined if none is available. The buffer has one extra
-   * block, so that the data can start anywhere in the first one. From 16 KiB on, no ordinary buffer has the same size.
+   * Takes a buffer that starts at a block boundary, or returns undefined if none is available. The data can start
+   * anywhere in the first block. From 32 KiB on, no buffer for another use has the same size.
    */
-  takeAligned(bytesMin: number): Lease | undefined {
-    const size = sizeClassOf(bytesMin) + BLOCK_BYTES
-    const bytes = this.#reuse(size) ?? this.allocateAligned?.(size)
+  takeAligned(bytesMin: number, use: AlignedUse): Lease | undefined {
+    const size = sizeClassOf(bytesMin) + EXTRA_BYTES[use]
+    const bytes = this.#reuse(size) ?? this.allocateAligned?.(size, use)
     if (bytes === undefined) return undefined
     this.onTake?.(size)
     return new Lease({ bytes, pool: this, leases: 0 })

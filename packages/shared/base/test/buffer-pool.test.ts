@@ -40,6 +40,27 @@ describe('BufferPool', () => {
     expect(() => first.share()).toThrow('a released lease cannot be shared')
   })
 
+  test('reuses a buffer only for the use that it was allocated for', () => {
+    const step = fc.tuple(fc.constantFrom('ordinary', 'write', 'read'), fc.integer({ min: 32, max: 200 }))
+    fc.assert(
+      fc.property(fc.array(step, { minLength: 30 }), (steps) => {
+        const pool = new BufferPool()
+        const uses = new Map<Buffer, string>()
+        pool.allocateAligned = (bytes, use) => {
+          const buffer = Buffer.allocUnsafeSlow(bytes)
+          uses.set(buffer, use)
+          return buffer
+        }
+        for (const [use, kibibytes] of steps) {
+          const bytes = kibibytes * KIBIBYTE
+          const lease = use === 'ordinary' ? pool.take(bytes) : pool.takeAligned(bytes, use)!
+          expect(uses.get(lease.bytes) ?? 'ordinary').toBe(use)
+          lease.release()
+        }
+      })
+    )
+  })
+
   test('never changes a leased buffer, in any sequence of operations', () => {
     const step = fc.tuple(fc.constantFrom('take', 'share', 'release'), fc.nat(20_000))
     fc.assert(

@@ -1,4 +1,4 @@
-import { BLOCK_BYTES, bufferPool } from '@gregor/base'
+import { type AlignedUse, BLOCK_BYTES, bufferPool } from '@gregor/base'
 import { HUGE_PAGE_BYTES, reserveHugePages } from './huge-pages.ts'
 import { type Libc, withLibc } from './libc.ts'
 
@@ -11,20 +11,22 @@ interface Blocks {
 }
 
 const alignedBuffers = new WeakSet<ArrayBufferLike>()
-let arena: AlignedArena | undefined
+const arenas: Record<AlignedUse, AlignedArena | undefined> = { write: undefined, read: undefined }
 
-/** The size of the arena's buffers. Node does not include them in `process.memoryUsage().arrayBuffers`. */
-export const alignedBufferBytes = (): number => arena?.usedBytes ?? 0
+/** The size of the arenas' buffers. Node does not include them in `process.memoryUsage().arrayBuffers`. */
+export const alignedBufferBytes = (): number => (arenas.write?.usedBytes ?? 0) + (arenas.read?.usedBytes ?? 0)
 
 /** Whether a buffer is known to start at a block boundary. */
 export const isAligned = (buffer: ArrayBufferLike): boolean => alignedBuffers.has(buffer)
 
 /**
- * Lets the buffer pool allocate up to `bytesMax` of memory that direct I/O can write without a copy (ADR 0035). This
- * has no effect without `node:ffi`. The memory is reserved when the first large batch arrives.
+ * Lets the buffer pool allocate memory that direct I/O can use without a copy (ADR 0035). Reads have their own arena,
+ * because the tail cache soon fills the one for writes. An arena is reserved when it is first needed. This function has
+ * no effect without `node:ffi`.
  */
-export function useAlignedArena(bytesMax: number): void {
-  bufferPool.allocateAligned = (bytes) => withLibc((libc) => (arena ??= openArena(libc, bytesMax))?.allocate(bytes))
+export function useAlignedArenas(bytesMax: Readonly<Record<AlignedUse, number>>): void {
+  bufferPool.allocateAligned = (bytes, use) =>
+    withLibc((libc) => (arenas[use] ??= openArena(libc, bytesMax[use]))?.allocate(bytes))
 }
 
 function openArena(libc: Libc, bytesMax: number): AlignedArena | undefined {

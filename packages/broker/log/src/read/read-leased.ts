@@ -15,7 +15,7 @@ export async function readLeased(
   length: number,
   hint?: 'uncached'
 ): Promise<LeasedRecords> {
-  const aligned = hint !== undefined && length <= ALIGNED_BYTES_MAX ? bufferPool.takeAligned(length) : undefined
+  const aligned = hint !== undefined && length <= ALIGNED_BYTES_MAX ? bufferPool.takeAligned(length, 'read') : undefined
   const lease = aligned ?? bufferPool.take(length)
   // Direct I/O can fill an aligned buffer without a copy if the range is extended to whole blocks (ADR 0033).
   const before = aligned === undefined ? 0 : position % BLOCK_BYTES

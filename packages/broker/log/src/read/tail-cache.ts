@@ -189,7 +189,7 @@ function slabMemory(batch: CachedBatch, bytesMin: number, filePosition: number):
   const { source, at, sizeBytes } = batch
   if (isWorthAdopting(batch)) return { bytes: source.subarray(at, at + sizeBytes), lease: undefined }
   const isWorthAligning = sizeBytes >= ALIGNED_BATCH_BYTES_MIN && sizeBytes <= ALIGNED_BYTES_MAX
-  const aligned = isWorthAligning ? bufferPool.takeAligned(bytesMin) : undefined
+  const aligned = isWorthAligning ? bufferPool.takeAligned(bytesMin, 'write') : undefined
   if (aligned === undefined) {
     const lease = bufferPool.take(bytesMin)
     return { bytes: lease.bytes, lease }
