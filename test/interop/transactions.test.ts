@@ -59,7 +59,13 @@ describe('transactions', () => {
   })
 
   test('librdkafka transactions complete correctly while brokers are killed one at a time', async () => {
-    const copied = librdkafka(600)
+    // The topics are created first, because a request to create them can fail if a broker is killed at the same time.
+    const topics = ['plain-kills', 'source-kills', 'copy-kills']
+    await withAdmin(kafkaClient(cluster.bootstrap), async (admin) => {
+      const made = topics.map((topic) => ({ topic, numPartitions: 3, replicationFactor: 3 }))
+      await admin.createTopics({ waitForLeaders: true, topics: made })
+    })
+    const copied = script('transactions.py', '600', 'kills')
     const progress = { done: false }
     void copied.catch(() => {}).finally(() => (progress.done = true))
     for (let kills = 0; kills < 6 && !progress.done; kills++) {

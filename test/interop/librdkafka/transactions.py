@@ -10,11 +10,14 @@ from confluent_kafka.admin import AdminClient, NewTopic
 
 bootstrap = sys.argv[1]
 records = int(sys.argv[2])
-run = str(int(time.time() * 1000))
+# A caller that passes the suffix of the topic names has already created the topics.
+has_topics = len(sys.argv) > 3
+run = sys.argv[3] if has_topics else str(int(time.time() * 1000))
 plain, source, copy = f'plain-{run}', f'source-{run}', f'copy-{run}'
 admin = AdminClient({'bootstrap.servers': bootstrap})
-for future in admin.create_topics([NewTopic(name, 3, 3) for name in (plain, source, copy)]).values():
-    future.result(15)
+if not has_topics:
+    for future in admin.create_topics([NewTopic(name, 3, 3) for name in (plain, source, copy)]).values():
+        future.result(15)
 
 
 def producer(transactional_id):
