@@ -7,9 +7,8 @@ import { DirectReader } from '../../src/io/direct-reader.ts'
 import { fileSystemType } from '../../src/io/file-system-type.ts'
 import { HUGE_PAGE_BYTES } from '../../src/io/huge-pages.ts'
 import { Stages } from '../../src/io/stages.ts'
-import { directDescriptors } from '../support/direct-io.ts'
+import { untilDescriptorsClosed } from '../support/direct-io.ts'
 import { seededRandom } from '../../../../../test/support/seeded-random.ts'
-import { until } from '../../../../../test/support/until.ts'
 
 const MEBIBYTE = 1024 * 1024
 const isLinux = process.platform === 'linux'
@@ -37,13 +36,10 @@ describe.each([tmpdir(), ...(isLinux ? ['/dev/shm'] : [])])('direct reads in %s'
   })
   afterEach(async () => {
     for (const reader of readers.splice(0)) reader.close()
-    await untilDescriptorsClosed()
+    await untilDescriptorsClosed(directory)
     await file.close()
     await rm(directory, { recursive: true, force: true })
   })
-
-  const untilDescriptorsClosed = () =>
-    until('the direct descriptors are closed', async () => (await directDescriptors(directory)) === 0)
 
   function readerOf(system: System = {}): DirectReader {
     const { isCached = () => false, stages = new Stages(HUGE_PAGE_BYTES), isAligned = () => false } = system
@@ -103,7 +99,7 @@ describe.each([tmpdir(), ...(isLinux ? ['/dev/shm'] : [])])('direct reads in %s'
   test('close the extra descriptor when the reader is idle, and open it again for the next read', async () => {
     const reader = readerOf()
     await read(reader, 0, MEBIBYTE)
-    await untilDescriptorsClosed()
+    await untilDescriptorsClosed(directory)
     expect((await read(reader, 5, MEBIBYTE)).equals(expected(5, MEBIBYTE))).toBe(true)
   })
 

@@ -8,7 +8,7 @@ import { nodeFileSystem } from '../../src/index.ts'
 import { DirectWriter } from '../../src/io/direct-writer.ts'
 import { HUGE_PAGE_BYTES } from '../../src/io/huge-pages.ts'
 import { Stages } from '../../src/io/stages.ts'
-import { directDescriptors } from '../support/direct-io.ts'
+import { directDescriptors, untilDescriptorsClosed } from '../support/direct-io.ts'
 import { seededRandom } from '../../../../../test/support/seeded-random.ts'
 import { until } from '../../../../../test/support/until.ts'
 
@@ -50,11 +50,9 @@ describe.each([tmpdir(), ...(isLinux ? ['/dev/shm'] : [])])('direct writes in %s
   afterEach(async () => {
     jest.useRealTimers()
     jest.restoreAllMocks()
-    await untilDescriptorsClosed()
+    await untilDescriptorsClosed(directory)
     await rm(directory, { recursive: true, force: true })
   })
-  const untilDescriptorsClosed = () =>
-    until('the direct descriptors are closed', async () => (await directDescriptors(directory)) === 0)
 
   // This test comes first, because an earlier write counts toward the limit until its close callback has run.
   test('use at most 16 extra descriptors for 40 concurrent writes', async () => {
@@ -209,7 +207,7 @@ describe.each([tmpdir(), ...(isLinux ? ['/dev/shm'] : [])])('direct writes in %s
     const files = await Promise.all(Array.from({ length: 40 }, (_, index) => openFile(join(directory, `${index}`))))
     for (const file of files) {
       await file.write([bytesOf(256 * KIBIBYTE, 0)], 0)
-      await untilDescriptorsClosed()
+      await untilDescriptorsClosed(directory)
     }
     await Promise.all(files.map((file) => file.close()))
     expect(files.filter((file) => file.bufferedBytes() === 0)).toHaveLength(isDirect ? 40 : 0)

@@ -1,5 +1,6 @@
 import { constants } from 'node:fs'
 import { readdir, readFile, readlink } from 'node:fs/promises'
+import { until } from '../../../../../test/support/until.ts'
 
 /** Counts the file descriptors of this process that have O_DIRECT set and refer to files in `directory`. */
 export async function directDescriptors(directory: string): Promise<number> {
@@ -13,4 +14,8 @@ export async function directDescriptors(directory: string): Promise<number> {
     if ((Number.parseInt(flags, 8) & constants.O_DIRECT) !== 0) count++
   }
   return count
+}
+
+export async function untilDescriptorsClosed(directory: string): Promise<void> {
+  await until('the direct descriptors are closed', async () => (await directDescriptors(directory)) === 0)
 }
