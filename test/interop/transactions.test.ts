@@ -27,7 +27,6 @@ async function script(name: string, ...args: string[]): Promise<unknown> {
   const { stdout } = await runOk(python, [scriptPath(name), cluster.bootstrap, ...args], { timeoutMs: 250_000 })
   return JSON.parse(stdout.trim().split('\n').at(-1)!)
 }
-const librdkafka = (records: number): Promise<unknown> => script('transactions.py', String(records))
 
 /** Runs a Java program to completion and returns its output. */
 async function java(main: string, ...args: string[]): Promise<readonly string[]> {
@@ -37,12 +36,16 @@ async function java(main: string, ...args: string[]): Promise<readonly string[]>
   return [...program.lines, ...program.errors]
 }
 
-async function makeTopics(...topics: readonly string[]): Promise<void> {
+async function makeTopics(topics: readonly string[], numPartitions = 4): Promise<void> {
   await withAdmin(kafkaClient(cluster.bootstrap), async (admin) => {
-    const made = topics.map((topic) => ({ topic, numPartitions: 4, replicationFactor: 3 }))
+    const made = topics.map((topic) => ({ topic, numPartitions, replicationFactor: 3 }))
     await admin.createTopics({ waitForLeaders: true, topics: made })
   })
 }
+
+/** `transactions.py` cannot create its own topics, because that request fails if a broker is killed meanwhile. */
+const makeScriptTopics = (suffix: string): Promise<void> =>
+  makeTopics([`plain-${suffix}`, `source-${suffix}`, `copy-${suffix}`], 3)
 
 /** The expected output of `transactions.py` after it has copied `copied` records exactly once. */
 const right = (copied: number) => ({
@@ -55,16 +58,12 @@ const right = (copied: number) => ({
 
 describe('transactions', () => {
   test('librdkafka supports commits, aborts, fencing and exactly-once copying of a topic', async () => {
-    expect(await librdkafka(300)).toEqual(right(300))
+    await makeScriptTopics('steady')
+    expect(await script('transactions.py', '300', 'steady')).toEqual(right(300))
   })
 
   test('librdkafka transactions complete correctly while brokers are killed one at a time', async () => {
-    // The topics are created first, because a request to create them can fail if a broker is killed at the same time.
-    const topics = ['plain-kills', 'source-kills', 'copy-kills']
-    await withAdmin(kafkaClient(cluster.bootstrap), async (admin) => {
-      const made = topics.map((topic) => ({ topic, numPartitions: 3, replicationFactor: 3 }))
-      await admin.createTopics({ waitForLeaders: true, topics: made })
-    })
+    await makeScriptTopics('kills')
     const copied = script('transactions.py', '600', 'kills')
     const progress = { done: false }
     void copied.catch(() => {}).finally(() => (progress.done = true))
@@ -95,12 +94,12 @@ describe('transactions', () => {
   })
 
   test.each(['0', '5', '300'])('the Java client runs transactions back to back with linger.ms %s', async (linger) => {
-    await makeTopics(`ends-${linger}`)
+    await makeTopics([`ends-${linger}`])
     expect(await java('Ends', `ends-${linger}`, linger, '100')).toEqual([expect.stringMatching(/^equal \d+$/)])
   })
 
   test('the Java client processes every valid record once even though one record in ten causes an abort and a retry', async () => {
-    await makeTopics('listened', 'processed')
+    await makeTopics(['listened', 'processed'])
     const producer = kafkaClient(cluster.bootstrap).producer()
     await producer.connect()
     const messages = Array.from({ length: 500 }, (_, number) => ({ value: String(number), partition: number % 4 }))
@@ -110,7 +109,7 @@ describe('transactions', () => {
   })
 
   test('kafkajs runs transactions back to back, including empty ones', async () => {
-    await makeTopics('kafkajs-ends')
+    await makeTopics(['kafkajs-ends'])
     const kafka = kafkaClient(cluster.bootstrap)
     const producer = kafka.producer({ transactionalId: 'kafkajs-ends', maxInFlightRequests: 1, idempotent: true })
     await producer.connect()

@@ -6,18 +6,12 @@ import threading
 import time
 
 from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
-from confluent_kafka.admin import AdminClient, NewTopic
 
 bootstrap = sys.argv[1]
 records = int(sys.argv[2])
-# A caller that passes the suffix of the topic names has already created the topics.
-has_topics = len(sys.argv) > 3
-run = sys.argv[3] if has_topics else str(int(time.time() * 1000))
+# The caller creates these topics, each with three partitions.
+run = sys.argv[3]
 plain, source, copy = f'plain-{run}', f'source-{run}', f'copy-{run}'
-admin = AdminClient({'bootstrap.servers': bootstrap})
-if not has_topics:
-    for future in admin.create_topics([NewTopic(name, 3, 3) for name in (plain, source, copy)]).values():
-        future.result(15)
 
 
 def producer(transactional_id):
