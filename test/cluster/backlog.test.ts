@@ -1,6 +1,5 @@
 // A consumer that reads a backlog is served from the segment files, with sendfile (ADR 0025) or direct I/O (ADR 0033)
 // where they are available. These tests combine those paths with authentication, aborted transactions and quotas.
-import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { ErrorCode } from '@gregor/protocol'
@@ -10,6 +9,7 @@ import kafkajs, { type Kafka } from 'kafkajs'
 import { hasFfiAndFileSystem } from '../support/broker-node.ts'
 import { bytesFromDisk } from '../support/bytes-from-disk.ts'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { evictFromPageCache } from '../support/evict-from-page-cache.ts'
 import { ServerWithUsers, settingsFor } from '../support/server-with-users.ts'
 import { until } from '../support/until.ts'
 
@@ -76,9 +76,7 @@ onLinux(
   'an uncached segment is read intact, and stays uncached after one pass if direct I/O is available',
   async () => {
     const path = join(cluster.layout.brokers[0]!.dataFolder, `${topic}-0`, '00000000000000000000.log')
-    // Only pages that have been written to the disk can be evicted.
-    execFileSync('sync', [path])
-    execFileSync('dd', [`if=${path}`, 'iflag=nocache', 'count=0', 'status=none'])
+    evictFromPageCache(path)
     const committed = written.filter(({ isCommitted }) => isCommitted).map(({ key }) => key)
     expect(await readAll(false, 'first')).toEqual(committed)
     if (!(await hasFfiAndFileSystem(cluster.layout.folder, ['ext4', 'xfs']))) return

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import kafkajs, { type Kafka, type Producer } from 'kafkajs'
 import { CertificateAuthority } from '../support/certificates.ts'
-import { startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { startTestCluster, stopBroker, type TestCluster } from '../support/cluster.ts'
 import { inSyncReplicas, kafkaClient, withAdmin } from '../support/kafka.ts'
 import { freePorts } from '../support/ports.ts'
 import { until } from '../support/until.ts'
@@ -48,8 +48,7 @@ afterAll(async () => {
 
 async function restartAll(client: Kafka): Promise<void> {
   for (const { id } of cluster.layout.brokers) {
-    cluster.process(id).signal('SIGTERM')
-    await cluster.process(id).ended
+    await stopBroker(cluster, id)
     await cluster.start(id)
     await cluster.ready(60_000)
     const inSync = () => withAdmin(client, (admin) => inSyncReplicas(admin, topic))

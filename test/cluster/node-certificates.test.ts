@@ -5,7 +5,7 @@ import { connect } from 'node:tls'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import type { Kafka } from 'kafkajs'
 import { CertificateAuthority } from '../support/certificates.ts'
-import { type TestCluster, killBroker, startTestCluster } from '../support/cluster.ts'
+import { type TestCluster, killBroker, startTestCluster, stopBroker } from '../support/cluster.ts'
 import { inSyncReplicas, kafkaClient, withAdmin } from '../support/kafka.ts'
 import { type Load, startLoad } from '../support/load.ts'
 import { readAll } from '../support/reader.ts'
@@ -59,8 +59,7 @@ async function startAgain(id: number): Promise<void> {
 
 async function restartAll(): Promise<void> {
   for (const { id } of cluster.layout.brokers) {
-    cluster.process(id).signal('SIGTERM')
-    await cluster.process(id).ended
+    await stopBroker(cluster, id)
     await startAgain(id)
   }
 }

@@ -1,6 +1,5 @@
 // Direct reads (ADR 0033) fill pooled buffers, which TLS encrypts later. In tests, brokers overwrite each buffer when
 // it is released, so an early release would corrupt the records that a consumer or a follower receives.
-import { execFileSync } from 'node:child_process'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { ZERO_TOPIC_ID } from '@gregor/base'
@@ -10,7 +9,8 @@ import { FetchApi } from '@gregor/protocol/messages/fetch'
 import kafkajs from 'kafkajs'
 import { hasFfiAndFileSystem } from '../support/broker-node.ts'
 import { bytesFromDisk } from '../support/bytes-from-disk.ts'
-import { startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { startTestCluster, stopBroker, type TestCluster } from '../support/cluster.ts'
+import { evictFromPageCache } from '../support/evict-from-page-cache.ts'
 import { ADMIN_TIMEOUT_MS, kafkaClient, withAdmin } from '../support/kafka.ts'
 import { rawClient } from '../support/raw-client.ts'
 import { until } from '../support/until.ts'
@@ -35,7 +35,7 @@ beforeAll(async () => {
     { topic: 'copied', replicaAssignment: [{ partition: 0, replicas: [1, 2] }], configEntries }
   ]
   await withAdmin(kafka, (admin) => admin.createTopics({ timeout: ADMIN_TIMEOUT_MS, topics }))
-  await stopBroker(2)
+  await stopBroker(cluster, 2)
   const producer = kafka.producer({ createPartitioner: kafkajs.Partitioners.DefaultPartitioner })
   await producer.connect()
   for (const { topic } of topics) {
@@ -44,22 +44,13 @@ beforeAll(async () => {
   }
   await producer.disconnect()
   // The restart empties the broker's cache of recent batches.
-  await stopBroker(1)
+  await stopBroker(cluster, 1)
   for (const { topic } of topics) segments.set(topic, await readFile(segmentPath(1, topic)))
   for (const { length } of segments.values()) expect(length).toBeGreaterThan(12_000_000)
   await cluster.start(1)
   await cluster.ready(60_000)
 }, 150_000)
 afterAll(() => cluster?.dispose(), 60_000)
-
-async function stopBroker(id: number): Promise<void> {
-  cluster.process(id).signal('SIGTERM')
-  await cluster.process(id).ended
-}
-
-function evict(topic: string): void {
-  execFileSync('dd', [`if=${segmentPath(1, topic)}`, 'iflag=nocache', 'count=0', 'status=none'])
-}
 
 async function expectUncachedAfterDirectReads(topic: string): Promise<void> {
   if (!(await hasFfiAndFileSystem(cluster.layout.folder, ['ext4', 'xfs']))) return
@@ -89,14 +80,14 @@ async function fetchBatches(topic: string, bytes: number): Promise<Buffer> {
 
 onLinux('a consumer receives an uncached backlog intact over TLS', async () => {
   const expected = segments.get('consumed')!
-  evict('consumed')
+  evictFromPageCache(segmentPath(1, 'consumed'))
   expect((await fetchBatches('consumed', expected.length)).equals(expected)).toBe(true)
   await expectUncachedAfterDirectReads('consumed')
 })
 
 onLinux('a follower receives an uncached backlog intact over TLS', async () => {
   const expected = segments.get('copied')!
-  evict('copied')
+  evictFromPageCache(segmentPath(1, 'copied'))
   await cluster.start(2)
   const stored = (): Promise<Buffer> => readFile(segmentPath(2, 'copied')).catch(() => Buffer.alloc(0))
   await until('the follower has written all batches', async () => (await stored()).length >= expected.length)

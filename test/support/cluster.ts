@@ -107,6 +107,12 @@ function quorumOf(
   return { 'controller.quorum.voters': first.map((broker) => `${broker.id}@${host}:${broker.rpcPort}`).join(',') }
 }
 
+/** Sends SIGTERM and waits for the process to exit. */
+export async function stopBroker(cluster: LocalCluster, id: number): Promise<void> {
+  cluster.process(id).signal('SIGTERM')
+  await cluster.process(id).ended
+}
+
 /** Sends SIGKILL and waits for the process to exit. */
 export async function killBroker(cluster: LocalCluster, id: number): Promise<void> {
   cluster.process(id).signal('SIGKILL')
