@@ -9,7 +9,7 @@ import { IncrementalAlterConfigsApi } from '@gregor/protocol/messages/incrementa
 import { MetadataApi } from '@gregor/protocol/messages/metadata'
 import { RemoveRaftVoterApi } from '@gregor/protocol/messages/remove-raft-voter'
 import { UnregisterBrokerApi } from '@gregor/protocol/messages/unregister-broker'
-import { directoryId, killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { directoryId, killBroker, startTestCluster, stopBroker, type TestCluster } from '../support/cluster.ts'
 import { down, HealthWatch } from '../support/health-watch.ts'
 import { checkHistory } from '../support/history.ts'
 import { kafkaClient, withAdmin } from '../support/kafka.ts'
@@ -127,8 +127,7 @@ test('replacing two of three brokers under load loses no data and never waits fo
   await replaceVoter(2, 5)
 
   for (const id of [1, 2]) {
-    cluster.process(id).signal('SIGTERM')
-    await cluster.process(id).ended
+    await stopBroker(cluster, id)
     await until(`broker ${id} can be forgotten`, async () => {
       const { errorCode } = await ask(UnregisterBrokerApi, 0, { brokerId: id })
       return errorCode === ErrorCode.NONE

@@ -2,7 +2,7 @@
 // the second release or the current version.
 import { UpdateFeaturesApi } from '@gregor/protocol/messages/update-features'
 import { afterEach, expect, test } from '@jest/globals'
-import { activeController, killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { activeController, killBroker, startTestCluster, stopBroker, type TestCluster } from '../support/cluster.ts'
 import { CoordinatorClient, overSockets, type Producer } from '../support/coordinator-client.ts'
 import { inSyncReplicas, kafkaClient, withAdmin } from '../support/kafka.ts'
 import { type Load, startLoad } from '../support/load.ts'
@@ -100,8 +100,7 @@ async function start(later: readonly number[] = []): Promise<CoordinatorClient> 
 
 /** Restarts a broker and waits until it is safe to restart the next one. */
 async function replace(id: number, command: string | undefined): Promise<void> {
-  cluster.process(id).signal('SIGTERM')
-  await cluster.process(id).ended
+  await stopBroker(cluster, id)
   commands.set(id, command)
   await cluster.start(id)
   await cluster.ready(120_000)

@@ -5,7 +5,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals'
 import { CompressionTypes } from 'kafkajs'
-import { startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { startTestCluster, stopBroker, type TestCluster } from '../support/cluster.ts'
 import { down, HealthWatch } from '../support/health-watch.ts'
 import { Queues, quickShareSettings } from '../support/queues.ts'
 import { run, runOk } from '../support/run.ts'
@@ -75,8 +75,7 @@ describe('ordering by key', () => {
     const leaderNow = async (): Promise<number> =>
       (await queues.admin.fetchTopicMetadata({ topics: ['restarted'] })).topics[0]!.partitions[0]!.leader
     const leader = await leaderNow()
-    cluster.process(leader).signal('SIGTERM')
-    await cluster.process(leader).ended
+    await stopBroker(cluster, leader)
     await health.expectNamed(down(leader))
     await cluster.start(leader)
     await cluster.ready(timeoutMs)

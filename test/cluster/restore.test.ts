@@ -2,7 +2,7 @@
 import { cp, readFile, readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterEach, expect, test } from '@jest/globals'
-import { type TestCluster, startTestCluster } from '../support/cluster.ts'
+import { type TestCluster, startTestCluster, stopBroker } from '../support/cluster.ts'
 import { kafkaClient } from '../support/kafka.ts'
 import { readAll } from '../support/reader.ts'
 import { run } from '../support/run.ts'
@@ -34,11 +34,6 @@ async function write({ bootstrap }: TestCluster, value: string): Promise<void> {
 const valuesIn = async ({ layout }: TestCluster) =>
   (await readAll(layout, topic, { partitions: 3 })).map(({ value }) => value ?? '').toSorted()
 
-async function stop(running: TestCluster, id: number): Promise<void> {
-  running.process(id).signal('SIGTERM')
-  await running.process(id).ended
-}
-
 /** Waits until the cluster is healthy, as an operator would do before taking the next step. */
 const wholeAgain = ({ bootstrap }: TestCluster) =>
   until('the doctor is content', async () => (await run(bin, ['doctor', '--bootstrap', bootstrap])).code === 0, 60_000)
@@ -46,13 +41,13 @@ const wholeAgain = ({ bootstrap }: TestCluster) =>
 test('a broker that starts with an empty directory copies all data from the other brokers', async () => {
   cluster = await startTestCluster()
   await startWithRecords(cluster)
-  await stop(cluster, 2)
+  await stopBroker(cluster, 2)
   await rm(cluster.layout.brokers[1]!.dataFolder, { recursive: true })
   await cluster.start(2)
   await cluster.ready(60_000)
   await wholeAgain(cluster)
   // During shutdown, the broker copies any remaining records from the journal to the segment files.
-  await stop(cluster, 2)
+  await stopBroker(cluster, 2)
   const { dataFolder } = cluster.layout.brokers[1]!
   const files = (await readdir(dataFolder, { recursive: true })).filter((path) => /^kept-.*\.log$/.test(path))
   const segments = await Promise.all(files.map((path) => readFile(join(dataFolder, path), 'latin1')))

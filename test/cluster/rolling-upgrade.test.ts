@@ -6,7 +6,7 @@ import { AlterShareGroupOffsetsApi } from '@gregor/protocol/messages/alter-share
 import { DescribeShareGroupOffsetsApi } from '@gregor/protocol/messages/describe-share-group-offsets'
 import { UpdateFeaturesApi } from '@gregor/protocol/messages/update-features'
 import { afterEach, expect, test } from '@jest/globals'
-import { activeController, startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { activeController, startTestCluster, stopBroker, type TestCluster } from '../support/cluster.ts'
 import { hasRelease, releaseCommand } from '../support/releases.ts'
 import { fetchOffsets, inSyncReplicas, kafkaClient, withAdmin } from '../support/kafka.ts'
 import { type Load, startLoad } from '../support/load.ts'
@@ -29,8 +29,7 @@ afterEach(async () => {
 }, 60_000)
 
 async function restart(id: number, command: string | undefined): Promise<void> {
-  cluster.process(id).signal('SIGTERM')
-  await cluster.process(id).ended
+  await stopBroker(cluster, id)
   commands.set(id, command)
   await cluster.start(id)
 }

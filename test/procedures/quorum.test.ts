@@ -8,6 +8,7 @@ import {
   directoryId,
   killBroker,
   startTestCluster,
+  stopBroker,
   type TestCluster,
   type TestClusterOptions
 } from '../support/cluster.ts'
@@ -156,8 +157,7 @@ test(
     await cluster.start(4)
     await untilCaughtUp([4])
     await succeed(['brokers', 'drain', '3'])
-    cluster.process(3).signal('SIGTERM')
-    await cluster.process(3).ended
+    await stopBroker(cluster, 3)
     const removed = await until(
       'broker 3 is removed',
       async () => {
