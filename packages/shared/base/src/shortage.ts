@@ -17,11 +17,13 @@ const transientErrors = {
   },
   ENOSPC: {
     text: 'No space left on device',
-    advice: 'the disk is full or has no inodes left (df -h, df -i): free some space, or shorten the retention of topics'
+    advice:
+      'the disk is full or has no inodes left (df -h, df -i): free some space or, if the broker is running, shorten the retention of topics'
   },
   EDQUOT: {
     text: 'Disk quota exceeded',
-    advice: "the disk quota of the broker's user is exhausted: raise it, or shorten the retention of topics"
+    advice:
+      "the disk quota of the broker's user is exhausted: raise it or, if the broker is running, shorten the retention of topics"
   },
   ENOMEM: {
     text: 'Cannot allocate memory',

@@ -2,8 +2,8 @@ import type { FileSystem, Logger } from '@gregor/base'
 import { errorCode } from '../errors.ts'
 import type { DiskSpaceState } from '../types.ts'
 
-/** To avoid flapping, appends resume only when the free space exceeds the reserve multiplied by this factor. */
-const RESUME_FACTOR = 1.1
+/** To avoid flapping, appends resume only when the free space exceeds the reserve by this percentage. */
+const RESUME_MARGIN_PERCENT = 10
 /** With less free space than this, even a checkpoint file may not fit. */
 const EXHAUSTED_BYTES = 4 * 1024 * 1024
 
@@ -95,7 +95,8 @@ export class DiskSpace {
   /** Returns the reason for rejecting produce requests, or undefined if they are accepted. */
   clientRefusal(): string | undefined {
     if (this.isFull) return this.#explainFull()
-    return this.#isLow ? this.#explain('reads and deletes still work') : undefined
+    if (!this.#isLow) return undefined
+    return this.#explain(`writes resume at ${this.#resumeBytes} free bytes; reads and deletes still work`)
   }
 
   /** Like `clientRefusal`, but for internal writes by leaders and coordinators. */
@@ -105,17 +106,21 @@ export class DiskSpace {
     return this.#freeBytes < reservedBytes / 2 ? this.#explain('half of the reserve is used up') : undefined
   }
 
+  get #resumeBytes(): number {
+    return Math.ceil((this.#options.reservedBytes * (100 + RESUME_MARGIN_PERCENT)) / 100)
+  }
+
   #updateState(): void {
     const { path, reservedBytes, logger } = this.#options
     const freeBytes = this.#freeBytes
-    const fields = { folder: path, freeBytes, reservedBytes }
+    const fields = { folder: path, freeBytes, reservedBytes, resumeBytes: this.#resumeBytes }
     if (!this.#isLow && freeBytes < reservedBytes) {
       this.#isLow = true
       logger.warn(
         fields,
         'the disk is nearly full: produce requests are rejected until there is free space; delete files, or shorten retention'
       )
-    } else if (this.#isLow && freeBytes >= reservedBytes * RESUME_FACTOR) {
+    } else if (this.#isLow && freeBytes >= this.#resumeBytes) {
       this.#isLow = false
       logger.info(fields, 'the disk has free space again: records are accepted')
     }

@@ -47,13 +47,16 @@ describe('a log dir whose disk is nearly full', () => {
     await again.logs.close()
   })
 
-  test('automatically accepts records again once the free space is comfortably above the reserve', async () => {
+  test('automatically accepts records again at the amount of free space that its error names', async () => {
     const { disk, time, log, logs } = await onDisk(0)
     expect(send(log)).toBe(ErrorCode.KAFKA_STORAGE_ERROR)
-    disk.room = () => reservedBytes + 1
+    disk.room = () => 10_999
     await nextLook(time)
-    expect(send(log)).toBe(ErrorCode.KAFKA_STORAGE_ERROR)
-    disk.room = () => reservedBytes * 2
+    expect(log.appendAsLeader(batchOf(['v']), { leaderEpoch: epoch(0), origin: 'client' })).toHaveProperty(
+      'error.message',
+      expect.stringMatching(/has 10999 bytes left.*writes resume at 11000 free bytes/)
+    )
+    disk.room = () => 11_000
     await nextLook(time)
     expect(send(log)).toBe(ErrorCode.NONE)
     await logs.close()

@@ -42,7 +42,8 @@ function worstOf(disk: ReturnType<typeof disksOf>[number]): Observation | false 
   if (offline) return found('log-dir-offline', 'is offline', `${path} failed${failure ? ` (${failure})` : ''}`, replace)
   if (usableBytes === null) return false
   const free = `${path} has ${sizeText(usableBytes)} free${totalBytes === null ? '' : ` of ${sizeText(totalBytes)}`}`
-  if (isShort) return found('disk-short', 'rejects records', `${free}, less than \`log.dir.reserved.bytes\``)
+  if (isShort)
+    return found('disk-short', 'rejects records', `${free}, and writes resume at 10% above \`log.dir.reserved.bytes\``)
   if (usableBytes < thresholdOf('disk-low') * 2 ** 30) return found('disk-low', 'is low on space', free)
   const capacityBytes = diskCapacity({ freeBytes: usableBytes, usedBytes, totalBytes: totalBytes ?? 0 })
   if (usableBytes * 100 < thresholdOf('disk-nearly-full') * capacityBytes)
