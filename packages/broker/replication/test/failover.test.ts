@@ -1,7 +1,8 @@
 import { describe, expect, test } from '@jest/globals'
-import { BrokerId, NO_EPOCH } from '@gregor/base'
+import { BrokerId, NO_EPOCH, Offset } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import { OffsetSpec } from '../src/index.ts'
+import { recordingLogger } from './support/recording-logger.ts'
 import { p0, SimCluster, topicId, valuesIn, valuesOf } from './support/sim-cluster.ts'
 
 const deliverAll = (cluster: SimCluster, id: number): void => {
@@ -15,8 +16,8 @@ async function allEqual(cluster: SimCluster): Promise<string[]> {
 }
 
 /** Broker 1 has appended the record "lost" at offset 1 in epoch 0, and no other replica has that record. */
-async function withUnreplicated(): Promise<SimCluster> {
-  const cluster = await SimCluster.start({ minIsr: 2 })
+async function withUnreplicated(lines: string[] = []): Promise<SimCluster> {
+  const cluster = await SimCluster.start({ minIsr: 2, logger: recordingLogger(lines, 'info') })
   cluster.append(1, ['a'])
   await cluster.advance(10)
   for (const link of cluster.liveLinks()) link.frozen = true
@@ -62,6 +63,45 @@ describe('when a leader dies', () => {
     await cluster.settle()
     expect(await allEqual(cluster)).toEqual(['0:a', '1:b', '2:c'])
     expect(cluster.image.isr).toHaveLength(3)
+  })
+})
+
+describe("a follower's log message about a truncation", () => {
+  const truncations = (lines: readonly string[]) => lines.filter((line) => /^(?:Truncating|Restarting)/.test(line))
+
+  test('reports a divergence if records are removed', async () => {
+    const lines: string[] = []
+    const cluster = await withUnreplicated(lines)
+    await cluster.kill(1)
+    await cluster.boot(1)
+    await cluster.advance(10)
+    expect(truncations(lines)).toEqual([expect.stringMatching(/diverges from the leader.*"to":1,"logEndOffset":2/)])
+  })
+
+  test("reports that the follower has fallen behind the leader's log start offset", async () => {
+    const lines: string[] = []
+    const cluster = await SimCluster.start({ minIsr: 2, logger: recordingLogger(lines, 'info') })
+    await cluster.kill(3)
+    for (const value of ['a', 'b', 'c']) cluster.append(1, [value])
+    await cluster.advance(10)
+    await cluster.log(1).setLogStartOffset(Offset(2))
+    await cluster.boot(3)
+    await cluster.advance(10)
+    expect(truncations(lines)).toEqual([expect.stringMatching(/has fallen behind it.*"to":2,"logEndOffset":0/)])
+  })
+
+  test('is omitted if a former leader has no records to remove', async () => {
+    const lines: string[] = []
+    const cluster = await SimCluster.start({ minIsr: 2, logger: recordingLogger(lines, 'info') })
+    cluster.append(1, ['a'])
+    await cluster.advance(10)
+    // The logs seem to diverge, because broker 2 writes nothing in its epoch and broker 3 never learns of that epoch.
+    for (const id of [2, 3]) {
+      cluster.controller.moveLeader(topicId, 0, BrokerId(id))
+      await cluster.advance(10)
+    }
+    expect(await allEqual(cluster)).toEqual(['0:a'])
+    expect(truncations(lines)).toEqual([])
   })
 })
 

@@ -25,7 +25,12 @@ export function truncate(
   const fields = { partition: name, leaderEpoch: state.leaderEpoch, to: offset, logEndOffset, highWatermark }
   // These records were lost in an unclean leader election. Consumers may already have read them.
   if (offset < highWatermark) logger.warn(fields, 'Truncating below the high watermark')
-  else logger.info(fields, 'Truncating to the offset where the log diverges from the leader')
+  else if (offset < logEndOffset) logger.info(fields, 'Truncating to the offset where the log diverges from the leader')
+  else if (offset > logEndOffset)
+    logger.info(
+      fields,
+      "Restarting the log at the leader's log start offset, because the follower has fallen behind it"
+    )
   return partition.exclusively(() => (kind === 'reset' ? log.resetTo(offset) : log.truncateTo(offset)))
 }
 
