@@ -48,6 +48,13 @@ describe('inferred columns', () => {
     ])
   })
 
+  test('a binary value with every byte is escaped in printable ASCII, with uppercase hex digits', async () => {
+    const bytes = Buffer.from(Array.from({ length: 256 }, (_, byte) => byte))
+    const escaped = (byte: string) => `\\x${Buffer.from(byte, 'latin1').toString('hex').toUpperCase()}`
+    const value = bytes.toString('latin1').replaceAll(/[^ -~]|\\/g, escaped)
+    expect(parsed(await load(db, infer('text'), [bytes], { metadata: [] }))).toEqual([{ value }])
+  })
+
   test('values are preserved if field names differ only by case, collide with metadata columns or need quoting', async () => {
     const text = '{"a":1,"A":2,"A_1":3,"_OFFSET":4,"x \\"y\\", (z)":{"b":5,"B":6,"":7},"__proto__":8}'
     expect(await load(db, infer(text), [text], { metadata: ['_offset'] })).toEqual([

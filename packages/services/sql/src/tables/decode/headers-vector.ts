@@ -1,6 +1,6 @@
 import { Reader, readVarint, type SkimmedRecord } from '@gregor/protocol'
 import type { VectorData } from '../../engine/chunk.ts'
-import { setPrintable } from './row-reader.ts'
+import { setPrintable } from './printable.ts'
 import { StringVector, Vector } from './vector.ts'
 
 /** Collects the column `_headers`. */

@@ -1,27 +1,11 @@
-import { isUtf8 } from 'node:buffer'
 import type { VectorData } from '../../engine/chunk.ts'
 import { parseType } from '../../engine/types.ts'
 import type { TableDefinition } from '../table.ts'
 import type { ColumnReader } from './column-reader.ts'
 import { CLOSE_OBJECT, invalidJson, JsonCursor, OPEN_OBJECT } from './json-cursor.ts'
 import { readerFor, StructReader } from './nested-readers.ts'
+import { setPrintable } from './printable.ts'
 import { StringVector } from './vector.ts'
-
-/**
- * Stores valid UTF-8 unchanged. For other data, escapes each byte that is not printable ASCII as `\xNN`, as in a BLOB.
- * Returns true if the data was escaped.
- */
-export function setPrintable(vector: StringVector, row: number, bytes: Buffer, start: number, end: number): boolean {
-  let allBits = 0
-  for (let at = start; at < end; at++) allBits |= bytes[at]!
-  if (allBits < 0x80 || isUtf8(bytes.subarray(start, end))) {
-    vector.setBytes(row, bytes, start, end)
-    return false
-  }
-  const escaped = (byte: string): string => `\\x${byte.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0')}`
-  vector.setText(row, bytes.toString('latin1', start, end).replaceAll(/[^ -[\]-~]/g, escaped))
-  return true
-}
 
 /** Converts the value of a record to the columns of its table. */
 export class RowReader {
@@ -29,12 +13,14 @@ export class RowReader {
   isDeletion = false
   readonly #table: TableDefinition
   readonly #root: ColumnReader | StringVector
+  readonly #keepsText: boolean
   readonly #cursor = new JsonCursor()
 
   constructor(table: TableDefinition, isKept: (column: string) => boolean) {
     const members = table.columns.map(({ name, type }) => ({ name, type: parseType(type) }))
     const options = { mappings: table.fields ?? [], isKept }
     this.#table = table
+    this.#keepsText = members.some(({ name }) => isKept(name))
     if (table.wholeValue === undefined || members.length === 0) this.#root = new StructReader(members, [], options)
     else if (table.wholeValue === 'text') this.#root = new StringVector()
     else this.#root = readerFor(members[0]!.type, [members[0]!.name], options)
@@ -46,7 +32,8 @@ export class RowReader {
     const cursor = this.#cursor
     this.isDeletion = false
     if (root instanceof StringVector) {
-      setPrintable(root, row, bytes, start, end)
+      // Any bytes are valid as text, so there is nothing to check if the query does not use the column.
+      if (this.#keepsText) setPrintable(root, row, bytes, start, end)
       return undefined
     }
     if (this.#table.wholeValue !== undefined && this.#table.columns.length === 0) return undefined
