@@ -53,7 +53,10 @@ export function deleteTopic({ ports }, { topicId, name }) {
   return withConnection(ports[0], async (connection) => {
     const request = { topics: [{ name: null, topicId }], timeoutMs: 60_000 }
     const [{ errorCode }] = (await connection.request(DeleteTopicsApi, 6, request)).responses
-    if (errorCode !== 0) throw new Error(`cannot delete ${name}: error ${errorCode}`)
+    // A broker may resend the request after the first attempt has succeeded. The topic is gone, so the run can continue.
+    if (errorCode === ErrorCode.UNKNOWN_TOPIC_ID)
+      console.error(`The broker on port ${ports[0]} reports that ${name} was already deleted.`)
+    else if (errorCode !== 0) throw new Error(`cannot delete ${name}: error ${errorCode}`)
   })
 }
 
