@@ -9,6 +9,8 @@ import { fullInMs } from './history.ts'
 const YEAR_MS = 365 * 86_400_000
 const freeSpace =
   'lower retention.ms or retention.bytes on large topics, delete topics, move replicas, or increase the size of the disk'
+/** Brokers report the same state for a low reserve and for a write that has failed for lack of space. */
+const resumeCondition = 'to resume, writes need 10% more than `log.dir.reserved.bytes`, free inodes and enough quota'
 
 function disksOf(facts: Facts) {
   return facts.brokers.flatMap(({ id: broker, probe }) => {
@@ -42,8 +44,7 @@ function worstOf(disk: ReturnType<typeof disksOf>[number]): Observation | false 
   if (offline) return found('log-dir-offline', 'is offline', `${path} failed${failure ? ` (${failure})` : ''}`, replace)
   if (usableBytes === null) return false
   const free = `${path} has ${sizeText(usableBytes)} free${totalBytes === null ? '' : ` of ${sizeText(totalBytes)}`}`
-  if (isShort)
-    return found('disk-short', 'rejects records', `${free}, and writes resume at 10% above \`log.dir.reserved.bytes\``)
+  if (isShort) return found('disk-short', 'rejects records', `${free}; ${resumeCondition}`)
   if (usableBytes < thresholdOf('disk-low') * 2 ** 30) return found('disk-low', 'is low on space', free)
   const capacityBytes = diskCapacity({ freeBytes: usableBytes, usedBytes, totalBytes: totalBytes ?? 0 })
   if (usableBytes * 100 < thresholdOf('disk-nearly-full') * capacityBytes)
