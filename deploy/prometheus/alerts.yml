@@ -327,6 +327,14 @@ groups:
           description: 'The logs are corrupt or their disk failed, and they have not been replicated again yet.'
           runbook_url: docs/runbooks/log-failed.md
 
+      - alert: GregorRecordsMissing
+        expr: gregor_log_with_missing_records > 0
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} has missing or unreadable records in {{ $value }} of its logs'
+          description: 'A segment is missing or unreadable. While this replica leads, consumers skip those records or cannot read them.'
+          runbook_url: docs/runbooks/records-missing.md
+
       - alert: GregorFlushSlow
         expr: histogram_quantile(0.99, rate(gregor_log_flush_seconds_bucket[5m])) > 0.5
         for: 5m

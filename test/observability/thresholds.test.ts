@@ -194,6 +194,9 @@ const cases: Readonly<Partial<Record<ConditionId, Case>>> = {
     ]
   },
   'log-failed': { at: (n) => [gauge('gregor_log_failed', n), withVitals({ failedLogs: n })] },
+  'records-missing': {
+    at: (n) => [gauge('gregor_log_with_missing_records', n), withVitals({ logsWithMissingRecords: n })]
+  },
   'flush-slow': {
     values: [0.49, 0.51],
     at: (seconds) => [

@@ -179,6 +179,24 @@ describe('two log dirs', () => {
     }
   )
 
+  procedure(['records-missing.md'], 'a replica that has lost a middle segment is replaced', async (stage) => {
+    const { site, createTopic, killAfterwards } = stage
+    const ledger = await createTopic('gapped', [3, 1, 2], { 'segment.bytes': 1 << 20 })
+    for (const label of ['second', 'third', 'fourth']) await ledger.write(messages(label, 100, 6000))
+    await site.stop(3)
+    const log = logOf(site, 3, 'gapped')
+    const segments = (await readdir(log)).filter((name) => name.endsWith('.log')).toSorted()
+    expect(segments).toHaveLength(3)
+    await rm(join(log, segments[1]!))
+    await site.start(3)
+    await site.untilReported('doctor', /broker 3 has missing or unreadable records in 1 of its logs/)
+    await site.stop(3)
+    await rename(log, join(site.cluster.layout.folder, 'gapped-0'))
+    await site.start(3)
+    await site.untilLeads(3, ['gapped'])
+    killAfterwards(1)
+  })
+
   procedure(
     ['log-failed.md'],
     "when a partition's only replica is damaged, its intact records are salvaged before it restarts empty",

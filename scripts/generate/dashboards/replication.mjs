@@ -116,7 +116,8 @@ export const replication = dashboard({
         `sum by (${brokerLabels}) (increase(${of('gregor_log_repairs_total')}[$__rate_interval]))`,
         `${brokerName} repairs`
       ],
-      [`sum by (${brokerLabels}) (${of('gregor_log_failed')})`, `${brokerName} failed logs`]
+      [`sum by (${brokerLabels}) (${of('gregor_log_failed')})`, `${brokerName} failed logs`],
+      [`sum by (${brokerLabels}) (${of('gregor_log_with_missing_records')})`, `${brokerName} logs with missing records`]
     ]),
     graph('Data scanned for corruption', [[rate('gregor_log_scrubbed_bytes_total'), brokerName]], { unit: 'Bps' })
   ]

@@ -33,6 +33,7 @@ export function registerGauges(
   const leftOut = metrics.gauge(logMetrics.leftOut)
   const paths = dirs.map(({ path }) => path)
   const failedLogs = metrics.gauge(logMetrics.failedLogs)
+  const withMissingRecords = metrics.gauge(logMetrics.logsWithMissingRecords)
   const dirtiest = metrics.gauge(logMetrics.cleanerDirtiest)
   const cleanerIdle = metrics.gauge(logMetrics.cleanerIdle)
   metrics.onScrape(() => {
@@ -42,6 +43,7 @@ export function registerGauges(
     unwrittenBytes.set(dirs.reduce((bytes, { diskSpace }) => bytes + diskSpace.unwrittenBytes, 0))
     offlineDirs.set(watch.failures.length)
     failedLogs.set(present.filter((log) => log.failure !== undefined).length + rejected.size)
+    withMissingRecords.set(present.filter((log) => log.failure === undefined && log.hasMissingRecords).length)
     const dirtyRatio = present.reduce((most, { compaction }) => Math.max(most, compaction?.dirtyRatio ?? 0), 0)
     dirtiest.set(Math.floor(100 * dirtyRatio))
     cleanerIdle.set(dirs.reduce((longest, { maintenance }) => Math.max(longest, maintenance.cleaner.idleMs), 0))

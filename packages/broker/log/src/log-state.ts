@@ -118,6 +118,8 @@ export interface LogState {
   fileReadMs: number
   /** The monotonic time when batches were last written to a segment file. */
   fileWriteMs: number
+  /** The end of the last range of offsets that was found to be missing or unreadable since the log was opened, or 0. */
+  missingBefore: number
   /** True if the last append copied records from the leader. */
   isFollowing: boolean
   /** Incremented by each truncation. A read that overlaps a truncation is restarted. */
@@ -145,6 +147,11 @@ export function activeSegment(state: LogState): Segment {
 export function localStartOf({ config, segments, logStartOffset }: LogState): Offset {
   // Without tiered storage, only compaction can leave a gap before the first segment.
   return isTiered(config) && segments[0]!.baseOffset > logStartOffset ? segments[0]!.baseOffset : logStartOffset
+}
+
+/** Records that a range of offsets that ends before `endOffset` cannot be read from this replica. */
+export function noteMissingRecords(state: LogState, endOffset: number): void {
+  state.missingBefore = Math.max(state.missingBefore, endOffset)
 }
 
 /** Without tiered storage, the log start offset cannot be below the first segment. */

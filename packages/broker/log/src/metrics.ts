@@ -114,6 +114,11 @@ export const logMetrics = defineMetrics({
     type: 'gauge',
     help: 'Number of logs that cannot be used because of a disk failure, damage or removed files.'
   },
+  logsWithMissingRecords: {
+    name: 'gregor_log_with_missing_records',
+    type: 'gauge',
+    help: 'Number of logs that are in use although one of their segments was found to be missing or unreadable.'
+  },
   damages: {
     name: 'gregor_log_damaged_batches_total',
     type: 'counter',

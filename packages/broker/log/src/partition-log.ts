@@ -26,6 +26,7 @@ import {
   lastEpochOf,
   localStartOf,
   logName,
+  noteMissingRecords,
   type LogServices,
   logSizeBytes,
   type LogState,
@@ -209,6 +210,11 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     return this.#mayBeCompacted || this.#state.mirrorHistory !== undefined
   }
 
+  /** True if records were found to be missing or unreadable, and retention has not removed their offsets since. */
+  get hasMissingRecords(): boolean {
+    return this.#state.missingBefore > localStartOf(this.#state)
+  }
+
   get #mayBeCompacted(): boolean {
     return this.#compaction !== undefined || isCompacted(this.#state.config)
   }
@@ -263,6 +269,9 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     await this.#files.verify({ from, segments: 2 })
     if (this.#state.failure !== undefined) throw this.#state.failure
     if (this.mayHaveGaps) return
+    // The scrubber ignores all gaps from now on. A gap inside an intact segment cannot come from a lost file.
+    const endsAtSegment = this.#state.segments.some(({ baseOffset }) => baseOffset === gap.to + 1)
+    if (endsAtSegment) noteMissingRecords(this.#state, gap.to + 1)
     this.#services.logger.warn(
       { log: logName(this.#state), ...gap },
       'offsets are missing from a log that this broker never compacted. Followers will copy the log with these gaps. If the topic was never compacted, the missing records are lost'

@@ -1,7 +1,8 @@
-import { expect, test } from '@jest/globals'
+import { describe, expect, test } from '@jest/globals'
 import { noMetrics, PartitionIndex, type Metrics } from '@gregor/base'
 import { memoryFileSystem } from '../src/index.ts'
-import { append, openLogs, orders, smallLog } from './support/logs.ts'
+import { append, at, openLogs, orders, smallLog } from './support/logs.ts'
+import { ManualTime } from '../../../../test/support/manual-time.ts'
 
 function recordedGauges(): { metrics: Metrics; values: Map<string, number>; scrape: () => void } {
   const values = new Map<string, number>()
@@ -57,4 +58,92 @@ test('a log that is rejected at startup counts as failed until it is replaced or
   expect(failed()).toBe(1)
   await logs.delete(orders.topicId, orders.partition)
   expect(failed()).toBe(0)
+})
+
+describe('gregor_log_with_missing_records', () => {
+  const directory = '/data/orders-0'
+  const config = { ...smallLog, 'segment.bytes': 700 }
+
+  /** Writes a log with several segments, and reopens it. `isRemoved` removes the second segment in between. */
+  async function reopened({ isRemoved = false, policy = 'delete' as 'delete' | 'compact' }) {
+    const disk = memoryFileSystem()
+    const before = await openLogs(disk)
+    const written = await before.open(orders, config)
+    for (let index = 0; index < 30; index++) append(written, [`value ${index}`])
+    await before.close()
+    const [, second, third] = (await disk.list(directory)).filter((name) => name.endsWith('.log'))
+    if (isRemoved) await disk.remove(`${directory}/${second}`)
+    const { metrics, values, scrape } = recordedGauges()
+    const time = new ManualTime()
+    const logs = await openLogs(disk, { metrics, time, 'log.scrub.bytes.per.second': 1 << 20 })
+    const log = await logs.open(orders, { ...config, 'cleanup.policy': [policy] })
+    const gauge = (): number | undefined => {
+      scrape()
+      return values.get('gregor_log_with_missing_records')
+    }
+    const scrub = async (): Promise<void> => {
+      for (let step = 0; step < 30; step++) {
+        time.advance(1000)
+        for (let turn = 0; turn < 5; turn++) await new Promise(setImmediate)
+      }
+    }
+    const [from, end] = [Number.parseInt(second!, 10), Number.parseInt(third!, 10)]
+    return { disk, log, gauge, scrub, second: { path: `${directory}/${second}`, from, end } }
+  }
+
+  test.each([
+    ['an intact log', 0, {}],
+    ['a log without its second segment', 1, { isRemoved: true }],
+    ['a compacted log with a gap', 0, { isRemoved: true, policy: 'compact' }]
+  ] as const)('after a scrub of %s, the value is %i', async (_, expected, options) => {
+    const { gauge, scrub } = await reopened(options)
+    await scrub()
+    expect(gauge()).toBe(expected)
+  })
+
+  test.each([
+    ['EIO', 1],
+    ['ENOMEM', 0]
+  ])('after the scrubber gets %s for a segment, the value is %i', async (code, expected) => {
+    const { disk, gauge, scrub, second } = await reopened({})
+    let failures = 0
+    disk.intercept(({ kind, path }) => {
+      if (kind === 'read' && path === second.path && failures++ === 0) throw Object.assign(new Error(code), { code })
+    })
+    await scrub()
+    expect(failures).toBeGreaterThan(0)
+    expect(gauge()).toBe(expected)
+  })
+
+  test('counts a segment that is removed while the log is open', async () => {
+    const { disk, gauge, scrub, second } = await reopened({})
+    await disk.remove(second.path)
+    await scrub()
+    expect(gauge()).toBe(1)
+  })
+
+  test('counts a removed segment that a read for a follower reaches before the scrubber does', async () => {
+    const { log, gauge, scrub, second } = await reopened({ isRemoved: true })
+    await log.read(at(second.from), { upTo: at(30), maxBytes: 1 << 20, minOneBatch: true, checkCrc: true })
+    await scrub()
+    expect(gauge()).toBe(1)
+  })
+
+  test('counts a log until its start offset has passed the last missing record', async () => {
+    const { log, gauge, scrub, second } = await reopened({ isRemoved: true })
+    await scrub()
+    await log.setLogStartOffset(at(second.end - 1))
+    expect(gauge()).toBe(1)
+    await log.setLogStartOffset(at(second.end))
+    expect(gauge()).toBe(0)
+  })
+
+  test('counts a log until it is truncated to an offset before the gap', async () => {
+    const { log, gauge, scrub, second } = await reopened({ isRemoved: true })
+    await scrub()
+    await log.truncateTo(at(second.end + 1))
+    expect(gauge()).toBe(1)
+    await log.truncateTo(at(second.from - 1))
+    expect(gauge()).toBe(0)
+  })
 })

@@ -63,6 +63,7 @@ async function vitalsOf(wiring: Wiring): Promise<Vitals> {
       answers: { usedBytes: memory.answers.usedBytes, bytesMax: memory.answers.bytesMax }
     },
     failedLogs: family(logMetrics.failedLogs).value() ?? 0,
+    logsWithMissingRecords: family(logMetrics.logsWithMissingRecords).value() ?? 0,
     commitMs: family(controllerMetrics.commitLatencyAverage).value() ?? 0,
     certificateDays: family(tlsMetrics.daysLeft).values(),
     followerLags: family(replicationMetrics.followerLag).values(),

@@ -252,6 +252,7 @@ async function assemble(
     fileReadMs: -Infinity,
     fileWriteMs: -Infinity,
     isFollowing: false,
+    missingBefore: 0,
     generation: 0,
     swaps: 0,
     swapping: undefined,

@@ -119,6 +119,8 @@ function cutMemory(state: LogState, services: LogServices, segment: Segment, end
   state.highWatermark = Offset(Math.min(state.highWatermark, end))
   state.logStartOffset = Offset(Math.min(state.logStartOffset, end))
   state.tierEndOffset = Offset(Math.min(state.tierEndOffset, end))
+  // If an earlier gap remains, the scrubber finds it again.
+  if (state.missingBefore > end) state.missingBefore = 0
   if (state.epochs.truncateFromEnd(end)) state.epochsChanged = true
   return removed
 }

@@ -1,4 +1,4 @@
-import type { FileHandle, Offset } from '@gregor/base'
+import { type FileHandle, type Offset, transientErrorCode } from '@gregor/base'
 import {
   BATCH,
   BATCH_HEADER_BYTES,
@@ -13,7 +13,7 @@ import {
   magicOf
 } from '@gregor/protocol'
 import { CorruptLogError } from '../errors.ts'
-import { logName, type LogServices, type LogState, segmentIndexOf } from '../log-state.ts'
+import { logName, type LogServices, type LogState, noteMissingRecords, segmentIndexOf } from '../log-state.ts'
 import { readExactly } from '../segment/batch-scan.ts'
 import type { Segment } from '../segment/segment.ts'
 import { DAMAGE_ADVICE } from './damage.ts'
@@ -113,14 +113,12 @@ export class LogScrub {
 
   /** Returns the number of bytes read, or 0 if the segment is skipped. */
   async #check(cursor: ScrubCursor, bytes: number): Promise<number> {
-    const { segment, position } = cursor
+    const { segment } = cursor
     let piece: Buffer
     try {
       piece = await this.#services.files.use(segment.path, 'write', (file) => readPiece(file, cursor, bytes))
     } catch (error) {
-      if (this.#isStable(cursor)) {
-        this.#services.logger.warn({ segment: segment.path, position, error }, 'cannot read a segment to check it')
-      }
+      if (this.#isStable(cursor)) this.#reportUnreadable(cursor, error)
       cursor.position = cursor.endBytes
       return 0
     }
@@ -130,6 +128,12 @@ export class LogScrub {
     return piece.length
   }
 
+  #reportUnreadable({ segment, position }: ScrubCursor, error: unknown): void {
+    this.#services.logger.warn({ segment: segment.path, position, error }, 'cannot read a segment to check it')
+    // A shortage of file descriptors or memory says nothing about the segment.
+    if (transientErrorCode(error) === undefined) noteMissingRecords(this.#state, segment.nextOffset)
+  }
+
   /** A gap does not fail the log, because Kafka may have compacted the files before Gregor first opened them. */
   #reportGapAfter({ segment, nextOffset }: ScrubCursor): void {
     if (this.#mayHaveGaps()) return
@@ -137,9 +141,10 @@ export class LogScrub {
     const next = segments.slice(segments.indexOf(segment) + 1).find(({ sizeBytes }) => sizeBytes > 0)
     const from = Math.max(nextOffset, logStartOffset)
     if (next === undefined || next.baseOffset <= from) return
+    noteMissingRecords(this.#state, next.baseOffset)
     this.#services.logger.error(
       { log: logName(this.#state), from, to: next.baseOffset - 1 },
-      'Offsets are missing between two segments, so consumers of this replica skip them. Unless the topic was once compacted, a segment file has been lost. See docs/runbooks/log-failed.md'
+      'Offsets are missing between two segments, so consumers of this replica skip them. Unless the topic was once compacted, a segment file has been lost. See docs/runbooks/records-missing.md'
     )
   }
 

@@ -47,6 +47,7 @@ const effects: Partial<Record<ConditionId, Effects>> = {
   'broker-not-ready': { onNode: ofLogs },
   'log-damaged': { onNode: ['log-failed', 'leader-log-failed'] },
   'log-failed': { onNode: ofLogs },
+  'records-missing': { onNode: ['fetch-fails'] },
   'offline-partitions': { anywhere: ['produce-fails', 'queue-stalled'] },
   'under-min-isr': { anywhere: ['produce-fails'] },
   'bucket-fails': { anywhere: ['uploads-behind'] },

@@ -44,7 +44,7 @@ function quorumRules(vitals: readonly BrokerVitals[]): Rule[] {
 }
 
 function brokerRules(own: BrokerVitals): Rule[] {
-  const { memory, commitMs } = own
+  const { memory, commitMs, logsWithMissingRecords = 0 } = own
   const broker = `broker ${own.id}`
   const events = (name: RateName, minutes: number) => eventsOf(own, name, minutes)
   // Only events from the last minute are counted, because a single burst is over before anyone can react to it.
@@ -61,6 +61,9 @@ function brokerRules(own: BrokerVitals): Rule[] {
   return [
     ['log-failed', { count: own.failedLogs }, `${broker} cannot use ${own.failedLogs} of its logs`,
       'start any replicas that are down; if none is down, check the log of this broker'],
+    ['records-missing', { count: logsWithMissingRecords },
+      `${broker} has missing or unreadable records in ${logsWithMissingRecords} of its logs`,
+      "find the partitions in this broker's log, and follow the runbook to copy them from other replicas"],
     ['log-damaged', events('damages', 60), `${broker} found corrupt data on its disks`,
       'the broker will replicate the data again; if this recurs, replace the disk and test the memory'],
     ['produce-fails', ongoing('failedProduces'),

@@ -103,6 +103,7 @@ export const conditions = {
   'group-behind': remark('warning', 'A group is at least {} seconds behind and is not catching up.', 60),
   'transaction-hangs': remarkAlert('warning', 'A transaction has been open for {} minutes or is orphaned.', 15),
   'log-failed': remarkAlert('warning', 'A broker cannot use one of its logs.'),
+  'records-missing': remarkAlert('warning', 'A segment of a log that is in use is missing or unreadable.'),
   'under-replicated': problemAlert('warning', 'A partition has a replica that is out of sync.'),
   'one-site-in-sync': see(
     'under-replicated',

@@ -102,6 +102,8 @@ export interface BrokerVitals extends BrokerStatus, RecentHistory {
   }[]
   readonly memory: { readonly residentBytes: number; readonly limitBytes: number }
   readonly failedLogs: number
+  /** Older versions omit this field. */
+  readonly logsWithMissingRecords?: number
   /** The average time to commit a metadata change. */
   readonly commitMs: number
   readonly followerLags: readonly (readonly [follower: string, records: number])[]

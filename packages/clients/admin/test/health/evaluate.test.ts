@@ -215,6 +215,14 @@ describe('the disk check', () => {
     ])
   })
 
+  test('says what a directory that rejects records needs before writes resume', () => {
+    expect(reported(withVitals({ dirs: [{ path: '/data', failure: null, isShort: true }] }))).toEqual([
+      expect.stringMatching(
+        /to resume, writes need 10% more than `log.dir.reserved.bytes`, free inodes and enough quota$/
+      )
+    ])
+  })
+
   test('predicts how long the free space will last', () => {
     const filling = past({ 'free:/data': (ago) => 50 * GIB * (1 + ago / (11 * 1440)) })
     expect(check('disks', withVitals(filling))?.summary).toBe('at least 50.0 GiB free, enough for 11 days')
@@ -344,6 +352,7 @@ describe('the broker metrics check', () => {
   test.each<[string, Partial<BrokerVitals>]>([
     ['a log directory of broker 1 will be full in 50 min', past({ 'free:/data': (ago) => (50 + ago) * GIB })],
     ['broker 1 cannot use 2 of its logs', { failedLogs: 2 }],
+    ['broker 1 has missing or unreadable records in 2 of its logs', { logsWithMissingRecords: 2 }],
     ['broker 1 found corrupt data on its disks', past({ damages: burst(1, 50) })],
     ['broker 1 rejects 1,200 batches a minute', past({ failedProduces: () => 20 })],
     ['broker 1 cannot read a log that consumers are fetching', past({ failedFetches: () => 1 })],
