@@ -209,6 +209,8 @@ describe('two log dirs', () => {
       const log = logOf(site, 3, 'salvaged')
       await damage(log)
       await site.start(3)
+      // The time limit for the diagnosis must not include the 10 seconds that the scrubber waits after startup.
+      await retry('finding the corruption', () => readFile(join(log, 'damaged.txt')))
       await site.health.expectNamed({ conditions: ['log-damaged', 'log-failed', 'leader-log-failed'] })
       await site.untilReported('doctor', /offline.*salvaged-0/)
       await site.stop(3)
