@@ -1,4 +1,5 @@
 import { fileURLToPath } from 'node:url'
+import { stripVTControlCharacters } from 'node:util'
 import { afterAll } from '@jest/globals'
 import { jvmOptions, kafka44Directory, type KafkaVersion } from './java.ts'
 import { type Program, startProgram } from './program.ts'
@@ -39,7 +40,8 @@ export async function tryKafkaTool(
     await running.kill()
     throw new Error(`${tool} ${args.join(' ')} did not end:\n${running.errors.join('\n')}`)
   }
-  const [code, stdout, stderr] = response.split(' ')
+  // If the launcher first has to download Kafka, Maven prints color codes before the first response.
+  const [code, stdout, stderr] = stripVTControlCharacters(response).split(' ')
   const decode = (text = ''): string => Buffer.from(text, 'base64').toString()
   return { code: Number(code), stdout: decode(stdout), stderr: decode(stderr) }
 }
