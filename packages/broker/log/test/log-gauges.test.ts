@@ -2,6 +2,7 @@ import { describe, expect, test } from '@jest/globals'
 import { noMetrics, PartitionIndex, type Metrics } from '@gregor/base'
 import { memoryFileSystem } from '../src/index.ts'
 import { append, at, openLogs, orders, smallLog } from './support/logs.ts'
+import { pass } from './support/pass-time.ts'
 import { ManualTime } from '../../../../test/support/manual-time.ts'
 
 function recordedGauges(): { metrics: Metrics; values: Map<string, number>; scrape: () => void } {
@@ -81,12 +82,7 @@ describe('gregor_log_with_missing_records', () => {
       scrape()
       return values.get('gregor_log_with_missing_records')
     }
-    const scrub = async (): Promise<void> => {
-      for (let step = 0; step < 30; step++) {
-        time.advance(1000)
-        for (let turn = 0; turn < 5; turn++) await new Promise(setImmediate)
-      }
-    }
+    const scrub = (): Promise<void> => pass(time, 30_000)
     const [from, end] = [Number.parseInt(second!, 10), Number.parseInt(third!, 10)]
     return { disk, log, gauge, scrub, second: { path: `${directory}/${second}`, from, end } }
   }

@@ -10,6 +10,7 @@ import {
   type PartitionLog
 } from '../src/index.ts'
 import { append, at, flushed, openLogs, orders, smallLog, valuesOf } from './support/logs.ts'
+import { pass } from './support/pass-time.ts'
 import { ManualTime } from '../../../../test/support/manual-time.ts'
 
 const directory = '/data/orders-0'
@@ -42,14 +43,6 @@ async function world(options: Partial<LogManagerOptions> = {}): Promise<World> {
   for (let index = 0; index < 30; index++) append(log, [`value ${index}`])
   await flushed(log)
   return { disk, time, logs, log, counts }
-}
-
-/** Advances the time in small steps and runs any work that becomes due. */
-async function pass(time: ManualTime, ms: number): Promise<void> {
-  for (let passed = 0; passed < ms; passed += 50) {
-    time.advance(50)
-    for (let turn = 0; turn < 5; turn++) await new Promise(setImmediate)
-  }
 }
 
 async function flip(disk: MemoryFileSystem, path: string, position: number, bit = 1): Promise<void> {
