@@ -10,6 +10,7 @@ export {
   type BrokerKeyName
 } from './keys/broker-keys.ts'
 export { formerAuthorizers, standardAuthorizer } from './keys/broker/authorizer-keys.ts'
+export { RESUME_MARGIN_PERCENT } from './keys/broker/log-keys.ts'
 export { PROCESSES_MAX } from './keys/broker/node-keys.ts'
 export { rackAwareSelector } from './keys/broker/replication-keys.ts'
 export type { groupKeys } from './keys/broker/group-keys.ts'

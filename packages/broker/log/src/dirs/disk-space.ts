@@ -1,9 +1,8 @@
 import type { FileSystem, Logger } from '@gregor/base'
+import { RESUME_MARGIN_PERCENT } from '@gregor/config'
 import { errorCode } from '../errors.ts'
 import type { DiskSpaceState } from '../types.ts'
 
-/** To avoid flapping, appends resume only when the free space exceeds the reserve by this percentage. */
-const RESUME_MARGIN_PERCENT = 10
 /** With less free space than this, even a checkpoint file may not fit. */
 const EXHAUSTED_BYTES = 4 * 1024 * 1024
 

@@ -1,4 +1,5 @@
 import { roughly, sizeText } from '@gregor/base/format'
+import { RESUME_MARGIN_PERCENT } from '@gregor/config'
 import { brokerSubject, type CheckResult, type Observation } from './check.ts'
 import { unprobed, vitalsOf } from './check-brokers.ts'
 import { type ConditionId, thresholdOf } from './conditions.ts'
@@ -10,7 +11,7 @@ const YEAR_MS = 365 * 86_400_000
 const freeSpace =
   'lower retention.ms or retention.bytes on large topics, delete topics, move replicas, or increase the size of the disk'
 /** Brokers report the same state for a low reserve and for a write that has failed for lack of space. */
-const resumeCondition = 'to resume, writes need 10% more than `log.dir.reserved.bytes`, free inodes and enough quota'
+const resumeCondition = `to resume, writes need ${RESUME_MARGIN_PERCENT}% more than \`log.dir.reserved.bytes\`, free inodes and enough quota`
 
 function disksOf(facts: Facts) {
   return facts.brokers.flatMap(({ id: broker, probe }) => {
