@@ -6,6 +6,12 @@ import type { DiskSpaceState } from '../types.ts'
 /** With less free space than this, even a checkpoint file may not fit. */
 const EXHAUSTED_BYTES = 4 * 1024 * 1024
 
+/**
+ * A log dir measures the disk again once it has used this share of the free space. Other brokers or log dirs may be
+ * writing to the same disk, and together they can use up the whole reserve between two periodic measurements.
+ */
+const UNMEASURED_SHARE_MAX = 1 / 128
+
 export interface DiskSpaceOptions {
   readonly fileSystem: FileSystem
   readonly path: string
@@ -24,17 +30,20 @@ export interface DiskSpaceOptions {
  */
 export class DiskSpace {
   readonly #options: DiskSpaceOptions
-  /** The free space at the last measurement, minus the bytes appended since then. */
+  /** The free space at the last measurement, minus the bytes that were unwritten then or have been taken since. */
   #freeBytes = Infinity
   #isLow = false
   #unwrittenBytes = 0
+  /** The total of all `take` calls, and the total at which the disk is measured again. */
+  #takenBytes = 0
+  #measureAtBytes = Infinity
 
   constructor(options: DiskSpaceOptions) {
     this.#options = options
   }
 
   get freeBytes(): number {
-    return this.#freeBytes
+    return Math.max(0, this.#freeBytes)
   }
 
   get isFull(): boolean {
@@ -60,12 +69,15 @@ export class DiskSpace {
   async measure(): Promise<void> {
     const { fileSystem, path, reservedBytes, logger } = this.#options
     if (reservedBytes === 0) return
+    const storedBytes = this.#takenBytes - this.#unwrittenBytes
     try {
-      this.#freeBytes = await fileSystem.freeBytes(path)
+      const measuredBytes = await fileSystem.freeBytes(path)
+      this.#freeBytes = measuredBytes - (this.#takenBytes - storedBytes)
     } catch (error) {
       logger.warn({ folder: path, code: errorCode(error), error }, 'cannot measure the free space of a disk')
       return
     }
+    this.#measureAtBytes = this.#takenBytes + Math.max(this.#freeBytes, reservedBytes) * UNMEASURED_SHARE_MAX
     this.#updateState()
   }
 
@@ -88,7 +100,11 @@ export class DiskSpace {
   /** Subtracts the bytes that are about to be written from the free space. */
   take(bytes: number): void {
     this.#freeBytes -= bytes
+    this.#takenBytes += bytes
     if (this.#freeBytes < this.#options.reservedBytes) this.#updateState()
+    if (this.#takenBytes < this.#measureAtBytes) return
+    this.#measureAtBytes = Infinity
+    void this.measure()
   }
 
   /** Returns the reason for rejecting produce requests, or undefined if they are accepted. */
@@ -111,7 +127,7 @@ export class DiskSpace {
 
   #updateState(): void {
     const { path, reservedBytes, logger } = this.#options
-    const freeBytes = this.#freeBytes
+    const { freeBytes } = this
     const fields = { folder: path, freeBytes, reservedBytes, resumeBytes: this.#resumeBytes }
     if (!this.#isLow && freeBytes < reservedBytes) {
       this.#isLow = true
@@ -131,7 +147,7 @@ export class DiskSpace {
 
   #explain(state: string): string {
     const { path, reservedBytes } = this.#options
-    const free = Math.max(0, Math.floor(this.#freeBytes))
+    const free = Math.floor(this.freeBytes)
     return (
       `the disk of ${path} has ${free} bytes left, and log.dir.reserved.bytes requires ${reservedBytes} bytes to stay free (${state}); ` +
       `free some space, or shorten the retention of topics, and try again`

@@ -9,7 +9,7 @@ import type { LogSettings } from '../settings.ts'
 import type { DiskSpaceState } from '../types.ts'
 import type { DiskSpace } from './disk-space.ts'
 
-/** How often the free space is measured. Bytes appended between measurements are subtracted from the last value. */
+/** How often the free space is measured. Heavy writes to a nearly full disk trigger additional measurements. */
 const DISK_SPACE_CHECK_MS = 1000
 
 /** How often retention runs while disk space is low. An operator may have just shortened the retention period. */
