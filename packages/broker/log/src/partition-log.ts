@@ -37,7 +37,7 @@ import { appendCopied } from './mirror/append-copied.ts'
 import { forgetAmbiguousProducers } from './mirror/forget-producers.ts'
 import { saveMirrorHistory } from './mirror/history-file.ts'
 import { lossOffsetOf, NO_MIRROR_HISTORY } from './mirror/history.ts'
-import { LogCopy } from './move/copy-log.ts'
+import { type CopyTarget, LogCopy } from './move/copy-log.ts'
 import { firstGap } from './offset-gaps.ts'
 import { abortedBetween, cachedAborted } from './producers/aborted-transactions.ts'
 import { producedBatch } from './producers/track-producer.ts'
@@ -669,9 +669,9 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
   }
 
   /** Starts copying the log to another log dir. Compaction is suspended until `endCopy` or the end of the move. */
-  copyTo(directory: string): LogCopy {
+  copyTo(target: CopyTarget): LogCopy {
     this.#state.moving = true
-    return new LogCopy(this.#state, this.#services, directory)
+    return new LogCopy(this.#state, this.#services, target)
   }
 
   endCopy(): void {

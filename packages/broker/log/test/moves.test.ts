@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import { PartitionIndex, silentLogger, TopicId } from '@gregor/base'
+import { defaultBrokerConfig, defaultTopicConfig } from '@gregor/config'
 import { ErrorCode } from '@gregor/protocol'
 import {
   type FileOperation,
@@ -383,6 +384,35 @@ describe('during a move', () => {
     fail('', () => false)
     await dirs.until(() => logs[0]!.dir === '/b')
     expect(await valuesOf(logs[0]!)).toHaveLength(50)
+    await dirs.logs.close()
+  })
+
+  test.each([
+    { shape: 'one segment', segmentBytes: defaultTopicConfig['segment.bytes'] },
+    { shape: 'many segments', segmentBytes: 1_000_000 }
+  ])('a log with $shape is copied only up to the reserve, until there is more space', async ({ segmentBytes }) => {
+    const reservedBytes = defaultBrokerConfig['log.dir.reserved.bytes']
+    const disk = memoryFileSystem()
+    let freeBytes = reservedBytes + 30_000_000
+    disk.room = () => freeBytes
+    const dirs = await Dirs.open(disk, { 'log.dir.reserved.bytes': reservedBytes })
+    const log = await dirs.logs.open(partition(0), { ...config, 'segment.bytes': segmentBytes })
+    for (let count = 0; count < 1000; count++) append(log, ['.'.repeat(20_000)])
+    await flushed(log)
+    freeBytes = reservedBytes + 10_000_000
+    await dirs.pass(1000)
+    // A segment is copied in writes of about 256 KiB.
+    disk.intercept(({ kind, path }) => {
+      if (kind === 'write' && /-future\/\d+\.log$/.test(path)) freeBytes -= 256 * 1024
+    })
+    expect(await dirs.move(0, '/b')).toBe(ErrorCode.NONE)
+    await dirs.pass(3000)
+    expect([log.dir, await dirs.futures()]).toEqual(['/a', ['0 to /b']])
+    expect(freeBytes).toBeLessThan(reservedBytes)
+    expect(freeBytes).toBeGreaterThan(reservedBytes - 1_000_000)
+    freeBytes += 100_000_000
+    await dirs.until(() => log.dir === '/b')
+    expect(await valuesOf(log)).toHaveLength(1000)
     await dirs.logs.close()
   })
 

@@ -2,6 +2,7 @@ import { basename, join } from 'node:path'
 import { type FileHandle, Offset } from '@gregor/base'
 import { batchBytesOf, lastOffsetOf } from '@gregor/protocol'
 import type { Throttler } from '../compact/throttler.ts'
+import type { DiskSpace } from '../dirs/disk-space.ts'
 import { ignoreMissing } from '../errors.ts'
 import { CLEANED_SUFFIX, DELETED_SUFFIX, PARTITION_METADATA_FILE } from '../layout.ts'
 import { activeSegment, type LogServices, type LogState } from '../log-state.ts'
@@ -12,6 +13,12 @@ import { type Segment, segmentFiles } from '../segment/segment.ts'
 /** Suffixes of files that are not currently part of the log. */
 const EXCLUDED_SUFFIXES = [DELETED_SUFFIX, CLEANED_SUFFIX, '.tmp']
 
+export interface CopyTarget {
+  readonly directory: string
+  /** The free space of the log dir that contains `directory`. */
+  readonly diskSpace: DiskSpace
+}
+
 /**
  * Copies the files of a live log to a directory in another log dir. Closed segments are copied once. If a segment is
  * truncated, compacted or deleted in the meantime, its copy is redone or dropped. `complete` copies the remainder while
@@ -21,12 +28,14 @@ export class LogCopy {
   readonly directory: string
   readonly #state: LogState
   readonly #services: LogServices
+  readonly #diskSpace: DiskSpace
   #endOffset = Offset(0)
 
-  constructor(state: LogState, services: LogServices, directory: string) {
+  constructor(state: LogState, services: LogServices, { directory, diskSpace }: CopyTarget) {
     this.#state = state
     this.#services = services
     this.directory = directory
+    this.#diskSpace = diskSpace
     for (const segment of state.segments) forgetCopy(segment)
   }
 
@@ -50,10 +59,14 @@ export class LogCopy {
     return this.#state.segments.some(({ syncFailed }) => syncFailed)
   }
 
-  /** Copies the current contents of the files. Rejects with a StoppedError if the throttler was stopped. */
+  /**
+   * Copies the current contents of the files, or as much as fits without using the target disk's reserve. Rejects with a
+   * StoppedError if the throttler was stopped.
+   */
   async advance(throttler: Throttler): Promise<void> {
     const { segments, closing } = this.#state
     for (const segment of segments.slice()) {
+      if (this.#diskSpace.isShort) return
       if (segment.isCopied) continue
       const isSame = this.#watch(segment)
       try {
@@ -108,7 +121,7 @@ export class LogCopy {
     }
   }
 
-  /** Copies and validates the remaining batches in a segment file. */
+  /** Copies and validates the remaining batches in a segment file. Only a throttled copy stops at the disk's reserve. */
   async #copyBatches(
     segment: Segment,
     { isSame, throttler }: { readonly isSame: () => boolean; readonly throttler?: Throttler }
@@ -118,10 +131,13 @@ export class LogCopy {
       if (!isSame()) return
       checkCrcs(batches, { path, position })
       await this.#write(segment.path, (file) => file.write([batches], position))
+      this.#diskSpace.take(batches.length)
       if (!isSame()) return
       segment.copiedBytes = position + batches.length
       this.#endOffset = Offset(lastOffsetIn(batches) + 1)
-      if (throttler?.spend(batches.length) === true) await throttler.rest()
+      if (throttler === undefined) continue
+      if (throttler.spend(batches.length)) await throttler.rest()
+      if (this.#diskSpace.isShort) return
     }
   }
 

@@ -92,7 +92,7 @@ export class LogMover {
       log,
       from,
       to,
-      copy: log.copyTo(path),
+      copy: log.copyTo({ directory: path, diskSpace: to.diskSpace }),
       throttler: new Throttler(this.#options, this.#bytesPerSecond),
       startedMs: this.#options.clock.monotonicMs(),
       cancelled: false,
