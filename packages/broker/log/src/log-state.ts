@@ -23,7 +23,7 @@ export interface LogServices {
   /** Whether writes to a log dir are waiting for disk space. */
   readonly isFull: (dir: string) => boolean
   /**
-   * Operations in these partition directories fail instead of waiting for disk space, because `repeat` retries them.
+   * Operations on these files and partition directories fail instead of waiting for disk space. The caller retries them.
    */
   readonly impatient: Set<string>
   readonly clock: Clock

@@ -72,17 +72,24 @@ async function copyUpTo(
   }
 }
 
+/**
+ * The compacted copy of a group of segments. If the copy does not fit, it has taken all the free space that other files
+ * need. Its writes therefore fail instead of waiting for space, and an unfinished copy is removed.
+ */
 class CleanedFile {
   readonly segment: Segment
+  readonly #path: string
   readonly #services: LogServices
   readonly #indexIntervalBytes: number
   #file: FileHandle | undefined
   #unsyncedBytes = 0
+  #isFinished = false
 
   constructor(services: LogServices, first: Segment, indexIntervalBytes: number) {
     this.#services = services
     this.#indexIntervalBytes = indexIntervalBytes
     this.segment = emptiedSegment(first)
+    this.#path = this.segment.path + CLEANED_SUFFIX
   }
 
   get isOpen(): boolean {
@@ -90,7 +97,8 @@ class CleanedFile {
   }
 
   async open(): Promise<void> {
-    this.#file = await this.#services.fileSystem.open(this.segment.path + CLEANED_SUFFIX, 'create')
+    this.#file = await this.#services.fileSystem.open(this.#path, 'create')
+    this.#services.impatient.add(this.#path)
     await this.#file.truncate(0)
   }
 
@@ -111,10 +119,16 @@ class CleanedFile {
     await this.#services.fileSystem.syncDirectory(this.segment.directory)
     this.segment.nextOffset = nextOffset
     indexMaxTimestamp(this.segment)
+    this.#isFinished = true
     return this.segment
   }
 
   async close(): Promise<void> {
-    await this.#file?.close()
+    if (this.#file === undefined) return
+    const { fileSystem, impatient } = this.#services
+    impatient.delete(this.#path)
+    await this.#file.close()
+    // The pass reports the original error. If the file cannot be removed now, the next startup removes it.
+    if (!this.#isFinished) await fileSystem.remove(this.#path).catch(() => undefined)
   }
 }

@@ -30,9 +30,9 @@ export interface LogDirFiles {
   readonly retry: ShortageRetry
   readonly dirOf: (path: string) => string | undefined
   /**
-   * The partition directories in which operations fail instead of waiting for disk space. After such a failure, the
-   * caller retries its entire task. Between attempts, other tasks can use the log, so retention gets a chance to free
-   * space.
+   * The files and partition directories for which operations fail instead of waiting for disk space. After such a
+   * failure, the caller retries its entire task. Between attempts, other tasks can use the log, so retention gets a
+   * chance to free space.
    */
   readonly impatient: Set<string>
 }
