@@ -6,6 +6,7 @@ import type { Bucket } from './bucket.ts'
 
 export type TierSettings = Pick<
   BrokerConfigValues,
+  | 'log.dir.reserved.bytes'
   | 'metrics.partitions.max'
   | 'remote.log.manager.task.interval.ms'
   | 'remote.log.manager.copy.max.bytes.per.second'

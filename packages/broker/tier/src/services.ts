@@ -59,6 +59,8 @@ export class TierServices {
     this.histories.invalidate()
     this.copyRate.bytesPerSecond = settings['remote.log.manager.copy.max.bytes.per.second']
     this.#fetchRate.bytesPerSecond = settings['remote.log.manager.fetch.max.bytes.per.second']
+    // Producers are rejected as soon as the reserve is reached, so the cache leaves them the same amount again.
+    this.chunks.freeBytesMin = 2 * settings['log.dir.reserved.bytes']
     this.chunks.bytesMax = settings['remote.log.index.file.cache.total.size.bytes']
   }
 

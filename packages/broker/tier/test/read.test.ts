@@ -117,6 +117,24 @@ describe('reads from the bucket', () => {
     }
   )
 
+  test('the cache shrinks on a nearly full disk, and grows again when there is space', async () => {
+    const cacheDisk = memoryFileSystem()
+    const leader = await largeObject({ cacheDisk })
+    let spareBytes = 2 * defaultBrokerConfig['log.dir.reserved.bytes'] + 13 * MIB
+    cacheDisk.room = () => spareBytes - leader.metric('gregor_tier_cache_bytes')!
+    const records = await leader.readAll()
+    await leader.pass()
+    expect(records.length).toBeGreaterThan(29 * MIB)
+    expect(leader.metric('gregor_tier_cache_bytes')).toBeLessThanOrEqual(13 * MIB)
+    spareBytes = 20 * MIB
+    expect((await leader.readAll()).equals(records)).toBe(true)
+    await leader.pass()
+    expect(leader.metric('gregor_tier_cache_bytes')).toBeLessThanOrEqual(8 * MIB)
+    spareBytes = 10_000 * MIB
+    await leader.readAll()
+    expect(leader.metric('gregor_tier_cache_bytes')).toBeGreaterThan(28 * MIB)
+  })
+
   test('lowering the cache limit frees disk space immediately', async () => {
     const leader = await largeObject()
     await leader.readAll()

@@ -29,6 +29,8 @@ interface Chunk {
 
 /** An LRU cache of object data on local disk, stored in chunks. Concurrent readers of a chunk share one request. */
 export class ChunkCache {
+  /** The cache shrinks, down to its minimum size, so that this much of its disk stays free. */
+  freeBytesMin = 0
   readonly #ports: Pick<TierPorts, 'fileSystem' | 'cacheDirectory'>
   readonly #bucket: Pick<Bucket, 'get'>
   /** Ordered from least to most recently used. */
@@ -41,6 +43,8 @@ export class ChunkCache {
   #files = 0
   #bytes = 0
   #bytesMax = Infinity
+  /** The size that the disk had space for when the last chunk was written. */
+  #fittingBytes = Infinity
   #unwritten = 0
 
   constructor(ports: Pick<TierPorts, 'fileSystem' | 'cacheDirectory' | 'scheduler'>, bucket: Pick<Bucket, 'get'>) {
@@ -55,12 +59,12 @@ export class ChunkCache {
   }
 
   get bytesMax(): number {
-    return this.#bytesMax
+    return Math.max(BYTES_MIN, Math.min(this.#bytesMax, this.#fittingBytes))
   }
 
   /** Lowering the limit evicts chunks immediately, even if nothing is being read. */
   set bytesMax(bytes: number) {
-    this.#bytesMax = Math.max(BYTES_MIN, bytes)
+    this.#bytesMax = bytes
     this.#evictToFit()
   }
 
@@ -170,6 +174,7 @@ export class ChunkCache {
       throw error
     })
     await this.#open.use(path, 'create', (file) => file.write([bytes], 0))
+    this.#fittingBytes = (await fileSystem.freeBytes(cacheDirectory)) + this.#bytes - this.freeBytesMin
   }
 
   /** Evicts unused chunks until the cache is within both its total size limit and its memory limit. */
