@@ -135,6 +135,30 @@ describe('reads from the bucket', () => {
     expect(leader.metric('gregor_tier_cache_bytes')).toBeGreaterThan(28 * MIB)
   })
 
+  test('the cache gives up its files when another program has filled the disk', async () => {
+    const cacheDisk = memoryFileSystem()
+    const leader = await largeObject({ cacheDisk })
+    let writes = 0
+    cacheDisk.intercept(({ kind }) => {
+      if (kind !== 'write' || ++writes <= 5) return
+      cacheDisk.room = () => 0
+      throw new Error('ENOSPC')
+    })
+    await leader.readAll()
+    await leader.pass()
+    expect(leader.metric('gregor_tier_cache_bytes')).toBeLessThanOrEqual(8 * MIB)
+  })
+
+  test('the cache uses its configured size if the free space cannot be measured', async () => {
+    const cacheDisk = memoryFileSystem()
+    cacheDisk.room = () => {
+      throw new Error('ENOSYS')
+    }
+    const leader = await largeObject({ cacheDisk })
+    await leader.readAll()
+    expect(leader.metric('gregor_tier_cache_bytes')).toBeGreaterThan(28 * MIB)
+  })
+
   test('lowering the cache limit frees disk space immediately', async () => {
     const leader = await largeObject()
     await leader.readAll()

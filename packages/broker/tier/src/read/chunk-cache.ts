@@ -43,7 +43,7 @@ export class ChunkCache {
   #files = 0
   #bytes = 0
   #bytesMax = Infinity
-  /** The size that the disk had space for when the last chunk was written. */
+  /** The size that the disk had space for when the last chunk was fetched. */
   #fittingBytes = Infinity
   #unwritten = 0
 
@@ -158,6 +158,7 @@ export class ChunkCache {
       () => true,
       () => false
     )
+    await this.#measureDisk()
     const chunk = { path, sizeBytes: bytes.length, unwritten: isWritten ? undefined : bytes, readers: 0 }
     if (isWritten) this.#spares.give(bytes)
     else this.#unwritten++
@@ -174,7 +175,12 @@ export class ChunkCache {
       throw error
     })
     await this.#open.use(path, 'create', (file) => file.write([bytes], 0))
-    this.#fittingBytes = (await fileSystem.freeBytes(cacheDirectory)) + this.#bytes - this.freeBytesMin
+  }
+
+  async #measureDisk(): Promise<void> {
+    const { fileSystem, cacheDirectory } = this.#ports
+    const freeBytes = await fileSystem.freeBytes(cacheDirectory).catch(() => Infinity)
+    this.#fittingBytes = freeBytes + this.#bytes - this.freeBytesMin
   }
 
   /** Evicts unused chunks until the cache is within both its total size limit and its memory limit. */
