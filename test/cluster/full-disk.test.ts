@@ -55,6 +55,12 @@ const readiness = async (): Promise<string> => {
   return response === undefined ? '' : `${response.status} ${await response.text()}`
 }
 
+function why(partition: string): object {
+  const options = ['--bootstrap', `127.0.0.1:${layout.brokers[0]!.kafkaPort}`, '--json']
+  const { status, stdout } = spawnSync(gregor, ['why', partition, ...options], { encoding: 'utf8' })
+  return { exitCode: status, ...(JSON.parse(stdout) as object) }
+}
+
 /** Sends 256 KiB and returns whether the broker acknowledged it. */
 async function send(producer: Producer, topic: string): Promise<boolean> {
   const messages = [{ value: Buffer.alloc(256 * 1024, 'x') }]
@@ -78,9 +84,11 @@ onSmallDisk(
     }
     expect(kept).toBeGreaterThan(diskMiB)
     await until('the broker says what is short', async () => /503 .*the disk is full/s.test(await readiness()))
+    expect(why('kept-0')).toMatchObject({ exitCode: 1, troubles: ['low on disk space'], acksAll: { accepted: false } })
     await withAdmin(kafka, (admin) => admin.deleteTopics({ topics: ['deleted'] }))
     await until('there is free space', () => send(producer, 'kept'))
     await until('the broker is ready again', async () => (await readiness()).startsWith('200'))
+    expect(why('kept-0')).toMatchObject({ exitCode: 0, troubles: [], acksAll: { accepted: true } })
     await producer.disconnect()
     expect((await readAll(layout, 'kept', { partitions: 1 })).length).toBeGreaterThan(kept)
   },

@@ -141,11 +141,14 @@ export interface LogDirDescription {
   readonly freeBytes: number | undefined
   readonly usedBytes: number | undefined
   readonly totalBytes: number | undefined
+  /** True if produce requests are rejected for lack of disk space. */
+  readonly isShort: boolean
   readonly logs: readonly {
     readonly identity: { readonly topic: string; readonly partition: PartitionIndex }
     readonly sizeBytes: number
     readonly highWatermark: Offset
     readonly logEndOffset: Offset
+    readonly hasMissingRecords: boolean
   }[]
   /** Logs that are being moved here from another log dir. */
   readonly futures: readonly {

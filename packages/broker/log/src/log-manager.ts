@@ -458,7 +458,7 @@ class FileLogManager implements LogManager {
     if (dir !== undefined) return { ...(await dir.describe()), futures: this.#moves.futuresIn(dir), isCordoned }
     const failure = this.#context.watch.failureOf(path)
     const unknownSpace = { freeBytes: undefined, usedBytes: undefined, totalBytes: undefined }
-    return { path, failure, ...unknownSpace, logs: [], futures: [], isCordoned }
+    return { path, failure, ...unknownSpace, logs: [], isShort: false, futures: [], isCordoned }
   }
 }
 

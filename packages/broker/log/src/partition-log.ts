@@ -210,7 +210,6 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     return this.#mayBeCompacted || this.#state.mirrorHistory !== undefined
   }
 
-  /** True if records were found to be missing or unreadable, and retention has not removed their offsets since. */
   get hasMissingRecords(): boolean {
     return this.#state.missingBefore > localStartOf(this.#state)
   }

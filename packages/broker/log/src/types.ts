@@ -185,6 +185,8 @@ export interface PartitionLog {
    * replicated from such a log.
    */
   readonly mayHaveGaps: boolean
+  /** True if records were found to be missing or unreadable, and retention has not removed their offsets since. */
+  readonly hasMissingRecords: boolean
 
   /**
    * Appends batches exactly as the leader stamped them. They must start at logEndOffset. Batches that are entirely
@@ -295,6 +297,8 @@ export interface LogDirDescription {
   readonly freeBytes: number | undefined
   readonly usedBytes: number | undefined
   readonly totalBytes: number | undefined
+  /** True if produce requests are rejected for lack of disk space. */
+  readonly isShort: boolean
   readonly logs: readonly PartitionLog[]
   /** The logs that are being moved here from other log dirs. */
   readonly futures: readonly FutureLog[]

@@ -52,7 +52,7 @@ async function vitalsOf(wiring: Wiring): Promise<Vitals> {
       totalBytes: dir.totalBytes ?? null,
       logs: dir.logs.length,
       logBytes: dir.logs.reduce((sum, log) => sum + log.sizeBytes, 0),
-      isShort: family(logMetrics.dirShort).value({ dir: dir.path }) === 1,
+      isShort: dir.isShort,
       isCordoned: dir.isCordoned
     })),
     memory: {

@@ -27,6 +27,7 @@ const ERROR_VERSION = 3
  *   along with the number of offsets that remain to be copied.
  * - If the request comes from another broker, the response also includes the number of bytes used on each disk, which
  *   the balancer needs.
+ * - On request, it also marks the log dirs that are too full to accept records, and the logs with missing records.
  *
  * Version notes:
  * - v2: flexible; v3: top-level error
@@ -40,7 +41,7 @@ export const describeLogDirsHandler = serve(DescribeLogDirsApi, (ports: PortsOf<
     return {
       errorCode: ErrorCode.NONE,
       results: dirs.map((dir) => ({
-        ...describe(dir, wanted),
+        ...describe(dir, wanted, request.includeProblems),
         usedBytes: connection === brokerConnection ? knownBytes(dir.usedBytes) : UNKNOWN_BYTES
       }))
     }
@@ -65,7 +66,7 @@ function filterOf({ topics }: DescribeLogDirsRequest): Filter {
   return (topic, partition) => wanted.has(`${topic}-${partition}`)
 }
 
-function describe(dir: LogDirDescription, wanted: Filter): DescribeLogDirsResultInput {
+function describe(dir: LogDirDescription, wanted: Filter, includeProblems: boolean): DescribeLogDirsResultInput {
   const { path, failure, freeBytes, totalBytes, logs, futures, isCordoned } = dir
   if (failure !== undefined) return { errorCode: ErrorCode.KAFKA_STORAGE_ERROR, logDir: path, topics: [], isCordoned }
   const topics = new Map<string, DescribeLogDirsPartitionInput[]>()
@@ -78,9 +79,14 @@ function describe(dir: LogDirDescription, wanted: Filter): DescribeLogDirsResult
     partitions.push({ partitionIndex: partition, ...replica })
     topics.set(topic, partitions)
   }
-  for (const { identity, sizeBytes, highWatermark, logEndOffset } of logs) {
+  for (const { identity, sizeBytes, highWatermark, logEndOffset, hasMissingRecords } of logs) {
     const offsetLag = Math.max(highWatermark - logEndOffset, 0)
-    add(identity, { partitionSize: sizeBytes, offsetLag, isFutureKey: false })
+    add(identity, {
+      partitionSize: sizeBytes,
+      offsetLag,
+      isFutureKey: false,
+      hasMissingRecords: includeProblems && hasMissingRecords
+    })
   }
   for (const { identity, sizeBytes, offsetLag } of futures)
     add(identity, { partitionSize: sizeBytes, offsetLag, isFutureKey: true })
@@ -90,6 +96,7 @@ function describe(dir: LogDirDescription, wanted: Filter): DescribeLogDirsResult
     topics: Array.from(topics, ([name, partitions]) => ({ name, partitions })),
     totalBytes: knownBytes(totalBytes),
     usableBytes: knownBytes(freeBytes),
-    isCordoned
+    isCordoned,
+    isShort: includeProblems && dir.isShort
   }
 }

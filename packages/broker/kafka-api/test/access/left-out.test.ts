@@ -201,6 +201,7 @@ test('DescribeLogDirs returns an empty list to an unauthorized client if the ver
       freeBytes: 1,
       usedBytes: 1,
       totalBytes: 2,
+      isShort: false,
       isCordoned: false,
       logs: [],
       futures: []

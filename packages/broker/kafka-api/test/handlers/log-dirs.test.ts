@@ -7,7 +7,7 @@ import { Harness } from '../support/harness.ts'
 
 function log(topic: string, partition: number, sizeBytes: number) {
   const identity = { topic, partition: PartitionIndex(partition) }
-  return { identity, sizeBytes, highWatermark: Offset(3), logEndOffset: Offset(5) }
+  return { identity, sizeBytes, highWatermark: Offset(3), logEndOffset: Offset(5), hasMissingRecords: topic === 'x' }
 }
 
 const nothing = {
@@ -15,6 +15,7 @@ const nothing = {
   freeBytes: Infinity,
   usedBytes: Infinity,
   totalBytes: Infinity,
+  isShort: false,
   logs: [],
   futures: [],
   isCordoned: false
@@ -30,6 +31,7 @@ describe('DescribeLogDirs', () => {
         freeBytes: 1000,
         usedBytes: 1850,
         totalBytes: 3000,
+        isShort: true,
         logs: [log('orders', 0, 10), log('orders', 2, 30), log('x', 0, 5)],
         futures: [],
         isCordoned: false
@@ -80,6 +82,21 @@ describe('DescribeLogDirs', () => {
       }
     ])
   })
+
+  test.each([
+    { includeProblems: true, short: ['/a'], damaged: ['x'] },
+    { includeProblems: false, short: [], damaged: [] }
+  ])(
+    'marks full log dirs and missing records only on request ($includeProblems)',
+    async ({ includeProblems, short, damaged }) => {
+      const { results } = await harness().call(DescribeLogDirsApi, 5, { topics: null, includeProblems })
+      expect(results.filter(({ isShort }) => isShort).map(({ logDir }) => logDir)).toEqual(short)
+      const topics = results.flatMap((dir) => dir.topics)
+      expect(
+        topics.filter(({ partitions }) => partitions.some((one) => one.hasMissingRecords)).map(({ name }) => name)
+      ).toEqual(damaged)
+    }
+  )
 
   test('omits partitions that were not requested', async () => {
     const requested = { topics: [{ topic: 'orders', partitions: [2, 9] }] }

@@ -451,7 +451,8 @@ export class LogDir implements LogHost {
     const size =
       freeBytes === undefined ? undefined : await withinMs(scheduler, DESCRIBE_MS, fileSystem.diskSize(this.path))
     const { path, failure, logs } = this
-    return { path, failure, freeBytes, usedBytes: size?.usedBytes, totalBytes: size?.totalBytes, logs }
+    const { isShort } = this.diskSpace
+    return { path, failure, freeBytes, usedBytes: size?.usedBytes, totalBytes: size?.totalBytes, isShort, logs }
   }
 
   /** Called after a disk failure. Immediately marks all logs as failed, and nothing more is written. */

@@ -1,38 +1,12 @@
-import { isBarelyEnough, type SiteRule } from '@gregor/base'
+import { isBarelyEnough } from '@gregor/base'
 import { count, sizeText } from '@gregor/base/format'
-import type { KnownBroker } from '../brokers/known.ts'
-import type { CopyLimit, Growth } from '../moves/copy-limits.ts'
-import { hasEnoughInSync, type Move, requiredReplicas } from '../moves/moves.ts'
+import { hasEnoughInSync, requiredReplicas } from '../moves/moves.ts'
 import * as s from '../schema.ts'
 import type { PartitionState } from '../topics/partitions.ts'
-import { sharedHosts } from './shared-hosts.ts'
 import { bindingLimits, type Copy, explainCopy } from './copy.ts'
-
-export interface ReplicaFacts {
-  /** The reason why the broker could not be queried. Undefined if it responded. */
-  readonly unreachable?: string
-  /** The size of the replica's log. Undefined if the broker has no such log. */
-  readonly logBytes?: number | undefined
-  readonly freeBytes?: number | undefined
-  /** The copy rate of a lagging replica, if it was measured. */
-  readonly growth?: Growth
-  readonly limits?: readonly CopyLimit[]
-  readonly offlineDirs: readonly string[]
-  /** The destination log directory of a move, and the number of bytes copied so far. */
-  readonly move?: { readonly to: string; readonly copiedBytes: number } | undefined
-}
-
-export interface PartitionFacts {
-  readonly topic: string
-  readonly state: PartitionState
-  readonly brokers: readonly KnownBroker[]
-  readonly replicas: ReadonlyMap<number, ReplicaFacts>
-  readonly minInsyncReplicas: number
-  /** What `min.insync.racks` requires, if anything. */
-  readonly sites?: SiteRule | undefined
-  readonly leaderLogFailed?: boolean
-  readonly move?: Move | undefined
-}
+import type { PartitionFacts, ReplicaFacts } from './partition-facts.ts'
+import { sharedHosts } from './shared-hosts.ts'
+import { leaderDiskRejection, storageTroubles } from './storage-troubles.ts'
 
 const replicaVerdict = s.object({
   broker: s.integer(),
@@ -43,7 +17,8 @@ const replicaVerdict = s.object({
 type ReplicaVerdict = s.Infer<typeof replicaVerdict>
 
 export const verdictFields = {
-  status: s.oneOf(['healthy', 'under-replicated', 'below min.insync.replicas', 'offline']),
+  status: s.oneOf(['healthy', 'under-replicated', 'below min.insync.replicas', 'offline'], 'The state of replication.'),
+  troubles: s.array(s.string(), 'Storage problems of the replicas, such as `low on disk space`.'),
   replicas: s.array(replicaVerdict),
   acksAll: s.object({ accepted: s.boolean(), text: s.string() }, 'Whether writes with acks=all are accepted.'),
   todo: s.array(s.string(), 'The suggested actions.')
@@ -54,8 +29,21 @@ type PartitionVerdict = s.ObjectOf<typeof verdictFields>
 export function judgePartition(facts: PartitionFacts): PartitionVerdict {
   const { state } = facts
   const replicas = state.replicas.map((broker) => judgeReplica(facts, broker))
-  const acksAll = judgeAcksAll(facts)
-  return { status: statusOf(facts), replicas, acksAll, todo: whatToDo(facts, replicas) }
+  const troubles = storageTroubles(facts)
+  const withTroubles = ({ broker, role, note }: ReplicaVerdict): ReplicaVerdict => {
+    const notes = [
+      note ?? [],
+      troubles.filter((trouble) => trouble.broker === broker).map((trouble) => trouble.note)
+    ].flat()
+    return { broker, role, note: notes.join('; ') || null }
+  }
+  return {
+    status: statusOf(facts),
+    troubles: [...new Set(troubles.map(({ title }) => title))],
+    replicas: replicas.map(withTroubles),
+    acksAll: judgeAcksAll(facts),
+    todo: [...whatToDo(facts, replicas), ...troubles.map(({ todo }) => todo)]
+  }
 }
 
 function statusOf({
@@ -123,13 +111,8 @@ function copyOf(
   return { ownBytes, leaderBytes, growth, limits }
 }
 
-function judgeAcksAll({
-  state,
-  minInsyncReplicas,
-  sites,
-  move,
-  leaderLogFailed
-}: PartitionFacts): PartitionVerdict['acksAll'] {
+function judgeAcksAll(facts: PartitionFacts): PartitionVerdict['acksAll'] {
+  const { state, minInsyncReplicas, sites, move, leaderLogFailed } = facts
   const inSync = state.isr.length
   // min.insync.replicas is capped at the number of replicas.
   const required = Math.min(minInsyncReplicas, requiredReplicas(state.replicas, move))
@@ -140,6 +123,8 @@ function judgeAcksAll({
   if (state.leader < 0) return rejected(`there is no leader to accept writes (${isrText})`)
   if (leaderLogFailed === true)
     return rejected('reads and writes are rejected with KAFKA_STORAGE_ERROR, because the leader cannot use its log')
+  const diskRejection = leaderDiskRejection(facts)
+  if (diskRejection !== undefined) return rejected(diskRejection)
   const missing = count(required - inSync, 'more replica has', 'more replicas have')
   if (inSync < required)
     return rejected(`acks=all is rejected with NOT_ENOUGH_REPLICAS until ${missing} caught up (${isrText})`)
@@ -189,7 +174,7 @@ function whatToDo(facts: PartitionFacts, replicas: readonly ReplicaVerdict[]): s
       const binding = copy !== undefined && copy.leaderBytes > copy.ownBytes ? bindingLimits(copy) : []
       const keys = binding.map((limit) => `${limit.key} of broker ${limit.broker}`).join(' and ')
       if (binding.length > 0) todo.push(`raise ${keys}, or remove ${binding.length > 1 ? 'them' : 'it'}`)
-      else if (role !== 'copying' && leaderLogFailed !== true)
+      else if (role !== 'copying' && leaderLogFailed !== true && reported.get(broker)?.shortDir === undefined)
         todo.push(`wait for broker ${broker} to catch up; if it makes no progress, see its log`)
     }
   }

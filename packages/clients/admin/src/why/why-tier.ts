@@ -3,7 +3,7 @@ import * as s from '../schema.ts'
 import type { LeaderTier, TierReports } from '../tier/tier-reports.ts'
 import { tierSentences, troubleText } from '../tier/tier-text.ts'
 import { tierTroubles } from '../tier/troubles.ts'
-import type { PartitionFacts, ReplicaFacts } from './verdict.ts'
+import type { PartitionFacts, ReplicaFacts } from './partition-facts.ts'
 
 const leaderTier: s.Schema<LeaderTier> = {
   type: 'object',

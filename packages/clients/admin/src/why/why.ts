@@ -16,7 +16,8 @@ import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
 import { isTieredBy, tierReports } from '../tier/tier-reports.ts'
 import { partitionStateFields, topicStates } from '../topics/partitions.ts'
-import { judgePartition, type ReplicaFacts, verdictFields } from './verdict.ts'
+import type { ReplicaFacts } from './partition-facts.ts'
+import { judgePartition, verdictFields } from './verdict.ts'
 import { judgeTier, tierVerdict } from './why-tier.ts'
 
 /** The interval over which log growth is measured. */
@@ -104,13 +105,19 @@ async function queryReplica(
   try {
     const dirs = await logDirsOf(await cluster.at(broker), [place])
     const name = partitionText(place)
-    const logBytes = dirs.flatMap(({ logs }) => logs.get(name) ?? [])[0]
-    const freeBytes = dirs.find(({ logs }) => logs.has(name))?.usableBytes ?? undefined
-    const move = dirs.flatMap(({ path, futures }) => {
+    const dir = dirs.find(({ logs }) => logs.has(name))
+    const move = dirs.flatMap(({ path, futures, isShort }) => {
       const copiedBytes = futures.get(name)
-      return copiedBytes === undefined ? [] : { to: path, copiedBytes }
+      return copiedBytes === undefined ? [] : { to: path, copiedBytes, isShort }
     })[0]
-    return { offlineDirs: dirs.filter(({ offline }) => offline).map(({ path }) => path), logBytes, freeBytes, move }
+    return {
+      offlineDirs: dirs.filter(({ offline }) => offline).map(({ path }) => path),
+      logBytes: dir?.logs.get(name),
+      freeBytes: dir?.usableBytes ?? undefined,
+      shortDir: dir?.isShort === true ? dir.path : undefined,
+      hasMissingRecords: dir?.withMissingRecords.has(name),
+      move
+    }
   } catch (error) {
     if (error instanceof KafkaError) return { unreachable: error.message, offlineDirs: [] }
     throw error

@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
-import { judgePartition, type PartitionFacts, type ReplicaFacts } from '../../src/why/verdict.ts'
+import type { PartitionFacts, ReplicaFacts } from '../../src/why/partition-facts.ts'
+import { judgePartition } from '../../src/why/verdict.ts'
 
 interface Situation {
   readonly leader?: number
@@ -57,6 +58,47 @@ describe('the diagnosis of a partition', () => {
     expect(verdict).toMatchObject({ status: 'offline', acksAll: { accepted: false } })
     expect(verdict.replicas[0]!.note).toBe('its log is damaged, or its files are missing')
     expect(verdict.todo).toEqual([expect.stringContaining('docs/runbooks/log-failed.md')])
+  })
+
+  const short = { logBytes: 100, offlineDirs: [], shortDir: '/data' }
+
+  test("reports that writes are rejected if the leader's disk is nearly full", () => {
+    const rejection = "writes are rejected with KAFKA_STORAGE_ERROR, because the leader's disk is nearly full"
+    const verdict = judge({ isr: [1, 2, 3], replicas: { 1: short, 2: short, 3: short } })
+    expect(verdict).toMatchObject({ troubles: ['low on disk space'], acksAll: { accepted: false, text: rejection } })
+    expect(verdict.todo).toEqual([1, 2, 3].map((id) => expect.stringContaining(`free space in /data on broker ${id}`)))
+    expect(judge({ isr: [1, 2, 3], replicas: { 1: short } }).acksAll.text).toContain('tries to transfer leadership')
+  })
+
+  test('suggests freeing space instead of waiting for a follower whose disk is nearly full', () => {
+    const verdict = judge({ isr: [1, 2], replicas: { 3: { ...short, logBytes: 40 } } })
+    expect(verdict.acksAll.accepted).toBe(true)
+    expect(verdict.replicas[2]!.note).toMatch(/; the disk of \/data is nearly full$/)
+    expect(verdict.todo).toEqual([expect.stringContaining('free space in /data on broker 3')])
+  })
+
+  test('explains why a move between log directories is paused', () => {
+    const move = { to: '/b', copiedBytes: 40, isShort: true }
+    const verdict = judge({ isr: [1, 2, 3], replicas: { 1: { logBytes: 100, offlineDirs: [], move } } })
+    expect(verdict).toMatchObject({ troubles: ['a move is waiting for disk space'], acksAll: { accepted: true } })
+    expect(verdict.replicas[0]!.note).toBe(
+      'it is moving to the log directory /b: 40 B of 100 B copied; the move is paused, because the disk of /b is nearly full'
+    )
+    expect(verdict.todo).toEqual([expect.stringContaining('free space in /b on broker 1, or cancel the move')])
+  })
+
+  test('reports missing records in a replica that is in sync', () => {
+    const verdict = judge({
+      isr: [1, 2, 3],
+      replicas: { 2: { logBytes: 60, offlineDirs: [], hasMissingRecords: true } }
+    })
+    expect(verdict.troubles).toEqual(['records are missing'])
+    expect(verdict.replicas.map(({ note }) => note)).toEqual([
+      null,
+      'some of its records are missing or unreadable',
+      null
+    ])
+    expect(verdict.todo).toEqual([expect.stringContaining('docs/runbooks/records-missing.md')])
   })
 
   test('if no replica is complete, suggests mounting the volume first, before resorting to an unclean election', () => {

@@ -7,9 +7,14 @@ import type { Writer } from '../wire/writer.ts'
 
 export interface DescribeLogDirsRequest {
   readonly topics: readonly DescribableLogDirTopic[] | null
+  /** v4+, tag 10000 */
+  readonly includeProblems: boolean
 }
 
-export type DescribeLogDirsRequestInput = DescribeLogDirsRequest
+export interface DescribeLogDirsRequestInput {
+  readonly topics: readonly DescribableLogDirTopicInput[] | null
+  readonly includeProblems?: boolean | undefined
+}
 
 export interface DescribableLogDirTopic {
   readonly topic: string
@@ -43,6 +48,8 @@ export interface DescribeLogDirsResult {
   readonly isCordoned: boolean
   /** v4+, tag 10000 */
   readonly usedBytes: number
+  /** v4+, tag 10001 */
+  readonly isShort: boolean
 }
 
 export interface DescribeLogDirsResultInput {
@@ -53,6 +60,7 @@ export interface DescribeLogDirsResultInput {
   readonly usableBytes?: number | undefined
   readonly isCordoned?: boolean | undefined
   readonly usedBytes?: number | undefined
+  readonly isShort?: boolean | undefined
 }
 
 export interface DescribeLogDirsTopic {
@@ -60,16 +68,27 @@ export interface DescribeLogDirsTopic {
   readonly partitions: readonly DescribeLogDirsPartition[]
 }
 
-export type DescribeLogDirsTopicInput = DescribeLogDirsTopic
+export interface DescribeLogDirsTopicInput {
+  readonly name: string
+  readonly partitions: readonly DescribeLogDirsPartitionInput[]
+}
 
 export interface DescribeLogDirsPartition {
   readonly partitionIndex: number
   readonly partitionSize: number
   readonly offsetLag: number
   readonly isFutureKey: boolean
+  /** v4+, tag 10000 */
+  readonly hasMissingRecords: boolean
 }
 
-export type DescribeLogDirsPartitionInput = DescribeLogDirsPartition
+export interface DescribeLogDirsPartitionInput {
+  readonly partitionIndex: number
+  readonly partitionSize: number
+  readonly offsetLag: number
+  readonly isFutureKey: boolean
+  readonly hasMissingRecords?: boolean | undefined
+}
 
 export function decodeDescribeLogDirsRequest(reader: Reader, version: number): DescribeLogDirsRequest {
   checkVersion('DescribeLogDirsRequest', version, 1, 5)
@@ -83,8 +102,25 @@ export function decodeDescribeLogDirsRequest(reader: Reader, version: number): D
       for (let left = count; left > 0; left--) topics.push(decodeDescribableLogDirTopic(reader, version))
     }
   }
-  if (flexible) reader.skipTaggedFields()
-  return { topics }
+  let includeProblems: boolean = false
+  if (flexible) for (let left = reader.taggedFieldCount(), tag = -1; left > 0; left--) {
+    tag = reader.tag(tag)
+    const end = reader.taggedFieldEnd()
+    switch (tag) {
+      case 10000: {
+        if (!(version >= 4)) {
+          reader.skipTaggedField(end)
+          break
+        }
+        includeProblems = reader.bool()
+        reader.finishTaggedField(end)
+        break
+      }
+      default:
+        reader.skipTaggedField(end)
+    }
+  }
+  return { topics, includeProblems }
 }
 
 export function encodeDescribeLogDirsRequest(writer: Writer, message: DescribeLogDirsRequestInput, version: number): void {
@@ -94,7 +130,16 @@ export function encodeDescribeLogDirsRequest(writer: Writer, message: DescribeLo
   if (flexible) writer.compactArrayCount(topics === null ? -1 : topics.length)
   else writer.arrayCount(topics === null ? -1 : topics.length)
   if (topics !== null) for (const element of topics) encodeDescribableLogDirTopic(writer, element, version)
-  if (flexible) writer.uvarint(0)
+  const includeProblems = message.includeProblems ?? false
+  if (flexible) {
+    const hasIncludeProblems = version >= 4 && includeProblems !== false
+    writer.uvarint((hasIncludeProblems ? 1 : 0))
+    if (hasIncludeProblems) {
+      const start = writer.beginTaggedField(10000)
+      writer.bool(includeProblems)
+      writer.finishTaggedField(start)
+    }
+  }
 }
 
 export function decodeDescribableLogDirTopic(reader: Reader, version: number): DescribableLogDirTopic {
@@ -155,6 +200,7 @@ export function decodeDescribeLogDirsResult(reader: Reader, version: number): De
   const usableBytes: number = version >= 4 ? reader.int64() : -1
   const isCordoned: boolean = version >= 5 ? reader.bool() : false
   let usedBytes: number = -1
+  let isShort: boolean = false
   if (flexible) for (let left = reader.taggedFieldCount(), tag = -1; left > 0; left--) {
     tag = reader.tag(tag)
     const end = reader.taggedFieldEnd()
@@ -168,11 +214,20 @@ export function decodeDescribeLogDirsResult(reader: Reader, version: number): De
         reader.finishTaggedField(end)
         break
       }
+      case 10001: {
+        if (!(version >= 4)) {
+          reader.skipTaggedField(end)
+          break
+        }
+        isShort = reader.bool()
+        reader.finishTaggedField(end)
+        break
+      }
       default:
         reader.skipTaggedField(end)
     }
   }
-  return { errorCode, logDir, topics, totalBytes, usableBytes, isCordoned, usedBytes }
+  return { errorCode, logDir, topics, totalBytes, usableBytes, isCordoned, usedBytes, isShort }
 }
 
 export function encodeDescribeLogDirsResult(writer: Writer, message: DescribeLogDirsResultInput, version: number): void {
@@ -199,12 +254,19 @@ export function encodeDescribeLogDirsResult(writer: Writer, message: DescribeLog
     writer.bool(isCordoned)
   }
   const usedBytes = message.usedBytes ?? -1
+  const isShort = message.isShort ?? false
   if (flexible) {
     const hasUsedBytes = version >= 4 && usedBytes !== -1
-    writer.uvarint((hasUsedBytes ? 1 : 0))
+    const hasIsShort = version >= 4 && isShort !== false
+    writer.uvarint((hasUsedBytes ? 1 : 0) + (hasIsShort ? 1 : 0))
     if (hasUsedBytes) {
       const start = writer.beginTaggedField(10000)
       writer.int64(usedBytes)
+      writer.finishTaggedField(start)
+    }
+    if (hasIsShort) {
+      const start = writer.beginTaggedField(10001)
+      writer.bool(isShort)
       writer.finishTaggedField(start)
     }
   }
@@ -237,8 +299,25 @@ export function decodeDescribeLogDirsPartition(reader: Reader, version: number):
   const partitionSize = reader.int64()
   const offsetLag = reader.int64()
   const isFutureKey = reader.bool()
-  if (flexible) reader.skipTaggedFields()
-  return { partitionIndex, partitionSize, offsetLag, isFutureKey }
+  let hasMissingRecords: boolean = false
+  if (flexible) for (let left = reader.taggedFieldCount(), tag = -1; left > 0; left--) {
+    tag = reader.tag(tag)
+    const end = reader.taggedFieldEnd()
+    switch (tag) {
+      case 10000: {
+        if (!(version >= 4)) {
+          reader.skipTaggedField(end)
+          break
+        }
+        hasMissingRecords = reader.bool()
+        reader.finishTaggedField(end)
+        break
+      }
+      default:
+        reader.skipTaggedField(end)
+    }
+  }
+  return { partitionIndex, partitionSize, offsetLag, isFutureKey, hasMissingRecords }
 }
 
 export function encodeDescribeLogDirsPartition(writer: Writer, message: DescribeLogDirsPartitionInput, version: number): void {
@@ -251,7 +330,16 @@ export function encodeDescribeLogDirsPartition(writer: Writer, message: Describe
   writer.int64(offsetLag)
   const isFutureKey = message.isFutureKey
   writer.bool(isFutureKey)
-  if (flexible) writer.uvarint(0)
+  const hasMissingRecords = message.hasMissingRecords ?? false
+  if (flexible) {
+    const hasHasMissingRecords = version >= 4 && hasMissingRecords !== false
+    writer.uvarint((hasHasMissingRecords ? 1 : 0))
+    if (hasHasMissingRecords) {
+      const start = writer.beginTaggedField(10000)
+      writer.bool(hasMissingRecords)
+      writer.finishTaggedField(start)
+    }
+  }
 }
 
 export const DescribeLogDirsApi: Api<DescribeLogDirsRequest, DescribeLogDirsRequestInput, DescribeLogDirsResponse, DescribeLogDirsResponseInput> = {

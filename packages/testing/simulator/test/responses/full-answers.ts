@@ -300,7 +300,15 @@ export const questions: Readonly<Record<string, Question>> = {
   DescribeLogDirs: {
     ask: () => ({ topics: null }),
     // Simulated disks have no size limit, and none is cordoned. `usedBytes` is returned only to other brokers.
-    empty: ['results.totalBytes', 'results.usableBytes', 'results.isCordoned', 'results.usedBytes']
+    // No disk is full, and no records are missing.
+    empty: [
+      'results.topics.partitions.hasMissingRecords',
+      'results.totalBytes',
+      'results.usableBytes',
+      'results.isCordoned',
+      'results.usedBytes',
+      'results.isShort'
+    ]
   },
   CreatePartitions: { ask: () => ({ topics: [{ name, count: 6, assignments: null }], timeoutMs, validateOnly: true }) },
   CreateDelegationToken: {

@@ -5,15 +5,19 @@ import { partitionText, type TopicPartition } from '@gregor/client'
 import { list, table } from '../../format/table.ts'
 import type { Report } from '../../report.ts'
 
+type Explanation = ResultOf<typeof explainPartition>
+
 export async function whyPartition(session: Session, partition: TopicPartition): Promise<Report> {
   const json = await explainPartition.run(session, partition)
-  const healthy = json.status === 'healthy' && (json.tier?.troubles.length ?? 0) === 0
+  const healthy = json.status === 'healthy' && troublesOf(json).length === 0
   return { json, text: explanationText(json), healthy }
 }
 
-function explanationText(state: ResultOf<typeof explainPartition>): string {
+const troublesOf = ({ troubles, tier }: Explanation): string[] => [...troubles, ...(tier?.troubles ?? [])]
+
+function explanationText(state: Explanation): string {
   const { status, replicas, acksAll, move, tier, todo } = state
-  const troubles = tier?.troubles ?? []
+  const troubles = troublesOf(state)
   const heads = status === 'healthy' && troubles.length > 0 ? troubles : [status, ...troubles]
   const leader = state.leader < 0 ? 'no leader' : `leader ${state.leader}`
   const rows = replicas.map(({ broker, role, note }) => [String(broker), role, note])

@@ -12,7 +12,9 @@ export const describeLogDirs = api({
       '0+',
       struct('DescribableLogDirTopic', [string('topic', '0+'), array('partitions', '0+', 'int32')]),
       { nullable: '0+' }
-    )
+    ),
+    // Requests `isShort` and `hasMissingRecords`. Other clients do not get them, because some cannot skip unknown tags.
+    bool('includeProblems', '4+', { tag: FIRST_OWN_TAG, default: false, ignorable: true })
   ],
   response: [
     int32('throttleTimeMs', '0+'),
@@ -35,7 +37,8 @@ export const describeLogDirs = api({
                 int32('partitionIndex', '0+'),
                 int64('partitionSize', '0+'),
                 int64('offsetLag', '0+'),
-                bool('isFutureKey', '0+')
+                bool('isFutureKey', '0+'),
+                bool('hasMissingRecords', '4+', { tag: FIRST_OWN_TAG, default: false, ignorable: true })
               ])
             )
           ])
@@ -45,7 +48,8 @@ export const describeLogDirs = api({
         bool('isCordoned', '5+', { default: false, ignorable: true }),
         // Only brokers receive this field. Unlike totalBytes minus usableBytes, it does not count the blocks that the
         // file system reserves.
-        int64('usedBytes', '4+', { tag: FIRST_OWN_TAG, default: -1, ignorable: true })
+        int64('usedBytes', '4+', { tag: FIRST_OWN_TAG, default: -1, ignorable: true }),
+        bool('isShort', '4+', { tag: FIRST_OWN_TAG + 1, default: false, ignorable: true })
       ])
     )
   ]
