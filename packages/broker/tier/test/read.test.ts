@@ -135,6 +135,26 @@ describe('reads from the bucket', () => {
     expect(leader.metric('gregor_tier_cache_bytes')).toBeGreaterThan(28 * MIB)
   })
 
+  test('an idle cache shrinks when producers fill the disk', async () => {
+    const cacheDisk = memoryFileSystem()
+    const leader = await largeObject({ cacheDisk })
+    await leader.readAll()
+    await leader.pass(1000)
+    expect(leader.metric('gregor_tier_cache_bytes')).toBeGreaterThan(28 * MIB)
+    cacheDisk.room = () => defaultBrokerConfig['log.dir.reserved.bytes']
+    await leader.pass(1000)
+    expect(leader.metric('gregor_tier_cache_bytes')).toBeLessThanOrEqual(8 * MIB)
+    expect((await cacheDisk.list('/cache')).length).toBeLessThanOrEqual(2)
+  })
+
+  test('the cache of an earlier process is removed at startup, even if nothing is read', async () => {
+    const cacheDisk = memoryFileSystem()
+    await cacheDisk.makeDirectory('/cache')
+    await cacheDisk.replaceFile('/cache/0.chunk', 'of an earlier process')
+    await (await TieredLeader.start({ cacheDisk })).pass()
+    expect(await cacheDisk.stat('/cache/0.chunk')).toBeUndefined()
+  })
+
   test('the cache gives up its files when another program has filled the disk', async () => {
     const cacheDisk = memoryFileSystem()
     const leader = await largeObject({ cacheDisk })

@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { Semaphore } from '@gregor/base'
+import { Semaphore, type Timer } from '@gregor/base'
 import { FilePool } from '@gregor/log'
 import type { Bucket } from '../bucket.ts'
 import type { TierObject } from '../core/object-keys.ts'
@@ -16,8 +16,12 @@ const FETCHES_MAX = 8
 const AHEAD_FETCHES_MAX = 6
 /** The maximum number of chunks kept in memory while disk writes are failing. */
 const UNWRITTEN_MAX = 4
+/** Producers can fill the disk while nothing is read, so a large cache checks the free space at this interval. */
+const MEASURE_INTERVAL_MS = 1000
 /** Chunk files are kept open, because opening and closing a file for each fetch would take longer than the read. */
 const OPEN_FILES = { openMax: 16, idleMs: 5000, dirs: 1, dirOf: () => undefined }
+
+type CachePorts = Pick<TierPorts, 'fileSystem' | 'cacheDirectory' | 'scheduler'>
 
 interface Chunk {
   readonly path: string
@@ -31,7 +35,7 @@ interface Chunk {
 export class ChunkCache {
   /** The cache shrinks, down to its minimum size, so that this much of its disk stays free. */
   freeBytesMin = 0
-  readonly #ports: Pick<TierPorts, 'fileSystem' | 'cacheDirectory'>
+  readonly #ports: CachePorts
   readonly #bucket: Pick<Bucket, 'get'>
   /** Ordered from least to most recently used. */
   readonly #chunks = new Map<string, Chunk>()
@@ -39,19 +43,24 @@ export class ChunkCache {
   readonly #fetches = new Semaphore(FETCHES_MAX)
   readonly #open: FilePool
   readonly #spares: SpareBuffers
-  #emptied: Promise<void> | undefined
+  readonly #emptied: Promise<void>
+  #created: Promise<void> | undefined
+  #measureTimer: Timer | undefined
+  #isClosed = false
   #files = 0
   #bytes = 0
   #bytesMax = Infinity
-  /** The size that the disk had space for when the last chunk was fetched. */
+  /** The size that the disk had space for at the last measurement. */
   #fittingBytes = Infinity
   #unwritten = 0
 
-  constructor(ports: Pick<TierPorts, 'fileSystem' | 'cacheDirectory' | 'scheduler'>, bucket: Pick<Bucket, 'get'>) {
+  constructor(ports: CachePorts, bucket: Pick<Bucket, 'get'>) {
     this.#ports = ports
     this.#bucket = bucket
     this.#open = new FilePool({ ...ports, ...OPEN_FILES })
     this.#spares = new SpareBuffers(ports.scheduler, CHUNK_BYTES)
+    // Files of an earlier process are never read, so a failure to remove them only wastes space.
+    this.#emptied = ports.fileSystem.removeDirectory(ports.cacheDirectory).catch(() => {})
   }
 
   get bytes(): number {
@@ -111,6 +120,8 @@ export class ChunkCache {
   }
 
   close(): void {
+    this.#isClosed = true
+    this.#measureTimer?.cancel()
     void this.#open.close()
     this.#spares.close()
   }
@@ -169,18 +180,24 @@ export class ChunkCache {
 
   async #write(path: string, bytes: Buffer): Promise<void> {
     const { fileSystem, cacheDirectory } = this.#ports
-    this.#emptied ??= fileSystem.removeDirectory(cacheDirectory).then(() => fileSystem.makeDirectory(cacheDirectory))
-    await this.#emptied.catch((error: unknown) => {
-      this.#emptied = undefined
+    this.#created ??= this.#emptied.then(() => fileSystem.makeDirectory(cacheDirectory))
+    await this.#created.catch((error: unknown) => {
+      this.#created = undefined
       throw error
     })
     await this.#open.use(path, 'create', (file) => file.write([bytes], 0))
   }
 
   async #measureDisk(): Promise<void> {
-    const { fileSystem, cacheDirectory } = this.#ports
+    const { fileSystem, cacheDirectory, scheduler } = this.#ports
     const freeBytes = await fileSystem.freeBytes(cacheDirectory).catch(() => Infinity)
     this.#fittingBytes = freeBytes + this.#bytes - this.freeBytesMin
+    this.#measureTimer?.cancel()
+    if (this.#bytes <= BYTES_MIN || this.#isClosed) return
+    this.#measureTimer = scheduler.after(
+      MEASURE_INTERVAL_MS,
+      () => void this.#measureDisk().then(() => this.#evictToFit())
+    )
   }
 
   /** Evicts unused chunks until the cache is within both its total size limit and its memory limit. */
