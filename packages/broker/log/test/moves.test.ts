@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import { PartitionIndex, silentLogger, TopicId } from '@gregor/base'
+import { Offset, PartitionIndex, silentLogger, TopicId } from '@gregor/base'
 import { defaultBrokerConfig, defaultTopicConfig } from '@gregor/config'
 import { ErrorCode } from '@gregor/protocol'
 import {
@@ -415,6 +415,48 @@ describe('during a move', () => {
     expect(await valuesOf(log)).toHaveLength(1000)
     await dirs.logs.close()
   })
+
+  test.each(['retention', 'a restart'])(
+    'a paused move frees the space of copies that %s made obsolete',
+    async (cause) => {
+      const disk = memoryFileSystem()
+      const settings = { 'log.dir.reserved.bytes': 1_000_000 }
+      const logConfig = { ...config, 'segment.bytes': 10_000 }
+      const copies = async (): Promise<string[]> => {
+        const [future] = (await disk.list('/b')).filter((name) => name.endsWith('-future'))
+        return (await disk.list(`/b/${future}`)).toSorted()
+      }
+      let dirs = await Dirs.open(disk, settings)
+      let log = await dirs.logs.open(partition(0), logConfig)
+      for (let count = 0; count < 200; count++) append(log, ['.'.repeat(9000)])
+      await flushed(log)
+      log.setHighWatermark(log.logEndOffset)
+      disk.room = () => 1_020_000
+      await dirs.pass(1000)
+      disk.intercept(({ kind, path }) => {
+        if (kind === 'write' && /-future\/0+2\.log$/.test(path)) disk.room = () => 900_000
+      })
+      await dirs.move(0, '/b')
+      await dirs.pass(3000)
+      expect(await copies()).toEqual(expect.arrayContaining(['00000000000000000000.log', '00000000000000000002.log']))
+      disk.intercept(undefined)
+
+      if (cause === 'retention') {
+        await log.setLogStartOffset(Offset(100))
+        await log.applyRetention()
+      } else {
+        await dirs.logs.close()
+        dirs = await Dirs.open(disk, settings)
+        log = await dirs.logs.open(partition(0), logConfig)
+      }
+      await dirs.pass(3000)
+      expect(await copies()).toEqual(['partition.metadata'])
+      disk.room = () => Infinity
+      await dirs.until(() => log.dir === '/b')
+      expect(await valuesOf(log)).toHaveLength(cause === 'retention' ? 100 : 200)
+      await dirs.logs.close()
+    }
+  )
 
   test('logs can be moved off a full disk', async () => {
     const dirs = await Dirs.open()

@@ -92,7 +92,7 @@ export class LogCopy {
    * exclusive access to the files.
    */
   async complete(): Promise<void> {
-    const { fileSystem, files } = this.#services
+    const { fileSystem } = this.#services
     const { directory, segments } = this.#state
     const listed = await fileSystem.list(directory)
     const names = new Set(listed.filter((name) => !EXCLUDED_SUFFIXES.some((suffix) => name.endsWith(suffix))))
@@ -103,12 +103,23 @@ export class LogCopy {
       for (const path of copied) done.add(basename(path))
     }
     for (const name of names) if (!done.has(name)) await this.#copyFile(join(directory, name))
+    await this.#keepOnly(names)
+    await fileSystem.syncDirectory(this.directory)
+  }
+
+  /** Frees the space of files that were copied before a restart, or whose segments have been deleted or replaced. */
+  removeObsolete(): Promise<void> {
+    const copied = this.#state.segments.filter(({ isCopied, copiedBytes }) => isCopied || copiedBytes > 0)
+    return this.#keepOnly(new Set(copied.flatMap((segment) => segmentFiles(segment).map((path) => basename(path)))))
+  }
+
+  async #keepOnly(names: ReadonlySet<string>): Promise<void> {
+    const { fileSystem, files } = this.#services
     for (const name of await fileSystem.list(this.directory)) {
       if (names.has(name) || name === PARTITION_METADATA_FILE) continue
       await files.forget(join(this.directory, name))
       await fileSystem.remove(join(this.directory, name))
     }
-    await fileSystem.syncDirectory(this.directory)
   }
 
   /** Returns a function that returns true as long as the segment file has not been truncated or replaced. */

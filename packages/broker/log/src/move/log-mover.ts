@@ -155,7 +155,11 @@ export class LogMover {
     const { log, to, copy, throttler } = move
     try {
       do {
-        if (move.cancelled || to.diskSpace.isShort) return false
+        if (move.cancelled) return false
+        if (to.diskSpace.isShort) {
+          await copy.removeObsolete()
+          return false
+        }
         await copy.advance(throttler)
         if (log.failure !== undefined) throw log.failure
       } while (copy.missingBytes > LAST_BYTES_MAX)
