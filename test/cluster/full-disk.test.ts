@@ -1,6 +1,6 @@
 // Fills the disk of a real broker. The disk is a tmpfs of a few MB in a separate mount namespace.
 import { spawnSync } from 'node:child_process'
-import { mkdir, mkdtemp, rm } from 'node:fs/promises'
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
@@ -91,6 +91,25 @@ onSmallDisk(
     expect(why('kept-0')).toMatchObject({ exitCode: 0, troubles: [], acksAll: { accepted: true } })
     await producer.disconnect()
     expect((await readAll(layout, 'kept', { partitions: 1 })).length).toBeGreaterThan(kept)
+  },
+  120_000
+)
+
+onSmallDisk(
+  'a broker that is stopped while its disk is full logs why the shutdown was not clean',
+  async () => {
+    await until('the broker is ready', async () => (await readiness()).startsWith('200'))
+    await withAdmin(kafka, (admin) => admin.createTopics({ topics: [{ topic: 'kept' }] }))
+    const producer = kafka.producer({ retry: { retries: 0 } })
+    await producer.connect()
+    expect(await send(producer, 'kept')).toBe(true)
+    await producer.disconnect()
+    // The disk is mounted only in the broker's mount namespace.
+    const filler = join(`/proc/${broker.pid}/root`, folder, 'small', 'filler')
+    await expect(writeFile(filler, Buffer.alloc(diskMiB * 1024 * 1024))).rejects.toMatchObject({ code: 'ENOSPC' })
+    broker.signal('SIGTERM')
+    expect(await broker.ended).toBe(1)
+    expect([...broker.lines, ...broker.errors].at(-1)).toMatch(/the shutdown did not complete.*ENOSPC/)
   },
   120_000
 )

@@ -1,4 +1,5 @@
 import { once } from 'node:events'
+import { asError } from '@gregor/base'
 import { planMemory } from '@gregor/kafka-api'
 import { tuneThreadsForBulkWrites, useAlignedArenas } from '@gregor/log'
 import type { NodeConfig } from './config/node-config.ts'
@@ -75,7 +76,17 @@ export async function runBroker(config: NodeConfig, host?: Host): Promise<number
   )
   startStopWatchdog({ stoppedMs: config.values['stopped.process.kill.ms'], nodeId: config.nodeId, logger })
   if (!stop.signal.aborted) await once(stop.signal, 'abort')
-  await node.stop()
+  try {
+    await node.stop()
+  } catch (error) {
+    logger.error(
+      traceOf(error),
+      `the shutdown did not complete, so the next startup may check the logs as it does after a crash: ${asError(error).message}`
+    )
+    await output.close()
+    // The components that were not stopped would keep the process running.
+    process.exit(1)
+  }
   logger.info({}, 'stopped')
   await output.close()
   return failed ? 1 : 0
