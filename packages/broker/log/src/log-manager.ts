@@ -487,6 +487,7 @@ function createServices(settings: LogSettings, { fileSystem, dirOf, retry, impat
     indexMemory: new IndexMemory(settings.indexBytesMax),
     cacheBudget: new CacheBudget({ bytesMax: settings.cacheBytesMax, bytesMaxPerLog: settings.cacheBytesMaxPerLog }),
     openCompactionPass: settings.openCompactionPass,
+    isInternalTopic: settings.isInternalTopic,
     unwrittenBytesMax: settings.unwrittenBytesMax / settings.directories.length
   }
 }

@@ -35,6 +35,7 @@ export interface LogServices {
   readonly leaderWrites: WriteLoad
   /** Leaders reject appends when the unwritten bytes of a log dir exceed this limit. */
   readonly unwrittenBytesMax: number
+  readonly isInternalTopic: (topic: string) => boolean
   /** The distance in bytes between two recovery marks of a log. */
   readonly markBytes: number
   readonly recoveryBudget: RecoveryBudget

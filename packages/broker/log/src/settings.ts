@@ -45,6 +45,8 @@ export interface LogManagerOptions extends LogManagerConfig, CleanerSettings {
   readonly indexBytesMax?: number
   /** Limits the unwritten bytes, and is split evenly between the log dirs. Beyond that, leaders reject appends. */
   readonly unwrittenBytesMax?: number
+  /** Whether coordinators write to the topic. Its followers may then use as much of the disk reserve as its leaders. */
+  readonly isInternalTopic?: (topic: string) => boolean
   /** The distance in bytes between a log's recovery marks. Crash recovery checks at most about this much per log. */
   readonly recoveryMarkBytes?: number
   /** Maximum number of bytes that crash recovery must check across all logs. */
@@ -68,6 +70,7 @@ const DEFAULTS = {
   cacheBytesMax: 64 * MEBIBYTE,
   indexBytesMax: 32 * MEBIBYTE,
   unwrittenBytesMax: 256 * MEBIBYTE,
+  isInternalTopic: (_topic: string): boolean => false,
   recoveryMarkBytes: 64 * MEBIBYTE,
   recoveryBytesMax: 256 * MEBIBYTE,
   openCompactionPass: openPassHere,

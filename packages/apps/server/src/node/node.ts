@@ -3,7 +3,7 @@ import type { TakenOver } from '@gregor/controller'
 import type { ShareStates } from '@gregor/coordinator'
 import { type KafkaBroker, planMemory } from '@gregor/kafka-api'
 import { type LogManager, openLogManager } from '@gregor/log'
-import type { MetadataDelta, MetadataRecord } from '@gregor/metadata'
+import { isInternalTopic, type MetadataDelta, type MetadataRecord } from '@gregor/metadata'
 import type { NodeConfig } from '../config/node-config.ts'
 import { cleanerSettings } from './cleaner-settings.ts'
 import { composeNode, type NodeParts, type NodeResources } from './compose.ts'
@@ -142,6 +142,7 @@ async function openLogs(
     directories: logDirs,
     metadataDirectory: config.metadataDir,
     onFailure,
+    isInternalTopic,
     openFilesMax: descriptors.logFiles,
     cacheBytesMax: memory.recentRecords,
     indexBytesMax: memory.indexes,

@@ -24,9 +24,9 @@ export interface DiskSpaceOptions {
 
 /**
  * Tracks the free disk space of a log dir. When free space falls below a reserve, produce requests are rejected. The
- * reserve ensures that deletions, retention, compaction, metadata changes and restarts still work. Leaders and
- * coordinators may use half of the reserve for internal writes, because those writes are small or record decisions that
- * have already been made.
+ * reserve ensures that deletions, retention, compaction, metadata changes and restarts still work. Followers may use
+ * half of the reserve, because their leaders have already accepted the records. Coordinators may use three quarters, so
+ * that consumers can still commit offsets after a follower has used up its share.
  */
 export class DiskSpace {
   readonly #options: DiskSpaceOptions
@@ -114,11 +114,19 @@ export class DiskSpace {
     return this.#explain(`writes resume at ${this.#resumeBytes} free bytes; reads and deletes still work`)
   }
 
-  /** Like `clientRefusal`, but for internal writes by leaders and coordinators. */
-  ownRefusal(): string | undefined {
-    const { reservedBytes } = this.#options
+  /** Like `clientRefusal`, but for records that a follower copies. */
+  followerRefusal(): string | undefined {
+    return this.#refusalBelow(1 / 2, 'half of the reserve is used up')
+  }
+
+  /** Like `clientRefusal`, but for committed offsets, transaction markers and other records of coordinators. */
+  coordinatorRefusal(): string | undefined {
+    return this.#refusalBelow(1 / 4, 'three quarters of the reserve are used up')
+  }
+
+  #refusalBelow(reserveShare: number, state: string): string | undefined {
     if (this.isFull) return this.#explainFull()
-    return this.#freeBytes < reservedBytes / 2 ? this.#explain('half of the reserve is used up') : undefined
+    return this.#freeBytes < this.#options.reservedBytes * reserveShare ? this.#explain(state) : undefined
   }
 
   get #resumeBytes(): number {

@@ -14,7 +14,8 @@ async function onDisk(
   const disk = memoryFileSystem()
   disk.room = () => room
   const time = new ManualTime()
-  const logs = await openLogs(disk, { time, 'log.dir.reserved.bytes': reservedBytes })
+  const isInternalTopic = (topic: string): boolean => topic === '__consumer_offsets'
+  const logs = await openLogs(disk, { time, 'log.dir.reserved.bytes': reservedBytes, isInternalTopic })
   return { disk, time, logs, log: await logs.open(orders, { ...smallLog, ...config }) }
 }
 
@@ -70,22 +71,32 @@ describe('a log dir whose disk is nearly full', () => {
     await logs.close()
   })
 
-  test('lets coordinators and followers use half of the reserve', async () => {
-    const { disk, time, log, logs } = await onDisk(reservedBytes / 2 + 1000)
-    const batch = batchOf(['v'])
-    expect(send(log, 'coordinator')).toBe(ErrorCode.NONE)
+  test.each([
+    { topic: 'orders', limitBytes: reservedBytes / 2 },
+    { topic: '__consumer_offsets', limitBytes: reservedBytes / 4 }
+  ])('lets a follower of $topic use the reserve until $limitBytes bytes are left', async ({ topic, limitBytes }) => {
+    const { disk, time, log, logs } = await onDisk(2 * reservedBytes)
+    expect(send(log)).toBe(ErrorCode.NONE)
     const stamped = await readAll(log)
-    disk.room = () => reservedBytes / 2 - 1
+    const follower = await logs.open({ ...orders, topic, partition: 1 as typeof orders.partition }, smallLog)
+    disk.room = () => limitBytes - 1
     await nextLook(time)
-    expect(send(log, 'coordinator')).toBe(ErrorCode.KAFKA_STORAGE_ERROR)
-    const follower = await logs.open({ ...orders, partition: 1 as typeof orders.partition }, smallLog)
     expect(follower.appendAsFollower(stamped)).toMatchObject({
       ok: false,
       error: { code: ErrorCode.KAFKA_STORAGE_ERROR }
     })
-    disk.room = () => reservedBytes / 2 + batch.length
+    disk.room = () => limitBytes + stamped.length
     await nextLook(time)
     expect(follower.appendAsFollower(stamped)).toMatchObject({ ok: true })
+    await logs.close()
+  })
+
+  test('lets coordinators write after followers have used up their share of the reserve', async () => {
+    const { disk, time, log, logs } = await onDisk(reservedBytes / 4 + 1000)
+    expect(send(log, 'coordinator')).toBe(ErrorCode.NONE)
+    disk.room = () => reservedBytes / 4 - 1
+    await nextLook(time)
+    expect(send(log, 'coordinator')).toBe(ErrorCode.KAFKA_STORAGE_ERROR)
     await logs.close()
   })
 

@@ -191,7 +191,7 @@ export const logKeys = configKeys({
     defaultValue: 268_435_456,
     min: 0,
     own: true,
-    doc: `How much space to keep free on the disk of each log dir. If less space is free, the broker rejects records from producers (KAFKA_STORAGE_ERROR) until the free space is ${RESUME_MARGIN_PERCENT}% above this value. Reads, deletes, retention, compaction and restarts still work unless the disk is completely full. Followers and group coordinators may use half of the reserved space. 0 = none.`
+    doc: `How much space to keep free on the disk of each log dir. If less space is free, the broker rejects records from producers (KAFKA_STORAGE_ERROR) until the free space is ${RESUME_MARGIN_PERCENT}% above this value. Reads, deletes, retention, compaction and restarts still work unless the disk is completely full. Followers may use half of the reserved space, and coordinators three quarters. 0 = none.`
   }),
   'log.retention.bytes': longKey({
     defaultValue: -1,
