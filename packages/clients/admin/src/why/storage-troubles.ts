@@ -1,7 +1,7 @@
 import type { PartitionFacts } from './partition-facts.ts'
 
 /** A problem with the storage of a replica. The replica can have it and still be in sync. */
-interface StorageTrouble {
+export interface StorageTrouble {
   readonly broker: number
   readonly title: string
   /** Describes the problem in the replica's row. */

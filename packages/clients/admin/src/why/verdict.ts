@@ -6,7 +6,7 @@ import type { PartitionState } from '../topics/partitions.ts'
 import { bindingLimits, type Copy, explainCopy } from './copy.ts'
 import type { PartitionFacts, ReplicaFacts } from './partition-facts.ts'
 import { sharedHosts } from './shared-hosts.ts'
-import { leaderDiskRejection, storageTroubles } from './storage-troubles.ts'
+import { leaderDiskRejection, type StorageTrouble, storageTroubles } from './storage-troubles.ts'
 
 const replicaVerdict = s.object({
   broker: s.integer(),
@@ -28,22 +28,22 @@ type PartitionVerdict = s.ObjectOf<typeof verdictFields>
 
 export function judgePartition(facts: PartitionFacts): PartitionVerdict {
   const { state } = facts
-  const replicas = state.replicas.map((broker) => judgeReplica(facts, broker))
   const troubles = storageTroubles(facts)
-  const withTroubles = ({ broker, role, note }: ReplicaVerdict): ReplicaVerdict => {
-    const notes = [
-      note ?? [],
-      troubles.filter((trouble) => trouble.broker === broker).map((trouble) => trouble.note)
-    ].flat()
-    return { broker, role, note: notes.join('; ') || null }
-  }
+  const replicas = state.replicas.map((broker) => withTroubles(judgeReplica(facts, broker), troubles))
   return {
     status: statusOf(facts),
     troubles: [...new Set(troubles.map(({ title }) => title))],
-    replicas: replicas.map(withTroubles),
+    replicas,
     acksAll: judgeAcksAll(facts),
     todo: [...whatToDo(facts, replicas), ...troubles.map(({ todo }) => todo)]
   }
+}
+
+function withTroubles(replica: ReplicaVerdict, troubles: readonly StorageTrouble[]): ReplicaVerdict {
+  const notes = troubles.filter(({ broker }) => broker === replica.broker).map(({ note }) => note)
+  if (notes.length === 0) return replica
+  if (replica.note !== null) notes.unshift(replica.note)
+  return { ...replica, note: notes.join('; ') }
 }
 
 function statusOf({
