@@ -13,7 +13,7 @@ export const describeLogDirs = api({
       struct('DescribableLogDirTopic', [string('topic', '0+'), array('partitions', '0+', 'int32')]),
       { nullable: '0+' }
     ),
-    // Requests `isShort` and `hasMissingRecords`. Other clients do not get them, because some cannot skip unknown tags.
+    // Requests `isShort` and `hasMissingRecords`. Without it, the response has only the fields that Kafka sends.
     bool('includeProblems', '4+', { tag: FIRST_OWN_TAG, default: false, ignorable: true })
   ],
   response: [
