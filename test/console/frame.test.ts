@@ -71,7 +71,7 @@ test('a login redirects to the requested page, and a read-only console disables 
   await page.getByRole('button', { name: 'Drain' }).press('Enter')
   expect(await page.getByRole('dialog').count()).toBe(0)
   await goTo(page, `/sql?q=${encodeURIComponent('/* why */ drop STREAM s')}`)
-  await page.getByRole('button', { name: 'Run' }).press('Enter')
+  await pressOn(page.getByRole('button', { name: 'Run' }))
   await page.getByRole('alert').getByText('so it runs only queries').waitFor()
   const pause = `fetch('../connect/connectors/a/pause', { method: 'PUT', headers: { 'X-Gregor-Console': '1' } })`
   expect(await page.evaluate(`${pause}.then((response) => response.text())`)).toContain('console.read.only')

@@ -52,6 +52,20 @@ test('a topic can be opened as a query, and values are shown exactly and as lite
   )
 })
 
+test('the statement of a link is in the editor before the page is drawn, so that no key press is lost', async () => {
+  const page = await browser.open(consoleUrl(cluster, '/topics'))
+  await page.getByRole('heading', { name: 'Topics' }).waitFor()
+  const firstFrame = await page.evaluate(`new Promise((resolve) => {
+    new MutationObserver(() => {
+      const editor = document.querySelector('.editor textarea')
+      const button = document.querySelector('.sql .toolbar button')
+      if (editor !== null) requestAnimationFrame(() => resolve([editor.value, button.ariaDisabled]))
+    }).observe(document.body, { childList: true, subtree: true })
+    location.hash = '/sql?q=SELECT+1'
+  })`)
+  expect(firstFrame).toEqual(['SELECT 1', null])
+})
+
 test('the editor completes names, marks an error, and cancels a query', async () => {
   const page = await browser.open(consoleUrl(cluster, '/sql'))
   const editor = field(page, 'Statements')

@@ -1,7 +1,7 @@
 import type { TopicList } from '@gregor/console-api/responses'
 import { Completer, splitStatements } from '@gregor/sql/client'
-import { useSignal, useSignalEffect } from '@preact/signals'
-import { useEffect, useMemo } from 'preact/hooks'
+import { useSignal } from '@preact/signals'
+import { useEffect, useLayoutEffect, useMemo } from 'preact/hooks'
 import { api, bound, Button, Checkbox, Page, type Pages, query, setQuery } from '../../ui/index.ts'
 import { Editor } from './editor.tsx'
 import { Outcome, RunStatus } from './outcome.tsx'
@@ -26,11 +26,13 @@ function Sql() {
   const isLive = useSignal(false)
   const run = useSignal<ScriptRun | undefined>(undefined)
   const completer = useMemo(newCompleter, [])
-  useSignalEffect(() => {
+  const parameters = query.value
+  // A plain effect runs after the page is drawn. It would overwrite anything typed by then, and Run would be disabled.
+  useLayoutEffect(() => {
     // A text area converts all line breaks to line feeds. Do the same here, so that error positions match its text.
-    script.value = (query.value.get('q') ?? '').replaceAll(/\r\n?/g, '\n')
-    isLive.value = query.value.has('live')
-  })
+    script.value = (parameters.get('q') ?? '').replaceAll(/\r\n?/g, '\n')
+    isLive.value = parameters.has('live')
+  }, [parameters, script, isLive])
   useEffect(() => () => run.peek()?.cancel(), [])
 
   const state = run.value?.state.value
