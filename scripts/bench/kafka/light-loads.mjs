@@ -1,5 +1,7 @@
 // In these scenarios, the client neither encodes nor decodes records, so the brokers use most of the CPU time. Topics
 // have three replicas. Producers use acks=all without idempotence.
+import { statfs } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
 import { setTimeout as pause } from 'node:timers/promises'
 import { batchOf, batchOfCount } from '../batches.mjs'
 import { openFetchConnection, withConnection } from '../connection.mjs'
@@ -14,12 +16,15 @@ import { createTopic, deleteTopic, isInSync, leadersOf } from '../topics.mjs'
 const LARGE_BATCH_BYTES = 256 << 10
 const FETCH_RESPONSE_BYTES_MAX = 2 << 20
 const WINDOW_SECONDS = 10
+const SEGMENT_BYTES = 1 << 30
+/** Six partitions with three replicas each share one disk. */
+const LOGS = 18
 /** How long a broker takes to remove a deleted topic's files when it uses the `promptDeletion` configs. */
 const DELETION_MS = 2000
 
 /**
  * `run(cluster, topic, scale)` returns metrics by name. The other fields are optional:
- * - `topic`: options for `createTopic`.
+ * - `topic`: returns options for `createTopic`.
  * - `fill`: writes the data that each run will read.
  * - `fillsDisk`: if true, the topic is deleted after every run. Otherwise all runs share one topic.
  * - `warmUpScale`: the size of the warm-up relative to a run.
@@ -73,7 +78,7 @@ export class LightRuns {
 
   async #createTopic() {
     const name = `${this.#name}-${++this.#topicsCreated}`
-    const topic = await createTopic(this.#cluster, { name, ...this.#load.topic })
+    const topic = await createTopic(this.#cluster, { name, ...(await this.#load.topic?.()) })
     // An acknowledged write to each partition proves that its followers have started to replicate.
     const records = batchOfCount(100, 1)
     await onEachLeader(topic, (connection, partitions) => {
@@ -124,7 +129,7 @@ function backlog({ records, passes }) {
 
 function paced({ records, recordBytes, rate, clients, partitions }) {
   return {
-    topic: { partitions },
+    topic: () => ({ partitions }),
     run: async (cluster, topic, scale) => {
       const producers = await openPacedProducers(topic, { clients, recordBytes })
       // The first request on a connection is slower than the others, so it is not measured.
@@ -141,9 +146,10 @@ function paced({ records, recordBytes, rate, clients, partitions }) {
   }
 }
 
-/** Writes large batches for a fixed time, with default topic configs. One minute needs up to 60 GB of disk space. */
+/** Writes large batches for a fixed time. */
 function sustained({ seconds }) {
   return {
+    topic: async () => ({ configs: { 'retention.bytes': String(await largestRetentionBytes()) } }),
     fillsDisk: true,
     warmUpScale: 0.1,
     run: async (cluster, topic, scale) => {
@@ -162,6 +168,19 @@ function sustained({ seconds }) {
       return { ...metrics, [`records per second in the slowest ${WINDOW_SECONDS} s`]: Math.min(...windows) }
     }
   }
+}
+
+/**
+ * A minute of writes can fill a fast disk. Retention starts as late as possible, because deleting files slows down
+ * writes, and because Kafka could otherwise delete records before it has written them to the disk.
+ */
+async function largestRetentionBytes() {
+  await waitForIdleDisk()
+  const { bavail, bsize } = await statfs(tmpdir())
+  // A log grows one segment beyond its retention limit, and it keeps growing until the segment's file is deleted.
+  const bytes = Math.floor((0.85 * bavail * bsize) / LOGS) - SEGMENT_BYTES
+  if (bytes < SEGMENT_BYTES) throw new Error(`the minute scenario needs 46 GB of free space in ${tmpdir()}`)
+  return bytes
 }
 
 /** Keeps writing the batch to all partitions until `over(recordsWritten)` is true. Returns the record count. */

@@ -8,7 +8,7 @@
 // The following scenarios use a lightweight client, so that the brokers are the bottleneck. --scale multiplies their
 // record counts and durations:
 //   batch16k, batch256k, backlog, bulk1k, trickle, services, wide
-//   minute (runs only if --only names it; needs 60 GB of disk space)
+//   minute (runs only if --only names it; needs 46 GB of disk space)
 import { parseArgs } from 'node:util'
 import { useKafka44 } from './clients.mjs'
 import { lightLoads, LightRuns, waitForBrokers } from './light-loads.mjs'
