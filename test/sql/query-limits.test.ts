@@ -1,5 +1,5 @@
 import { once } from 'node:events'
-import { readdir } from 'node:fs/promises'
+import { readdir, statfs } from 'node:fs/promises'
 import type { IncomingMessage } from 'node:http'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
@@ -15,6 +15,7 @@ import { fillTopic, kafkaOf, produce } from './support/topics.ts'
 const MIB = 1024 ** 2
 const RECORDS = 60_000
 const ENDLESS = 'SELECT count(*) FROM range(1000000000000000) WHERE hash(range) = 1'
+const LARGE_SORT = "SELECT md5(range::VARCHAR) || repeat('x', 1000) FROM range(400000) ORDER BY 1 OFFSET 399999"
 /**
  * Broker 1 has the default limits, except for the timeout. Broker 2 has enough memory that a sort hits the temporary
  * file limit instead of the memory limit.
@@ -63,6 +64,24 @@ describe('limits', () => {
     expect(await spills(broker)).toEqual([])
   })
 
+  test('log.dir.reserved.bytes: a query cannot spill into the reserve, but other queries still run', async () => {
+    const { bavail, bsize } = await statfs(cluster.layout.folder)
+    const reserve = String(Math.floor(0.75 * bavail * bsize))
+    const short = await startTestCluster({
+      brokers: 1,
+      settings: { ...patientQueries, 'log.dir.reserved.bytes': reserve }
+    })
+    try {
+      expect((await trySql(short, LARGE_SORT)).error).toMatchObject({
+        kind: 'limit',
+        message: expect.stringContaining("0 B of temporary files, which is all that the broker's disk can spare")
+      })
+      expect((await sql(short, 'SELECT range FROM range(100000) ORDER BY 1 DESC LIMIT 1')).rows).toEqual([[99_999]])
+    } finally {
+      await short.dispose()
+    }
+  })
+
   test('sql.query.memory.max.bytes: stops a query even if DuckDB does not track its memory', async () => {
     const { error } = await trySql(cluster, 'SELECT list_sum(range(500000000))', { broker: 2 })
     expect(error).toMatchObject({
@@ -95,8 +114,7 @@ describe('limits', () => {
   })
 
   test('a sort that exceeds the memory limit spills to disk, and the spill files are removed afterwards', async () => {
-    const sorted = "SELECT md5(range::VARCHAR) || repeat('x', 1000) FROM range(400000) ORDER BY 1 OFFSET 399999"
-    const running = sql(cluster, sorted)
+    const running = sql(cluster, LARGE_SORT)
     await until('the query spills', async () => (await spills(1).catch(() => [])).length > 0)
     expect((await running).rows).toHaveLength(1)
     expect(await spills(1)).toEqual([])

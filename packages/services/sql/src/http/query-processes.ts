@@ -2,9 +2,9 @@ import { onAbort, pause, type Timer } from '@gregor/base'
 import type { Caller, HttpNode, Part } from '@gregor/http'
 import { type Child, ChildExitError, startChild } from '@gregor/jobs'
 import { entryFile } from '../io/entry-files.ts'
-import { SpillDirectories } from '../io/spill-directories.ts'
+import { SpillDirectories, type SpillDirectory } from '../io/spill-directories.ts'
 import { sqlMetrics } from '../metrics.ts'
-import { limitErrors, type QueryLimits } from '../query/limits.ts'
+import { diskShareOf, limitErrors, type QueryLimits } from '../query/limits.ts'
 import type { StatementRequest } from '../query/statement.ts'
 import type { QueryFailure } from '../response-lines.ts'
 import { statementHandlers } from './continuous/statement-handlers.ts'
@@ -63,7 +63,7 @@ class QueryProcesses {
     try {
       return await this.#runInProcess(query, spillDirectory)
     } finally {
-      await this.#spills.remove(spillDirectory)
+      await this.#spills.remove(spillDirectory.path)
       this.#count(-1)
     }
   }
@@ -78,11 +78,15 @@ class QueryProcesses {
 
   async #runInProcess(
     { caller, sql, usesPushdown, signal, write }: QueryRun,
-    spillDirectory: string
+    { path: spillDirectory, freeBytes }: SpillDirectory
   ): Promise<QueryFailure | undefined> {
     const { values } = this.#node.config
     const timeoutMs = values['sql.query.timeout.ms']
-    const limits = { readBytes: values['sql.query.max.bytes'], memoryBytes: values['sql.query.memory.max.bytes'] }
+    const limits = {
+      readBytes: values['sql.query.max.bytes'],
+      memoryBytes: values['sql.query.memory.max.bytes'],
+      diskBytes: diskShareOf(freeBytes, values['log.dir.reserved.bytes'], values['sql.max.concurrent.queries'])
+    }
     const process = this.#take(caller, limits)
     const { child } = process
     let isLate = false

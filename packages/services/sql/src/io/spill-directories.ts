@@ -1,7 +1,12 @@
 import { randomUUID } from 'node:crypto'
-import { mkdir, rm } from 'node:fs/promises'
+import { mkdir, rm, statfs } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Logger } from '@gregor/base'
+
+export interface SpillDirectory {
+  readonly path: string
+  readonly freeBytes: number
+}
 
 /** Hands out a directory for the temporary files of each query. DuckDB creates it only if the query spills. */
 export class SpillDirectories {
@@ -16,11 +21,12 @@ export class SpillDirectories {
     this.#prepared = this.remove(this.#root)
   }
 
-  async next(): Promise<string> {
+  async next(): Promise<SpillDirectory> {
     await this.#prepared
     // Queries that do not spill still work if the disk is full.
     await mkdir(this.#root, { recursive: true, mode: 0o700 }).catch(() => {})
-    return join(this.#root, randomUUID())
+    const { bavail, bsize } = await statfs(this.#root).catch(() => ({ bavail: 0, bsize: 0 }))
+    return { path: join(this.#root, randomUUID()), freeBytes: bavail * bsize }
   }
 
   async remove(directory: string): Promise<void> {

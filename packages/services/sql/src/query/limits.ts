@@ -4,10 +4,20 @@ import { SqlError } from '../sql-error.ts'
 export interface QueryLimits {
   readonly readBytes: number
   readonly memoryBytes: number
+  /** The query's share of the free disk space. */
+  readonly diskBytes: number
 }
 
 /** Sorted or grouped rows can be larger than the compressed records that they come from. */
-export const spillBytesOf = ({ readBytes }: QueryLimits): number => 2 * readBytes
+export const spillBytesOf = ({ readBytes, diskBytes }: QueryLimits): number => Math.min(2 * readBytes, diskBytes)
+
+/**
+ * Returns how much of the free disk space one query may use. The broker rejects records as soon as only the reserve is
+ * free, so the queries leave the same amount again.
+ */
+export function diskShareOf(freeBytes: number, reservedBytes: number, queriesMax: number): number {
+  return Math.floor(Math.max(0, freeBytes - 2 * reservedBytes) / queriesMax)
+}
 
 const NARROW = 'Filter by _timestamp, _partition or _offset'
 
@@ -20,7 +30,9 @@ export const limitErrors = {
   spill: (limits: QueryLimits) =>
     new SqlError(
       'limit',
-      `The query needs more than ${sizeText(spillBytesOf(limits))} of temporary files, which is twice sql.query.max.bytes. Sort or group fewer rows, or raise that setting.`
+      spillBytesOf(limits) === limits.diskBytes
+        ? `The query needs more than ${sizeText(limits.diskBytes)} of temporary files, which is all that the broker's disk can spare. Sort or group fewer rows, use another broker, or free some disk space.`
+        : `The query needs more than ${sizeText(spillBytesOf(limits))} of temporary files, which is twice sql.query.max.bytes. Sort or group fewer rows, or raise that setting.`
     ),
   memory: ({ memoryBytes }: Pick<QueryLimits, 'memoryBytes'>) =>
     new SqlError(
