@@ -134,7 +134,9 @@ export function checkReadiness(facts: Facts): CheckResult {
       return !isReported && { condition: 'broker-not-ready', ...about(id, String(index)), title, detail, todo }
     })
   })
-  return { summary: 'no broker is low on resources', observations, unknown }
+  const isDiskShort = (facts.vitals.value ?? []).some(({ dirs }) => dirs.some(({ isShort }) => isShort))
+  const summary = isDiskShort ? 'no shortages other than disk space' : 'no broker is low on resources'
+  return { summary, observations, unknown }
 }
 
 export function checkCertificates(facts: Facts): CheckResult | undefined {

@@ -215,6 +215,13 @@ describe('the disk check', () => {
     ])
   })
 
+  test('does not claim that the brokers have enough resources while a directory rejects records', () => {
+    const shortages = ['records wait for /data: free some space']
+    const full = withVitals({ dirs: [{ path: '/data', failure: null, isShort: true }], shortages })
+    expect(check('readiness', full)).toMatchObject({ summary: 'no shortages other than disk space', findings: [] })
+    expect(check('readiness', {})?.summary).toBe('no broker is low on resources')
+  })
+
   test('says what a directory that rejects records needs before writes resume', () => {
     expect(reported(withVitals({ dirs: [{ path: '/data', failure: null, isShort: true }] }))).toEqual([
       expect.stringMatching(
