@@ -1,18 +1,27 @@
+import { addressText } from '@gregor/base'
 import type { PartitionFacts } from './partition-facts.ts'
 
-/** A problem with the storage of a replica. The replica can have it and still be in sync. */
+/** A problem with the storage of a replica, or a failure to check it. The replica can have it and still be in sync. */
 export interface StorageTrouble {
   readonly broker: number
   readonly title: string
-  /** Describes the problem in the replica's row. */
-  readonly note: string
+  /** Describes the problem in the replica's row, unless the row does so already. */
+  readonly note?: string
   readonly todo: string
 }
 
-export function storageTroubles({ state, replicas }: PartitionFacts): StorageTrouble[] {
+export function storageTroubles({ state, brokers, replicas }: PartitionFacts): StorageTrouble[] {
   return state.replicas.flatMap((broker) => {
-    const { shortDir, move, hasMissingRecords } = replicas.get(broker) ?? {}
+    const { unreachable, shortDir, move, hasMissingRecords } = replicas.get(broker) ?? {}
+    const known = brokers.find(({ id }) => id === broker)
     const troubles: StorageTrouble[] = []
+    // A fenced broker has left the ISR, so the partition's status already shows the problem.
+    if (unreachable !== undefined && known?.fenced === false)
+      troubles.push({
+        broker,
+        title: 'a replica could not be checked',
+        todo: `check that broker ${broker} is running and that its advertised address, ${addressText(known)}, is reachable`
+      })
     if (shortDir !== undefined)
       troubles.push({
         broker,

@@ -18,9 +18,15 @@ type ReplicaVerdict = s.Infer<typeof replicaVerdict>
 
 export const verdictFields = {
   status: s.oneOf(['healthy', 'under-replicated', 'below min.insync.replicas', 'offline'], 'The state of replication.'),
-  troubles: s.array(s.string(), 'Storage problems of the replicas, such as `low on disk space`.'),
+  troubles: s.array(
+    s.string(),
+    'Problems of the replicas, such as `low on disk space` or `a replica could not be checked`.'
+  ),
   replicas: s.array(replicaVerdict),
-  acksAll: s.object({ accepted: s.boolean(), text: s.string() }, 'Whether writes with acks=all are accepted.'),
+  acksAll: s.object(
+    { accepted: s.boolean(), text: s.string() },
+    'Whether writes with acks=all are accepted. `accepted` is also false if the leader or too many in-sync replicas cannot be queried.'
+  ),
   todo: s.array(s.string(), 'The suggested actions.')
 }
 
@@ -40,7 +46,7 @@ export function judgePartition(facts: PartitionFacts): PartitionVerdict {
 }
 
 function withTroubles(replica: ReplicaVerdict, troubles: readonly StorageTrouble[]): ReplicaVerdict {
-  const notes = troubles.filter(({ broker }) => broker === replica.broker).map(({ note }) => note)
+  const notes = troubles.filter(({ broker }) => broker === replica.broker).flatMap(({ note }) => note ?? [])
   if (notes.length === 0) return replica
   if (replica.note !== null) notes.unshift(replica.note)
   return { ...replica, note: notes.join('; ') }
@@ -132,13 +138,29 @@ function judgeAcksAll(facts: PartitionFacts): PartitionVerdict['acksAll'] {
     const outside = `a replica outside ${inSyncSites.join(' and ') || 'the ISR'}`
     return rejected(`acks=all is rejected with NOT_ENOUGH_REPLICAS until ${outside} has caught up (${isrText})`)
   }
+  return judgeMargin(facts, required, isrText)
+}
+
+/** A broker stays in the ISR for a while after it has failed, so only the replicas that responded count. */
+function judgeMargin(facts: PartitionFacts, required: number, isrText: string): PartitionVerdict['acksAll'] {
+  const { state, replicas, minInsyncReplicas, sites, move } = facts
+  const isr = state.isr.filter((broker) => replicas.get(broker)?.unreachable === undefined)
+  const unchecked = state.isr.length - isr.length
+  const details = unchecked === 0 ? isrText : `${isrText}; ${count(unchecked, 'in-sync replica')} did not respond`
+  const unknown = (reason: string) => ({
+    accepted: false,
+    text: `it is unknown whether acks=all is accepted, because ${reason} (${details})`
+  })
+  if (!isr.includes(state.leader)) return unknown('the leader cannot be queried')
+  if (!hasEnoughInSync({ ...state, isr }, move, minInsyncReplicas, sites))
+    return unknown('too few replicas can be queried')
   // With min.insync.racks, the outcome depends on which replicas fail, so the partition is only guaranteed to tolerate
   // one failure.
-  const spare = sites === undefined ? inSync - required : 1
-  const text = isBarelyEnough(state.isr, required, sites)
+  const spare = sites === undefined ? isr.length - required : 1
+  const text = isBarelyEnough(isr, required, sites)
     ? 'is accepted, but would be rejected after the loss of one more replica'
     : `is accepted, even after the loss of ${count(spare, 'more replica')}`
-  return { accepted: true, text: `acks=all ${text} (${isrText})` }
+  return { accepted: true, text: `acks=all ${text} (${details})` }
 }
 
 function whatToDo(facts: PartitionFacts, replicas: readonly ReplicaVerdict[]): string[] {

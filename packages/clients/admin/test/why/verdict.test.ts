@@ -101,6 +101,43 @@ describe('the diagnosis of a partition', () => {
     expect(verdict.todo).toEqual([expect.stringContaining('docs/runbooks/records-missing.md')])
   })
 
+  const unreachable = { unreachable: 'nothing listens', offlineDirs: [] }
+
+  test.each([
+    [
+      [1],
+      false,
+      'it is unknown whether acks=all is accepted, because the leader cannot be queried',
+      '1 in-sync replica'
+    ],
+    [[2], true, 'acks=all is accepted, but would be rejected after the loss of one more replica', '1 in-sync replica'],
+    [
+      [2, 3],
+      false,
+      'it is unknown whether acks=all is accepted, because too few replicas can be queried',
+      '2 in-sync replicas'
+    ]
+  ])('does not count the brokers %j toward acks=all if they cannot be queried', (brokers, accepted, text, silent) => {
+    const replicas = Object.fromEntries(brokers.map((broker) => [broker, unreachable]))
+    expect(judge({ isr: [1, 2, 3], replicas }).acksAll).toEqual({
+      accepted,
+      text: `${text} (3 replicas in sync, min.insync.replicas is 2; ${silent} did not respond)`
+    })
+  })
+
+  test.each([
+    ['the leader', 1, [1, 2, 3]],
+    ['an in-sync follower', 2, [1, 2, 3]],
+    ['a lagging follower', 3, [1, 2]]
+  ])('reports a problem if %s cannot be queried and is not fenced', (_, broker, isr) => {
+    const verdict = judge({ isr, replicas: { [broker]: unreachable } })
+    expect(verdict.troubles).toEqual(['a replica could not be checked'])
+    expect(verdict.replicas[broker - 1]!.note).toBe(`broker ${broker} cannot be queried: nothing listens`)
+    expect(verdict.todo).toEqual([
+      `check that broker ${broker} is running and that its advertised address, h:${broker}, is reachable`
+    ])
+  })
+
   test('if no replica is complete, suggests mounting the volume first, before resorting to an unclean election', () => {
     const { replicas, todo } = judge({ leader: -1, isr: [] })
     expect(replicas.map(({ note }) => note)).toEqual(Array.from({ length: 3 }, () => 'it is waiting for a leader'))
