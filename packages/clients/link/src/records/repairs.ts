@@ -10,6 +10,8 @@ import { copiedAgain, diverged, expired, localFailure, tombstonesMissed } from '
 
 /** A broker with outdated metadata can serve an earlier log, but not for long. */
 const CONFIRM_MS = 3000
+/** The controller elects a preferred leader one second after that replica has rejoined the ISR. */
+const PREFERRED_ELECTION_MS = { max: 5000, poll: 100 }
 
 /**
  * Stops copying a partition while `work` runs. Afterwards, the partition is compared with the source before copying
@@ -81,6 +83,8 @@ export function cutDiverged(
     // If a later step fails, the next attempt must not write the same records again.
     const range = `${from} ${to} ${log.lastEpoch}`
     if (mirror.saved?.range !== range) {
+      await waitForPreferredElection(context, mirror, isCurrent)
+      if (!isCurrent()) return
       const count = await context.saves.run(() => saveDiverged(context, mirror, { from, to }, isCurrent))
       mirror.saved = { range, count }
     }
@@ -97,6 +101,24 @@ export function cutDiverged(
     await log.cut(Offset(endOffset), aborted)
     context.meters.diverged.inc(to - from)
   })
+}
+
+/**
+ * A new leader does not know which records its predecessor has saved, and saves them again. A link is often reversed
+ * just after its cluster has restarted, when leadership is about to return to the preferred replicas.
+ */
+async function waitForPreferredElection(
+  { ports: { image, nodeId, clock, local } }: CopyContext,
+  { topicId, partition }: MirrorPartition,
+  isCurrent: () => boolean
+): Promise<void> {
+  const isExpected = (): boolean => {
+    const preferred = image.partition(topicId, partition)?.replicas[0] ?? nodeId
+    return preferred !== nodeId && image.brokers.get(preferred)?.fenced === false
+  }
+  const deadlineMs = clock.monotonicMs() + PREFERRED_ELECTION_MS.max
+  while (isCurrent() && isExpected() && clock.monotonicMs() < deadlineMs && !local.stopping.aborted)
+    await local.pause(PREFERRED_ELECTION_MS.poll)
 }
 
 /**

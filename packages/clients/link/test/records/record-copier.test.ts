@@ -283,6 +283,34 @@ describe('a source that has lost records', () => {
     }).toEqual({ saved: 20, writes: 4, replicas: 3 })
   })
 
+  describe('while another broker is the preferred leader', () => {
+    async function afterLoss(preferred: { fenced: boolean }): Promise<CopyingBroker> {
+      const broker = await copied(['a', 'lost'], { preferred })
+      broker.theirs.truncate(1)
+      broker.theirs.elect()
+      await broker.time.pass(2000)
+      return broker
+    }
+
+    test('a leader that is replaced soon leaves the records to its successor', async () => {
+      const broker = await afterLoss({ fenced: false })
+      broker.loseLeadership()
+      await broker.time.pass(10_000)
+      expect([broker.own.values, savedOf(broker)]).toEqual([['a', 'lost'], []])
+    })
+
+    test('a leader that is not replaced saves the records after a few seconds', async () => {
+      const broker = await afterLoss({ fenced: false })
+      await broker.time.pass(5000)
+      expect([broker.own.values, savedOf(broker)]).toEqual([['a'], ['lost gregor.partition=0 gregor.offset=1']])
+    })
+
+    test('the leader does not wait for a broker that is fenced', async () => {
+      const broker = await afterLoss({ fenced: true })
+      expect([broker.own.values, savedOf(broker)]).toEqual([['a'], ['lost gregor.partition=0 gregor.offset=1']])
+    })
+  })
+
   test('has its mirror truncated at the last epoch that both logs share (KIP-279)', async () => {
     const broker = await copied(['a', 'b'])
     broker.theirs.elect(2)

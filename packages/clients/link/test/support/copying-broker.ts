@@ -38,6 +38,7 @@ import { LogSource, SourceLog } from './log-source.ts'
 
 const topicId = TopicId('orders-id')
 const self = BrokerId(1)
+const other = BrokerId(2)
 
 class OwnLog extends BatchLog {
   /** If set, the followers have stopped at this offset. */
@@ -66,6 +67,8 @@ interface Options {
   /** The topic configs that this cluster's brokers set by default. */
   readonly defaults?: Readonly<Record<string, string>>
   readonly memoryBytes?: number
+  /** If set, another broker in this state is the preferred leader. */
+  readonly preferred?: { readonly fenced: boolean }
 }
 
 /** A broker that leads all partitions of the mirror `orders`, with its controller and its source. */
@@ -91,6 +94,7 @@ export class CopyingBroker {
   #writesInFlight = 0
   readonly #config: object
   readonly #memoryBytes: number
+  readonly #replicas: readonly BrokerId[]
   #collect = (): void => {}
 
   constructor({
@@ -100,9 +104,11 @@ export class CopyingBroker {
     mirror,
     configs = {},
     defaults,
-    memoryBytes = 64 << 20
+    memoryBytes = 64 << 20,
+    preferred
   }: Options = {}) {
     this.#memoryBytes = memoryBytes
+    this.#replicas = preferred === undefined ? [self, other, BrokerId(3)] : [other, self, BrokerId(3)]
     this.source.topic = topic
     const inForce = { 'cleanup.policy': 'delete', 'delete.retention.ms': '86400000', ...defaults, ...configs }
     this.#config = {
@@ -124,7 +130,9 @@ export class CopyingBroker {
       linkRecord('dr', settings as Link),
       mirrorRecord(topicId, { link: 'dr', topicId, hasSourceId: true, state: 'copying', sinceMs: 0, ...mirror })
     ])
-    ;(this.image.brokers as Map<BrokerId, object>).set(self, { id: self })
+    const brokers = this.image.brokers as Map<BrokerId, object>
+    brokers.set(self, { id: self })
+    if (preferred !== undefined) brokers.set(other, { id: other, ...preferred })
   }
 
   /** The first partition's log in this cluster. `theirs` is the same partition's log at the source. */
@@ -183,19 +191,18 @@ export class CopyingBroker {
     this.#replay([mirrorRecord(topicId, { ...this.mirror, ...fields })])
   }
 
+  /** Makes another broker the leader of the first partition. */
+  loseLeadership(): void {
+    this.#replay([this.#withEpoch(0, this.leaderEpoch() + 1, other)])
+  }
+
   #replay(records: readonly MetadataRecord[]): void {
     const delta = this.image.replay(this.image.appliedIndex + 1, records)
     this.copier?.apply(delta)
   }
 
-  #withEpoch(index: number, epoch: number): MetadataRecord {
-    const replicas = {
-      replicas: [self, BrokerId(2), BrokerId(3)],
-      isr: [self],
-      elr: [],
-      lastKnownElr: [],
-      leader: self
-    }
+  #withEpoch(index: number, epoch: number, leader = self): MetadataRecord {
+    const replicas = { replicas: this.#replicas, isr: [leader], elr: [], lastKnownElr: [], leader }
     const epochs = { leaderEpoch: LeaderEpoch(epoch), partitionEpoch: PartitionEpoch(epoch) }
     return { type: 'partition', topicId, partition: PartitionIndex(index), ...replicas, ...epochs }
   }
