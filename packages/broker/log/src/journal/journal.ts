@@ -15,6 +15,12 @@ const CHECKPOINT_CONCURRENCY = 2
  */
 const GROWTH_BYTES_MAX = 1024 * 1024
 const GROWTHS_PER_FILE = 64
+/**
+ * A write is padded with zeros to the end of its last page. A reused file has often left the page cache, and the kernel
+ * must read an uncached page from the disk before it can overwrite only part of it.
+ */
+const PAGE_BYTES = 4096
+const ZERO_PAGE = Buffer.alloc(PAGE_BYTES)
 
 export interface JournalOptions {
   readonly fileSystem: FileSystem
@@ -199,7 +205,8 @@ export class Journal {
     const bytes = chunks.reduce((sum, chunk) => sum + chunk.length, 0)
     const end = file.sizeBytes + bytes
     const growth = this.#growthBehind(file, end)
-    if (growth > 0) chunks.push(Buffer.alloc(growth))
+    const zeros = growth > 0 ? Buffer.alloc(growth) : pagePadding(file, end)
+    if (zeros.length > 0) chunks.push(zeros)
     await file.handle.write(chunks, file.sizeBytes)
     const isNew = file.sizeBytes === 0
     if (isNew) await this.#options.fileSystem.syncDirectory(this.#options.directory)
@@ -279,6 +286,12 @@ export class Journal {
       if (pending.size > 0) await resumed
     }
   }
+}
+
+/** Returns the zeros from `end` to the end of its page, or no bytes if they would make the file grow. */
+function pagePadding(file: JournalFile, end: number): Buffer {
+  const pageEnd = Math.ceil(end / PAGE_BYTES) * PAGE_BYTES
+  return ZERO_PAGE.subarray(0, pageEnd <= file.preparedBytes ? pageEnd - end : 0)
 }
 
 /** Dequeues the entries for the next block. Always takes at least one. */
