@@ -1,6 +1,7 @@
 import { join } from 'node:path'
-import { asError, type FileHandle, type FileSystem, type Logger, transientErrorCode } from '@gregor/base'
+import { asError, BLOCK_BYTES, type FileHandle, type FileSystem, type Logger, transientErrorCode } from '@gregor/base'
 import { forEachBounded } from '../concurrency.ts'
+import { bytesToNextBlock } from '../files/direct-io.ts'
 import { JOURNAL_SPARE_FILE, JOURNAL_SUFFIX, offsetFileName } from '../layout.ts'
 import { encodeBlock, type JournalEntry } from './journal-block.ts'
 
@@ -15,12 +16,7 @@ const CHECKPOINT_CONCURRENCY = 2
  */
 const GROWTH_BYTES_MAX = 1024 * 1024
 const GROWTHS_PER_FILE = 64
-/**
- * A write is padded with zeros to the end of its last page. A reused file has often left the page cache, and the kernel
- * must read an uncached page from the disk before it can overwrite only part of it.
- */
-const PAGE_BYTES = 4096
-const ZERO_PAGE = Buffer.alloc(PAGE_BYTES)
+const ZERO_PAGE = Buffer.alloc(BLOCK_BYTES)
 
 export interface JournalOptions {
   readonly fileSystem: FileSystem
@@ -288,10 +284,13 @@ export class Journal {
   }
 }
 
-/** Returns the zeros from `end` to the end of its page, or no bytes if they would make the file grow. */
+/**
+ * Returns the zeros from `end` to the end of its page, or no bytes if they would make the file grow. A reused file has
+ * often left the page cache, and the kernel must read an uncached page before it can overwrite only part of it.
+ */
 function pagePadding(file: JournalFile, end: number): Buffer {
-  const pageEnd = Math.ceil(end / PAGE_BYTES) * PAGE_BYTES
-  return ZERO_PAGE.subarray(0, pageEnd <= file.preparedBytes ? pageEnd - end : 0)
+  const bytes = bytesToNextBlock(end)
+  return ZERO_PAGE.subarray(0, end + bytes <= file.preparedBytes ? bytes : 0)
 }
 
 /** Dequeues the entries for the next block. Always takes at least one. */
