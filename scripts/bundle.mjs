@@ -8,6 +8,7 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { rolldown } from 'rolldown'
 import { bundleConsole } from './bundle/console.mjs'
+import { constantImports } from './bundle/constant-imports.mjs'
 import { groups } from './bundle/groups.mjs'
 import { licenses } from './bundle/licenses.mjs'
 import { libraries } from './bundle/libraries.mjs'
@@ -28,6 +29,8 @@ const compiled = (path) => join(root, 'packages', path)
 const beside = Object.keys(require('../package.json').dependencies)
 /** These modules are optional native parts of ssh2 and pg, or serve grpc-js features that Gregor does not use. */
 const unused = ['cpu-features', './crypto/build/Release/sshcrypto.node', 'pg-native', '@grpc/proto-loader']
+/** The chunks that contain the code for handling requests. */
+const requestPath = ['broker', 'core', 'node']
 
 await merge({
   cli: compiled('apps/server/dist/cli.js'),
@@ -87,6 +90,7 @@ async function merge(input) {
       { name: 'what-stays-outside', resolveId: outside },
       omitUnusedModules,
       licenses('licenses.txt'),
+      constantImports,
       minifyChunks({
         traceable: ['basics', 'broker', 'cli', 'core', 'host', 'index', 'node', 'test-cluster', 'testing']
       }),
@@ -97,6 +101,8 @@ async function merge(input) {
     dir: staging,
     format: 'cjs',
     strict: true,
+    // The global Buffer is a getter, which V8 calls on every use.
+    intro: ({ name }) => (requestPath.includes(name) ? 'const { Buffer } = require("node:buffer");' : ''),
     // Jest rejects import() unless it runs with --experimental-vm-modules.
     dynamicImportInCjs: false,
     sourcemap: true,

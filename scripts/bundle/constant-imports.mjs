@@ -1,0 +1,56 @@
+import { RolldownMagicString } from 'rolldown'
+
+const chunkImport = /^const ([\w$]+) = require\("\.\/[^"]+"\);$/gm
+const exportGetter =
+  /^Object\.defineProperty\(exports, "([\w$]+)", \{\s+enumerable: true,\s+get: function \(\) \{\s+return ([\w$]+);\s+\}\s+\}\);$/gm
+/** Rolldown uses `var` for classes, its own helpers and the wrappers of CommonJS modules. */
+const constantDeclaration =
+  /^(?:(?:const|(?:async )?function\*?) ([\w$]+)|var ([\w$]+) = (?:class\b|\/\* @__PURE__|\())/gm
+
+/**
+ * A plugin that makes each chunk read its imports from other chunks once, when it loads. By default, rolldown calls a
+ * getter on every use of an import. V8 stores an object with hundreds of getters as a hash table, so even optimized
+ * code has to look up and call the getter each time (ADR 0007).
+ *
+ * The build fails if an import could change after it has been read.
+ */
+export const constantImports = {
+  name: 'constant-imports',
+  renderChunk(source, chunk, _options, { chunks }) {
+    rejectCycles(chunk.fileName, chunks)
+    const text = new RolldownMagicString(source)
+    assignExports(text, source, chunk.fileName)
+    for (const statement of source.matchAll(chunkImport)) readOnce(text, source, statement)
+    return { code: text.toString(), map: text.generateMap({ hires: 'boundary' }).toString() }
+  }
+}
+
+/** In a cycle, one of the chunks would read its imports before the other one has exported them. */
+function rejectCycles(fileName, chunks) {
+  const imported = new Set(chunks[fileName].imports)
+  for (const name of imported) for (const next of chunks[name]?.imports ?? []) imported.add(next)
+  if (imported.has(fileName))
+    throw new Error(`${fileName} imports itself through other chunks: change the groups in scripts/bundle/groups.mjs`)
+}
+
+function assignExports(text, source, fileName) {
+  const constants = new Set(Array.from(source.matchAll(constantDeclaration), (match) => match[1] ?? match[2]))
+  for (const { 0: getter, 1: exported, 2: local, index } of source.matchAll(exportGetter)) {
+    if (!constants.has(local))
+      throw new Error(`${fileName} exports the variable ${local}: export a constant or a function instead`)
+    text.overwrite(index, index + getter.length, `exports.${exported} = ${local};`)
+  }
+}
+
+/** Replaces each `chunk.name` with a constant that is declared right after the chunk's `require` statement. */
+function readOnce(text, source, { 0: statement, 1: chunk, index }) {
+  const constantFor = (name) => `${chunk}$$${name}`
+  const names = new Set()
+  const uses = new RegExp(String.raw`(?<![\w$])${chunk.replaceAll('$', '\\$')}\.([\w$]+)`, 'g')
+  for (const { 0: use, 1: name, index: position } of source.matchAll(uses)) {
+    names.add(name)
+    text.overwrite(position, position + use.length, constantFor(name))
+  }
+  const bindings = Array.from(names, (name) => `${name}: ${constantFor(name)}`)
+  text.appendLeft(index + statement.length, ` const { ${bindings.join(', ')} } = ${chunk};`)
+}
