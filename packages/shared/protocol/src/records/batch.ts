@@ -1,4 +1,5 @@
 import { combineCrc32c, COMBINED_BYTES_MIN, crc32cOfRange } from '../crc32c.ts'
+import { readInt16BE, readInt32BE, readUInt32BE } from '../wire/big-endian.ts'
 import { readInt64, writeInt64 } from '../wire/int64.ts'
 import { ATTRIBUTE, BATCH, BATCH_HEADER_BYTES, BATCH_OVERHEAD_BYTES } from './layout.ts'
 
@@ -7,23 +8,23 @@ import { ATTRIBUTE, BATCH, BATCH_HEADER_BYTES, BATCH_OVERHEAD_BYTES } from './la
  * int64 beyond 2^53 is rounded, but `validateProduceBatch` rejects batches that contain such values.
  */
 export const baseOffsetOf = (buffer: Buffer, at = 0): number => readInt64(buffer, at + BATCH.BASE_OFFSET)
-export const leaderEpochOf = (buffer: Buffer, at = 0): number => buffer.readInt32BE(at + BATCH.LEADER_EPOCH)
+export const leaderEpochOf = (buffer: Buffer, at = 0): number => readInt32BE(buffer, at + BATCH.LEADER_EPOCH)
 export const magicOf = (buffer: Buffer, at = 0): number => buffer.readInt8(at + BATCH.MAGIC)
-export const crcOf = (buffer: Buffer, at = 0): number => buffer.readUInt32BE(at + BATCH.CRC)
-export const attributesOf = (buffer: Buffer, at = 0): number => buffer.readInt16BE(at + BATCH.ATTRIBUTES)
-export const lastOffsetDeltaOf = (buffer: Buffer, at = 0): number => buffer.readInt32BE(at + BATCH.LAST_OFFSET_DELTA)
+export const crcOf = (buffer: Buffer, at = 0): number => readUInt32BE(buffer, at + BATCH.CRC)
+export const attributesOf = (buffer: Buffer, at = 0): number => readInt16BE(buffer, at + BATCH.ATTRIBUTES)
+export const lastOffsetDeltaOf = (buffer: Buffer, at = 0): number => readInt32BE(buffer, at + BATCH.LAST_OFFSET_DELTA)
 const baseTimestampOf = (buffer: Buffer, at = 0): number => readInt64(buffer, at + BATCH.BASE_TIMESTAMP)
 export const maxTimestampOf = (buffer: Buffer, at = 0): number => readInt64(buffer, at + BATCH.MAX_TIMESTAMP)
 export const producerIdOf = (buffer: Buffer, at = 0): number => readInt64(buffer, at + BATCH.PRODUCER_ID)
-export const producerEpochOf = (buffer: Buffer, at = 0): number => buffer.readInt16BE(at + BATCH.PRODUCER_EPOCH)
-export const baseSequenceOf = (buffer: Buffer, at = 0): number => buffer.readInt32BE(at + BATCH.BASE_SEQUENCE)
-export const recordCountOf = (buffer: Buffer, at = 0): number => buffer.readInt32BE(at + BATCH.COUNT)
+export const producerEpochOf = (buffer: Buffer, at = 0): number => readInt16BE(buffer, at + BATCH.PRODUCER_EPOCH)
+export const baseSequenceOf = (buffer: Buffer, at = 0): number => readInt32BE(buffer, at + BATCH.BASE_SEQUENCE)
+export const recordCountOf = (buffer: Buffer, at = 0): number => readInt32BE(buffer, at + BATCH.COUNT)
 
 export const lastOffsetOf = (buffer: Buffer, at = 0): number => baseOffsetOf(buffer, at) + lastOffsetDeltaOf(buffer, at)
 
 /** The total size of the batch according to its length field. Only the first 12 bytes need to be available. */
 export const batchBytesOf = (buffer: Buffer, at = 0): number =>
-  buffer.readInt32BE(at + BATCH.LENGTH) + BATCH_OVERHEAD_BYTES
+  readInt32BE(buffer, at + BATCH.LENGTH) + BATCH_OVERHEAD_BYTES
 
 export const compressionOf = (attributes: number): number => attributes & ATTRIBUTE.COMPRESSION_MASK
 export const isTransactional = (attributes: number): boolean => (attributes & ATTRIBUTE.TRANSACTIONAL) !== 0

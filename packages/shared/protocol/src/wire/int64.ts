@@ -1,3 +1,5 @@
+import { readInt32BE, readUInt32BE } from './big-endian.ts'
+
 /** Clients send 2^63 - 1 to mean "none" or "all". The codec represents this value as the nearest double, 2^63. */
 export const INT64_MAX = 2 ** 63
 
@@ -12,7 +14,7 @@ export const UPPER_HALF_LIMIT = 2 ** 21
 
 /** Reads a big-endian int64 as a number. It is exact within ±2^53 and rounded beyond that. */
 export function readInt64(bytes: Buffer, at: number): number {
-  return bytes.readInt32BE(at) * TWO_TO_32 + bytes.readUInt32BE(at + 4)
+  return readInt32BE(bytes, at) * TWO_TO_32 + readUInt32BE(bytes, at + 4)
 }
 
 export function writeInt64(bytes: Buffer, at: number, value: number): void {
