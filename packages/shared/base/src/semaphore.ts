@@ -17,16 +17,29 @@ export class Semaphore {
     }
   }
 
+  /** Like `run`, but calls `work` synchronously if a permit is free, which takes fewer promises. */
+  async runNow<Value>(work: () => Promise<Value>): Promise<Value> {
+    if (this.#running >= this.#permits) return this.run(work)
+    this.#running++
+    try {
+      return await work()
+    } finally {
+      this.#release()
+    }
+  }
+
   /** Resolves with a function that releases the permit. That function must be called exactly once. */
   async acquire(): Promise<() => void> {
     if (this.#running >= this.#permits) await new Promise<void>((resolve) => this.#waiting.push(resolve))
     else this.#running++
-    return () => {
-      // Hand the permit to the next waiter.
-      const next = this.#waiting.shift()
-      if (next === undefined) this.#running--
-      else next()
-    }
+    return () => this.#release()
+  }
+
+  /** Hands the permit to the next waiter, if there is one. */
+  #release(): void {
+    const next = this.#waiting.shift()
+    if (next === undefined) this.#running--
+    else next()
   }
 }
 

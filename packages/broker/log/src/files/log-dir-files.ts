@@ -85,7 +85,7 @@ export function boundedFiles(inner: FileSystem, dirOf: LogDirFiles['dirOf'], ope
   return wrapFileSystem(inner, ({ kind, path }, work) => {
     const dir = dirOf(path)
     if (dir === undefined) return work()
-    if (RECORD_WRITES.has(kind)) return all.of(dir).run(work)
+    if (RECORD_WRITES.has(kind)) return all.of(dir).runNow(work)
     return others.of(dir).run(() => all.of(dir).run(work))
   })
 }
