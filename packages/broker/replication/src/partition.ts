@@ -102,6 +102,7 @@ export interface LeaderAppend {
 export class Partition {
   readonly #ports: PartitionPorts
   readonly identity: LogIdentity
+  readonly name: string
   readonly state: PartitionState
   readonly meters: TopicMeters
   settings: LogConfig
@@ -156,6 +157,7 @@ export class Partition {
     const { self, meters } = ports.context
     this.#ports = ports
     this.identity = start.identity
+    this.name = `${start.identity.topic}-${start.identity.partition}`
     this.state = new PartitionState(self.brokerId)
     this.meters = meters.topic(start.identity.topic)
     this.settings = start.settings
@@ -169,10 +171,6 @@ export class Partition {
 
   get index(): PartitionIndex {
     return this.identity.partition
-  }
-
-  get name(): string {
-    return `${this.identity.topic}-${this.identity.partition}`
   }
 
   /** The leader state, or undefined if this broker is not the leader. */

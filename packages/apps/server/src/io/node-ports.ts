@@ -1,4 +1,5 @@
 import { randomBytes, randomInt } from 'node:crypto'
+import { performance } from 'node:perf_hooks'
 import type { Clock, Random, Scheduler } from '@gregor/base'
 
 export const nodeClock: Clock = {

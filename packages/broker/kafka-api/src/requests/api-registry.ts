@@ -54,7 +54,7 @@ export class ApiRegistry {
   private readonly byKey: ReadonlyMap<number, ServedApi>
 
   constructor(apis: readonly ServedApi[]) {
-    this.byKey = new Map(apis.map((served) => [served.api.key, served]))
+    this.byKey = new Map(apis.map((served) => [served.api.key, withCommonShape(served)]))
     invariant(this.byKey.size === apis.length, 'two handlers have the same API key', {
       keys: apis.map(({ api }) => api.key)
     })
@@ -68,6 +68,11 @@ export class ApiRegistry {
   [Symbol.iterator](): IterableIterator<ServedApi> {
     return this.byKey.values()
   }
+}
+
+/** Objects that were built with spread syntax differ in shape, so each new kind of request would deoptimize dispatch. */
+function withCommonShape({ api, handler, access, betweenBrokers = false }: ServedApi): ServedApi {
+  return { api, handler, access, betweenBrokers }
 }
 
 /** Intercepts client requests before they reach their handlers. `image` is always this broker's latest metadata. */

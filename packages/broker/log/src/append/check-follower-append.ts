@@ -34,10 +34,10 @@ function faultOf(
   allowsGaps: boolean
 ): AppendRefusal | undefined {
   if (!hasValidCrc(records, header.position)) {
-    return corrupt(state, `the leader's batch at offset ${header.baseOffset} does not match its CRC`)
+    return corrupt(state, `${describeBatch(header)} does not match its CRC`)
   }
   if (header.lastOffset < header.baseOffset) {
-    return corrupt(state, `the leader's batch at offset ${header.baseOffset} ends at ${header.lastOffset}`)
+    return corrupt(state, `${describeBatch(header)} ends at ${header.lastOffset}`)
   }
   if (holdsStartOfEmptyLog(state, header)) return undefined
   // The leader's log has gaps only where it was compacted. Any other gap means that records were lost in transit.
@@ -48,7 +48,7 @@ function faultOf(
   }
   const { latestEpoch } = state.epochs
   if (header.leaderEpoch < latestEpoch || header.leaderEpoch < 0) {
-    const message = `the leader's batch at offset ${header.baseOffset} has epoch ${header.leaderEpoch}, but ${logName(state)} has epoch ${latestEpoch}`
+    const message = `${describeBatch(header)} has epoch ${header.leaderEpoch}, but ${logName(state)} has epoch ${latestEpoch}`
     return { code: ErrorCode.FENCED_LEADER_EPOCH, message }
   }
   return undefined
@@ -66,6 +66,11 @@ function isEmpty(state: LogState): boolean {
   return (
     state.segments.length === 1 && activeSegment(state).sizeBytes === 0 && state.logStartOffset === state.logEndOffset
   )
+}
+
+/** If several branches format the same number inline, V8 does so in front of them, even for a valid batch. */
+function describeBatch({ baseOffset }: BatchHeader): string {
+  return `the leader's batch at offset ${baseOffset}`
 }
 
 function corrupt(state: LogState, what: string): AppendRefusal {

@@ -121,7 +121,7 @@ export class PushSession implements FollowerSession {
   }
 
   /** Creates a push that includes the current high watermark and log start offset. */
-  push(what: Pick<PushInput, 'records' | 'part' | 'errorCode'>): PushInput {
+  push({ records, part, errorCode }: Pick<PushInput, 'records' | 'part' | 'errorCode'>): PushInput {
     const { highWatermark, logStartOffset, tierEndOffset, mayHaveGaps } = this.partition.openLog
     this.sentHighWatermark = highWatermark
     this.sentLogStartOffset = logStartOffset
@@ -133,8 +133,10 @@ export class PushSession implements FollowerSession {
       highWatermark,
       logStartOffset,
       tierEndOffset: Math.max(0, tierEndOffset),
-      gapsFrom: mayHaveGaps && what.records !== undefined ? this.readOffset : undefined,
-      ...what
+      gapsFrom: mayHaveGaps && records !== undefined ? this.readOffset : undefined,
+      records,
+      part,
+      errorCode
     }
   }
 }

@@ -1,7 +1,7 @@
 import type { Scheduler } from '@gregor/base'
 
-// Capture this at load time, so that a test's fake timers cannot stall in-process brokers.
-const { queueMicrotask } = globalThis
+/** Node's `queueMicrotask` costs more than a promise callback, and a test's fake timers can replace it. */
+const resolved = Promise.resolve()
 
 /** Coalesces requests to run a task. The task runs once, no matter how often it was scheduled since its last run. */
 export class DeferredTask {
@@ -21,10 +21,7 @@ export class DeferredTask {
     this.#asked = true
     if (this.#endsTurn) return
     this.#endsTurn = true
-    this.#scheduler.defer(() => {
-      this.#endsTurn = false
-      this.#run()
-    })
+    this.#scheduler.defer(this.#afterTurn)
   }
 
   /**
@@ -35,10 +32,17 @@ export class DeferredTask {
     this.#asked = true
     if (this.#endsCallback) return
     this.#endsCallback = true
-    queueMicrotask(() => {
-      this.#endsCallback = false
-      this.#run()
-    })
+    void resolved.then(this.#afterCallback)
+  }
+
+  readonly #afterTurn = (): void => {
+    this.#endsTurn = false
+    this.#run()
+  }
+
+  readonly #afterCallback = (): void => {
+    this.#endsCallback = false
+    this.#run()
   }
 
   #run(): void {
