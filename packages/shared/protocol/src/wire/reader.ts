@@ -1,4 +1,5 @@
 import { uuidFromBytes } from '@gregor/base'
+import { readInt16BE, readInt32BE } from './big-endian.ts'
 import { TWO_TO_32, UPPER_HALF_LIMIT } from './int64.ts'
 import { ARRAY_ELEMENTS_MAX, MESSAGE_ELEMENTS_MAX, TAGGED_FIELDS_MAX } from './limits.ts'
 import { malformed } from './protocol-error.ts'
@@ -54,19 +55,15 @@ export class Reader {
   }
 
   int16(): number {
-    const at = this.take(2)
-    return ((this.buffer[at]! << 24) >> 16) | this.buffer[at + 1]!
+    return readInt16BE(this.buffer, this.take(2))
   }
 
   uint16(): number {
-    const at = this.take(2)
-    return (this.buffer[at]! << 8) | this.buffer[at + 1]!
+    return this.int16() & 0xffff
   }
 
   int32(): number {
-    const at = this.take(4)
-    const { buffer } = this
-    return (buffer[at]! << 24) | (buffer[at + 1]! << 16) | (buffer[at + 2]! << 8) | buffer[at + 3]!
+    return readInt32BE(this.buffer, this.take(4))
   }
 
   /** Reads an int64. Rejects values that a double cannot represent exactly, except INT64_MAX and INT64_MIN. */
