@@ -1,11 +1,10 @@
 import { RolldownMagicString } from 'rolldown'
+import { assignedNames } from './assigned-names.mjs'
 
 const chunkImport = /^const ([\w$]+) = require\("\.\/[^"]+"\);$/gm
 const exportGetter =
   /^Object\.defineProperty\(exports, "([\w$]+)", \{\s+enumerable: true,\s+get: function \(\) \{\s+return ([\w$]+);\s+\}\s+\}\);$/gm
-/** Rolldown uses `var` for classes, its own helpers and the wrappers of CommonJS modules. */
-const constantDeclaration =
-  /^(?:(?:const|(?:async )?function\*?) ([\w$]+)|var ([\w$]+) = (?:class\b|\/\* @__PURE__|\())/gm
+const constDeclaration = /^const ([\w$]+)/gm
 
 /**
  * A plugin that makes each chunk read its imports from other chunks once, when it loads. By default, rolldown calls a
@@ -34,9 +33,11 @@ function rejectCycles(fileName, chunks) {
 }
 
 function assignExports(text, source, fileName) {
-  const constants = new Set(Array.from(source.matchAll(constantDeclaration), (match) => match[1] ?? match[2]))
+  const constants = new Set(Array.from(source.matchAll(constDeclaration), (match) => match[1]))
+  let assigned
   for (const { 0: getter, 1: exported, 2: local, index } of source.matchAll(exportGetter)) {
-    if (!constants.has(local))
+    // Rolldown uses `var` for classes and its own helpers, so the declaration does not show whether an export changes.
+    if (!constants.has(local) && (assigned ??= assignedNames(source)).has(local))
       throw new Error(`${fileName} exports the variable ${local}: export a constant or a function instead`)
     text.overwrite(index, index + getter.length, `exports.${exported} = ${local};`)
   }

@@ -53,8 +53,14 @@ test('functions, classes and constants are imported without getters', async () =
   expect(await readFile(join(directory, 'out/main.cjs'), 'utf8')).not.toContain('require_shared.')
 })
 
-test('the build fails if a chunk exports a variable', async () => {
-  const shared = 'export let count = 0; export function increment() { count++ }'
+test.each([
+  ['let count = 0', 'count++'],
+  ['var count = /* @__PURE__ */ Number(0)', 'count += 1'],
+  ['var count = class {}', '[, count = 1] = process.argv'],
+  ['function count() {}', '({ env: { ...count } } = process)'],
+  ['let count', 'for (count of process.argv);']
+])('the build fails if a chunk exports `%s` and runs `%s`', async (declaration, assignment) => {
+  const shared = `export ${declaration}; export function increment() { ${assignment} }`
   const main = "import { count, increment } from './shared.js'; increment(); console.log(count)"
   expect(await bundle({ main, shared })).toMatchObject({
     code: 1,
