@@ -82,6 +82,6 @@ export const replicationKeys = configKeys({
   'fetch.max.bytes': intKey({
     defaultValue: 57_671_680,
     min: 1024,
-    doc: 'The maximum size of a fetch response. The limit may be exceeded if the first batch alone is larger.'
+    doc: 'The maximum size of a fetch response. The limit may be exceeded if the first batch alone is larger. A response is also limited by the free memory, to 6 MiB with the default gregor.memory.max.bytes.'
   })
 })
