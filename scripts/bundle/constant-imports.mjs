@@ -38,7 +38,10 @@ function assignExports(text, source, fileName) {
   for (const { 0: getter, 1: exported, 2: local, index } of source.matchAll(exportGetter)) {
     // Rolldown uses `var` for classes and its own helpers, so the declaration does not show whether an export changes.
     if (!constants.has(local) && (assigned ??= assignedNames(source)).has(local))
-      throw new Error(`${fileName} exports the variable ${local}: export a constant or a function instead`)
+      throw new Error(
+        `${fileName} exports ${local} and assigns to a variable with that name. ` +
+          'Export a constant or a function instead, or rename the variable if it is a different one.'
+      )
     text.overwrite(index, index + getter.length, `exports.${exported} = ${local};`)
   }
 }

@@ -64,7 +64,7 @@ test.each([
   const main = "import { count, increment } from './shared.js'; increment(); console.log(count)"
   expect(await bundle({ main, shared })).toMatchObject({
     code: 1,
-    stderr: expect.stringContaining('shared.cjs exports the variable count')
+    stderr: expect.stringContaining('shared.cjs exports count and assigns to a variable with that name')
   })
 })
 
