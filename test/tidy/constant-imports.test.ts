@@ -68,6 +68,17 @@ test.each([
   })
 })
 
+test('the build suggests a rename if an unrelated variable has the name of an export', async () => {
+  const shared = `
+    export function count() { return 1 }
+    export function length(values) { let count = 0; for (const _ of values) count++; return count }`
+  const main = "import { count, length } from './shared.js'; console.log(count(), length(process.argv))"
+  expect(await bundle({ main, shared })).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('rename the variable if it is a different one')
+  })
+})
+
 test('the build fails if chunks import each other', async () => {
   const even = "import { isOdd } from './odd.js'; export const isEven = (n) => n === 0 || isOdd(n - 1)"
   const odd = "import { isEven } from './even.js'; export const isOdd = (n) => n !== 0 && isEven(n - 1)"
