@@ -24,10 +24,7 @@ export interface Stage {
   readonly killAfterwards: (id: number) => void
 }
 
-/**
- * `pages` lists the docs/operate sections and runbooks that the test follows. `test/tidy` checks that every section and
- * runbook has a test.
- */
+/** `pages` lists the docs/operate sections and runbooks that the test follows. */
 export type Procedure = (pages: readonly string[], title: string, steps: (stage: Stage) => Promise<void>) => void
 
 /**
