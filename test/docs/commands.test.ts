@@ -23,7 +23,7 @@ const elsewhere: Readonly<Record<string, { readonly why: string; readonly by: st
   logins: { why: 'needs a cluster at which clients log in', by: 'test/interop/sasl.test.ts' },
   bucket: { why: 'needs a bucket', by: 'test/tier/commands.test.ts' },
   'kafka-host': { why: 'needs Apache Kafka data directories', by: 'test/interop/migrate.test.ts' },
-  simulator: { why: 'takes minutes to an hour', by: '.ci/run' },
+  simulator: { why: 'takes minutes to an hour', by: '.ci/full' },
   consistency: { why: 'takes minutes to half an hour', by: 'test/consistency/consistency.test.ts' },
   'raft-example': {
     why: 'talks to a person at three terminals',

@@ -14,10 +14,7 @@ import { repository } from '../support/sources.ts'
 import { until } from '../support/until.ts'
 
 const megabyte = 1_000_000
-/**
- * This timeout is meant only to detect hangs. CI runs this suite at a low priority, and an install from git compiles
- * the whole project.
- */
+/** This timeout is meant only to detect hangs. An install from git compiles the whole project. */
 const INSTALL_MS = 900_000
 const here = join(repository, 'test/package')
 

@@ -1,21 +1,22 @@
-import { writeFileSync } from 'node:fs'
-import { fileURLToPath } from 'node:url'
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { allMutants } from '../mutants/all-mutants.ts'
 import type { Mutant } from '../mutants/mutant.ts'
 import { mutantsPage, type MutantResult, resultLine, summary } from '../mutants/report.ts'
+import { root } from './compiled-code.ts'
 import { mutantProblems } from './mutant-check.ts'
 import { MutantRunner } from './mutant-runner.ts'
 import { SuiteRunner } from './suite-runner.ts'
 
 const usage = 'npm test -- mutants [--check] [--only NAME]... [--simulate] [--seeds N] [--jobs N]'
-const page = fileURLToPath(new URL('../../../../../docs/reference/mutants.md', import.meta.url))
+const page = join(root, '.tmp', 'mutants.md')
 /** The real-time limit for one seed. A seed normally takes a fraction of a second. */
 const SEED_MS_MAX = 30_000
 
 process.exitCode = await main()
 
-/** Tests the mutants and returns the exit code. A run that covers all mutants also writes the reference page. */
+/** Tests the mutants and returns the exit code. A run that covers all mutants also writes a page of results. */
 async function main(): Promise<number> {
   const { values } = parseArgs({
     options: {
@@ -36,7 +37,11 @@ async function main(): Promise<number> {
     mutant.outside === undefined || values.simulate ? simulator.try(mutant) : suites.try(mutant, mutant.outside.suite)
   const results = await tryAll(mutants, { tryOne, jobs })
   console.log(summary(results, { seedsMax }))
-  if (mutants === allMutants && !values.simulate) writeFileSync(page, mutantsPage(results, { seedsMax }))
+  if (mutants === allMutants && !values.simulate) {
+    mkdirSync(dirname(page), { recursive: true })
+    writeFileSync(page, mutantsPage(results, { seedsMax }))
+    console.log(`The results are in ${page}`)
+  }
   return results.every(({ outcome }) => outcome === 'caught') ? 0 : 1
 }
 

@@ -2,8 +2,8 @@ import { describe, expect, test } from '@jest/globals'
 import { allMutants } from '../../src/mutants/all-mutants.ts'
 
 /**
- * CI checks that the mutants match the code (`npm test -- mutants --check`). That check is separate, so renaming
- * something in the code does not make this test fail.
+ * .ci/full checks that the mutants match the code (`npm test -- mutants --check`). That check is separate, so renaming
+ * something in the code does not fail the gate.
  */
 describe('the planted bugs', () => {
   test('there are many mutants, and each has a unique name', () => {
