@@ -1,9 +1,9 @@
+import { version } from '@gregor/base/version'
 import { addCommandsFor, addMigrate, addOperatorCommands } from '@gregor/cli'
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander'
 import type { DevOptions } from './dev/command.ts'
 import { commitNativeMemoryOnDemand } from './io/native-allocator.ts'
 import type { RecoverOptions } from './recover/command.ts'
-import { version } from './version.ts'
 
 const USAGE_EXIT_CODE = 2
 

@@ -1,4 +1,5 @@
 import { addressText } from '@gregor/base'
+import { version as release } from '@gregor/base/version'
 import { type Api, decodeResponse, encodeRequest, ErrorCode } from '@gregor/protocol'
 import { ApiVersionsApi, type ApiVersionsResponse } from '@gregor/protocol/messages/api-versions'
 import { BrokerTooOldError, KafkaError } from './errors.ts'
@@ -27,7 +28,7 @@ export async function handshake(
   version = API_VERSIONS_VERSION
 ): Promise<ApiVersionsResponse> {
   const { clientId } = wire
-  const message = version === 0 ? {} : { clientSoftwareName: 'gregor-cli', clientSoftwareVersion: '0.1.0' }
+  const message = version === 0 ? {} : { clientSoftwareName: 'gregor-cli', clientSoftwareVersion: release }
   const frame = await wire.exchange((correlationId) =>
     encodeRequest(ApiVersionsApi, { correlationId, clientId, version, message })
   )

@@ -1,6 +1,6 @@
 import { type InputField, type Operation, permissionText, routeOf } from '@gregor/admin'
 import * as s from '@gregor/admin/schema'
-import { version } from '../version.ts'
+import { version } from '@gregor/base/version'
 
 export const errorStatuses = {
   400: 'The input is invalid, or Kafka rejected it.',

@@ -8,6 +8,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 
 const repository = fileURLToPath(new URL('../../../../..', import.meta.url))
 const bin = join(repository, 'packages', 'apps', 'server', 'bin', 'gregor.cjs')
+const { version } = JSON.parse(readFileSync(join(repository, 'package.json'), 'utf8')) as { version: string }
 const directory = mkdtempSync(join(tmpdir(), 'gregor-bin-'))
 const probe = join(directory, 'probe.cjs')
 
@@ -87,9 +88,14 @@ describe('lazy loading in the gregor command', () => {
     expect(run.others).toEqual([])
   })
 
+  test('--version prints the version of the package, which is the newest release in the changelog', () => {
+    expect(gregor(['--version']).output).toBe(`${version}\n`)
+    expect(/^## (\S+)/m.exec(readFileSync(join(repository, 'CHANGELOG.md'), 'utf8'))?.[1]).toBe(version)
+  })
+
   test('--version loads no broker code even without the bundle', () => {
     const run = gregor(['--version'], { GREGOR_BUNDLE: 'off' })
-    expect(run.output).toBe('0.1.0\n')
+    expect(run.output).toBe(`${version}\n`)
     expect(run.own).toEqual(inClone)
     expect(packagesOf(run)).toEqual(['commander'])
   })

@@ -1,6 +1,7 @@
 import { lookup } from 'node:dns/promises'
 import { join } from 'node:path'
 import { isAnyHost } from '@gregor/base'
+import { version } from '@gregor/base/version'
 import { HttpService, type KafkaListener, serveRequest } from '@gregor/http/server'
 import { localUse } from '../../config/local-use.ts'
 import type { NodeConfig } from '../../config/node-config.ts'
@@ -9,7 +10,6 @@ import type { NodeTls } from '../../io/open-tls.ts'
 import type { HttpParts, OpenHttp } from '../../node/lazy-http.ts'
 import { httpConnectionsMax } from '../../node/plan-descriptors.ts'
 import { services } from '../../services/table.ts'
-import { version } from '../../version.ts'
 import type { Wiring } from '../wiring.ts'
 
 interface Surroundings extends Omit<Wiring, 'http' | 'metadataDir'> {
