@@ -16,10 +16,14 @@ const stamp = join(modules, '.installed')
 /** Returns the value to use for GREGOR_NODE. */
 export function fastNode() {
   if (process.env.GREGOR_NODE) return process.env.GREGOR_NODE
-  if (isFastNode(process.versions.node)) return process.execPath
+  return isFastNode(process.versions.node) ? process.execPath : (pinnedNode() ?? process.execPath)
+}
+
+/** Returns the Node that the lock file names, or undefined if it cannot be installed on this machine. */
+export function pinnedNode() {
   const lock = readFileSync(join(directory, 'package-lock.json'), 'utf8')
   if (!existsSync(stamp) || readFileSync(stamp, 'utf8') !== lock) install(lock)
-  return installed() ?? process.execPath
+  return installed()
 }
 
 /**
@@ -37,9 +41,7 @@ function install(lock) {
     // The installation may be incomplete or built for a different libc.
     rmSync(modules, { recursive: true, force: true })
     mkdirSync(modules)
-    console.error(
-      `The installation failed, so the brokers use Node ${process.versions.node}. To retry, remove ${modules}`
-    )
+    console.error(`The installation failed, so the brokers use the system's Node. To retry, remove ${modules}`)
   }
   writeFileSync(stamp, lock)
 }

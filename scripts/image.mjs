@@ -1,10 +1,11 @@
 // `npm run image`: installs the published package outside Docker, and builds an image from that installation. The first
 // argument is the tag (default gregor:local). GREGOR_BASE_IMAGE selects a different base image. With --stage, the
-// script stops before running Docker.
+// script builds no image. It adds Node to the installation instead, for the unit in deploy/systemd.
 import { spawnSync } from 'node:child_process'
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { pinnedNode } from './fast-node.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 const stage = join(root, 'deploy', 'docker', 'stage')
@@ -30,7 +31,12 @@ writeFileSync(
 )
 run('npm', ['install', '--omit=dev', '--ignore-scripts', '--no-audit', '--no-fund', '--no-package-lock'], stage)
 for (const file of [tarball, 'package.json']) rmSync(join(stage, file))
-if (options.includes('--stage')) process.exit(0)
+if (options.includes('--stage')) {
+  const node = pinnedNode()
+  if (node === undefined) console.error("Node 26 could not be installed, so the unit will use each host's own Node.")
+  else cpSync(node, join(stage, 'bin', 'node'))
+  process.exit(0)
+}
 const base = process.env.GREGOR_BASE_IMAGE
 run(
   'docker',

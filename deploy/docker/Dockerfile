@@ -1,6 +1,7 @@
 # The image of a Gregor broker. Build it with `npm run image`, which stages a production install in deploy/docker/stage,
 # so that the Docker build needs no package registry.
-ARG BASE=node:24-bookworm-slim
+# Direct I/O and sendfile need Node 26, which `npm start` also uses.
+ARG BASE=node:26-bookworm-slim
 FROM ${BASE}
 ENV NODE_ENV=production
 COPY deploy/docker/stage /opt/gregor

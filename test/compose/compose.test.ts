@@ -63,6 +63,13 @@ describe('docker-compose up', () => {
     expect((await run('docker', ['exec', container(1), 'touch', '/opt/gregor/x'])).code).not.toBe(0)
   }, 180_000)
 
+  test('the image can call the C library, which sendfile and direct I/O need', async () => {
+    const { docker, container } = cluster!
+    const script = `const signatures = { mincore: { arguments: ['u64', 'u64', 'u64'], return: 'i32' } }
+      require('node:ffi').dlopen(null, signatures).functions.mincore(0n, 0n, 0n)`
+    expect((await docker('exec', container(1), 'node', '--no-warnings', '-p', script)).trim()).toBe('0')
+  }, 60_000)
+
   test('connectors and SQL run on the read-only file system, and the brokers share their files', async () => {
     const { docker, container } = cluster!
     const shell = (id: number, script: string) =>

@@ -1,10 +1,12 @@
 // Checks that systemd accepts the unit in deploy/systemd, and that the unit's commands match the broker.
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
+import { chmod, copyFile, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { readNodeConfig } from '../../packages/apps/server/src/config/node-config.ts'
-import { run } from '../support/run.ts'
+import { SIGNATURES } from '../../packages/broker/log/src/io/libc.ts'
+import { brokerNode } from '../support/broker-node.ts'
+import { run, runOk } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
 import { type Systemd, startSystemd, systemdPossible } from '../support/systemd.ts'
 import { toolPresent } from '../support/tools.ts'
@@ -35,6 +37,30 @@ test('systemd accepts the unit without warnings and gives its sandboxing a good 
   expect({ code: security.code, end: security.stdout.trimEnd().split('\n').at(-1) }).toMatchObject({ code: 0 })
 })
 
+/** Expands the groups among the names, such as `@system-service`, into system calls. */
+async function systemCalls(names: readonly string[]): Promise<string[]> {
+  const expand = async (name: string): Promise<string[]> => {
+    if (!name.startsWith('@')) return [name]
+    const { stdout } = await runOk('systemd-analyze', ['syscall-filter', name])
+    return systemCalls([...stdout.matchAll(/^ +([@\w-]+)$/gm)].map(([, member]) => member!))
+  }
+  return (await Promise.all(names.map(expand))).flat()
+}
+
+test('the unit allows the system calls that the broker makes through the C library', async () => {
+  if (!toolPresent('systemd-analyze', 'the system call filter was not checked')) return
+  const allowed = new Set<string>()
+  for (const line of values('SystemCallFilter')) {
+    for (const call of await systemCalls(line.replace('~', '').split(' '))) {
+      if (line.startsWith('~')) allowed.delete(call)
+      else allowed.add(call)
+    }
+  }
+  const needed = (await systemCalls(['@known'])).filter((call) => Object.hasOwn(SIGNATURES, call))
+  expect(needed).toEqual(expect.arrayContaining(['mincore', 'sendfile']))
+  expect(needed.filter((call) => !allowed.has(call))).toEqual([])
+})
+
 test('the stop timeout is long enough for a clean shutdown', () => {
   expect(Number(values('TimeoutStopSec')[0])).toBeGreaterThanOrEqual(30)
   expect(values('KillMode')).toEqual(['mixed'])
@@ -58,7 +84,10 @@ describe('under a real systemd instance', () => {
   let systemd: Systemd | undefined
   beforeAll(async () => {
     if (!systemdPossible('gregor.service was not started')) return
-    await writeFile(join(directory, 'gregor.service'), unit)
+    // The clone takes the place of /opt/gregor, so the installation's Node is next to the unit.
+    await writeFile(join(directory, 'gregor.service'), unit.replace('PATH=/opt/gregor/bin:', 'PATH=/mnt/units:'))
+    await copyFile(brokerNode, join(directory, 'node'))
+    await chmod(directory, 0o755)
     await writeFile(
       join(directory, 'server.properties'),
       alone(await readFile(join(deploy, 'server.properties'), 'utf8'))
@@ -75,6 +104,7 @@ describe('under a real systemd instance', () => {
     expect(await systemd.run('systemctl', 'start', 'gregor')).toEqual({ code: 0, stdout: '', stderr: '' })
     const asked = await systemd.run('curl', '--silent', 'http://127.0.0.1:9644/readyz')
     expect(asked.stdout).toBe('ready\n')
+    expect((await systemd.run('readlink', `/proc/${await show('MainPID')}/exe`)).stdout).toBe('/mnt/units/node\n')
     expect(await systemd.run('systemctl', 'stop', 'gregor')).toMatchObject({ code: 0 })
     expect([await show('ActiveState'), await show('Result')]).toEqual(['inactive', 'success'])
   }, 60_000)

@@ -1,7 +1,7 @@
 import type { Logger } from '@gregor/base'
 
-/** Older versions use more CPU time per record. See docs/reference/performance.md for figures. */
-const FAST_MAJOR = 24
+/** Older versions lack `node:ffi`, which the fastest paths to the disk and to sockets need. */
+const FAST_MAJOR = 26
 
 export function isFastNode(version: string): boolean {
   return Number.parseInt(version, 10) >= FAST_MAJOR
@@ -11,7 +11,7 @@ export function isFastNode(version: string): boolean {
 export function nodeAdvice(version: string): string | undefined {
   if (isFastNode(version)) return undefined
   return (
-    `Node ${version} uses about 25% more CPU time to write records than Node 26. ` +
+    `Node ${version} uses more CPU time to write and read records than Node ${FAST_MAJOR}. ` +
     'To use a newer version, put its `node` first in PATH when the broker starts'
   )
 }

@@ -19,7 +19,8 @@ interface LibcFunctions {
   sendfile(socket: number, file: number, position: BigInt64Array, bytes: bigint): bigint
 }
 
-const SIGNATURES: Signatures<LibcFunctions> = {
+/** The unit in deploy/systemd must allow each of these that is a system call. */
+export const SIGNATURES: Signatures<LibcFunctions> = {
   aligned_alloc: { arguments: ['u64', 'u64'], return: 'u64' },
   fcntl: { arguments: ['i32', 'i32', 'i32'], return: 'i32' },
   getpagesize: { arguments: [], return: 'i32' },
