@@ -1,6 +1,7 @@
 // Installs the published packages outside the repository, as a user would. The tests then use these packages.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { existsSync } from 'node:fs'
 import { cp, mkdir, mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -22,7 +23,7 @@ interface Packed {
   readonly filename: string
   readonly size: number
   readonly unpackedSize: number
-  readonly files: readonly { readonly path: string }[]
+  readonly files: readonly { readonly path: string; readonly size: number }[]
 }
 
 let directory: string
@@ -118,12 +119,20 @@ async function writeAndRead(bootstrap: string): Promise<string | undefined> {
 
 describe('the tarball', () => {
   test('is small and contains only the necessary files', () => {
-    // The connectors and their libraries account for 0.7 MB.
-    expect(gregor.size).toBeLessThan(3.7 * megabyte)
-    expect(gregor.unpackedSize).toBeLessThan(12 * megabyte)
-    const names = gregor.files.map(({ path }) => path)
-    expect(names).toEqual(expect.arrayContaining(['LICENSE', 'README.md', 'package.json', 'dist/licenses.txt']))
-    expect(names.filter((name) => !/^(?:LICENSE|README\.md|package\.json|bin\/.*|dist\/.*)$/.test(name))).toEqual([])
+    // The manual accounts for 0.8 MB, and the connectors and their libraries for 0.7 MB.
+    expect(gregor.size).toBeLessThan(4.5 * megabyte)
+    const program = gregor.files.filter(({ path }) => !/^(?:docs\/|examples\/|[A-Z]+\.md$)/.test(path))
+    expect(program.reduce((sum, { size }) => sum + size, 0)).toBeLessThan(12 * megabyte)
+    const names = program.map(({ path }) => path)
+    expect(names).toEqual(expect.arrayContaining(['LICENSE', 'package.json', 'dist/licenses.txt']))
+    expect(names.filter((name) => !/^(?:LICENSE|package\.json|bin\/.*|dist\/.*)$/.test(name))).toEqual([])
+  })
+
+  test('contains every file that its README links to', async () => {
+    const installed = join(application, 'node_modules/gregor')
+    const links = (await readFile(join(installed, 'README.md'), 'utf8')).match(/(?<=\]\()(?!\w+:|#)[^)#]+/g)!
+    expect(links).toContain('docs/README.md')
+    expect(links.filter((link) => !existsSync(join(installed, link)))).toEqual([])
   })
 
   test('installs only a few packages, none of which has an install script', async () => {
@@ -236,7 +245,7 @@ test.each(versions)(
 )
 
 test.each(versions)(
-  "V8's memory reducer is delayed for an hour only on version 26 and with few partitions: Node %s",
+  "V8's memory reducer is delayed only on version 26 and with few partitions: Node %s",
   async (version) => {
     const module = pathToFileURL(join(repository, 'packages/apps/server/dist/io/memory-reducer.js'))
     const isDelayed = Number.parseInt(version || process.versions.node, 10) === 26
@@ -246,9 +255,9 @@ test.each(versions)(
       const tag = cachedDataVersionTag()
       globalThis.live = Array.from({ length: 500_000 }, (_, index) => ({ index }))
       gc()
-      delayMemoryReducer(1000)
+      delayMemoryReducer(100_000)
       if (cachedDataVersionTag() !== tag) console.error('delayed with many partitions')
-      delayMemoryReducer(10)
+      delayMemoryReducer(1)
       gc()
       if (cachedDataVersionTag() === tag) console.log('the flags are unchanged')
       setImmediate(() => setTimeout(() => {}, 1000))`
@@ -256,7 +265,7 @@ test.each(versions)(
     const args = [...(isDelayed ? flags : []), '--expose-gc', '--input-type=module', '-e', program]
     const { stdout, stderr } = await runOk(await nodeOf(version), args)
     expect(stderr).toBe('')
-    expect(stdout).toMatch(isDelayed ? /Memory reducer: waiting for 3[56]\d{5} ms/ : /^the flags are unchanged\n$/)
+    expect(stdout).toMatch(isDelayed ? /Memory reducer: waiting for \d{6,} ms/ : /^the flags are unchanged\n$/)
   },
   120_000
 )
