@@ -10,8 +10,7 @@ in CPU time, in one run on a busy machine, and vary by about a third between run
 100 brokers, all nodes share a heap of several GB, so those turns overstate what separate processes would need. The last
 column shows snapshots of the same size in a small heap. It also shows the cost of fencing a broker with 75,000 replicas.
 
-\`npm run bench -- scale --brokers\` takes about eight minutes and needs 7 GB of memory. The figures in parentheses are for
-the design of release b19deae7, which has no [relays, sliced snapshots or short partition records](../internals/adr/0029-voters-relay-metadata.md).
+\`npm run bench -- scale --brokers\` takes about eight minutes and needs 7 GB of memory.
 `
 
 export const BROKERS_ROWS = {
@@ -33,7 +32,7 @@ export const BROKERS_ROWS = {
 
 export const BROKERS_LIMITS = `### Large clusters need gregor.version 4
 
-Relays and short partition records are used only at this level. Once all nodes are upgraded, run
+[Relays](../internals/raft.md#relays) and short partition records need this level. Once all nodes are upgraded, run
 \`kafka-features.sh --bootstrap-server … upgrade --feature gregor.version=4\`. Five voters instead of three reduce each
 voter's share of the brokers further.
 

@@ -46,16 +46,12 @@ function pageOf(results) {
 }
 
 /** Renders one row per figure and one column per cluster size. */
-function brokersTable({ brokers, 'brokers-without-relays': before }) {
+function brokersTable({ brokers }) {
   if (brokers === undefined) return ['Not measured yet.\n']
   const rounded = (value) => whole(value < 10 ? Number(value.toFixed(1)) : Math.round(value))
-  const cell = (point, field) => {
-    const earlier = before?.points.find((other) => other.brokers === point.brokers)
-    return rounded(point[field]) + (earlier === undefined ? '' : ` (${rounded(earlier[field])})`)
-  }
   const table = tableOf(
     ['', ...brokers.points.map((point) => `${point.brokers} brokers, ${whole(point.partitions)} partitions`)],
-    Object.entries(BROKERS_ROWS).map(([field, label]) => [label, ...brokers.points.map((point) => cell(point, field))])
+    Object.entries(BROKERS_ROWS).map(([key, label]) => [label, ...brokers.points.map((point) => rounded(point[key]))])
   )
   return [machineOf(brokers), table]
 }
