@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
+import { THREADS_PER_DIR } from '../../packages/apps/server/src/io/thread-pool.ts'
 import { loneNode, writeProperties } from '../support/lone-node.ts'
 import { repository } from '../support/sources.ts'
 
@@ -33,5 +34,5 @@ async function threadsWith(dirs: number): Promise<number> {
 }
 
 test('the I/O thread pool grows with each log directory, so that a hung disk cannot block the other disks', async () => {
-  expect((await threadsWith(3)) - (await threadsWith(1))).toBe(16)
+  expect((await threadsWith(3)) - (await threadsWith(1))).toBe(2 * THREADS_PER_DIR)
 }, 60_000)

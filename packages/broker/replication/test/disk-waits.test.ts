@@ -1,9 +1,10 @@
 import { expect, jest, test } from '@jest/globals'
+import { RESUMED_BYTES_MAX } from '../src/requests/disk-waits.ts'
 import { p0, SimCluster, topicId } from './support/sim-cluster.ts'
 
-const entries = [{ topicId, partition: p0, records: Buffer.alloc(1 << 20) }]
+const entries = [{ topicId, partition: p0, records: Buffer.alloc(Math.ceil(RESUMED_BYTES_MAX / 4)) }]
 
-/** Makes 100 requests of 1 MiB wait for the leader's disk. */
+/** Makes 100 requests wait for the leader's disk. Four of them can resume at a time. */
 async function withWaitingRequests() {
   const cluster = await SimCluster.start()
   const { manager } = cluster.node(1)

@@ -98,14 +98,15 @@ describe('BufferPool', () => {
     expect(pool.take(4 * KIBIBYTE).bytes).toBe(small.bytes)
   })
 
-  test('frees memory that has been unused for ten seconds', () => {
+  test('frees memory that has been unused for a while', () => {
+    const hourMs = 3_600_000
     const pool = new BufferPool()
     for (const lease of Array.from({ length: 4 }, () => pool.take(64 * KIBIBYTE))) lease.release()
-    expect(pool.trim(10_000)).toBe(0)
+    expect(pool.trim(hourMs)).toBe(0)
     pool.take(64 * KIBIBYTE).release()
-    expect(pool.trim(19_999)).toBe(0)
-    expect(pool.trim(20_000)).toBe(192 * KIBIBYTE)
-    expect(pool.trim(30_000)).toBe(64 * KIBIBYTE)
+    expect(pool.trim(hourMs + 100)).toBe(0)
+    expect(pool.trim(2 * hourMs)).toBe(192 * KIBIBYTE)
+    expect(pool.trim(3 * hourMs)).toBe(64 * KIBIBYTE)
     expect(pool.idleBytes).toBe(0)
   })
 })

@@ -34,17 +34,36 @@ function worked(work: (item: number, clock: ManualTime) => void = () => {}): Wor
   return { items, done, idleTimes: () => idle, pass }
 }
 
+/** Measures how many items a time slice processes if they take no time. */
+function measureItemsPerSlice(): number {
+  const { items, done } = worked()
+  for (let item = 0; item < 10_000; item++) items.add(item)
+  return done.length
+}
+
+/** Measures how long the first item can take without ending its time slice. */
+function measureSliceMs(): number {
+  for (let ms = 1; ms <= 1000; ms++) {
+    const { items } = worked((_, clock) => clock.advance(ms))
+    items.add(0)
+    items.add(1)
+    if (!items.idle) return ms - 1
+  }
+  throw new Error('a slow item does not end its time slice')
+}
+
 test('a short queue is processed immediately, while a long queue is processed in order over several time slices', () => {
+  const perSlice = measureItemsPerSlice()
   const { items, done, idleTimes, pass } = worked()
   items.add(0)
   expect([done, items.idle]).toEqual([[0], true])
   pass()
-  const all = Array.from({ length: 100 }, (_, index) => index)
+  const all = Array.from({ length: 3 * perSlice + 1 }, (_, index) => index)
   for (const item of all) items.add(item)
-  expect([done.length, items.idle, idleTimes()]).toEqual([33, false, 0])
+  expect([done.length, items.idle, idleTimes()]).toEqual([1 + perSlice, false, 0])
   // If an item is added again while it is queued, it is processed only once.
-  items.add(99)
-  for (const expected of [65, 97, 101]) {
+  items.add(all.at(-1)!)
+  for (const expected of [1 + 2 * perSlice, 1 + 3 * perSlice, 1 + all.length]) {
     pass()
     expect(done).toHaveLength(expected)
   }
@@ -52,22 +71,25 @@ test('a short queue is processed immediately, while a long queue is processed in
 })
 
 test('runNow processes a queued item immediately', () => {
+  const perSlice = measureItemsPerSlice()
   const { items, done, idleTimes, pass } = worked()
-  for (let item = 0; item < 34; item++) items.add(item)
-  items.runNow(33)
-  items.runNow(33)
-  items.runNow(5)
-  expect([done.length, done.at(-1), idleTimes()]).toEqual([33, 33, 0])
-  items.runNow(32)
-  expect([done.length, done.at(-1), idleTimes()]).toEqual([34, 32, 1])
+  const [firstQueued, lastQueued] = [perSlice, perSlice + 1]
+  for (let item = 0; item <= lastQueued; item++) items.add(item)
+  items.runNow(lastQueued)
+  items.runNow(lastQueued)
+  items.runNow(0)
+  expect([done.length, done.at(-1), idleTimes()]).toEqual([perSlice + 1, lastQueued, 0])
+  items.runNow(firstQueued)
+  expect([done.length, done.at(-1), idleTimes()]).toEqual([perSlice + 2, firstQueued, 1])
   pass()
-  expect([done.length, idleTimes()]).toEqual([34, 1])
+  expect([done.length, idleTimes()]).toEqual([perSlice + 2, 1])
 })
 
 test('a time slice processes as many slow items as time allows, but always at least one', () => {
-  const { items, done, pass } = worked((item, clock) => clock.advance(item))
-  for (const item of [3, 3, 3, 50, 1, 2]) items.add(item)
-  expect(done).toEqual([3, 3])
+  const sliceMs = measureSliceMs()
+  const { items, done, pass } = worked((slices, clock) => clock.advance(slices * sliceMs))
+  for (const slices of [0.75, 0.75, 0.75, 10, 0.25, 0.5]) items.add(slices)
+  expect(done).toEqual([0.75, 0.75])
   for (const expected of [4, 6]) {
     pass()
     expect(done).toHaveLength(expected)

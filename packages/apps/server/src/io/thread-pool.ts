@@ -1,7 +1,7 @@
 /** Threads for file operations, per log directory. */
-const THREADS_PER_DIR = 8
+export const THREADS_PER_DIR = 8
 /** Threads for the metadata log, DNS lookups and compression. */
-const RESERVED_THREADS = 8
+export const RESERVED_THREADS = 8
 const DEFAULT_THREADS = 4
 
 /**

@@ -1,14 +1,14 @@
 /** A garbage collection is triggered only once buffer memory has reached this fraction of its limit. */
-const FULL = 3 / 4
+export const FULL = 3 / 4
 
 /**
  * The fraction of the limit that must be allocated between two collections. Without this minimum, a large amount of
  * live buffer memory would cause constant garbage collection.
  */
-const GROWTH = 1 / 8
+export const GROWTH = 1 / 8
 
 /** Buffer memory is measured each time this fraction of the limit has been read or received. */
-const CHECK_INTERVAL = 1 / 64
+export const CHECK_INTERVAL = 1 / 64
 
 /**
  * Decides when buffer usage should trigger a garbage collection. V8 considers only the object heap and its size after

@@ -1,11 +1,11 @@
 /** A trim that drops less than this is not worth a garbage collection. */
-const TRIMMED_BYTES_MIN = 8 * 1024 * 1024
+export const TRIMMED_BYTES_MIN = 8 * 1024 * 1024
 
 /** The broker counts as idle once it has not used the buffer pool for this long. */
-const IDLE_MS = 10_000
+export const IDLE_MS = 10_000
 
 /** A broker that never becomes idle collects the dropped buffers after this long. */
-const DELAY_MS_MAX = 300_000
+export const DELAY_MS_MAX = 300_000
 
 /**
  * Decides when to collect the buffers that the pool has dropped. V8 does not collect them in a process that allocates

@@ -1,8 +1,8 @@
 /** Buffer memory is measured each time this many bytes have been read or received. */
-const CHECK_INTERVAL_BYTES = 4 * 1024 * 1024
+export const CHECK_INTERVAL_BYTES = 4 * 1024 * 1024
 
 /** The young generation is collected when buffer memory has grown by this much. */
-const GROWTH_BYTES = 8 * 1024 * 1024
+export const GROWTH_BYTES = 8 * 1024 * 1024
 
 /**
  * Decides when traffic should trigger a young-generation collection. Node allocates a buffer for each socket read, and

@@ -32,10 +32,12 @@ test('a survey thread returns the same file details as reading the file system d
 test('only the newest files are read if a directory has many files', async () => {
   dir = await mkdtemp(join(tmpdir(), 'gregor-survey-'))
   await mkdir(join(dir, 't-0'))
-  for (let index = 100; index < 140; index++) await writeFile(join(dir, 't-0', `${index}.log`), 'content')
+  const names = Array.from({ length: 500 }, (_, index) => `${100 + index}.log`)
+  for (const name of names) await writeFile(join(dir, 't-0', name), 'content')
   const [found] = await threads.read([join(dir, 't-0')])
-  const files = [...found!.values()]
-  expect(files.map(({ size }) => size)).toEqual(files.map(() => 7))
-  expect(files.filter(({ head }) => head.length > 0)).toHaveLength(16)
-  expect(found!.get('139.log')!.head).toHaveLength(7)
+  expect(names.map((name) => found!.get(name)!.size)).toEqual(names.map(() => 7))
+  const headLengths = names.map((name) => found!.get(name)!.head.length)
+  const firstRead = headLengths.indexOf(7)
+  expect(firstRead).toBeGreaterThan(0)
+  expect(headLengths).toEqual(names.map((_, index) => (index < firstRead ? 0 : 7)))
 })

@@ -1,5 +1,5 @@
 import { afterEach, expect, test } from '@jest/globals'
-import { fileOperationsMax, sizeThreadPool } from '../../src/io/thread-pool.ts'
+import { fileOperationsMax, RESERVED_THREADS, sizeThreadPool, THREADS_PER_DIR } from '../../src/io/thread-pool.ts'
 
 const before = process.env['UV_THREADPOOL_SIZE']
 afterEach(() => {
@@ -8,12 +8,12 @@ afterEach(() => {
 })
 
 test.each([1, 2, 5, 20])(
-  'each of %d log directories gets eight threads, and some threads remain for other work',
+  'each of %d log directories gets its full share of threads, and some threads remain for other work',
   (logDirs) => {
     delete process.env['UV_THREADPOOL_SIZE']
     sizeThreadPool(logDirs)
-    expect(fileOperationsMax(logDirs)).toBe(8)
-    expect(Number(process.env['UV_THREADPOOL_SIZE']) - logDirs * 8).toBe(8)
+    expect(fileOperationsMax(logDirs)).toBe(THREADS_PER_DIR)
+    expect(Number(process.env['UV_THREADPOOL_SIZE']) - logDirs * THREADS_PER_DIR).toBe(RESERVED_THREADS)
   }
 )
 

@@ -1,31 +1,30 @@
 import { expect, test } from '@jest/globals'
-import { CollectionPacer } from '../../src/node/collection-pacer.ts'
+import { CHECK_INTERVAL, CollectionPacer, FULL, GROWTH } from '../../src/node/collection-pacer.ts'
 
-test('garbage is collected when buffers reach three quarters of their limit', () => {
-  const pacer = new CollectionPacer(1000)
-  expect([pacer.isDue(750), pacer.isDue(751)]).toEqual([false, true])
+const limit = 1_000_000
+const full = Math.floor(limit * FULL)
+const growth = Math.floor(limit * GROWTH)
+
+test('garbage is collected when buffers approach their limit', () => {
+  const pacer = new CollectionPacer(limit)
+  expect([pacer.isDue(full), pacer.isDue(full + 1)]).toEqual([false, true])
 })
 
-test('the next garbage collection is not due until another eighth of the limit has been allocated', () => {
-  const pacer = new CollectionPacer(1000)
-  pacer.collected(900)
-  expect([pacer.isDue(1000), pacer.isDue(1025), pacer.isDue(1026)]).toEqual([false, false, true])
+test('the next garbage collection is not due until buffer memory has grown enough', () => {
+  const pacer = new CollectionPacer(limit)
+  pacer.collected(limit)
+  expect([pacer.isDue(limit + growth), pacer.isDue(limit + growth + 1)]).toEqual([false, true])
 })
 
 test('takes into account the garbage collections that V8 starts on its own', () => {
-  const pacer = new CollectionPacer(1000)
-  pacer.collected(900)
-  expect([pacer.isDue(600), pacer.isDue(760)]).toEqual([false, true])
+  const pacer = new CollectionPacer(limit)
+  pacer.collected(limit)
+  expect([pacer.isDue(full - growth), pacer.isDue(full + 1)]).toEqual([false, true])
 })
 
-test('buffer memory is measured each time 1/64 of the limit has been read', () => {
-  const pacer = new CollectionPacer(6400)
-  expect([60, 39, 1, 99, 5000, 1].map((bytes) => pacer.isCheckDue(bytes))).toEqual([
-    false,
-    false,
-    true,
-    false,
-    true,
-    false
-  ])
+test('buffer memory is measured each time a fixed fraction of the limit has been read', () => {
+  const pacer = new CollectionPacer(limit)
+  const interval = Math.ceil(limit * CHECK_INTERVAL)
+  const reads = [interval - 2, 1, 1, interval - 1, 50 * interval, 1]
+  expect(reads.map((bytes) => pacer.isCheckDue(bytes))).toEqual([false, false, true, false, true, false])
 })

@@ -1,13 +1,15 @@
 import { expect, test } from '@jest/globals'
-import { TrimPacer } from '../../src/node/trim-pacer.ts'
+import { DELAY_MS_MAX, IDLE_MS, TRIMMED_BYTES_MIN, TrimPacer } from '../../src/node/trim-pacer.ts'
 
-const MEBIBYTE = 1024 * 1024
+const idleSeconds = Math.ceil(IDLE_MS / 1000)
+const delaySeconds = Math.ceil(DELAY_MS_MAX / 1000)
+const trimSecond = 2 * idleSeconds
 
-/** Polls once a second for an hour, and returns the seconds at which garbage is collected. */
+/** Polls once a second, and returns the seconds at which garbage is collected. */
 function collections(busySeconds: number, trimmedAt: (second: number) => number): number[] {
   const pacer = new TrimPacer()
   const seconds: number[] = []
-  for (let second = 1; second <= 3600; second++) {
+  for (let second = 1; second <= 10 * delaySeconds; second++) {
     if (second <= busySeconds) pacer.notePoolUse()
     if (!pacer.isDue(trimmedAt(second), second * 1000)) continue
     pacer.collected()
@@ -16,21 +18,22 @@ function collections(busySeconds: number, trimmedAt: (second: number) => number)
   return seconds
 }
 
-const oneTrim = (bytes: number) => (second: number) => (second === 20 ? bytes : 0)
+const oneTrim = (bytes: number) => (second: number) => (second === trimSecond ? bytes : 0)
 
 test('an idle broker collects the dropped buffers immediately', () => {
-  expect(collections(5, oneTrim(8 * MEBIBYTE))).toEqual([20])
+  expect(collections(1, oneTrim(TRIMMED_BYTES_MIN))).toEqual([trimSecond])
 })
 
-test('a trim of less than 8 MiB causes no collection', () => {
-  expect(collections(5, oneTrim(8 * MEBIBYTE - 1))).toEqual([])
+test('a small trim causes no collection', () => {
+  expect(collections(1, oneTrim(TRIMMED_BYTES_MIN - 1))).toEqual([])
 })
 
-test('a busy broker collects the dropped buffers ten seconds after its traffic has stopped', () => {
-  expect(collections(100, oneTrim(8 * MEBIBYTE))).toEqual([110])
+test('a busy broker collects the dropped buffers once it has become idle', () => {
+  const busySeconds = trimSecond + 1
+  expect(collections(busySeconds, oneTrim(TRIMMED_BYTES_MIN))).toEqual([busySeconds + idleSeconds])
 })
 
-test('a broker that stays busy collects the dropped buffers after five minutes, even if more trims follow', () => {
-  const frequentTrims = (second: number) => (second % 20 === 0 && second < 600 ? 40 * MEBIBYTE : 0)
-  expect(collections(Infinity, frequentTrims)).toEqual([320, 640])
+test('a broker that stays busy collects the dropped buffers after the maximum delay, even if more trims follow', () => {
+  const frequentTrims = (second: number) => (second < 2 * delaySeconds ? 5 * TRIMMED_BYTES_MIN : 0)
+  expect(collections(Infinity, frequentTrims)).toEqual([1 + delaySeconds, 2 + 2 * delaySeconds])
 })

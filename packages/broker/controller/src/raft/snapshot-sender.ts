@@ -2,7 +2,7 @@ import type { PeerStream, RaftBatch, SnapshotChunkMessage } from '@gregor/rpc'
 import { snapshotChunks, type SnapshotMessage } from 'raft-ts'
 
 /** The chunks are small enough that a heartbeat never waits long for the connection. */
-const CHUNK_BYTES_MAX = 1024 * 1024
+export const CHUNK_BYTES_MAX = 1024 * 1024
 
 export interface SnapshotSenderOptions {
   /** A dedicated stream for the snapshot, so that other messages are not queued behind it. */

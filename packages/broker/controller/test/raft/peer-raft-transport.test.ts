@@ -12,6 +12,7 @@ import { afterEach, describe, expect, test } from '@jest/globals'
 import { type RaftMessage, snapshotChunks, type SnapshotMessage, votersOnly } from 'raft-ts'
 import { createPeerRaftTransport } from '../../src/raft/peer-raft-transport.ts'
 import type { RaftTransport } from '../../src/raft/raft-transport.ts'
+import { CHUNK_BYTES_MAX } from '../../src/raft/snapshot-sender.ts'
 
 const mebibyte = 1024 * 1024
 const scheduler: Scheduler = {
@@ -220,13 +221,13 @@ const piecesOf = (message: SnapshotMessage, bytes: number): readonly RaftBatch[]
   [...snapshotChunks(message, bytes)].map((chunk) => [{ type: 'snapshotChunk', from: 2, to: 1, term: 3, chunk }])
 
 describe('the sender of a snapshot', () => {
-  test('sends 1 MiB chunks and reports success only after the member confirms receipt', () => {
+  test('sends it in chunks and reports success only after the member confirms receipt', () => {
     const peer = new PlayedPeer()
-    const stream = peer.sendSnapshot(snapshotOf(2 * mebibyte + 5))
+    const stream = peer.sendSnapshot(snapshotOf(2 * CHUNK_BYTES_MAX + 5))
     expect(stream.chunks()).toEqual([
-      [0, mebibyte],
-      [mebibyte, mebibyte],
-      [2 * mebibyte, 5]
+      [0, CHUNK_BYTES_MAX],
+      [CHUNK_BYTES_MAX, CHUNK_BYTES_MAX],
+      [2 * CHUNK_BYTES_MAX, 5]
     ])
     expect(peer.told.snapshotEnds).toEqual([])
     stream.handlers?.onMessage([])
@@ -238,7 +239,7 @@ describe('the sender of a snapshot', () => {
   test('fills the send window without exceeding it and resumes when the window reopens', () => {
     const peer = new PlayedPeer()
     peer.window = 2
-    const stream = peer.sendSnapshot(snapshotOf(5 * mebibyte))
+    const stream = peer.sendSnapshot(snapshotOf(5 * CHUNK_BYTES_MAX))
     expect(stream.chunks()).toHaveLength(2)
     stream.window = 4
     stream.handlers?.onWritable?.()

@@ -1,17 +1,17 @@
 import type { BrokerMemory } from './broker-memory.ts'
 
 /** The free memory needed to read the records for a response. One batch must fit, even if it exceeds the fetch size. */
-const READ_BYTES_MIN = 1024 * 1024
+export const READ_BYTES_MIN = 1024 * 1024
 
 /**
  * Once half of the pool is in use, a response is limited to this size plus the rest of its last batch. The operating
  * system buffers this much data even if the client does not read it. As a result, active clients can be served even
  * while stalled clients are holding memory.
  */
-const SMALL_RESPONSE_BYTES = 256 * 1024
+export const SMALL_RESPONSE_BYTES = 256 * 1024
 
 /** A response gets at most this fraction of the free memory, so that some is left for other responses. */
-const RESPONSE_SHARE_OF_FREE = 1 / 16
+export const RESPONSE_SHARE_OF_FREE = 1 / 16
 
 const nothing = (): void => {}
 

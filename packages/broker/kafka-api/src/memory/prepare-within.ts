@@ -11,7 +11,7 @@ export type PrepareBatchInWorker = (
 ) => Promise<Result<Buffer, RecordsFault>>
 
 /** Nearly all batches decompress to less than this size. Such batches do not count against the pool. */
-const SMALL_BYTES = 4 * 1024 * 1024
+export const SMALL_BYTES = 4 * 1024 * 1024
 
 /**
  * Limits the decompressed size of a batch to half of the request pool. The other half is kept for the recompressed

@@ -21,10 +21,10 @@ import type { BrokerPort, MetadataSource, TransactionVerifier, TransactionWrite 
 const ADD_PARTITIONS_VERSION = 5
 
 /** The maximum number of transactions per request. */
-const BATCH_MAX = 200
+export const BATCH_MAX = 200
 
 /** The in-flight request limit per coordinator. If it were 1, one slow log partition would delay all transactions. */
-const IN_FLIGHT_MAX = 4
+export const IN_FLIGHT_MAX = 4
 
 export interface TransactionVerifierPorts {
   readonly metadata: MetadataSource

@@ -1,6 +1,11 @@
 import { describe, expect, test } from '@jest/globals'
 import { createBrokerMemory, planMemory } from '../../src/memory/broker-memory.ts'
-import { ConnectionMemory } from '../../src/memory/connection-memory.ts'
+import {
+  ConnectionMemory,
+  READ_BYTES_MIN,
+  RESPONSE_SHARE_OF_FREE,
+  SMALL_RESPONSE_BYTES
+} from '../../src/memory/connection-memory.ts'
 import { ResponseMemory } from '../../src/fetch/response-memory.ts'
 import { ManualTime } from '../../../../../test/support/manual-time.ts'
 
@@ -18,29 +23,31 @@ test("the default limit covers the memory budgets plus Node's own overhead", () 
 })
 
 describe('fetch responses', () => {
-  test('get all the memory that they ask for if they ask for a small amount, and get one sixteenth of the free memory otherwise', () => {
+  test('get all the memory that they ask for if they ask for a small amount, and get a share of the free memory otherwise', () => {
     const { shares, one, other } = connections()
     expect(one.tryRead(1000, 2000)).toBe(2000)
-    expect(other.tryRead(1000, 50 * mebibyte)).toBe(Math.floor((64 * mebibyte - 2000) / 16))
-    expect(shares.answers.usedBytes).toBe(2000 + Math.floor((64 * mebibyte - 2000) / 16))
+    const share = Math.floor((64 * mebibyte - 2000) * RESPONSE_SHARE_OF_FREE)
+    expect(other.tryRead(1000, 50 * mebibyte)).toBe(share)
+    expect(shares.answers.usedBytes).toBe(2000 + share)
   })
 
   test('get less memory once half the pool is used, and are delayed if a batch does not fit', () => {
-    const { shares, one, other } = connections({ answers: 4 * mebibyte })
-    expect(one.tryRead(50 * mebibyte, 50 * mebibyte)).toBe(mebibyte)
-    one.recordsRead(2.5 * mebibyte)
-    expect(other.tryRead(50 * mebibyte, 50 * mebibyte)).toBe(mebibyte / 4)
-    expect(shares.answers.usedBytes).toBe(3.5 * mebibyte)
+    const plenty = 50 * READ_BYTES_MIN
+    const { shares, one, other } = connections({ answers: 4 * READ_BYTES_MIN })
+    expect(one.tryRead(plenty, plenty)).toBe(READ_BYTES_MIN)
+    one.recordsRead(2.5 * READ_BYTES_MIN)
+    expect(other.tryRead(plenty, plenty)).toBe(SMALL_RESPONSE_BYTES)
+    expect(shares.answers.usedBytes).toBe(3.5 * READ_BYTES_MIN)
     other.recordsRead(1000)
-    one.responseQueued(3.5 * mebibyte)
+    one.responseQueued(3.5 * READ_BYTES_MIN)
     const third = new ConnectionMemory(shares)
-    expect(third.tryRead(50 * mebibyte, 50 * mebibyte)).toBe(0)
+    expect(third.tryRead(plenty, plenty)).toBe(0)
     const granted: number[] = []
-    third.waitForRead(50 * mebibyte, 50 * mebibyte, (bytes) => granted.push(bytes))
+    third.waitForRead(plenty, plenty, (bytes) => granted.push(bytes))
     other.responseQueued(1000)
     expect(granted).toEqual([])
-    one.responseSent(3.5 * mebibyte)
-    expect([granted, shares.answers.usedBytes]).toEqual([[mebibyte / 4], mebibyte + 1000])
+    one.responseSent(3.5 * READ_BYTES_MIN)
+    expect([granted, shares.answers.usedBytes]).toEqual([[SMALL_RESPONSE_BYTES], READ_BYTES_MIN + 1000])
   })
 
   test('wait until there is memory for an entire large batch, and hold no memory while waiting', () => {

@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals'
 import { type BatchRules, ErrorCode } from '@gregor/protocol'
 import { MemoryPool } from '../../src/memory/memory-pool.ts'
-import { prepareWithin } from '../../src/memory/prepare-within.ts'
+import { prepareWithin, SMALL_BYTES } from '../../src/memory/prepare-within.ts'
 
-const mebibyte = 1024 * 1024
+const poolBytes = 24 * SMALL_BYTES
 const rules: BatchRules = { needsKeys: true, timestamps: undefined, compression: undefined }
 
 /**
@@ -11,10 +11,10 @@ const rules: BatchRules = { needsKeys: true, timestamps: undefined, compression:
  * much of the pool is in use.
  */
 function setUp(unpackedBytes: number) {
-  const requests = new MemoryPool({ bytesMax: 96 * mebibyte })
+  const requests = new MemoryPool({ bytesMax: poolBytes })
   const tries: { readonly bound: number; readonly used: number }[] = []
   const prepare = prepareWithin(requests, async (batch, _rules, bound) => {
-    tries.push({ bound: bound / mebibyte, used: requests.usedBytes / mebibyte })
+    tries.push({ bound, used: requests.usedBytes })
     if (unpackedBytes <= bound) return { ok: true, value: batch }
     return { ok: false, error: { code: ErrorCode.MESSAGE_TOO_LARGE, message: `more than ${bound}` } }
   })
@@ -22,22 +22,22 @@ function setUp(unpackedBytes: number) {
 }
 
 test('a small batch uses no memory from the request pool', async () => {
-  const { prepare, tries } = setUp(mebibyte)
+  const { prepare, tries } = setUp(SMALL_BYTES)
   expect(await prepare(Buffer.alloc(10), rules)).toMatchObject({ ok: true })
-  expect(tries).toEqual([{ bound: 4, used: 0 }])
+  expect(tries).toEqual([{ bound: SMALL_BYTES, used: 0 }])
 })
 
 test('a large batch counts against the request pool only while it is being decompressed', async () => {
-  const { requests, prepare, tries } = setUp(40 * mebibyte)
+  const { requests, prepare, tries } = setUp(10 * SMALL_BYTES)
   expect(await prepare(Buffer.alloc(10), rules)).toMatchObject({ ok: true })
-  expect(await prepare(Buffer.alloc(5 * mebibyte), rules)).toMatchObject({ ok: true })
-  const open = { bound: 48, used: 96 }
-  expect(tries).toEqual([{ bound: 4, used: 0 }, open, open])
+  expect(await prepare(Buffer.alloc(SMALL_BYTES + 1), rules)).toMatchObject({ ok: true })
+  const open = { bound: poolBytes / 2, used: poolBytes }
+  expect(tries).toEqual([{ bound: SMALL_BYTES, used: 0 }, open, open])
   expect(requests.usedBytes).toBe(0)
 })
 
 test('a batch that exceeds the memory limit is rejected', async () => {
-  const { requests, prepare } = setUp(49 * mebibyte)
+  const { requests, prepare } = setUp(poolBytes / 2 + 1)
   expect(await prepare(Buffer.alloc(10), rules)).toMatchObject({
     ok: false,
     error: { code: ErrorCode.MESSAGE_TOO_LARGE }

@@ -1,12 +1,12 @@
 import { expect, test } from '@jest/globals'
-import { PartitionIndex, ProducerEpoch, ProducerId, silentLogger } from '@gregor/base'
+import { PartitionIndex, ProducerEpoch, ProducerId, silentLogger, TimeSlicedQueue } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import type {
   AddPartitionsToTxnRequest,
   AddPartitionsToTxnTransaction
 } from '@gregor/protocol/messages/add-partitions-to-txn'
 import type { BrokerPort, TransactionWrite } from '../../src/ports.ts'
-import { createTransactionVerifier } from '../../src/transactions/transaction-verifier.ts'
+import { BATCH_MAX, createTransactionVerifier, IN_FLIGHT_MAX } from '../../src/transactions/transaction-verifier.ts'
 import { FakeCluster } from '../support/fake-cluster.ts'
 import { ManualTime } from '../../../../../test/support/manual-time.ts'
 
@@ -53,28 +53,39 @@ function verifying(): { readonly coordinators: Coordinators; readonly verify: (i
   return { coordinators, verify: (id, at = 0) => verifier.verify(write(id, at)) }
 }
 
-test('a thousand concurrent transactional ids need only a few requests to their coordinator', async () => {
+/** Measures how many items a time slice processes if they take no time. */
+function measureItemsPerSlice(): number {
+  const time = new ManualTime()
+  let count = 0
+  const queue = new TimeSlicedQueue<number>({ clock: time, scheduler: time }, () => count++)
+  for (let item = 0; item < 10_000 && queue.idle; item++) queue.add(item)
+  return count
+}
+
+test('many concurrent transactional ids need only a few requests to their coordinator', async () => {
   const { coordinators, verify } = verifying()
-  const ids = Array.from({ length: 1000 }, (_, index) => `tx-${index}`)
+  const requestSizes = Array.from({ length: IN_FLIGHT_MAX + 1 }, () => BATCH_MAX)
+  const ids = Array.from({ length: requestSizes.length * BATCH_MAX }, (_, index) => `tx-${index}`)
   expect(await Promise.all(ids.map((id) => verify(id)))).toEqual(ids.map(() => [0]))
-  expect(coordinators.asked.map(({ length }) => length)).toEqual([200, 200, 200, 200, 200])
-  expect(coordinators.inFlightMax).toBeLessThanOrEqual(4)
+  expect(coordinators.asked.map(({ length }) => length)).toEqual(requestSizes)
+  expect(coordinators.inFlightMax).toBeLessThanOrEqual(IN_FLIGHT_MAX)
 })
 
 test('producers that were verified together are resumed over several event-loop iterations', async () => {
   const { verify } = verifying()
+  const perSlice = measureItemsPerSlice()
   const wentOn: number[] = []
-  const all = Array.from({ length: 200 }, async (_, index) => {
+  const all = Array.from({ length: 6 * perSlice }, async (_, index) => {
     await verify(`tx-${index}`)
     wentOn.push(index)
   })
   const perTurn: number[] = []
-  for (let before = 0; before < 200; before = wentOn.length) {
+  for (let before = 0; before < all.length; before = wentOn.length) {
     await new Promise(setImmediate)
     perTurn.push(wentOn.length - before)
   }
   await Promise.all(all)
-  expect(Math.max(...perTurn)).toBeLessThanOrEqual(64)
+  expect(Math.max(...perTurn)).toBeLessThanOrEqual(2 * perSlice)
 })
 
 test('each query gets its own result, even if two queries have the same transactional id', async () => {

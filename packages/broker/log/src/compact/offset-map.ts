@@ -6,10 +6,10 @@ import { KeyHash } from './key-hash.ts'
  * 0 marks a free slot.
  */
 const SLOT_NUMBERS = 4
-const SLOT_BYTES = SLOT_NUMBERS * Int32Array.BYTES_PER_ELEMENT
+export const SLOT_BYTES = SLOT_NUMBERS * Int32Array.BYTES_PER_ELEMENT
 const SLOTS_MIN = 8
 /** The maximum load factor. Above it, each lookup would have to probe many slots. */
-const LOAD_MAX = 0.9
+export const LOAD_MAX = 0.9
 /** The number of distinct offsets that a slot can represent. */
 const OFFSETS_MAX = 2 ** 32 - 1
 

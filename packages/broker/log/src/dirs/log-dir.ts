@@ -53,7 +53,7 @@ const WRITERS_BEHIND = 2
  * write.
  */
 const behindFactor = (logs: number): number => Math.min(4, Math.max(1, Math.floor(logs / 32)))
-const BEHIND_MS = 500
+export const BEHIND_MS = 500
 const BEHIND_BYTES = 4 * 1024 * 1024
 /** The delay before deleted records are purged from the journal. Purges are batched because they sync many logs. */
 const PURGE_DELAY_MS = 30_000

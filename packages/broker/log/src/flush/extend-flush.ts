@@ -5,7 +5,7 @@ import type { Segment } from '../segment/segment.ts'
 import { bypassesPageCache } from './cache-bypass.ts'
 
 /** A flush is not extended beyond this size, so that its first batch is not delayed indefinitely. */
-const EXTENDED_BYTES_MAX = 4 * 1024 * 1024
+export const EXTENDED_BYTES_MAX = 4 * 1024 * 1024
 
 /**
  * Whether a synced flush can take the batches that arrive while it writes. A direct write waits for the disk, so a busy

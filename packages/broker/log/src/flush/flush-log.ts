@@ -16,7 +16,7 @@ const INDEX_ENTRIES_PENDING_MAX = 1024
  * Journaled data is synced in the log's file once this much has accumulated. Otherwise all of it would be synced at once
  * when the journal file is full, and the journal's next writes would wait behind it in the disk's queue.
  */
-const UNSYNCED_BYTES_MAX = 512 * 1024
+export const UNSYNCED_BYTES_MAX = 512 * 1024
 /** Maximum number of closed segments whose indexes and snapshots are written concurrently. */
 const COMPLETED_TOGETHER_MAX = 8
 

@@ -1,7 +1,7 @@
 const SECOND_MS = 1000
 /** Below this rate, filling the page cache takes less than 5% of a core. */
-const BUSY_BYTES_PER_SECOND = 16 * 1024 * 1024
-const BURST_SECONDS_MAX = 5
+export const BUSY_BYTES_PER_SECOND = 16 * 1024 * 1024
+export const BURST_SECONDS_MAX = 5
 
 /** Distinguishes a sustained high write rate from a burst. */
 export class WriteLoad {

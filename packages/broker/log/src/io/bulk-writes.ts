@@ -1,8 +1,8 @@
 import { useBatchPolicy } from './thread-policy.ts'
 
-const PERIOD_MS = 250
+export const PERIOD_MS = 250
 /** This equals 64 MiB per second. At lower rates, latency matters more than the CPU time that could be saved. */
-const BULK_BYTES_PER_PERIOD = 16 * 1024 * 1024
+export const BULK_BYTES_PER_PERIOD = 16 * 1024 * 1024
 
 /** Applies a setting for as long as large writes arrive at a high rate. It has no timer while there are no writes. */
 export class BulkWrites {

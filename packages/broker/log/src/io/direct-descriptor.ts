@@ -1,9 +1,9 @@
 import fs from 'node:fs'
 
 /** These descriptors are part of the broker's reserve. The limit also bounds the memory for stages. */
-const OPEN_MAX = 16
+export const OPEN_MAX = 16
 /** At most half of the descriptors may be idle, so that other files can still get one. */
-const IDLE_MAX = OPEN_MAX / 2
+export const IDLE_MAX = OPEN_MAX / 2
 const IDLE_MS = 50
 
 let openCount = 0

@@ -9,7 +9,7 @@ import type { PageCacheProbe } from './page-cache.ts'
 import { Stages } from './stages.ts'
 
 /** Each read in progress needs a descriptor that a direct write could use, and may need a huge page. */
-const READS_MAX = 4
+export const READS_MAX = 4
 
 type Pages = Pick<PageCacheProbe, 'isCached'>
 

@@ -5,7 +5,7 @@ import type { TailCache } from './tail-cache.ts'
  * Batches above the high watermark get a higher cache limit, because followers may still need them. Their limit is the
  * log's usual cache limit multiplied by this factor.
  */
-const UNCOMMITTED_FACTOR = 8
+export const UNCOMMITTED_FACTOR = 8
 
 /** The memory for recent batches, shared by all logs. Eviction starts with the log that has been idle the longest. */
 export class CacheBudget {

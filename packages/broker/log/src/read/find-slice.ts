@@ -11,8 +11,8 @@ import type { ReadOptions } from '../types.ts'
  * Sending a page near the end of a file's cached range triggers the kernel's readahead, which may block on the disk.
  */
 const CACHED_AHEAD_BYTES = 16 * 1024 * 1024
-const CONSECUTIVE_ATTEMPTS = 3
-const READS_PER_LATER_ATTEMPT = 16
+export const CONSECUTIVE_ATTEMPTS = 3
+export const READS_PER_LATER_ATTEMPT = 16
 
 /**
  * A reader whose last reads could not use a slice is probably reading from the disk or in small pieces. Checking the

@@ -5,7 +5,7 @@ import type { Segment } from '../segment/segment.ts'
 /** Direct I/O has no readahead, so smaller reads would spend too much time waiting for the disk. */
 const UNCACHED_BYTES_MIN = 512 * 1024
 /** A direct read blocks writes to its file, so it is only used if there has been no write for this long. */
-const WRITER_IDLE_MS = 5000
+export const WRITER_IDLE_MS = 5000
 
 /**
  * Returns the length of a read that may bypass the page cache, which is allowed while a single reader makes the first

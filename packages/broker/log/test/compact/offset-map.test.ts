@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import { OffsetMap } from '../../src/compact/offset-map.ts'
+import { LOAD_MAX, OffsetMap, SLOT_BYTES } from '../../src/compact/offset-map.ts'
 import { at } from '../support/logs.ts'
 
 const secret = [1, 2, 3, 4]
@@ -34,13 +34,13 @@ describe('OffsetMap', () => {
   })
 
   test('accepts no new keys of any length once it is full', () => {
-    const offsets = offsetsFor({ bytesMax: 16 * 1000, keysMax: 10_000_000 })
+    const offsets = offsetsFor({ bytesMax: 1000 * SLOT_BYTES, keysMax: 10_000_000 })
     let number = 0
     while (offsets.set(key(number, number % 500), number)) number++
-    expect(number).toBe(900)
+    expect(number).toBe(Math.floor(1000 * LOAD_MAX))
     expect(offsets.set(key(3, 3), number)).toBe(true)
-    expect(offsets.get(key(3, 3))).toBe(900)
-    expect(offsets.get(key(900, 400))).toBeUndefined()
+    expect(offsets.get(key(3, 3))).toBe(number)
+    expect(offsets.get(key(number, number % 500))).toBeUndefined()
   })
 
   test('rejects an offset that is too far from the first offset', () => {

@@ -3,7 +3,7 @@ import { type FileSystem, Offset, PartitionIndex } from '@gregor/base'
 import { defaultTopicConfig } from '@gregor/config'
 import { setBaseOffset, setLeaderEpoch } from '@gregor/protocol'
 import { wrapFileSystem } from '../../src/files/wrap-files.ts'
-import { WriteLoad } from '../../src/flush/write-load.ts'
+import { BURST_SECONDS_MAX, BUSY_BYTES_PER_SECOND, WriteLoad } from '../../src/flush/write-load.ts'
 import { type LogConfig, memoryFileSystem, type PartitionLog } from '../../src/index.ts'
 import { batchOf, epoch, flushed, openLogs, orders, smallLog } from '../support/logs.ts'
 import { ManualTime } from '../../../../../test/support/manual-time.ts'
@@ -43,11 +43,11 @@ async function openBroker() {
     log.setHighWatermark(log.logEndOffset)
     return lastHint ?? 'cached'
   }
-  /** Writes 40 MB per second to a partition of its own. */
+  /** Writes at twice the busy rate to a partition of its own, in steps of half a second. */
   const runLoad = async (seconds: number, role: Role): Promise<void> => {
-    for (let count = 0; count < 40 * seconds; count++) {
-      await write(busyLog, role)
-      time.advance(25)
+    for (let step = 0; step < 2 * seconds; step++) {
+      for (let bytes = 0; bytes < BUSY_BYTES_PER_SECOND; bytes += batch.length) await write(busyLog, role)
+      time.advance(500)
     }
   }
   return { time, openLog, write, runLoad }
@@ -70,10 +70,10 @@ describe('a follower', () => {
 })
 
 describe('a leader', () => {
-  test('bypasses the page cache from the sixth second of a high load until the load ends', async () => {
+  test('bypasses the page cache once a high load has outlasted a burst, and until the load ends', async () => {
     const { time, openLog, write, runLoad } = await openBroker()
     const log = await openLog()
-    await runLoad(4.5, 'leader')
+    await runLoad(BURST_SECONDS_MAX - 0.5, 'leader')
     expect(await write(log, 'leader')).toBe('cached')
     await runLoad(0.5, 'leader')
     expect(await write(log, 'leader')).toBe('uncached')
@@ -84,7 +84,7 @@ describe('a leader', () => {
   test('returns to the page cache as soon as its own files are read', async () => {
     const { openLog, write, runLoad } = await openBroker()
     const [log, other] = [await openLog(), await openLog()]
-    await runLoad(5, 'leader')
+    await runLoad(BURST_SECONDS_MAX, 'leader')
     for (let count = 0; count < 2; count++) expect(await write(log, 'leader')).toBe('uncached')
     await readStart(log)
     expect([await write(log, 'leader'), await write(other, 'leader')]).toEqual(['cached', 'uncached'])
@@ -92,7 +92,7 @@ describe('a leader', () => {
 
   test("ignores the load of the broker's followers", async () => {
     const { openLog, write, runLoad } = await openBroker()
-    await runLoad(6, 'follower')
+    await runLoad(BURST_SECONDS_MAX + 1, 'follower')
     expect(await write(await openLog(), 'leader')).toBe('cached')
   })
 
@@ -102,23 +102,27 @@ describe('a leader', () => {
     { 'flush.before.ack': false }
   ])('keeps using the page cache under a high load with %j', async (changes) => {
     const { openLog, write, runLoad } = await openBroker()
-    await runLoad(5, 'leader')
+    await runLoad(BURST_SECONDS_MAX, 'leader')
     expect(await write(await openLog(), 'leader')).toBe('uncached')
     expect(await write(await openLog(changes), 'leader')).toBe('cached')
   })
 })
 
+const busy = BUSY_BYTES_PER_SECOND
+const steady = (bytes: number, seconds = BURST_SECONDS_MAX): number[] => Array.from({ length: seconds }, () => bytes)
+const burst = steady(50 * busy, BURST_SECONDS_MAX - 1)
+
 test.each([
-  [[16, 16, 16, 16, 16], true],
-  [[28, 32, 27, 36, 31, 30], true],
-  [[0, 1, 90, 90, 90, 90, 90, 90], true],
-  [[15, 15, 15, 15, 15, 15, 15], false],
-  [[900, 900, 900, 900], false],
-  [[90, 90, 90, 0, 90, 90, 90], false],
-  [[90, 90, 90, 90, 90, 90, 15], false],
-  [[90, 90, 90, 90, 90, 90, 0], false]
-])('a load of %j MiB in consecutive seconds is sustained: %s', (mebibytes, expected) => {
+  ['is just high and long enough', true, steady(busy)],
+  ['varies at a high level', true, [...steady(2 * busy), 3 * busy, busy]],
+  ['starts slowly', true, [0, 1, ...steady(5 * busy)]],
+  ['is slightly too low', false, steady(busy - 1, 2 * BURST_SECONDS_MAX)],
+  ['is a single burst', false, burst],
+  ['pauses between two bursts', false, [...burst, 0, ...burst]],
+  ['has dropped', false, [...steady(5 * busy), busy - 1]],
+  ['has stopped', false, [...steady(5 * busy), 0]]
+])('a load that %s is sustained: %s', (_, expected, bytesBySecond) => {
   const load = new WriteLoad()
-  for (const [second, count] of mebibytes.entries()) if (count > 0) load.add(count * MEBIBYTE, second * 1000)
-  expect(load.isSustained(mebibytes.length * 1000)).toBe(expected)
+  for (const [second, bytes] of bytesBySecond.entries()) if (bytes > 0) load.add(bytes, second * 1000)
+  expect(load.isSustained(bytesBySecond.length * 1000)).toBe(expected)
 })

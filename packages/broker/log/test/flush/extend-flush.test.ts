@@ -2,6 +2,7 @@ import { defaultTopicConfig } from '@gregor/config'
 import { setLeaderEpoch } from '@gregor/protocol'
 import { describe, expect, test } from '@jest/globals'
 import type { FileOperation } from '../../src/files/wrap-files.ts'
+import { EXTENDED_BYTES_MAX } from '../../src/flush/extend-flush.ts'
 import { type MemoryFileSystem, memoryFileSystem } from '../../src/index.ts'
 import { at, batchOf, flushed, openLogs, orders, readAll, runPendingWork, smallLog } from '../support/logs.ts'
 import { ManualTime } from '../../../../../test/support/manual-time.ts'
@@ -43,12 +44,18 @@ async function openFollower(arrivals: number[], config = defaults) {
 }
 
 describe('a flush that bypasses the page cache', () => {
+  const batchesMax = Math.floor(EXTENDED_BYTES_MAX / batchOf([''.padEnd(LARGE)]).length)
+
   test.each([
     ['ends with its own batch if no other arrives', [], [2]],
     ['includes the large batches that arrive during its writes', [LARGE, LARGE, LARGE], [5]],
     ['ends with the first small batch that arrives', [100, LARGE], [3, 4]],
-    ['ends below 4 MiB even if batches keep arriving', Array.from({ length: 20 }, () => LARGE), [17, 22]],
-    ['leaves a large backlog to the next flush', [5_000_000], [2, 3]]
+    [
+      'ends below its size limit even if batches keep arriving',
+      Array.from({ length: batchesMax + 2 }, () => LARGE),
+      [batchesMax + 1, batchesMax + 4]
+    ],
+    ['leaves a large backlog to the next flush', [EXTENDED_BYTES_MAX], [2, 3]]
   ])('%s', async (_, arrivals, expected) => {
     const { log, run } = await openFollower(arrivals)
     const offsetsAtSync: number[] = []
@@ -59,7 +66,9 @@ describe('a flush that bypasses the page cache', () => {
   })
 
   test('keeps its batches readable while the file ends inside one of them', async () => {
-    const { log, batches, run } = await openFollower([900_000, 900_000, LARGE])
+    // All batches must fit into one flush.
+    const bytes = Math.min(900_000, EXTENDED_BYTES_MAX / 4)
+    const { log, batches, run } = await openFollower([bytes, bytes, LARGE])
     const results: boolean[] = []
     await run(async ({ kind }) => {
       if (kind !== 'write') return

@@ -1,5 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import { defaultBrokerConfig, defaultTopicConfig } from '@gregor/config'
+import { BEHIND_MS } from '../../src/dirs/log-dir.ts'
+import { UNSYNCED_BYTES_MAX } from '../../src/flush/flush-log.ts'
 import { type LogManagerOptions, memoryFileSystem, type MemoryFileSystem, type PartitionLog } from '../../src/index.ts'
 import { append, at, flushed, openLogs, orders, runPendingWork, smallLog, valuesOf } from '../support/logs.ts'
 import { ManualTime } from '../../../../../test/support/manual-time.ts'
@@ -12,7 +14,7 @@ async function openLog(disk: MemoryFileSystem, options: Partial<LogManagerOption
   const time = new ManualTime()
   const log = await (await openLogs(disk, { ...journalOn, time, ...options })).open(orders, config)
   const startWriteBehind = (): Promise<void> => {
-    time.advance(500)
+    time.advance(BEHIND_MS)
     return runPendingWork(20)
   }
   return { log, startWriteBehind }
@@ -35,7 +37,7 @@ const expectedValues = (count: number): string[] => Array.from({ length: count }
 
 describe.each([
   { work: 'write', kind: 'write', batches: 3, options: {} },
-  { work: 'periodic sync', kind: 'sync', batches: 40, options: {} },
+  { work: 'periodic sync', kind: 'sync', batches: 1 + Math.ceil(UNSYNCED_BYTES_MAX / 16_000), options: {} },
   { work: 'sync for a full journal file', kind: 'sync', batches: 15, options: { 'log.journal.file.bytes': 200_000 } }
 ])('during a slow background $work', ({ kind, batches, options }) => {
   /** Blocks the operation on the segment file, and then appends one more record. */
@@ -85,17 +87,18 @@ describe.each([
   })
 })
 
-test('a segment file is synced each time 512 KiB of journaled data have accumulated', async () => {
+test('a segment file is synced each time enough journaled data has accumulated', async () => {
   const disk = memoryFileSystem()
   const { log, startWriteBehind } = await openLog(disk)
   await appendBatches(log, 1)
+  const roundsPerSync = Math.ceil(UNSYNCED_BYTES_MAX / (10 * log.sizeBytes))
   const syncedAt: number[] = []
   disk.intercept(({ kind, path }) => void (kind === 'sync' && path.endsWith('.log') && syncedAt.push(log.logEndOffset)))
-  for (let round = 0; round < 10; round++) {
+  for (let round = 0; round < 3 * roundsPerSync - 1; round++) {
     await appendBatches(log, 10)
     await startWriteBehind()
   }
-  expect(syncedAt).toEqual([41, 81])
+  expect(syncedAt).toEqual([1 + 10 * roundsPerSync, 1 + 20 * roundsPerSync])
 })
 
 test.each([1, 2, 3, 4, 5, 6, 7, 8])(

@@ -1,36 +1,32 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals'
-import { BulkWrites } from '../../src/io/bulk-writes.ts'
-
-const MEBIBYTE = 1024 * 1024
+import { BULK_BYTES_PER_PERIOD, BulkWrites, PERIOD_MS } from '../../src/io/bulk-writes.ts'
 
 beforeEach(() => void jest.useFakeTimers({ now: 0 }))
 afterEach(() => void jest.useRealTimers())
 
 test.each([
-  [[60, 60, 60], []],
+  [[0.99, 0.99, 0.99], []],
   [
-    [100, 100, 100],
-    ['on at 150', 'off at 3250']
+    [1, 1, 1],
+    ['on at 0', 'off at 4']
   ],
   [
-    [100, 10, 10],
-    ['on at 150', 'off at 1250']
+    [1.5, 0.2, 0.2],
+    ['on at 0', 'off at 2']
   ],
   [
-    [100, 0, 200],
-    ['on at 150', 'off at 1250', 'on at 2070', 'off at 3250']
+    [1.5, 0, 0, 3],
+    ['on at 0', 'off at 2', 'on at 3', 'off at 5']
   ]
-])('writes of %j MiB in consecutive seconds switch the setting %j', (mebibytes, expected) => {
+])('writes of %j times the bulk volume in consecutive periods switch the setting %j', (volumes, expected) => {
   const changes: string[] = []
   const writes = new BulkWrites(() => {
-    changes.push(`on at ${Date.now()}`)
-    return () => changes.push(`off at ${Date.now()}`)
+    changes.push(`on at ${Date.now() / PERIOD_MS}`)
+    return () => changes.push(`off at ${Date.now() / PERIOD_MS}`)
   })
-  for (const count of [...mebibytes, 0]) {
-    for (let step = 0; step < 100; step++) {
-      if (count > 0) writes.add((count * MEBIBYTE) / 100)
-      jest.advanceTimersByTime(10)
-    }
+  for (const volume of [...volumes, 0]) {
+    if (volume > 0) for (let part = 0; part < 4; part++) writes.add((volume * BULK_BYTES_PER_PERIOD) / 4)
+    jest.advanceTimersByTime(PERIOD_MS)
   }
   expect(changes).toEqual(expected)
   expect(jest.getTimerCount()).toBe(0)

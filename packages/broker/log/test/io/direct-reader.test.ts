@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals'
 import { allocateAlignedPages } from '../../src/io/aligned-pages.ts'
-import { DirectReader } from '../../src/io/direct-reader.ts'
+import { DirectReader, READS_MAX } from '../../src/io/direct-reader.ts'
 import { fileSystemType } from '../../src/io/file-system-type.ts'
 import { HUGE_PAGE_BYTES } from '../../src/io/huge-pages.ts'
 import { Stages } from '../../src/io/stages.ts'
@@ -128,12 +128,14 @@ describe.each([tmpdir(), ...(isLinux ? ['/dev/shm'] : [])])('direct reads in %s'
     expect(await read(readerOf(system), 0, MEBIBYTE)).toHaveLength(0)
   })
 
-  test('are limited to four at a time', async () => {
+  test('are limited to a few at a time', async () => {
     const reader = readerOf()
     for (let round = 0; round < 2; round++) {
-      const parts = await Promise.all(Array.from({ length: 40 }, (_, index) => read(reader, index, MEBIBYTE)))
+      const parts = await Promise.all(
+        Array.from({ length: 10 * READS_MAX }, (_, index) => read(reader, index, MEBIBYTE))
+      )
       expect(parts.filter((part, index) => part.equals(content.subarray(index, index + MEBIBYTE)))).toHaveLength(
-        isDirect ? 4 : 0
+        isDirect ? READS_MAX : 0
       )
     }
   })

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import type { FileHandle } from '@gregor/base'
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals'
 import { nodeFileSystem } from '../../src/index.ts'
+import { IDLE_MAX, OPEN_MAX } from '../../src/io/direct-descriptor.ts'
 import { DirectWriter } from '../../src/io/direct-writer.ts'
 import { HUGE_PAGE_BYTES } from '../../src/io/huge-pages.ts'
 import { Stages } from '../../src/io/stages.ts'
@@ -55,20 +56,21 @@ describe.each([tmpdir(), ...(isLinux ? ['/dev/shm'] : [])])('direct writes in %s
   })
 
   // This test comes first, because an earlier write counts toward the limit until its close callback has run.
-  test('use at most 16 extra descriptors for 40 concurrent writes', async () => {
+  test('use a limited number of extra descriptors for concurrent writes', async () => {
+    const count = 2 * OPEN_MAX
     const handle = await open(join(directory, 'file'), 'w+')
     const blocked: (() => void)[] = []
     const writeBuffered = (): Promise<void> =>
-      blocked.length < 40 ? new Promise((resolve) => blocked.push(resolve)) : Promise.resolve()
-    const writes = Array.from({ length: 40 }, (_, index) =>
+      blocked.length < count ? new Promise((resolve) => blocked.push(resolve)) : Promise.resolve()
+    const writes = Array.from({ length: count }, (_, index) =>
       new DirectWriter(handle.fd, writeBuffered).write([bytesOf(200_000, index)], 1)
     )
-    await until('all writes have started', () => blocked.length === 40)
+    await until('all writes have started', () => blocked.length === count)
     const descriptors = await directDescriptors(directory)
     for (const resume of blocked) resume()
     await Promise.all(writes)
     await handle.close()
-    expect(descriptors).toBe(isDirect ? 16 : 0)
+    expect(descriptors).toBe(isDirect ? OPEN_MAX : 0)
   })
 
   test('store the same bytes as buffered writes, regardless of alignment and even when they are interleaved with reads and truncations', async () => {
@@ -222,15 +224,16 @@ describe.each([tmpdir(), ...(isLinux ? ['/dev/shm'] : [])])('direct writes in %s
     expect(opens.mock.calls.filter(([path]) => String(path).startsWith('/proc/'))).toHaveLength(isDirect ? 1 : 0)
   })
 
-  test('keep at most 8 unused descriptors, so that other files can still bypass the page cache', async () => {
+  test('keep only a few unused descriptors, so that other files can still bypass the page cache', async () => {
     stopTimeouts()
     const closes = jest.spyOn(fs, 'close')
-    const files = await Promise.all(Array.from({ length: 14 }, (_, index) => openFile(join(directory, `${index}`))))
+    const count = OPEN_MAX - 2
+    const files = await Promise.all(Array.from({ length: count }, (_, index) => openFile(join(directory, `${index}`))))
     for (const file of files) await file.write([bytesOf(256 * KIBIBYTE, 0)], 0)
     const closed = closes.mock.calls.length
     await Promise.all(files.map((file) => file.close()))
-    expect(closed).toBeGreaterThanOrEqual(isDirect ? 6 : 0)
-    expect(files.filter((file) => file.bufferedBytes() === 0)).toHaveLength(isDirect ? 14 : 0)
+    expect(closed).toBeGreaterThanOrEqual(isDirect ? count - IDLE_MAX : 0)
+    expect(files.filter((file) => file.bufferedBytes() === 0)).toHaveLength(isDirect ? count : 0)
   })
 
   test.each<[string, (writer: DirectWriter) => void]>([

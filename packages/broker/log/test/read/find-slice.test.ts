@@ -16,6 +16,7 @@ import {
   type PartitionLog,
   type ReadOptions
 } from '../../src/index.ts'
+import { CONSECUTIVE_ATTEMPTS, READS_PER_LATER_ATTEMPT } from '../../src/read/find-slice.ts'
 import { append, flushed, openLogs, orders, readAll, runPendingWork, smallLog } from '../support/logs.ts'
 import { seededRandom } from '../../../../../test/support/seeded-random.ts'
 
@@ -139,15 +140,19 @@ describe('a file slice', () => {
       attempts.add(offset)
       return isCached
     }
-    const log = await filledLog({ batchSizes: Array.from({ length: 40 }, () => 140_000), methods: { isSendable } })
+    const reads = 2 * READS_PER_LATER_ATTEMPT + 4
+    const batchSizes = Array.from({ length: reads + 4 }, () => 140_000)
+    const log = await filledLog({ batchSizes, methods: { isSendable } })
     const slices: number[] = []
-    for (; offset < 36; offset++) {
-      isCached = offset >= 20
+    for (; offset < reads; offset++) {
+      isCached = offset > READS_PER_LATER_ATTEMPT
       const { records } = await log.read(Offset(offset), { ...optionsOf(log), maxBytes: 200_000 })
       if (sliceOf(records) !== undefined) slices.push(offset)
     }
-    expect([...attempts]).toEqual([0, 1, 2, 16, 32, 33, 34, 35])
-    expect(slices).toEqual([32, 33, 34, 35])
+    const firstReads = Array.from({ length: CONSECUTIVE_ATTEMPTS }, (_, index) => index)
+    const lastReads = [0, 1, 2, 3].map((index) => 2 * READS_PER_LATER_ATTEMPT + index)
+    expect([...attempts]).toEqual([...firstReads, READS_PER_LATER_ATTEMPT, ...lastReads])
+    expect(slices).toEqual(lastReads)
   })
 
   test('is not used unless the reader allows it', async () => {

@@ -3,6 +3,7 @@ import { type FileSystem, Offset } from '@gregor/base'
 import { defaultTopicConfig } from '@gregor/config'
 import { memoryFileSystem } from '../../src/index.ts'
 import { wrapFileSystem } from '../../src/files/wrap-files.ts'
+import { WRITER_IDLE_MS } from '../../src/read/first-pass.ts'
 import { append, flushed, openLogs, orders, smallLog } from '../support/logs.ts'
 import { ManualTime } from '../../../../../test/support/manual-time.ts'
 
@@ -49,7 +50,7 @@ async function filledLog(segmentBytes = defaultTopicConfig['segment.bytes']) {
 describe('a read may bypass the page cache', () => {
   test('during the first pass over a segment, but not during the second', async () => {
     const { time, uncachedOf } = await filledLog()
-    time.advance(5000)
+    time.advance(WRITER_IDLE_MS)
     expect(await uncachedOf([0, 1, 2, 3])).toEqual([0, 1, 2, 3])
     expect(await uncachedOf([0, 1, 2, 3])).toEqual([])
   })
@@ -60,13 +61,13 @@ describe('a read may bypass the page cache', () => {
     ['ahead of the first', [0, 1, 6, 2, 7, 3], [0, 1, 6]]
   ])('only until a second reader appears %s', async (_, offsets, expected) => {
     const { time, uncachedOf } = await filledLog()
-    time.advance(5000)
+    time.advance(WRITER_IDLE_MS)
     expect(await uncachedOf(offsets)).toEqual(expected)
   })
 
   test('and then reads no byte twice', async () => {
     const { log, time, uncachedOf, uncachedBytes } = await filledLog()
-    time.advance(5000)
+    time.advance(WRITER_IDLE_MS)
     const all = Array.from({ length: 12 }, (_, offset) => offset)
     expect(await uncachedOf(all)).toEqual(all)
     expect(uncachedBytes()).toBe(log.sizeBytes)
@@ -74,21 +75,21 @@ describe('a read may bypass the page cache', () => {
 
   test('only if the first batch fits into the fetch', async () => {
     const { time, uncachedOf } = await filledLog()
-    time.advance(5000)
+    time.advance(WRITER_IDLE_MS)
     expect(await uncachedOf([0], 800_000)).toEqual([])
     expect(await uncachedOf([0])).toEqual([0])
   })
 
   test('only if the fetch is large', async () => {
     const { time, uncachedOf } = await filledLog()
-    time.advance(5000)
+    time.advance(WRITER_IDLE_MS)
     expect(await uncachedOf([0, 1], 256 * 1024)).toEqual([])
     expect(await uncachedOf([0, 1])).toEqual([0, 1])
   })
 
-  test('in the active segment only after five seconds without a write', async () => {
+  test('in the active segment only after some time without a write', async () => {
     const { time, write, uncachedOf } = await filledLog()
-    time.advance(4999)
+    time.advance(WRITER_IDLE_MS - 1)
     expect(await uncachedOf([0])).toEqual([])
     time.advance(1)
     expect(await uncachedOf([1])).toEqual([1])

@@ -2,6 +2,7 @@ import { afterEach, describe, expect, test } from '@jest/globals'
 import { BLOCK_BYTES, bufferPool, Offset } from '@gregor/base'
 import { defaultTopicConfig } from '@gregor/config'
 import { type LogRead, memoryFileSystem, type PartitionLog } from '../../src/index.ts'
+import { UNCOMMITTED_FACTOR } from '../../src/read/cache-budget.ts'
 import { append, batchOf, flushed, openLogs, orders, smallLog } from '../support/logs.ts'
 
 const KIBIBYTE = 1024
@@ -92,18 +93,20 @@ describe('the tail cache', () => {
     }
   })
 
-  test('keeps up to 8 MiB while batches are above the high watermark, and 1 MiB once they are replicated', async () => {
-    const log = await openLog()
+  test('keeps more batches while they are above the high watermark than once they are replicated', async () => {
+    const logs = await openLogs(memoryFileSystem(), { cacheBytesMaxPerLog: 1024 * KIBIBYTE })
+    const log = await logs.open(orders, config)
     const isCached = (offset: number): boolean => log.readCached(Offset(offset), optionsOf(log)) !== undefined
     const appendUncommitted = async (batches: number): Promise<void> => {
       for (let count = 0; count < batches; count++) append(log, [valueOf(count, 250)])
       await flushed(log)
     }
-    await appendUncommitted(30)
+    // With its overhead, each batch takes slightly more than a quarter of the limit.
+    await appendUncommitted(4 * UNCOMMITTED_FACTOR - 1)
     expect(isCached(0)).toBe(true)
     await appendUncommitted(10)
-    expect([isCached(8), isCached(9)]).toEqual([false, true])
+    expect([isCached(9), isCached(10)]).toEqual([false, true])
     log.setHighWatermark(log.logEndOffset)
-    expect([isCached(36), isCached(37)]).toEqual([false, true])
+    expect([isCached(log.logEndOffset - 4), isCached(log.logEndOffset - 3)]).toEqual([false, true])
   })
 })

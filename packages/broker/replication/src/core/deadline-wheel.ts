@@ -1,5 +1,5 @@
 /** Deadlines are rounded up to a multiple of this. */
-const TICK_MS = 10
+export const TICK_MS = 10
 
 /**
  * Tracks the deadlines of many waiters, most of which finish early. Adding or removing a waiter takes O(1) time. A

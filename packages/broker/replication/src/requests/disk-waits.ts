@@ -5,7 +5,7 @@ import type { AppendEntry, Replicas } from '../types.ts'
 
 const CHECK_INTERVAL_MS = 5
 /** A resumed request adds to the backlog only after the check, so each check resumes a limited number of bytes. */
-const RESUMED_BYTES_MAX = 4 * 1024 * 1024
+export const RESUMED_BYTES_MAX = 4 * 1024 * 1024
 /** A smaller request counts as this large, because the requests behind it on its connection also resume. */
 const REQUEST_BYTES_MIN = 256 * 1024
 /** Requests stop waiting for a backlog that lasts this long, because they hold memory that other log dirs need. */

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
 import { Offset } from '@gregor/base'
-import { DeadlineWheel } from '../../src/core/deadline-wheel.ts'
+import { DeadlineWheel, TICK_MS } from '../../src/core/deadline-wheel.ts'
 import { OffsetWaits, type OffsetWait } from '../../src/core/offset-waits.ts'
 import { PushWindow } from '../../src/core/push-window.ts'
 
@@ -80,7 +80,8 @@ describe('deadlines', () => {
         const wheel = new DeadlineWheel<number>()
         const tickets = waits.map(({ delayMs }, index) => wheel.add(index, delayMs))
         for (const [index, { removed }] of waits.entries()) if (removed) wheel.remove(index, tickets[index]!)
-        const kept = waits.map(({ delayMs, removed }, index) => ({ due: Math.ceil(delayMs / 10) * 10, removed, index }))
+        const dueOf = (delayMs: number): number => Math.ceil(delayMs / TICK_MS) * TICK_MS
+        const kept = waits.map(({ delayMs, removed }, index) => ({ due: dueOf(delayMs), removed, index }))
         const live = kept.filter(({ removed }) => !removed)
         const least = live.length === 0 ? undefined : Math.min(...live.map(({ due }) => due))
         expect(wheel.nextDeadlineMs()).toBe(least)
