@@ -62,12 +62,14 @@ export function rulesOfConfigs(overrides: ReadonlyMap<string, string>, sources: 
   }
 }
 
+type PartitionReplicas = Pick<PartitionImage, 'topicId' | 'partition' | 'replicas' | 'isr'>
+
 /** Whether a partition's ISR is sufficient for writes with acks=all. */
-export function hasEnoughInSync(image: MetadataImage, partition: PartitionImage, topic: TopicRules): boolean {
+export function hasEnoughInSync(image: MetadataImage, partition: PartitionReplicas, topic: TopicRules): boolean {
   return isEnoughInSync(partition.isr, minIsrOf(image, partition, topic), sitesOf(image, partition, topic))
 }
 
-function sitesOf(image: MetadataImage, partition: PartitionImage, { minSites }: TopicRules): SiteRule | undefined {
+function sitesOf(image: MetadataImage, partition: PartitionReplicas, { minSites }: TopicRules): SiteRule | undefined {
   if (minSites === 1) return undefined
   const moving = image.reassignment(partition.topicId, partition.partition)
   return siteRuleOf(image, minSites, moving ?? staying(partition.replicas))
@@ -76,7 +78,7 @@ function sitesOf(image: MetadataImage, partition: PartitionImage, { minSites }: 
 /** How many replicas of a partition must be in sync for writes with acks=all. */
 function minIsrOf(
   image: Pick<MetadataImage, 'reassignment'>,
-  partition: PartitionImage,
+  partition: PartitionReplicas,
   { minIsr }: Pick<TopicRules, 'minIsr'>
 ): number {
   return Math.min(minIsr, requiredReplicas(image, partition))

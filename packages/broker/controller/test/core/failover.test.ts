@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
+import { createPartitions } from '../../src/core/admin/create-partitions.ts'
 import { PreferredLeaders } from '../../src/core/preferred-leaders.ts'
 import { CoreHarness } from '../support/core-harness.ts'
 
@@ -169,6 +170,49 @@ describe('when a broker returns', () => {
     const epoch = controller.epoch(2)
     controller.register(2, { previousBrokerEpoch: epoch })
     expect(controller.state('cached')).toBe('leader 1 epoch 0 isr 1 elr 2')
+  })
+})
+
+describe('a partition that is created while brokers are down', () => {
+  function createdWithout(down: number[], configs: Readonly<Record<string, string>>): CoreHarness {
+    const controller = new CoreHarness()
+    for (const id of [1, 2, 3]) {
+      controller.register(id, { rack: id === 3 ? 'west' : 'east' })
+      controller.beat(id)
+    }
+    for (const id of down) controller.fence(id)
+    controller.createTopic('t', [[1, 2, 3]], configs)
+    return controller
+  }
+
+  test('gets a new leader if its only in-sync replica loses its disk before anything could be committed', () => {
+    const controller = createdWithout([2, 3], { 'min.insync.replicas': '2' })
+    controller.fence(1)
+    controller.register(1, { storageId: 'new disk' })
+    controller.beat(1)
+    expect(controller.state('t')).toBe('leader -1 epoch 1 isr  elr 2,3')
+    controller.up(3)
+    expect(controller.state('t')).toBe('leader 3 epoch 2 isr 3 elr 2')
+  })
+
+  test.each([
+    [[2, 3], { 'min.insync.replicas': '2' }, 'isr 1 elr 2,3'],
+    [[2, 3], { 'min.insync.replicas': '1' }, 'isr 1'],
+    [[3], { 'min.insync.replicas': '2' }, 'isr 1,2'],
+    [[3], { 'min.insync.racks': '2' }, 'isr 1,2 elr 3'],
+    [[2], { 'min.insync.racks': '2' }, 'isr 1,3']
+  ])('has eligible replicas only if it cannot commit records: %j down, %j', (down, configs, members) => {
+    const controller = createdWithout(down, configs)
+    const topics = [{ name: 't', count: 2, assignments: [{ brokerIds: [1, 2, 3] }] }]
+    controller.ask(createPartitions({ topics, timeoutMs: 1000, validateOnly: false }))
+    for (const index of [0, 1]) expect(controller.state('t', index)).toBe(`leader 1 epoch 0 ${members}`)
+  })
+
+  test('has no eligible replicas once enough replicas are in sync', () => {
+    const controller = createdWithout([2, 3], { 'min.insync.replicas': '2' })
+    controller.up(2)
+    expect(controller.wishIsr('t', [1, 2])).toBe(0)
+    expect(controller.state('t')).toBe('leader 1 epoch 0 isr 1,2')
   })
 })
 

@@ -58,7 +58,7 @@ function grow(
   const exceeded = context.allowance?.take({ partitions: replicas.value.length, nowMs: context.nowMs })
   if (exceeded !== undefined) return err(exceeded)
   const partitions = replicas.value.map((members, index) =>
-    newPartition(state, { topicId: topic.id, partition: first + index, replicas: members })
+    newPartition(state, { topicId: topic.id, partition: first + index, replicas: members }, rules)
   )
   const created = asPromoted(state, topic, partitions)
   if (requested.assignments === null) return ok(created)

@@ -108,7 +108,7 @@ function createTopic(state: ControllerState, topic: CreatableTopic, context: Top
     // This comes last, because the records above may set gregor.version to a level below the one that jobs need.
     ...jobs.value,
     { type: 'topic' as const, topicId, name },
-    ...assignment.value.map((replicas, partition) => newPartition(state, { topicId, partition, replicas })),
+    ...assignment.value.map((replicas, partition) => newPartition(state, { topicId, partition, replicas }, rules)),
     ...configRecords(name, values),
     ...(isManual ? [handPlacedRecord(topicId, { first: 0, last: assignment.value.length - 1 }, context.wallMs)] : [])
   ]

@@ -151,7 +151,7 @@ function newPartitions(
   const lowestEpoch = Math.max(unusedEpoch, highestEpochOf(state.image.topics.get(topicId)))
   return ok(
     assigned.value.map((replicas, index): MetadataRecord => ({
-      ...newPartition(state, { topicId, partition: first + index, replicas }),
+      ...newPartition(state, { topicId, partition: first + index, replicas }, rules),
       leaderEpoch: LeaderEpoch(Math.max(lowestEpoch, epochAheadOf(added.sourceEpochs, first + index))),
       partitionEpoch: PartitionEpoch(unusedEpoch)
     }))

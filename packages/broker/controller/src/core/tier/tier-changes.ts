@@ -139,7 +139,7 @@ function restore(
     { type: 'topic', topicId, name },
     ...configRecords(name, configs.value.values),
     ...assignment.value.map((replicas, partition) => ({
-      ...newPartition(state, { topicId, partition, replicas }),
+      ...newPartition(state, { topicId, partition, replicas }, rules),
       ...epochs
     }))
   ])
