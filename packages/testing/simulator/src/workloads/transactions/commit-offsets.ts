@@ -74,11 +74,7 @@ async function sendOffsets(
     const fencedBefore = history.newest(transactionalId)
     const response = await groupCoordinator.ask({ api: TxnOffsetCommitApi, version, message })
     const errorCode = response?.topics[0]?.partitions[0]?.errorCode
-    if (
-      member !== undefined &&
-      (errorCode === ErrorCode.UNKNOWN_MEMBER_ID || errorCode === ErrorCode.ILLEGAL_GENERATION)
-    )
-      return 'abort'
+    if (member !== undefined && rejectsMember(errorCode, version)) return 'abort'
     if (errorCode !== undefined) checkCode('TxnOffsetCommit', errorCode, describeTransaction(transaction))
     if (errorCode === ErrorCode.NONE) {
       history.accepted(transaction, 'TxnOffsetCommit', fencedBefore)
@@ -91,6 +87,12 @@ async function sendOffsets(
   }
   client.needsEpoch = true
   return 'abort'
+}
+
+/** Before version 6, clients know only the first two codes, so ILLEGAL_GENERATION replaces the others (KIP-1319). */
+function rejectsMember(errorCode: number | undefined, version: number): boolean {
+  if (errorCode === ErrorCode.UNKNOWN_MEMBER_ID || errorCode === ErrorCode.ILLEGAL_GENERATION) return true
+  return version >= 6 && (errorCode === ErrorCode.STALE_MEMBER_EPOCH || errorCode === ErrorCode.GROUP_ID_NOT_FOUND)
 }
 
 const ABORTS: ReadonlySet<number> = new Set([
