@@ -53,9 +53,14 @@ test('every route round-trips a decimal that is sent as a number, and rejects a 
   expect((await curl.records('bills'))[0]).toMatchObject({ value: 123.45, valueSchema: { id } })
   expect((await curl.take('billing', 'topic=bills'))[0]).toMatchObject({ value: 123.45, valueSchema: { id } })
   expect((await inConsole('GET', 'bills/records/0/0')).json.value.text).toBe('123.45')
-  expect((await curl.records('bills', 'format=plain'))[0].value).toBe('09')
   const standard = await curl.get('/topics/bills/partitions/0/records?offset=0', { accept: v2('avro') })
   expect(standard.json[0].value).toBe('09')
+})
+
+test('a read in an unknown format is rejected with the list of formats', async () => {
+  await curl.createTopic('formats')
+  const { status, json } = await curl.get('/v1/topics/formats?follow=false&format=plain')
+  expect([status, json.message]).toEqual([400, expect.stringMatching(/"format".*auto.*text.*base64/)])
 })
 
 test('a plain null is written as a tombstone in v2 and v3, but the null branch of a union can be selected explicitly on every route', async () => {

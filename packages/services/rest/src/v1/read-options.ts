@@ -12,7 +12,7 @@ export interface ReadOptions {
   readonly group: string | undefined
   readonly follow: boolean
   readonly limit: number
-  readonly format: 'auto' | 'plain' | 'text' | 'base64'
+  readonly format: 'auto' | 'text' | 'base64'
   readonly readCommitted: boolean
 }
 
@@ -36,7 +36,7 @@ export function readOptionsOf(request: Pick<HttpRequest, 'query' | 'headers'>): 
 }
 
 export const formatOf = (query: Fields): ReadOptions['format'] =>
-  query.choice('format', ['auto', 'plain', 'text', 'base64']) ?? 'auto'
+  query.choice('format', ['auto', 'text', 'base64']) ?? 'auto'
 
 function fromOf(query: Fields): ReadOptions['from'] {
   const from = query.text('from') ?? 'earliest'

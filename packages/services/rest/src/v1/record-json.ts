@@ -20,7 +20,6 @@ function asUnambiguous(bytes: Buffer): string {
 const orNull = (show: (bytes: Buffer) => string) => (bytes: Buffer | null) => (bytes === null ? 'null' : show(bytes))
 const formats = {
   auto: orNull(asUnambiguous),
-  plain: orNull(asJsonOrText),
   text: orNull(asText),
   base64: orNull(asBase64)
 }
@@ -32,11 +31,10 @@ export async function recordsAsJson(
 ): Promise<string[]> {
   const members = async (field: 'key' | 'value'): Promise<string[]> => {
     const exact = format === 'auto' ? await decoder.decodeExactly(records, field) : []
-    const plain = format === 'plain' ? await decoder.decode(records, field, 'plain') : []
     return records.map((record, index) => {
       const noted = exact[index]
       if (noted !== undefined) return `"${field}":${noted.text},"${field}Schema":${JSON.stringify(noted.schema)}`
-      return `"${field}":${plain[index]?.ok === true ? plain[index].value : formats[format](record[field])}`
+      return `"${field}":${formats[format](record[field])}`
     })
   }
   const keys = await members('key')

@@ -75,7 +75,7 @@ export class Page {
   }
 
   async #shown(records: readonly ConsumerRecord[], field: 'key' | 'value'): Promise<Decoded[]> {
-    if (this.#format !== 'binary' && this.#format !== 'json') return this.#decoder.decode(records, field, 'wrapped')
+    if (this.#format !== 'binary' && this.#format !== 'json') return this.#decoder.decode(records, field)
     const show = this.#format === 'binary' ? asBase64 : asJsonLine
     return records.map(({ [field]: bytes }) => {
       const text = bytes === null ? 'null' : show(bytes)
