@@ -53,6 +53,8 @@ async function* recordsOf(
       const isField = (name: string): boolean => fieldNamed(name, options.outlines.value) !== undefined
       const layout = layoutOf(rows.slice(0, SAMPLE_ROWS), options, isField)
       if (layout === undefined) continue
+      // A valid table can look the same, but records with the wrong field names cannot be taken back.
+      if (layout.doubt !== undefined) throw layout.doubt
       table = { layout, converter: new RowConverter(layout, options) }
       explainHeader(context, layout)
     }
@@ -96,12 +98,10 @@ async function* withSampleFirst({ pause }: Context, groups: AsyncGenerator<RowTe
   for (let result = await next; result.done !== true; result = await groups.next()) yield result.value
 }
 
-function explainHeader(context: Context, { headerLine, hasTitle, repeatsColumns, doubt }: Layout): void {
+function explainHeader(context: Context, { headerLine, hasTitle, repeatsColumns }: Layout): void {
   if (hasTitle === true) context.remark(`the header is on line ${headerLine}; the text above the header is skipped`)
   if (repeatsColumns === true)
     context.remark(
       `line ${headerLine} repeats the column names and is skipped; add --header-line ${headerLine} if it is data`
     )
-  // Only warn, because a valid table can look the same and existing scripts must keep working.
-  if (doubt !== undefined) context.remark(`line ${headerLine} is used as the header, but ${doubt.describe(flags)}`)
 }

@@ -116,12 +116,12 @@ describe('CSV without a schema', () => {
     ['Account,Main\nBy,Ann\n\nShop,North\nRows,2\n\nname,n\nAnn,1\nBen,-\n', 'add --header-line 7 if'],
     ['Account,Main\nRows,1\n\n# of items,price\n1,2\n', 'add --header-line 4 if'],
     ['key,value\nhost,a\n\nuser,ann\nport,5432\n', 'or --header-line 1 if it is data'],
-    ['# name\nAnn\nBen\n', 'line 1 looks like a comment'],
+    ['# name\nAnn\nBen\n', 'line 1 looks like a comment; specify the line number of the header with --header-line'],
     ['# Exported: today\n# Source: shop\nname\nAnn\n', 'line 1 looks like a comment']
-  ])('reads %j, and warns that another line may be the header', async (input, warning) => {
-    const remarks: string[] = []
-    expect(await valuesOf(input, {}, undefined, remarks)).toEqual(await valuesOf(input, { headerLine: 1 }))
-    expect(remarks).toEqual([expect.stringContaining(warning)])
+  ])('rejects %j before the first record, unless the header line is specified', async (input, message) => {
+    const form = { lines: 'csv', outlines: {} } as const
+    await expect(csvRecords(context([]), blocksOf(input, form, []), form).next()).rejects.toThrow(message)
+    expect(await valuesOf(input, { headerLine: 1 })).not.toEqual([])
   })
 
   test.each([
@@ -129,7 +129,7 @@ describe('CSV without a schema', () => {
     'name,score\nAnn,1\n\nBen,2\n\nCy,n/a\nDi,3\n',
     'name,score\n\nAnn,1\n\nBen,absent\n\nCy,3\n',
     'name,city\nAnn,Graz\n\nBen,Linz\nCy,Wien\n'
-  ])('reads %j without a warning', async (input) => {
+  ])('accepts line 1 of %j as the header', async (input) => {
     const remarks: string[] = []
     expect(await valuesOf(input, {}, undefined, remarks)).toEqual(await valuesOf(input, { headerLine: 1 }))
     expect(remarks).toEqual([])

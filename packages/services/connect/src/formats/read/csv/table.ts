@@ -72,7 +72,6 @@ export function tableOf(
     )
     if (problem !== undefined) throw new UnreadableFile(problem.problem)
     if (layout === undefined) return undefined
-    // Reject the file, because a connector has no user to warn before it writes the records.
     if (layout.doubt !== undefined) throw layout.doubt
     return new Table(layout, columnsOf(layout, { outlines: { value: outline } }).value, sample, options, mark)
   } catch (error) {
