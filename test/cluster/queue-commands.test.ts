@@ -204,7 +204,7 @@ test('a running job keeps its lock, `why` shows which jobs are waiting, and Ctrl
   const worker = startWorker('queue work ordered -j 3')
   await until('the first job runs', () => worker.printed.stdout !== '')
   expect(await gregor('why ordered-0@1')).toContain('ordered-0@0 is not done')
-  expect(await gregor('why ordered-0@2')).toContain('it waits for its time')
+  expect(await gregor('why ordered-0@2')).toContain('it is scheduled for later')
   await until('it has run for longer than a lock lasts', async () => {
     const { report } = await json<{ report: { atMs: number; record: { sinceMs: number } } }>('why ordered-0@0')
     return report.atMs - report.record.sinceMs > 6000

@@ -235,7 +235,7 @@ describe('a share group', () => {
 
     await follow(page, 'Look up a record')
     await enter(page, 'Offset', '1')
-    await sees(page, 'It waits for an earlier record with the same key.')
+    await sees(page, 'It is waiting for an earlier record with the same key.')
     await sees(page, 'gregor why mails-0@1 --group mailers')
     await checkPage(page, 'share-group-record')
     await follow(page, 'Members')

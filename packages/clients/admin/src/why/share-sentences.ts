@@ -6,7 +6,6 @@ import type { LeaderReport } from './share-reports.ts'
 
 /** Describes a record's state in a few sentences. They say what the record is waiting for and what happens next. */
 export interface RecordSentences {
-  /** Scripts may compare this value in the `--json` output, so its wording must not change. */
   readonly status: string
   readonly details: readonly string[]
 }
@@ -20,14 +19,14 @@ export function recordSentences(report: LeaderReport): RecordSentences {
       return { status: 'it is done', details: ['The group will not deliver it again.'] }
     case 'not-written':
       return {
-        status: 'it is not there yet',
+        status: 'it is not available yet',
         details: [`The group can read up to offset ${report.endOffset - 1}.`]
       }
     case 'unread':
     case 'available':
       return availableSentences(report, nextAttempt)
     case 'saving':
-      return { status: 'a try has just ended', details: ['The result is being saved.'] }
+      return { status: 'a delivery attempt has just ended', details: ['The result is being saved.'] }
     case 'acquired': {
       const { memberId, clientId, host } = record.holder
       const isLast = record.deliveryCount >= deliveryLimit
@@ -44,12 +43,12 @@ export function recordSentences(report: LeaderReport): RecordSentences {
     }
     case 'scheduled':
       return {
-        status: 'it waits for its time',
+        status: 'it is scheduled for later',
         details: [`According to its deliver-at header, it is due ${when(record.untilMs)}.`]
       }
     case 'backoff':
       return {
-        status: 'it waits for another try',
+        status: 'it is waiting for a retry',
         details: [
           `Attempt ${record.deliveryCount} failed. The backoff before ${nextAttempt} ends ${when(record.untilMs)}.`
         ]
@@ -57,7 +56,7 @@ export function recordSentences(report: LeaderReport): RecordSentences {
     case 'blocked': {
       const earlier = recordText({ ...report, offset: record.byOffset })
       return {
-        status: 'it waits for an earlier record with the same key',
+        status: 'it is waiting for an earlier record with the same key',
         details: [
           `The group delivers records in order by key, and ${earlier} is not done. \`gregor why ${earlier} --group ${report.groupId}\` explains that record.`
         ]
@@ -65,7 +64,7 @@ export function recordSentences(report: LeaderReport): RecordSentences {
     }
     case 'archiving':
       return {
-        status: 'it is given up',
+        status: 'the group has given up on it',
         details: [
           `It is being written to ${report.deadLetterTopic ?? 'the dead-letter topic'}.`,
           ...(record.problem === undefined ? [] : [`The write has not succeeded yet: ${record.problem}`])
@@ -77,8 +76,8 @@ export function recordSentences(report: LeaderReport): RecordSentences {
 function availableSentences(report: LeaderReport, nextAttempt: string): RecordSentences {
   const { record, readyOffset, startOffset, stall } = report
   if (startOffset < 0) return { status: 'its leader cannot load the state of the group', details: [] }
-  const status = 'it waits for a worker'
-  if (stall !== undefined) return { status: 'it is waiting, because its partition is stalled', details: [] }
+  const status = 'it is waiting for a worker'
+  if (stall !== undefined) return { status: 'it is waiting because its partition is stalled', details: [] }
   if (record.offset > readyOffset) return { status, details: [`The workers have reached offset ${readyOffset}.`] }
   // A record's headers and key take effect only after the leader has read the record.
   const next =

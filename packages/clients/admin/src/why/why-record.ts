@@ -85,7 +85,7 @@ export function judgeRecord(facts: RecordFacts): RecordSentences {
   if (deadLetter !== undefined && (isDone || report === undefined)) return deadLetterSentences(deadLetter)
   if (question.offset < logStart)
     return {
-      status: 'it is deleted',
+      status: 'it has been deleted',
       details: [
         `${name} begins at offset ${logStart}. Retention deletes records whether or not they have been processed.`
       ]

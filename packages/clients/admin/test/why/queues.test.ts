@@ -68,7 +68,7 @@ If this attempt fails, the record is delivered again.`)
 
   test('covers offsets that are outside the log', () => {
     expect(explanation({}, { logEnd: 17 })).toContain('there is no such record yet')
-    expect(explanation({}, { logStart: 18 })).toContain('it is deleted')
+    expect(explanation({}, { logStart: 18 })).toContain('it has been deleted')
   })
 
   test('if the group started at the end of the log, the explanation warns that the record might have been skipped', () => {
