@@ -1,132 +1,94 @@
-// Runs `gregor migrate --live` between two in-process clusters. The test plays the role of MirrorMaker.
-import { mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+// Runs `gregor migrate --live`. An in-process cluster without an admin port plays the role of Kafka. The cut-over is
+// tested in test/links/forward.test.ts. The tests run in order.
+import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { setTimeout as wait } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals'
-import { Kafka, logLevel, Partitioners, type Producer, type ProducerConfig } from 'kafkajs'
-import { type LiveOptions, runMigrateLive } from '@gregor/cli/io/migrate-live'
-import type { Session } from '@gregor/admin'
-import { commitOffsets } from '@gregor/admin/groups'
-import { Cluster, dialWith, parseBootstrap, retry } from '@gregor/client'
-import { createCluster, type TestCluster } from '@gregor/testing'
+import { createCluster } from '@gregor/testing'
+import { callOperation } from '../support/admin-api.ts'
+import { startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { kafkaClient, transactionTimeout, withAdmin } from '../support/kafka.ts'
+import { readAll } from '../support/reader.ts'
+import { run } from '../support/run.ts'
+import { repository } from '../support/sources.ts'
 import { until } from '../support/until.ts'
 
-jest.setTimeout(90_000)
+const WAIT_MS = 60_000
+jest.setTimeout(2 * WAIT_MS)
 
-const positions = 'mm2-offsets.kafka.internal'
-let kafka: TestCluster
-let gregor: TestCluster
-let directory: string
-let output: string
-const clients: Cluster[] = []
-const producers: Producer[] = []
+let kafka: Awaited<ReturnType<typeof createCluster>>
+let target: TestCluster
 
 beforeAll(async () => {
   const config = { 'offsets.topic.num.partitions': 1, 'transaction.state.log.num.partitions': 1 }
   kafka = await createCluster({ brokers: 1, config })
-  gregor = await createCluster({ brokers: 1, config })
-  directory = await mkdtemp(join(tmpdir(), 'gregor-live-'))
-  output = join(directory, 'mm2.properties')
-  await kafka.createTopic('orders', { partitions: 2, config: { 'max.message.bytes': 3_000_000 } })
+  target = await startTestCluster({ brokers: 1, settings: { 'offsets.topic.num.partitions': '1' } })
+  await kafka.createTopic('orders', { partitions: 1 })
 }, 90_000)
-afterAll(async () => {
-  for (const client of clients) client.close()
-  await Promise.all(producers.map((producer) => producer.disconnect()))
-  await Promise.all([kafka?.stop(), gregor?.stop(), rm(directory, { recursive: true })])
-}, 60_000)
+afterAll(() => Promise.all([kafka?.stop(), target?.dispose()]), 60_000)
 
-function sessionAt({ bootstrapServers }: TestCluster): Session {
-  const cluster = new Cluster({ bootstrap: parseBootstrap(bootstrapServers), dial: dialWith({ timeoutMs: 30_000 }) })
-  clients.push(cluster)
-  const session: Partial<Session> = {
-    cluster,
-    clock: { wallMs: () => Date.now(), monotonicMs: () => performance.now() },
-    pause: (delayMs) => wait(delayMs),
-    stopping: new AbortController().signal
+const gregor = (...args: string[]) => run(join(repository, 'node_modules/.bin/gregor'), args, { timeoutMs: WAIT_MS })
+const live = (...args: string[]) =>
+  gregor('migrate', '--live', '--from', kafka.bootstrapServers, '-b', target.bootstrap, ...args)
+const progress = async (...args: string[]) => JSON.parse((await live('--json', ...args)).stdout)
+const links = async () => (await callOperation(target, 'link status')).json
+const orders = (value: string) => ({ topic: 'orders', messages: [{ value }] })
+
+test('refuses to copy a cluster to itself', async () => {
+  for (const address of [kafka.bootstrapServers, target.bootstrap]) {
+    const { code, stderr } = await live('--from', address, '-b', address)
+    expect(code).not.toBe(0)
+    expect(stderr).toContain("Gregor's address with --bootstrap")
   }
-  return session as Session
-}
+})
 
-const live = (options: Partial<LiveOptions> = {}) =>
-  runMigrateLive(sessionAt(gregor), {
-    from: kafka.bootstrapServers,
-    bootstrap: gregor.bootstrapServers,
-    timeout: 30,
-    output,
-    ...options
+test.each([['--link'], ['--link', 'kafka'], ['--link-client', 'secure']])('%s needs --live', async (...flags) => {
+  expect(await gregor('migrate', '--from', 'server.properties', ...flags)).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining(`${flags[0]} needs --live`)
   })
+})
 
-async function producerAt({ brokers }: TestCluster, config: ProducerConfig = {}): Promise<Producer> {
-  const client = new Kafka({ brokers, logLevel: logLevel.NOTHING, connectionTimeout: 30_000 })
-  const producer = client.producer({ createPartitioner: Partitioners.DefaultPartitioner, ...config })
-  producers.push(producer)
+test('changes nothing if another tool has begun to copy a topic', async () => {
+  await callOperation(target, 'topics create', { topic: 'orders', partitions: 1 })
+  const producer = kafkaClient(target.bootstrap).producer()
   await producer.connect()
-  return producer
-}
+  await producer.send(orders('copied')).finally(() => producer.disconnect())
 
-const orders = (length: number) => ({
-  topic: 'orders',
-  messages: Array.from({ length }, () => ({ partition: 0, value: 'v' }))
+  expect(await live()).toMatchObject({
+    code: 1,
+    stderr: expect.stringMatching(/already has topics with these names: orders\. .*nothing was changed.*MirrorMaker/)
+  })
+  expect(await links()).toMatchObject({ links: [] })
+  expect(await readAll(target.layout, 'orders', { partitions: 1 })).toMatchObject([{ value: 'copied' }])
+  await callOperation(target, 'topics delete', { topic: 'orders' })
 })
 
-async function commit(cluster: TestCluster, offset: number): Promise<void> {
-  const session = sessionAt(cluster)
-  await retry(session, async () =>
-    commitOffsets(await session.cluster.coordinator('billing', session.pause), 'billing', [
-      { topic: 'orders', partition: 0, offset }
-    ])
-  )
-}
-
-test('refuses to mirror a cluster to itself', async () => {
-  await expect(live({ from: gregor.bootstrapServers })).rejects.toThrow('address with --bootstrap')
+test("a dry run finds Kafka's address in server.properties, and creates no link", async () => {
+  const file = join(target.layout.folder, 'kafka.properties')
+  await writeFile(file, `listeners=PLAINTEXT://${kafka.bootstrapServers}\n`)
+  expect(await progress('--from', file, '--dry-run')).toMatchObject({ link: 'kafka', topics: ['orders'] })
+  expect(await progress('--link', 'old', '--dry-run')).toMatchObject({ link: 'old', stage: 'dry-run' })
+  expect(await links()).toMatchObject({ links: [] })
 })
 
-test('writes a MirrorMaker config for the two clusters but never overwrites an existing file', async () => {
-  await live({ dryRun: true })
-  await expect(stat(output)).rejects.toThrow('ENOENT')
-  expect((await live()).json).toMatchObject({ file: 'written', started: false })
-  const text = await readFile(output, 'utf8')
-  expect(text.split('\n')).toEqual(
-    expect.arrayContaining(['replication.factor=1', 'gregor.producer.max.request.size=3000000'])
-  )
-  expect((await stat(output)).mode & 0o777).toBe(0o600)
-  await writeFile(output, `${text}tasks.max=4\n`)
-  expect((await live()).json).toMatchObject({ file: 'kept' })
-  expect(await readFile(output, 'utf8')).toBe(`${text}tasks.max=4\n`)
-})
-
-test('the mirror counts as caught up only when all records are copied and no transaction is open', async () => {
-  const [source, target] = [await producerAt(kafka, { transactionalId: 't' }), await producerAt(gregor)]
-  const key = JSON.stringify(['MirrorSourceConnector', { cluster: 'kafka', partition: 0, topic: 'orders' }])
-  const copiedUpTo = (offset: number) =>
-    target.send({ topic: positions, messages: [{ key, value: JSON.stringify({ offset }) }] })
-  const committed = await source.transaction()
-  await committed.send(orders(5))
-  await committed.commit()
-  await commit(kafka, 4)
-  await gregor.createTopic(positions)
-  expect((await live()).json).toMatchObject({ caughtUp: false, topics: [{ missingPartitions: 2 }] })
-
-  await gregor.createTopic('orders', { partitions: 2 })
-  await target.send(orders(5))
-  await copiedUpTo(4)
-  await until('the marker is written', async () => (await live()).text.includes('Move the groups before the producers'))
-  expect((await live()).text).toContain('no offset in Gregor for 1 partition')
-  // A group that is still at the first record needs no committed offset. MirrorMaker might never translate such an
-  // offset.
-  await commit(kafka, 0)
-  expect((await live()).json).toMatchObject({ caughtUp: true, groups: [{ missingOffsets: 0, lagInGregor: 5 }] })
-  await commit(kafka, 4)
-  await commit(gregor, 1)
-  expect((await live()).json).toMatchObject({ caughtUp: true, groups: [{ lagInKafka: 2, lagInGregor: 4 }] })
-
-  const open = await source.transaction()
-  await open.send(orders(3))
-  expect((await live()).json).toMatchObject({ caughtUp: false, topics: [{ behind: 4 }] })
-  await open.abort()
-  await until('aborted records do not count', async () => (await live()).text.includes('has caught up'))
-  await copiedUpTo(3)
-  expect((await live()).json).toMatchObject({ caughtUp: false })
+test('the link has caught up only when the records and group offsets have been copied', async () => {
+  const source = kafkaClient(kafka.bootstrapServers)
+  const producer = source.producer({ transactionalId: 't', maxInFlightRequests: 1, transactionTimeout })
+  await producer.connect()
+  try {
+    const transaction = await producer.transaction()
+    await transaction.send(orders('first'))
+    await withAdmin(source, (admin) =>
+      admin.setOffsets({ groupId: 'billing', topic: 'orders', partitions: [{ partition: 0, offset: '1' }] })
+    )
+    expect(await progress()).toMatchObject({ link: 'kafka', stage: 'created', caughtUp: false })
+    expect(await progress('--link')).toMatchObject({ link: 'kafka', stage: 'copying', caughtUp: false })
+    await transaction.commit()
+  } finally {
+    await producer.disconnect()
+  }
+  await until('the link has caught up', async () => (await progress()).caughtUp, WAIT_MS)
+  expect((await readAll(target.layout, 'orders', { partitions: 1 }))[0]).toMatchObject({ offset: 0, value: 'first' })
+  const offsets = await withAdmin(kafkaClient(target.bootstrap), (admin) => admin.fetchOffsets({ groupId: 'billing' }))
+  expect(offsets).toMatchObject([{ topic: 'orders', partitions: [{ offset: '1' }] }])
 })

@@ -1,4 +1,4 @@
-// Follows the steps of `gregor migrate --live --link` while producers write through the new cluster. The source is a
+// Follows the steps of `gregor migrate --live` while producers write through the new cluster. The source is a
 // Gregor cluster here, so that its leaders can be killed cheaply. The tests run in order.
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
@@ -32,7 +32,7 @@ afterAll(async () => {
 
 const gregor = (...args: string[]) =>
   run(join(repository, 'node_modules/.bin/gregor'), [...args, '-b', target.bootstrap], { timeoutMs: 180_000 })
-const migrate = (...args: string[]) => gregor('migrate', '--live', '--link', '--from', source.bootstrap, ...args)
+const migrate = (...args: string[]) => gregor('migrate', '--live', '--from', source.bootstrap, ...args)
 
 test('creates a link, and prints the next steps once records and group offsets have caught up', async () => {
   const producer = kafkaClient(source.bootstrap).producer({

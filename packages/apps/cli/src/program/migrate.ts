@@ -2,16 +2,8 @@ import { type Command, Option } from 'commander'
 import type { LiveOptions } from '../io/migrate-live.ts'
 import { adminOption, clusterCommand, onCluster } from './shared.ts'
 
-const onlyLive = new Set([
-  'bootstrap',
-  'timeout',
-  'commandConfig',
-  'fromConfig',
-  'output',
-  'link',
-  'linkClient',
-  'admin'
-])
+const onlyLive = new Set(['bootstrap', 'timeout', 'commandConfig', 'fromConfig', 'link', 'linkClient', 'admin'])
+const DEFAULT_LINK = 'kafka'
 
 /** `takeOver` implements the command when `--live` is not given. It is passed in because it depends on broker code. */
 export function addMigrate(
@@ -24,24 +16,17 @@ export function addMigrate(
       "a Kafka node's server.properties; with --live, this can also be a broker's host:port"
     )
     .option('--dry-run', 'run all checks and report the result without changing anything; works while Kafka is running')
-    .option(
-      '--live',
-      'copy a running Kafka cluster to the --bootstrap cluster, or show the progress; uses MirrorMaker 2 unless --link is given'
-    )
+    .option('--live', 'copy a running Kafka cluster to the --bootstrap cluster over a link, or show the progress')
     .addOption(
-      new Option('--link [name]', 'with --live: use a link, which keeps all offsets and lets producers move one by one')
-        .preset('kafka')
-        .conflicts('output')
+      new Option('--link [name]', 'with --live: the name of the link').default(DEFAULT_LINK).preset(DEFAULT_LINK)
     )
     .option(
       '--link-client <name>',
-      "with --link: the entry in the brokers' gregor.link.clients that holds Kafka's TLS and SASL settings"
+      "with --live: the entry in the brokers' gregor.link.clients that holds Kafka's TLS and SASL settings"
     )
     .addOption(adminOption())
     .option('--from-config <file>', 'with --live: like --command-config, but for the Kafka cluster')
-    .option('--output <file>', "with --live: MirrorMaker's config file, which is never overwritten", 'mm2.properties')
     .action(async (options: LiveOptions & { readonly live?: true }, command: Command) => {
-      if (options.linkClient !== undefined && options.link === undefined) command.error('--link-client needs --link')
       if (options.live === true)
         return onCluster(options, async (session) =>
           (await import('../io/migrate-live.ts')).runMigrateLive(session, options)

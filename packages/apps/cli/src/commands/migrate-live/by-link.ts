@@ -1,6 +1,8 @@
 import type { ResultOf, Session } from '@gregor/admin'
-import { createLink, describeLinks } from '@gregor/admin/links'
-import { type Cluster, InvalidInputError } from '@gregor/client'
+import { asSentence, createLink, describeLinks, refusalOf } from '@gregor/admin/links'
+import { addressText } from '@gregor/base'
+import { type Cluster, InvalidInputError, KafkaError, unlessFailed } from '@gregor/client'
+import { CommandError } from '../../errors.ts'
 import { table } from '../../format/table.ts'
 import type { Report } from '../../report.ts'
 import { changeReport, topicsText } from '../link/shared.ts'
@@ -23,7 +25,11 @@ const CAUGHT_UP_SECONDS = 5
 /** Creates a link that forwards writes, or reports its progress if it exists. Either way, tells the user the next step. */
 export async function migrateByLink(session: Session, kafka: Cluster, options: LinkOptions): Promise<Report> {
   const { name } = options
-  const link = (await describeLinks.run(session, {})).links.find((found) => found.name === name)
+  const { links } = await describeLinks.run(session, {}).catch(async (error: unknown) => {
+    if (error instanceof KafkaError) await rejectSameCluster(kafka, session.cluster)
+    throw error
+  })
+  const link = links.find((found) => found.name === name)
   if (link === undefined) return start(session, options)
   const { clusterId } = await kafka.metadata([])
   if (link.sourceClusterId !== clusterId)
@@ -45,8 +51,39 @@ export async function migrateByLink(session: Session, kafka: Cluster, options: L
   }
 }
 
+/** On a Kafka host, the default --bootstrap address points to Kafka, which cannot list links. */
+async function rejectSameCluster(kafka: Cluster, gregor: Cluster): Promise<void> {
+  const addressesOf = async (cluster: Cluster): Promise<string[]> =>
+    Array.from((await unlessFailed(cluster.brokers()))?.values() ?? [], addressText)
+  const [sources, targets] = await Promise.all([addressesOf(kafka), addressesOf(gregor)])
+  const shared = targets.find((address) => sources.includes(address))
+  if (shared !== undefined)
+    throw new InvalidInputError(
+      `--from and --bootstrap both point to the broker at ${shared}; specify Gregor's address with --bootstrap`
+    )
+}
+
+/** The brokers' advice for these problems refers to options of `gregor link create`, which this command lacks. */
+const nextSteps = new Map([
+  ['source-is-this-cluster', "Specify Kafka's address with --from, and Gregor's address with --bootstrap."],
+  [
+    'topic-exists',
+    'A link cannot continue an existing topic, so nothing was changed. If MirrorMaker is copying these topics, finish the migration with MirrorMaker. Otherwise, migrate to an empty cluster, or leave these topics out with `gregor link create --forward --exclude`.'
+  ]
+])
+
+function explainRefusal(error: unknown): never {
+  const problems = refusalOf(error)?.problems ?? []
+  if (!problems.some(({ code }) => nextSteps.has(code))) throw error
+  const causes = problems.map(({ message }) => asSentence(message))
+  const advice = new Set(problems.map(({ code, nextStep }) => nextSteps.get(code) ?? nextStep))
+  throw new CommandError([...causes, ...advice].join(' '), { cause: error })
+}
+
 async function start(session: Session, { name, bootstrap, client, dryRun }: LinkOptions): Promise<Report> {
-  const created = await createLink.run(session, { name, bootstrap, client, dryRun, forwardsWrites: true })
+  const created = await createLink
+    .run(session, { name, bootstrap, client, dryRun, forwardsWrites: true })
+    .catch(explainRefusal)
   const { text } = changeReport(
     created,
     `Link ${name} ${dryRun ? 'would copy' : 'copies'} ${topicsText(created)} from Kafka, with the same offsets.`,

@@ -2,7 +2,7 @@ import { allGroups, type ListedGroup, withCoordinator } from '@gregor/admin/grou
 import { checked, type Cluster, type Connection, KafkaError, type RetryContext } from '@gregor/client'
 import { DescribeGroupsApi } from '@gregor/protocol/messages/describe-groups'
 
-export interface Sides extends RetryContext {
+interface Sides extends RetryContext {
   readonly kafka: Cluster
   readonly gregor: Cluster
 }
@@ -13,9 +13,9 @@ export interface RunningGroup {
   readonly runsInGregor: boolean
 }
 
-export const hasMembers = (state: string): boolean => state !== 'Empty' && state !== 'Dead'
+const hasMembers = (state: string): boolean => state !== 'Empty' && state !== 'Dead'
 
-export async function groupsOf(cluster: Cluster): Promise<ListedGroup[]> {
+async function groupsOf(cluster: Cluster): Promise<ListedGroup[]> {
   const { groups, missing } = await allGroups(cluster)
   if (missing.length > 0) throw new KafkaError(`some groups could not be listed: ${missing.join('; ')}`)
   return groups
