@@ -81,7 +81,7 @@ groups:
           description: 'These brokers send no heartbeats or have not caught up with the metadata, so they lead no partitions.'
           runbook_url: docs/runbooks/broker-fenced.md
 
-      # New nodes and older versions report no cluster id, so they may belong to any cluster of their job.
+      # New nodes report no cluster id yet, so they may belong to any cluster of their job.
       - alert: GregorNoActiveController
         expr: >-
           (

@@ -68,10 +68,10 @@ function scenarios(labels: (instance: string) => string): Scenario[] {
       fired: ['GregorNoActiveController']
     },
     ...[0, 1].map((active) => ({
-      name: `an upgrade, during which the older version has ${active} controllers`,
+      name: `a new node that has no cluster id yet reports ${active} active controllers`,
       series: [
-        ...node('old', { [activeControllers]: always(active) }, { id: '' }),
-        ...node('new', { [activeControllers]: always(1 - active) })
+        ...node('new', { [activeControllers]: always(active) }, { id: '' }),
+        ...node('old', { [activeControllers]: always(1 - active) })
       ]
     })),
     { name: 'a pod is replaced', series: replaced({}, {}) },

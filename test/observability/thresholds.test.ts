@@ -164,7 +164,7 @@ const cases: Readonly<Partial<Record<ConditionId, Case>>> = {
   'disk-short': {
     at: (n) => [
       gauge('gregor_log_dir_short', n),
-      withVitals({ dirs: [{ path: dir.path, failure: null, isShort: n > 0 }] })
+      withVitals({ dirs: [{ path: dir.path, failure: null, isShort: n > 0, usedBytes: null }] })
     ]
   },
   'disk-fills': {

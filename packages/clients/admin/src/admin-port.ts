@@ -98,9 +98,8 @@ async function controllerServer(
   const member = members.find(({ id }) => id === leader)
   const host = broker?.host ?? member?.host
   if (leader < 0 || host == null) throw new KafkaError('there is no active controller; `gregor quorum` shows why')
-  // A dedicated controller of an earlier version reports its admin port only if admin.port is set. If it does not report
-  // one, assume that it uses the same admin port as a broker.
-  const port = member?.adminPort ?? (await portOf(broker?.id ?? brokers.find(({ fenced }) => !fenced)?.id ?? leader))
+  // A dedicated controller serves no configs, so it reports its admin port with the quorum.
+  const port = member?.adminPort ?? (await portOf(leader))
   return port === undefined ? [] : [{ id: leader, host, port }]
 }
 

@@ -50,5 +50,5 @@ export interface Caller {
   askBroker(broker: number, question: BrokerRequest): Promise<WholeResponse>
 }
 
-/** A broker responds to this relayed request without loading its routes. Earlier versions respond with status 404. */
+/** A broker responds to this relayed request without loading its routes. */
 export const pingRequest = { method: 'GET', url: '/ping' } as const

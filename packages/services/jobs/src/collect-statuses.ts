@@ -8,8 +8,6 @@ import { askPeer } from './peers.ts'
 import { storeOf } from './store/job-store.ts'
 
 const TIMEOUT_MS = 3000
-/** Defaults for the fields that brokers running the previous version do not report. */
-const earlierVersion = { tasks: [] }
 
 /**
  * Requests each job's status from the broker that runs it. The state is `unknown` if that broker reports no status for
@@ -27,9 +25,7 @@ export async function collectStatuses(node: HttpNode, jobs: readonly StoredJob[]
         problem = asError(error).message.replace(/\.$/, '')
         return []
       })
-      return own.map((job, index) =>
-        statusOf(job, broker, local[index] ? { ...earlierVersion, ...local[index] } : unknown(problem))
-      )
+      return own.map((job, index) => statusOf(job, broker, local[index] ?? unknown(problem)))
     }
   )
   return (await Promise.all(ofBrokers)).flat().sort((a, b) => (a.name < b.name ? -1 : 1))

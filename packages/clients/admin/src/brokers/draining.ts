@@ -20,7 +20,7 @@ export async function isDraining(cluster: Cluster, broker: KnownBroker): Promise
   const { results } = await connection.request(DescribeConfigsApi, {
     resources: [{ ...resourceOf(id), configurationKeys: [drainKey] }]
   })
-  // Earlier versions return an error for a broker that is down.
+  // The result is an error if the caller may not read broker configs.
   return results[0]?.errorCode === ErrorCode.NONE && results[0].configs[0]?.value === 'true'
 }
 

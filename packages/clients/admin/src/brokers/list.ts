@@ -64,19 +64,18 @@ export const listBrokers = operation({
 interface ReportedBrokers {
   readonly brokers: readonly {
     readonly id: number
-    /** Older versions report no round trips. */
-    readonly report: { readonly roundTrips?: readonly { readonly peer: number; readonly ms: number }[] } | null
+    readonly report: { readonly roundTrips: readonly { readonly peer: number; readonly ms: number }[] } | null
   }[]
 }
 
 /** The Kafka protocol has no field for round trips, so they come from an admin port. */
-async function roundTripsOf(session: Session): Promise<Map<number, Record<string, number> | undefined>> {
+async function roundTripsOf(session: Session): Promise<Map<number, Record<string, number> | null>> {
   const call = { runsOn: 'any broker', url: '/console/api/brokers', timeoutMs: 2000 } as const
   const { brokers = [] } = (await unlessFailed(callAdminPort<ReportedBrokers>(session, call)))?.body ?? {}
   return new Map(
     brokers.map(({ id, report }) => [
       id,
-      report?.roundTrips && Object.fromEntries(report.roundTrips.map(({ peer, ms }) => [peer, ms]))
+      report && Object.fromEntries(report.roundTrips.map(({ peer, ms }) => [peer, ms]))
     ])
   )
 }

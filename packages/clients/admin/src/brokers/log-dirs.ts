@@ -12,9 +12,9 @@ export interface LogDir {
   /** Null if the broker does not report it (before DescribeLogDirs version 4). */
   readonly usableBytes: number | null
   readonly totalBytes: number | null
-  /** True if the directory rejects records for lack of space. Kafka and older versions do not report this. */
+  /** True if the directory rejects records for lack of space. Kafka does not report this. */
   readonly isShort: boolean
-  /** The requested logs that have missing or unreadable records. Kafka and older versions do not report these. */
+  /** The requested logs that have missing or unreadable records. Kafka does not report these. */
   readonly withMissingRecords: ReadonlySet<string>
   /** The sizes of the requested logs in this directory, keyed by `topic-partition`. */
   readonly logs: ReadonlyMap<string, number>

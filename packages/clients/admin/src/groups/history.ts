@@ -25,11 +25,9 @@ const groupHistory = s.object({
   coordinator: s.integer(),
   sinceMs: s.number('The coordinator has no events from before this time.'),
   events: s.array(groupEvent, 'Oldest first.'),
-  members: s.optional(
-    s.array(
-      s.object({ member: s.string(), heardAtMs: s.number() }),
-      'The time of the last contact with each member. Earlier versions of Gregor do not report this field.'
-    )
+  members: s.array(
+    s.object({ member: s.string(), heardAtMs: s.number() }),
+    'The time of the last contact with each member.'
   )
 })
 

@@ -89,7 +89,7 @@ interface StartsResponse {
 
 /**
  * Asks one coordinator where the members of its groups started. Groups are omitted if the coordinator's admin port
- * cannot be reached, or if the coordinator runs an earlier version.
+ * cannot be reached.
  */
 async function memberStarts(session: Session, groups: readonly ConsumerGroup[]) {
   const found: StartsResponse['groups'][number][] = []

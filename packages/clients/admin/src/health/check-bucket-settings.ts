@@ -14,7 +14,7 @@ export function checkBucketSettings({ brokers, vitals, tier }: Facts): CheckResu
   // If a topic is tiered, a broker without bucket settings exits after it has registered. Its registration is the only
   // evidence of the cause.
   const hasExited = (id: number): boolean =>
-    isUsed && vitals.value?.some(({ brokersWithoutBucket }) => brokersWithoutBucket?.includes(id)) === true
+    isUsed && vitals.value?.some(({ brokersWithoutBucket }) => brokersWithoutBucket.includes(id)) === true
   const lacking = brokers
     .filter(({ id, probe }) => (probe.value?.settings ? probe.value.settings.bucket === null : hasExited(id)))
     .map(({ id }) => id)

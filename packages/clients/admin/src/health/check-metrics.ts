@@ -26,7 +26,7 @@ export function checkMetrics(facts: Facts): CheckResult {
     ...vitals.flatMap((own) => exceeded(brokerRules(own), brokerSubject(own.id), String(own.id)))
   ]
   const silent = running(facts).flatMap(({ id }) => (vitalsOf(facts, id) ? [] : id))
-  const why = `no metrics from ${named('broker', silent)} (overloaded, or an older version)`
+  const why = `no metrics from ${named('broker', silent)} (overloaded or unreachable)`
   const unknown = silent.length > 0 ? why : unprobed(facts)
   return { summary: 'load, latency and error rates are normal', observations, unknown }
 }
@@ -44,7 +44,7 @@ function quorumRules(vitals: readonly BrokerVitals[]): Rule[] {
 }
 
 function brokerRules(own: BrokerVitals): Rule[] {
-  const { memory, commitMs, logsWithMissingRecords = 0 } = own
+  const { memory, commitMs, logsWithMissingRecords } = own
   const broker = `broker ${own.id}`
   const events = (name: RateName, minutes: number) => eventsOf(own, name, minutes)
   // Only events from the last minute are counted, because a single burst is over before anyone can react to it.

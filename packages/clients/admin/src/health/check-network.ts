@@ -13,8 +13,8 @@ export function checkNetwork(facts: Facts): CheckResult | undefined {
   const vitals = facts.vitals.value ?? []
   // A request and its response test both directions. So if the peer can reach this broker, the link works and one of
   // the two brokers was just busy.
-  const reaches = (from: number, to: number): boolean => vitalsOf(facts, from)?.silentPeers?.includes(to) === false
-  const reported = vitals.flatMap(({ id, silentPeers = [] }) =>
+  const reaches = (from: number, to: number): boolean => vitalsOf(facts, from)?.silentPeers.includes(to) === false
+  const reported = vitals.flatMap(({ id, silentPeers }) =>
     silentPeers.filter((peer) => !reaches(peer, id)).map((peer): Link => [Math.min(id, peer), Math.max(id, peer)])
   )
   const isBetweenRunning = (link: Link): boolean => link.every((id) => !down.includes(id))

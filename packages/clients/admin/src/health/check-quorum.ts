@@ -23,7 +23,7 @@ export function checkQuorum(facts: Facts): CheckResult {
   if (quorum === undefined) return notChecked(failure)
   const isSuspect = (id: number): boolean =>
     facts.brokers.some((broker) => broker.id === id && (broker.fenced || isUnresponsive(broker))) ||
-    (facts.vitals.value ?? []).some((own) => own.silentPeers?.some((peer) => id === peer || id === own.id))
+    (facts.vitals.value ?? []).some((own) => own.silentPeers.some((peer) => id === peer || id === own.id))
   const voters = quorum.members.filter(({ role }) => role !== 'observer')
   const following = quorum.members.filter(({ id }) => !isSilent(quorum, id, isSuspect(id)))
   const silent = voters.filter((voter) => !following.includes(voter))

@@ -125,7 +125,7 @@ function withoutRack(brokers: readonly BrokerFacts[]): Found {
 /** Returns the shortest round trip that was measured between each pair of sites. */
 function roundTrips({ vitals }: Facts, siteOf: SiteOf): Map<string, number> {
   const trips = new Map<string, number>()
-  for (const { id, roundTrips: measured = [] } of vitals.value ?? []) {
+  for (const { id, roundTrips: measured } of vitals.value ?? []) {
     for (const [peer, ms] of measured) {
       const [own, other] = [siteOf(id), siteOf(peer)]
       if (own === undefined || other === undefined || own === other) continue

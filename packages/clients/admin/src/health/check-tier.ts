@@ -27,7 +27,7 @@ export function checkTier({ tier, nowMs }: Facts): CheckResult | undefined {
       detail,
       todo,
       subjects,
-      nodes: own.flatMap(({ leaders = [] }) => leaders),
+      nodes: own.flatMap(({ leaders }) => leaders),
       sinceMs: nowMs - forMs
     }
   })

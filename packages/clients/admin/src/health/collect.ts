@@ -1,6 +1,5 @@
 import { addressText } from '@gregor/base'
-import { type Address, failedLeaderLogs, KafkaError } from '@gregor/client'
-import { ErrorCode } from '@gregor/protocol'
+import { type Address, failedLeaderLogs } from '@gregor/client'
 import { callAdminPort } from '../admin-port.ts'
 import { type KnownBroker, knownBrokers } from '../brokers/known.ts'
 import { quorumState } from '../brokers/quorum-state.ts'
@@ -73,9 +72,7 @@ export async function collectFacts(prober: Prober, entry: Address, registered: r
     const partitions = await attempt(readPartitions(session))
     return { partitions, failedLogs: await bounded(failedLeaderLogs(session.cluster, partitions.value ?? [])) }
   }
-  const readInternal = callAdminPort<InternalFacts>(session, { runsOn: 'any broker', url: internalFactsPath }).catch(
-    explain404
-  )
+  const readInternal = callAdminPort<InternalFacts>(session, { runsOn: 'any broker', url: internalFactsPath })
   const [logs, internal, moves, queues, streams, links, jobs, tier] = await Promise.all([
     readLogs(),
     isMostlyDown ? bounded(readInternal) : attempt(readInternal),
@@ -88,7 +85,7 @@ export async function collectFacts(prober: Prober, entry: Address, registered: r
   ])
   // Read the quorum state again. If a network link has just broken, the controller should know by now which node is
   // unreachable.
-  if (internal.value?.body.vitals.value?.some(({ silentPeers = [] }) => silentPeers.length > 0)) {
+  if (internal.value?.body.vitals.value?.some(({ silentPeers }) => silentPeers.length > 0)) {
     const latest = await prober.within(GRACE_MS, readQuorum(entry))
     if (latest?.value !== undefined) quorum = latest
   }
@@ -112,12 +109,7 @@ export async function collectFacts(prober: Prober, entry: Address, registered: r
   }
 }
 
-function explain404(error: unknown): never {
-  if (!(error instanceof KafkaError) || error.code !== ErrorCode.RESOURCE_NOT_FOUND) throw error
-  throw new KafkaError('the broker does not report this; it probably runs an older version', { cause: error })
-}
-
-/** Also queries the admin routes that exist in every version and do not require authentication. */
+/** Also queries the admin routes that do not require authentication, because the caller may not get the vitals. */
 async function readBroker(session: Session, broker: KnownBroker): Promise<BrokerFacts> {
   const { clock, http } = session
   const probe = await attempt(probeBroker(session, broker))

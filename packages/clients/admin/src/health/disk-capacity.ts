@@ -1,7 +1,7 @@
 interface DiskSizes {
   readonly freeBytes: number
-  /** Older broker versions do not report this field. */
-  readonly usedBytes?: number | null | undefined
+  /** The Kafka protocol has no such field, so it is unknown without the broker's vitals. */
+  readonly usedBytes: number | null | undefined
   readonly totalBytes: number
 }
 

@@ -37,7 +37,7 @@ export interface Facts extends InternalFacts {
   readonly jobs?: Fact<readonly JobStatus[]> | undefined
 }
 
-/** Data that the Kafka protocol does not expose. Other Gregor versions read it over HTTP, so only ever add fields. */
+/** Data that the Kafka protocol does not expose. The previous and the next release also read it over HTTP. */
 export interface InternalFacts {
   readonly vitals: Fact<readonly BrokerVitals[]>
   readonly groups: Fact<Listing<GroupFacts>>
@@ -97,24 +97,23 @@ export interface BrokerVitals extends BrokerStatus, RecentHistory {
     readonly path: string
     readonly failure: string | null
     readonly isShort: boolean
-    /** Excludes the blocks that the file system reserves. Older versions omit this field. */
-    readonly usedBytes?: number | null
+    /** Excludes the blocks that the file system reserves. */
+    readonly usedBytes: number | null
   }[]
   readonly memory: { readonly residentBytes: number; readonly limitBytes: number }
   readonly failedLogs: number
-  /** Older versions omit this field. */
-  readonly logsWithMissingRecords?: number
+  readonly logsWithMissingRecords: number
   /** The average time to commit a metadata change. */
   readonly commitMs: number
   readonly followerLags: readonly (readonly [follower: string, records: number])[]
-  /** The unfenced brokers that did not respond to this broker. Older versions omit this field and the following ones. */
-  readonly silentPeers?: readonly number[]
+  /** The unfenced brokers that did not respond to this broker. */
+  readonly silentPeers: readonly number[]
   /** The longest time since one of `silentPeers` first failed to respond. */
-  readonly silentForMs?: number
-  readonly hasTieredTopics?: boolean
-  readonly roundTrips?: readonly (readonly [peer: number, ms: number])[]
+  readonly silentForMs: number
+  readonly hasTieredTopics: boolean
+  readonly roundTrips: readonly (readonly [peer: number, ms: number])[]
   /** The brokers that had no bucket settings when they last registered. */
-  readonly brokersWithoutBucket?: readonly number[]
+  readonly brokersWithoutBucket: readonly number[]
   /** Absent unless the broker was migrated from Kafka. */
   readonly migration?: MigrationFacts | undefined
 }

@@ -142,7 +142,7 @@ export async function readLinks(session: Session): Promise<readonly LinkStatus[]
   return level < LINK_LEVEL ? [] : (await callLinks(session, 'status', {})).links
 }
 
-/** If the cluster's feature level is too low for jobs, there are no jobs, and the brokers may not have the route. */
+/** If the cluster's feature level is too low for jobs, there are no jobs, so the admin port is not needed. */
 export async function readJobs(session: Session): Promise<readonly JobStatus[]> {
   const level = (await session.cluster.any()).features[gregorVersion.name] ?? 0
   return level < JOBS_LEVEL ? [] : (await listJobs.run(session, {})).jobs

@@ -33,15 +33,9 @@ export async function callLinks<Kind extends CommandKind>(
           body: JSON.stringify(input),
           timeoutMs: COMMAND_TIMEOUT_MS
         } as const)
-  const { body } = await callAdminPort<LinkResult<Kind>>(session, { runsOn: 'any broker', ...request }).catch(explain)
+  const { body } = await callAdminPort<LinkResult<Kind>>(session, { runsOn: 'any broker', ...request })
   if ('refusal' in body) throw errorOf(body)
   return body
-}
-
-/** A 404 means that the route does not exist, because the routes report a rejected command in a normal response. */
-function explain(error: unknown): never {
-  if (!(error instanceof KafkaError) || error.code !== ErrorCode.RESOURCE_NOT_FOUND) throw error
-  throw new ConflictError('the broker runs a version of Gregor that does not support links; upgrade all brokers first')
 }
 
 function errorOf(refused: Refusal): KafkaError {

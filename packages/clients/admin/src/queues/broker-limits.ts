@@ -25,7 +25,7 @@ export async function checkBrokerLimits(
         value < Number(limits.get(minKey)) ? minKey : value > Number(limits.get(maxKey)) ? maxKey : undefined
       if (exceeded !== undefined)
         throw new KafkaError(
-          `broker ${broker} does not allow ${key}=${value}, because it has ${exceeded}=${limits.get(exceeded)}; change that limit in the broker's config file, or upgrade the broker if it runs an earlier version`,
+          `broker ${broker} does not allow ${key}=${value}, because it has ${exceeded}=${limits.get(exceeded)}; change that limit in the broker's config file`,
           { code: ErrorCode.INVALID_CONFIG }
         )
     }

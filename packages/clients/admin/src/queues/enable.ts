@@ -8,12 +8,11 @@ const UPDATE_TIMEOUT_MS = 15_000
 
 export const enableQueues = operation({
   name: 'queue enable',
-  summary:
-    'Enables share groups and dead letters in an upgraded cluster. Fails if any node runs a version that does not support them.',
+  summary: 'Enables share groups and dead letters in an upgraded cluster.',
   route: 'POST /queues/enable',
   permission: { cluster: 'Alter' },
   input: s.object({
-    dryRun: s.optional(s.boolean('Only check whether all nodes support share groups and dead letters.'))
+    dryRun: s.optional(s.boolean('Only check whether they can be enabled.'))
   }),
   result: s.object({
     feature: s.string(),

@@ -29,7 +29,7 @@ const reasons = new Map<string | undefined, string>([
   ['Offset expired before it was delivered.', 'expired'],
   ['Offset has a deliver-at or expires-at header that cannot be read.', 'unreadable time'],
   ['Offset is scheduled for delivery after the retention period of its topic.', 'delay beyond retention'],
-  // Earlier versions write this message for the same cause.
+  // Stored dead letters may have this older message for the same cause.
   ['Offset is due later than its topic keeps records.', 'delay beyond retention'],
   ['Offset was deleted from its topic before it was due.', 'deleted before its time']
 ])

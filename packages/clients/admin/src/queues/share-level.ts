@@ -12,6 +12,6 @@ export const shareLevelOf = async (cluster: Cluster): Promise<number> =>
 /** While share groups are disabled, brokers respond as if no share group existed. */
 export async function requireShareGroups(cluster: Cluster): Promise<void> {
   if ((await shareLevelOf(cluster)) >= ShareLevel.groups) return
-  const advice = 'once all brokers are upgraded, turn them on with `gregor queue enable`'
+  const advice = 'turn them on with `gregor queue enable`'
   throw new KafkaError(`share groups are off in this cluster; ${advice}`, { code: ErrorCode.UNSUPPORTED_VERSION })
 }

@@ -15,8 +15,8 @@ export interface TierTrouble {
   /** The longest time that any partition has had this problem. */
   readonly forMs: number
   readonly places: readonly TopicPartition[]
-  /** The brokers that report the problem. Absent in the reports of older brokers. */
-  readonly leaders?: readonly number[]
+  /** The brokers that report the problem. */
+  readonly leaders: readonly number[]
 }
 
 const failures: Readonly<Record<Activity, string>> = {
@@ -47,7 +47,7 @@ export function tierTroubles(reports: readonly LeaderTier[]): TierTrouble[] {
   })
 }
 
-type OfPartition = Omit<TierTrouble, 'places'> & { readonly key: string; readonly place: TopicPartition }
+type OfPartition = Omit<TierTrouble, 'places' | 'leaders'> & { readonly key: string; readonly place: TopicPartition }
 
 function failureOf({ topic, partition, atMs }: LeaderTier, problem: TierProblem): OfPartition {
   const { activity, cause, message, sinceMs } = problem

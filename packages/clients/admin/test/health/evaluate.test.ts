@@ -69,9 +69,7 @@ describe('missing facts', () => {
   test('are reported if a running broker sends no health data', () => {
     const status = { clock: { aheadMs: 0, uncertainMs: 500 }, shortages: [], certificateDays: [] }
     const brokers = [1, 2, 3, 4].map((id) => broker(id, { status }))
-    expect(reported({ brokers })).toEqual([
-      'remark: not checked: no metrics from broker 4 (overloaded, or an older version)'
-    ])
+    expect(reported({ brokers })).toEqual(['remark: not checked: no metrics from broker 4 (overloaded or unreachable)'])
   })
 })
 
@@ -118,7 +116,7 @@ describe('the broker check', () => {
 
   test('falls back to the Date header if a broker does not report its clock, and lists any brokers that did not send that header', () => {
     const dated = (id: number, aheadMs: number) => broker(id, { status: { clock: { aheadMs, uncertainMs: 500 } } })
-    const change = { brokers: [dated(1, 0), dated(2, 4000), broker(3)], vitals: { failure: 'old version' } }
+    const change = { brokers: [dated(1, 0), dated(2, 4000), broker(3)], vitals: { failure: 'no admin port' } }
     expect(check('clocks', change)?.findings).toMatchObject([
       { title: 'the clock of broker 2 is 4.0 s ahead of the clock of broker 1' },
       { level: 'remark', what: expect.stringMatching(/^not checked: no status from broker 3/) }
@@ -209,21 +207,20 @@ describe('the disk check', () => {
 
   test('reports a directory only once if it is rejecting records, but still reports other shortages', () => {
     const shortages = ['records wait for /data: free some space', 'too many open files']
-    expect(titles(withVitals({ dirs: [{ path: '/data', failure: null, isShort: true }], shortages }))).toEqual([
-      'a log directory of broker 1 rejects records',
-      'broker 1 is not ready to serve some clients'
-    ])
+    expect(
+      titles(withVitals({ dirs: [{ path: '/data', failure: null, isShort: true, usedBytes: null }], shortages }))
+    ).toEqual(['a log directory of broker 1 rejects records', 'broker 1 is not ready to serve some clients'])
   })
 
   test('does not claim that the brokers have enough resources while a directory rejects records', () => {
     const shortages = ['records wait for /data: free some space']
-    const full = withVitals({ dirs: [{ path: '/data', failure: null, isShort: true }], shortages })
+    const full = withVitals({ dirs: [{ path: '/data', failure: null, isShort: true, usedBytes: null }], shortages })
     expect(check('readiness', full)).toMatchObject({ summary: 'no shortages other than disk space', findings: [] })
     expect(check('readiness', {})?.summary).toBe('no broker is low on resources')
   })
 
   test('says what a directory that rejects records needs before writes resume', () => {
-    expect(reported(withVitals({ dirs: [{ path: '/data', failure: null, isShort: true }] }))).toEqual([
+    expect(reported(withVitals({ dirs: [{ path: '/data', failure: null, isShort: true, usedBytes: null }] }))).toEqual([
       expect.stringMatching(
         /to resume, writes need 10% more than `log.dir.reserved.bytes`, free inodes and enough quota$/
       )

@@ -7,7 +7,7 @@ import { removeUser } from '../../src/users/remove.ts'
 import type { Session } from '../../src/session.ts'
 
 test("removing a user fails if the user's credentials cannot be read", async () => {
-  // Earlier versions reject the whole request instead of returning a result for each user.
+  // The error may apply to the whole request, without a result for each user.
   const refused = {
     errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
     errorMessage: 'User:bob lacks a right',

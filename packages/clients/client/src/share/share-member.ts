@@ -49,7 +49,7 @@ export class ShareMember {
     this.#alarm = new Alarm(session.pause)
     this.#coordinator = new CoordinatorLink(session, subscription.group, {
       apiKey: ShareGroupHeartbeatApi.key,
-      unsupported: 'does not support share groups; they require a newer Gregor, or Kafka 4.2'
+      unsupported: 'does not support share groups; they require Gregor, or Kafka 4.2 or later'
     })
   }
 

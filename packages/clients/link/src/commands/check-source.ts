@@ -69,7 +69,7 @@ export async function checkFromAllBrokers(
 const silent = problem(
   'broker-not-checked',
   'the check of the source did not finish',
-  'Check that the broker is running a version that supports links, and try again.'
+  'Check that the broker is responding, and try again.'
 )
 
 const thisCluster = ({ bootstrap }: SourceSettings): LinkProblem =>

@@ -5,8 +5,8 @@ export interface BrokerDir {
   readonly path: string
   readonly failure: string | null
   readonly freeBytes: number | null
-  /** Excludes the blocks that the file system reserves. Older versions omit this field. */
-  readonly usedBytes?: number | null
+  /** Excludes the blocks that the file system reserves. */
+  readonly usedBytes: number | null
   readonly totalBytes: number | null
   readonly logs: number
   readonly logBytes: number

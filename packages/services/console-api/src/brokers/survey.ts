@@ -49,7 +49,7 @@ function fromMetadata(image: MetadataImage, { id, rack, endpoints }: BrokerRegis
 function stateOf(broker: BrokerRegistration, heard: ReportedVitals | undefined, quorum: QuorumView): BrokerState {
   if (broker.fenced) return 'fenced'
   if (broker.inControlledShutdown) return 'stopping'
-  // An older broker sends no status report, but the quorum leader still knows whether that broker is alive.
+  // An overloaded broker may send no status report in time, but the quorum leader still knows whether that broker is alive.
   const inQuorum = quorum.members.find(({ id }) => id === broker.id)?.state
   return heard !== undefined || inQuorum === 'leading' || inQuorum === 'following' ? 'up' : 'silent'
 }
@@ -58,7 +58,7 @@ const capacityOf = ({ freeBytes, usedBytes, totalBytes }: BrokerDir): number | n
   freeBytes === null || totalBytes === null ? null : diskCapacity({ freeBytes, usedBytes, totalBytes })
 
 function reportOf(image: MetadataImage, vitals: ReportedVitals): BrokerReport {
-  const { version, startedMs, clock, dirs, memory, roundTrips = [] } = vitals
+  const { version, startedMs, clock, dirs, memory, roundTrips } = vitals
   return {
     version,
     startedMs,

@@ -39,7 +39,7 @@ export async function describeGroup(request: HttpRequest, id: string): Promise<G
     )
   if (group === undefined) throw unknownGroup(id)
   const { lags, ...offsets } = await (group.type === 'share' ? startOffsets : commits)(request, coordinator, group)
-  const heard = new Map(history?.members?.map(({ member, heardAtMs }) => [member, heardAtMs]))
+  const heard = new Map(history?.members.map(({ member, heardAtMs }) => [member, heardAtMs]))
   const maySee = (topic: string): boolean => caller.may(permissions.topic.describe, topic)
   return {
     ...groupRow({ ...group, ...lagSummary(lags) }),

@@ -156,11 +156,11 @@ function tierOf(
   brokers: Facts['brokers'],
   maySee: (place: { readonly topic: string }) => boolean
 ): Facts['tier'] {
-  const troubles = vitals.flatMap(({ tier }) => tier?.troubles ?? [])
+  const troubles = vitals.flatMap(({ tier }) => tier.troubles)
   return {
     troubles: troubles.map((trouble) => ({ ...trouble, places: trouble.places.filter(maySee) })),
     withoutBucket: vitals.flatMap(({ id, tier }) =>
-      tier?.claimProblem ? { broker: id, message: tier.claimProblem } : []
+      tier.claimProblem ? { broker: id, message: tier.claimProblem } : []
     ),
     missing: brokers.flatMap(({ id, fenced }) =>
       fenced || vitals.some((own) => own.id === id) ? [] : `broker ${id} did not respond`

@@ -8,7 +8,9 @@ const path = '/console/api/vitals'
 const FRESH_MS = 1000
 const TIMEOUT_MS = 5000
 
-export interface ReportedVitals extends Vitals {
+type SentVitals = Vitals & Pick<BrokerVitals, 'silentPeers' | 'silentForMs'>
+
+export interface ReportedVitals extends SentVitals {
   /** The skew between the reporting broker's clock and this broker's clock. */
   readonly clock: BrokerVitals['clock']
 }
@@ -23,7 +25,7 @@ export const vitalsRoutes = (local: LocalNode): readonly Route[] => [
     async handle({ caller, node }) {
       caller.require(permissions.cluster.describe)
       const [own, peers] = await Promise.all([local.vitals(), watchPeers(node)])
-      return json({ ...own, ...peers })
+      return json({ ...own, ...peers } satisfies SentVitals)
     }
   }
 ]
@@ -58,7 +60,7 @@ class ClusterVitals {
     const { status, body } = await self.askBroker(id, { method: 'GET', url: path, timeoutMs: TIMEOUT_MS })
     if (status !== 200) throw new Error(`broker ${id} responded with status ${status}`)
     const uncertainMs = (clock.wallMs() - askedMs) / 2
-    const vitals = JSON.parse(body.toString()) as Vitals
+    const vitals = JSON.parse(body.toString()) as SentVitals
     this.histories.set(id, vitals.history)
     const aheadMs = vitals.clockMs - askedMs - uncertainMs
     return { ...vitals, clock: id === nodeId ? { aheadMs: 0, uncertainMs: 0 } : { aheadMs, uncertainMs } }

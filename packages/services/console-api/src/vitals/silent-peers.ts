@@ -1,5 +1,4 @@
 import { type BrokerVitals, thresholdOf } from '@gregor/admin/health'
-import { asError } from '@gregor/base'
 import { type HttpNode, type Part, pingRequest } from '@gregor/http'
 
 /** Sends a request to every other unfenced broker, and returns the ids of those that do not respond in time. */
@@ -10,8 +9,7 @@ export async function silentPeersOf({ metadata, nodeId, self }: HttpNode): Promi
     peers.map(({ id }) =>
       self.askBroker(id, request).then(
         () => [],
-        // A broker that rejects the request because it runs an older version still counts as responsive.
-        (error: unknown) => (asError(error).message.includes('too old') ? [] : [id])
+        () => [id]
       )
     )
   )

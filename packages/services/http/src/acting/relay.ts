@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream'
 import { onAbort, within } from '@gregor/base'
-import type { PeerConnection, PeerHandlers, RelayedHeader, RelayedQuestion, StreamEnd } from '@gregor/rpc'
+import type { PeerConnection, PeerHandlers, RelayedHeader, RelayedQuestion } from '@gregor/rpc'
 import { bytesOf, type WholeResponse } from '../response.ts'
 import type { BrokerRequest } from '../caller.ts'
 import { HttpError } from '../http-error.ts'
@@ -48,7 +48,7 @@ export class Relay {
     if (stream === undefined) return this.#refused(handlers, unknownNode)
     stream.listen({
       onMessage: ({ frame, failure }) => (failure === '' ? handlers.onFrame(bytesOf(frame)) : handlers.onEnd(failure)),
-      onEnd: (end) => handlers.onEnd(reasonOf(end))
+      onEnd: (end) => handlers.onEnd(end.message)
     })
     stream.send({ client })
     return { send: (frame) => void stream.send({ frame }), close: () => stream.close() }
@@ -141,7 +141,7 @@ export class Relay {
               ? failure
               : { ...answer, headers: headersOf(answer.headers), body: bytesOf(answer.body) }
           ),
-        onEnd: (end) => resolve(reasonOf(end))
+        onEnd: (end) => resolve(end.message)
       })
       stream.send(message)
       onAbort(signal, () => stream.close())
@@ -151,11 +151,6 @@ export class Relay {
 
 const stops = 'the broker is shutting down'
 const unknownNode = 'it is not in the cluster'
-
-function reasonOf({ kind, message }: StreamEnd): string {
-  const isOlder = kind === 'refused' && message.includes('does not implement')
-  return isOlder ? 'its version of Gregor is too old to serve HTTP clients; upgrade it' : message
-}
 
 function listOf(headers: Headers): RelayedHeader[] {
   return Object.entries(headers).flatMap(([name, value]) =>

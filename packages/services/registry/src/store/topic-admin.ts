@@ -63,9 +63,7 @@ export async function claimTopic(node: HttpNode): Promise<void> {
     ...defaultConfigs.filter(([name]) => !set.has(name))
   ]
   if (missing.length > 0) await configure(node, missing)
-  // A controller that runs an older release does not know this config. The first change after the upgrade sets the
-  // config.
-  if (!set.has(protection)) await configure(node, [[protection, 'true']], ErrorCode.INVALID_CONFIG)
+  if (!set.has(protection)) await configure(node, [[protection, 'true']])
 }
 
 async function requireFree(node: HttpNode): Promise<void> {
@@ -98,14 +96,14 @@ function otherRegistry(node: HttpNode): Promise<string | undefined> {
   })
 }
 
-function configure(node: HttpNode, values: readonly (readonly [string, string])[], tolerated?: number): Promise<void> {
+function configure(node: HttpNode, values: readonly (readonly [string, string])[]): Promise<void> {
   const configs = values.map(([name, value]) => ({ name, value, configOperation: SET }))
   const resources = [{ resourceType: ConfigResourceType.topic, resourceName: schemasTopic, configs }]
   return asBroker(node, async (cluster) => {
     const connection = await cluster.any()
     const { responses } = await connection.request(IncrementalAlterConfigsApi, { resources, validateOnly: false })
     const { errorCode, errorMessage } = responses[0]!
-    if (errorCode === ErrorCode.NONE || errorCode === tolerated) return
+    if (errorCode === ErrorCode.NONE) return
     throw new Unavailable(`its config cannot be set: ${responseText(errorCode, errorMessage)}`)
   })
 }

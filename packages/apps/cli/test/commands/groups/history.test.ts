@@ -7,6 +7,7 @@ test("prints each event's time, epoch, member and reason, and lists the partitio
     group: 'orders',
     coordinator: 2,
     sinceMs: 0,
+    members: [],
     events: [
       { atMs: 1000, what: 'generation', epoch: 3, detail: '1 member, led by c-1, range' },
       {
@@ -32,7 +33,7 @@ test("prints each event's time, epoch, member and reason, and lists the partitio
       '1970-01-01T00:00:02.500Z      3  left        c-1 (pod-0) /10.0.0.7  session timeout; had t-0@17 t-1@none and 2 more'
     ].join('\n')
   )
-  expect(historyText({ group: 'g', coordinator: 1, sinceMs: 0, events: [] })).toBe(
+  expect(historyText({ group: 'g', coordinator: 1, sinceMs: 0, members: [], events: [] })).toBe(
     'g: 0 events; broker 1 has been its coordinator since 1970-01-01T00:00:00.000Z'
   )
 })

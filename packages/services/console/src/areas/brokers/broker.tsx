@@ -98,9 +98,7 @@ function Details(broker: BrokerResponse) {
 
 function NoReport({ state }: BrokerResponse) {
   if (state === 'up' || state === 'stopping') {
-    return (
-      <Callout>This broker has not reported its disks and memory. It is overloaded or runs an older version.</Callout>
-    )
+    return <Callout>This broker has not reported its disks and memory. It is overloaded or unreachable.</Callout>
   }
   return (
     <Callout tone="warn">
