@@ -52,7 +52,8 @@ test('changes nothing if another tool has begun to copy a topic', async () => {
   await callOperation(target, 'topics create', { topic: 'orders', partitions: 1 })
   const producer = kafkaClient(target.bootstrap).producer()
   await producer.connect()
-  await producer.send(orders('copied')).finally(() => producer.disconnect())
+  await producer.send(orders('copied'))
+  await producer.disconnect()
 
   expect(await live()).toMatchObject({
     code: 1,
@@ -82,6 +83,8 @@ test('the link has caught up only when the records and group offsets have been c
       admin.setOffsets({ groupId: 'billing', topic: 'orders', partitions: [{ partition: 0, offset: '1' }] })
     )
     expect(await progress()).toMatchObject({ link: 'kafka', stage: 'created', caughtUp: false })
+    // Offsets count as copied until they are a few seconds old.
+    await until('the offsets are awaited', async () => (await live()).stdout.includes('open transaction'), WAIT_MS)
     expect(await progress('--link')).toMatchObject({ link: 'kafka', stage: 'copying', caughtUp: false })
     await transaction.commit()
   } finally {
