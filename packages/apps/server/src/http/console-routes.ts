@@ -1,13 +1,11 @@
 import { consoleRoutes, type LocalNode, tierVitals, type Vitals } from '@gregor/console-api'
 import { controllerMetrics } from '@gregor/controller'
-import { groupCoordinatorMetrics } from '@gregor/coordinator'
 import type { Route } from '@gregor/http'
 import { sessionRoutes } from '@gregor/http/server'
 import { logMetrics } from '@gregor/log'
 import { isTieredTopic, lacksBucket } from '@gregor/metadata'
 import { summarizeCheck } from '@gregor/migrate/io/check-files'
 import { replicationMetrics } from '@gregor/replication'
-import { shareMetrics } from '@gregor/share'
 import { tlsMetrics } from '@gregor/tls'
 import { processMetrics } from '../metrics/process-metrics.ts'
 import { pageRoutes } from './page-routes.ts'
@@ -70,12 +68,6 @@ async function vitalsOf(wiring: Wiring): Promise<Vitals> {
     roundTrips: family(controllerMetrics.peerRoundTrip)
       .values()
       .map(([peer, seconds]) => [Number(peer), Math.round(seconds * 10_000) / 10]),
-    stalls: family(shareMetrics.stalled)
-      .series()
-      .flatMap(([[group = '', topic = '', reason = ''], partitions]) =>
-        partitions > 0 ? { group, topic, reason, partitions } : []
-      ),
-    retentionUsed: family(groupCoordinatorMetrics.retentionUsed).values(),
     tier: tierVitals(leaderTiers(wiring), tier?.bucketProblem),
     hasTieredTopics: [...image.topics.values()].some(({ name }) => isTieredTopic(image, name)),
     brokersWithoutBucket: [...image.brokers.values()].flatMap(({ id, features }) => (lacksBucket(features) ? id : [])),

@@ -18,7 +18,7 @@ export interface Layout {
   readonly hasTitle?: boolean
   /** Whether the first row is skipped because it repeats the column names that the user has given. */
   readonly repeatsColumns?: boolean
-  /** Set if another line may be the real header. The caller must reject the input or warn the user. */
+  /** Set if another line may be the real header. The caller must reject the input. */
   readonly doubt?: CsvProblem | undefined
 }
 
