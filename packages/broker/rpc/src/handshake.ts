@@ -46,6 +46,22 @@ function parseNodeId(text: string | undefined): number | undefined {
   return text !== undefined && /^\d{1,10}$/.test(text) ? Number(text) : undefined
 }
 
+/** The highest `gregor.version` of 0.3.0, which is the oldest release that can run in one cluster with this version. */
+const PEER_LEVEL_MIN = 6
+
+/**
+ * Returns the reason why two nodes cannot work together, if the features that `peer` announced show that its release is
+ * too old. 0.1.0 announces none. Both nodes log this text, so it names each of them.
+ */
+export function whyPeerIsTooOld(peer: Pick<PeerIdentity, 'nodeId' | 'features'>, selfId: number): string | undefined {
+  const level = /(?:^|,)gregor\.version=\d+-(\d+)/.exec(peer.features ?? '')?.[1]
+  if (Number(level) >= PEER_LEVEL_MIN) return undefined
+  return (
+    `node ${peer.nodeId} runs Gregor 0.2.0 or older, which cannot work with the version on node ${selfId}: ` +
+    `upgrade every node to 0.3.0 first, or stop all nodes and upgrade them together`
+  )
+}
+
 /**
  * Decides whether `self` accepts the caller. Nodes of different clusters must never exchange a message, because one
  * could overwrite the other's logs. A node that does not know its cluster id yet is accepted, because a new node learns
@@ -75,5 +91,7 @@ export function checkGreeting(greeting: Greeting | undefined, self: LocalIdentit
   if (fromNodeId === self.nodeId && incarnationId !== self.incarnationId) {
     return err(`two processes use node id ${self.nodeId}: give each its own node.id`)
   }
-  return ok({ nodeId: fromNodeId, incarnationId, features, directoryId, rack })
+  const peer = { nodeId: fromNodeId, incarnationId, features, directoryId, rack }
+  const tooOld = whyPeerIsTooOld(peer, self.nodeId)
+  return tooOld === undefined ? ok(peer) : err(tooOld)
 }

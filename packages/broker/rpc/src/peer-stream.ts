@@ -32,9 +32,9 @@ export interface PeerStream<Outgoing, Incoming> {
 export interface PeerIdentity {
   readonly nodeId: number
   readonly incarnationId: string
-  /** The features that the peer supports. Undefined for earlier versions, which do not report them. */
+  /** The features that the peer supports. Undefined if a node calls its own controller. */
   readonly features?: string | undefined
-  /** The `directory.id` of the peer's metadata log. Undefined if the peer's software version does not send it. */
+  /** The `directory.id` of the peer's metadata log. Undefined if the caller is a tool, and not a running node. */
   readonly directoryId?: string | undefined
   /** The peer's `broker.rack`. The metadata has no rack for a node that is only a controller. */
   readonly rack?: string | undefined

@@ -40,8 +40,8 @@ export interface LocalIdentity {
   readonly incarnationId: string
   /** Returns the cluster id, or '' while it is unknown. Nodes with different ids reject each other. */
   readonly clusterId: () => string
-  /** The features that this version supports, as text. By default, no features are reported. */
-  readonly features?: string
+  /** The features that this version supports, as text. Peers reject a node that announces too few. */
+  readonly features: string
   /** The `directory.id` that identifies this process as a member of the quorum. */
   readonly directoryId?: string
   readonly rack?: string | undefined

@@ -1,19 +1,21 @@
 import { describe, expect, test } from '@jest/globals'
 import { checkGreeting, parseGreeting } from '../src/handshake.ts'
 
-const self = { nodeId: 1, incarnationId: 'mine', clusterId: () => 'cluster-a' }
-const greeting = { clusterId: 'cluster-a', fromNodeId: 2, incarnationId: 'theirs', toNodeId: 1 }
+const features = 'group.version=0-1,gregor.version=1-6'
+const self = { nodeId: 1, incarnationId: 'mine', clusterId: () => 'cluster-a', features }
+const greeting = { clusterId: 'cluster-a', fromNodeId: 2, incarnationId: 'theirs', toNodeId: 1, features }
 
 describe('the handshake', () => {
   test('is accepted if the caller belongs to this cluster and expects this node', () => {
-    expect(checkGreeting(greeting, self)).toEqual({ ok: true, value: { nodeId: 2, incarnationId: 'theirs' } })
+    expect(checkGreeting(greeting, self)).toEqual({ ok: true, value: { nodeId: 2, incarnationId: 'theirs', features } })
   })
 
   test('is accepted if the caller knows the address of this node but not its id', () => {
     const headers = new Map([
       ['gregor-from-node-id', '2'],
       ['gregor-to-node-id', '-1'],
-      ['gregor-incarnation-id', 'x']
+      ['gregor-incarnation-id', 'x'],
+      ['gregor-features', features]
     ])
     const parsed = parseGreeting((name) => headers.get(name))
     expect(checkGreeting(parsed, self).ok).toBe(true)
@@ -22,6 +24,21 @@ describe('the handshake', () => {
   test('is rejected if the caller is a second process with the same node id', () => {
     const refused = checkGreeting({ ...greeting, fromNodeId: 1 }, self)
     expect(refused).toEqual({ ok: false, error: 'two processes use node id 1: give each its own node.id' })
+  })
+
+  test.each([
+    ['0.1.0', undefined],
+    ['0.2.0', 'gregor.version=1-3,metadata.version=30-30']
+  ])('is rejected if the caller runs %s', (_, announced) => {
+    expect(checkGreeting({ ...greeting, features: announced }, self)).toEqual({
+      ok: false,
+      error:
+        'node 2 runs Gregor 0.2.0 or older, which cannot work with the version on node 1: upgrade every node to 0.3.0 first, or stop all nodes and upgrade them together'
+    })
+  })
+
+  test('is accepted if the caller runs a later release', () => {
+    expect(checkGreeting({ ...greeting, features: 'gregor.version=2-10' }, self).ok).toBe(true)
   })
 
   test('is accepted if a node connects to itself', () => {

@@ -175,7 +175,7 @@ class Node implements ControllerNode {
   readonly #metrics: NodeMetrics
   /** The features supported by this node and by each quorum member that it has heard from. */
   readonly #memberFeatures: Map<BrokerId, string>
-  /** The directory ids of the other members. Older versions do not report them. */
+  /** The directory ids of the other members. */
   readonly #memberDirectories = new Map<BrokerId, string | undefined>()
   readonly #memberRacks = new Map<BrokerId, string | undefined>()
   readonly #placement: ControllerPlacement

@@ -8,7 +8,8 @@ import {
   type PeerAddress,
   type PeerConnection,
   type QuorumNode,
-  type QuorumStateResponse
+  type QuorumStateResponse,
+  whyPeerIsTooOld
 } from '@gregor/rpc'
 import type { QuorumMember } from '@gregor/metadata'
 import type { QuorumState } from '../core/quorum/bootstrap.ts'
@@ -172,6 +173,9 @@ export class QuorumClient {
     const { nodeId, host, port } = connection.address
     try {
       const response = await connection.call(request, { deadlineMs })
+      // An old node accepts any caller. Its response must not lead this node to join its quorum, or to found one with it.
+      const tooOld = response.quorumState && whyPeerIsTooOld(response.quorumState, this.#options.nodeId)
+      if (tooOld !== undefined) throw new PeerError('refused', tooOld)
       this.#failures.delete(failureKey(connection.address))
       return response
     } catch (error) {
@@ -184,7 +188,7 @@ export class QuorumClient {
     }
   }
 
-  /** Logs a rejection for a problem that only the peer can detect: wrong cluster, wrong node or duplicate node id. */
+  /** Logs a problem that retries cannot solve: wrong cluster, wrong node, duplicate node id or too old a release. */
   #logRejection(place: object, message: string): void {
     if (this.#logged.has(message) || this.#logged.size >= REJECTIONS_MAX) return
     this.#logged.add(message)

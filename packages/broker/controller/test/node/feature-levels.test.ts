@@ -16,12 +16,12 @@ function raise(level: number): Promise<UpdateFeaturesResponse> {
 test('a controller-only node reports its supported features', async () => {
   cluster = new TestCluster()
   cluster.controllersOnly.add(3)
-  cluster.firstRelease.add(3)
+  cluster.outdated.add(3)
   await cluster.start()
   await cluster.untilReady()
   expect((await raise(2)).errorMessage).toContain('Controller 3 only supports versions 1-1. Upgrade it first')
   await cluster.kill(3)
-  cluster.firstRelease.clear()
+  cluster.outdated.clear()
   await cluster.start(3)
   await cluster.untilReady()
   await cluster.time.pass(1_000)
@@ -30,10 +30,10 @@ test('a controller-only node reports its supported features', async () => {
 
 test.each([
   ["enables share groups and Kafka's group placement", [], 2, 1],
-  ["enables neither share groups nor Kafka's group placement if a voter runs an earlier version", [3], 0, 0]
+  ["enables neither share groups nor Kafka's group placement if a voter does not support them", [3], 0, 0]
 ])('a new cluster %s', async (_, earlier, level, coordinatorLevel) => {
   cluster = new TestCluster()
-  for (const id of earlier) cluster.firstRelease.add(id)
+  for (const id of earlier) cluster.outdated.add(id)
   await cluster.start()
   await cluster.untilReady()
   expect(finalizedLevel(cluster.node(1).image, shareVersion)).toBe(level)

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { BrokerId, noMetrics, silentLogger, type Scheduler } from '@gregor/base'
 import { parseBrokerConfig } from '@gregor/config'
+import { supportedFeatures } from '@gregor/metadata'
 import { CreateTopicsApi } from '@gregor/protocol/messages/create-topics'
 import { createPeers, createPeerServer, FailureDetector, type PeerAddress, type PeerServer } from '@gregor/rpc'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
@@ -47,7 +48,12 @@ async function freePort(): Promise<number> {
 async function start({ nodeId, host, port }: PeerAddress): Promise<void> {
   const incarnationId = randomBytes(16).toString('base64url')
   const self: { node?: ControllerNode } = {}
-  const identity = { nodeId, incarnationId, clusterId: () => self.node?.image.clusterId ?? '' }
+  const identity = {
+    nodeId,
+    incarnationId,
+    clusterId: () => self.node?.image.clusterId ?? '',
+    features: supportedFeatures
+  }
   const shared = { identity, logger: silentLogger, metrics: noMetrics }
   const server = createPeerServer({ host, port, ...shared })
   const node = createControllerNode({

@@ -1,5 +1,6 @@
 import { BrokerId, silentLogger } from '@gregor/base'
 import { parseBrokerConfig } from '@gregor/config'
+import { supportedFeatures } from '@gregor/metadata'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
 import { planRecovery, type RecoveryPlan } from '../../src/index.ts'
 import { firstPort } from '../support/memory-network.ts'
@@ -16,7 +17,7 @@ afterEach(() => cluster.stop())
 
 /** Returns the recovery plan for a stopped node, or the reason why no recovery can be planned. */
 async function plan(id: number): Promise<RecoveryPlan | string> {
-  const identity = { nodeId: id, incarnationId: 'recovery' }
+  const identity = { nodeId: id, incarnationId: 'recovery', features: supportedFeatures }
   const planned = await cluster.finish(
     planRecovery({
       nodeId: BrokerId(id),

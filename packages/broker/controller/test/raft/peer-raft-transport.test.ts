@@ -1,4 +1,5 @@
 import { noMetrics, silentLogger, type Scheduler } from '@gregor/base'
+import { supportedFeatures } from '@gregor/metadata'
 import {
   createPeers,
   createPeerServer,
@@ -75,7 +76,7 @@ describe('a snapshot over gRPC', () => {
    * member.
    */
   async function receiver(): Promise<{ readonly told: Told; readonly port: number; readonly server: PeerServer }> {
-    const identity = { nodeId: 2, incarnationId: 'two', clusterId: () => '' }
+    const identity = { nodeId: 2, incarnationId: 'two', clusterId: () => '', features: supportedFeatures }
     const server = createPeerServer({ host: '127.0.0.1', port: 0, identity, logger: silentLogger, metrics: noMetrics })
     const transport = createPeerRaftTransport({ connections: new Map(), server, scheduler, logger: silentLogger })
     const told = new Told()
@@ -85,7 +86,7 @@ describe('a snapshot over gRPC', () => {
   }
 
   function sender(port: number): { readonly told: Told; readonly transport: RaftTransport } {
-    const identity = { nodeId: 1, incarnationId: 'one', clusterId: () => '' }
+    const identity = { nodeId: 1, incarnationId: 'one', clusterId: () => '', features: supportedFeatures }
     const peers = createPeers({ identity, logger: silentLogger, metrics: noMetrics })
     const connection = peers.connect({ nodeId: 2, host: '127.0.0.1', port })
     const server = { register: () => {} } as unknown as PeerServer

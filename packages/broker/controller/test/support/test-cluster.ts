@@ -21,8 +21,8 @@ export class TestCluster {
   readonly #voters = new Map<number, readonly number[]>()
   /** The bootstrap servers of nodes whose configs list no voters. */
   readonly bootstrap = new Map<number, readonly number[]>()
-  /** Nodes that run the first release, which does not report supported features. */
-  readonly firstRelease = new Set<number>()
+  /** Nodes that announce no feature levels above the first ones, as a release does that predates a feature. */
+  readonly outdated = new Set<number>()
   /** The nodes that do not register a broker. */
   readonly controllersOnly = new Set<number>()
   readonly #processes = new Map<number, DiskOfProcess>()
@@ -142,13 +142,12 @@ export class TestCluster {
     const incarnationId = `incarnation-${id}-${++this.#starts}`
     const self: { node?: ControllerNode } = {}
     const clusterId = (): string => self.node?.image.clusterId ?? ''
-    const told = this.firstRelease.has(id) ? {} : { features: supportedFeatures }
     const { peers, server } = this.network.join({
       nodeId: id,
       incarnationId,
       clusterId,
       directoryId: this.directoryIds.get(id)!,
-      ...told
+      features: this.outdated.has(id) ? 'gregor.version=1-1' : supportedFeatures
     })
     const { config } = parseBrokerConfig(new Map(Object.entries({ 'node.id': String(id), ...this.#entries })))
     const disk = new DiskOfProcess(this.disks.get(id)!)

@@ -131,10 +131,7 @@ export interface Register {
    * old data is lost.
    */
   readonly storageId: string
-  /**
-   * The feature levels that this version supports, such as "group.version=0-1,gregor.version=1-2". Empty for the first
-   * release, which does not report them.
-   */
+  /** The feature levels that this version supports, such as "group.version=0-1,gregor.version=1-6". */
   readonly features: string
   /** For a broker migrated from Apache Kafka, its last incarnation in Kafka and how that run ended. Otherwise empty. */
   readonly kafkaIncarnationId: string
@@ -269,7 +266,7 @@ export interface Heartbeat {
   readonly wantShutdown: boolean
   /** A log dir is too low on space to accept produced records, so other brokers should lead. */
   readonly lacksRoom: boolean
-  /** All log dirs are cordoned (KIP-1066), so new replicas are placed on other brokers. Earlier versions ignore this. */
+  /** All log dirs are cordoned (KIP-1066), so new replicas are placed on other brokers. */
   readonly cordoned: boolean
   /** Sent once per session, while the controller is comparing replicas after a quorum recovery. */
   readonly logEnds: LogEnds | undefined
@@ -674,13 +671,13 @@ export interface CallRequest {
   readonly brokerRequest: BrokerRequest | undefined
   /** The response contains only the error code. */
   readonly tierChange: TierChangeRequest | undefined
-  /** Served by every broker that supports gregor.coordinator.version 1. */
+  /** Served by every broker. */
   readonly misplacedState: MisplacedStateRequest | undefined
-  /** Served by every broker. Earlier versions respond with an error. */
+  /** Served by every broker. */
   readonly offsetLookups: OffsetLookupsRequest | undefined
   /** A LinkChange, for the active controller. */
   readonly linkChange: LinkMessage | undefined
-  /** A report or a command of a link. Served by every broker that supports gregor.version 4. */
+  /** A report or a command of a link. Served by every broker. */
   readonly linkRequest: LinkMessage | undefined
 }
 export interface CallRequestInput {
@@ -1089,12 +1086,9 @@ export interface PartitionChange {
   readonly isr: readonly IsrMember[]
   /** The sender's own replica is unusable, and must not lead until it has caught up with another leader. */
   readonly withdraw: boolean
-  /**
-   * The sender is the leader and its log dir is low on space, so another in-sync replica should lead. Earlier versions
-   * only apply `isr`.
-   */
+  /** The sender is the leader and its log dir is low on space, so another in-sync replica should lead. */
   readonly handOver: boolean
-  /** The sender is the leader and needs at least this leader epoch, or 0 for any. Earlier versions only apply `isr`. */
+  /** The sender is the leader and needs at least this leader epoch, or 0 for any. */
   readonly leaderEpochMin: number
 }
 export interface PartitionChangeInput {
@@ -1276,7 +1270,7 @@ export interface PartitionChangeResult {
   readonly leaderEpoch: number
   readonly partitionEpoch: number
   readonly isr: readonly number[]
-  /** The eligible leader replicas. Older versions do not report them. */
+  /** The eligible leader replicas. */
   readonly elr: readonly number[]
 }
 export interface PartitionChangeResultInput {
@@ -2061,17 +2055,13 @@ export interface QuorumStateResponse {
   /** The members according to this node's applied metadata. Empty if nothing is applied yet. */
   readonly members: readonly QuorumNode[]
   readonly nodeId: number
-  /**
-   * The nodes with which this node would bootstrap a quorum. Empty if it does not know them yet or runs an older
-   * version.
-   */
+  /** The nodes with which this node would bootstrap a quorum. Empty if it does not know them yet. */
   readonly founders: readonly number[]
   readonly kafkaMetadata: KafkaMetadata | undefined
-  /** Earlier versions omit this. */
   readonly appliedMetadata: AppliedMetadata | undefined
   /** The same as in QuorumStateRequest, but for this node. */
   readonly recoveryIndex: number
-  /** The features that this node supports. Empty in earlier versions, which only report them in their own calls. */
+  /** The features that this node supports. Empty in the response of 0.1.0 or 0.2.0, which the caller must ignore. */
   readonly features: string
 }
 export interface QuorumStateResponseInput {

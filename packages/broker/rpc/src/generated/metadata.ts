@@ -319,7 +319,7 @@ export interface RegisterBrokerRecord {
   readonly inControlledShutdown: boolean
   /** The id of the data directory, or empty if unknown. */
   readonly storageId: string
-  /** The features that the broker supports, as in Register. Earlier versions omit them. */
+  /** The features that the broker supports, as in Register. 0.1.0 omitted them. */
   readonly features: string
 }
 export interface RegisterBrokerRecordInput {

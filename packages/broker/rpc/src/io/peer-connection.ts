@@ -184,7 +184,7 @@ export class GrpcPeerConnection implements PeerConnection {
     metadata.set(greetingHeaders.fromNodeId, String(identity.nodeId))
     metadata.set(greetingHeaders.incarnationId, identity.incarnationId)
     metadata.set(greetingHeaders.toNodeId, String(this.address.nodeId))
-    if (identity.features !== undefined) metadata.set(greetingHeaders.features, identity.features)
+    metadata.set(greetingHeaders.features, identity.features)
     if (identity.directoryId !== undefined) metadata.set(greetingHeaders.directoryId, identity.directoryId)
     if (identity.rack) metadata.set(greetingHeaders.rack, Buffer.from(identity.rack).toString('base64'))
     return metadata

@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { connect } from 'node:http2'
 import { deflateSync, gzipSync } from 'node:zlib'
 import { afterEach, expect, test } from '@jest/globals'
-import { cleanUp, collect, startNode } from '../support/nodes.ts'
+import { cleanUp, collect, features, startNode } from '../support/nodes.ts'
 
 afterEach(cleanUp)
 
@@ -32,7 +32,8 @@ test.each([
     'grpc-encoding': encoding,
     'gregor-from-node-id': '2',
     'gregor-to-node-id': '1',
-    'gregor-incarnation-id': 'other'
+    'gregor-incarnation-id': 'other',
+    'gregor-features': features
   })
   const received = {}
   for (const event of ['response', 'trailers']) request.on(event, (headers) => Object.assign(received, headers))

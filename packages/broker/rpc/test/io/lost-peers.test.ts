@@ -1,7 +1,7 @@
 import { Client, credentials, Metadata } from '@grpc/grpc-js'
 import { afterEach, describe, expect, test } from '@jest/globals'
 import type { PeerHandlers, PeerStream, StreamEnd } from '../../src/index.ts'
-import { cleanUp, collect, connectTo, deferred, startMute, startNode, startProxy } from '../support/nodes.ts'
+import { cleanUp, collect, connectTo, deferred, features, startMute, startNode, startProxy } from '../support/nodes.ts'
 
 // All timeouts are far longer than the test timeout. This way, only the event being tested can end a stream.
 const patient = { keepaliveTimeMs: 600_000, keepaliveTimeoutMs: 600_000, connectTimeoutMs: 600_000 }
@@ -121,7 +121,7 @@ describe('the loss of a peer', () => {
     const { port } = await startNode({ nodeId: 1, handlers })
     const client = new Client(`127.0.0.1:${port}`, credentials.createInsecure())
     const greeting = new Metadata()
-    const headers = { 'from-node-id': '2', 'to-node-id': '1', 'incarnation-id': 'x', 'cluster-id': '' }
+    const headers = { 'from-node-id': '2', 'to-node-id': '1', 'incarnation-id': 'x', 'cluster-id': '', features }
     for (const [name, value] of Object.entries(headers)) greeting.set(`gregor-${name}`, value)
     const asIs = (bytes: Buffer): Buffer => bytes
     const call = client.makeBidiStreamRequest('/gregor.replication.Replication/Follow', asIs, asIs, greeting)

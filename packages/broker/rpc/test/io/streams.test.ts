@@ -10,7 +10,7 @@ import type {
   PeerStream,
   StreamEnd
 } from '../../src/index.ts'
-import { cleanUp, collect, connectTo, deferred, startNode } from '../support/nodes.ts'
+import { cleanUp, collect, connectTo, deferred, features, startNode } from '../support/nodes.ts'
 import { seededRandom } from '../../../../../test/support/seeded-random.ts'
 
 type LeaderEnd = PeerStream<LeaderMessageInput, FollowerMessage>
@@ -35,7 +35,7 @@ describe('a stream between two nodes', () => {
 
   test('delivers messages in order in both directions and identifies the other end', async () => {
     const { follower, leader, peer } = await followStream()
-    expect(peer).toEqual({ nodeId: 2, incarnationId: 'dialler-2' })
+    expect(peer).toEqual({ nodeId: 2, incarnationId: 'dialler-2', features })
     const atLeader = collect(leader)
     const atFollower = collect(follower)
     for (let epoch = 1; epoch <= 1000; epoch++) {

@@ -5,7 +5,7 @@ import { connect, type Socket } from 'node:net'
 import { afterEach, describe, expect, test } from '@jest/globals'
 import { noMetrics, silentLogger } from '@gregor/base'
 import { createPeerServer, type PeerLimits, type PeerServer, type UnexpectedClient } from '../../src/index.ts'
-import { cleanUp, connectTo, deferred } from '../support/nodes.ts'
+import { cleanUp, connectTo, deferred, features } from '../support/nodes.ts'
 
 const patient = { keepaliveTimeoutMs: 600_000 }
 const preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n')
@@ -24,7 +24,7 @@ afterEach(async () => {
 
 async function startServer(limits: Partial<PeerLimits> = patient) {
   const met = deferred<UnexpectedClient>()
-  const identity = { nodeId: 1, incarnationId: 'incarnation', clusterId: () => 'cluster-a' }
+  const identity = { nodeId: 1, incarnationId: 'incarnation', clusterId: () => 'cluster-a', features }
   const world = { logger: silentLogger, metrics: noMetrics, onUnexpectedClient: met.resolve }
   server = createPeerServer({ host: '127.0.0.1', port: 0, identity, limits, ...world })
   const { port } = await server.listen()

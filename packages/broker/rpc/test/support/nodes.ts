@@ -14,6 +14,7 @@ import {
 } from '../../src/index.ts'
 
 const host = '127.0.0.1'
+export const features = 'gregor.version=1-6'
 const cleanups: (() => unknown)[] = []
 
 /** Stops everything that the test started, in reverse order. */
@@ -48,7 +49,7 @@ export async function startNode({
   ...rest
 }: NodeOptions): Promise<TestNode> {
   const incarnationId = `incarnation-${++starts}`
-  const identity = { nodeId, incarnationId, clusterId: () => clusterId }
+  const identity = { nodeId, incarnationId, clusterId: () => clusterId, features }
   const server = createPeerServer({
     host,
     port,
@@ -82,7 +83,7 @@ export function connectTo({
   limits,
   ...rest
 }: ConnectOptions): PeerConnection {
-  const identity = { nodeId: from, incarnationId: `dialler-${from}`, clusterId: () => clusterId }
+  const identity = { nodeId: from, incarnationId: `dialler-${from}`, clusterId: () => clusterId, features }
   const peers = createPeers({ identity, limits: limits ?? {}, logger: silentLogger, metrics: noMetrics, ...rest })
   const connection = peers.connect({ nodeId: to, host, port })
   cleanups.push(() => connection.close())

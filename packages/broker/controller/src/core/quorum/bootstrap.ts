@@ -22,14 +22,11 @@ export interface QuorumState {
   readonly firstVoters: readonly QuorumMember[]
   /** The members in the node's applied metadata, if any. Here, `voter` means that a member is currently a voter. */
   readonly members: readonly QuorumMember[]
-  /**
-   * The voters that the node would use to bootstrap a quorum. Empty if they are unknown, or if the node runs an older
-   * version.
-   */
+  /** The voters that the node would use to bootstrap a quorum. Empty if they are unknown. */
   readonly founders: readonly BrokerId[]
   /** The end position of the node's copy of Kafka's metadata. Set if the node was migrated from a Kafka controller. */
   readonly kafkaPosition?: KafkaPosition | undefined
-  /** The last entry that the node has applied. Undefined if the node runs a version that does not report this. */
+  /** The last entry that the node has applied. */
   readonly applied?: LogPosition | undefined
   /** The index of the last quorum recovery that the node has applied, if any. */
   readonly recoveryIndex?: number

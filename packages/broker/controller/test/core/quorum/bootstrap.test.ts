@@ -117,7 +117,7 @@ describe('a node that discovers the others through its bootstrap servers', () =>
 
   test.each([
     ['would bootstrap with different voters', [1, 2]],
-    ['does not know its voters yet, or runs an older version', []]
+    ['does not know its voters yet', []]
   ])('waits for a node that %s', (_, founders) => {
     const responses = said([1, foundsWith(1, 2, 3)], [2, foundsWith(...founders)])
     expect(decideBootstrap(founder, responses)).toEqual({ type: 'wait', missing: [2] })
