@@ -1,5 +1,4 @@
 import { type BrokerConfigValues, rackAwareSelector } from '@gregor/config'
-import { defaultPeerLimits } from '@gregor/rpc'
 import type { ReplicationRates } from './throttle/replication-throttles.ts'
 
 export type ReplicationConfig = ReplicationRates &
@@ -48,8 +47,6 @@ export interface ReplicationLimits {
    * parts, so that the follower keeps receiving messages from its leader during the transfer.
    */
   readonly messageBytesMax: number
-  /** Followers on an older version cannot receive a push in parts. They get a single message of at most this size. */
-  readonly wholePushBytesMax: number
   /** The maximum number of concurrent file reads for a stream whose follower is catching up. */
   readonly catchUpReadsMax: number
   /** A heartbeat is sent on a stream that has been idle for this long. */
@@ -85,7 +82,6 @@ export const defaultReplicationLimits: ReplicationLimits = {
   largePushesAheadMax: 8,
   pushSpacingMs: 5,
   messageBytesMax: 1_048_576,
-  wholePushBytesMax: defaultPeerLimits.messageBytesMax - 1024,
   catchUpReadsMax: 4,
   heartbeatMs: 200,
   streamTimeoutMs: 700,

@@ -88,9 +88,7 @@ describe("a leader's preferred read replica", () => {
     await cluster.settle()
   })
 
-  test('is never a follower whose version or settings would make it redirect the consumer', async () => {
-    const cluster = await withRecords(['a'], { earlierVersions: [3] })
-    expect(cluster.fetch(1, 0, near(3)).outcome?.preferredReplica).toBeUndefined()
+  test('is never a follower whose settings would make it redirect the consumer', async () => {
     const plain = await withRecords(['a'], { config: { 'replica.selector.class': undefined } })
     expect(plain.fetch(1, 0, near(3)).outcome?.preferredReplica).toBeUndefined()
   })

@@ -76,33 +76,27 @@ describe('the ISR', () => {
 })
 
 describe('a follower whose link is cut', () => {
-  test.each([
-    ['this', []],
-    ['an earlier', [3]]
-  ])(
-    'leaves the ISRs of busy partitions after two seconds, and rejoins later (%s version)',
-    async (_, earlierVersions) => {
-      const cluster = await SimCluster.start({ partitions: 3, minIsr: 2, earlierVersions })
-      const isrSizes = (): number[] =>
-        cluster.controller.store.topics.get(topicId)!.partitions.map(({ isr }) => isr.length)
-      cluster.link(3, 1).end('broken')
-      const appended = [0, 1].map((partition) => cluster.append(1, ['a'], { partition }))
-      const openLink = cluster.openLink.bind(cluster)
-      cluster.openLink = (...args) => {
-        const stream = openLink(...args)
-        cluster.link(3, 1).frozen = true
-        return stream
-      }
-      await cluster.advance(1_700)
-      expect(isrSizes()).toEqual([3, 3, 3])
-      await cluster.advance(500)
-      expect(isrSizes()).toEqual([2, 2, 3])
-      expect(appended.map(({ outcome }) => outcome?.errorCode)).toEqual([ErrorCode.NONE, ErrorCode.NONE])
-      cluster.openLink = openLink
-      await cluster.advance(2_000)
-      expect(isrSizes()).toEqual([3, 3, 3])
+  test('leaves the ISRs of busy partitions after two seconds, and rejoins later', async () => {
+    const cluster = await SimCluster.start({ partitions: 3, minIsr: 2 })
+    const isrSizes = (): number[] =>
+      cluster.controller.store.topics.get(topicId)!.partitions.map(({ isr }) => isr.length)
+    cluster.link(3, 1).end('broken')
+    const appended = [0, 1].map((partition) => cluster.append(1, ['a'], { partition }))
+    const openLink = cluster.openLink.bind(cluster)
+    cluster.openLink = (...args) => {
+      const stream = openLink(...args)
+      cluster.link(3, 1).frozen = true
+      return stream
     }
-  )
+    await cluster.advance(1_700)
+    expect(isrSizes()).toEqual([3, 3, 3])
+    await cluster.advance(500)
+    expect(isrSizes()).toEqual([2, 2, 3])
+    expect(appended.map(({ outcome }) => outcome?.errorCode)).toEqual([ErrorCode.NONE, ErrorCode.NONE])
+    cluster.openLink = openLink
+    await cluster.advance(2_000)
+    expect(isrSizes()).toEqual([3, 3, 3])
+  })
 })
 
 describe('when the controller does not respond', () => {

@@ -1,5 +1,4 @@
 import { describe, expect, test } from '@jest/globals'
-import { type Logger, silentLogger } from '@gregor/base'
 import { CompressionCodec, ErrorCode } from '@gregor/protocol'
 import fc from 'fast-check'
 import { SimCluster, valuesOf } from './support/sim-cluster.ts'
@@ -7,7 +6,6 @@ import { SimCluster, valuesOf } from './support/sim-cluster.ts'
 /** The limits are divided by 1000, so that tests with hundreds of large batches run quickly. */
 const config = {
   messageBytesMax: 1000,
-  wholePushBytesMax: 64_000,
   'replica.fetch.max.bytes': 1000,
   'replica.fetch.response.max.bytes': 16_000
 }
@@ -82,36 +80,6 @@ describe('a record batch that is too large for one replication message', () => {
     expect(cluster.log(2).logEndOffset).toBe(0)
     await cluster.advance(1100)
     expect(await bytesOf(cluster, 2)).toBe(await bytesOf(cluster, 1))
-  })
-
-  test('is not sent to a follower that runs an earlier version until that follower is upgraded', async () => {
-    const warnings: unknown[] = []
-    const logger: Logger = {
-      ...silentLogger,
-      warn: (fields) => void warnings.push(fields),
-      child: () => logger
-    }
-    const cluster = await SimCluster.start({ partitions: 2, config, logger, earlierVersions: [3] })
-    const small = cluster.append(1, ['v'.repeat(60_000)])
-    await cluster.settle()
-    expect(small.outcome?.errorCode).toBe(ErrorCode.NONE)
-    expect(await bytesOf(cluster, 3)).toBe(await bytesOf(cluster, 1))
-    warnings.length = 0
-    const large = cluster.append(1, ['v'.repeat(70_000)], { timeoutMs: 60_000 })
-    const other = cluster.append(1, ['a'], { partition: 1 })
-    await cluster.advance(25_000)
-    // The partition's ISR has shrunk to exclude the follower. The follower still replicates its other partitions.
-    expect(large.outcome?.errorCode).toBe(ErrorCode.NONE)
-    expect(other.outcome?.errorCode).toBe(ErrorCode.NONE)
-    expect(cluster.image.isr).toEqual([1, 2])
-    expect(cluster.log(3).logEndOffset).toBe(1)
-    expect(warnings).toEqual([{ partition: 'orders-0', leader: 1, follower: 3, offset: 1, bytes: expect.any(Number) }])
-    cluster.earlierVersions.delete(3)
-    await cluster.kill(3)
-    await cluster.boot(3)
-    await cluster.advance(2000)
-    expect(await bytesOf(cluster, 3)).toBe(await bytesOf(cluster, 1))
-    expect(cluster.image.isr).toEqual([1, 2, 3])
   })
 })
 

@@ -8,11 +8,6 @@ interface EndMark {
 
 /** The placeholder for a follower that has not reported an offset in this leader epoch. */
 const UNKNOWN_OFFSET = Offset(-1)
-/**
- * Used if the follower runs a version that does not report its log start offset. DeleteRecords does not wait for such a
- * follower.
- */
-const NEVER_REPORTED = Offset(Number.MAX_SAFE_INTEGER)
 
 /**
  * The leader's view of one follower. Invariant: the follower acknowledged `flushedOffset` in the current leader epoch,
@@ -55,12 +50,12 @@ export class FollowerProgress {
 
   /**
    * Called when a session starts. The follower's log is durable and matches the leader's below `flushedOffset`. That
-   * offset may be lower than in an earlier session. `logStartOffset` is undefined if the follower does not report it.
+   * offset may be lower than in an earlier session.
    */
   attach(state: {
     brokerEpoch: BrokerEpoch
     flushedOffset: Offset
-    logStartOffset: Offset | undefined
+    logStartOffset: Offset
     lacksRoom: boolean
     servesConsumers: boolean
     logEndOffset: Offset
@@ -70,7 +65,7 @@ export class FollowerProgress {
     this.lacksRoom = state.lacksRoom
     this.servesConsumers = state.servesConsumers
     this.attached = true
-    this.logStartOffset = state.logStartOffset ?? NEVER_REPORTED
+    this.logStartOffset = state.logStartOffset
     this.flushedOffset = UNKNOWN_OFFSET
     this.acknowledge(state.flushedOffset, state.logEndOffset, state.nowMs)
   }

@@ -199,6 +199,7 @@ export class FollowerStream {
       const follow = takeSome(this.#toFollow, FOLLOWS_PER_MESSAGE_MAX).map((following) => following.ask())
       const acknowledge = [...this.#toAcknowledge].map((following) => following.acknowledgement())
       const unfollow = this.#toUnfollow.splice(0)
+      // A 0.3.0 leader sends parts and timestamps only to a follower that asks for them.
       const takesParts = this.#mustSendBrokerEpoch
       const { config, self } = this.#host.context
       const brokerEpoch = this.#mustSendBrokerEpoch ? self.brokerEpoch() : 0

@@ -56,6 +56,7 @@ export class Following {
       lastEpoch: latestEpoch(log),
       logStartOffset: log.savedStartOffset,
       flushedOffset: this.partition.durableOffset,
+      // Without this flag, a 0.3.0 leader would not wait for this follower's log start offset.
       acknowledgesLogStart: true,
       mirrorTerm: lastTermId(log.mirror.history),
       lacksRoom: this.#isLowOnSpace()

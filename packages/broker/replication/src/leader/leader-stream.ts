@@ -41,11 +41,7 @@ export class LeaderStream {
   readonly #liveness: Liveness
   readonly #roundTrip = new RoundTrip()
   #brokerEpoch = BrokerEpoch(-1)
-  /** Whether the follower can receive a push in several parts. Earlier versions cannot. */
-  #takesParts = false
   #servesConsumers = false
-  /** Whether the follower echoes the timestamps of this broker's messages. Earlier versions do not. */
-  #echoes = false
   /** When the follower last confirmed that it was receiving this broker's messages. */
   #confirmedMs: number | undefined
   /** True if this stream has ever been the follower's current stream. */
@@ -62,7 +58,6 @@ export class LeaderStream {
       {
         follower,
         roundTripMs: () => this.#roundTrip.ms,
-        takesParts: () => this.#takesParts,
         get writable() {
           return stream.writable
         },
@@ -123,12 +118,13 @@ export class LeaderStream {
       this.#brokerEpoch = BrokerEpoch(message.brokerEpoch)
       this.#servesConsumers = message.servesConsumers
     }
-    if (message.takesParts) this.#takesParts = true
     if (this.#brokerEpoch < 0) return this.#break(`follower ${this.follower} did not send its broker epoch`)
     if (message.brokerEpoch > 0 && !this.#host.introduce(this)) return this.close()
+    // The follower counts as connected only once it has echoed a timestamp, so send one right away.
+    if (!this.#isIntroduced) this.#send(undefined, 2)
     this.#isIntroduced = true
     if (message.brokerEpoch > 0) this.#updateBrokerEpochs()
-    this.#noteContact(message)
+    if (message.echoMicros !== 0) this.#noteEcho(message.echoMicros)
     for (const handle of message.unfollow) this.#unfollow(handle)
     for (const request of message.follow) this.#follow(request)
     for (const acknowledge of message.acknowledge) if (!this.#ended) this.#acknowledge(acknowledge)
@@ -144,19 +140,11 @@ export class LeaderStream {
     }
   }
 
-  /** Followers on an older version cannot confirm receipt, so any message from them counts as contact. */
-  #noteContact({ echoes, echoMicros }: FollowerMessage): void {
-    if (echoes && !this.#echoes) {
-      this.#echoes = true
-      this.#send(undefined, 2)
-    }
-    if (this.#echoes && echoMicros === 0) return
+  #noteEcho(echoMicros: number): void {
     const { clock, contacts, detector } = this.#host.context
     const nowMs = clock.monotonicMs()
-    if (this.#echoes) {
-      this.#roundTrip.note(nowMs - echoMicros / 1000, nowMs)
-      detector.measured(this.follower, this.#roundTrip.ms, nowMs)
-    }
+    this.#roundTrip.note(nowMs - echoMicros / 1000, nowMs)
+    detector.measured(this.follower, this.#roundTrip.ms, nowMs)
     const isFirst = this.#confirmedMs === undefined
     this.#confirmedMs = nowMs
     if (!isFirst) return
@@ -195,7 +183,7 @@ export class LeaderStream {
     leader.follower(this.follower)?.attach({
       brokerEpoch: this.#brokerEpoch,
       flushedOffset: Offset(Math.min(request.flushedOffset, request.logEndOffset)),
-      logStartOffset: request.acknowledgesLogStart ? Offset(request.logStartOffset) : undefined,
+      logStartOffset: Offset(request.logStartOffset),
       lacksRoom: request.lacksRoom,
       servesConsumers: this.#servesConsumers,
       logEndOffset: partition.openLog.logEndOffset,
@@ -296,7 +284,7 @@ export class LeaderStream {
   #send(push: readonly PushInput[] | undefined, bytes: number): void {
     if (this.#ended) return
     this.#liveness.sent()
-    const sentMicros = this.#echoes ? Math.max(1, Math.round(this.#host.context.clock.monotonicMs() * 1000)) : 0
+    const sentMicros = Math.max(1, Math.round(this.#host.context.clock.monotonicMs() * 1000))
     const isCutOff = this.#host.isolation.asLeader === 'cut-off'
     const roundTripMicros = Math.round(this.#roundTrip.ms * 1000)
     this.#stream.send({ push: push ?? [], heartbeat: push === undefined, sentMicros, isCutOff, roundTripMicros }, bytes)

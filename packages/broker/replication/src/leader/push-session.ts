@@ -39,8 +39,6 @@ export class PushSession implements FollowerSession {
   isAwaited = false
   /** True if further records are held back until earlier ones are acknowledged. */
   held = false
-  /** True if the follower cannot receive the next batch. */
-  stuck = false
   ended = false
   #lastPushMs = 0
   #previousPushMs = 0

@@ -45,7 +45,6 @@ export interface PusherStream {
   readonly windowBytes: number
   /** Returns the network round-trip time to the follower, or 0 if unknown. */
   readonly roundTripMs: () => number
-  readonly takesParts: () => boolean
   send(pushes: readonly PushInput[], bytes: number): void
 }
 
@@ -202,7 +201,6 @@ export class Pusher implements SessionOwner {
     if (session.ended || session.reading || session.parts !== undefined || !session.behind) return
     const log = session.partition.openLog
     if (session.nextOffset < log.localStartOffset) return this.#reset(session)
-    if (session.stuck) return
     if (session.nextOffset === log.logEndOffset) return this.#emit(session.push({}), 0)
     if (session.window.pushes >= this.#context.limits.pushesAheadMax && this.#holds(session)) return
     const maxBytes = this.#limiter.admit(session, this.#readBytesMax())
@@ -280,13 +278,7 @@ export class Pusher implements SessionOwner {
   }
 
   #pushRecords(session: PushSession, { records, nextOffset, lease, release }: HeldRead, catchUp: boolean): void {
-    const { messageBytesMax, wholePushBytesMax } = this.#context.limits
-    const takesParts = this.#stream.takesParts()
     if (records.length === 0) return release?.()
-    if (!takesParts && records.length > wholePushBytesMax) {
-      release?.()
-      return this.#leaveBehind(session, records.length)
-    }
     session.readOffset = session.nextOffset
     session.nextOffset = nextOffset
     const countedBytes = Math.min(records.length, this.#stream.windowBytes / 2)
@@ -296,7 +288,7 @@ export class Pusher implements SessionOwner {
     this.#windowBytes += countedBytes
     if (catchUp) this.#catchUpBytes += countedBytes
     this.#meter(session, records.length)
-    if (takesParts && records.length > messageBytesMax) {
+    if (records.length > this.#context.limits.messageBytesMax) {
       session.parts = new PushParts(records, release)
       this.#inParts.add(session)
       this.#pump.ask()
@@ -324,17 +316,6 @@ export class Pusher implements SessionOwner {
       session.parts = undefined
       if (session.behind) this.#dirty.add(session)
     }
-  }
-
-  /** Stops pushing until the follower has been upgraded and has opened a new stream. */
-  #leaveBehind(session: PushSession, bytes: number): void {
-    session.stuck = true
-    const { partition, nextOffset } = session
-    const { brokerId } = this.#context.self
-    this.#context.logger.warn(
-      { partition: partition.name, leader: brokerId, follower: this.#stream.follower, offset: nextOffset, bytes },
-      'A follower runs an earlier version that cannot receive a record batch of this size. The follower will fall behind until it is upgraded'
-    )
   }
 
   /** Makes the follower restart its log, because retention has deleted the next records that the follower needs. */
@@ -409,8 +390,7 @@ export class Pusher implements SessionOwner {
 
   /** The maximum number of bytes to read for one push. The first batch may exceed this limit. */
   #readBytesMax(): number {
-    const { config, limits } = this.#context
-    return Math.min(config['replica.fetch.max.bytes'], limits.wholePushBytesMax, this.#stream.windowBytes)
+    return Math.min(this.#context.config['replica.fetch.max.bytes'], this.#stream.windowBytes)
   }
 
   #hasWindowSpace(): boolean {

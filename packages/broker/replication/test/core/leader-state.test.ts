@@ -26,12 +26,12 @@ function attach(
   leader: LeaderState,
   id: Id,
   flushed: number,
-  more: { end?: number; nowMs?: number; epoch?: number; start?: number | undefined; serves?: boolean } = {}
+  more: { end?: number; nowMs?: number; epoch?: number; start?: number; serves?: boolean } = {}
 ): void {
   leader.follower(id)!.attach({
     brokerEpoch: BrokerEpoch(more.epoch ?? 10 + id),
     flushedOffset: Offset(flushed),
-    logStartOffset: 'start' in more && more.start === undefined ? undefined : Offset(more.start ?? 0),
+    logStartOffset: Offset(more.start ?? 0),
     lacksRoom: false,
     servesConsumers: more.serves ?? false,
     logEndOffset: Offset(more.end ?? flushed),

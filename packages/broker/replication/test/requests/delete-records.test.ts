@@ -200,17 +200,6 @@ describe('DeleteRecords', () => {
     await cluster.settle()
   })
 
-  test('works with followers that do not report their log start offset', async () => {
-    const cluster = await withTen({ earlierVersions: [2, 3] })
-    const deletion = deleteRecords(cluster, -1)
-    await cluster.settle()
-    expect(deletion.outcome).toEqual({ errorCode: ErrorCode.NONE, lowWatermark: 10 })
-    expect(startsOf(cluster)).toEqual([10, 10, 10])
-    await cluster.kill(3)
-    await cluster.boot(3)
-    expect(cluster.image.isr).toContain(3)
-  })
-
   test('makes a new follower start at the log start offset, even inside a batch', async () => {
     const cluster = await withTen({ minIsr: 1 })
     await cluster.kill(3)

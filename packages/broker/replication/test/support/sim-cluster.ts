@@ -46,8 +46,6 @@ export interface SimClusterOptions {
   readonly prepareBatch?: PrepareBatch
   /** `log.dirs` of all brokers. The default is a single dir. */
   readonly logDirs?: readonly string[]
-  /** The brokers that run an older version, which cannot receive multi-part pushes. */
-  readonly earlierVersions?: readonly number[]
 }
 
 interface Call {
@@ -76,8 +74,6 @@ export class SimCluster implements NodeWorld {
   readonly cut = new Set<string>()
   /** Brokers that receive no metadata. */
   readonly outdated = new Set<number>()
-  /** Brokers that currently run an earlier version. */
-  readonly earlierVersions = new Set<number>()
   readonly metrics: Metrics | undefined
   readonly #defaultSettings: LogConfig
   readonly #settings = new Map<string, LogConfig>()
@@ -115,7 +111,6 @@ export class SimCluster implements NodeWorld {
   /** Starts brokers 1 … n, which host one partition of the topic "orders". */
   static async start(options: SimClusterOptions = {}): Promise<SimCluster> {
     const cluster = new SimCluster(options)
-    for (const id of options.earlierVersions ?? []) cluster.earlierVersions.add(id)
     const count = options.brokers ?? 3
     for (let id = 1; id <= count; id++) await cluster.boot(id)
     const replicas = options.replicas ?? Array.from({ length: count }, (_, index) => index + 1)
@@ -199,7 +194,7 @@ export class SimCluster implements NodeWorld {
   }
 
   openLink(from: SimNode, to: number): FollowStream {
-    const link = new SimLink(from.id, to, { takesParts: !this.earlierVersions.has(from.id) })
+    const link = new SimLink(from.id, to)
     const target = this.nodes.get(to)
     if (target?.alive !== true || !target.booted || this.cut.has(`${from.id}>${to}`)) {
       this.time.deferred.push({ owner: from.scheduler, run: () => link.end('broken') })

@@ -72,11 +72,7 @@ export class SimLink {
   /** If true, all messages in both directions are silently dropped. */
   frozen = false
 
-  /**
-   * If `takesParts` is false, the follower acts like an older version. It cannot receive multi-part pushes, does not
-   * echo timestamps, and does not report its log start offset.
-   */
-  constructor(followerId: number, leaderId: number, { takesParts }: { readonly takesParts: boolean }) {
+  constructor(followerId: number, leaderId: number) {
     this.followerId = followerId
     this.leaderId = leaderId
     // If the link is frozen, the other side does not notice that the stream was closed.
@@ -85,9 +81,7 @@ export class SimLink {
       else this.end('closed')
     }
     this.follower = new End((message) => {
-      const follow = message.follow?.map((wish) => ({ ...wish, acknowledgesLogStart: false }))
-      const known = takesParts ? message : { ...message, takesParts: false, echoes: false, echoMicros: 0, follow }
-      const bytes = Buffer.from(FollowerMessage.encode(known))
+      const bytes = Buffer.from(FollowerMessage.encode(message))
       this.leader.inbox.push(FollowerMessage.decode(bytes))
     }, closeBy('follower'))
     this.leader = new End((message) => {

@@ -16,11 +16,11 @@ export interface FollowerMessage {
   readonly brokerEpoch: number
   /** The message only shows that the follower is alive. */
   readonly heartbeat: boolean
-  /** The follower can reassemble records that are sent in parts. Sent with the broker epoch. */
+  /** Always true when the broker epoch is sent. Without it, a 0.3.0 leader does not send records in parts. */
   readonly takesParts: boolean
   /** Consumers may read from the follower (KIP-392). Sent with the broker epoch. */
   readonly servesConsumers: boolean
-  /** The follower echoes the leader's `sent_micros`. Sent with the broker epoch. */
+  /** Always true when the broker epoch is sent. Without it, a 0.3.0 leader does not send `sent_micros`. */
   readonly echoes: boolean
   /**
    * The latest `sent_micros` plus the time since it arrived, or 0 if none has arrived since the last message. It gives
@@ -150,10 +150,7 @@ export interface FollowPartition {
   /** The durable log start offset. */
   readonly logStartOffset: number
   readonly flushedOffset: number
-  /**
-   * The follower also sends an acknowledgement when only its log start offset has moved. If this is false, the leader
-   * does not wait for the follower's log start offset.
-   */
+  /** Always true. Without it, a 0.3.0 leader does not wait for the follower's log start offset. */
   readonly acknowledgesLogStart: boolean
   /** The follower's log dir has no space for records. If the follower stayed in the ISR, it would block writes. */
   readonly lacksRoom: boolean
@@ -382,7 +379,7 @@ export const Acknowledge: Codec<Acknowledge, AcknowledgeInput> = codec({ size: s
 export interface LeaderMessage {
   readonly push: readonly Push[]
   readonly heartbeat: boolean
-  /** The leader's monotonic clock, always above 0. Only sent to followers that echo it. */
+  /** The leader's monotonic clock, always above 0. A 0.3.0 leader omits it until the follower's first message. */
   readonly sentMicros: number
   /**
    * The leader is cut off from the controller and from other replicas. A follower that has also lost contact with the
@@ -490,10 +487,7 @@ export interface Push {
   readonly mirrorHistory: MirrorHistory | undefined
   readonly highWatermark: number
   readonly logStartOffset: number
-  /**
-   * Set if `records` is one part of a push that is too large for one message. Only sent to followers that support
-   * parts.
-   */
+  /** Set if `records` is one part of a push that is too large for one message. */
   readonly part: RecordsPart | undefined
   /**
    * All records from the log start offset up to this offset are in tiered storage. 0 if unknown or if the log is not
