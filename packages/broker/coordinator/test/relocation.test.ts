@@ -28,7 +28,6 @@ class Migrated {
   readonly log = new MemoryLog()
   readonly story: CoordinatorStory
   leader = 1
-  isUpgraded = true
   requestCount = 0
   /** Requests that match this predicate get no response. */
   drops: (request: MisplacedStateRequest) => boolean = () => false
@@ -38,7 +37,6 @@ class Migrated {
     this.story = new CoordinatorStory(this.log, {}, undefined, {
       wasMigrated,
       partition: () => ({ leader: this.leader, replicas: [1] }),
-      canRelocate: () => this.isUpgraded,
       ask: async (_broker, request) => {
         this.requestCount++
         if (this.drops(request)) throw new Error('no response')
@@ -219,20 +217,6 @@ describe('while the other partition is unreachable', () => {
     expect(await cluster.offsets()).toEqual({})
     cluster.leader = 1
     cluster.story.coordinator.relocation.onMetadata()
-    await cluster.pass(1000)
-    expect(await cluster.offsets()).toEqual({ 0: 7 })
-  })
-
-  test('requests are served during a rolling upgrade, and the offsets are recovered afterward', async () => {
-    const cluster = new Migrated()
-    cluster.store(source, [offset(0, 7)])
-    cluster.isUpgraded = false
-    await cluster.load()
-    expect([await cluster.offsets(), cluster.requestCount]).toEqual([{}, 0])
-    await cluster.pass(60_000)
-    cluster.isUpgraded = true
-    cluster.story.coordinator.relocation.onMetadata()
-    expect(await cluster.offsets()).toBe(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS)
     await cluster.pass(1000)
     expect(await cluster.offsets()).toEqual({ 0: 7 })
   })

@@ -1,7 +1,7 @@
 import { BrokerEpoch, BrokerId, LeaderEpoch } from '@gregor/base'
 import type { ControllerClient } from '@gregor/controller'
 import type { RelocationPorts } from '@gregor/coordinator'
-import { coordinatorVersion, levelsOf, type MetadataImage } from '@gregor/metadata'
+import type { MetadataImage } from '@gregor/metadata'
 import { ErrorCode, errorInfo } from '@gregor/protocol'
 import type { BrokerRequests } from './broker-requests.ts'
 
@@ -24,14 +24,12 @@ export function relocationPorts(options: {
   return {
     wasMigrated,
     partition: partitionAt,
-    canRelocate: (broker) => levelsOf(image.brokers.get(BrokerId(broker))?.features, coordinatorVersion).maxLevel > 0,
     ask: (broker, request) => brokers.askMisplacedState(BrokerId(broker), { topic, ...request }, DEADLINE_MS),
     async raiseLeaderEpoch(index, wanted) {
       const current = partitionAt(index)
       if (current === undefined) return
       const { topicId, partition, leaderEpoch, partitionEpoch } = current
-      // A controller from an earlier release ignores the requested epoch, so it treats this as a request that leaves
-      // the ISR unchanged.
+      // The controller requires a valid ISR in every request, although this request does not change it.
       const isr = current.isr.map((brokerId) => ({ brokerId, brokerEpoch: BrokerEpoch(-1) }))
       const change = { topicId, partition, leaderEpoch, partitionEpoch, isr, leaderEpochMin: LeaderEpoch(wanted) }
       const [outcome] = await controller.alterPartition([change])

@@ -19,8 +19,6 @@ interface AdoptionJobOptions<Record> extends RelocationOptions<Record> {
   readonly partition: number
   readonly partner: number
   readonly leaderEpoch: number
-  /** Whether all brokers run a version that supports relocation. */
-  readonly isAllowed: () => boolean
   readonly onDone: () => void
 }
 
@@ -30,11 +28,8 @@ type Entry = MisplacedStateResponse['entries'][number]
 export class AdoptionJob<Record> {
   readonly #options: AdoptionJobOptions<Record>
   #isStopped = false
-  /**
-   * Set while the source partition has no leader, or while some brokers still need to be upgraded. Cleared by a
-   * metadata update.
-   */
-  #blocked: 'offline' | 'earlier version' | undefined
+  /** True while the source partition has no leader. Cleared by a metadata update. */
+  #isOffline = false
   #timer: Timer | undefined
   #retryMs = RETRY_MS_MIN
   #failureCount = 0
@@ -52,8 +47,7 @@ export class AdoptionJob<Record> {
   }
 
   get isLoading(): boolean {
-    if (this.#loadingUntilMs === undefined || this.#blocked === 'earlier version') return false
-    return this.#options.clock.monotonicMs() < this.#loadingUntilMs
+    return this.#loadingUntilMs !== undefined && this.#options.clock.monotonicMs() < this.#loadingUntilMs
   }
 
   awaits(key: string): boolean {
@@ -70,20 +64,10 @@ export class AdoptionJob<Record> {
   }
 
   onMetadata(): void {
-    const before = this.#blocked
-    if (before === undefined) return
-    this.#blocked = this.#whyBlocked()
-    if (this.#blocked !== undefined) return
-    if (before === 'earlier version' && this.#loadingUntilMs !== undefined) {
-      this.#loadingUntilMs = this.#options.clock.monotonicMs() + LOADING_MS_MAX
-    }
+    if (!this.#isOffline || this.#partnerLeader() < 0) return
+    this.#isOffline = false
     this.#retryMs = RETRY_MS_MIN
     this.#schedule(0)
-  }
-
-  #whyBlocked(): 'offline' | 'earlier version' | undefined {
-    if (this.#partnerLeader() < 0) return 'offline'
-    return this.#options.isAllowed() ? undefined : 'earlier version'
   }
 
   #partnerLeader(): number {
@@ -95,12 +79,8 @@ export class AdoptionJob<Record> {
   }
 
   async #attempt(): Promise<void> {
-    this.#blocked = this.#whyBlocked()
-    if (this.#blocked !== undefined) {
-      // A broker that runs an earlier version would never report that the pending state is final.
-      if (this.#blocked === 'earlier version') this.#awaited = new Set()
-      return
-    }
+    this.#isOffline = this.#partnerLeader() < 0
+    if (this.#isOffline) return
     let hasProgressed = false
     try {
       hasProgressed = await this.#round()

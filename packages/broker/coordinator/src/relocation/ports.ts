@@ -19,9 +19,7 @@ export interface RelocationPorts {
   /** Whether `gregor migrate` created this broker's log directories. */
   readonly wasMigrated: boolean
   /** The leader id is negative while the partition has no leader. */
-  partition(partition: number): { readonly leader: number; readonly replicas: readonly number[] } | undefined
-  /** Whether a broker's version supports relocation. */
-  canRelocate(broker: number): boolean
+  partition(partition: number): { readonly leader: number } | undefined
   /** Sends a request to a broker. Rejects if the broker does not respond. */
   ask(broker: number, request: MisplacedStateRequest): Promise<MisplacedStateResponse>
   /** Asks the controller to raise the epoch to at least this value. Only the leader may ask. The request can fail. */

@@ -40,7 +40,6 @@ export class Relocation<Record> {
       partition,
       partner,
       leaderEpoch,
-      isAllowed: () => this.#isAllowed(partition, partner),
       onDone: () => {
         this.#done.add(partition)
         this.#jobs.delete(partition)
@@ -86,17 +85,13 @@ export class Relocation<Record> {
 
   /** True if another partition may have copied the key's state. If so, this partition must not change the state. */
   isOffered(partition: number, key: string): boolean {
-    if (!this.isMisplaced(partition, key)) return false
-    return this.#isAllowed(partnerOf(partition, this.#options.partitionCount()), partition)
+    return this.#options.relocation !== undefined && this.isMisplaced(partition, key)
   }
 
   /** Handles a request from another partition that is taking over the misplaced state stored in this partition. */
   async serve({ partition, releases }: MisplacedStateRequest): Promise<MisplacedStateResponse> {
     const { submit, partitionCount } = this.#options
-    const count = partitionCount()
-    if (count === 0 || !this.#isAllowed(partnerOf(partition, count), partition)) {
-      return rejection(ErrorCode.COORDINATOR_NOT_AVAILABLE)
-    }
+    if (partitionCount() === 0) return rejection(ErrorCode.COORDINATOR_NOT_AVAILABLE)
     const isMisplaced = (key: string): boolean => this.isMisplaced(partition, key)
     const errorCodes = await Promise.all(
       releases
@@ -138,15 +133,6 @@ export class Relocation<Record> {
   #misplacedIn(key: string): number | undefined {
     const { placement, partitionCount } = this.#options
     return placement() === 'masked' ? misplacedIn(key, partitionCount()) : undefined
-  }
-
-  /** An older broker would abort a copied transaction, so every potential leader must be upgraded first. */
-  #isAllowed(target: number, source: number): boolean {
-    const { relocation: ports, writesMarkers = false } = this.#options
-    const [to, from] = [ports?.partition(target), ports?.partition(source)]
-    if (ports === undefined || to === undefined || from === undefined) return false
-    const brokers = writesMarkers ? [...to.replicas, ...from.replicas] : [from.leader]
-    return brokers.every((broker) => ports.canRelocate(broker))
   }
 }
 

@@ -1,7 +1,7 @@
 // Tests the repair of a cluster in which the brokers and the internal topics disagree about where keys belong. The
 // brokers look up keys by masked hash, but the internal topics were written with Kafka's partitioning.
-// test/interop/placement.test.ts tests the same repair with real Kafka and Gregor's second release. That test uses one
-// node and no faults.
+// test/interop/placement.test.ts tests the same repair with real Kafka and Gregor 0.2.0. That test uses one node
+// and no faults.
 import { LeaderEpoch, type Random } from '@gregor/base'
 import { partitionFor } from '@gregor/coordinator'
 import { coordinatorVersion, finalizedLevel, internalTopics } from '@gregor/metadata'
@@ -21,9 +21,7 @@ import { Stage } from '../support/stage.ts'
 const versions = {
   current: { ...coordinatorVersion },
   // This version assigns keys to partitions in the same way as Kafka. It writes no feature level to the metadata.
-  kafka: { ...coordinatorVersion, firstLevel: 1 },
-  // This version uses masked hashes. Its brokers do not advertise that they can relocate state.
-  second: { ...coordinatorVersion, name: 'unknown.version' }
+  kafka: { ...coordinatorVersion, firstLevel: 1 }
 }
 afterEach(() => {
   Object.assign(coordinatorVersion, versions.current)
@@ -53,6 +51,12 @@ async function start(seed: number): Promise<{ stage: Stage; client: CoordinatorC
     'events'
   )
   return { stage, client }
+}
+
+/** Restarts the nodes so that they behave like 0.2.0, which uses masked hashes and does not relocate state. */
+async function restartWithoutRelocation(stage: Stage): Promise<void> {
+  for (const method of ['begin', 'isOffered'] as const) jest.spyOn(relocationPrototype(stage), method).mockReturnValue(false)
+  await restartAs(stage, 'current')
 }
 
 async function restartAs(stage: Stage, version: keyof typeof versions): Promise<void> {
@@ -90,10 +94,12 @@ const relocationPrototype = (stage: Stage) => Object.getPrototypeOf(stage.node()
  * deleted.
  */
 async function upgradeWithCrashes(stage: Stage, random: Random): Promise<void> {
-  const { mock } = jest.spyOn(relocationPrototype(stage), 'serve')
-  const releaseCount = (): number => mock.calls.filter(([{ releases }]) => releases.length > 0).length
+  const prototype = relocationPrototype(stage)
   const { nodes } = stage.cluster
   for (const node of nodes) node.kill()
+  jest.restoreAllMocks()
+  const { mock } = jest.spyOn(prototype, 'serve')
+  const releaseCount = (): number => mock.calls.filter(([{ releases }]) => releases.length > 0).length
   Object.assign(coordinatorVersion, versions.current)
   for (let crash = 0; crash < 2; crash++) {
     for (const node of nodes) node.boot()
@@ -117,7 +123,7 @@ test.each(Array.from({ length: SEEDS }, (_, index) => index + 1))(
     const workload = new MigratedWorkload(client, 3)
     await workload.runInKafka()
 
-    await restartAs(stage, 'second')
+    await restartWithoutRelocation(stage)
     expect(await workload.countLostGroups()).toBeGreaterThan(2)
     await workload.runInSecondRelease()
 
@@ -128,9 +134,9 @@ test.each(Array.from({ length: SEEDS }, (_, index) => index + 1))(
     await stage.pass(15_000)
     expect(await workload.hasNoDuplicates()).toBe(true)
 
-    // The state is stored where Gregor's second release expects it, so the cluster can be rolled back.
+    // The state is stored where the cluster's level expects it, so requests find it without the relocation.
     expect(finalizedLevel(stage.node().controller.image, coordinatorVersion)).toBe(0)
-    await restartAs(stage, 'second')
+    await restartWithoutRelocation(stage)
     await workload.checkAll()
   },
   120_000
