@@ -4,7 +4,6 @@ import {
   featureRecord,
   features,
   finalizedLevel,
-  hasLargeClusterFormats,
   internalTopics,
   levelsOf,
   type LevelRange,
@@ -97,16 +96,4 @@ export function whyLevelIsFinal(image: Pick<MetadataImage, 'topicByName'>, featu
   const { consumerOffsets, transactionState, shareGroupState } = internalTopics
   const topic = [consumerOffsets, transactionState, shareGroupState].find((name) => image.topicByName(name))
   return topic && `The level cannot change, because it determines which partition of ${topic} holds each record.`
-}
-
-/**
- * Every broker must be running during a downgrade, because each node removes the newer record formats from its metadata
- * log when it applies the downgrade.
- */
-export function whyLogsAreUnreadable({ image }: ControllerState): string | undefined {
-  const down = hasLargeClusterFormats(image) ? [...image.brokers.values()].find(({ fenced }) => fenced) : undefined
-  return (
-    down &&
-    `Broker ${down.id} is down, so it cannot convert its metadata log for an earlier version. First start it with the current version, or remove it.`
-  )
 }

@@ -431,12 +431,8 @@ class Node implements ControllerNode {
   }
 
   #apply(index: number, data: Uint8Array): void {
-    const hadLargeFormats = hasLargeClusterFormats(this.#image)
     const records = decodeMetadataBatch(data)
     const delta = this.#image.replay(index, records)
-    // The feature level was lowered for a downgrade. Discard the existing log entries, because the earlier version
-    // cannot read them.
-    if (hadLargeFormats && !hasLargeClusterFormats(this.#image)) this.#raft.discardLog(index)
     this.#publish(delta)
     if (records.some(affectsAllBrokers)) this.#session.scheduleHeartbeat()
   }

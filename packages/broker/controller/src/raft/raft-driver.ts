@@ -315,11 +315,6 @@ export class RaftDriver {
     this.#pump()
   }
 
-  /** Replaces the entries up to `index` with a snapshot. Call this while the entry at `index` is being applied. */
-  discardLog(index: number): void {
-    this.#snapshots.discardUpTo(index)
-  }
-
   /**
    * Transfers leadership to the most up-to-date reachable voter. `rank` decides between voters that are equally up to
    * date, and excludes those for which it returns Infinity. Returns the chosen voter before it has become the leader.

@@ -31,9 +31,6 @@ export class SnapshotTaker {
   readonly #options: SnapshotTakerOptions
   #bytesLeft = 0
   #nextSlice: Timer | undefined
-  /** The entries up to this index must be discarded from the log. */
-  #discardIndex = 0
-  #isUrgent = false
 
   constructor(options: SnapshotTakerOptions) {
     this.#options = options
@@ -52,16 +49,9 @@ export class SnapshotTaker {
     this.#bytesLeft -= bytes
   }
 
-  /** Requests an immediate snapshot that replaces all entries up to `index`. */
-  discardUpTo(index: number): void {
-    this.#discardIndex = index
-    this.#isUrgent = true
-  }
-
   /** Starts a snapshot if one is due. `position` describes the last applied entry. */
   takeIfDue(log: MemoryLog, position: SnapshotMeta): void {
-    if (!this.#isUrgent && (this.#bytesLeft > 0 || this.#nextSlice !== undefined)) return
-    this.#isUrgent = false
+    if (this.#bytesLeft > 0 || this.#nextSlice !== undefined) return
     this.reset()
     this.#encode(this.#options.stateMachine.snapshot(), position, this.#entriesToKeep(log, position.index))
   }
@@ -78,7 +68,7 @@ export class SnapshotTaker {
   }
 
   #entriesToKeep(log: MemoryLog, lastIndex: number): number {
-    const first = Math.max(log.firstIndex(), this.#discardIndex + 1)
+    const first = log.firstIndex()
     let kept = 0
     for (let bytes = 0; kept < ENTRIES_KEPT_MAX && lastIndex - kept >= first; kept++) {
       const index = lastIndex - kept

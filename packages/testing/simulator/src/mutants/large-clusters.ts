@@ -45,17 +45,5 @@ export const largeClusterMutants: readonly Mutant[] = [
       suite: 'packages/broker/metadata/test/snapshot-codec.test.ts',
       why: 'Simulated metadata images are encoded in a single step, so a partition rarely changes during the encoding of a snapshot that is later loaded.'
     }
-  },
-  {
-    name: 'downgrade-keeps-entries',
-    in: 'entriesToKeep',
-    find: 'Math.max(log.firstIndex(), this.#discardIndex + 1)',
-    replace: 'log.firstIndex()',
-    breaks: 'After a downgrade, the metadata log still has records that the earlier version cannot read.',
-    violates: ['L1'],
-    outside: {
-      suite: 'packages/testing/simulator/test/scale/control-plane.test.ts',
-      why: 'All simulated nodes run the current version, which can read those records.'
-    }
   }
 ]

@@ -1,5 +1,4 @@
 import { BrokerId } from '@gregor/base'
-import { decodeMetadataBatch } from '@gregor/metadata'
 import { describe, expect, test } from '@jest/globals'
 import { drainMicrotasks, inCallback } from '../../src/io/microtasks.ts'
 import { ControlPlane, VOTERS } from '../../src/scale/control-plane.ts'
@@ -25,12 +24,6 @@ async function start(level = 4, settings = {}) {
   }
   return { cluster, meter, relay, elapsedMs }
 }
-
-const recordTypes = (cluster: ControlPlane, id: number): string[] =>
-  cluster.disks
-    .get(id)!
-    .content.entries.flatMap(({ kind, data }) => (kind === 'normal' ? decodeMetadataBatch(data) : []))
-    .map(({ type }) => type)
 
 describe('relaying', () => {
   test.each([
@@ -78,26 +71,6 @@ describe('relaying', () => {
       expect([...leaders]).toEqual([cluster.activeId])
     }
   )
-})
-
-describe('lowering gregor.version from 4', () => {
-  test('removes the records that earlier versions cannot read from the log of every node', async () => {
-    const { cluster } = await start()
-    cluster.processes.get(9)!.frozen = true
-    await cluster.until(() => recordTypes(cluster, 1).includes('partitionChanges'))
-    const running = cluster.nodes.get(9)!
-    cluster.nodes.delete(9)
-    await expect(setLevel(cluster, 3, 2)).rejects.toThrow('Broker 9 is down')
-    cluster.nodes.set(9, running)
-    cluster.processes.get(9)!.thaw()
-    await cluster.untilAll(({ image }) => !image.brokers.get(BrokerId(9))!.fenced)
-    await setLevel(cluster, 3, 2)
-    await killAndAwaitFencing(cluster, 8)
-    await cluster.pass(100)
-    for (const id of cluster.nodes.keys()) {
-      expect(new Set(recordTypes(cluster, id))).toEqual(new Set(['partition', 'brokerFencing']))
-    }
-  })
 })
 
 test('nodes take their snapshots at different log indexes, and a new broker catches up from a snapshot', async () => {

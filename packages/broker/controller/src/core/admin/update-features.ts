@@ -5,7 +5,6 @@ import {
   features,
   finalizedLevel,
   gregorVersion,
-  LARGE_CLUSTER_LEVEL,
   LINK_LEVEL,
   type MetadataRecord,
   shareLimitsVersion
@@ -16,7 +15,7 @@ import type {
   UpdateFeaturesRequest,
   UpdateFeaturesResponseInput
 } from '@gregor/protocol/messages/update-features'
-import { findBlocker, whyLevelIsFinal, whyLogsAreUnreadable } from '../feature-levels.ts'
+import { findBlocker, whyLevelIsFinal } from '../feature-levels.ts'
 import { whyJobsLevelIsFixed } from '../job-topics.ts'
 import { whatNeedsLinks } from '../links/link-rules.ts'
 import type { Outcome } from '../outcome.ts'
@@ -123,8 +122,6 @@ function changeOf(state: ControllerState, update: FeatureUpdateKey): readonly Me
   if (linked !== undefined) return linked
   const ofSites = feature === gregorVersion && level < SITES_LEVEL ? whatNeedsSites(state) : undefined
   if (ofSites !== undefined) return ofSites
-  const offline = feature === gregorVersion && level < LARGE_CLUSTER_LEVEL ? whyLogsAreUnreadable(state) : undefined
-  if (offline !== undefined) return offline
   if (feature === aclVersion && level === 0 && [...state.image.acls.values()].some(({ host }) => isHostRange(host))) {
     return 'There are ACLs for address ranges, which the target version would not enforce. Remove them first.'
   }
