@@ -49,21 +49,17 @@ describe('a leader that is low on disk space', () => {
     expect(cluster.image).toMatchObject({ leader: 1, leaderEpoch: 0 })
   })
 
-  test.each([true, false])(
-    'keeps its partitions while no other broker has space (controller supports handovers: %s)',
-    async (knows) => {
-      const cluster = await filled()
-      cluster.controller.handsOver = knows
-      await shorten(cluster, 1, 2, 3)
-      const before = cluster.answered
-      for (let count = 0; count < 600; count++) {
-        cluster.append(1, ['refused'])
-        await cluster.advance(100)
-      }
-      expect(cluster.image).toMatchObject({ leader: 1, leaderEpoch: 0, isr: [1, 2, 3] })
-      expect(cluster.answered - before).toBeLessThan(20)
+  test('keeps its partitions while no other broker has space', async () => {
+    const cluster = await filled()
+    await shorten(cluster, 1, 2, 3)
+    const before = cluster.answered
+    for (let count = 0; count < 600; count++) {
+      cluster.append(1, ['refused'])
+      await cluster.advance(100)
     }
-  )
+    expect(cluster.image).toMatchObject({ leader: 1, leaderEpoch: 0, isr: [1, 2, 3] })
+    expect(cluster.answered - before).toBeLessThan(20)
+  })
 })
 
 describe('a follower whose disk is full', () => {

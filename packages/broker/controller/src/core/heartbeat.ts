@@ -51,13 +51,7 @@ export function heartbeat(
   session.lacksRoom = request.lacksRoom
   session.cordoned = request.cordoned
   if (broker.fenced && !request.wantShutdown && isComparingReplicas(state.image)) {
-    // Earlier versions do not report log end offsets.
-    const logs =
-      request.logEnds?.logs ??
-      (session.logEnds === undefined && appliedIndex >= Math.max(brokerEpoch, recoveryIndex(state.image))
-        ? []
-        : undefined)
-    if (logs !== undefined) session.logEnds = { heardMs: context.nowMs, logs }
+    if (request.logEnds !== undefined) session.logEnds = { heardMs: context.nowMs, logs: request.logEnds.logs }
     return { records: compareReplicas(state, context.nowMs), response: { ok: true, fenced: true, mayShutDown: false } }
   }
   return request.wantShutdown ? shutDown(state, broker, session, context) : live(state, broker, session)

@@ -11,7 +11,6 @@ const dir = (totalBytes: number, usableBytes: number, usedBytes: number) => ({
 
 test.each([
   ['excludes reserved blocks', [dir(250, 40, 12)], [52, 12]],
-  ['counts reserved blocks as used for a broker of an earlier release', [dir(250, 40, -1)], [250, 210]],
   ['counts a volume with two log dirs once', [dir(100, 60, 35), dir(100, 60, 35), dir(10, 5, 5)], [105, 40]],
   ['is complete if no space is free', [dir(100, 0, 95)], [95, 95]],
   ['is unknown if a log dir reports no size', [dir(100, 60, 35), dir(-1, -1, -1)], [undefined, undefined]]

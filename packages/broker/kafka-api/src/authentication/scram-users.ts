@@ -64,8 +64,7 @@ export class ScramUsers {
     const accountId = current()?.accountId
     return this.#revocations.watcher(user, () => {
       const credential = current()
-      // A controller that runs an earlier version drops the account id whenever it changes a password.
-      return credential === undefined || (credential.accountId !== undefined && credential.accountId !== accountId)
+      return credential === undefined || credential.accountId !== accountId
     })
   }
 

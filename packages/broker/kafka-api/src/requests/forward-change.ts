@@ -18,7 +18,7 @@ interface Change<Response> {
  * timeout expires.
  *
  * The wait ends at the change's index in the metadata log even if the change is not visible, because a later change may
- * have reverted it. For example, a producer may recreate a deleted topic. Older controllers do not report the index.
+ * have reverted it. For example, a producer may recreate a deleted topic.
  */
 export async function forwardChange<Request, RequestInput, Response, ResponseInput>(
   ports: ForwardChangePorts,

@@ -22,7 +22,7 @@ export class FakeController implements AdminForwarder, ProducerIdAllocator {
   reachable = true
   /** Simulates a controller change. Each request is sent twice, and `answers` applies to the second attempt. */
   moves = false
-  /** The log index that is reported with each response. Older controllers report none. */
+  /** The log index that is reported with each response, if any. */
   index: number | undefined
   private readonly cluster: FakeCluster
   private nextProducerId = 1000

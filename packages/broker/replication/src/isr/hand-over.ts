@@ -50,10 +50,9 @@ export class HandOver implements AlterPartitionItem {
   }
 
   answered({ errorCode, leader }: IsrChangeOutcome): number | undefined {
-    const { self, logger, limits } = this.#context
+    const { logger, limits } = this.#context
     const { name: partition } = this.#partition
-    // A controller on an older version accepts the request but does not change the leader.
-    if (errorCode === ErrorCode.NONE && leader !== self.brokerId) {
+    if (errorCode === ErrorCode.NONE) {
       logger.info({ partition, leader }, 'Transferred leadership to another broker because the local disk is full')
       this.isOver = true
       return undefined

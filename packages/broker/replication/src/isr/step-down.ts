@@ -53,10 +53,9 @@ export class StepDown implements AlterPartitionItem {
   }
 
   answered({ errorCode, leader }: IsrChangeOutcome, level: 'debug' | 'info'): undefined {
-    const { self, logger, clock } = this.#context
+    const { logger, clock } = this.#context
     if (errorCode !== ErrorCode.NONE) this.#notBeforeMs = clock.monotonicMs() + RETRY_MS
-    // If the controller is running the first release of Gregor, it accepts the request but does not change the leader.
-    else if (leader !== self.brokerId) {
+    else {
       const fields = { partition: this.#partition.name, leader }
       logger[level](fields, 'Resigned leadership because no in-sync follower is connected')
     }

@@ -22,8 +22,6 @@ export class SimController {
   readonly #minIsr: number
   /** Brokers that have reported low disk space. */
   readonly short = new Set<number>()
-  /** Whether the controller supports leadership handovers. */
-  handsOver = true
 
   constructor(minIsr: number) {
     this.#minIsr = minIsr
@@ -126,7 +124,7 @@ export class SimController {
     )
     if (!eligible) return answer(ErrorCode.INELIGIBLE_REPLICA, image)
     const isr = change.isr.map(({ brokerId }) => brokerId)
-    const isHandOver = change.handOver === true && this.handsOver
+    const isHandOver = change.handOver === true
     const mayLead = (broker: BrokerId): boolean =>
       this.#isActive(broker) && !(isHandOver && (broker === from || this.short.has(broker)))
     if (isHandOver && !isr.some(mayLead)) return answer(ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE, image)

@@ -6,7 +6,7 @@ export interface ReportedDir {
   /** Negative if unknown. */
   readonly totalBytes: number
   readonly usableBytes: number
-  /** Negative if unknown. Brokers of earlier releases do not report it. */
+  /** Negative if unknown. */
   readonly usedBytes: number
   readonly replicas: Iterable<{ readonly topic: string; readonly partition: number } & ReplicaSize>
 }
@@ -112,10 +112,9 @@ function volumesOf(dirs: readonly ReportedDir[]): Volumes {
   const volumes = new Map(dirs.map((dir) => [`${dir.totalBytes} ${dir.usableBytes}`, dir]))
   let [diskBytes, usedBytes] = [0, 0]
   for (const volume of volumes.values()) {
-    if (volume.totalBytes < 0 || volume.usableBytes < 0) return unknownVolumes
-    const used = volume.usedBytes < 0 ? volume.totalBytes - volume.usableBytes : volume.usedBytes
-    diskBytes += used + volume.usableBytes
-    usedBytes += used
+    if (volume.usedBytes < 0 || volume.usableBytes < 0) return unknownVolumes
+    diskBytes += volume.usedBytes + volume.usableBytes
+    usedBytes += volume.usedBytes
   }
   return diskBytes === 0 ? unknownVolumes : { diskBytes, usedBytes }
 }

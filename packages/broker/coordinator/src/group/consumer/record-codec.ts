@@ -171,11 +171,9 @@ export function decodeGroupValue(
 
 /**
  * The tagged fields of a member that has no classic metadata. There is one field, with tag 0, size 1 and a null marker.
- * The field must be present, because Kafka treats a member without it as a classic member. Kafka writes 0 as the
- * marker, but Gregor brokers up to commit b19deae7 reject that value. Both implementations interpret the marker below
- * as null. Kafka reads it as the varint -1, and Gregor reads its first byte as the int8 -1.
+ * The field must be present, because Kafka treats a member without it as a classic member.
  */
-const NO_CLASSIC_METADATA = Buffer.from([1, 0, 1, 0xff, 0xff, 0xff, 0xff, 0x0f])
+const NO_CLASSIC_METADATA = Buffer.from([1, 0, 1, 0])
 
 function encodeMember(member: ConsumerMember): Buffer {
   const bytes = encodeVersioned(encodeConsumerGroupMemberMetadataValue, member, VALUE)

@@ -25,7 +25,7 @@ describe('the consumer group record format', () => {
     )
   })
 
-  test('is compatible in both directions with the member records of Kafka and of earlier Gregor releases', () => {
+  test('writes member records as Kafka does, and reads those of every Gregor release', () => {
     const value = {
       instanceId: null,
       rackId: 'r',
@@ -39,9 +39,9 @@ describe('the consumer group record format', () => {
     }
     expect(hex({ type: 'consumer-member', group: 'g', member: 'm', value })).toEqual({
       key: spaced('0005 000167 00016d'),
-      value: spaced('0000 00 0272 0263 032f68 02 0274 00 00000010 0275 01 00 01 ffffffff0f')
+      value: spaced('0000 00 0272 0263 032f68 02 0274 00 00000010 0275 01 00 01 00')
     })
-    const writers = { kafka: '01 00 01 00', earlierReleases: '00', today: '01 00 01 ffffffff0f' }
+    const writers = { kafka: '01 00 01 00', '0.1.0 and 0.2.0': '00', '0.3.0': '01 00 01 ffffffff0f' }
     for (const taggedFields of Object.values(writers)) {
       const bytes = Buffer.from(spaced(`0000 00 0272 0263 032f68 02 0274 00 00000010 0275 ${taggedFields}`), 'hex')
       expect(groupRecordCodec.decode(Buffer.from('000500016700016d', 'hex'), bytes)).toMatchObject({ value })
