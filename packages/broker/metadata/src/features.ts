@@ -8,7 +8,7 @@ export interface Feature {
   readonly minLevel: number
   readonly maxLevel: number
   /**
-   * The feature's level in the first release. This value never changes. It applies until another level is set, so a
+   * The feature's level in 0.1.0. This value never changes. It applies until another level is set, so a
    * newer version never enables anything that older nodes do not support. A node that does not report its features
    * supports no level above this one.
    */
@@ -139,7 +139,7 @@ export const supportedFeatures: string = features
 
 /**
  * Returns the range of levels that a node supports for a feature. `supported` is the string that the node announced.
- * Nodes that run the first release announce nothing. A node never announces a feature that is unknown to its version.
+ * A registration that 0.1.0 stored has none. A node never announces a feature that is unknown to its version.
  */
 export function levelsOf(supported: string | undefined, { name, minLevel: least, firstLevel }: Feature): LevelRange {
   const announced = supported?.split(',').find((entry) => entry.startsWith(`${name}=`))

@@ -15,8 +15,8 @@ const secretKey = 'secret'
 interface StoredScramCredential extends ScramCredential {
   /**
    * An id that is chosen when the credential is created and is kept when the password changes. It lets a broker detect
-   * that a user was removed and re-added, even if the broker applies both records together. Credentials from older
-   * versions, from Kafka or from the config file have no id.
+   * that a user was removed and re-added, even if the broker applies both records together. Credentials from 0.2.0,
+   * from Kafka or from the config file have no id.
    */
   readonly accountId?: string | undefined
 }

@@ -21,7 +21,7 @@ export interface BrokerRegistration {
   readonly rack: string | undefined
   /** The id of the data directory. Empty or undefined if unknown. A new id means that the old data is lost. */
   readonly storageId?: string
-  /** The broker's `supportedFeatures`. If this is empty or undefined, the features of the first release are assumed. */
+  /** The broker's `supportedFeatures`. Empty or undefined if 0.1.0 registered the broker. */
   readonly features?: string
   /** A fenced broker leads no partition and is in no ISR. */
   readonly fenced: boolean

@@ -16,7 +16,7 @@ describe('node features', () => {
   })
 
   test.each([undefined, '', 'group.version=0-1'])(
-    'a node that announces %j is assumed to support the level that a feature had in the first release',
+    'a node that announces %j is assumed to support the level that a feature had in 0.1.0',
     (told) => {
       expect(levelsOf(told, gregorVersion)).toEqual({ minLevel: 1, maxLevel: 1 })
     }

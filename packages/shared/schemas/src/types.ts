@@ -72,7 +72,7 @@ export interface CompiledForm {
    */
   readonly reduced: readonly string[]
   /**
-   * For a descriptor, the fingerprint without `export`, `local` and `import option`, because earlier releases dropped
+   * For a descriptor, the fingerprint without `export`, `local` and `import option`, because 0.2.0 dropped
    * those keywords.
    */
   readonly legacy: string | undefined

@@ -15,7 +15,7 @@ async function readJson<Content>(path: string): Promise<Content | undefined> {
   }
 }
 
-/** Returns undefined if the check has finished or if an earlier release built the directory. */
+/** Returns undefined if the check has finished or if 0.2.0 built the directory. */
 export const readInventory = (metadataDir: string): Promise<Inventory | undefined> =>
   readJson(join(metadataDir, INVENTORY_FILE))
 

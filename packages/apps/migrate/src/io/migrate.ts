@@ -34,7 +34,7 @@ export async function migrate(node: KafkaNode, options: MigrateOptions): Promise
   }
 }
 
-/** Returns the progress of the post-migration check, or undefined if an earlier release migrated the node. */
+/** Returns the progress of the post-migration check, or undefined if 0.2.0 migrated the node. */
 export function checkResultOf({ metadataDir }: KafkaNode): Promise<CheckResult | undefined> {
   return readResult(gregorDirectoryOf(metadataDir))
 }

@@ -18,7 +18,7 @@ export const isIgnorableEntry = (name: string): boolean =>
 /**
  * The state that earlier attempts left behind. 'built' and 'in use' need no further work. 'outdated', 'unfinished' and
  * 'unchecked' directories are rebuilt, because they contain no records of their own. 'unchecked' means that the
- * directory was built by an earlier release that did not have the post-migration check.
+ * directory was built by 0.2.0, which did not have the post-migration check.
  */
 export type EarlierAttempt = 'none' | 'unfinished' | 'outdated' | 'unchecked' | 'built' | 'in use'
 

@@ -177,7 +177,7 @@ export function toNodeConfig({ problem, ...found }: ConfigFile, sources: Variabl
   const securesClients = clientListeners.some(({ securityProtocol }) => securityProtocol !== 'PLAINTEXT')
   const isSecured =
     securesClients || peerListener.securityProtocol !== 'PLAINTEXT' || values['authorizer.class.name'] !== ''
-  // Security keys have no effect on a node without TLS, SASL or ACLs. The first release ignored them too.
+  // Security keys have no effect on a node without TLS, SASL or ACLs. 0.1.0 ignored them too.
   if (problems.some(({ key }) => isSecured || !isSecurityKey(key))) throw new ConfigFileError(problems)
   warnings.push(
     ...problems.map(

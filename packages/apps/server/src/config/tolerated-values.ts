@@ -16,7 +16,7 @@ const overrides = 'max.connections.per.ip.overrides'
 const isAllowed = (name: string, text: string): boolean => parseConfigValue(brokerKey(name)!, text).ok
 
 /**
- * Values that Gregor cannot use, even though Kafka or Gregor's first release accepts them. None of them affects
+ * Values that Gregor cannot use, even though Kafka or Gregor 0.1.0 accepts them. None of them affects
  * security, so they cause a warning instead of a startup failure.
  */
 const tolerances = new Map<string, Tolerance>([

@@ -123,7 +123,7 @@ function sealed(text: string): string {
   return `${checksumKey}=${crc32(text).toString(16)}\n${text}`
 }
 
-/** A file without a checksum is accepted, because it was written by Kafka, by an earlier version or by hand. */
+/** A file without a checksum is accepted, because it was written by Kafka, by 0.1.0 or by hand. */
 function isIntact(text: string): boolean {
   if (!text.includes(`${checksumKey}=`)) return text.includes('directory.id=')
   return text === sealed(text.slice(text.indexOf('\n') + 1))

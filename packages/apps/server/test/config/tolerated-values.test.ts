@@ -13,7 +13,7 @@ log.dirs=/data
 const read = (...lines: readonly string[]) => readNodeConfig('f', node + lines.join('\n'))
 const vault = ['config.providers=vault', 'config.providers.vault.class=com.example.Vault']
 
-// The first release accepts all of these values.
+// 0.1.0 accepts all of these values.
 test.each<[keyof BrokerConfigValues, string]>([
   ['replica.selector.class', 'com.example.Selector'],
   ['group.share.assignors', 'com.example.Assignor'],

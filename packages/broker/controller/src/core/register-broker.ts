@@ -29,7 +29,7 @@ export interface RegisterRequest {
   readonly previousBrokerEpoch: BrokerEpoch
   /** The id of the broker's data directory, or empty if unknown. A changed id means that the old data is lost. */
   readonly storageId: string
-  /** The features that the broker supports. An empty string means the features of the first release. */
+  /** The features that the broker supports. */
   readonly features: string
   /** Set if the broker's directories were migrated from Apache Kafka. */
   readonly kafkaRun?: KafkaRun | undefined
@@ -50,7 +50,7 @@ export function registerBroker(
   const { brokerId, incarnationId } = request
   const known = state.image.brokers.get(brokerId)
   if (known?.incarnationId === incarnationId) {
-    // If an older controller registered the broker, the registration does not include the broker's supported features.
+    // A 0.1.0 controller stored registrations without features, and a 0.3.0 broker may have outlived that controller.
     const registration = { ...known, features: request.features }
     const learned = (known.features ?? '') !== request.features
     const records: MetadataRecord[] = learned ? [{ type: 'registerBroker', registration }] : []

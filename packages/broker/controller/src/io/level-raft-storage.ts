@@ -40,13 +40,13 @@ export interface LevelRaftStorageOptions {
    */
   readonly expectExisting: boolean
   /**
-   * False if the last writer may be an older version that does not write seals or end markers. In that case, any
+   * False if the last writer may be 0.1.0, which does not write seals or end markers. In that case, any
    * existing seals and end markers are ignored.
    */
   readonly sealed: boolean
 }
 
-/** Format version 2 added the origin record. Seals did not need a new version, because older releases ignore them. */
+/** Format version 2 added the origin record. Seals did not need a new version, because 0.1.0 ignores them. */
 const FORMAT_VERSION = 2
 const keys = {
   format: 'format',

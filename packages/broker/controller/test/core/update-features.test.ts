@@ -129,7 +129,7 @@ describe('UpdateFeatures', () => {
     expect(levels(controller)['gregor.version']).toBe(2)
   })
 
-  test('allows a downgrade to the first release if no reassignment is in progress', () => {
+  test('allows lowering gregor.version to 1 if no reassignment is in progress', () => {
     const controller = new CoreHarness()
     controller.up(1, 2)
     controller.createTopic('t', [[1]])

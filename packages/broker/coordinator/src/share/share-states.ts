@@ -41,7 +41,7 @@ export interface SavedState extends StateOutcome, Pick<StateSummary, 'stateEpoch
 /**
  * A special value of `deliveryCompleteCount`. A change with this value replaces the state instead of advancing it. This
  * is needed when the state refers to records that the log has lost. WriteShareGroupState has no dedicated field for
- * this. Earlier versions of Gregor treat such a change as stale, so they never move the state backwards.
+ * this.
  */
 export const REPLACES_STATE = -2
 

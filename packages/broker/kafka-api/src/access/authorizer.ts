@@ -55,7 +55,7 @@ export class Authorizer {
   }
 
   /**
-   * A stored or migrated ACL might have a host that can never match, because Kafka and older Gregor versions accept any
+   * A stored or migrated ACL might have a host that can never match, because Kafka and Gregor 0.2.0 accept any
    * text as a host.
    */
   #buildRules(): AclRules {

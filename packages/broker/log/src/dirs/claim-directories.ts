@@ -73,8 +73,8 @@ async function claim(
 }
 
 /**
- * Uses the LevelDB lock to detect a broker that is running an earlier version. Such a broker also holds a pid lock, but
- * that lock is invisible from other containers.
+ * Uses the LevelDB lock to detect a 0.1.0 broker that was not stopped before the upgrade. Such a broker holds no OS
+ * lock on its directories, and its pid lock is invisible from other containers.
  */
 async function rejectEarlierVersion({ metadataDirectory, locks, fileSystem }: ClaimDirectoriesOptions): Promise<void> {
   const path = join(metadataDirectory, METADATA_LOG_LOCK)

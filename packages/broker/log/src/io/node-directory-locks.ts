@@ -12,7 +12,7 @@ import { lockedBy, takePidLock } from './pid-lock.ts'
  */
 const held = new Set<string>()
 
-/** Takes an OS lock on each directory. Also takes the pid lock that earlier versions use. */
+/** Takes an OS lock on each directory. Also takes a pid lock, for file systems that have no OS locks. */
 export const nodeDirectoryLocks: DirectoryLocks = {
   async acquire(directory) {
     const { dev, ino } = await fs.stat(directory)

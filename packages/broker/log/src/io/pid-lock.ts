@@ -5,8 +5,8 @@ import { isLinkRefused } from './file-lock.ts'
 const ATTEMPTS = 5
 
 /**
- * Creates a pid file to lock out older versions that run in the same PID namespace. If a dead process has left a pid
- * file behind, that file is replaced.
+ * Creates a pid file to lock out other brokers in the same PID namespace. This is the only protection on a file system
+ * without locks. If a dead process has left a pid file behind, that file is replaced.
  */
 export async function takePidLock(directory: string, path: string): Promise<void> {
   const own = `${path}.${process.pid}`

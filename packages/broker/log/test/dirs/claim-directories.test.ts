@@ -53,7 +53,7 @@ test('a full disk aborts startup', async () => {
   expect([...taken]).toEqual([])
 })
 
-test('if an earlier version is running in another container, it is detected through its lock on the metadata log', async () => {
+test('if 0.1.0 is running in another container, it is detected through its lock on the metadata log', async () => {
   const { locks, taken } = locksWith({ held: ['/a/metadata/LOCK'] })
   const fileSystem = memoryFileSystem()
   await (await claim(locks, fileSystem)).release()

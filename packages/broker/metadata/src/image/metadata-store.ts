@@ -228,8 +228,7 @@ export class MetadataStore implements MetadataImage {
         if (this.#quorumMembers.delete(record.nodeId)) delta.quorumMember(record.nodeId)
         return undefined
       case 'reassignment':
-        // The topic may have been deleted by an older version that does not support reassignments. Such a version
-        // leaves the topic's reassignments behind.
+        // The topic may have been deleted by 0.1.0, which left the topic's reassignments behind.
         if (this.#topics.has(record.topicId)) this.#reassignments.apply(record)
         return undefined
       case 'acl':

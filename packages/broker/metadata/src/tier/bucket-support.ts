@@ -1,4 +1,4 @@
-/** A node without a bucket announces this pseudo-feature. Older versions ignore it and never announce it. */
+/** A node without a bucket announces this pseudo-feature. 0.1.0 and 0.2.0 never announced it. */
 const noBucket = 'gregor.bucket=0-0'
 
 /** Returns a node's announced features, including an indication of whether the node has a bucket configured. */

@@ -39,7 +39,7 @@ export interface TopicOrigin {
   /** The topic's first leader epoch after the restore. All earlier records have lower epochs. */
   readonly epoch: number
   readonly partitions: readonly PartitionOrigin[]
-  /** Determines which objects from before the restore are valid. Earlier versions did not record this history. */
+  /** Determines which objects from before the restore are valid. 0.2.0 did not record this history. */
   readonly history?: TopicHistory | undefined
 }
 

@@ -5,7 +5,7 @@ import type { TierObject } from './object-keys.ts'
 /**
  * - own: uploaded by a leader in this cluster's history
  * - discarded: uploaded after the backup that the cluster was restored from
- * - unknown: the key has no stamp (as in earlier versions), or the stamp's term is no longer on record
+ * - unknown: the key has no stamp (0.2.0 wrote none), or the stamp's term is no longer on record
  */
 export type Lineage = 'own' | 'discarded' | 'unknown'
 

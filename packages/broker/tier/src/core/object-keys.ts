@@ -22,7 +22,7 @@ export interface SegmentFacts {
   readonly maxTimestampMs: number
   /** The total size of the batches, which is also where the footer starts. */
   readonly recordBytes: number
-  /** Undefined if the uploader or its controller was running an earlier version. */
+  /** Undefined if the uploader or its controller was running 0.2.0. */
   readonly stamp?: Stamp | undefined
 }
 
@@ -43,7 +43,7 @@ export const startKey = ({ topicId, partition }: PartitionLocation): string =>
 
 /**
  * Keys sort by last offset. `random` has 16 hex digits and prevents two leaders from writing the same key. The stamp is
- * appended without a separator, so that earlier versions parse it as part of `random`.
+ * appended without a separator, because 0.2.0 had to parse it as part of `random`.
  */
 export function objectKey(place: PartitionLocation, facts: SegmentFacts, random: string): string {
   const { baseOffset, endOffset, lastEpoch, maxTimestampMs, recordBytes, stamp } = facts

@@ -90,7 +90,7 @@ test.each(['this', 'an earlier'])(
   }
 )
 
-test('objects from an earlier version stay readable and are not uploaded again', async () => {
+test('objects from 0.2.0 stay readable and are not uploaded again', async () => {
   const stage = await startTiered()
   await stage.createTopic('t', shortLocally)
   await write(stage, named('cold', 3))

@@ -1,4 +1,4 @@
-// Earlier versions of Gregor skip the records of streams groups. A log migrated from Kafka may therefore contain a
+// 0.1.0 and 0.2.0 skipped the records of streams groups. A log migrated from Kafka may therefore contain a
 // streams group followed by a group of another type with the same id, without tombstones in between. On replay, the
 // later group replaces the earlier one.
 import { groupTombstones } from '../consumer/member-records.ts'
