@@ -1,12 +1,11 @@
 // Tests that all brokers agree on the coordinator of every group and transaction, regardless of whether a broker runs
-// the second release or the current version.
-import { UpdateFeaturesApi } from '@gregor/protocol/messages/update-features'
+// the previous release or the current version.
 import { afterEach, expect, test } from '@jest/globals'
 import { activeController, killBroker, startTestCluster, stopBroker, type TestCluster } from '../support/cluster.ts'
 import { CoordinatorClient, overSockets, type Producer } from '../support/coordinator-client.ts'
 import { inSyncReplicas, kafkaClient, withAdmin } from '../support/kafka.ts'
 import { type Load, startLoad } from '../support/load.ts'
-import { hasRelease, releaseCommand } from '../support/releases.ts'
+import { hasRelease, previousRelease, releaseCommand } from '../support/releases.ts'
 import { readAll } from '../support/reader.ts'
 import { until } from '../support/until.ts'
 
@@ -88,11 +87,9 @@ class CoordinatorLoad {
   }
 }
 
-async function start(later: readonly number[] = []): Promise<CoordinatorClient> {
-  // If the cluster starts with only one broker, the internal topics can have only one replica.
-  const settings = later.length === 0 ? {} : { 'offsets.topic.replication.factor': '1' }
-  cluster = await startTestCluster({ later, settings, commandOf: (id) => commands.get(id) })
-  const ports = cluster.layout.brokers.filter(({ id }) => !later.includes(id)).map(({ kafkaPort }) => kafkaPort)
+async function start(): Promise<CoordinatorClient> {
+  cluster = await startTestCluster({ commandOf: (id) => commands.get(id) })
+  const ports = cluster.layout.brokers.map(({ kafkaPort }) => kafkaPort)
   const client = new CoordinatorClient(overSockets(ports), 'events')
   await client.createTopic(2)
   return client
@@ -112,12 +109,12 @@ async function replace(id: number, command: string | undefined): Promise<void> {
   await until('all replicas are in sync', () => areInSync().catch(() => false), 120_000)
 }
 
-const mixing = hasRelease('second') ? test : test.skip
+const mixing = hasRelease(previousRelease) ? test : test.skip
 
 mixing(
-  'a rolling upgrade from the second release loses no record, offset or transaction, and a broker can be downgraded',
+  'a rolling upgrade from the previous release loses no record, offset or transaction, and a broker can be downgraded',
   async () => {
-    const old = await releaseCommand('second')
+    const old = await releaseCommand(previousRelease)
     for (const id of [1, 2, 3]) commands.set(id, old)
     const client = await start()
     const kafka = kafkaClient(cluster.bootstrap)
@@ -155,29 +152,11 @@ mixing(
 mixing(
   'a new cluster whose initial voters run different versions keeps its offsets when a broker fails',
   async () => {
-    commands.set(3, await releaseCommand('second'))
+    commands.set(3, await releaseCommand(previousRelease))
     coordinatorLoad = new CoordinatorLoad(await start())
     await coordinatorLoad.round()
     await killBroker(cluster, 1)
     await coordinatorLoad.round()
   },
   600_000
-)
-
-mixing(
-  'a broker running the second release cannot join a new cluster, and the feature level cannot be lowered to admit it',
-  async () => {
-    const client = await start([2, 3])
-    await client.commit('readers', { 0: 7 })
-    commands.set(2, await releaseCommand('second'))
-    await cluster.start(2)
-    const refusal = /version 1 of gregor.coordinator.version.*Start the version that the other brokers run(?!,)/
-    const isRefused = () => cluster.output.some(({ broker, line }) => broker === 2 && refusal.test(line))
-    await until('the broker says why it is refused', isRefused, 120_000)
-    const featureUpdates = [{ feature: 'gregor.coordinator.version', maxVersionLevel: 0, upgradeType: 3 }]
-    const lowering = client.request({ broker: 1 }, UpdateFeaturesApi, 1, { featureUpdates, timeoutMs: 30_000 })
-    await expect(lowering).rejects.toThrow('INVALID_UPDATE_VERSION')
-    expect(await client.offsetsOf('readers')).toEqual({ 0: 7 })
-  },
-  400_000
 )

@@ -2,6 +2,7 @@
 import { pbkdf2Sync } from 'node:crypto'
 import { AlterUserScramCredentialsApi } from '@gregor/protocol/messages/alter-user-scram-credentials'
 import { CreateAclsApi } from '@gregor/protocol/messages/create-acls'
+import { UpdateFeaturesApi } from '@gregor/protocol/messages/update-features'
 import { afterEach, expect, test } from '@jest/globals'
 import kafkajs from 'kafkajs'
 import { authorizer } from '../../packages/broker/kafka-api/test/support/acls.ts'
@@ -88,22 +89,28 @@ async function createAlice(client: CoordinatorClient): Promise<void> {
 
 const from = (release: Release) => (hasRelease(release) ? test : test.skip)
 
-from('first')(
-  'offsets and open transactions of the first release survive the upgrade',
+from('0.1.0')(
+  'offsets and open transactions of 0.1.0 survive the upgrade, and share groups can then be enabled',
   async () => {
-    const client = await startRelease('first')
+    const client = await startRelease('0.1.0')
     const producers = await useCoordinators(client)
     await restartAsThisVersion()
     await checkCoordinators(client, producers)
     expect(await client.listGroups()).toEqual(groups.toSorted())
+
+    await expect(client.setShareOffsets('workers', { 0: 3, 1: 4 })).rejects.toThrow('UNSUPPORTED_VERSION')
+    const featureUpdates = [{ feature: 'share.version', maxVersionLevel: 2, upgradeType: 1 }]
+    await client.request({ broker: 1 }, UpdateFeaturesApi, 1, { featureUpdates, timeoutMs: 30_000 })
+    await client.setShareOffsets('workers', { 0: 3, 1: 4 })
+    expect(await client.shareOffsetsOf('workers')).toEqual({ 0: 3, 1: 4 })
   },
   400_000
 )
 
-from('second')(
-  'offsets, open transactions, share groups, schemas, users and ACLs of the second release survive the upgrade',
-  async () => {
-    const client = await startRelease('second', {
+from('0.2.0').each(['0.2.0', '0.3.0'] as const)(
+  'offsets, open transactions, share groups, schemas, users and ACLs of %s survive the upgrade',
+  async (release) => {
+    const client = await startRelease(release, {
       'authorizer.class.name': authorizer,
       'super.users': 'User:ANONYMOUS'
     })

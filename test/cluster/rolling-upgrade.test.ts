@@ -1,13 +1,13 @@
-// Brokers running the first release must interoperate with brokers running the current version, both during an upgrade
+// Brokers running the previous release must interoperate with brokers running the current version, both during an upgrade
 // and during a rollback.
-import { gregorVersion, shareVersion } from '@gregor/metadata'
+import { gregorVersion } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
-import { AlterShareGroupOffsetsApi } from '@gregor/protocol/messages/alter-share-group-offsets'
-import { DescribeShareGroupOffsetsApi } from '@gregor/protocol/messages/describe-share-group-offsets'
+import { ConsumerGroupDescribeApi } from '@gregor/protocol/messages/consumer-group-describe'
+import { ConsumerGroupHeartbeatApi } from '@gregor/protocol/messages/consumer-group-heartbeat'
 import { UpdateFeaturesApi } from '@gregor/protocol/messages/update-features'
 import { afterEach, expect, test } from '@jest/globals'
 import { activeController, startTestCluster, stopBroker, type TestCluster } from '../support/cluster.ts'
-import { hasRelease, releaseCommand } from '../support/releases.ts'
+import { hasRelease, previousRelease, releaseCommand } from '../support/releases.ts'
 import { fetchOffsets, inSyncReplicas, kafkaClient, withAdmin } from '../support/kafka.ts'
 import { type Load, startLoad } from '../support/load.ts'
 import { rawClient } from '../support/raw-client.ts'
@@ -45,8 +45,9 @@ async function inSync(): Promise<void> {
   await until('writes continue', () => load!.acknowledged.size > size + 100)
 }
 
-/** Asks a broker to set a feature level. Returns the error message, or null on success. */
-async function setLevel(via: number, level: number, { name, firstLevel } = gregorVersion): Promise<string | null> {
+/** Asks a broker to set gregor.version. Returns the error message, or null on success. */
+async function setLevel(via: number, level: number): Promise<string | null> {
+  const { name, firstLevel } = gregorVersion
   const client = await rawClient(cluster.layout.brokers[via - 1]!.kafkaPort)
   const update = { feature: name, maxVersionLevel: level, upgradeType: level === firstLevel ? 2 : 1 }
   const request = { featureUpdates: [update], timeoutMs: 10_000, validateOnly: false }
@@ -62,12 +63,12 @@ async function inOrder(): Promise<[number, number, number]> {
   return [first!, second!, controller]
 }
 
-const upgrading = hasRelease('first') ? test : test.skip
+const upgrading = hasRelease(previousRelease) ? test : test.skip
 
 upgrading(
   'a cluster under load is upgraded and rolled back, one broker at a time, without losing data',
   async () => {
-    const old = await releaseCommand('first')
+    const old = await releaseCommand(previousRelease)
     for (const id of [1, 2, 3]) commands.set(id, old)
     cluster = await startTestCluster({ commandOf: (id) => commands.get(id) })
     const kafka = kafkaClient(cluster.bootstrap)
@@ -78,27 +79,13 @@ upgrading(
     })
     load = startLoad(kafka, cluster.layout, topic)
 
-    // The first two brokers registered with an old controller, which did not store their supported features. The next
-    // controller stores them when it takes over.
     for (const id of await inOrder()) {
       await restart(id, undefined)
       await inSync()
     }
-    const [first, second, controller] = await inOrder()
-    expect(await setLevel(controller, 2)).toBeNull()
-    expect(await setLevel(controller, 2, shareVersion)).toBeNull()
-    expect(await setLevel(controller, 0, shareVersion)).toBeNull()
-
-    await restart(first, old)
-    const refusal = 'does not support finalized version 2 of gregor.version'
-    await until('the first release is refused', () =>
-      cluster.output.some(({ broker, line }) => broker === first && line.includes(refusal))
-    )
-    expect(await setLevel(controller, 1)).toBeNull()
-    await inSync()
-    expect(await setLevel(controller, 2)).toContain(`Broker ${first} only supports versions 1-1. Upgrade it first`)
-    expect(await setLevel(controller, 2, shareVersion)).toContain(`Broker ${first} only supports versions 0-0`)
-    for (const id of [second, controller]) {
+    // The previous release supports every level, so the rollback needs no preparation.
+    expect(await setLevel(1, gregorVersion.maxLevel)).toBeNull()
+    for (const id of await inOrder()) {
       await restart(id, old)
       await inSync()
     }
@@ -114,74 +101,43 @@ upgrading(
 )
 
 upgrading(
-  'share groups are disabled after an upgrade, and their offsets survive a rollback once they have been enabled',
+  'the previous release reads group members, and a metadata log whose gregor.version was raised and lowered again',
   async () => {
-    const old = await releaseCommand('first')
-    commands.set(1, old)
+    commands.clear()
     const settings = { 'offsets.topic.num.partitions': '1' }
     cluster = await startTestCluster({ brokers: 1, settings, commandOf: (id) => commands.get(id) })
     const port = cluster.layout.brokers[0]!.kafkaPort
     const kafka = kafkaClient(cluster.bootstrap)
     await withAdmin(kafka, async (admin) => {
-      await admin.createTopics({ topics: [{ topic, numPartitions: 1 }] })
+      await admin.createTopics({ topics: [{ topic, numPartitions: partitions }] })
       await admin.setOffsets({ groupId: group, topic, partitions: [{ partition: 0, offset: '7' }] })
     })
     const run = async (command: string | undefined): Promise<void> => {
       await restart(1, command)
       await cluster.ready(60_000)
-      const offsets = await withAdmin(kafka, (admin) => fetchOffsets(admin, group, [topic]))
-      expect(offsets[0]!.partitions[0]!.offset).toBe('7')
-    }
-
-    await run(undefined)
-    let client = await rawClient(port)
-    const start = {
-      groupId: 'workers',
-      topics: [{ topicName: topic, partitions: [{ partitionIndex: 0, startOffset: 3 }] }]
-    }
-    expect((await client.request(AlterShareGroupOffsetsApi, 0, start)).errorCode).toBe(ErrorCode.UNSUPPORTED_VERSION)
-    expect(await setLevel(1, 2, shareVersion)).toBeNull()
-    const { responses } = await client.request(AlterShareGroupOffsetsApi, 0, start)
-    expect(responses).toMatchObject([{ partitions: [{ errorCode: ErrorCode.NONE }] }])
-    expect(await setLevel(1, 0, shareVersion)).toBeNull()
-    client.close()
-
-    await run(old)
-    await run(undefined)
-    expect(await setLevel(1, 2, shareVersion)).toBeNull()
-    client = await rawClient(port)
-    const { groups } = await client.request(DescribeShareGroupOffsetsApi, 1, {
-      groups: [{ groupId: 'workers', topics: null }]
-    })
-    client.close()
-    expect(groups).toMatchObject([{ topics: [{ topicName: topic, partitions: [{ startOffset: 3 }] }] }])
-  },
-  180_000
-)
-
-const downgrading = hasRelease('second') ? test : test.skip
-
-downgrading(
-  'the second release reads the metadata log after gregor.version was raised to 4 and lowered again',
-  async () => {
-    const old = await releaseCommand('second')
-    commands.set(1, old)
-    cluster = await startTestCluster({ brokers: 1, commandOf: (id) => commands.get(id) })
-    const kafka = kafkaClient(cluster.bootstrap)
-    await withAdmin(kafka, (admin) => admin.createTopics({ topics: [{ topic, numPartitions: partitions }] }))
-    const run = async (command: string | undefined): Promise<void> => {
-      await restart(1, command)
-      await cluster.ready(60_000)
       const isrs = await withAdmin(kafka, (admin) => inSyncReplicas(admin, topic))
       expect(isrs).toEqual(Array.from({ length: partitions }, () => [1]))
+      const offsets = await withAdmin(kafka, (admin) => fetchOffsets(admin, group, [topic]))
+      expect(offsets[0]!.partitions.find(({ partition }) => partition === 0)!.offset).toBe('7')
     }
 
-    await run(undefined)
     expect(await setLevel(1, 4)).toBeNull()
-    // A restart changes the leader of every partition, and the log stores only those changes.
+    // A restart changes the leader of every partition, and at level 4 the log stores only those changes.
     await run(undefined)
     expect(await setLevel(1, 1)).toBeNull()
-    await run(old)
+    let client = await rawClient(port)
+    const member = { memberId: '', memberEpoch: 0, rebalanceTimeoutMs: 60_000, topicPartitions: [] }
+    const joining = { groupId: 'members', ...member, subscribedTopicNames: [topic] }
+    expect((await client.request(ConsumerGroupHeartbeatApi, 0, joining)).errorCode).toBe(ErrorCode.NONE)
+    client.close()
+
+    await run(await releaseCommand(previousRelease))
+    client = await rawClient(port)
+    const asked = { groupIds: ['members'], includeAuthorizedOperations: false }
+    const { groups } = await client.request(ConsumerGroupDescribeApi, 1, asked)
+    client.close()
+    // Member type 1 means that the member uses the consumer protocol.
+    expect(groups).toMatchObject([{ members: [{ subscribedTopicNames: [topic], memberType: 1 }] }])
   },
   180_000
 )

@@ -1,5 +1,5 @@
 // The current version must be able to open the data of every released version. To regenerate a release's archive, run
-// `STORE=first npm test -- cluster stored-data`. See release-state.test.ts for tests with hundreds of groups and
+// `STORE=0.3.0 npm test -- cluster stored-data`. See release-state.test.ts for tests with hundreds of groups and
 // default settings.
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -8,20 +8,28 @@ import { buildRecordBatch, CompressionCodec, ErrorCode, prepareZstd } from '@gre
 import { ProduceApi } from '@gregor/protocol/messages/produce'
 import { ConsumerGroupDescribeApi } from '@gregor/protocol/messages/consumer-group-describe'
 import { ConsumerGroupHeartbeatApi } from '@gregor/protocol/messages/consumer-group-heartbeat'
+import type { LocalBrokerLayout } from '@gregor/server'
 import { afterEach, beforeAll, expect, test } from '@jest/globals'
 import kafkajs, { type Kafka, type Message } from 'kafkajs'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
-import { type Release, releaseCommand } from '../support/releases.ts'
+import { type Release, releaseCommand, releases } from '../support/releases.ts'
 import { fetchOffsets, kafkaClient, withAdmin } from '../support/kafka.ts'
 import { rawClient } from '../support/raw-client.ts'
 import { readAll } from '../support/reader.ts'
 import { runOk } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
 import { until } from '../support/until.ts'
+import * as since030 from './stored-data/since-0.3.0.ts'
 
-const archiveOf = (release: Release): string =>
-  join(repository, 'test/cluster/stored-data', `${release}-release.tar.gz`)
-const settings = { 'offsets.topic.num.partitions': '2', 'transaction.state.log.num.partitions': '2' }
+const archiveOf = (release: Release): string => join(repository, 'test/cluster/stored-data', `${release}.tar.gz`)
+const hasFormatsOf030 = (release: Release): boolean => releases.indexOf(release) >= releases.indexOf('0.3.0')
+const settingsOf = (release: Release) => (broker: LocalBrokerLayout) => ({
+  'offsets.topic.num.partitions': '2',
+  'transaction.state.log.num.partitions': '2',
+  // The records in the archives are older than the default retention.
+  'log.retention.ms': '-1',
+  ...(hasFormatsOf030(release) && since030.settings(broker))
+})
 let cluster: TestCluster | undefined
 beforeAll(prepareZstd)
 afterEach(async () => {
@@ -169,11 +177,12 @@ const toStore = process.env['STORE'] as Release | undefined
 if (toStore !== undefined) {
   test('regenerates the stored data of a release', async () => {
     const command = await releaseCommand(toStore)
-    cluster = await startTestCluster({ brokers: 1, settings, commandOf: () => command })
+    cluster = await startTestCluster({ brokers: 1, settings: settingsOf(toStore), commandOf: () => command })
     await store(cluster)
     await cluster.stop(30_000)
     await cluster.start(1)
     await cluster.ready(60_000)
+    if (hasFormatsOf030(toStore)) await since030.store(cluster, command)
     await storeMore(cluster)
     // After the kill, the most recent records exist only in the journal.
     await killBroker(cluster, 1)
@@ -181,7 +190,7 @@ if (toStore !== undefined) {
     await runOk('tar', [
       '-C',
       cluster.layout.brokers[0]!.dataFolder,
-      '--exclude=.lock',
+      '--exclude=.lock*',
       '-czf',
       archiveOf(toStore),
       '.'
@@ -189,12 +198,12 @@ if (toStore !== undefined) {
   }, 180_000)
 }
 
-test.each(['first', 'second'] as const)(
-  'opens all data stored by the %s release',
+test.each(releases)(
+  'opens all data stored by %s',
   async (name) => {
     cluster = await startTestCluster({
       brokers: 1,
-      settings,
+      settings: settingsOf(name),
       prepare: async ({ brokers }) => {
         const { dataFolder } = brokers[0]!
         await mkdir(dataFolder, { recursive: true })
@@ -203,6 +212,7 @@ test.each(['first', 'second'] as const)(
       }
     })
     await check(cluster)
+    if (hasFormatsOf030(name)) await since030.check(cluster)
   },
-  60_000
+  120_000
 )

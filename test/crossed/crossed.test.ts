@@ -25,7 +25,7 @@ const outcomes = new Map<string, Promise<unknown>>()
 
 async function startSubject(event: string): Promise<Subject> {
   const commands = new Map<number, string>()
-  if (event === 'upgrade') for (const id of voters) commands.set(id, await releaseCommand('second'))
+  if (event === 'upgrade') for (const id of voters) commands.set(id, await releaseCommand('0.2.0'))
   const site = await Site.start({
     settings: () => ({ ...store.connectionSettings, 'gregor.tier.prefix': event.replaceAll(' ', '-') }),
     commandOf: (id) => commands.get(id),

@@ -42,14 +42,11 @@ export const events: Record<string, (subject: Subject) => Promise<void>> = {
     await Promise.all([site.move(topics, [4, 2, 3]), fill('meanwhile')])
   },
 
-  async upgrade({ site, fill, commands }) {
-    for (const id of voters) {
-      commands.delete(id)
-      await site.stop(id)
-      await site.start(id)
-      await fill(`upgraded-${id}`)
-      if (id !== voters.at(-1)) await site.untilInSync()
-    }
+  /** The cluster runs 0.2.0, from which there is no rolling upgrade. */
+  async upgrade({ site, commands }) {
+    await site.stop(...voters)
+    commands.clear()
+    await site.start(...voters)
   },
 
   async 'unclean election'({ site, states, fill }) {

@@ -100,7 +100,7 @@ export class Compacted extends State {
     const tombstones = kept.slice(0, 30).map(({ key }) => ({ key, value: null }))
     await this.ledger.write([...messages(label, 300), ...tombstones])
     const isCompacted = async (): Promise<void> => {
-      // In commit b19deae7, the active segment is closed only when a later record arrives.
+      // In 0.2.0, the active segment is closed only when a later record arrives.
       await this.ledger.write([{ key: `tick-${this.ledger.entries.length}-${label}`, value: '' }])
       await this.check()
     }

@@ -1,5 +1,5 @@
-// Keys must map to the same partitions as in Apache Kafka. In the second release, the migration stored state in the
-// wrong partitions. The current version must recover that state.
+// Keys must map to the same partitions as in Apache Kafka. In 0.2.0, the migration stored state in the wrong
+// partitions. The current version must recover that state.
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -69,10 +69,10 @@ test.each(kafkaVersions)(
   }
 )
 
-const upgrading = hasRelease('second') ? test : test.skip
+const upgrading = hasRelease('0.2.0') ? test : test.skip
 
 upgrading(
-  'a cluster that was migrated by the second release recovers its offsets, transactions and share groups',
+  'a cluster that was migrated by 0.2.0 recovers its offsets, transactions and share groups',
   async () => {
     directory = await mkdtemp(join(tmpdir(), 'gregor-placement-'))
     const [port, controllerPort] = (await freePorts(2)) as [number, number]
@@ -95,7 +95,7 @@ upgrading(
       node!.signal('SIGTERM')
       await node!.ended
     }
-    const second = await releaseCommand('second')
+    const old = await releaseCommand('0.2.0')
     const start = (command: string): Program => (node = startProgram(process.execPath, [command, 'server', file]))
     const workload = new MigratedWorkload(new CoordinatorClient(overSockets([port]), 'events'), 10)
 
@@ -104,10 +104,10 @@ upgrading(
     await workload.runInKafka()
     await stop()
 
-    await runOk(process.execPath, [second, 'migrate', '--from', file], { timeoutMs: 120_000 })
-    start(second)
+    await runOk(process.execPath, [old, 'migrate', '--from', file], { timeoutMs: 120_000 })
+    start(old)
     expect(await workload.countLostGroups()).toBeGreaterThan(10)
-    await workload.runInSecondRelease()
+    await workload.runBeforeUpgrade()
     await stop()
 
     // The state must be recovered before the first response to a client.
@@ -117,10 +117,6 @@ upgrading(
     await workload.checkAll()
     await until('the copies are deleted', () => workload.hasNoDuplicates(), 120_000)
     expect([...lines, ...errors].join('\n')).toContain('Recovered state that an earlier migration')
-    await stop()
-
-    start(second)
-    await workload.checkGroups()
   },
   900_000
 )

@@ -9,7 +9,7 @@ import { FetchApi } from '@gregor/protocol/messages/fetch'
 import { CertificateAuthority } from '../support/certificates.ts'
 import { activeController } from '../support/cluster.ts'
 import { down } from '../support/health-watch.ts'
-import { releaseCommand } from '../support/releases.ts'
+import { previousRelease, releaseCommand } from '../support/releases.ts'
 import { freePorts, freePortsOfHost } from '../support/ports.ts'
 import { run } from '../support/run.ts'
 import { retry } from './support/client.ts'
@@ -181,7 +181,7 @@ describe('two versions', () => {
   const commands = new Map<number, string>()
   let released: string
   const procedure = proceduresOn(async () => {
-    released = await releaseCommand('second')
+    released = await releaseCommand(previousRelease)
     for (const id of [1, 2, 3]) commands.set(id, released)
     return { commandOf: (id) => commands.get(id) }
   })
@@ -205,9 +205,6 @@ describe('two versions', () => {
     await site.stop(4)
     await site.gregor('brokers remove 4')
     expect(await site.kafka('kafka-features', 'describe')).toMatch(/gregor\.version.*FinalizedVersionLevel: 2/)
-    for (const level of ['gregor.version=1', 'share.version=0'])
-      await site.kafka('kafka-features', `downgrade --feature ${level}`)
     await orders.underLoad(() => install(site, released))
-    await site.gregor('queue enable')
   })
 })

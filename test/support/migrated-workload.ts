@@ -6,7 +6,7 @@ import { expect } from '@jest/globals'
 import type { CoordinatorClient, Offsets, Producer } from './coordinator-client.ts'
 
 /**
- * Each scenario describes what a group does while the second release is running, and which offsets the group must have
+ * Each scenario describes what a group does while 0.2.0 is running, and which offsets the group must have
  * at the end. In Kafka, the offsets were 7 and 8.
  */
 const groupFates = {
@@ -46,7 +46,7 @@ function namesOf<Fate extends string>(fates: Record<Fate, unknown>, kind: string
 }
 
 /**
- * Groups, transactions and share groups in a cluster that was migrated from Kafka by Gregor's second release. That
+ * Groups, transactions and share groups in a cluster that was migrated from Kafka by Gregor 0.2.0. That
  * release had a bug that made it look in the wrong partition for about half of this state. The tests expect the same
  * results as in a cluster without the bug.
  */
@@ -91,7 +91,7 @@ export class MigratedWorkload {
     return count
   }
 
-  async runInSecondRelease(): Promise<void> {
+  async runBeforeUpgrade(): Promise<void> {
     const client = this.#client
     for (const [group, fate] of this.#groups) {
       if (fate === 'subscribed') await this.#joinAndLeave(group)
@@ -112,7 +112,7 @@ export class MigratedWorkload {
     }
     for (const [group, fate] of this.#shareGroups) {
       if (fate === 'untouched') continue
-      // The new group's first state epoch can be equal to the epoch that Kafka stored. In that case, the second release
+      // The new group's first state epoch can be equal to the epoch that Kafka stored. In that case, 0.2.0
       // treats the request as a retry.
       await client.setShareOffsets(group, { 0: 5, 1: 6 })
       await client.setShareOffsets(group, { 0: 5, 1: 6 })

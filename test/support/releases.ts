@@ -5,10 +5,15 @@ import { repository } from './sources.ts'
 
 /** The commits of the released versions. The current version must be able to open the data of each release. */
 const commits = {
-  first: '81df01332090cbc4b8e058e5f988dd55936e3200',
-  second: 'b19deae71bd0f8bb295eb879b5d7703b0c242aa8'
+  '0.1.0': '81df01332090cbc4b8e058e5f988dd55936e3200',
+  '0.2.0': 'b19deae71bd0f8bb295eb879b5d7703b0c242aa8',
+  '0.3.0': '8eb7b5a79d448f542cd6786f8773664c8e8f49a6'
 } as const
 export type Release = keyof typeof commits
+export const releases = Object.keys(commits) as Release[]
+
+/** The only release that can run in one cluster with the current version, and to which a cluster can be downgraded. */
+export const previousRelease: Release = '0.3.0'
 
 const script = join(repository, 'scripts', 'build-commit.mjs')
 

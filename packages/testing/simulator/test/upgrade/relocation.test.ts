@@ -55,7 +55,8 @@ async function start(seed: number): Promise<{ stage: Stage; client: CoordinatorC
 
 /** Restarts the nodes so that they behave like 0.2.0, which uses masked hashes and does not relocate state. */
 async function restartWithoutRelocation(stage: Stage): Promise<void> {
-  for (const method of ['begin', 'isOffered'] as const) jest.spyOn(relocationPrototype(stage), method).mockReturnValue(false)
+  for (const method of ['begin', 'isOffered'] as const)
+    jest.spyOn(relocationPrototype(stage), method).mockReturnValue(false)
   await restartAs(stage, 'current')
 }
 
@@ -125,7 +126,7 @@ test.each(Array.from({ length: SEEDS }, (_, index) => index + 1))(
 
     await restartWithoutRelocation(stage)
     expect(await workload.countLostGroups()).toBeGreaterThan(2)
-    await workload.runInSecondRelease()
+    await workload.runBeforeUpgrade()
 
     await upgradeWithCrashes(stage, seededRandom(seed))
     await stage.pass(15_000)
