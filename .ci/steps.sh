@@ -59,13 +59,11 @@ together() {
   wait
 }
 
-# Builds Gregor and its releases. Sets $fast to the Node that `npm start` uses for brokers.
+# Builds Gregor, and sets $fast to the Node that `npm start` uses for brokers.
 build() {
   prepare build npm run --silent setup || finish
   # shellcheck disable=SC2034
   fast=$(node -e 'import("./scripts/fast-node.mjs").then(({ fastNode }) => console.log(fastNode()))')
-  # Test files that start at the same time would otherwise each build the release that they need.
-  prepare releases bash -c 'grep -oE "[0-9a-f]{40}" test/support/releases.ts | xargs -n 1 -P 2 node scripts/build-commit.mjs'
 }
 
 # Installs the Kafka clients, and exports the variables that tell the suites where they are.

@@ -23,7 +23,11 @@ export const groups = [
   // Everything needed to parse options, and everything that `gregor dev` needs before it starts brokers.
   {
     name: 'basics',
-    test: compiled('base/(?:address|format/|version)', 'cli/program/default-command', 'server/dev/(?:layout|io/broker-process)')
+    test: compiled(
+      'base/(?:address|format/|version)',
+      'cli/program/default-command',
+      'server/dev/(?:layout|io/broker-process)'
+    )
   },
   // This chunk is used by the brokers, their threads and the CLI commands. It includes the Protobuf reader, which both
   // the schema workers and gRPC use.
