@@ -56,7 +56,9 @@ test('the unit allows the system calls that the broker makes through the C libra
       else allowed.add(call)
     }
   }
-  const needed = (await systemCalls(['@known'])).filter((call) => Object.hasOwn(SIGNATURES, call))
+  // getpagesize is a system call only on architectures where the broker does not use the C library.
+  const known = (await systemCalls(['@known'])).filter((call) => call !== 'getpagesize')
+  const needed = known.filter((call) => Object.hasOwn(SIGNATURES, call))
   expect(needed).toEqual(expect.arrayContaining(['mincore', 'sendfile']))
   expect(needed.filter((call) => !allowed.has(call))).toEqual([])
 })
