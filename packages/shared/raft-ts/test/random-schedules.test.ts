@@ -233,7 +233,12 @@ describe('R1-R11 hold after every event of any fault schedule, and the group rec
       const seen = new Set<Sight>()
       const property = holds({ members, relays, events: [...faults, ...works, ...events], seen })
       expect(() => fc.assert(property, options)).not.toThrow()
-      if (numRuns >= 100) expect(seen).toEqual(new Set(expected))
+      if (numRuns < 100) return
+      // The schedules of one seed may miss a rare situation. The invariants must also hold in every further schedule.
+      for (let next = seed + 1; next < seed + 10 && expected.some((sight) => !seen.has(sight)); next++) {
+        expect(() => fc.assert(property, { ...options, seed: next })).not.toThrow()
+      }
+      expect(seen).toEqual(new Set(expected))
     },
     3_600_000
   )
