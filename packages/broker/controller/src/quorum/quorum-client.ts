@@ -180,7 +180,7 @@ export class QuorumClient {
       return response
     } catch (error) {
       if (!(error instanceof PeerError)) throw error
-      const place = { node: nodeId, host, port, kind: error.kind }
+      const place = { peer: nodeId, host, port, kind: error.kind }
       this.#options.logger.debug(place, `no response to a quorum status request: ${error.message}`)
       this.#failures.set(failureKey(connection.address), error.message)
       if (error.kind === 'refused') this.#logRejection(place, error.message)
@@ -192,7 +192,7 @@ export class QuorumClient {
   #logRejection(place: object, message: string): void {
     if (this.#logged.has(message) || this.#logged.size >= REJECTIONS_MAX) return
     this.#logged.add(message)
-    this.#options.logger.warn(place, `another node of the quorum rejected this node: ${message}`)
+    this.#options.logger.warn(place, `cannot work with another node of the quorum: ${message}`)
   }
 }
 

@@ -72,7 +72,7 @@ class PeerRaftTransport implements RaftTransport {
     if (this.#stopped) return
     this.#links.get(from)?.alive()
     if (batch.some((message) => message.from !== from)) {
-      this.#options.logger.warn({ node: from }, 'dropped Raft messages that claim to come from another node')
+      this.#options.logger.warn({ peer: from }, 'dropped Raft messages that claim to come from another node')
       return
     }
     const { messages, snapshot } = receiver.receive(batch)
@@ -82,7 +82,7 @@ class PeerRaftTransport implements RaftTransport {
   }
 
   #refuseSnapshot(from: NodeId, stream: RaftStream): void {
-    this.#options.logger.warn({ node: from }, 'dropped a snapshot that is too large or has inconsistent chunks')
+    this.#options.logger.warn({ peer: from }, 'dropped a snapshot that is too large or has inconsistent chunks')
     this.#incoming.delete(stream)
     stream.close()
   }
@@ -135,7 +135,7 @@ class OutgoingLink {
     const { connection, scheduler, logger, onSnapshotEnd } = this.#options
     const { index } = message.snapshot
     const bytes = message.snapshot.data.byteLength
-    logger.debug({ node: connection.address.nodeId, index, bytes }, 'sending a snapshot of the metadata')
+    logger.debug({ peer: connection.address.nodeId, index, bytes }, 'sending a snapshot of the metadata')
     const onEnd = (delivered: boolean): void => {
       if (this.#snapshot === sender) this.#snapshot = undefined
       scheduler.defer(() => {
@@ -163,8 +163,8 @@ class OutgoingLink {
         if (this.#stream === stream) this.#stream = undefined
         if (this.#stopped) return
         this.#backOff()
-        if (kind === 'refused') logger.warn({ node: connection.address.nodeId }, `rejected by a member: ${message}`)
-        else logger.debug({ node: connection.address.nodeId, kind }, `Raft stream ended: ${message}`)
+        if (kind === 'refused') logger.warn({ peer: connection.address.nodeId }, `rejected by a member: ${message}`)
+        else logger.debug({ peer: connection.address.nodeId, kind }, `Raft stream ended: ${message}`)
         if (kind !== 'closed') onLost()
       }
     })

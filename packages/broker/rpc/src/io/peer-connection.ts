@@ -147,7 +147,7 @@ export class GrpcPeerConnection implements PeerConnection {
       onOver
     })
     this.#open.add(end)
-    logger.debug({ method: method.name, node: this.address.nodeId }, 'opening a stream to a peer')
+    logger.debug({ method: method.name, peer: this.address.nodeId }, 'opening a stream to a peer')
     return stream
   }
 
