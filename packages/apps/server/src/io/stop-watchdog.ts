@@ -48,7 +48,8 @@ export function startStopWatchdog({ stoppedMs, nodeId, logger }: StopWatchdogOpt
   const message = `process ${process.pid} was stopped (SIGSTOP) for ${stoppedMs} ms and has been killed, so that its clients connect to the new leaders (stopped.process.kill.ms)`
   const polls = Math.max(1, Math.round(stoppedMs / 1_000 / POLL_INTERVAL_SECONDS))
   const parameters = [process.pid, polls, nodeId, message].map(String)
-  const watchdog = spawn('bash', ['-c', script, 'gregor-watchdog', ...parameters], {
+  // Node's pipes are sockets, so bash would assume that sshd has started it, and run ~/.bashrc.
+  const watchdog = spawn('bash', ['--norc', '-c', script, 'gregor-watchdog', ...parameters], {
     stdio: ['pipe', 'ignore', 'inherit'],
     env: { ...process.env, TZ: 'UTC', LC_ALL: 'C' }
   })

@@ -1,5 +1,8 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { afterEach, expect, test } from '@jest/globals'
 
 const compiled = new URL('../../dist/io/stop-watchdog.js', import.meta.url)
@@ -16,8 +19,8 @@ afterEach(() => {
   child?.kill('SIGKILL')
 })
 
-async function startWatched(stoppedMs: number): Promise<{ child: ChildProcess; output: () => string }> {
-  const started = spawn(process.execPath, ['--input-type=module', '-e', program(stoppedMs)])
+async function startWatched(stoppedMs: number, env = process.env): Promise<{ child: ChildProcess; output: () => string }> {
+  const started = spawn(process.execPath, ['--input-type=module', '-e', program(stoppedMs)], { env })
   child = started
   let text = ''
   for (const stream of [started.stdout, started.stderr])
@@ -50,4 +53,19 @@ test('a process that is suspended only briefly resumes and exits normally', asyn
   watched.stdin!.end()
   // 'close' fires only after every process has closed the output, so the watchdog must have exited too.
   expect(await ended).toEqual([0, null])
+})
+
+test("the watchdog does not run the user's .bashrc", async () => {
+  const home = mkdtempSync(join(tmpdir(), 'gregor-home-'))
+  try {
+    writeFileSync(join(home, '.bashrc'), 'echo from bashrc >&2')
+    // Like a service manager, this passes no SHLVL. bash reads the file only in a top-level shell.
+    const { child: watched, output } = await startWatched(400, { HOME: home, PATH: process.env['PATH'] })
+    watched.kill('SIGSTOP')
+    await once(watched, 'close')
+    expect(output()).toContain('has been killed')
+    expect(output()).not.toContain('from bashrc')
+  } finally {
+    rmSync(home, { recursive: true })
+  }
 })
