@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { existsSync } from 'node:fs'
 import { cp, mkdir, mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { http } from '../support/http.ts'
@@ -118,21 +118,30 @@ async function writeAndRead(bootstrap: string): Promise<string | undefined> {
 }
 
 describe('the tarball', () => {
+  /** The pages, and the files that they link to. */
+  const manual =
+    /^(?:docs|examples|proto|deploy\/(?:grafana|prometheus))\/|^[A-Z]+\.md$|(?:README\.md|docker-compose\.yml|iceberg\.xml)$/
+
   test('is small and contains only the necessary files', () => {
     // The manual accounts for 0.8 MB, and the connectors and their libraries for 0.7 MB.
     expect(gregor.size).toBeLessThan(4.5 * megabyte)
-    const program = gregor.files.filter(({ path }) => !/^(?:docs\/|examples\/|[A-Z]+\.md$)/.test(path))
+    const program = gregor.files.filter(({ path }) => !manual.test(path))
     expect(program.reduce((sum, { size }) => sum + size, 0)).toBeLessThan(12 * megabyte)
     const names = program.map(({ path }) => path)
     expect(names).toEqual(expect.arrayContaining(['LICENSE', 'package.json', 'dist/licenses.txt']))
     expect(names.filter((name) => !/^(?:LICENSE|package\.json|bin\/.*|dist\/.*)$/.test(name))).toEqual([])
   })
 
-  test('contains every file that its README links to', async () => {
+  test('contains every file that its README and its other pages link to', async () => {
     const installed = join(application, 'node_modules/gregor')
-    const links = (await readFile(join(installed, 'README.md'), 'utf8')).match(/(?<=\]\()(?!\w+:|#)[^)#]+/g)!
-    expect(links).toContain('docs/README.md')
-    expect(links.filter((link) => !existsSync(join(installed, link)))).toEqual([])
+    const pages = gregor.files.map(({ path }) => path).filter((path) => path.endsWith('.md'))
+    expect(pages).toEqual(expect.arrayContaining(['README.md', 'docs/README.md']))
+    const targets: string[] = []
+    for (const page of pages) {
+      const links = (await readFile(join(installed, page), 'utf8')).match(/(?<=\]\()(?!\w+:|#)[^)#\s]+/g) ?? []
+      targets.push(...links.map((link) => join(dirname(page), link)))
+    }
+    expect(targets.filter((target) => !existsSync(join(installed, target)))).toEqual([])
   })
 
   test('installs only a few packages, none of which has an install script', async () => {
