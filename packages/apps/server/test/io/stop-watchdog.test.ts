@@ -19,7 +19,10 @@ afterEach(() => {
   child?.kill('SIGKILL')
 })
 
-async function startWatched(stoppedMs: number, env = process.env): Promise<{ child: ChildProcess; output: () => string }> {
+async function startWatched(
+  stoppedMs: number,
+  env = process.env
+): Promise<{ child: ChildProcess; output: () => string }> {
   const started = spawn(process.execPath, ['--input-type=module', '-e', program(stoppedMs)], { env })
   child = started
   let text = ''
