@@ -28,7 +28,7 @@ function enterNewerTerm(core: Core, message: RaftMessage): boolean {
       // that leader.
       const wantedByLeader = message.type === 'vote' && message.transfer
       if (hasActiveLeader(core) && !wantedByLeader) return false
-      if (message.type === 'vote') becomeFollower(core, message.term, noNode)
+      if (message.type === 'vote') enterCandidatesTerm(core, message.term)
       return true
     }
     case 'preVoteResponse':
@@ -51,6 +51,16 @@ function enterNewerTerm(core: Core, message: RaftMessage): boolean {
     default:
       return unreachable(message)
   }
+}
+
+/**
+ * Without pre-vote, the candidate may have no chance of winning. The election timer then keeps running unless the vote is
+ * granted (Raft Figure 2). Otherwise, a candidate with a short log could keep a better one from campaigning.
+ */
+function enterCandidatesTerm(core: Core, term: number): void {
+  const { electionElapsed, electionTimeout } = core
+  becomeFollower(core, term, noNode)
+  if (!core.config.preVote) Object.assign(core, { electionElapsed, electionTimeout })
 }
 
 /**

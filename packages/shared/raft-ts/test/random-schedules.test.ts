@@ -22,7 +22,7 @@ type Event =
   | { readonly type: 'crash'; readonly who: number; readonly writesKept: number; readonly commitKept: boolean }
   | { readonly type: 'restart'; readonly who: number; readonly keepState: boolean }
   | { readonly type: 'work' | 'workUnwritten' | 'replaceDisk'; readonly side: number; readonly amount: number }
-  | { readonly type: 'elect'; readonly side: number; readonly who: number; readonly amount: number }
+  | { readonly type: 'elect' | 'handOver'; readonly side: number; readonly who: number; readonly amount: number }
 
 const memberCount = 6
 const electionTicks = 5
@@ -47,6 +47,7 @@ const faults: fc.WeightedArbitrary<Event>[] = [
 const works: fc.WeightedArbitrary<Event>[] = [
   { weight: 6, arbitrary: fc.record({ type: is('work', 'workUnwritten'), side, amount: fc.nat(60) }) },
   { weight: 4, arbitrary: fc.record({ type: is('elect'), side, who, amount: fc.nat(40) }) },
+  { weight: 2, arbitrary: fc.record({ type: is('handOver'), side, who, amount: fc.nat(60) }) },
   { weight: 6, arbitrary: fc.record({ type: is('propose'), leader: who, amount }) },
   { weight: 2, arbitrary: fc.record({ type: is('apply'), who, amount }) },
   { weight: 3, arbitrary: fc.record({ type: is('read'), who }) },
@@ -115,7 +116,8 @@ function run(group: SimCluster, event: Event): void {
 
 /**
  * Advances the members on one side of a network partition. With `elect`, one of these members starts an election
- * first. With `replaceDisk`, the operator's steps for replacing a lost disk are performed on that side.
+ * first. With `handOver`, their leader first transfers its leadership to one of them. With `replaceDisk`, the
+ * operator's steps for replacing a lost disk are performed on that side.
  */
 function runOnSide(group: SimCluster, event: Extract<Event, { side: number }>): void {
   const members = group.members.filter((_, position) => (event.side >> position) % 2 === 1)
@@ -124,9 +126,13 @@ function runOnSide(group: SimCluster, event: Extract<Event, { side: number }>): 
     for (const member of members) group.act(member, (node) => node.forgetLeader())
     group.act(candidate, (node) => node.campaign())
   }
+  const findLeader = (): SimNode | undefined => members.find(({ node }) => node?.status().role === 'leader')
+  if (event.type === 'handOver') {
+    const [leader, successor] = [findLeader(), pick(members, event.who)]
+    if (leader && successor) group.act(leader, (node) => void node.transferLeadership(successor.id))
+  }
   for (let count = 0; count < event.amount; count += 1) {
-    const leader =
-      event.type === 'replaceDisk' ? members.find(({ node }) => node?.status().role === 'leader') : undefined
+    const leader = event.type === 'replaceDisk' ? findLeader() : undefined
     if (leader !== undefined) group.replaceDisk(leader)
     if (event.type !== 'workUnwritten') for (const member of members) group.settle(member)
     const within = (id: number): boolean => members.some((member) => member.id === id)

@@ -253,3 +253,17 @@ describe('limits', () => {
     expect(() => new LoneMember({ config })).toThrow(message)
   })
 })
+
+test.each([
+  { candidate: 'a shorter log', lastIndex: 1, ticks: 5 },
+  { candidate: 'the same log', lastIndex: 2, ticks: 9 }
+])('without pre-vote, a member campaigns after $ticks ticks if a candidate has $candidate', ({ lastIndex, ticks }) => {
+  const { node } = new LoneMember({ terms: [1], config: { preVote: false, electionTicks: 5 } })
+  let elapsed = 0
+  while (node.status().role === 'follower' && elapsed < 20) {
+    if (elapsed === 4) node.step({ type: 'vote', from: 2, to: 1, term: 2, lastIndex, lastTerm: 1, transfer: false })
+    node.tick()
+    elapsed += 1
+  }
+  expect(elapsed).toBe(ticks)
+})
