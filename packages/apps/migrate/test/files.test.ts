@@ -1,4 +1,4 @@
-import {
+import fsPromises, {
   appendFile,
   chmod,
   link,
@@ -221,6 +221,15 @@ describe("Gregor's directories", () => {
       )
     expect(await host.refusal()).toContain('There is no space left on the disk')
   })
+})
+
+test('topics that differ only in case are refused if the new directory ignores case', async () => {
+  const twins = ['t', 'T'].flatMap((name) => [kafka.topic(name), kafka.partition(name, [1, 2])])
+  await host.kafka(twins, { logs: { t: { segments }, T: { segments } } })
+  const create = fsPromises.mkdir
+  const folded = (path: unknown): string => String(path).replace(/T-0$/, 't-0')
+  jest.spyOn(fsPromises, 'mkdir').mockImplementation((path, options) => create(folded(path), options))
+  expect(await host.refusal()).toContain('ignores case')
 })
 
 describe('a log directory that is a volume root', () => {

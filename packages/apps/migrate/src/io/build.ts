@@ -153,7 +153,12 @@ async function fillLogs({ path, logs }: DirPlan): Promise<BorrowedSegment[]> {
 
 async function fillLog(kafkaDir: string, { log, files, borrowed }: LogPlan): Promise<BorrowedSegment[]> {
   const [from, to] = [join(kafkaDir, log.name), join(gregorDirectoryOf(kafkaDir), log.name)]
-  await mkdir(to)
+  await mkdir(to).catch((error: unknown) => {
+    if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error
+    refuse(
+      `The disk of ${to} ignores case, and another topic's name differs from ${log.name} only in case. Put ${gregorDirectoryOf(kafkaDir)} on a disk that distinguishes case, and try again`
+    )
+  })
   for (const { name, how } of files) await (how === 'link' ? link : copy)(join(from, name), join(to, name))
   if (borrowed === undefined) return []
   await writeFile(join(to, offsetFileName(log.endOffset!, LOG_SUFFIX)), '', { flag: 'wx' })

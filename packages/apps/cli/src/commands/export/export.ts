@@ -1,3 +1,4 @@
+import { join } from 'node:path'
 import { count, duration, sizeText } from '@gregor/base/format'
 import { Consumer, type FetchPosition, partitionText, selectPartitions, type TopicPartition } from '@gregor/client'
 import { CommandError } from '../../errors.ts'
@@ -62,11 +63,17 @@ async function rangesOf(session: TerminalSession, topic: string, options: Export
 async function prepareDirectory({ fileSystem, folder }: Destination, places: readonly TopicPartition[]): Promise<void> {
   if (places.length === 0) return
   await fileSystem.makeDirectory(folder)
-  const earlier = (await fileSystem.list(folder)).find((name) => places.some((place) => isFileOf(place, name)))
-  if (earlier !== undefined)
+  const { topic } = places[0]!
+  for (const earlier of await fileSystem.list(folder)) {
+    if (!earlier.toLowerCase().startsWith(topic.toLowerCase())) continue
+    // On a disk that ignores case, this export would replace the files of a topic whose name differs only in case.
+    const name = topic + earlier.slice(topic.length)
+    if (!places.some((place) => isFileOf(place, name)) || (await fileSystem.stat(join(folder, name))) === undefined)
+      continue
     throw new CommandError(
       `${folder} contains ${earlier} from an earlier export; use --out to choose another directory`
     )
+  }
 }
 
 async function exportRange(
