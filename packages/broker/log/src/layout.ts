@@ -21,6 +21,8 @@ export const DAMAGE_FILE = 'damaged.txt'
 export const BROKERS_DIRECTORY = 'brokers'
 /** This file in the metadata log directory lists which log dirs have been used and which have been offline. */
 export const DIR_HISTORY_FILE = 'log-dirs-history'
+/** A temporary file in a log dir. It shows whether the disk ignores case. */
+export const CASE_PROBE_FILE = '.Case-Probe'
 /** LevelDB locks this file while a process has the metadata log open. The file is in the metadata log directory. */
 export const METADATA_LOG_LOCK = 'metadata/LOCK'
 
@@ -48,6 +50,8 @@ const LEGAL_TOPIC = /^[a-zA-Z0-9._-]+$/
 const PARTITION_DIRECTORY = /^([a-zA-Z0-9._-]+)-(\d{1,10})$/
 const RENAMED_DIRECTORY = /^.+\.[a-zA-Z0-9_-]+-(delete|stray|damaged)$/
 const FUTURE_DIRECTORY = /^(.+-\d{1,10})\.[a-f0-9]{32}-future$/
+const STRAY_DIRECTORY = /^(.+)\.[a-zA-Z0-9_-]+-stray$/
+const ALIAS_DIRECTORY = /^([a-zA-Z0-9._-]+-\d{1,10})\.([a-f0-9]+)-case$/
 const FILE_NAME_MAX = 255
 /** The length of the unique id in the directory name of a future replica. */
 const FUTURE_ID_LENGTH = 32
@@ -73,11 +77,34 @@ export function deletedDirectory(directory: string, uniqueId: string): string {
 }
 
 /**
- * Returns the new name for a stray directory. Such a directory holds an outdated copy of a log, or the log of an
- * earlier topic with the same name.
+ * Returns the name for a stray directory. Such a directory holds records that the cluster has continued without: the
+ * diverged end of a log, an outdated copy of a log, or a log that the metadata no longer assigns to this broker.
  */
 export function strayDirectory(directory: string, uniqueId: string): string {
   return renamedDirectory(directory, `.${uniqueId}${STRAY_DIRECTORY_SUFFIX}`)
+}
+
+/** Returns the partition directory that a stray directory came from, or undefined for any other directory. */
+export function parseStrayDirectory(name: string): string | undefined {
+  return STRAY_DIRECTORY.exec(name)?.[1]
+}
+
+/**
+ * Returns a name for a partition directory that stays unique if case is ignored, or undefined if that name would be too
+ * long. The suffix has one bit for each character, which is set for a capital letter.
+ */
+export function aliasDirectory(directory: string): string | undefined {
+  const capitals = Array.from(directory).reduceRight((bits, char) => bits * 2n + BigInt(/[A-Z]/.test(char)), 0n)
+  const alias = `${directory}.${capitals.toString(16)}-case`
+  return alias.length > FILE_NAME_MAX ? undefined : alias
+}
+
+/** Returns the partition directory that an alias stands for, or undefined for any other directory. */
+export function parseAliasDirectory(name: string): string | undefined {
+  const match = ALIAS_DIRECTORY.exec(name)
+  if (match === null) return undefined
+  const capitals = BigInt(`0x${match[2]}`)
+  return match[1]!.replaceAll(/./g, (char, at: number) => ((capitals >> BigInt(at)) & 1n ? char.toUpperCase() : char))
 }
 
 /** Returns the new name for a damaged log's directory. The directory is kept until an operator removes it. */

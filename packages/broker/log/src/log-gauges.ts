@@ -34,6 +34,7 @@ export function registerGauges(
   const paths = dirs.map(({ path }) => path)
   const failedLogs = metrics.gauge(logMetrics.failedLogs)
   const withMissingRecords = metrics.gauge(logMetrics.logsWithMissingRecords)
+  const strayLogs = metrics.gauge(logMetrics.strayLogs)
   const dirtiest = metrics.gauge(logMetrics.cleanerDirtiest)
   const cleanerIdle = metrics.gauge(logMetrics.cleanerIdle)
   metrics.onScrape(() => {
@@ -44,6 +45,7 @@ export function registerGauges(
     offlineDirs.set(watch.failures.length)
     failedLogs.set(present.filter((log) => log.failure !== undefined).length + rejected.size)
     withMissingRecords.set(present.filter((log) => log.failure === undefined && log.hasMissingRecords).length)
+    strayLogs.set(dirs.reduce((count, { strays }) => count + strays.all.length, 0))
     const dirtyRatio = present.reduce((most, { compaction }) => Math.max(most, compaction?.dirtyRatio ?? 0), 0)
     dirtiest.set(Math.floor(100 * dirtyRatio))
     cleanerIdle.set(dirs.reduce((longest, { maintenance }) => Math.max(longest, maintenance.cleaner.idleMs), 0))

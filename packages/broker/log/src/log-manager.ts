@@ -12,6 +12,7 @@ import type { LogDir, LogDirContext, LogToOpen } from './dirs/log-dir.ts'
 import { openLogDirs, type OpenedLogDirs } from './dirs/open-log-dirs.ts'
 import { Placement } from './dirs/placement.ts'
 import { CorruptLogError, IncompleteLogError, LogDirOfflineError, LogUnusableError } from './errors.ts'
+import { CaseAliases } from './files/case-aliases.ts'
 import { FilePool } from './files/file-pool.ts'
 import { layerLogDirFiles, type LogDirFiles, NO_SPACE_CODES } from './files/log-dir-files.ts'
 import { fatalFailure } from './files/log-dir-watch.ts'
@@ -36,7 +37,8 @@ import type {
   LogIdentity,
   LogManager,
   OpenLogOptions,
-  PartitionLog
+  PartitionLog,
+  StrayLog
 } from './types.ts'
 
 /** How long `close` waits for disk space or descriptors. Acknowledged records are already durable. */
@@ -48,11 +50,17 @@ const LOG_CONCURRENCY = 64
 /** Locks the log dirs, reads their checkpoints and lists their logs. It does not open any logs. */
 export async function openLogManager(options: LogManagerOptions): Promise<LogManager> {
   const settings = withDefaults(options)
-  const files = layerLogDirFiles(settings)
-  const surveyed = new SurveyedFiles(files.fileSystem, settings.directorySurvey)
+  const aliases = new CaseAliases(settings)
+  const files = layerLogDirFiles({ ...settings, fileSystem: aliases.fileSystem })
+  const survey = settings.directorySurvey
+  const surveyed = new SurveyedFiles(
+    files.fileSystem,
+    survey && { ...survey, read: (paths) => survey.read(paths.map((path) => aliases.onDisk(path))) }
+  )
   const context: ManagerContext = {
     settings,
     services: createServices(settings, { ...files, fileSystem: surveyed.fileSystem }),
+    aliases,
     surveyed,
     watch: files.watch,
     retry: files.retry,
@@ -191,8 +199,14 @@ class FileLogManager implements LogManager {
     return aside
   }
 
-  setAsideStray(topicId: TopicId, partition: PartitionIndex): Promise<string | undefined> {
+  async setAsideStray(topicId: TopicId, partition: PartitionIndex): Promise<string | undefined> {
+    // The newest acknowledged records may be only in the journal.
+    await this.#logs.get(topicId)?.get(partition)?.settle()
     return this.#setAside(topicId, partition, strayDirectory)
+  }
+
+  async strayLogs(): Promise<StrayLog[]> {
+    return (await Promise.all(this.#dirs.map((dir) => dir.strayLogs()))).flat()
   }
 
   async #setAside(

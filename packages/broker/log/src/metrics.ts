@@ -119,6 +119,11 @@ export const logMetrics = defineMetrics({
     type: 'gauge',
     help: 'Number of logs that are in use although one of their segments was found to be missing or unreadable.'
   },
+  strayLogs: {
+    name: 'gregor_log_stray',
+    type: 'gauge',
+    help: 'Number of directories with records that the broker has set aside, for example after an unclean election.'
+  },
   damages: {
     name: 'gregor_log_damaged_batches_total',
     type: 'counter',

@@ -45,6 +45,7 @@ import { bytesBetween } from './read/bytes-between.ts'
 import { findMaxTimestamp, findTimestamp } from './read/find-timestamp.ts'
 import { readFiles } from './read/read-files.ts'
 import { deleteOldSegments } from './remove/retention.ts'
+import { saveTail } from './remove/save-tail.ts'
 import { type CutOptions, resetLog, truncateLog } from './remove/truncate-log.ts'
 import { LogScrub } from './scrub/scrub-log.ts'
 import type { ScrubbedLog } from './scrub/scrubber.ts'
@@ -65,6 +66,7 @@ import type {
   PartitionLog,
   ProducerTransaction,
   ReadOptions,
+  SavedTail,
   TimestampedOffset
 } from './types.ts'
 
@@ -87,6 +89,7 @@ export interface LogHost {
   noteErased(name: string): void
   noteFlush(durationMs: number): void
   noteDamage(): void
+  noteStray(path: string): void
   /** Called when a recovery mark was set or a segment was completed, so that the new recovery point gets saved. */
   noteMark(): void
   noteCleanable(log: FilePartitionLog): void
@@ -392,6 +395,26 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     state.producers.forgetReplicated(offset)
     this.#services.cacheBudget.account(state)
     this.#host.noteHighWatermark()
+  }
+
+  async saveTail(offset: Offset): Promise<SavedTail | undefined> {
+    await this.flush()
+    let saving: Promise<SavedTail | undefined> | undefined
+    const work = async (): Promise<void> => {
+      saving = saveTail(this.#state, this.#services, offset)
+      // Only damage fails the log. After any other error, the log is intact and the caller tries again.
+      await saving.catch((error: unknown) => {
+        if (error instanceof CorruptLogError) throw error
+      })
+    }
+    await this.#files.exclusively(work, { rethrow: true })
+    const saved = await saving
+    if (saved !== undefined) this.#host.noteStray(saved.path)
+    return saved
+  }
+
+  isCompactedPast(offset: Offset): boolean {
+    return this.#compaction?.isPast(offset) === true
   }
 
   async truncateTo(offset: Offset): Promise<void> {

@@ -109,6 +109,24 @@ export interface TimestampedOffset {
   readonly epoch: LeaderEpoch
 }
 
+/** The end of a log that was copied to a stray directory. */
+export interface SavedTail {
+  readonly path: string
+  readonly firstOffset: Offset
+  readonly lastOffset: Offset
+  /** True if the disk had room only for the newest of the requested records. */
+  readonly isPartial: boolean
+}
+
+/** A directory with records that the broker no longer serves. Only an operator removes it. */
+export interface StrayLog {
+  /** `topic-partition` */
+  readonly partition: string
+  readonly path: string
+  /** Absent if the files have not been read yet, or cannot be read. */
+  readonly offsets?: { readonly first: number; readonly last: number }
+}
+
 export interface ActiveProducer {
   readonly producerId: ProducerId
   readonly producerEpoch: ProducerEpoch
@@ -247,6 +265,13 @@ export interface PartitionLog {
 
   /** Raises the high watermark. Only truncation lowers it. */
   setHighWatermark(offset: Offset): void
+  /**
+   * Durably copies the local batches from `offset` onward to a stray directory, and leaves the log unchanged. Resolves
+   * with undefined if there are none. Rejects if the disk has no room even for the last segment.
+   */
+  saveTail(offset: Offset): Promise<SavedTail | undefined>
+  /** Whether compaction may have removed earlier records because of records at or above `offset`. */
+  isCompactedPast(offset: Offset): boolean
   /** Removes everything at and above `offset`. Resolves when that is durable. */
   truncateTo(offset: Offset): Promise<void>
   /** Removes all records and restarts the log at `offset`. Used when the leader has no records before that offset. */
@@ -359,6 +384,8 @@ export interface LogManager {
   setAsideDamaged(topicId: TopicId, partition: PartitionIndex): Promise<string | undefined>
   /** Like `setAsideDamaged`, but for an intact log whose partition is not assigned to this broker. */
   setAsideStray(topicId: TopicId, partition: PartitionIndex): Promise<string | undefined>
+  /** Lists the stray directories that contain records. */
+  strayLogs(): Promise<StrayLog[]>
   /** Describes every log dir, in the order of `log.dirs`. */
   describeDirs(): Promise<LogDirDescription[]>
   /**

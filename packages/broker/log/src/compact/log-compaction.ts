@@ -72,6 +72,10 @@ export class LogCompaction implements CleanableLog {
     })
   }
 
+  isPast(offset: Offset): boolean {
+    return this.#cleanedOffset > offset
+  }
+
   /** Called after the log was truncated to `offset`. */
   async truncateTo(offset: Offset): Promise<void> {
     if (this.#cleanedOffset > offset) await this.#saveCleanedOffset(offset)

@@ -12,6 +12,9 @@ const EXHAUSTED_BYTES = 4 * 1024 * 1024
  */
 const UNMEASURED_SHARE_MAX = 1 / 128
 
+/** The share of the reserve that followers must leave free. */
+const FOLLOWER_RESERVE_SHARE = 1 / 2
+
 export interface DiskSpaceOptions {
   readonly fileSystem: FileSystem
   readonly path: string
@@ -116,7 +119,13 @@ export class DiskSpace {
 
   /** Like `clientRefusal`, but for records that a follower copies. */
   followerRefusal(): string | undefined {
-    return this.#refusalBelow(1 / 2, 'half of the reserve is used up')
+    return this.#refusalBelow(FOLLOWER_RESERVE_SHARE, 'half of the reserve is used up')
+  }
+
+  /** Measures how many more bytes followers may write. */
+  async roomForFollowers(): Promise<number> {
+    const { fileSystem, path, reservedBytes } = this.#options
+    return (await fileSystem.freeBytes(path)) - this.#unwrittenBytes - reservedBytes * FOLLOWER_RESERVE_SHARE
   }
 
   /** Like `clientRefusal`, but for committed offsets, transaction markers and other records of coordinators. */

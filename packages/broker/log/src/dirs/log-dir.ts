@@ -12,6 +12,7 @@ import {
 import { formatCleanShutdown, formatPartitionMetadata } from '../checkpoint.ts'
 import { forEachBounded, Mutex, withinMs } from '../concurrency.ts'
 import { CorruptLogError, type LogDirOfflineError } from '../errors.ts'
+import type { CaseAliases } from '../files/case-aliases.ts'
 import type { LogDirWatch } from '../files/log-dir-watch.ts'
 import type { SurveyedFiles } from '../files/surveyed-files.ts'
 import { FlushScheduler } from '../flush/flush-scheduler.ts'
@@ -32,16 +33,20 @@ import { logMetrics } from '../metrics.ts'
 import { FilePartitionLog, type LogHost } from '../partition-log.ts'
 import { checkComplete } from '../recover/check-complete.ts'
 import { loadLog, type LoadOptions } from '../recover/load-log.ts'
-import type { LogDirDescription, LogIdentity } from '../types.ts'
+import type { LogDirDescription, LogIdentity, StrayLog } from '../types.ts'
 import { BackgroundWork } from './background-work.ts'
 import type { DiskSpace } from './disk-space.ts'
 import type { DirectoryLock } from './locks.ts'
 import { LogDirCheckpoints, type SavedOffsets } from './log-dir-checkpoints.ts'
 import { LogDirMaintenance, type MaintenanceContext } from './log-dir-maintenance.ts'
 import { MissingLogs } from './missing-logs.ts'
+import { StrayLogs } from './stray-logs.ts'
 
 /** How long to wait for a disk to respond to a query. The timeout is needed because the disk may hang. */
 const DESCRIBE_MS = 1000
+
+/** How often the broker checks whether an operator has removed stray directories. */
+const STRAY_CHECK_MS = 30_000
 
 const CLOSE_CONCURRENCY = 16
 
@@ -60,6 +65,7 @@ const PURGE_DELAY_MS = 30_000
 
 /** Shared by all log dirs of a broker. */
 export interface LogDirContext extends MaintenanceContext {
+  readonly aliases: CaseAliases
   readonly surveyed: SurveyedFiles
   readonly watch: LogDirWatch
 }
@@ -112,6 +118,7 @@ export class LogDir implements LogHost {
   readonly writer: FlushScheduler
   readonly maintenance: LogDirMaintenance
   readonly missing: MissingLogs
+  readonly strays: StrayLogs
   readonly #context: LogDirContext
   readonly #background: BackgroundWork
   readonly #checkpoints: LogDirCheckpoints
@@ -145,6 +152,7 @@ export class LogDir implements LogHost {
     this.#unidentified = new Set(Array.from(unopened.keys()).filter((name) => unopened.get(name) === undefined))
     this.#checkpoints = new LogDirCheckpoints({ fileSystem, path, logs: this.#logs, saved })
     this.missing = new MissingLogs(this.#checkpoints, found)
+    this.strays = new StrayLogs(fileSystem, path)
     this.journal = this.#createJournal()
     this.flusher = new FlushScheduler({
       scheduler,
@@ -177,8 +185,9 @@ export class LogDir implements LogHost {
     repeat(settings['log.flush.offset.checkpoint.interval.ms'], async () => {
       if (this.#checkpoints.recoveryPointsChanged) await this.#checkpoints.saveRecoveryPoints()
     })
+    repeat(STRAY_CHECK_MS, () => this.strays.refresh())
     this.maintenance.start(repeat)
-    this.#background.run(() => this.#removeDeleted())
+    this.#background.run(() => this.#handleLeftovers())
   }
 
   /** The reason why the dir is offline, or undefined if it is online. */
@@ -366,6 +375,7 @@ export class LogDir implements LogHost {
     await fileSystem.syncDirectory(this.path)
     const topicId = this.#logs.get(name)?.identity.topicId
     options.onAside?.()
+    this.noteStray(aside)
     const { delayMs } = options
     // Schedule the removal first, because the following steps may need the disk space.
     if (delayMs !== undefined) this.#background.postpone(delayMs, () => this.#removeDirectory(aside))
@@ -453,6 +463,12 @@ export class LogDir implements LogHost {
     const { path, failure, logs } = this
     const { isShort } = this.diskSpace
     return { path, failure, freeBytes, usedBytes: size?.usedBytes, totalBytes: size?.totalBytes, isShort, logs }
+  }
+
+  /** If the disk does not respond in time, returns what was last known. */
+  async strayLogs(): Promise<StrayLog[]> {
+    await withinMs(this.#context.services.scheduler, DESCRIBE_MS, this.strays.refresh())
+    return this.strays.all
   }
 
   /** Called after a disk failure. Immediately marks all logs as failed, and nothing more is written. */
@@ -545,6 +561,10 @@ export class LogDir implements LogHost {
     this.#context.settings.metrics.counter(logMetrics.damages).inc()
   }
 
+  noteStray(path: string): void {
+    this.strays.note([basename(path)])
+  }
+
   noteCleanable(log: FilePartitionLog): void {
     this.maintenance.noteCleanable(log)
   }
@@ -595,11 +615,10 @@ export class LogDir implements LogHost {
     })
   }
 
-  /** Deletes directories that an earlier process had marked for deletion. */
-  async #removeDeleted(): Promise<void> {
-    const { fileSystem } = this.#context.services
-    for (const name of (await fileSystem.list(this.path)).filter(isDeletedDirectory)) {
-      await this.#removeDirectory(join(this.path, name))
-    }
+  /** Notes the stray directories of an earlier process, and deletes the directories that it had marked for deletion. */
+  async #handleLeftovers(): Promise<void> {
+    const names = await this.#context.services.fileSystem.list(this.path)
+    this.strays.note(names)
+    for (const name of names.filter(isDeletedDirectory)) await this.#removeDirectory(join(this.path, name))
   }
 }

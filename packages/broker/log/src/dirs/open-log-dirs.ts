@@ -13,7 +13,6 @@ import {
   HIGH_WATERMARK_FILE,
   LOCK_FILE,
   parseFutureDirectory,
-  parsePartitionDirectory,
   PARTITION_METADATA_FILE
 } from '../layout.ts'
 import type { LogSettings } from '../settings.ts'
@@ -82,7 +81,7 @@ async function findLogDir(path: string, context: LogDirContext): Promise<FoundLo
  * Locks a log dir, reads its checkpoints, lists its partitions, and replays its journal into the logs. The
  * clean-shutdown marker is valid for only one startup, so it is durably removed before anything is appended.
  */
-async function lockAndRead(path: string, { settings, services }: LogDirContext): Promise<FoundLogDir> {
+async function lockAndRead(path: string, { settings, services, aliases }: LogDirContext): Promise<FoundLogDir> {
   const { fileSystem, logger } = services
   await fileSystem.makeDirectory(path)
   const lock = await settings.locks.acquire(path)
@@ -96,7 +95,7 @@ async function lockAndRead(path: string, { settings, services }: LogDirContext):
     const hasCheckpoint = files.includes(HIGH_WATERMARK_FILE)
     const cleanEpoch = await takeCleanMarker(fileSystem, path)
     const saved = await loadSavedOffsets(services, path)
-    const unopened = await listPartitions(fileSystem, path)
+    const unopened = await readTopicIds(fileSystem, path, await aliases.listPartitions(path))
     const futures = await listFutures(fileSystem, path)
     if (cleanEpoch === undefined) await replayJournal(services, { path, partitions: unopened })
     else await removeJournal(fileSystem, path)
@@ -121,8 +120,11 @@ async function takeCleanMarker(fileSystem: FileSystem, directory: string): Promi
   return text === undefined ? undefined : parseCleanShutdown(text)
 }
 
-async function listPartitions(fileSystem: FileSystem, directory: string): Promise<Map<string, string | undefined>> {
-  const names = (await fileSystem.list(directory)).filter((name) => parsePartitionDirectory(name) !== undefined)
+async function readTopicIds(
+  fileSystem: FileSystem,
+  directory: string,
+  names: readonly string[]
+): Promise<Map<string, string | undefined>> {
   const partitions = new Map<string, string | undefined>(names.map((name) => [name, undefined]))
   await forEachBounded(names, METADATA_READS, async (name) => {
     const text = await readText(fileSystem, join(directory, name, PARTITION_METADATA_FILE))
