@@ -4,11 +4,11 @@ import { type ConfigRecord, configRecord } from './records.ts'
 
 /**
  * The state of the last `gregor recover-quorum` is stored as configs of a resource type that earlier versions preserve
- * but ignore. One key holds the index of the recovered snapshot. A second key exists only until the replicas have been
- * compared. The remaining keys are broker ids.
+ * but ignore. Two keys hold the index and the leader epoch of the recovered snapshot. A third key exists only until the
+ * replicas have been compared. The remaining keys are broker ids.
  */
 export const RECOVERY_RESOURCE_TYPE = 1_020
-const keys = { index: 'index', comparing: 'comparing' } as const
+const keys = { index: 'index', epoch: 'epoch', comparing: 'comparing' } as const
 
 /** The state of a broker's disk during the recovery. It becomes 'checked' once the broker applies the recovery. */
 type BrokerState = 'surviving' | 'empty' | 'checked'
@@ -22,14 +22,24 @@ function record(key: string, value: string | undefined): ConfigRecord {
 }
 
 /** Returns the metadata records that describe a new recovery. They replace the records of the previous recovery. */
-export function recoveryRecords(image: Image, index: number): ConfigRecord[] {
+export function recoveryRecords(image: Image, index: number, leaderEpoch: number): ConfigRecord[] {
   const cleared = Array.from(valuesOf(image).keys(), (key) => record(key, undefined))
-  return [...cleared, record(keys.index, String(index)), record(keys.comparing, 'true')]
+  return [
+    ...cleared,
+    record(keys.index, String(index)),
+    record(keys.epoch, String(leaderEpoch)),
+    record(keys.comparing, 'true')
+  ]
 }
 
 /** Returns the index at which the metadata log resumed after the last recovery, or 0 if there has been no recovery. */
 export function recoveryIndex(image: Image): number {
   return Number(valuesOf(image).get(keys.index) ?? 0)
+}
+
+/** Returns the leader epoch at which all partitions resumed after the last recovery, or 0 if it is unknown. */
+export function recoveryEpoch(image: Image): number {
+  return Number(valuesOf(image).get(keys.epoch) ?? 0)
 }
 
 /** Whether the controller is still waiting for the brokers' log end offsets. No leaders are elected during the wait. */

@@ -155,7 +155,7 @@ describe('a missing directory', () => {
   test('is opened as an empty log during a quorum recovery, so that the controller can compare it', async () => {
     const cluster = await stoppedCluster({ minIsr: 1 })
     await lose(cluster.disks.get(1)!)
-    cluster.controller.commit(recoveryRecords(cluster.controller.store, 1))
+    cluster.controller.commit(recoveryRecords(cluster.controller.store, 1, 0))
     await cluster.bootFenced(1)
     await cluster.advance(3_000)
     expect(cluster.log(1).logEndOffset).toBe(0)

@@ -31,7 +31,7 @@ test.each([
 
 test('a quorum that was recovered from a stale copy keeps the objects from terms that it no longer knows about', () => {
   const image = twoTerms()
-  image.replay(1000, recoveryRecords(image, 1000))
+  image.replay(1000, recoveryRecords(image, 1000, 0))
   expect([lineageIn(image, other, 70), lineageIn(image, other, 1001)]).toEqual(['unknown', 'discarded'])
   expect(lineageIn(image, first, 49)).toBe('own')
 })

@@ -18,6 +18,7 @@ import { ReplicaOrder } from './sites/leader-racks.ts'
 import { shareDefault } from './sites/site-configs.ts'
 import type { ControllerState, OperationContext } from './state.ts'
 import { beginTerm } from './tier/tier-changes.ts'
+import { trackUnreconciled } from './unreconciled-replicas.ts'
 
 const changesMinimum = (record: MetadataRecord): boolean =>
   record.type === 'config' && record.key.startsWith('min.insync.')
@@ -64,7 +65,11 @@ export class ControllerCore {
     // Drop stale eligible replicas now. If this operation raises a `min.insync.*` config again, the next tick could not
     // tell that they are stale.
     const stale = this.#eligibleDue && outcome.records.some(changesMinimum) ? dropStaleEligible(this.state) : []
-    const first = [...stale, ...voidedRecoveryPoints(this.state, outcome.records)]
+    const first = [
+      ...stale,
+      ...voidedRecoveryPoints(this.state, outcome.records),
+      ...trackUnreconciled(this.state, outcome.records)
+    ]
     return first.length === 0 ? outcome : { ...outcome, records: [...first, ...outcome.records] }
   }
 

@@ -1,6 +1,6 @@
 import { NO_BROKER, type Logger } from '@gregor/base'
 import type { MetadataDelta, MetadataImage, PartitionImage } from '@gregor/metadata'
-import { electionKind } from './election-kind.ts'
+import { electionKind } from '../core/election-kind.ts'
 
 /** If a batch has more than this many changes of one kind, they are summarized in one line. */
 const LINES_MAX = 20

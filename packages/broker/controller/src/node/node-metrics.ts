@@ -3,7 +3,7 @@ import type { MetadataDelta, MetadataImage } from '@gregor/metadata'
 import type { RaftStatus } from 'raft-ts'
 import type { FailureDetector } from '@gregor/rpc'
 import { controllerMetrics } from '../metrics.ts'
-import { electionKind } from './election-kind.ts'
+import { electionKind } from '../core/election-kind.ts'
 import { keepRaftMetrics } from './raft-metrics.ts'
 import { RecentValues } from './recent.ts'
 

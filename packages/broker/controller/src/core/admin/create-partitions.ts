@@ -1,5 +1,5 @@
-import { err, ok, type Result } from '@gregor/base'
-import { handPlacedRecord, type MetadataRecord, type TopicImage } from '@gregor/metadata'
+import { err, LeaderEpoch, ok, type Result } from '@gregor/base'
+import { handPlacedRecord, type MetadataRecord, recoveryEpoch, type TopicImage } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import type {
   CreatePartitionsRequest,
@@ -57,9 +57,12 @@ function grow(
   if (!replicas.ok) return replicas
   const exceeded = context.allowance?.take({ partitions: replicas.value.length, nowMs: context.nowMs })
   if (exceeded !== undefined) return err(exceeded)
-  const partitions = replicas.value.map((members, index) =>
-    newPartition(state, { topicId: topic.id, partition: first + index, replicas: members }, rules)
-  )
+  // A lost quorum may have added partitions with the same numbers. Their records must not pass for the new ones.
+  const leaderEpoch = LeaderEpoch(recoveryEpoch(state.image))
+  const partitions = replicas.value.map((members, index) => ({
+    ...newPartition(state, { topicId: topic.id, partition: first + index, replicas: members }, rules),
+    leaderEpoch
+  }))
   const created = asPromoted(state, topic, partitions)
   if (requested.assignments === null) return ok(created)
   return ok([...created, handPlacedRecord(topic.id, { first, last: requested.count - 1 }, context.wallMs)])

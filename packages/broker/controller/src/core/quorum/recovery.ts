@@ -9,9 +9,12 @@ import {
   partitionRecord,
   type QuorumMember,
   recoveryRecords,
-  stateSinceRecoveryRecord
+  stateSinceRecoveryRecord,
+  unreconciledBrokers,
+  unreconciledRecord
 } from '@gregor/metadata'
 import { type Entry, type Snapshot, votersOnly } from 'raft-ts'
+import { highestEpochOf } from '../links/mirror-states.ts'
 import { topicRules } from '../topic-rules.ts'
 import type { LogPosition } from './bootstrap.ts'
 import { TERMS_SKIPPED_BY_RECOVERY } from './lost-quorum.ts'
@@ -23,7 +26,7 @@ export interface MetadataCopy extends LogPosition {
 
 /**
  * The lost voters may have assigned numbers that do not appear in any surviving copy, so a recovery advances each
- * counter by a large amount. Epochs have 31 bits, which is enough for 2,000 recoveries.
+ * counter by a large amount. Epochs have 31 bits, which is enough for hundreds of recoveries.
  */
 const skipped = {
   epochs: 1_000_000,
@@ -33,6 +36,8 @@ const skipped = {
 }
 /** A recovery sets the term to the number of seconds since 2020, which fits in DescribeQuorum's 31-bit field. */
 const termZeroMs = Date.UTC(2020, 0)
+/** A clock that is far ahead must not use up the leader epochs. */
+const CLOCK_EPOCH_MAX = 1_500_000_000
 
 /** Replays an entire log, even beyond its commit index, since the lost voters may have committed more entries. */
 export function replayLog(nodeId: BrokerId, snapshot: Snapshot | undefined, entries: readonly Entry[]): MetadataCopy {
@@ -107,10 +112,12 @@ export function recoveredSnapshot(
 ): Snapshot {
   const { self, disks, config, wallMs } = options
   const index = Math.max(copy.index + skipped.entries, Math.floor(wallMs))
-  const term = Math.max(copy.term + skipped.terms, Math.floor((wallMs - termZeroMs) / 1000))
+  const seconds = Math.floor((wallMs - termZeroMs) / 1000)
+  const term = Math.max(copy.term + skipped.terms, seconds)
+  const leaderEpoch = resumingEpoch(copy.image, seconds)
   const image = copy.image.clone()
   const records: MetadataRecord[] = [
-    ...recoveryRecords(image, index),
+    ...recoveryRecords(image, index, leaderEpoch),
     { type: 'quorumMember', member: { ...self, voter: true } },
     { type: 'producerIds', nextProducerId: image.nextProducerId + skipped.producerIds }
   ]
@@ -123,7 +130,12 @@ export function recoveredSnapshot(
   for (const { name, partitions } of image.topics.values()) {
     // If unclean elections are allowed, any replica can become leader, so no last-resort candidates are needed.
     const lastResort = rules(name).unclean ? new Set<BrokerId>() : disks.surviving
-    for (const partition of partitions) records.push(partitionRecord(withoutLeader(partition, lastResort)))
+    for (const partition of partitions) {
+      records.push(
+        partitionRecord({ ...withoutLeader(partition, lastResort), leaderEpoch }),
+        unreconciledRecord(partition, [...unreconciledBrokers(image, partition), ...partition.replicas])
+      )
+    }
   }
   image.replay(index, records)
   const learners = [...image.quorumMembers.keys()].filter((id) => id !== self.nodeId).toSorted((a, b) => a - b)
@@ -132,12 +144,21 @@ export function recoveredSnapshot(
 }
 
 /**
+ * Replicas find where their logs diverge by comparing epochs, so no other history may have used this epoch. The clock
+ * separates two recoveries that start from the same metadata.
+ */
+function resumingEpoch(image: MetadataStore, seconds: number): LeaderEpoch {
+  const highest = [...image.topics.values()].reduce((most, topic) => Math.max(most, highestEpochOf(topic)), 0)
+  return LeaderEpoch(Math.max(highest + skipped.epochs, Math.min(seconds, CLOCK_EPOCH_MAX)))
+}
+
+/**
  * Returns the state of a partition after all brokers have been fenced. The leader is elected after `compareReplicas`
  * has run. An out-of-sync replica in `lastResort` can become leader only after all eligible replicas have registered
  * with empty disks.
  */
 function withoutLeader(partition: PartitionImage, lastResort: ReadonlySet<BrokerId>): PartitionImage {
-  const { replicas, leaderEpoch, partitionEpoch } = partition
+  const { replicas, partitionEpoch } = partition
   const elr = eligibleOf(partition)
   const needsLastResort = elr.length > 0 && !elr.some((id) => lastResort.has(id))
   return {
@@ -146,7 +167,6 @@ function withoutLeader(partition: PartitionImage, lastResort: ReadonlySet<Broker
     isr: [],
     elr: replicas.filter((id) => elr.includes(id)),
     lastKnownElr: needsLastResort ? replicas.filter((id) => lastResort.has(id)) : partition.lastKnownElr,
-    leaderEpoch: LeaderEpoch(leaderEpoch + skipped.epochs),
     partitionEpoch: PartitionEpoch(partitionEpoch + skipped.epochs)
   }
 }
