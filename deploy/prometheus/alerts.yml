@@ -335,6 +335,14 @@ groups:
           description: 'A segment is missing or unreadable. While this replica leads, consumers skip those records or cannot read them.'
           runbook_url: docs/runbooks/records-missing.md
 
+      - alert: GregorStrayRecords
+        expr: gregor_log_stray > 0
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} has set aside records in {{ $value }} directories'
+          description: 'The records may have been acknowledged, but the cluster continued without them. Run gregor doctor to see the partitions, offsets and paths.'
+          runbook_url: docs/runbooks/stray-records.md
+
       - alert: GregorFlushSlow
         expr: histogram_quantile(0.99, rate(gregor_log_flush_seconds_bucket[5m])) > 0.5
         for: 5m

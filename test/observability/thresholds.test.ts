@@ -197,6 +197,9 @@ const cases: Readonly<Partial<Record<ConditionId, Case>>> = {
   'records-missing': {
     at: (n) => [gauge('gregor_log_with_missing_records', n), withVitals({ logsWithMissingRecords: n })]
   },
+  'stray-records': {
+    at: (n) => [gauge('gregor_log_stray', n), withVitals({ strayLogs: { count: n, first: [] } })]
+  },
   'flush-slow': {
     values: [0.49, 0.51],
     at: (seconds) => [

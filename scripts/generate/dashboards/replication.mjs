@@ -117,7 +117,11 @@ export const replication = dashboard({
         `${brokerName} repairs`
       ],
       [`sum by (${brokerLabels}) (${of('gregor_log_failed')})`, `${brokerName} failed logs`],
-      [`sum by (${brokerLabels}) (${of('gregor_log_with_missing_records')})`, `${brokerName} logs with missing records`]
+      [
+        `sum by (${brokerLabels}) (${of('gregor_log_with_missing_records')})`,
+        `${brokerName} logs with missing records`
+      ],
+      [`sum by (${brokerLabels}) (${of('gregor_log_stray')})`, `${brokerName} stray logs`]
     ]),
     graph('Data scanned for corruption', [[rate('gregor_log_scrubbed_bytes_total'), brokerName]], { unit: 'Bps' })
   ]

@@ -12,6 +12,8 @@ import { pageRoutes } from './page-routes.ts'
 import { leaderTiers } from './tier-routes.ts'
 import type { Wiring } from './wiring.ts'
 
+const STRAY_LOGS_LISTED = 10
+
 export const routes = (wiring: Wiring): readonly Route[] => [
   ...pageRoutes,
   ...sessionRoutes,
@@ -33,7 +35,11 @@ async function vitalsOf(wiring: Wiring): Promise<Vitals> {
   const recorder = wiring.recorder()
   recorder.watch()
   const { family } = recorder.metrics
-  const [dirs, migration] = await Promise.all([logs.describeDirs(), summarizeCheck(wiring.metadataDir())])
+  const [dirs, strays, migration] = await Promise.all([
+    logs.describeDirs(),
+    logs.strayLogs(),
+    summarizeCheck(wiring.metadataDir())
+  ])
   const { image } = controller
   return {
     id: nodeId,
@@ -62,6 +68,7 @@ async function vitalsOf(wiring: Wiring): Promise<Vitals> {
     },
     failedLogs: family(logMetrics.failedLogs).value() ?? 0,
     logsWithMissingRecords: family(logMetrics.logsWithMissingRecords).value() ?? 0,
+    strayLogs: { count: strays.length, first: strays.slice(0, STRAY_LOGS_LISTED) },
     commitMs: family(controllerMetrics.commitLatencyAverage).value() ?? 0,
     certificateDays: family(tlsMetrics.daysLeft).values(),
     followerLags: family(replicationMetrics.followerLag).values(),

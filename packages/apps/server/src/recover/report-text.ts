@@ -19,7 +19,7 @@ export function planText({ clusterId, source, nodes, partitionsAtRisk }: Plan): 
     '',
     'What may be lost:',
     `- Metadata changes after entry ${source.index}, if there were any: topics, partitions, configs, users and ACLs. Deleted users and ACLs would reappear. If a log is not in the metadata, the broker renames it to *-stray instead of deleting it.`,
-    '- Records that were stored only on the lost disks. Each partition resumes from the replica with the longest log. Only brokers that are running when this node starts are considered.',
+    '- Records that were stored only on the lost disks. Each partition resumes from the replica with the longest log. Only brokers that are running when this node starts are considered. A broker that returns later saves its additional records in *-stray directories, which `gregor doctor` lists.',
     ...(risks.length > 0 ? risks : ['As of that entry, every partition had an in-sync replica on a surviving node.'])
   ].join('\n')
 }

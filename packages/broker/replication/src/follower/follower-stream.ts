@@ -319,7 +319,7 @@ export class FollowerStream {
 
   #truncate(following: Following, truncation: Truncation | AfterTier | Adoption): void {
     following.phase = 'truncating'
-    truncate(following.partition, truncation, this.#host.context.logger).then(
+    truncate(following.partition, truncation, this.#host.context).then(
       () => {
         following.phase = 'wanted'
         if (this.#followings.get(following.handle) === following) this.#ask(following)

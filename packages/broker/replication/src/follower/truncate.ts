@@ -1,8 +1,10 @@
 import { LeaderEpoch, type Logger, Offset } from '@gregor/base'
 import type { Push } from '@gregor/rpc'
+import type { ReplicationContext } from '../context.ts'
 import type { Truncation } from '../core/divergence.ts'
 import { adoptHistory, type Adoption } from '../mirror/share-history.ts'
 import type { Partition } from '../partition.ts'
+import { saveDiscarded } from './save-discarded.ts'
 
 /** The log starts at `offset`, but the records in the range described by `prefix` exist only in tiered storage. */
 export interface AfterTier {
@@ -15,13 +17,24 @@ export interface AfterTier {
 export function truncate(
   partition: Partition,
   truncation: Truncation | AfterTier | Adoption,
-  logger: Logger
+  context: ReplicationContext
 ): Promise<void> {
-  if (truncation.kind === 'adopt-history') return adoptHistory(partition, truncation, logger)
-  if (truncation.kind === 'after-tier') return restartAfterTier(partition, truncation, logger)
+  if (truncation.kind === 'adopt-history') return adoptHistory(partition, truncation, context)
+  if (truncation.kind === 'after-tier') return restartAfterTier(partition, truncation, context)
   const { kind, offset } = truncation
-  const { name, openLog: log, state } = partition
-  const { logEndOffset, highWatermark } = log
+  const log = partition.openLog
+  const from = kind === 'reset' ? log.localStartOffset : offset
+  // A reset to a later offset also discards committed records, but the leader has deleted those on purpose.
+  const isCommitted = Math.max(from, offset) < log.highWatermark
+  return partition.exclusively(async () => {
+    if (!(await saveDiscarded(context, partition, { from, isCommitted }))) return
+    logTruncation(partition, offset, context.logger)
+    await (kind === 'reset' ? log.resetTo(offset) : log.truncateTo(offset))
+  })
+}
+
+function logTruncation({ name, openLog, state }: Partition, offset: Offset, logger: Logger): void {
+  const { logEndOffset, highWatermark } = openLog
   const fields = { partition: name, leaderEpoch: state.leaderEpoch, to: offset, logEndOffset, highWatermark }
   // These records were lost in an unclean leader election. Consumers may already have read them.
   if (offset < highWatermark) logger.warn(fields, 'Truncating below the high watermark')
@@ -31,21 +44,26 @@ export function truncate(
       fields,
       "Restarting the log at the leader's log start offset, because the follower has fallen behind it"
     )
-  return partition.exclusively(() => (kind === 'reset' ? log.resetTo(offset) : log.truncateTo(offset)))
 }
 
-function restartAfterTier(partition: Partition, { offset, prefix }: AfterTier, logger: Logger): Promise<void> {
+function restartAfterTier(
+  partition: Partition,
+  { offset, prefix }: AfterTier,
+  context: ReplicationContext
+): Promise<void> {
   const endOffset = Offset(prefix.endOffset)
   const epochs = prefix.epochs.map(({ epoch, startOffset }) => ({
     epoch: LeaderEpoch(epoch),
     startOffset: Offset(startOffset)
   }))
   const producerSnapshot = Buffer.from(prefix.producerSnapshot)
-  logger.info(
+  context.logger.info(
     { partition: partition.name, logStartOffset: offset, from: endOffset },
     'Copying only the records that are not in tiered storage'
   )
-  return partition.exclusively(() =>
-    partition.openLog.tier.restartAfter({ endOffset, epochs, producerSnapshot }, offset)
-  )
+  const log = partition.openLog
+  return partition.exclusively(async () => {
+    if (!(await saveDiscarded(context, partition, { from: log.localStartOffset }))) return
+    await log.tier.restartAfter({ endOffset, epochs, producerSnapshot }, offset)
+  })
 }

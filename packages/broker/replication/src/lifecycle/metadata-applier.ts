@@ -161,8 +161,10 @@ export class MetadataApplier {
     const { context, partitions, logs, lifecycle } = this.#ports
     const strays: LogIdentity[] = []
     const mayBeForgotten = isUncheckedSinceRecovery(context.image, context.self.brokerId)
+    const hosted = new Set(Array.from(partitions.all(), ({ name }) => name))
     for (const found of logs.found) {
-      if (partitions.get(found.topicId, found.partition) !== undefined) continue
+      // If the directory belongs to another topic with the same name, opening the log renames it.
+      if (hosted.has(`${found.topic}-${found.partition}`)) continue
       const elsewhere = context.image.partition(found.topicId, found.partition)
       if (mayBeForgotten) lifecycle.setAsideForgotten(found)
       else if (elsewhere === undefined) strays.push(found)

@@ -8,7 +8,7 @@ import {
   type LogManager,
   type PartitionLog
 } from '@gregor/log'
-import { isUncheckedSinceRecovery, type PartitionImage } from '@gregor/metadata'
+import { isUncheckedSinceRecovery, type PartitionImage, unreconciledBrokers } from '@gregor/metadata'
 import { isRegistered, type ReplicationContext } from '../context.ts'
 import type { HostedPartitions } from '../hosted-partitions.ts'
 import type { LeaderStreams } from '../leader/leader-streams.ts'
@@ -103,12 +103,13 @@ export class PartitionLifecycle implements PartitionHost {
 
   /** Removes the log of a partition that moved to other brokers while this broker was down. */
   removeMoved({ topic, partition, topicId }: LogIdentity): void {
+    if (this.#mayHaveLostRecords({ topicId, partition })) return this.setAsideForgotten({ topic, partition, topicId })
     const name = `${topic}-${partition}`
     this.#context.logger.info({ partition: name }, 'Removing a replica that has moved to another broker')
     this.#noteDeletion(name, this.#deleteLog({ name, topicId, partition }))
   }
 
-  /** Renames the directory of a log that is no longer assigned to this broker after a quorum recovery. */
+  /** Renames the directory of a log that is no longer assigned to this broker, but may have the only copy of records. */
   setAsideForgotten({ topic, partition, topicId }: LogIdentity): void {
     const name = `${topic}-${partition}`
     this.#noteDeletion(name, this.#setAsideForgotten({ name, topicId, partition }))
@@ -338,10 +339,16 @@ export class PartitionLifecycle implements PartitionHost {
 
   async #delete(partition: Partition): Promise<void> {
     const { name, topicId, index, busy } = partition
-    const mayBeForgotten = isUncheckedSinceRecovery(this.#context.image, this.#context.self.brokerId)
+    const mayBeForgotten = this.#mayHaveLostRecords({ topicId, partition: index })
     await Promise.allSettled([busy ?? Promise.resolve()])
     const log = { name, topicId, partition: index }
     await (mayBeForgotten ? this.#setAsideForgotten(log) : this.#deleteLog(log))
+  }
+
+  /** Whether the cluster may have continued without some acknowledged records of a local log. */
+  #mayHaveLostRecords(log: Omit<DeletedLog, 'name'>): boolean {
+    const { image, self } = this.#context
+    return isUncheckedSinceRecovery(image, self.brokerId) || unreconciledBrokers(image, log).includes(self.brokerId)
   }
 
   async #setAsideForgotten({ name, topicId, partition }: DeletedLog): Promise<void> {
@@ -351,10 +358,10 @@ export class PartitionLifecycle implements PartitionHost {
       if (directory === undefined) return
       logger.warn(
         { partition: name, topicId, folder: directory },
-        'After the quorum recovery, this partition is no longer assigned to this broker. Its log was renamed and is not served: read it with `gregor log dump`, and delete it when it is no longer needed'
+        'After a quorum recovery or an unclean election, this partition is no longer assigned to this broker. Its log may have acknowledged records that the cluster lacks, so it was renamed instead of deleted. See docs/runbooks/stray-records.md'
       )
     } catch (error) {
-      logger.error({ partition: name, topicId, error }, 'Cannot rename a log that the recovered metadata does not list')
+      logger.error({ partition: name, topicId, error }, 'Cannot rename a log that is no longer assigned to this broker')
     }
   }
 

@@ -1,6 +1,8 @@
-import { LeaderEpoch, type Logger, Offset } from '@gregor/base'
+import { LeaderEpoch, Offset } from '@gregor/base'
 import { formatMirrorHistory, parseMirrorHistory, type PartitionLog } from '@gregor/log'
 import type { Push } from '@gregor/rpc'
+import type { ReplicationContext } from '../context.ts'
+import { saveDiscarded } from '../follower/save-discarded.ts'
 import type { Partition } from '../partition.ts'
 import { commonEnd } from './terms.ts'
 
@@ -21,7 +23,11 @@ export function historyToSend({ mirror }: PartitionLog): SentHistory {
  * Removes the records that the leader does not have, and then stores the leader's history. If the broker crashes between
  * the two steps, its old history still describes the remaining records.
  */
-export function adoptHistory(partition: Partition, { offset, sent }: Adoption, logger: Logger): Promise<void> {
+export function adoptHistory(
+  partition: Partition,
+  { offset, sent }: Adoption,
+  context: ReplicationContext
+): Promise<void> {
   const history = parseMirrorHistory(sent.history)
   if (history === undefined) return Promise.reject(new Error("the leader's mirror history is damaged"))
   const epochs = sent.epochs.map((one) => ({ epoch: LeaderEpoch(one.epoch), startOffset: Offset(one.startOffset) }))
@@ -30,9 +36,10 @@ export function adoptHistory(partition: Partition, { offset, sent }: Adoption, l
   const end = Offset(Math.min(commonEnd(log.mirror, { history, epochs }), logEndOffset))
   if (end < logEndOffset) {
     const fields = { partition: partition.name, to: end, logEndOffset, highWatermark }
-    logger.info(fields, 'Truncating to the offset where the mirror diverges from the leader')
+    context.logger.info(fields, 'Truncating to the offset where the mirror diverges from the leader')
   }
   return partition.exclusively(async () => {
+    if (!(await saveDiscarded(context, partition, { from: end }))) return
     await (end < logEndOffset && end <= log.localStartOffset ? log.resetTo(offset) : truncateWithEpochs(log, end))
     await log.mirror.saveHistory(history)
   })

@@ -1,6 +1,6 @@
 export interface Condition {
   readonly severity: 'critical' | 'warning' | 'info'
-  /** A 'problem' makes `gregor doctor` exit with code 1. 'remark' is for conditions caused by load or past events. */
+  /** A 'problem' makes the cluster unhealthy. 'remark' is for conditions caused by load or past events. */
   readonly level: 'problem' | 'remark'
   /** A description of the circumstances in which the condition holds. `{}` is a placeholder for the threshold. */
   readonly when: string
@@ -104,6 +104,7 @@ export const conditions = {
   'transaction-hangs': remarkAlert('warning', 'A transaction has been open for {} minutes or is orphaned.', 15),
   'log-failed': remarkAlert('warning', 'A broker cannot use one of its logs.'),
   'records-missing': remarkAlert('warning', 'A segment of a log that is in use is missing or unreadable.'),
+  'stray-records': remarkAlert('warning', 'A broker has set aside records that may have been acknowledged.'),
   'under-replicated': problemAlert('warning', 'A partition has a replica that is out of sync.'),
   'one-site-in-sync': see(
     'under-replicated',

@@ -15,6 +15,7 @@ import { checkPartitions, checkTopicAccess, missingCoordinators } from './check-
 import { checkQueues } from './check-queues.ts'
 import { checkQuorum } from './check-quorum.ts'
 import { checkSites } from './check-sites.ts'
+import { checkStrayLogs } from './check-stray-logs.ts'
 import { checkStreams } from './check-streams.ts'
 import { checkTier } from './check-tier.ts'
 import { conditions, runbookOf } from './conditions.ts'
@@ -48,13 +49,14 @@ const checks: Readonly<Record<string, (facts: Facts) => CheckResult | undefined>
   groups: checkGroups,
   streams: checkStreams,
   offsets: checkOffsets,
+  records: checkStrayLogs,
   transactions: checkTransactions,
   migration: checkMigration
 }
 
 /**
- * `doctor` fails if any of these checks is incomplete, because scripts treat exit code 0 as permission to stop the next
- * broker.
+ * The cluster is not `healthy` if any of these checks is incomplete, because scripts treat that field as permission to
+ * stop the next broker.
  */
 const requiredChecks = new Set(['brokers', 'quorum', 'partitions'])
 

@@ -103,6 +103,8 @@ export interface BrokerVitals extends BrokerStatus, RecentHistory {
   readonly memory: { readonly residentBytes: number; readonly limitBytes: number }
   readonly failedLogs: number
   readonly logsWithMissingRecords: number
+  /** Absent if the broker runs 0.3.0. */
+  readonly strayLogs?: StrayLogFacts | undefined
   /** The average time to commit a metadata change. */
   readonly commitMs: number
   readonly followerLags: readonly (readonly [follower: string, records: number])[]
@@ -116,6 +118,18 @@ export interface BrokerVitals extends BrokerStatus, RecentHistory {
   readonly brokersWithoutBucket: readonly number[]
   /** Absent unless the broker was migrated from Kafka. */
   readonly migration?: MigrationFacts | undefined
+}
+
+/** The directories with records that a broker has set aside. */
+export interface StrayLogFacts {
+  readonly count: number
+  /** A few of them, without the topics that the caller may not describe. */
+  readonly first: readonly {
+    /** `topic-partition` */
+    readonly partition: string
+    readonly path: string
+    readonly offsets?: { readonly first: number; readonly last: number }
+  }[]
 }
 
 /** Contains only counts, because the differences name topics and groups that the caller may not be allowed to see. */

@@ -54,8 +54,13 @@ function denial({ caller }: HttpRequest) {
 export async function internalFacts(request: HttpRequest): Promise<InternalFacts> {
   const { node, caller } = request
   const [vitals, ofClients] = await Promise.all([node.part(clusterVitals).read(), clientFacts(node, caller)])
+  const maySee = ({ partition }: { readonly partition: string }): boolean =>
+    caller.may(permissions.topic.describe, partition.replace(/-\d+$/, ''))
   // These fields contain the names of topics and groups that the caller may not be allowed to see.
-  const value = vitals.map(({ stalls: _stalls, retentionUsed: _retention, tier: _tier, ...rest }) => rest)
+  const value = vitals.map(({ stalls: _stalls, retentionUsed: _retention, tier: _tier, strayLogs, ...rest }) => ({
+    ...rest,
+    strayLogs: strayLogs && { ...strayLogs, first: strayLogs.first.filter(maySee) }
+  }))
   const topics = [...node.metadata.image.topics.values()]
   const hasForbiddenTopics = topics.some(({ name }) => !caller.may(permissions.topic.describe, name))
   return { vitals: denial(request) ?? { value }, ...ofClients, hasForbiddenTopics }

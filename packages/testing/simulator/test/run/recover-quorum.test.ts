@@ -1,53 +1,10 @@
 // Tests recovering the quorum from a single lagging node while the other nodes are down. Those nodes later return with
 // their old disks.
-import { BrokerId, silentLogger } from '@gregor/base'
-import { parseBrokerConfig } from '@gregor/config'
-import { planRecovery } from '@gregor/controller'
 import { CreatePartitionsApi } from '@gregor/protocol/messages/create-partitions'
-import { CreateTopicsApi } from '@gregor/protocol/messages/create-topics'
 import { DeleteTopicsApi } from '@gregor/protocol/messages/delete-topics'
-import { type PeerConnection, PeerError, type Peers } from '@gregor/rpc'
 import { expect, test } from '@jest/globals'
+import { allVote, createOn, recover } from '../support/quorum-recovery.ts'
 import { Stage } from '../support/stage.ts'
-
-const unreachable: Peers = {
-  connect: (address) =>
-    ({
-      address,
-      call: () => Promise.reject(new PeerError('broken', 'down')),
-      close: () => {}
-    }) as unknown as PeerConnection
-}
-
-async function recover({ cluster }: Stage): Promise<void> {
-  const { raft } = cluster.node(1).storage
-  const plan = await planRecovery({
-    nodeId: BrokerId(1),
-    stored: raft.content,
-    address: { host: 'node1', port: 9093 },
-    configured: [],
-    bootstrapServers: [],
-    createPeers: () => unreachable,
-    config: parseBrokerConfig(new Map([['node.id', '1']])).config,
-    wallMs: cluster.clock.wallMs(),
-    logger: silentLogger
-  })
-  if (!plan.ok) throw new Error(plan.error)
-  const { origin, snapshot, hardState } = plan.value.write
-  raft.put({ origin, snapshot, hardState, entries: [] }, true)
-}
-
-async function createOn(stage: Stage, name: string, brokerIds: number[]): Promise<void> {
-  const topic = {
-    name,
-    numPartitions: -1,
-    replicationFactor: -1,
-    assignments: [{ partitionIndex: 0, brokerIds }],
-    configs: []
-  }
-  const response = await stage.ask(CreateTopicsApi, { topics: [topic], timeoutMs: 10_000 }, { node: 2 })
-  expect(response!.topics[0]!.errorCode).toBe(0)
-}
 
 const stateOf = (stage: Stage, topic: string) => stage.node(2).controller.image.topicByName(topic)!.partitions[0]!
 
@@ -70,10 +27,6 @@ async function survivorBehind(): Promise<Stage> {
   for (const topic of ['orders', 'orders', 'forgotten']) expect(await stage.produce(topic, { node: 2 })).toBe(0)
   return stage
 }
-
-const allVote = ({ cluster }: Stage): boolean =>
-  cluster.isSettled() &&
-  cluster.nodes.every(({ running }) => running!.controller.quorumStatus!.confState.voters.length === 3)
 
 test.each(['were stopped', 'kept running'])(
   'if the other nodes %s, quorum recovery keeps their records, logs and epochs',
