@@ -61,11 +61,11 @@ async function expectAgreement(problems: readonly string[]): Promise<readonly Ch
   const compare = async () => {
     const { code, stdout } = await run(bin, ['doctor', '--json', ...bootstrap()], { timeoutMs: 60_000 })
     const overview = await get<OverviewResponse>('/console/api/overview')
-    const report = JSON.parse(stdout) as { checks: Check[]; complete: boolean }
+    const report = JSON.parse(stdout) as { checks: Check[] }
     const found = comparable(findingsOf(report))
     expect(found.filter(({ level }) => level === 'problem').map(({ id }) => id)).toEqual(problems.toSorted())
     expect(comparable([...overview.problems, ...overview.remarks])).toEqual(found)
-    expect(code).toBe(problems.length === 0 && report.complete ? 0 : 1)
+    expect(code).toBe(problems.length === 0 ? 0 : 1)
     return report.checks
   }
   return until(

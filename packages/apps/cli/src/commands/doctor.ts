@@ -7,12 +7,8 @@ import type { Report } from '../report.ts'
 const PROBE_SHARE = 0.3
 
 export async function doctor(session: Session, { timeout }: { readonly timeout: number }): Promise<Report> {
-  return doctorReport(await examine(session, Math.max(1000, Math.round(timeout * 1000 * PROBE_SHARE))))
-}
-
-/** Health that could not be checked does not count as success. */
-export function doctorReport(json: Awaited<ReturnType<typeof examine>>): Report {
-  return { json, text: `cluster ${json.clusterId}\n${checksText(json.checks)}`, healthy: json.healthy && json.complete }
+  const json = await examine(session, Math.max(1000, Math.round(timeout * 1000 * PROBE_SHARE)))
+  return { json, text: `cluster ${json.clusterId}\n${checksText(json.checks)}`, healthy: json.healthy }
 }
 
 function labelOf(finding: HealthFinding): string {

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { evaluate } from '@gregor/admin/health'
 import { facts, withBroker, withPartition, withVitals } from '../../../../clients/admin/test/health/support.ts'
-import { checksText, doctorReport } from '../../src/commands/doctor.ts'
+import { checksText } from '../../src/commands/doctor.ts'
 
 const linesFor = (change: Parameters<typeof facts>[0]): string[] =>
   checksText(evaluate(facts(change)))
@@ -45,12 +45,6 @@ test('the last line does not report a healthy cluster if a check is incomplete o
   expect(linesFor(withVitals({ failedLogs: 1 })).at(-1)).toBe(
     '1 warning found. Start here: broker 1 cannot use 1 of its logs.'
   )
-})
-
-test('the command succeeds only if the cluster is healthy and every check is complete', () => {
-  const succeeds = (healthy: boolean, complete: boolean) =>
-    doctorReport({ clusterId: 'c', healthy, complete, findings: [], checks: [], brokers: [] }).healthy
-  expect([succeeds(true, true), succeeds(true, false), succeeds(false, true)]).toEqual([true, false, false])
 })
 
 test('records that a broker has set aside are listed with their offsets and their path', () => {

@@ -29,7 +29,7 @@ const commandIntroduction = `\`gregor\` runs brokers and administers clusters. I
 - A duration has a unit: \`500ms\`, \`30s\`, \`5min\`, \`1h30m\` or \`7d\`. Config values also accept durations and sizes, as in \`retention.ms=7d\` and \`retention.bytes=10GiB\`. \`GB\` is 1000³ bytes and \`GiB\` is 1024³ bytes. Ambiguous config values, such as \`3m\` or \`10G\`, are rejected.
 - \`--command-config <file>\` names a file with Kafka client settings for TLS, such as \`security.protocol\` and \`ssl.truststore.location\`. \`GREGOR_COMMAND_CONFIG\` sets it for all commands. [Security](../operate/security.md) has an example.
 - \`--json\` prints one JSON document with stable field names. \`gregor consume\` prints one document per line.
-- The exit code is 0 for success, 1 for a failure, and 2 for an invalid command line. The commands \`why\`, \`doctor\`, \`schemas check\` and \`log dump\` also exit with 1 when they find a problem, and \`doctor\` also when a check is incomplete. The command \`brokers drain\` exits with 1 if it stops before the broker is empty.
+- The exit code is 0 for success, 1 for a failure, and 2 for an invalid command line. The commands \`why\`, \`doctor\`, \`schemas check\` and \`log dump\` also exit with 1 when they find a problem. The command \`brokers drain\` exits with 1 if it stops before the broker is empty.
 - An error is printed to stderr as one line, which says what happened and what to do next.`
 
 export async function referencePages(): Promise<ReferencePage[]> {
@@ -105,7 +105,7 @@ export async function referencePages(): Promise<ReferencePage[]> {
 
 const healthIntroduction = `\`gregor doctor\`, \`GET /admin/v1/health\` and the console's overview report these conditions. The alerts in \`deploy/prometheus/alerts.yml\` use the same thresholds, but have their own \`for\` durations.
 
-- \`gregor doctor\` exits with 1 if a finding has the level \`problem\`, or if a check is incomplete (\`not-checked\`). Conditions that are based on load or on past events have the level \`remark\`.
+- Only a finding with the level \`problem\` makes \`gregor doctor\` exit with 1. Conditions that are based on load or on past events have the level \`remark\`.
 - A finding that another finding explains is listed below its cause. For example, a dead broker explains the partitions that lack its replicas.
 - A finding is pending until it is known to have lasted for the time in the table, or until it has a consequence. In the console, a finding appears as a remark if it is pending or has the severity \`info\`.
 - A check whose data cannot be collected reports \`not-checked\`. If the check is \`brokers\`, \`quorum\` or \`partitions\`, this finding has the level \`problem\`.`
