@@ -1,11 +1,15 @@
 import { Bench } from 'tinybench'
 import { LeaderEpoch } from '../../packages/shared/base/dist/index.js'
 import {
+  buildRecordBatch,
+  CompressionCodec,
   crc32c,
   decodeRequestBody,
   decodeRequestHeader,
   encodeRequest,
-  encodeResponse
+  encodeResponse,
+  prepareBatch,
+  prepareZstd
 } from '../../packages/shared/protocol/dist/index.js'
 import { FetchApi } from '../../packages/shared/protocol/dist/messages/fetch.js'
 import { ProduceApi } from '../../packages/shared/protocol/dist/messages/produce.js'
@@ -22,6 +26,7 @@ export async function runMicro() {
   const { records } = batchOf(100)
   const bench = new Bench({ time: 600, warmupTime: 200 })
   bench.add('CRC-32C of 16 KiB', () => crc32c(records))
+  await addChecks(bench)
   addProtocol(bench, records)
   addPushes(bench, records)
   const log = await openLog()
@@ -33,6 +38,24 @@ export async function runMicro() {
     await log.close()
   }
   return Object.fromEntries(bench.tasks.map(({ name, result }) => [name, rounded(result.latency.p50 * 1000)]))
+}
+
+/** The records are JSON of 100 bytes, which the codecs compress to between a fourth and a sixth. */
+async function addChecks(bench) {
+  await prepareZstd()
+  const rules = { needsKeys: false, timestamps: undefined, compression: undefined }
+  const order = (index) => {
+    const id = Math.imul(index + 1, 0x9e3779b1) >>> 0
+    const fields = { order: id % 1e7, customer: `c${id % 99_991}`, status: 'shipped', price: id % 9973, note: 'thanks' }
+    return { key: null, value: Buffer.from(JSON.stringify(fields).padEnd(100)), timestamp: index >> 6 }
+  }
+  for (const [size, length] of Object.entries({ '16 KiB': 149, '1 MB': 9000 })) {
+    const records = Array.from({ length }, (_, index) => order(index))
+    for (const [name, compression] of Object.entries(CompressionCodec)) {
+      const batch = buildRecordBatch({ records, compression })
+      bench.add(`check ${size} of records, ${name.toLowerCase()}`, () => prepareBatch(batch, rules, 1 << 20))
+    }
+  }
 }
 
 function addProtocol(bench, records) {

@@ -6,6 +6,7 @@ import {
   type ShortageRetry,
   type TopicId
 } from '@gregor/base'
+import { QuickPreparer } from './append/quick-preparer.ts'
 import { BackgroundWork } from './dirs/background-work.ts'
 import { isBetterCopy, isSameLog } from './dirs/log-copies.ts'
 import type { LogDir, LogDirContext, LogToOpen } from './dirs/log-dir.ts'
@@ -498,6 +499,7 @@ function createServices(settings: LogSettings, { fileSystem, dirOf, retry, impat
       dirs: settings.directories.length
     }),
     leaderWrites: new WriteLoad(),
+    quickPreparer: new QuickPreparer(clock),
     indexMemory: new IndexMemory(settings.indexBytesMax),
     cacheBudget: new CacheBudget({ bytesMax: settings.cacheBytesMax, bytesMaxPerLog: settings.cacheBytesMaxPerLog }),
     openCompactionPass: settings.openCompactionPass,

@@ -1,4 +1,5 @@
 import type { Clock, FileSystem, LeaderEpoch, Logger, Offset, Random, Scheduler, SparseMap } from '@gregor/base'
+import type { QuickPreparer } from './append/quick-preparer.ts'
 import type { OpenCompactionPass } from './compact/compaction-pass.ts'
 import type { DiskSpace } from './dirs/disk-space.ts'
 import type { FilePool } from './files/file-pool.ts'
@@ -33,6 +34,7 @@ export interface LogServices {
   readonly indexMemory: IndexMemory
   readonly cacheBudget: CacheBudget
   readonly leaderWrites: WriteLoad
+  readonly quickPreparer: QuickPreparer
   /** Leaders reject appends when the unwritten bytes of a log dir exceed this limit. */
   readonly unwrittenBytesMax: number
   readonly isInternalTopic: (topic: string) => boolean

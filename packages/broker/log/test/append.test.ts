@@ -3,6 +3,8 @@ import { TimestampMs } from '@gregor/base'
 import {
   BATCH,
   buildEndTransactionBatch,
+  buildRecordBatch,
+  CompressionCodec,
   computeCrc,
   ErrorCode,
   leaderEpochOf,
@@ -25,7 +27,25 @@ function codeOf(result: ReturnType<PartitionLog['appendAsLeader']>): number {
   return result.ok ? ErrorCode.NONE : result.error.code
 }
 
+function withCrc(batch: Buffer): Buffer {
+  batch.writeUInt32BE(computeCrc(batch), BATCH.CRC)
+  return batch
+}
+
 describe('a leader', () => {
+  test.each([CompressionCodec.NONE, CompressionCodec.GZIP])(
+    'corrects a largest timestamp that is too low, so that a lookup by time finds the record (codec %i)',
+    async (compression) => {
+      const log = await newLog()
+      const records = [1000, 9000, 5000].map((timestamp) => ({ key: null, value: null, timestamp }))
+      const batch = buildRecordBatch({ records, compression })
+      batch.writeBigInt64BE(5000n, BATCH.MAX_TIMESTAMP)
+      expect(codeOf(log.appendAsLeader(withCrc(batch), client))).toBe(ErrorCode.NONE)
+      await flushed(log)
+      expect(await log.offsetForTimestamp(TimestampMs(6000), at(3))).toMatchObject({ offset: 1, timestampMs: 9000 })
+    }
+  )
+
   test('writes the offsets and its epoch into the batch', async () => {
     const log = await newLog()
     append(log, ['a', 'b'], { inEpoch: 3 })
@@ -100,6 +120,7 @@ describe('a leader', () => {
       batchOf(['a'], { timestamp: 1_699_999_999_989 }),
       'INVALID_TIMESTAMP'
     ],
+    ['a wrong offset delta', {}, withCrc(flipped(batchOf(['a']), BATCH.RECORDS + 3)), 'INVALID_RECORD'],
     ['a control batch', {}, batchOf(['a'], { control: true }), 'INVALID_RECORD'],
     ['a flipped bit', {}, flipped(batchOf(['abcdef']), 66), 'CORRUPT_MESSAGE'],
     ['half a batch', {}, batchOf(['abcdef']).subarray(0, 65), 'INVALID_RECORD'],

@@ -84,6 +84,11 @@ export class BufferPool {
     return this.#idleBytes
   }
 
+  /** Counts a short-lived buffer from elsewhere as record traffic, which is what paces the garbage collector. */
+  noteUnpooled(bytes: number): void {
+    this.onTake?.(bytes)
+  }
+
   take(bytesMin: number): Lease {
     const size = sizeClassOf(bytesMin)
     this.onTake?.(size)

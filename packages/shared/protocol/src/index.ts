@@ -15,7 +15,13 @@ export { firstRecordFrom, firstTimestampFrom } from './records/first-record.ts'
 export { HTTP_MEMBER_CLIENT_PREFIX, readTimeHeader } from './records/job-conventions.ts'
 export { keepRecords, type SkimmedRecords, skimRecords, visitRecords } from './records/keep-records.ts'
 export * from './records/layout.ts'
-export { type BatchCompression, type BatchRules, prepareBatch } from './records/prepare-batch.ts'
+export {
+  type BatchCompression,
+  type BatchRules,
+  prepareBatch,
+  prepareBatchQuickly,
+  storedBatchRules
+} from './records/prepare-batch.ts'
 export { openBatch, openRecords, recordsOf } from './records/read.ts'
 export type { KafkaRecord, NewRecord, RecordHeader } from './records/record.ts'
 export { headerOf, type SkimmedRecord, skimRecord } from './records/skim-record.ts'

@@ -1,4 +1,4 @@
-import { asError, type Result, ShortageRetry, silentLogger } from '@gregor/base'
+import { asError, ok, type Result, ShortageRetry, silentLogger } from '@gregor/base'
 import type { BatchRules, RecordsFault } from '@gregor/protocol'
 import { nodeClock, nodeScheduler } from './node-ports.ts'
 import { workerFile, WorkerThread } from './worker-thread.ts'
@@ -8,7 +8,8 @@ export interface PreparationTask {
   readonly rules: BatchRules
   readonly unpackedBytesMax: number
 }
-export type PreparedBatch = Result<Uint8Array<ArrayBuffer>, RecordsFault>
+/** The value is undefined if the batch is unchanged. */
+export type PreparedBatch = Result<Uint8Array<ArrayBuffer> | undefined, RecordsFault>
 
 interface Job extends Omit<PreparationTask, 'batch'> {
   readonly batch: Buffer
@@ -67,7 +68,7 @@ export class BatchPreparer {
     }
     try {
       const prepared = await this.#retry.run('thread', attempt)
-      resolve(prepared.ok ? { ok: true, value: Buffer.from(prepared.value.buffer) } : prepared)
+      resolve(prepared.ok ? ok(prepared.value === undefined ? batch : Buffer.from(prepared.value.buffer)) : prepared)
     } catch (error) {
       reject(asError(error))
     }

@@ -1,10 +1,10 @@
-import { getHeapStatistics, setFlagsFromString } from 'node:v8'
-import { runInNewContext } from 'node:vm'
+import { getHeapStatistics } from 'node:v8'
 import { bufferPool, type FileSystem, untilNextTick } from '@gregor/base'
 import { releaseFreeMemory } from '@gregor/log'
 import { CollectionPacer } from '../node/collection-pacer.ts'
 import { TrimPacer } from '../node/trim-pacer.ts'
 import { YoungPacer } from '../node/young-pacer.ts'
+import { garbageCollector } from './garbage-collector.ts'
 import { nodeClock } from './node-ports.ts'
 
 /** How often buffer memory is checked. The longer interval applies while usage is low. */
@@ -66,20 +66,6 @@ export function collectingAfterReads(fileSystem: FileSystem): FileSystem {
       return { ...file, read }
     }
   }
-}
-
-type Collect = (options?: { readonly type: 'minor' }) => void
-
-let exposed: Collect | undefined
-
-export const garbageCollector = (): Collect => (exposed ??= exposeCollector())
-
-function exposeCollector(): Collect {
-  setFlagsFromString('--expose-gc')
-  const collect = runInNewContext('gc') as Collect
-  // Reset the flag, because it affects the whole process, and the broker may be embedded in an application.
-  setFlagsFromString('--no-expose-gc')
-  return collect
 }
 
 /** Returns the memory used by this process's buffers and their associated native memory. */

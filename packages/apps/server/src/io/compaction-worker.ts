@@ -3,8 +3,8 @@ import { parentPort } from 'node:worker_threads'
 import { ok, type Result } from '@gregor/base'
 import { type CleanedBatches, CompactionPass, type DamagedAt } from '@gregor/log'
 import { prepareZstd } from '@gregor/protocol'
-import { garbageCollector } from './collect-garbage.ts'
 import type { CompactionReply, CompactionTask } from './compaction-thread.ts'
+import { garbageCollector } from './garbage-collector.ts'
 
 /** The worker of `CompactionThread`. It handles one message at a time and responds in order. */
 const port = parentPort!

@@ -3,7 +3,15 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { afterAll, describe, expect, test } from '@jest/globals'
-import { type BatchRules, buildRecordBatch, CompressionCodec, ErrorCode, prepareBatch } from '@gregor/protocol'
+import {
+  BATCH,
+  type BatchRules,
+  buildRecordBatch,
+  CompressionCodec,
+  computeCrc,
+  ErrorCode,
+  prepareBatch
+} from '@gregor/protocol'
 import { BatchPreparer } from '../../src/io/batch-preparer.ts'
 
 /** Worker threads can run only compiled code. */
@@ -39,6 +47,18 @@ describe('the batch preparer thread', () => {
     )
     expect(prepared).toEqual(batches.map(() => true))
     expect(order).toEqual([...order].sort((one, other) => one - other))
+  })
+
+  test('returns the given buffer if nothing changes, and a corrected copy otherwise', async () => {
+    const rules = { ...gzip, compression: undefined }
+    const batch = batchOf('a', 5000)
+    const unchanged = await preparer.prepare(batch, rules, unpackedBytesMax)
+    expect(unchanged.ok && unchanged.value === batch).toBe(true)
+    const low = Buffer.from(batch)
+    low.writeBigInt64BE(0n, BATCH.MAX_TIMESTAMP)
+    low.writeUInt32BE(computeCrc(low), BATCH.CRC)
+    const corrected = await preparer.prepare(low, rules, unpackedBytesMax)
+    expect(corrected.ok && corrected.value.equals(batch)).toBe(true)
   })
 
   test('initializes its own zstd codec', async () => {

@@ -55,10 +55,9 @@ const HINTS_VERSION = 10
  * Produce: v3-13, advertised from 0
  *
  * Behavior:
- * - Batches are validated by their headers, appended unchanged, and acknowledged according to `acks`. Each partition
- *   takes exactly one batch of magic 2. Records are decoded only where the topic's config requires it. An invalid batch
- *   is rejected entirely, and the response lists the offending records: those without a key in a compacted topic, or
- *   with a timestamp out of bounds.
+ * - Batches are validated record by record, appended, and acknowledged according to `acks`. Each partition takes
+ *   exactly one batch of magic 2. A wrong largest timestamp in the header is corrected. An invalid batch is rejected
+ *   entirely, and the response lists the records without a key in a compacted topic, or with a timestamp out of bounds.
  * - If a topic sets its own compression.type, batches with other codecs are recompressed. Later batches for the same
  *   partition wait for the recompression, to preserve order.
  * - Each partition has its own result: some may be appended and others rejected.

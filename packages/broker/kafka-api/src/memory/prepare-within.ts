@@ -1,4 +1,4 @@
-import type { Result } from '@gregor/base'
+import { type Result, Semaphore } from '@gregor/base'
 import { type BatchRules, ErrorCode, type RecordsFault } from '@gregor/protocol'
 import type { PrepareBatch } from '@gregor/replication'
 import type { MemoryPool } from './memory-pool.ts'
@@ -14,20 +14,25 @@ export type PrepareBatchInWorker = (
 export const SMALL_BYTES = 4 * 1024 * 1024
 
 /**
- * Limits the decompressed size of a batch to half of the request pool. The other half is kept for the recompressed
- * batch. A large batch takes the entire pool while it is being decompressed, so other requests have to wait.
+ * Limits the decompressed size of a batch to half of the request pool, which a large batch takes while it is being
+ * checked. Large batches take turns, so that other requests keep the other half, and a small batch waits for at most one
+ * large one.
  */
 export function prepareWithin(requests: MemoryPool, prepare: PrepareBatchInWorker): PrepareBatch {
+  const bytesMax = Math.floor(requests.bytesMax / 2)
+  const turns = new Semaphore(1)
   return async (batch, rules) => {
     if (batch.length <= SMALL_BYTES) {
       const prepared = await prepare(batch, rules, SMALL_BYTES)
       if (prepared.ok || prepared.error.code !== ErrorCode.MESSAGE_TOO_LARGE) return prepared
     }
-    requests.take(requests.bytesMax)
-    try {
-      return await prepare(batch, rules, Math.floor(requests.bytesMax / 2))
-    } finally {
-      requests.release(requests.bytesMax)
-    }
+    return turns.run(async () => {
+      requests.take(bytesMax)
+      try {
+        return await prepare(batch, rules, bytesMax)
+      } finally {
+        requests.release(bytesMax)
+      }
+    })
   }
 }

@@ -31,9 +31,15 @@ test('a large batch counts against the request pool only while it is being decom
   const { requests, prepare, tries } = setUp(10 * SMALL_BYTES)
   expect(await prepare(Buffer.alloc(10), rules)).toMatchObject({ ok: true })
   expect(await prepare(Buffer.alloc(SMALL_BYTES + 1), rules)).toMatchObject({ ok: true })
-  const open = { bound: poolBytes / 2, used: poolBytes }
+  const open = { bound: poolBytes / 2, used: poolBytes / 2 }
   expect(tries).toEqual([{ bound: SMALL_BYTES, used: 0 }, open, open])
   expect(requests.usedBytes).toBe(0)
+})
+
+test('concurrent large batches take turns, and leave half of the pool to other requests', async () => {
+  const { prepare, tries } = setUp(10 * SMALL_BYTES)
+  await Promise.all([1, 2, 3].map(() => prepare(Buffer.alloc(SMALL_BYTES + 1), rules)))
+  expect(tries.map(({ used }) => used)).toEqual([poolBytes / 2, poolBytes / 2, poolBytes / 2])
 })
 
 test('a batch that exceeds the memory limit is rejected', async () => {

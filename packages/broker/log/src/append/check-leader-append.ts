@@ -13,11 +13,13 @@ import type { ProducerBatch } from '../producers/producer-entry.ts'
 import { lossOffsetOf } from '../mirror/history.ts'
 import { producedBatch, readEndMarker } from '../producers/track-producer.ts'
 import type { AppendRefusal, LeaderAppendOptions } from '../types.ts'
-import { batchRules, prepareQuickly } from './batch-rules.ts'
+import { batchRules } from './batch-rules.ts'
 import { checkWritable } from './check-writable.ts'
 
+const NOT_PREPARED = 'the batch must be inspected before it is appended; try again'
+
 export interface CheckedBatches {
-  /** The client's batches. They are modified only if the log config requires it. */
+  /** The client's batches. Only a wrong largest timestamp has been corrected. */
   readonly records: Buffer
   readonly headers: readonly BatchHeader[]
   /** Set if the client resent a batch that the log already has. */
@@ -48,11 +50,11 @@ function checkClientBatch(
   const checked = validateProduceBatch(records, { batchBytesMax: config['max.message.bytes'] })
   if (!checked.ok) return checked
   const header = checked.value
-  const rules = options.preparedFor === config ? undefined : batchRules(header, config, services.clock.wallMs())
-  if (rules !== undefined) {
-    const prepared = prepareQuickly(records, header, rules)
+  if (options.preparedFor !== config) {
+    const rules = batchRules(header, config, services.clock.wallMs())
+    const prepared = services.quickPreparer.prepare(records, rules)
+    if (prepared === undefined) return err({ code: ErrorCode.KAFKA_STORAGE_ERROR, message: NOT_PREPARED, rules })
     if (!prepared.ok) return prepared
-    return checkClientBatch(state, services, prepared.value, { ...options, preparedFor: config })
   }
   if (header.producerId >= 0) {
     const known = state.producers.check(

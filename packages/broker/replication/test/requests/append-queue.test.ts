@@ -140,6 +140,17 @@ describe('while a batch is being recompressed', () => {
   })
 })
 
+test('at the defaults, a large compressed batch is checked in the thread, and keeps its place', async () => {
+  const { cluster, tasks } = await start()
+  const large = cluster.append(1, ['x'.repeat(300_000)], { batch: { compression: CompressionCodec.GZIP } })
+  const small = cluster.append(1, ['a'])
+  await cluster.settle()
+  expect([large.outcome, small.outcome]).toEqual([undefined, undefined])
+  tasks.shift()!.finish()
+  await cluster.settle()
+  expect([large, small].map(({ outcome }) => outcome?.baseOffset)).toEqual([0, 1])
+})
+
 test('invalid records are reported, and none of the batch is appended', async () => {
   const { cluster, tasks } = await start()
   await setLogConfig(cluster, { 'cleanup.policy': ['compact'] })

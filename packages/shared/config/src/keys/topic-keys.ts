@@ -187,7 +187,7 @@ export const topicKeys = configKeys({
     min: 1,
     max: 2_147_483_639,
     brokerDefault: 'max.decompressed.message.bytes',
-    doc: 'The maximum size of one record in a compressed batch, after decompression. With a value below the default, the leader decompresses every compressed batch to check it. Records that are already stored are not affected.'
+    doc: 'The maximum size of one record in a compressed batch, after decompression. The size of the whole batch is limited by gregor.memory.max.bytes. Records that are already stored are not affected.'
   }),
   'max.message.bytes': intKey({
     defaultValue: 1_048_588,

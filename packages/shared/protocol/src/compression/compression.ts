@@ -1,10 +1,10 @@
 import { unreachable } from '@gregor/base'
 import { CompressionCodec } from './codec.ts'
 import { tooLarge } from './faults.ts'
-import { gzipCompress, gzipDecompress } from './gzip.ts'
-import { lz4Compress, lz4Decompress } from './lz4.ts'
+import { gzipCompress, gzipDecompress, gzipDecompressStrictly } from './gzip.ts'
+import { lz4Compress, lz4Decompress, lz4DecompressStrictly } from './lz4.ts'
 import { snappyCompress, snappyDecompress } from './snappy.ts'
-import { zstdCompress, zstdDecompress } from './zstd.ts'
+import { zstdCompress, zstdDecompress, zstdDecompressStrictly } from './zstd.ts'
 
 /** Uses the format of Kafka's Java producer. `level` is codec-specific; undefined selects the default. */
 export function compress(codec: CompressionCodec, data: Buffer, level?: number): Buffer {
@@ -41,6 +41,28 @@ export function decompress(codec: CompressionCodec, data: Buffer, bytesMax: numb
       return lz4Decompress(data, bytesMax)
     case CompressionCodec.ZSTD:
       return zstdDecompress(data, bytesMax)
+    default:
+      return unreachable(codec)
+  }
+}
+
+/**
+ * Like `decompress`, but returns the content only if the data has the form that every Kafka client reads in the same
+ * way. Returns undefined if it has another form, such as several frames, that `decompress` may still be able to read.
+ * Uncompressed data has no limit, because it needs no further memory.
+ */
+export function decompressStrictly(codec: CompressionCodec, data: Buffer, bytesMax: number): Buffer | undefined {
+  switch (codec) {
+    case CompressionCodec.NONE:
+      return data
+    case CompressionCodec.GZIP:
+      return gzipDecompressStrictly(data, bytesMax)
+    case CompressionCodec.SNAPPY:
+      return snappyDecompress(data, bytesMax)
+    case CompressionCodec.LZ4:
+      return lz4DecompressStrictly(data, bytesMax)
+    case CompressionCodec.ZSTD:
+      return zstdDecompressStrictly(data, bytesMax)
     default:
       return unreachable(codec)
   }

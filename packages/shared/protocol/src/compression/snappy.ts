@@ -43,9 +43,11 @@ function decompressFramed(data: Buffer, bytesMax: number): Buffer {
 
 /** A raw block starts with its uncompressed length. Check the length before the library allocates that many bytes. */
 function decompressBlock(block: Buffer, bytesLeft: number, bytesMax: number): Buffer {
-  if (uncompressedLength(block) > bytesLeft) throw tooLarge('snappy', bytesMax)
+  const bytes = uncompressedLength(block)
+  if (bytes > bytesLeft) throw tooLarge('snappy', bytesMax)
   try {
-    return uncompressSync(block, { asBuffer: true }) as Buffer
+    // The library's own buffers are freed only in a later turn of the event loop, so small ones are cheaper to copy.
+    return uncompressSync(block, { asBuffer: true, copyOutputData: bytes <= BLOCK_BYTES }) as Buffer
   } catch (cause) {
     throw corrupt('snappy', 'block cannot be decompressed', cause)
   }

@@ -12,6 +12,8 @@ export interface ZstdFrame {
   readonly contentBytes: number | undefined
   /** An upper bound on the content size, derived from the blocks. */
   readonly contentBytesMax: number
+  /** The memory that a streaming decoder needs for the frame. */
+  readonly windowBytes: number
 }
 
 /** Returns the frames in `data`, excluding skippable frames. */
@@ -22,6 +24,7 @@ export function zstdFrames(data: Buffer): ZstdFrame[] {
     const magic = uint(data, at, 4)
     if ((magic & 0xfffffff0) >>> 0 === SKIPPABLE_MAGIC) {
       at += 8 + uint(data, at + 4, 4)
+      if (at > data.length) throw corrupt('zstd', 'frame is truncated')
       continue
     }
     if (magic !== FRAME_MAGIC) throw corrupt('zstd', `no frame at byte ${at}`)
@@ -44,7 +47,7 @@ function outline(data: Buffer, start: number): ZstdFrame {
   const blocks = outlineBlocks(data, contentSizeAt + contentSizeBytes, Math.min(windowBytes, BLOCK_BYTES_MAX))
   const end = blocks.end + (descriptor & 0x04 ? 4 : 0)
   if (end > data.length) throw corrupt('zstd', 'frame is truncated')
-  return { start, end, contentBytes, contentBytesMax: blocks.contentBytesMax }
+  return { start, end, contentBytes, contentBytesMax: blocks.contentBytesMax, windowBytes }
 }
 
 function contentSize(data: Buffer, at: number, bytes: number): number | undefined {

@@ -1,12 +1,13 @@
 import type * as Wasm from '@bokuweb/zstd-wasm'
 import * as zlib from 'node:zlib'
-import { corrupt, isBeyondOutputMax, tooLarge } from './faults.ts'
-import { zstdFrames } from './zstd-frames.ts'
+import { corrupt, tooLarge } from './faults.ts'
+import { oneBuffer, takeOutput, type ZlibOutput } from './zlib-output.ts'
+import { type ZstdFrame, zstdFrames } from './zstd-frames.ts'
 
 /** The zstd functions in node:zlib, which were added in Node 22.15. */
 interface ZstdOfNode {
   zstdCompressSync(data: Uint8Array, options: { params: Record<number, number> }): Buffer
-  zstdDecompressSync(data: Uint8Array, options: { maxOutputLength: number }): Buffer
+  zstdDecompressSync(data: Uint8Array, options: { maxOutputLength: number; info: true }): ZlibOutput
 }
 
 type ZstdOfWasm = typeof Wasm
@@ -14,6 +15,13 @@ type ZstdOfWasm = typeof Wasm
 /** ZSTD_c_compressionLevel and ZSTD_CLEVEL_DEFAULT from zstd.h. */
 const LEVEL_PARAMETER = 100
 const LEVEL_DEFAULT = 3
+
+/** The largest window that decoders accept by default (ZSTD_WINDOWLOG_LIMIT_DEFAULT). */
+const WINDOW_BYTES_MAX = 2 ** 27
+/** Producers send one frame. Every frame takes time to set up, however small it is. */
+const FRAMES_MAX = 1000
+/** Below this size, a frame's blocks give only a poor estimate of the size of its content. */
+const ESTIMATED_BYTES_MIN = 512 * 1024
 
 const node: ZstdOfNode | undefined = 'zstdDecompressSync' in zlib ? (zlib as unknown as ZstdOfNode) : undefined
 let wasm: ZstdOfWasm | undefined
@@ -41,33 +49,37 @@ export function zstdDecompress(data: Buffer, bytesMax: number): Buffer {
   const parts: Buffer[] = []
   let bytesLeft = bytesMax
   for (const frame of zstdFrames(data)) {
-    const { start, end, contentBytes, contentBytesMax } = frame
-    if (contentBytes !== undefined && contentBytes > bytesLeft) throw tooLarge('zstd', bytesMax)
-    const part = decompressFrame(data.subarray(start, end), {
-      capacity: contentBytes ?? Math.min(contentBytesMax, bytesLeft),
-      cut: contentBytes === undefined && contentBytesMax > bytesLeft,
-      bytesMax
-    })
+    const part = decompressFrame(data, frame, bytesLeft, bytesMax)
     parts.push(part)
     bytesLeft -= part.length
   }
   return parts.length === 1 ? parts[0]! : Buffer.concat(parts)
 }
 
-interface Bounds {
-  /** The size of the buffer for the decompressed content. */
-  readonly capacity: number
-  /** True if the buffer may be too small for the frame's content. */
-  readonly cut: boolean
-  readonly bytesMax: number
+/** Returns undefined unless the data is exactly one frame, because some consumers read only the first. */
+export function zstdDecompressStrictly(data: Buffer, bytesMax: number): Buffer | undefined {
+  const frames = zstdFrames(data)
+  if (frames.length > FRAMES_MAX) throw corrupt('zstd', `there are more than ${FRAMES_MAX} frames`)
+  if (frames.some(({ contentBytes = 0 }) => contentBytes > bytesMax)) throw tooLarge('zstd', bytesMax)
+  if (frames.some(({ windowBytes }) => windowBytes > WINDOW_BYTES_MAX))
+    throw corrupt('zstd', `a frame needs a window of more than ${WINDOW_BYTES_MAX} bytes`)
+  const [first] = frames
+  return first?.start === 0 && first.end === data.length ? decompressFrame(data, first, bytesMax, bytesMax) : undefined
 }
 
-function decompressFrame(frame: Buffer, { capacity, cut, bytesMax }: Bounds): Buffer {
+function decompressFrame(data: Buffer, frame: ZstdFrame, bytesLeft: number, bytesMax: number): Buffer {
+  const { start, end, contentBytes, contentBytesMax } = frame
+  if (contentBytes !== undefined && contentBytes > bytesLeft) throw tooLarge('zstd', bytesMax)
+  const capacity = Math.max(contentBytes ?? Math.min(contentBytesMax, bytesLeft), 1)
+  const bytes = data.subarray(start, end)
   try {
-    if (node) return node.zstdDecompressSync(frame, { maxOutputLength: Math.max(capacity, 1) })
-    return view(loadedWasm().decompress(frame, { defaultHeapSize: Math.max(capacity, 1) }))
+    if (!node) return view(loadedWasm().decompress(bytes, { defaultHeapSize: capacity }))
+    const isSized = contentBytes !== undefined || capacity >= ESTIMATED_BYTES_MIN
+    const options = isSized ? oneBuffer(capacity) : { maxOutputLength: capacity }
+    return takeOutput(node.zstdDecompressSync(bytes, { ...options, info: true }))
   } catch (cause) {
-    if (cut || isBeyondOutputMax(cause)) throw tooLarge('zstd', bytesMax)
+    const mayNotFit = contentBytes === undefined && contentBytesMax > bytesLeft
+    if (mayNotFit) throw tooLarge('zstd', bytesMax)
     throw corrupt('zstd', 'frame cannot be decompressed', cause)
   }
 }

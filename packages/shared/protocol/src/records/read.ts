@@ -18,7 +18,7 @@ import { readVarint, readVarlong } from './varint.ts'
 
 /**
  * Yields the records of the batch at `at`, decompressing them if necessary. Use this only for tools, compaction,
- * conversions and the replay of internal topics. The normal produce and fetch paths never decode records. Throws a
+ * conversions and the replay of internal topics. The produce and fetch paths never build such objects. Throws a
  * ProtocolError with CORRUPT_MESSAGE if the batch is invalid, or with MESSAGE_TOO_LARGE if it decompresses to more than
  * `decompressedBytesMax`.
  */

@@ -23,16 +23,27 @@ interface TimestampRules {
 const NAMED_MAX = 1000
 
 const NO_TIMESTAMP = -1
+const TIMESTAMP_MAX = Number.MAX_SAFE_INTEGER
 
 /** Collects the record errors of one batch for the ProduceResponse (KIP-467). */
 export class RecordErrors {
+  /** `check` finds nothing wrong with a record within these bounds, so the caller can skip it. */
+  readonly needsKeys: boolean
+  readonly bytesMax: number
+  readonly earliest: number
+  readonly latest: number
   readonly #rules: RecordRules
   readonly #named: RecordError[] = []
   #count = 0
   #timestampError: string | undefined
 
   constructor(rules: RecordRules) {
+    const { needsKeys, timestamps, recordBytesMax = Infinity } = rules
     this.#rules = rules
+    this.needsKeys = needsKeys
+    this.bytesMax = recordBytesMax
+    this.earliest = Math.max(timestamps ? timestamps.nowMs - timestamps.beforeMaxMs : -Infinity, -TIMESTAMP_MAX)
+    this.latest = Math.min(timestamps ? timestamps.nowMs + timestamps.afterMaxMs : Infinity, TIMESTAMP_MAX)
   }
 
   check(batchIndex: number, hasKey: boolean, timestamp: number, bytes: number): void {
@@ -42,7 +53,7 @@ export class RecordErrors {
       return this.#add(batchIndex, `The record is ${bytes} bytes after decompression, but ${limit}`)
     }
     if (needsKeys && !hasKey) return this.#add(batchIndex, 'The record has no key, but a compacted topic requires one')
-    if (timestamps === undefined || timestamp === NO_TIMESTAMP) return
+    if (timestamp === NO_TIMESTAMP) return
     const message = timestampError(timestamp, timestamps)
     if (message === undefined) return
     this.#timestampError ??= message
@@ -67,7 +78,9 @@ export class RecordErrors {
   }
 }
 
-function timestampError(timestamp: number, rules: TimestampRules): string | undefined {
+function timestampError(timestamp: number, rules: TimestampRules | undefined): string | undefined {
+  if (Math.abs(timestamp) > TIMESTAMP_MAX) return 'A timestamp is beyond 2^53 ms'
+  if (rules === undefined) return undefined
   const aheadMs = timestamp - rules.nowMs
   if (aheadMs > rules.afterMaxMs) {
     return `Timestamp ${timestamp} is ${aheadMs} ms in the future; message.timestamp.after.max.ms is ${rules.afterMaxMs}`

@@ -41,7 +41,7 @@ const ZSTD_VERSION_MIN = 7
 
 /**
  * Checks that a client sent exactly one batch for a partition, and that the batch has a valid header and a matching
- * CRC. The records themselves are not inspected.
+ * CRC. `prepareBatch` checks the records.
  */
 export function validateProduceBatch(records: Buffer | null, limits: ProduceLimits): Checked {
   if (records === null || records.length === 0) {

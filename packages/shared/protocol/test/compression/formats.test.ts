@@ -79,7 +79,9 @@ describe('zstd', () => {
     const size = 100_000
     const block = (size << 3) | 0b011
     const frame = Buffer.from([0x28, 0xb5, 0x2f, 0xfd, 0x00, 0x58, block & 255, (block >> 8) & 255, block >> 16, 0x61])
-    expect(zstdFrames(frame)).toEqual([{ start: 0, end: 10, contentBytes: undefined, contentBytesMax: size }])
+    expect(zstdFrames(frame)).toEqual([
+      { start: 0, end: 10, contentBytes: undefined, contentBytesMax: size, windowBytes: 2 << 20 }
+    ])
     expect(zstdDecompress(frame, size)).toEqual(Buffer.alloc(size, 'a'))
     expect(() => zstdDecompress(frame, size - 1)).toThrow(/more than 99999/)
   })

@@ -1,16 +1,25 @@
+import { readFileSync } from 'node:fs'
+import { gunzipSync, gzipSync } from 'node:zlib'
 import { describe, expect, test } from '@jest/globals'
 import * as fc from 'fast-check'
+import { compressFrameSync, decompressFrameSync } from 'lz4-napi'
+import { compressSync } from 'snappy'
 import { CompressionCodec } from '../../src/compression/codec.ts'
 import { compress } from '../../src/compression/compression.ts'
 import { prepareZstd } from '../../src/compression/zstd.ts'
 import { ErrorCode } from '../../src/errors.ts'
-import { computeCrc, hasValidCrc, readBatchHeader } from '../../src/records/batch.ts'
-import { buildRecordBatch, type NewBatch } from '../../src/records/build.ts'
+import { batchesOf, computeCrc, hasValidCrc, readBatchHeader } from '../../src/records/batch.ts'
+import { buildEmptyBatch, buildRecordBatch, type NewBatch } from '../../src/records/build.ts'
 import { BATCH, BATCH_HEADER_BYTES, BATCH_OVERHEAD_BYTES } from '../../src/records/layout.ts'
-import { type BatchRules, prepareBatch } from '../../src/records/prepare-batch.ts'
+import {
+  type BatchRules,
+  prepareBatch,
+  prepareBatchQuickly,
+  storedBatchRules
+} from '../../src/records/prepare-batch.ts'
 import { recordsOf } from '../../src/records/read.ts'
 import type { NewRecord } from '../../src/records/record.ts'
-import { putVarint } from '../../src/records/varint.ts'
+import { largestTimestampOf } from '../support/record-format.ts'
 
 await prepareZstd()
 
@@ -42,14 +51,23 @@ function refused(batch: Buffer, rules: Partial<BatchRules>) {
 
 const recordsIn = (batch: Buffer) => [...recordsOf(batch, { decompressedBytesMax: unpackedBytesMax })]
 
+type Shape = { readonly count: number; readonly compression: CompressionCodec }
+
 /** Wraps raw record bytes in a batch, even if they are invalid. */
-function around(records: Buffer, batch: { readonly count: number; readonly compression: CompressionCodec }): Buffer {
-  const header = build({ records: [record('a')], compression: batch.compression }).subarray(0, BATCH_HEADER_BYTES)
-  const whole = Buffer.concat([header, compress(batch.compression, records)])
+const around = (records: Buffer, shape: Shape): Buffer => wrap(compress(shape.compression, records), shape)
+
+function wrap(packed: Buffer, { count, compression }: Shape): Buffer {
+  const header = build({ records: [record('a')], compression }).subarray(0, BATCH_HEADER_BYTES)
+  const whole = Buffer.concat([header, packed])
   whole.writeInt32BE(whole.length - BATCH_OVERHEAD_BYTES, BATCH.LENGTH)
-  whole.writeInt32BE(batch.count, BATCH.COUNT)
-  whole.writeInt32BE(batch.count - 1, BATCH.LAST_OFFSET_DELTA)
+  whole.writeInt32BE(count, BATCH.COUNT)
+  whole.writeInt32BE(count - 1, BATCH.LAST_OFFSET_DELTA)
   return withCrc(whole)
+}
+
+function withMaxTimestamp(batch: Buffer, timestamp: number): Buffer {
+  batch.writeBigInt64BE(BigInt(timestamp), BATCH.MAX_TIMESTAMP)
+  return withCrc(batch)
 }
 
 function withCrc(batch: Buffer): Buffer {
@@ -116,19 +134,133 @@ describe('records', () => {
     expect(message).toContain('2999 more')
   })
 
-  test('records are renumbered if the client numbered them incorrectly', () => {
-    const batch = build({ records: three.map((each, index) => ({ ...each, offsetDelta: index * 300 })) })
-    batch.writeInt32BE(2, BATCH.LAST_OFFSET_DELTA)
-    const stored = prepared(withCrc(batch), {})
-    expect(hasValidCrc(stored)).toBe(true)
-    expect(recordsIn(stored)).toEqual(recordsIn(build({})))
+  describe.each(codecs)('%s', (_name, compression) => {
+    test.each([[[0, 1, 5]], [[0, 0, 0]], [[1, 0, 2]], [[1, 2, 3]], [[-1, 1, 2]]])(
+      'the offset deltas %j are rejected',
+      (deltas) => {
+        const records = three.map((each, index) => ({ ...each, offsetDelta: deltas[index]! }))
+        const batch = build({ records, compression })
+        batch.writeInt32BE(2, BATCH.LAST_OFFSET_DELTA)
+        expect(refused(withCrc(batch), {})).toMatchObject({
+          code: ErrorCode.INVALID_RECORD,
+          message: expect.stringMatching(/record \d has a wrong offset delta/)
+        })
+      }
+    )
+
+    test.each([-1, nowMs + 6, nowMs + 8])('a largest timestamp of %i is corrected', (declared) => {
+      const stored = prepared(withMaxTimestamp(build({ compression }), declared), {})
+      expect(stored.equals(build({ compression }))).toBe(true)
+    })
   })
 
-  test('the maximum timestamp is taken from the records', () => {
-    const batch = build({})
-    batch.writeInt32BE(0, BATCH.MAX_TIMESTAMP + 4)
-    const stored = prepared(withCrc(batch), {})
-    expect(stored.equals(build({}))).toBe(true)
+  test('a timestamp beyond 2^53 is rejected, even if the header hides it', () => {
+    const batch = build({ records: [record('a', 0), record('b', Number.MAX_SAFE_INTEGER)] })
+    batch.writeBigInt64BE(1n, BATCH.BASE_TIMESTAMP)
+    expect(refused(withCrc(batch), {})).toMatchObject({ code: ErrorCode.INVALID_TIMESTAMP, records: [1] })
+  })
+})
+
+describe.each(['java', 'librdkafka'])('the batches of %s', (client) => {
+  test.each(['none', 'gzip', 'snappy', 'lz4', 'zstd'])('are accepted unchanged (%s)', (codec) => {
+    const segment = readFileSync(new URL(`../fixtures/segments/${client}-${codec}.log`, import.meta.url))
+    const batches = Array.from(batchesOf(segment), ({ position: at, sizeBytes }) =>
+      segment.subarray(at, at + sizeBytes)
+    )
+    expect(Buffer.concat(batches.map((batch) => prepared(batch, {}))).equals(segment)).toBe(true)
+  })
+})
+
+describe('a stored batch', () => {
+  const gaps = three.map((each, index) => ({ ...each, offsetDelta: 2 * index + 1 }))
+
+  test.each([
+    ['gaps', build({ records: gaps })],
+    ['no records', buildEmptyBatch({})],
+    ['a delete horizon', build({ deleteHorizon: nowMs + 1e10 })],
+    ['an append time before its records', build({ logAppendTime: 5 })],
+    ['a largest timestamp that is too high', withMaxTimestamp(build({}), nowMs + 8)]
+  ])('may have %s', (_what, batch) => {
+    expect(prepared(batch, storedBatchRules).equals(batch)).toBe(true)
+  })
+
+  test('is rejected if a record lies beyond its last offset', () => {
+    const batch = build({ records: gaps })
+    batch.writeInt32BE(4, BATCH.LAST_OFFSET_DELTA)
+    expect(refused(withCrc(batch), storedBatchRules).message).toContain('record 2 has a wrong offset delta of 5')
+  })
+})
+
+describe('compressed data', () => {
+  const { GZIP, SNAPPY, LZ4, ZSTD } = CompressionCodec
+  const plain = build({}).subarray(BATCH_HEADER_BYTES)
+  const packedAs = (compression: CompressionCodec, ...parts: Buffer[]): Buffer =>
+    wrap(Buffer.concat(parts), { count: 3, compression })
+  const inTwoFrames = (codec: CompressionCodec, at: number): Buffer =>
+    packedAs(codec, compress(codec, plain.subarray(0, at)), compress(codec, plain.subarray(at)))
+  const checksummed = compressFrameSync(plain, { blockChecksums: true, contentChecksum: true })
+
+  test.each([
+    ['gzip', GZIP, compress(GZIP, plain)],
+    ['framed snappy', SNAPPY, compress(SNAPPY, plain)],
+    ['raw snappy', SNAPPY, compressSync(plain)],
+    ['lz4', LZ4, compress(LZ4, plain)],
+    ['lz4 with checksums', LZ4, checksummed],
+    ['zstd', ZSTD, compress(ZSTD, plain)]
+  ])('%s is stored unchanged, but is rejected if it is cut anywhere or followed by garbage', (_name, codec, data) => {
+    const batch = withMaxTimestamp(packedAs(codec, data), nowMs + 7)
+    expect(prepared(batch, {}).equals(batch)).toBe(true)
+    const damaged = [
+      ...Array.from(data, (_byte, at) => data.subarray(0, at)),
+      Buffer.concat([data, Buffer.from('junk')])
+    ]
+    const codes = damaged.map((bytes) => refused(packedAs(codec, bytes), {}).code)
+    expect(new Set(codes)).toEqual(new Set([ErrorCode.INVALID_RECORD]))
+  })
+
+  test.each([
+    ['frame header', 6],
+    ['block at byte 11', checksummed.length - 9],
+    ['content', checksummed.length - 1]
+  ])('lz4 is rejected if the %s does not match its checksum', (part, at) => {
+    const data = Buffer.from(checksummed)
+    data[at]! ^= 1
+    expect(refused(packedAs(LZ4, data), {}).message).toContain(`the ${part} does not match its checksum`)
+  })
+
+  test.each([
+    [GZIP, 0],
+    [GZIP, 100],
+    [ZSTD, 0],
+    [ZSTD, 100]
+  ])('two frames of codec %i, split at byte %i, are stored as one', (compression, at) => {
+    expect(prepared(inTwoFrames(compression, at), {}).equals(build({ compression }))).toBe(true)
+  })
+
+  test.each([SNAPPY, LZ4])('two frames of codec %i are rejected', (codec) => {
+    expect(refused(inTwoFrames(codec, 100), {}).code).toBe(ErrorCode.INVALID_RECORD)
+  })
+
+  test('a zstd frame is rejected if its window is larger than consumers allow', () => {
+    const withWindow = (log: number): Buffer => {
+      const header = Buffer.from([0x28, 0xb5, 0x2f, 0xfd, 0, (log - 10) << 3, 0, 0, 0])
+      header.writeUIntLE((plain.length << 3) | 1, 6, 3)
+      return packedAs(ZSTD, header, plain)
+    }
+    expect(recordsIn(prepared(withWindow(27), {}))).toHaveLength(3)
+    expect(refused(withWindow(28), {}).message).toContain('window')
+  })
+
+  test('only cheap work is done on the event loop', () => {
+    const sized = (bytes: number, compression: CompressionCodec): Buffer =>
+      build({ records: [record('a', nowMs, { value: Buffer.alloc(bytes) })], compression })
+    for (const codec of [GZIP, SNAPPY, LZ4, ZSTD]) {
+      expect(prepareBatchQuickly(sized(200_000, codec), any)?.ok).toBe(true)
+      expect(prepareBatchQuickly(sized(300_000, codec), any)).toBeUndefined()
+    }
+    expect(prepareBatchQuickly(sized(2_000_000, CompressionCodec.NONE), any)?.ok).toBe(true)
+    expect(prepareBatchQuickly(inTwoFrames(GZIP, 100), any)).toBeUndefined()
+    expect(prepareBatchQuickly(build({}), { ...any, compression: { codec: GZIP, level: 1 } })).toBeUndefined()
   })
 })
 
@@ -161,32 +293,79 @@ describe.each([CompressionCodec.NONE, CompressionCodec.GZIP])('untrusted input (
   })
 })
 
-test('arbitrary records are unchanged by any recompression and renumbering', () => {
-  const bytes = fc.uint8Array({ maxLength: 20 }).map((value) => Buffer.from(value))
+describe('arbitrary records', () => {
+  const bytes = fc.uint8Array({ maxLength: 80, size: 'max' }).map((value) => Buffer.from(value))
   const headers = fc.array(fc.record({ key: fc.string(), value: fc.option(bytes) }), { maxLength: 2 })
-  const timestamp = fc.integer({ min: 0, max: 2 * nowMs })
+  const timestamp = fc.oneof(fc.integer({ min: nowMs, max: nowMs + 9000 }), fc.integer({ min: 0, max: 2 * nowMs }))
   const records = fc.array(fc.record({ key: fc.option(bytes), value: fc.option(bytes), headers, timestamp }), {
     minLength: 1,
-    maxLength: 20
+    maxLength: 4
   })
   const codec = fc.constantFrom(...Object.values(CompressionCodec))
-  const property = fc.property(records, codec, codec, fc.nat(3), (given, source, target, gap) => {
-    const numbered = given.map((each, index) => ({ ...each, offsetDelta: index * (gap + 1) }))
-    const batch = buildRecordBatch({ records: numbered, compression: source })
-    batch.writeInt32BE(given.length - 1, BATCH.LAST_OFFSET_DELTA)
-    const stored = prepared(withCrc(batch), { compression: { codec: target, level: undefined } })
-    expect(recordsIn(stored)).toEqual(recordsIn(buildRecordBatch({ records: given })))
+  const edit = fc.record({ at: fc.nat(), removed: fc.nat(1), added: fc.uint8Array({ maxLength: 1 }) })
+  const edits = fc.array(edit, { maxLength: 2 })
+  const edited = (data: Buffer, changes: readonly { at: number; removed: number; added: Uint8Array }[]): Buffer =>
+    changes.reduce((before, { at, removed, added }) => {
+      const position = at % (before.length + 1)
+      return Buffer.concat([before.subarray(0, position), added, before.subarray(position + removed)])
+    }, data)
+  const encoded = (given: readonly NewRecord[]): Buffer =>
+    build({ records: [record(null), ...given] }).subarray(BATCH_HEADER_BYTES)
+
+  test('are unchanged by any recompression', () => {
+    const property = fc.property(records, codec, codec, (given, source, target) => {
+      const batch = build({ records: given, compression: source })
+      const stored = prepared(batch, { compression: { codec: target, level: undefined } })
+      expect(recordsIn(stored)).toEqual(recordsIn(build({ records: given })))
+    })
+    fc.assert(property, { numRuns: 200 })
   })
-  fc.assert(property, { numRuns: 200 })
+
+  test('are accepted after a mutation exactly if an independent decoder can read them', () => {
+    const outcomes = new Set<boolean>()
+    const miscount = fc.constantFrom(0, 0, 0, 0, 1, -1)
+    const property = fc.property(records, edits, codec, miscount, (given, changes, compression, excess) => {
+      const data = edited(encoded(given), changes)
+      const count = given.length + 1 + excess
+      const result = prepareBatch(around(data, { count, compression }), any, unpackedBytesMax)
+      const largest = result.ok ? readBatchHeader(result.value).maxTimestamp : undefined
+      expect(largest).toBe(largestTimestampOf(data, count, nowMs))
+      outcomes.add(result.ok)
+    })
+    fc.assert(property, { numRuns: 20_000 })
+    expect(outcomes.size).toBe(2)
+  })
+
+  test.each([
+    ['gzip', CompressionCodec.GZIP, (data: Buffer) => gzipSync(data), (data: Buffer) => gunzipSync(data)],
+    ['lz4', CompressionCodec.LZ4, (data: Buffer) => compressFrameSync(data), decompressFrameSync],
+    [
+      'lz4 with checksums',
+      CompressionCodec.LZ4,
+      (data: Buffer) => compressFrameSync(data, { blockChecksums: true, contentChecksum: true }),
+      decompressFrameSync
+    ]
+  ])('in mutated %s are accepted only if the library can read the stored batch', (_name, compression, pack, unpack) => {
+    const property = fc.property(records, edits, (given, changes) => {
+      const count = given.length + 1
+      const batch = wrap(edited(pack(encoded(given)), changes), { count, compression })
+      const result = prepareBatch(batch, any, unpackedBytesMax)
+      if (changes.length === 0) expect(result.ok).toBe(true)
+      if (!result.ok) return
+      const stored = unpack(result.value.subarray(BATCH_HEADER_BYTES))
+      expect(largestTimestampOf(stored, count, nowMs)).toBe(readBatchHeader(result.value).maxTimestamp)
+    })
+    fc.assert(property, { numRuns: 2000 })
+  })
 })
 
 test.each(codecs.filter(([, codec]) => codec !== CompressionCodec.NONE))(
   'a %s decompression bomb is rejected once the output reaches the limit',
   (_name, compression) => {
     const bomb = build({ records: [record('a', nowMs, { value: Buffer.alloc(20_000_000) })], compression })
-    expect(refused(bomb, { needsKeys: true })).toMatchObject({
+    expect(refused(bomb, {})).toMatchObject({
       code: ErrorCode.MESSAGE_TOO_LARGE,
-      message: expect.stringMatching(/1000000 bytes.*gregor\.memory\.max\.bytes.*smaller batches/)
+      message: expect.stringMatching(/1000000 bytes.*smaller batches.*gregor\.memory\.max\.bytes/)
     })
   }
 )
@@ -195,14 +374,4 @@ test('an attempt to decompress invalid data fails with a non-retriable error', (
   const batch = build({})
   batch.writeInt16BE(CompressionCodec.LZ4, BATCH.ATTRIBUTES)
   expect(refused(withCrc(batch), {}).code).toBe(ErrorCode.INVALID_RECORD)
-})
-
-test('renumbering adjusts the record length when an offset varint changes size', () => {
-  const records = Array.from({ length: 200 }, (_value, index) => record('k', nowMs, { offsetDelta: 200 - index }))
-  const batch = buildRecordBatch({ records })
-  batch.writeInt32BE(199, BATCH.LAST_OFFSET_DELTA)
-  expect(putVarint(Buffer.alloc(5), 0, 100)).toBe(2)
-  expect(recordsIn(prepared(withCrc(batch), {})).map(({ offset }) => offset)).toEqual(
-    Array.from({ length: 200 }, (_value, index) => index)
-  )
 })
