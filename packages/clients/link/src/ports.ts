@@ -1,7 +1,7 @@
 import type { BrokerId, Clock, Logger, Metrics, Random, Scheduler } from '@gregor/base'
 import type { ClientContext, Dial } from '@gregor/client'
 import type { Link, LinkChange, MetadataImage } from '@gregor/metadata'
-import type { MirrorLogs, Replicas } from '@gregor/replication'
+import type { MirrorLogs, PrepareBatch, Replicas } from '@gregor/replication'
 
 /** A schema version or a config, with the fields that a schema registry returns for it. */
 export interface RegistryItem {
@@ -24,6 +24,7 @@ export interface LinkPorts {
   /** Updated in place. */
   readonly image: MetadataImage
   readonly replicas: Replicas & MirrorLogs
+  readonly prepareBatch: PrepareBatch
   /** A client of this cluster. Its requests are not subject to ACLs or quotas. */
   readonly local: ClientContext
   /**

@@ -213,6 +213,7 @@ export function composeNode(resources: NodeResources, node: NodeCallbacks): Node
         nodeId,
         controller,
         replicas,
+        prepareBatch,
         http: http.node,
         askBroker: brokers.askLinks
       }

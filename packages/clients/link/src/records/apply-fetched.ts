@@ -2,6 +2,7 @@ import { KafkaError, partitionText, responseText } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import type { PartitionData } from '@gregor/protocol/messages/fetch'
 import { sourceProblem } from '../source.ts'
+import type { InvalidBatch } from './check-fetched.ts'
 import { compactionOf } from './compaction.ts'
 import type { CopyContext } from './copy-context.ts'
 import { scanBatches } from './core/batches.ts'
@@ -23,7 +24,7 @@ export function applyFetched(
   context: CopyContext,
   partition: MirrorPartition,
   data: PartitionData,
-  sentMs: number
+  { sentMs, invalid }: { readonly sentMs: number; readonly invalid: InvalidBatch | undefined }
 ): void {
   const { log, route, copy } = partition
   // Reading `partition.log` restarts the partition if the leader epoch has changed.
@@ -31,7 +32,7 @@ export function applyFetched(
   if (data.errorCode !== ErrorCode.NONE) return failWithCode(context, partition, data.errorCode)
   if (data.preferredReadReplica >= 0) return partition.fail(redirected(partition))
   partition.catchUpWithFetcher()
-  const records = data.records ?? noRecords
+  const records = (data.records ?? noRecords).subarray(0, invalid?.position)
   const scanned = scanBatches(records, copy.nextOffset, route.epoch < 0 ? log.leaderEpoch - 1 : route.epoch)
   // If a batch has a newer epoch, the high watermark may belong to another leader's log, so the whole response is
   // dropped.
@@ -63,6 +64,7 @@ export function applyFetched(
   copy.observe(data.highWatermark, sentMs)
   partition.followStart(data.logStartOffset)
   partition.moved()
-  if (scanned.isOldFormatNext) blockAtOldFormat(context, partition, data.highWatermark)
+  if (invalid !== undefined) partition.fail(batchRejected(partition, copy.nextOffset, invalid.reason))
+  else if (scanned.isOldFormatNext) blockAtOldFormat(context, partition, data.highWatermark)
   else if (scanned.bytes > 0 || !copy.isBehind) partition.clearFailure()
 }

@@ -45,7 +45,7 @@ export const batchRejected = (subject: Subject, offset: number, reason: string):
   code: 'source-batch-rejected',
   message: `the batches of ${partitionText(subject)} from offset ${offset} cannot be appended: ${reason}`,
   nextStep:
-    'Check the log at the source with kafka-dump-log.sh. If it is damaged, move the leadership to another replica. The link keeps trying.'
+    'Check the log at the source with kafka-dump-log.sh. If it is damaged, move the leadership to another replica. If every replica has the invalid batch, save the records before it, and delete it with kafka-delete-records.sh. The link keeps trying.'
 })
 
 export const redirected = (subject: Subject): LinkProblem => ({

@@ -2,6 +2,8 @@ import { beforeAll, describe, expect, test } from '@jest/globals'
 import {
   BATCH,
   buildEndTransactionBatch,
+  CompressionCodec,
+  computeCrc,
   ControlRecordType,
   ErrorCode,
   prepareZstd,
@@ -335,6 +337,47 @@ describe('a source that has lost records', () => {
     await broker.start().caughtUp()
     await broker.start().caughtUp()
     expect([broker.own.values, savedOf(broker)]).toEqual([['D'], ['unreplicated gregor.partition=0 gregor.offset=1']])
+  })
+})
+
+describe('batches that the source did not check', () => {
+  /** Changes the last batch at the source, and gives it a matching CRC. */
+  function alter({ theirs }: CopyingBroker, change: (batch: Buffer) => void): void {
+    const batch = theirs.batches.at(-1)!
+    change(batch)
+    batch.writeUInt32BE(computeCrc(batch), BATCH.CRC)
+  }
+  const compression = CompressionCodec.GZIP
+
+  test.each([1, 300_000])('copying stops before an invalid batch of %i bytes, and reports it', async (bytes) => {
+    const broker = new CopyingBroker()
+    broker.theirs.write(['a', 'b', ...large(1, bytes)], { compression })
+    alter(broker, (batch) => batch.writeInt32BE(2, BATCH.COUNT))
+    broker.theirs.write(['c'])
+    await broker.start().time.pass(5000)
+    expect(broker.own.batches).toEqual(broker.theirs.batches.slice(0, 2))
+    expect(broker.report().problem).toMatchObject({
+      code: 'source-batch-rejected',
+      message: expect.stringContaining('from offset 2')
+    })
+  })
+
+  test.each([1, 300_000])('a low timestamp is raised, and the logs still match (%i bytes)', async (bytes) => {
+    const broker = new CopyingBroker()
+    broker.theirs.write(large(1, bytes), { compression })
+    const right = Buffer.from(broker.theirs.batches[0]!)
+    alter(broker, (batch) => batch.writeBigInt64BE(0n, BATCH.MAX_TIMESTAMP))
+    await broker.start().caughtUp()
+    expect(broker.own.batches).toEqual([right])
+    await broker.start().caughtUp()
+    expect([broker.mirror.state, broker.report().problem]).toEqual(['copying', undefined])
+  })
+
+  test('a batch that is too large to check is copied', async () => {
+    const broker = new CopyingBroker()
+    broker.theirs.write(large(1, 2_000_000), { compression })
+    await broker.start().caughtUp()
+    expect(broker.own.batches).toEqual(broker.theirs.batches)
   })
 })
 

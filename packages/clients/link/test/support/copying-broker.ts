@@ -25,7 +25,7 @@ import {
   recoveryPointRecords,
   removeRecoveryPointRecord
 } from '@gregor/metadata'
-import { batchesOf, type KafkaRecord, recordsOf } from '@gregor/protocol'
+import { batchesOf, type BatchRules, type KafkaRecord, prepareBatch, recordsOf } from '@gregor/protocol'
 import { type CreatableTopic, CreateTopicsApi, type CreateTopicsRequest } from '@gregor/protocol/messages/create-topics'
 import type { ProduceRequest } from '@gregor/protocol/messages/produce'
 import type { FetchRequest, LogWatcher } from '@gregor/replication'
@@ -312,6 +312,7 @@ export class CopyingBroker {
         stopping: new AbortController().signal,
         pause: (delayMs: number, until?: AbortSignal) => pause(time, delayMs, until)
       },
+      prepareBatch: async (batch: Buffer, rules: BatchRules) => prepareBatch(Buffer.from(batch), rules, 1 << 20),
       change: (change: LinkChange) => this.#change(change),
       dialSource: async () => this.source.dial,
       partitionReports: async () => this.copier!.report('dr'),

@@ -3,8 +3,9 @@ import {
   baseOffsetOf,
   BATCH,
   batchBytesOf,
-  crcOf,
+  crc32cOfRange,
   hasDeleteHorizon,
+  hasLogAppendTime,
   hasWholeBatch,
   lastOffsetDeltaOf,
   lastOffsetOf,
@@ -76,8 +77,15 @@ export function batchAt(records: Buffer, offset: number): BatchIdentity | undefi
     lastOffset,
     sizeBytes: batchBytesOf(records),
     maxTimestamp: maxTimestampOf(records),
-    crc: isOriginal ? crcOf(records) : undefined
+    crc: isOriginal ? checksumOf(records) : undefined
   }
+}
+
+/** Leaves out the largest timestamp, which a mirror corrects if the source's is too low. */
+function checksumOf(records: Buffer): number {
+  const before = crc32cOfRange(records, BATCH.ATTRIBUTES, BATCH.MAX_TIMESTAMP)
+  const resumeAt = hasLogAppendTime(attributesOf(records)) ? BATCH.MAX_TIMESTAMP : BATCH.PRODUCER_ID
+  return crc32cOfRange(records, resumeAt, batchBytesOf(records), before)
 }
 
 /** `unknown` means that one side no longer has the batch. */
@@ -93,5 +101,5 @@ export function compareBatches(own: BatchIdentity, source: BatchIdentity | undef
 /** Brokers differ in how compaction rewrites a batch, but a batch that has lost no records keeps its timestamps. */
 export function compareCompacted(own: BatchIdentity, source: BatchIdentity | undefined): BatchMatch {
   if (own.crc === undefined || source?.crc === undefined) return 'unknown'
-  return own.maxTimestamp === source.maxTimestamp ? 'same' : 'different'
+  return own.crc === source.crc || own.maxTimestamp === source.maxTimestamp ? 'same' : 'different'
 }
