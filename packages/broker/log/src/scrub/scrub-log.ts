@@ -10,7 +10,9 @@ import {
   hasWholeBatch,
   lastOffsetOf,
   MAGIC_V2,
-  magicOf
+  magicOf,
+  maxTimestampOf,
+  storedBatchRules
 } from '@gregor/protocol'
 import { CorruptLogError } from '../errors.ts'
 import { logName, type LogServices, type LogState, noteMissingRecords, segmentIndexOf } from '../log-state.ts'
@@ -20,6 +22,10 @@ import { DAMAGE_ADVICE } from './damage.ts'
 
 const INCOMPLETE_BATCH = 'no complete record batch'
 const WRONG_CHECKSUM = 'a record batch with a wrong checksum'
+const LOW_TIMESTAMP =
+  'A stored batch has newer records than its header says, so lookups by time and SQL filters on _timestamp can miss them. See docs/operate/upgrade.md#batches-that-were-stored-unchecked'
+const INVALID_RECORDS =
+  'A stored batch has invalid records, so consumers may stop at it. See docs/operate/upgrade.md#batches-that-were-stored-unchecked'
 
 /** The number of bytes per read when a log is verified after an error. */
 const VERIFY_BYTES = 1024 * 1024
@@ -34,6 +40,8 @@ interface ScrubCursor {
   nextOffset: number
   /** If the next batch needs several reads, this is the part that has been read so far. */
   partial: PartialBatch | undefined
+  /** Each segment gets at most one warning about its records. */
+  hasWarned: boolean
 }
 
 interface PartialBatch {
@@ -101,7 +109,7 @@ export class LogScrub {
     this.#from = segment.baseOffset + 1
     this.#segments--
     const { writtenBytes: endBytes, baseOffset: nextOffset } = segment
-    return { segment, endBytes, generation, swaps, position: 0, nextOffset, partial: undefined }
+    return { segment, endBytes, generation, swaps, position: 0, nextOffset, partial: undefined, hasWarned: false }
   }
 
   /** Whether the file is unchanged since the check started. */
@@ -122,10 +130,27 @@ export class LogScrub {
       cursor.position = cursor.endBytes
       return 0
     }
-    const fault = this.#isStable(cursor) ? checkPiece(cursor, piece) : undefined
+    const fault = this.#isStable(cursor)
+      ? checkPiece(cursor, piece, (batch) => this.#checkRecords(cursor, batch))
+      : undefined
     if (fault !== undefined) throw this.#damage(cursor, fault)
     if (cursor.position === segment.sizeBytes && this.#isStable(cursor)) this.#reportGapAfter(cursor)
     return piece.length
+  }
+
+  /**
+   * Release 0.3.0 and Kafka store some batches that a leader now rejects or corrects. Every replica has the same bytes, so
+   * failing the log would repair nothing.
+   */
+  #checkRecords(cursor: ScrubCursor, batch: Buffer): void {
+    if (cursor.hasWarned) return
+    const declaredMs = maxTimestampOf(batch)
+    const checked = this.#services.quickPreparer.prepare(batch, storedBatchRules)
+    if (checked === undefined || (checked.ok && maxTimestampOf(batch) === declaredMs)) return
+    cursor.hasWarned = true
+    const where = { log: logName(this.#state), offset: baseOffsetOf(batch) }
+    if (checked.ok) return this.#services.logger.warn(where, LOW_TIMESTAMP)
+    this.#services.logger.warn({ ...where, reason: checked.error.message }, INVALID_RECORDS)
   }
 
   #reportUnreadable({ segment, position }: ScrubCursor, error: unknown): void {
@@ -181,7 +206,7 @@ function readPiece(file: FileHandle, { position, endBytes, partial }: ScrubCurso
 }
 
 /** Checks the batches in a chunk and advances `cursor`. If a batch is invalid, returns a description of the problem. */
-function checkPiece(cursor: ScrubCursor, piece: Buffer): string | undefined {
+function checkPiece(cursor: ScrubCursor, piece: Buffer, onIntact: (batch: Buffer) => void): string | undefined {
   if (cursor.partial !== undefined) return continueBatch(cursor, cursor.partial, piece)
   const start = cursor.position
   const left = cursor.endBytes - start
@@ -197,6 +222,7 @@ function checkPiece(cursor: ScrubCursor, piece: Buffer): string | undefined {
     const fault = faultInOffsets(cursor, piece, at)
     if (fault !== undefined) return fault
     if (!hasValidCrc(piece, at)) return WRONG_CHECKSUM
+    onIntact(piece.subarray(at, at + batchBytesOf(piece, at)))
     cursor.nextOffset = lastOffsetOf(piece, at) + 1
     at += batchBytesOf(piece, at)
     cursor.position = start + at
