@@ -8,3 +8,6 @@
  */
 export const redriveGroupOf = (group: string): string => `${group}.redrive`
 export const isRedriveGroup = (group: string): boolean => group.endsWith(redriveGroupOf(''))
+
+/** The protocol type of the classic group that serves as the lock of a queue's redrives. */
+export const REDRIVE_LOCK_PROTOCOL = 'gregor-redrive'

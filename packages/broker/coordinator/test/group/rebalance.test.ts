@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import { ErrorCode } from '@gregor/protocol'
+import { ErrorCode, REDRIVE_LOCK_PROTOCOL } from '@gregor/protocol'
 import { GroupStory } from '../support/group-story.ts'
 import { consumerProtocol } from '../support/protocols.ts'
 import { stablePair } from '../support/stable-pair.ts'
@@ -231,6 +231,15 @@ describe('a rebalance', () => {
     ].map((protocols) => story.join({ version: 3, protocols }))
     story.advance(300)
     expect(members.map(({ response }) => response?.protocolName)).toEqual(['sticky', 'sticky', 'sticky'])
+  })
+
+  test('the lock of a redrive is granted without the initial delay, and to one member only', () => {
+    const story = new GroupStory({ 'group.initial.rebalance.delay.ms': 3000 })
+    const [first, second] = ['a', 'b'].map((name) =>
+      story.join({ version: 3, protocolType: REDRIVE_LOCK_PROTOCOL, protocols: [consumerProtocol(name, 'topic')] })
+    )
+    story.advance(1)
+    expect([first!.errorCode, second!.errorCode]).toEqual([ErrorCode.NONE, ErrorCode.INCONSISTENT_GROUP_PROTOCOL])
   })
 
   test('group.initial.rebalance.delay.ms: late joiners extend the delay of the first rebalance, up to the rebalance timeout', () => {

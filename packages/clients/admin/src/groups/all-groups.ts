@@ -1,4 +1,5 @@
 import { atBrokers, checked, type Cluster } from '@gregor/client'
+import { REDRIVE_LOCK_PROTOCOL } from '@gregor/protocol'
 import { ListGroupsApi } from '@gregor/protocol/messages/list-groups'
 import * as s from '../schema.ts'
 
@@ -22,7 +23,8 @@ async function groupsOf(cluster: Cluster, broker: number): Promise<ListedGroup[]
   const connection = await cluster.broker(broker)
   const { errorCode, groups } = await connection.request(ListGroupsApi, {})
   checked(errorCode, `groups of broker ${broker}`)
-  return groups.map(({ groupId, groupState, groupType, protocolType }) => ({
+  const listed = groups.filter(({ protocolType }) => protocolType !== REDRIVE_LOCK_PROTOCOL)
+  return listed.map(({ groupId, groupState, groupType, protocolType }) => ({
     id: groupId,
     state: groupState,
     type: groupType || 'classic',

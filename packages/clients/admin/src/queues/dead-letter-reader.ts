@@ -58,7 +58,7 @@ export class DeadLetterReader {
     return place.offset < (this.#marks.get(partitionText(place)) ?? 0) || this.#marked.has(recordText(place))
   }
 
-  /** Yields the dead letters in offset order within each partition. */
+  /** Yields the dead letters ordered by partition and offset, so that a list can be read in pages. */
   async *letters({ withRedriven }: { readonly withRedriven: boolean }): AsyncGenerator<DeadLetter> {
     for await (const { place, records } of this.#read(withRedriven))
       for (const record of records) {
@@ -73,8 +73,9 @@ export class DeadLetterReader {
       offset: Math.max(start.offset, withRedriven ? 0 : (this.#marks.get(partitionText(start)) ?? 0))
     }))
     const endOf = (place: TopicPartition): number => this.#ends.get(partitionText(place))!
-    for await (const { place, records } of new Consumer(this.#session, { endOf }).readToEnd(from))
-      yield { place, records: before(endOf(place), records) }
+    for (const start of from.filter((at) => at.offset < endOf(at)))
+      for await (const { place, records } of new Consumer(this.#session, { endOf }).readToEnd([start]))
+        yield { place, records: before(endOf(place), records) }
   }
 
   /** Marks the given dead letters as resent, along with all earlier dead letters in the same partitions. */

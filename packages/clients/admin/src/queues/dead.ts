@@ -44,6 +44,7 @@ export const listDeadLetters = operation({
   input: s.object({
     group: s.name('The share group. The caller also needs Describe on the group GROUP.redrive.'),
     all: s.optional(s.boolean('Include dead letters that were already resent.')),
+    skip: s.optional(s.integer('The number of dead letters to leave out at the start of the list.', { min: 0 })),
     count: s.optional(
       s.integer('The maximum number of dead letters to list. Default: 100. The list is also limited to about 8 MiB.', {
         min: 1,
@@ -59,7 +60,7 @@ export const listDeadLetters = operation({
     allHaveCopies: s.boolean('False if any listed dead letter lacks a copy of its job.'),
     fault: s.optional({ ...finding, description: 'The reason why new dead letters cannot be written.' })
   }),
-  async run(session, { group, all = false, count = 100 }) {
+  async run(session, { group, all = false, skip = 0, count = 100 }) {
     const reader = await DeadLetterReader.open(session, group)
     const { topic } = reader
     const fault = await ifAllowed(deadLetterFault(session.cluster, group, topic))
@@ -68,7 +69,7 @@ export const listDeadLetters = operation({
     let [total, allHaveCopies] = [0, true]
     let bytesLeft = session.nodeId === undefined ? Infinity : RESPONSE_BYTES_MAX
     for await (const letter of reader.letters({ withRedriven: all })) {
-      if (++total > count || bytesLeft <= 0) continue
+      if (++total <= skip || letters.length === count || bytesLeft <= 0) continue
       const job = jobOf(letter, letter.copy?.value == null ? await sources.at(letter.source) : undefined)
       for (const { key, value } of job === undefined ? [] : [job, ...job.headers])
         bytesLeft -= (key?.length ?? 0) + (value?.length ?? 0)

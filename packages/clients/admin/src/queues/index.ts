@@ -3,19 +3,7 @@ export { letterJson, type LetterJson, listDeadLetters } from './dead.ts'
 export { deadLetterFault } from './dead-letter-topic.ts'
 export { whyDelayIsTooLong } from './delay.ts'
 export { enableQueues } from './enable.ts'
-export {
-  type DeadLetter,
-  delayMsOf,
-  errorSummary,
-  type FoundJob,
-  headerText,
-  jobName,
-  jobOf,
-  originHeader,
-  redriven,
-  timeNotes
-} from './letters.ts'
-export { DeadLetterReader } from './dead-letter-reader.ts'
+export { errorSummary, letterOf, timeNotes } from './letters.ts'
 export {
   deadLetterTopicIn,
   deadLetterTopicKey,
@@ -31,9 +19,8 @@ export {
   settingsOf
 } from './queue.ts'
 export { type BytesJson, headersJson, jsonOf } from './record-json.ts'
-export { redriveMarker } from './redrive-markers.ts'
+export { redriveLetters, type RedriveTotals } from './redrive.ts'
 export { copyKey, queueKeys } from './settings.ts'
 export { setUpQueue } from './setup.ts'
 export { ShareLevel, shareLevelOf } from './share-level.ts'
 export { stateFaults } from './state-faults.ts'
-export { SourceRecords } from './source-records.ts'

@@ -1,4 +1,4 @@
-import { ErrorCode } from '@gregor/protocol'
+import { ErrorCode, REDRIVE_LOCK_PROTOCOL } from '@gregor/protocol'
 import type { GroupContext } from '../context.ts'
 import type { GroupsState } from '../state.ts'
 import {
@@ -48,7 +48,9 @@ export function prepareRebalance(context: GroupContext, group: ClassicGroup, rea
 
 /** The first members usually start at about the same time, so the first rebalance waits for more to join (KIP-134). */
 function startInitialDelay(context: GroupContext, group: ClassicGroup): void {
-  const delayMs = context.settings['group.initial.rebalance.delay.ms']
+  // A lock never gets a second member.
+  const isLock = group.protocolType === REDRIVE_LOCK_PROTOCOL
+  const delayMs = isLock ? 0 : context.settings['group.initial.rebalance.delay.ms']
   group.memberAddedDuringDelay = false
   setInitialDelay(context, group, { delayMs, remainingMs: Math.max(rebalanceTimeoutOf(group) - delayMs, 0) })
 }

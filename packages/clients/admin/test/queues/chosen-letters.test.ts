@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
-import type { DeadLetter } from '@gregor/admin/queues'
-import { chosenLetters } from '../../../src/commands/queue/chosen-letters.ts'
+import { chosenLetters } from '../../src/queues/chosen-letters.ts'
+import type { DeadLetter } from '../../src/queues/letters.ts'
 
 /** Letter 3 has the same source offset as letters 0 and 2, but its job is from before the topic was recreated. */
 const jobs = [

@@ -1,12 +1,9 @@
-import {
-  type DeadLetter,
-  type DeadLetterReader,
-  jobName,
-  jobOf,
-  recordText,
-  type SourceRecords
-} from '@gregor/admin/queues'
-import { InvalidInputError, KafkaError } from '@gregor/client'
+import { InvalidInputError } from '@gregor/client'
+import { ConflictError } from '../errors.ts'
+import type { DeadLetterReader } from './dead-letter-reader.ts'
+import { type DeadLetter, jobName, jobOf } from './letters.ts'
+import { recordText } from './queue.ts'
+import type { SourceRecords } from './source-records.ts'
 
 type Reader = Pick<DeadLetterReader, 'group' | 'topic' | 'letters' | 'wasRedriven'>
 
@@ -53,5 +50,5 @@ async function namedLetters(reader: Reader, names: readonly string[]): Promise<D
   const missing = names.find((name) => isPending.get(name) !== true)
   if (missing === undefined) return pending
   const why = isPending.has(missing) ? 'was already resent' : `has no dead letter in ${reader.topic}`
-  throw new KafkaError(`${missing} ${why}; ${listing} lists the pending dead letters`, { retriable: false })
+  throw new ConflictError(`${missing} ${why}; ${listing} lists the pending dead letters`)
 }

@@ -1,6 +1,3 @@
-import type { Session } from '@gregor/admin'
-import { offsetsByPartition } from '@gregor/admin/groups'
-import { headerText, jobName, type DeadLetterReader, originHeader } from '@gregor/admin/queues'
 import {
   checked,
   Consumer,
@@ -15,6 +12,10 @@ import {
 } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import { OffsetForLeaderEpochApi } from '@gregor/protocol/messages/offset-for-leader-epoch'
+import { offsetsByPartition } from '../groups/committed.ts'
+import type { Session } from '../session.ts'
+import type { DeadLetterReader } from './dead-letter-reader.ts'
+import { headerText, jobName, originHeader } from './letters.ts'
 
 /** The value that clears a share group's start offset. */
 const NO_OFFSET = -1
