@@ -167,7 +167,7 @@ describe('every view of the lag', () => {
     expect((await json(`${v3}/lag-summary`)).total_lag).toBe(described.partitions[0].lag)
   })
 
-  test('ignores markers and aborted records in the time lag, and ignores a topic that the group no longer subscribes to', async () => {
+  test('is 0 if only markers and aborted records remain, and ignores a topic that the group no longer subscribes to', async () => {
     await createTopic('payments', 1)
     const producer = kafkaClient(cluster.bootstrap).producer({ transactionalId: 'payer', idempotent: true })
     await producer.connect()
@@ -181,7 +181,7 @@ describe('every view of the lag', () => {
     await orders.commit('ledger', [1, 1])
     await orders.commit('ledger', [1], 'payments')
     await orders.join('ledger', 'payments')
-    await expectLag('ledger', 9, 0)
+    await expectLag('ledger', 0, 0)
 
     const remove = (topic: string) =>
       http(`${urlOf(cluster)}/admin/v1/groups/ledger/delete-offsets`, { json: { topics: ['orders', topic] } })

@@ -105,7 +105,7 @@ export const groupCoordinatorMetrics = defineMetrics({
   lagRecords: {
     name: 'gregor_group_lag_records',
     type: 'gauge',
-    help: "Number of records between a group's committed offset and the last stable offset, in the topics that the group subscribes to. Without a committed offset, the count begins where the member started. For a share group, this is the number of records before the last stable offset that have not been completed yet. The value was measured during the previous scrape.",
+    help: "Number of records between a group's committed offset and the last stable offset, in the topics that the group subscribes to. A partition counts as 0 if only transaction markers and aborted records remain. Without a committed offset, the count begins where the member started. For a share group, this is the number of records before the last stable offset that have not been completed yet. The value was measured during the previous scrape.",
     labels: ['group']
   },
   lagSeconds: {

@@ -15,7 +15,7 @@ const READ_UNCOMMITTED = 0
 const READ_COMMITTED = 1
 const DEADLINE_MS = 5_000
 /** The sizes of successive reads. Markers and aborted batches may precede the first record. */
-const READ_BYTES = [1, 16 << 10, 256 << 10, 1 << 20]
+const READ_BYTES = [1, 16 << 10, 256 << 10, ...Array<number>(16).fill(1 << 20)]
 
 export function lagPorts(
   image: MetadataImage,
@@ -69,7 +69,7 @@ export function lagPorts(
       const response = await brokers.askOffsetLookups(BrokerId(broker), { clients }, DEADLINE_MS)
       return response.clients.map(({ lookups }) => lookups)
     },
-    async timestampAt(broker, at) {
+    async timestampAt(broker, at, { withAborted } = { withAborted: false }) {
       let { offset } = at
       for (const maxBytes of READ_BYTES) {
         const found = await fetchAt(broker, { ...at, offset }, maxBytes)
@@ -79,7 +79,7 @@ export function lagPorts(
         }
         if (found?.errorCode !== ErrorCode.NONE) return undefined
         const records = found.records ?? Buffer.alloc(0)
-        const isAborted = createAbortedFilter(records, found.abortedTransactions ?? [])
+        const isAborted = createAbortedFilter(records, withAborted ? [] : (found.abortedTransactions ?? []))
         for (const batch of batchesOf(records)) {
           const isSkipped = isAborted(batch) || isControl(batch.attributes)
           const timestamp = isSkipped ? undefined : firstTimestampFrom(records, batch, offset)

@@ -29,9 +29,13 @@ export interface LagPorts {
   starts(broker: number, partitions: readonly LagPartition[]): Promise<readonly (number | undefined)[]>
   /**
    * Returns the timestamp, if known, of the first committed record at or after an offset. Returns Infinity if there is
-   * no such record, for example because only transaction markers remain.
+   * no such record, for example because only transaction markers remain. With `withAborted`, aborted records count too.
    */
-  timestampAt(broker: number, position: CommittedPosition): Promise<number | undefined>
+  timestampAt(
+    broker: number,
+    position: CommittedPosition,
+    options?: { readonly withAborted: boolean }
+  ): Promise<number | undefined>
   /** Returns the ListOffsets lookups of each client, in the same order as `clients`. */
   lookupsOf(broker: number, clients: readonly PartitionClient[]): Promise<readonly (readonly OffsetLookup[])[]>
   /** Returns a topic's retention time, or Infinity if it is unlimited. */

@@ -163,3 +163,18 @@ test('only the 20 topics with the largest lag have their own series', async () =
   expect(shown.values.get('gregor_group_topic_lag_records a t299')).toBe(10)
   expect(shown.values.get('gregor_group_lag_records a')).toBe(309)
 })
+
+test.each([
+  ['a consumer group', { offset: 7 }, 0],
+  ['a consumer group that missed deleted records', { offset: 2 }, 3],
+  ['a share group, which may receive the aborted records', { offset: 7, doneCount: 0 }, 3],
+  ['a share group that is past the aborted records', { offset: 9, doneCount: 0 }, 0]
+])('if only aborted records and a marker remain, the lag of %s is right', async (_, position, records) => {
+  const starts: LagPorts['starts'] = () => Promise.resolve([5])
+  const timestampAt: LagPorts['timestampAt'] = (_broker, { offset }, options) =>
+    Promise.resolve(options?.withAborted === true && offset < 9 ? nowMs : Infinity)
+  const read = () => [{ topic: 't', partition: 0, ...position }]
+  const { lag, shown } = meter([{ group: 'a', read }], { ports: { ...ports(), starts, timestampAt } })
+  await lag.refresh()
+  expect(shown.values.get('gregor_group_lag_records a')).toBe(records)
+})

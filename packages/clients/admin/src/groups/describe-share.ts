@@ -26,9 +26,10 @@ export async function describeShareOffsets(
 ): Promise<SharePartitionLag[]> {
   const ends = await logEnds(session.cluster, offsets)
   const [lags = []] = await withLagSeconds(session, [shareLags(offsets, ends)], { isShare: true })
-  return offsets.map(({ topic, partition, startOffset, lag }, index) => {
-    const { endOffset, lagSeconds } = lags[index]!
-    return { topic, partition, startOffset, endOffset, lag, lagSeconds: startOffset === null ? null : lagSeconds }
+  return offsets.map(({ topic, partition, startOffset }, index) => {
+    const { endOffset, lag, lagSeconds } = lags[index]!
+    const figures = startOffset === null ? { lag: null, lagSeconds: null } : { lag, lagSeconds }
+    return { topic, partition, startOffset, endOffset, ...figures }
   })
 }
 

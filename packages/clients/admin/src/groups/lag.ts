@@ -13,7 +13,7 @@ export const partitionLagFields = {
   ),
   lag: s.nullable(
     s.integer(
-      'The number of records between the committed offset (or `countedFrom`) and the last stable offset. Null if it is unknown, or if `isUnsubscribed` is set.'
+      'The number of records between the committed offset (or `countedFrom`) and the last stable offset, or 0 if only transaction markers and aborted records remain. Null if it is unknown, or if `isUnsubscribed` is set.'
     )
   ),
   lagSeconds: s.nullable(s.integer('The age of the oldest unread record. 0 if there is no lag, null if unknown.')),

@@ -2,7 +2,11 @@ import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
 import { listedGroupFields } from './all-groups.ts'
 import { groupLags } from './group-lags.ts'
-import { totalLag } from './lag.ts'
+import { type PartitionLag, totalLag } from './lag.ts'
+import { withLagSeconds } from './lag-seconds.ts'
+
+/** Records are read only to find the groups that have read everything, and those have the smallest lags. */
+const reads = { bytesMax: 64 << 20, order: (a: PartitionLag, b: PartitionLag) => a.lag! - b.lag! }
 
 export const listGroups = operation({
   name: 'groups list',
@@ -27,8 +31,14 @@ export const listGroups = operation({
   }),
   async run(session) {
     const { groups, unlisted } = await groupLags(session)
+    const lagsWhere = (isShare: boolean) => {
+      const own = groups.map(({ type, partitions }) => ((type === 'share') === isShare ? partitions : []))
+      return withLagSeconds(session, own, { ...reads, isShare })
+    }
+    const [consumers, queues] = [await lagsWhere(false), await lagsWhere(true)]
+    const checked = groups.map((group, index) => ({ ...group, partitions: [...consumers[index]!, ...queues[index]!] }))
     return {
-      groups: groups.map(({ partitions, isComplete, isLagUnknown, ...group }) => ({
+      groups: checked.map(({ partitions, isComplete, isLagUnknown, ...group }) => ({
         ...group,
         lag: isComplete ? totalLag(partitions) : null,
         ...(isLagUnknown && { isLagUnknown: true }),

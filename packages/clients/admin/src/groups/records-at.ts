@@ -2,7 +2,7 @@ import { type Connection, type FetchedRecords, type FetchPosition, fetchRecords 
 import { ErrorCode, firstRecordFrom, firstTimestampFrom, type KafkaRecord } from '@gregor/protocol'
 
 /** The sizes of successive reads. Markers and aborted batches may precede the first record. */
-const READ_BYTES = [1024, 16 << 10, 256 << 10, 1 << 20, 1 << 20]
+const READ_BYTES = [1024, 16 << 10, 256 << 10, ...Array<number>(16).fill(1 << 20)]
 
 /**
  * Reads the first batch that has a record at or after an offset. Returns 'end' if no record remains, or undefined on
@@ -21,6 +21,7 @@ export async function recordsAt(
     if (fetched?.errorCode !== ErrorCode.NONE) return undefined
     if (timestampIn(fetched.records) !== undefined) return fetched.records
     if (fetched.nextOffset >= (readCommitted?.stableOffset ?? fetched.highWatermark)) return 'end'
+    if (fetched.nextOffset === offset) return undefined
     offset = fetched.nextOffset
   }
   return undefined

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals'
 import { ApiKey, ErrorCode } from '@gregor/protocol'
 import { groupLags } from '../../src/groups/group-lags.ts'
 import { lagAt, lagSummary, type PartitionLag, shareLags } from '../../src/groups/lag.ts'
-import { positionsToRead, positionText } from '../../src/groups/lag-seconds.ts'
+import { positionsToRead, positionText, withLagSeconds } from '../../src/groups/lag-seconds.ts'
 import { listGroups } from '../../src/groups/list.ts'
 import { type ConsumerGroup, consumerLags } from '../../src/groups/positions.ts'
 import type { Session } from '../../src/session.ts'
@@ -57,6 +57,7 @@ function broker(offsets: Record<string, readonly number[] | number>) {
       const offset = body.topics[0]!.partitions[0]!.timestamp === -2 ? 0 : body.isolationLevel === 1 ? 90 : 100
       return { topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, errorCode: 0, offset }] }] }
     }
+    if (key === ApiKey.Fetch) return { responses: [] }
     fetchSizes.push(body.groups.length)
     return { groups: body.groups.map(({ groupId }) => offsetsOf(groupId)) }
   }
@@ -66,7 +67,11 @@ function broker(offsets: Record<string, readonly number[] | number>) {
     broker: async () => ({ request }),
     metadata: async () => ({ topics: [{ name: 'orders', errorCode: 0, partitions }] })
   }
-  const session = { cluster, clock: { monotonicMs: () => 0 }, pause: async () => {} } as unknown as Session
+  const session = {
+    cluster,
+    clock: { monotonicMs: () => 0, wallMs: () => 0 },
+    pause: async () => {}
+  } as unknown as Session
   return { session, fetchSizes }
 }
 
@@ -132,6 +137,21 @@ describe('in a log with the offsets 20 to 100', () => {
     }))
     expect(shareLags(states, ends)).toMatchObject([{ lag: 80, isUpperBound: true }, { lag: null }])
   })
+})
+
+test('if no record remains to be read, only the offsets that were deleted unread count as lag', async () => {
+  const cache = {
+    get: ({ topic }: PartitionLag) => (topic === 'unread' ? -5000 : Infinity),
+    isStale: () => false,
+    set() {}
+  }
+  const { session } = broker({})
+  const lags = [behind('markers', 3), { ...behind('missed', 9), expired: 7 }, behind('unread', 2)]
+  expect((await withLagSeconds(session, [lags], { cache })).flat()).toMatchObject([
+    { lag: 0, lagSeconds: 0 },
+    { lag: 7, lagSeconds: 0 },
+    { lag: 2, lagSeconds: 5 }
+  ])
 })
 
 describe('groupLags', () => {

@@ -1,6 +1,7 @@
 import { firstTimestamp, type PartitionLag, withLagSeconds } from '@gregor/admin/groups'
 import type { FetchedRecords } from '@gregor/client'
 import { type HttpRequest, type Part, permissions, topicConfigOf } from '@gregor/http'
+import { asBroker } from '../as-broker.ts'
 import { RecordTimes } from './record-times.ts'
 
 /** Each read fetches an entire batch, possibly from disk. Reads that exceed these limits are left for later calls. */
@@ -21,22 +22,20 @@ export const timingBy = (timeOf: Timing['timeOf']): Timing => ({
 
 const byTimestamp = timingBy(firstTimestamp)
 
-/** Adds the lag in seconds to each group's partitions. Skips topics that the caller is not allowed to read. */
-export function withCachedSeconds(
+/**
+ * Applies `withLagSeconds` to each group's partitions. The lag in records must not depend on the caller, so the broker
+ * reads the topics that the caller may not read, and hides the age of their records.
+ */
+export async function withCachedSeconds(
   { session, node, caller }: Pick<HttpRequest, 'session' | 'node' | 'caller'>,
   groups: readonly (readonly PartitionLag[])[],
   { timing = byTimestamp, isShare = false } = {}
 ): Promise<PartitionLag[][]> {
-  const readable = new Map<string, boolean>()
-  function mayRead(topic: string): boolean {
-    if (!readable.has(topic)) readable.set(topic, caller.may(permissions.topic.read, topic))
-    return readable.get(topic)!
-  }
-  return withLagSeconds(session, groups, {
-    ...limits,
-    cache: node.part(timing),
-    timeOf: timing.timeOf,
-    isShare,
-    mayRead
-  })
+  const options = { ...limits, cache: node.part(timing), timeOf: timing.timeOf, isShare }
+  const topics = new Set<string>()
+  for (const lags of groups) for (const { topic, lag } of lags) if (lag) topics.add(topic)
+  const hidden = new Set([...topics].filter((topic) => !caller.may(permissions.topic.read, topic)))
+  if (hidden.size === 0) return withLagSeconds(session, groups, options)
+  const timed = await asBroker(node, (own) => withLagSeconds(own, groups, options))
+  return timed.map((lags) => lags.map((lag) => (hidden.has(lag.topic) && lag.lag ? { ...lag, lagSeconds: null } : lag)))
 }

@@ -63,6 +63,10 @@ export async function timedShareLags(
   const written = await withCachedSeconds(request, readyWhere(false), { timing: byWriteTime, isShare: true })
   return lags.map((own, index) => {
     const timed = (usesTimeHeaders[index] ? due : written)[index]!
-    return own.map((lag, at) => ({ ...lag, lagSeconds: timed[at]!.lagSeconds }))
+    return own.map((lag, at) => {
+      const ready = timed[at]!
+      const isDone = ready.lag === 0 && unreadOffset(ready) === unreadOffset(lag) && lag.lag !== null
+      return { ...lag, lagSeconds: ready.lagSeconds, ...(isDone && { lag: 0 }) }
+    })
   })
 }

@@ -19,10 +19,7 @@ type Measured = Partial<Activity> & { readonly bytes: number | undefined }
 
 export async function topicFigures(request: HttpRequest, topics: readonly TopicImage[]): Promise<TopicFiguresList> {
   const all = topics.flatMap(({ partitions }) => partitions)
-  const [measured, { groups, missing }] = await Promise.all([
-    measureAll(request, all),
-    groupLags(request, { seconds: false })
-  ])
+  const [measured, { groups, missing }] = await Promise.all([measureAll(request, all), groupLags(request)])
   const readers = readersByTopic(groups)
   const none = missing.length === 0 ? [] : null
   const figuresOf = ({ name, partitions }: TopicImage): TopicFigures => {

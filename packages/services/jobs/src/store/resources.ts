@@ -1,4 +1,4 @@
-import { shareOffsets } from '@gregor/admin/groups'
+import { shareOffsets, totalLag, withLagSeconds } from '@gregor/admin/groups'
 import { checked, type ClientContext, type Connection, endOffsets, retry } from '@gregor/client'
 import { HttpError, type HttpNode } from '@gregor/http'
 import { finalizedLevel, gregorVersion, internalTopics, jobsTopic } from '@gregor/metadata'
@@ -98,7 +98,8 @@ export class JobResources {
   async lagOf(job: JobDefinition): Promise<number | null> {
     if (job.connector?.type === 'source' || !this.#exists(internalTopics.consumerOffsets)) return null
     const groupId = groupIdOf(job)
-    const measure = async ({ cluster, pause }: ClientContext): Promise<number | null> => {
+    const measure = async (context: ClientContext): Promise<number | null> => {
+      const { cluster, pause } = context
       const coordinator = await cluster.coordinator(groupId, pause)
       const request = { groups: [{ groupId, topics: null }], requireStable: false }
       const committed = (await coordinator.request(OffsetFetchApi, request, BY_NAME)).groups[0]!.topics.flatMap(
@@ -107,7 +108,13 @@ export class JobResources {
       ).filter(({ offset }) => offset >= 0)
       if (committed.length === 0) return job.connector === undefined ? null : shareLagOf(coordinator, groupId)
       const ends = await endOffsets(cluster, committed, { readCommitted: true })
-      return ends.reduce((sum, end, index) => sum + Math.max(0, end.offset - committed[index]!.offset), 0)
+      const lags = committed.map(({ offset, ...place }, index) => {
+        const end = ends[index]!.offset
+        const offsets = { committedOffset: offset, endOffset: end, stableOffset: end }
+        return { ...place, ...offsets, lag: Math.max(0, end - offset), lagSeconds: null }
+      })
+      // Reading the oldest unread record shows whether only transaction markers remain.
+      return totalLag((await withLagSeconds(context, [lags])).flat())
     }
     return this.#asBroker(measure, { retryTimeoutMs: 0 }).catch(() => null)
   }

@@ -1,4 +1,4 @@
-import { lagsOfGroup, subscribed, totalLag } from '@gregor/admin/groups'
+import { lagsOfGroup, subscribed, totalLag, withLagSeconds } from '@gregor/admin/groups'
 import { checked, partitionText, retry } from '@gregor/client'
 import type { HttpRequest, Route } from '@gregor/http'
 import { ErrorCode } from '@gregor/protocol'
@@ -37,7 +37,8 @@ async function lags(request: HttpRequest, cluster: ResourcePath) {
     const counted = subscribed(found.lags)
     for (const name of counted.filter(({ lag }) => lag === null).map(partitionText))
       checked(found.ends.get(name)?.errorCode || ErrorCode.LEADER_NOT_AVAILABLE, `the end offset of ${name}`)
-    return counted.filter(({ isUpperBound }) => !isUpperBound)
+    // Reading the oldest unread record shows whether only transaction markers remain.
+    return (await withLagSeconds(session, [counted.filter(({ isUpperBound }) => !isUpperBound)])).flat()
   })
   const owners = new Map(
     members.flatMap((member) => assignedTo(member).map((place) => [partitionText(place), member] as const))
