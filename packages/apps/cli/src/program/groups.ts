@@ -43,11 +43,14 @@ export function addGroups(program: Command): void {
   )
     .argument('<group>')
     .option('-t, --topic <topic[:0,1,..]>', 'a topic, or some of its partitions; may be given several times', collect)
-    .option('--all-topics', 'all topics for which the group has offsets')
+    .option('--all-topics', 'all partitions of the topics in which the group has an offset')
     .option('--to-earliest', 'reset to the first available record')
     .option('--to-latest', 'reset to the end of the log')
     .option('--to-offset <offset>', 'reset to this offset, or to the nearest available one', wholeNumber())
-    .option('--to-datetime <time>', 'reset to the first record at or after this time (ISO 8601, UTC by default)')
+    .option(
+      '--to-datetime <time>',
+      'reset to the first record at or after this time (ISO 8601, UTC by default, or an age such as -1h)'
+    )
     .option(
       '--shift-by <count>',
       'move forward by this many offsets, or back if negative',

@@ -8,6 +8,7 @@ import {
   offsetsAt,
   partitionText,
   requireOffsets,
+  selectPartitions,
   type TopicPartition
 } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
@@ -15,7 +16,7 @@ import * as s from '../schema.ts'
 import type { Session } from '../session.ts'
 import { committedOffsets, offsetsByPartition } from './committed.ts'
 import { withCoordinator } from './coordinator.ts'
-import { shareStarts } from './share-offsets.ts'
+import { shareOffsets, shareStarts } from './share-offsets.ts'
 import { findShareGroup } from './state.ts'
 
 export const offsetTarget = s.union(
@@ -49,9 +50,11 @@ export interface OffsetChange extends TopicPartition {
 }
 
 export interface OffsetRequest {
+  readonly group: string
+  readonly isShare: boolean
   readonly target: OffsetTarget
   readonly committed: readonly CommittedOffset[]
-  /** Defaults to every partition that has an offset in either the group or the target. */
+  /** Defaults to every partition of the group's topics, or to the partitions for which the target has an offset. */
   readonly partitions: readonly TopicPartition[] | undefined
 }
 
@@ -72,8 +75,9 @@ export async function offsetChanges(session: Session, request: OffsetRequest): P
 
 /** Returns -Infinity for the start of a log and Infinity for its end. */
 async function wantedOffsets(session: Session, request: OffsetRequest): Promise<CommittedOffset[]> {
-  const { target, committed, partitions = committed } = request
-  const allAt = (offset: number) => partitions.map(({ topic, partition }) => ({ topic, partition, offset }))
+  const { target, committed } = request
+  const chosen = async () => request.partitions ?? (await partitionsOfGroup(session, request))
+  const allAt = async (offset: number) => (await chosen()).map(({ topic, partition }) => ({ topic, partition, offset }))
   switch (target.kind) {
     case 'earliest':
       return allAt(-Infinity)
@@ -82,13 +86,14 @@ async function wantedOffsets(session: Session, request: OffsetRequest): Promise<
     case 'offset':
       return allAt(target.offset)
     case 'time': {
+      const partitions = await chosen()
       // In ListOffsets, negative timestamps have special meanings.
       const responses = await listOffsets(session.cluster, partitions, Math.max(0, target.timestampMs))
       // If no record has this timestamp or a later one, use the end of the log.
       return requireOffsets(partitions, responses).map((at) => (at.offset < 0 ? { ...at, offset: Infinity } : at))
     }
     case 'shift':
-      return within(committed, partitions).map((at) => ({ ...at, offset: at.offset + target.by }))
+      return within(committed, request.partitions ?? committed).map((at) => ({ ...at, offset: at.offset + target.by }))
     case 'group': {
       const all = await withCoordinator(session, target.group, (coordinator) => offsetsOf(coordinator, target.group))
       const offsets = within(all, request.partitions ?? all)
@@ -99,6 +104,21 @@ async function wantedOffsets(session: Session, request: OffsetRequest): Promise<
     case 'offsets':
       return within(target.offsets, request.partitions ?? target.offsets)
   }
+}
+
+/** Includes the partitions without an offset. Otherwise a consumer would start there by its `auto.offset.reset`. */
+async function partitionsOfGroup(
+  session: Session,
+  { group, isShare, committed }: OffsetRequest
+): Promise<TopicPartition[]> {
+  // A share group also knows the topics that no worker has fetched from yet.
+  const known = isShare
+    ? await withCoordinator(session, group, (coordinator) => shareOffsets(coordinator, group))
+    : committed
+  const partitions = []
+  for (const topic of new Set(known.map((at) => at.topic)))
+    partitions.push(selectPartitions(topic, await session.cluster.topic(topic), undefined))
+  return partitions.flat()
 }
 
 async function offsetsOf(coordinator: Connection, group: string): Promise<CommittedOffset[]> {

@@ -28,7 +28,7 @@ export const resetOffsets = operation({
     topics: s.optional(
       s.array(
         s.name(),
-        'Topics or partitions, as in `orders` or `orders:0,1`. Default: all partitions for which the group has an offset.',
+        'Topics or partitions, as in `orders` or `orders:0,1`. Default: all partitions of the topics in which the group has an offset.',
         {
           min: 1
         }
@@ -49,7 +49,7 @@ export const resetOffsets = operation({
     const isShare = share || (await atCoordinator(findShareGroup)) !== undefined
     const committed = await atCoordinator(isShare ? shareStarts : committedOffsets)
     const named = topics && (await namedPartitions(session.cluster, topics))
-    const changes = await offsetChanges(session, { target, committed, partitions: named })
+    const changes = await offsetChanges(session, { group, isShare, target, committed, partitions: named })
     if (changes.length === 0) {
       const rest = target.kind === 'shift' ? ' to shift' : '; specify the topics to reset'
       throw new KafkaError(`group ${group} has no committed offsets${rest}`, { code: ErrorCode.GROUP_ID_NOT_FOUND })

@@ -1,4 +1,4 @@
-import { parseTime } from '@gregor/base/format'
+import { parseTime, parseTypedTime } from '@gregor/base/format'
 import { InvalidInputError } from '@gregor/client'
 
 export function requireTime(text: string): number {
@@ -21,3 +21,7 @@ export function parseSearchTime(text: string): number {
     `${text} looks like an offset or like seconds, but a time is expected: ISO 8601, as in 2026-11-21T12:00:00Z, or milliseconds since 1970`
   )
 }
+
+/** Like `parseSearchTime`, but also accepts the console's forms, such as `14:05` and `15 min ago`. */
+export const parsePastTime = (text: string, nowMs: number): number =>
+  parseTypedTime(text, 'utc', nowMs) ?? parseSearchTime(text)

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { parseSearchTime, requireTime } from '../../src/groups/search-time.ts'
+import { parsePastTime, parseSearchTime, requireTime } from '../../src/groups/search-time.ts'
 
 const noon = Date.UTC(2026, 10, 21, 12)
 
@@ -15,4 +15,10 @@ test('a search time is rejected if it looks like an offset or a timestamp in sec
     expect(() => parseSearchTime(text)).toThrow('looks like an offset or like seconds')
   expect(parseSearchTime('1795262400000')).toBe(noon)
   expect(parseSearchTime('1970-01-02')).toBe(86_400_000)
+})
+
+test('a time in the past can also be given in the forms of the console', () => {
+  const times = ['11:00', '1 h ago', '-1h', '2026-11-21 11:00'].map((text) => parsePastTime(text, noon))
+  expect(new Set(times)).toEqual(new Set([noon - 3_600_000]))
+  expect(() => parsePastTime('2026-02-30', noon)).toThrow('is not a valid time')
 })

@@ -30,6 +30,8 @@ export async function previewMoves(request: HttpRequest, group: string): Promise
   const committed = await store.read(coordinator, group)
   const back = kept?.moves.map(reversed)
   const changes = await offsetChanges(session, {
+    group,
+    isShare: store.isShare,
     committed,
     target: back === undefined ? targetIn(await request.json()) : { kind: 'offsets', offsets: destinations(back) },
     partitions: body.topic !== undefined ? await namedPartitions(session.cluster, [body.topic]) : undefined

@@ -11,7 +11,7 @@ interface Measure {
 }
 
 const timeIn = (unit: string, unitMs: number): Measure => ({
-  example: '30 min, 12 h or 7 d',
+  example: '30 min, 12 h, 7 d or 2 w',
   text: (amount) => durationText(amount * unitMs),
   parse(typed) {
     const [, amount] = /^([\d.]+) *m$/i.exec(typed) ?? []
@@ -66,5 +66,5 @@ export function parseConfigAmount(key: string, typed: string): ConfigAmount {
   const measure = measureOf(key)
   const text = typed.trim()
   if (measure === undefined || /^[+-]?\d+$/.test(text) || !/^[+-]?[.,]?\d/.test(text)) return { value: typed }
-  return measure.parse(text) ?? { problem: `expected a whole number, or an amount such as ${measure.example}` }
+  return measure.parse(text) ?? { problem: `expected an amount such as ${measure.example}, or a number without a unit` }
 }

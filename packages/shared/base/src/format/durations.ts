@@ -7,11 +7,12 @@ const units: readonly (readonly [names: RegExp, ms: number])[] = [
   [/^m$/, 60_000],
   [/^(?:mins?|minutes?)$/i, 60_000],
   [/^(?:h|hrs?|hours?)$/i, 3_600_000],
-  [/^(?:d|days?)$/i, 86_400_000]
+  [/^(?:d|days?)$/i, 86_400_000],
+  [/^(?:w|wks?|weeks?)$/i, 604_800_000]
 ]
 
 /** Describes the syntax that `parseSpan` accepts. Used in error messages. */
-export const spanWords = 'a number and a unit, as in 500ms, 30s, 5m, 2h or 1d'
+export const spanWords = 'a number and a unit, as in 500ms, 30s, 5m, 2h, 1d or 1w'
 
 /** Parses a duration such as `30s` or `1h30m` into milliseconds. Returns undefined if the text is not a duration. */
 export function parseSpan(text: string): number | undefined {

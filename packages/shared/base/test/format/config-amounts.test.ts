@@ -3,6 +3,8 @@ import { parseConfigAmount, parseSpan } from '../../src/format/index.ts'
 
 test.each([
   ['retention.ms', '7d', '604800000'],
+  ['retention.ms', '1w', '604800000'],
+  ['retention.ms', '2 weeks 1d', '1296000000'],
   ['retention.ms', '7 Days', '604800000'],
   ['retention.ms', '1h30m', '5400000'],
   ['retention.ms', '1.1 s', '1100'],

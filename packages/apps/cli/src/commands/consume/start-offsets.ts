@@ -1,5 +1,5 @@
 import { requireTime } from '@gregor/admin'
-import { parseSpan } from '@gregor/base/format'
+import { parseSpan, parseTypedTime } from '@gregor/base/format'
 import {
   type ClientContext,
   endOffsets,
@@ -68,14 +68,14 @@ async function parsePosition(
 ): Promise<Position> {
   if (text === 'beginning' || text === 'start') return { kind: 'edge', value: logPlace.earliest }
   if (text === 'end') return { kind: 'edge', value: logPlace.latest }
-  const ageMs = text === 'now' ? 0 : parseSpan(text.replace(/^-| ago$/, ''))
-  // A negative timestamp would have a special meaning in ListOffsets.
-  if (ageMs !== undefined) return { kind: 'time', value: Math.max(0, clock.wallMs() - ageMs) }
   const [, prefix, digits] = /^(offset:)?(\d+)$/.exec(text) ?? []
+  const timeMs = digits === undefined ? parseTypedTime(text, 'utc', clock.wallMs()) : undefined
+  if (timeMs !== undefined) return { kind: 'time', value: timeMs }
   if (digits === undefined && !/^\d{4}-/.test(text))
     throw new InvalidInputError(
       `${text} is not a valid time or offset: expected beginning, end, an offset, an age such as -1h, or ISO 8601, as in 2026-11-21T12:00:00Z`
     )
+  // A negative timestamp would have a special meaning in ListOffsets.
   if (digits === undefined) return { kind: 'time', value: Math.max(0, requireTime(text)) }
   const value = Number(digits)
   if (!Number.isSafeInteger(value)) throw new InvalidInputError(`${text} is too large for an offset or a time`)

@@ -1,4 +1,4 @@
-import { type InputOf, parseSearchTime, type Session } from '@gregor/admin'
+import { type InputOf, parsePastTime, type Session } from '@gregor/admin'
 import { resetOffsets } from '@gregor/admin/groups'
 import { InvalidInputError } from '@gregor/client'
 import { table } from '../../format/table.ts'
@@ -21,7 +21,7 @@ type Target = InputOf<typeof resetOffsets>['target']
 
 export async function reset(session: Session, group: string, options: ResetOptions): Promise<Report> {
   const { topic: topics, allTopics, share, execute } = options
-  const target = targetOf(options)
+  const target = targetOf(options, session.clock.wallMs())
   if ((topics === undefined) === (allTopics === undefined))
     throw new InvalidInputError('specify the partitions with either --topic or --all-topics')
   const { isShare, ...json } = await resetOffsets.run(session, { group, target, topics, share, execute })
@@ -35,12 +35,15 @@ export async function reset(session: Session, group: string, options: ResetOptio
   return { json, text: `${table(['topic', 'partition', 'from', 'to'], rows)}\n${note}${warning}` }
 }
 
-function targetOf({ toEarliest, toLatest, toOffset, toDatetime, shiftBy, fromGroup }: ResetOptions): Target {
+function targetOf(
+  { toEarliest, toLatest, toOffset, toDatetime, shiftBy, fromGroup }: ResetOptions,
+  nowMs: number
+): Target {
   const targets: Target[] = []
   if (toEarliest) targets.push({ kind: 'earliest' })
   if (toLatest) targets.push({ kind: 'latest' })
   if (toOffset !== undefined) targets.push({ kind: 'offset', offset: toOffset })
-  if (toDatetime !== undefined) targets.push({ kind: 'time', timestampMs: parseSearchTime(toDatetime) })
+  if (toDatetime !== undefined) targets.push({ kind: 'time', timestampMs: parsePastTime(toDatetime, nowMs) })
   if (shiftBy !== undefined) targets.push({ kind: 'shift', by: shiftBy })
   if (fromGroup !== undefined) targets.push({ kind: 'group', group: fromGroup })
   if (targets.length !== 1)

@@ -18,7 +18,11 @@ async function startIn(start: number, end: number, from: string): Promise<number
   }
   const topic = { name: 't', errorCode: 0, partitions: [{ partitionIndex: 0, leaderId: 1 }] }
   const cluster = { broker: async () => ({ request }), metadata: async () => ({ topics: [topic] }) }
-  const [position] = await startOffsets({ cluster } as unknown as Session, [{ topic: 't', partition: 0 }], from)
+  const [position] = await startOffsets(
+    { cluster, clock: { wallMs: () => 0 } } as unknown as Session,
+    [{ topic: 't', partition: 0 }],
+    from
+  )
   return position!.offset
 }
 

@@ -22,7 +22,7 @@ test('rejects a duration without a unit', () => {
   expect(['250ms', '1.5s', '5m', '5min', '2h', '1d'].map(timeSpan())).toEqual([
     250, 1500, 300_000, 300_000, 7_200_000, 86_400_000
   ])
-  for (const text of ['30', '-1s', '1w', 's', '0s']) expect(() => timeSpan()(text)).toThrow('Expected')
+  for (const text of ['30', '-1s', '1y', 's', '0s']) expect(() => timeSpan()(text)).toThrow('Expected')
 })
 
 test('rejects a delivery time that is specified in seconds instead of milliseconds', () => {
