@@ -32,7 +32,7 @@ export type DrainStatus = s.Infer<typeof drainStatusSchema>
 export const drainPreviewSchema = s.object({
   ...drainStatusFields,
   warning: s.optional(
-    s.string('Names the brokers whose disk usage is unknown. If this warning is present, the replicas may not fit.')
+    s.string('Why the replicas may not fit, for example because the disk usage of a broker is unknown.')
   )
 })
 

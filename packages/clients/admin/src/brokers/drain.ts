@@ -1,5 +1,6 @@
 import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
+import { drainDoubt } from './drain-doubts.ts'
 import { drainPreviewSchema, drainStatus, drainStatusSchema } from './drain-status.ts'
 import { awaitDraining, isDraining, setDraining } from './draining.ts'
 import { brokerInput, knownBroker } from './known.ts'
@@ -36,7 +37,8 @@ export const previewDrain = operation({
     await knownBroker(session.cluster, id)
     const warning = await setDraining(session.cluster, id, { draining: true, validateOnly: true })
     // The controller has just found a target for every replica, so there are no stuck replicas to explain.
-    return { ...(await drainStatus(session, id, () => Promise.resolve([]))), warning }
+    const status = await drainStatus(session, id, () => Promise.resolve([]))
+    return { ...status, warning: warning ?? (await drainDoubt(session.cluster, status)) }
   }
 })
 

@@ -7,6 +7,7 @@ import type { Session } from '../session.ts'
 import { isDraining } from './draining.ts'
 import { type KnownBroker, knownBrokerFields, knownBrokers } from './known.ts'
 import { quorumState } from './quorum-state.ts'
+import { silentBrokers } from './unfenced-failures.ts'
 
 export const listBrokers = operation({
   name: 'brokers list',
@@ -43,6 +44,7 @@ export const listBrokers = operation({
     const { topics } = await cluster.metadata(null)
     const partitions = topics.flatMap((topic) => topic.partitions)
     const controller = (await unlessFailed(quorumState(cluster)))?.leader ?? null
+    const failed = controller !== null && controller >= 0 ? [] : await silentBrokers(session)
     const roundTrips = brokers.some(({ rack }) => rack !== null && namesSite(rack))
       ? await roundTripsOf(session)
       : undefined
@@ -54,6 +56,7 @@ export const listBrokers = operation({
         replicas: partitions.filter(({ replicaNodes }) => replicaNodes.includes(broker.id)).length,
         inSync: partitions.filter(({ isrNodes }) => isrNodes.includes(broker.id)).length,
         ...(await probe(cluster, broker)),
+        ...(failed.includes(broker.id) && { leaders: 0, inSync: 0, reachable: false }),
         roundTripsMs: roundTrips?.get(broker.id) ?? null
       }))
     )

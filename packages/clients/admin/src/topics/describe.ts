@@ -1,4 +1,5 @@
 import { MIRROR_CONFIG } from '@gregor/metadata/links'
+import { unfencedFailures } from '../brokers/unfenced-failures.ts'
 import { type ConfigEntry, configEntry, configsOf } from '../configs/resources.ts'
 import { moveProgress, progressOf } from '../moves/copies.ts'
 import { movingPartitions } from '../moves/moves.ts'
@@ -8,7 +9,7 @@ import type { Session } from '../session.ts'
 import { isTieredBy, tierReports, type TierReports, tierReportsSchema } from '../tier/tier-reports.ts'
 import { extentFields, extentsOf } from './extents.ts'
 import { mirrorIn } from './mirror.ts'
-import { partitionStateFields, topicStateFields, topicStates } from './partitions.ts'
+import { type PartitionState, partitionStateFields, topicStateFields, topicStates } from './partitions.ts'
 
 const result = s.object({
   ...topicStateFields,
@@ -35,7 +36,12 @@ export const describeTopic = operation({
 export async function describeTopics(session: Session, names: readonly string[]): Promise<s.Infer<typeof result>[]> {
   const { cluster } = session
   const unique = [...new Set(names)]
-  const states = await topicStates(cluster, unique)
+  const recorded = await topicStates(cluster, unique)
+  const failed = await unfencedFailures(session)
+  const states = recorded.map((topic) => ({
+    ...topic,
+    partitions: topic.partitions.map((one) => withFailed(one, failed))
+  }))
   const resources = unique.map((name) => ({ kind: 'topic', name }) as const)
   const configs = await configsOf(cluster, resources)
   const mirrors = await configsOf(cluster, resources, [MIRROR_CONFIG])
@@ -53,6 +59,13 @@ export async function describeTopics(session: Session, names: readonly string[])
     tier: tiers.get(state.name) ?? null
   }))
 }
+
+const withFailed = (state: PartitionState, failed: readonly number[]): PartitionState => ({
+  ...state,
+  leader: failed.includes(state.leader) ? -1 : state.leader,
+  isr: state.isr.filter((id) => !failed.includes(id)),
+  offline: [...new Set([...state.offline, ...state.replicas.filter((id) => failed.includes(id))])]
+})
 
 function mirrorField(configs: readonly ConfigEntry[]) {
   const mirror = mirrorIn(configs)

@@ -1,4 +1,5 @@
 import { partitionText } from '@gregor/client'
+import { unfencedFailures } from '../brokers/unfenced-failures.ts'
 import { metadataWithMoves, requiredReplicas } from '../moves/moves.ts'
 import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
@@ -23,8 +24,10 @@ export const listTopics = operation({
     ),
     omitted: s.integer('The number of internal topics that are not listed.')
   }),
-  async run({ cluster }, { internal = false }) {
-    const { topics, moves } = await metadataWithMoves(cluster)
+  async run(session, { internal = false }) {
+    const { topics, moves } = await metadataWithMoves(session.cluster)
+    const failed = await unfencedFailures(session)
+    const isUp = (id: number): boolean => id >= 0 && !failed.includes(id)
     const listed = topics
       .filter(({ name, isInternal }) => name !== null && (internal || !isInternal))
       .map(({ name, topicId, isInternal, partitions }) => {
@@ -37,8 +40,9 @@ export const listTopics = operation({
           internal: isInternal,
           partitions: partitions.length,
           replicationFactor: replicas[0] ?? 0,
-          underReplicated: partitions.filter(({ isrNodes }, index) => isrNodes.length < replicas[index]!).length,
-          offline: partitions.filter(({ leaderId }) => leaderId < 0).length
+          underReplicated: partitions.filter(({ isrNodes }, index) => isrNodes.filter(isUp).length < replicas[index]!)
+            .length,
+          offline: partitions.filter(({ leaderId }) => !isUp(leaderId)).length
         }
       })
       .toSorted((a, b) => (a.name < b.name ? -1 : 1))

@@ -11,6 +11,9 @@ import { leaderDiskRejection, type StorageTrouble, storageTroubles } from './sto
 const replicaVerdict = s.object({
   broker: s.integer(),
   role: s.oneOf(['leader', 'in sync', 'eligible leader', 'not in sync', 'copying']),
+  isUnreachable: s.optional(
+    s.boolean('True if the metadata lists the replica as in sync, but its broker could not be queried.')
+  ),
   note: s.nullable(s.string('Why the replica is not in sync, or what is wrong with it.'))
 })
 
@@ -35,7 +38,10 @@ type PartitionVerdict = s.ObjectOf<typeof verdictFields>
 export function judgePartition(facts: PartitionFacts): PartitionVerdict {
   const { state } = facts
   const troubles = storageTroubles(facts)
-  const replicas = state.replicas.map((broker) => withTroubles(judgeReplica(facts, broker), troubles))
+  const replicas = state.replicas.map((broker) => ({
+    ...withTroubles(judgeReplica(facts, broker), troubles),
+    ...(state.isr.includes(broker) && facts.replicas.get(broker)?.unreachable !== undefined && { isUnreachable: true })
+  }))
   return {
     status: statusOf(facts),
     troubles: [...new Set(troubles.map(({ title }) => title))],

@@ -30,6 +30,8 @@ class FakeCluster {
   moves = true
   refusal: string | undefined
   warning: string | null = null
+  /** The free space that each broker reports. -1 means that it is unknown. */
+  free: Readonly<Record<number, number>> = { 1: 1e9, 2: 1e9 }
   copied = 0
   replicas = [[3], [3]]
   nowMs = 0
@@ -132,7 +134,10 @@ class FakeCluster {
             ? [{ partitionIndex, partitionSize: this.copied, isFutureKey: false }]
             : []
         })
-        return { errorCode: 0, results: [{ errorCode: 0, logDir: '/d', topics: [{ name: 't', partitions }] }] }
+        return {
+          errorCode: 0,
+          results: [{ errorCode: 0, logDir: '/d', usableBytes: this.free[broker], topics: [{ name: 't', partitions }] }]
+        }
       }
       case 'ListOffsets': {
         const offset = this.offsets[message.topics![0]!.partitions[0]!.timestamp] ?? -1
@@ -248,6 +253,17 @@ describe('gregor brokers drain', () => {
       json: { replicas: 2, stuck: [], warning: fake.warning },
       healthy: true
     })
+  })
+
+  test.each([
+    [{ 1: 1e9, 2: -1 }, 'The disk usage of broker 2 is unknown.'],
+    [{ 1: 500, 2: 500 }, 'Other brokers have only 1000 B free.']
+  ])('--dry-run does not trust old reports if the brokers now report %j', async (free, warning) => {
+    const fake = new FakeCluster()
+    fake.free = free
+    expect((await fake.drain({ dryRun: true })).text).toBe(
+      `${warning} The 2 replicas (2.0 KiB) on broker 3 may not fit on other brokers. Nothing was changed.`
+    )
   })
 
   test('supports --dry-run and --json, and reports an error from the controller', async () => {
