@@ -1,16 +1,22 @@
+import { join } from 'node:path'
 import { ErrorCode } from '@gregor/protocol'
 import { ConsumerGroupHeartbeatApi } from '@gregor/protocol/messages/consumer-group-heartbeat'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { Curl } from '../cluster/rest/client.ts'
+import { callOperation } from '../support/admin-api.ts'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { http, urlOf } from '../support/http.ts'
 import { kafkaClient } from '../support/kafka.ts'
 import { Queues } from '../support/queues.ts'
+import { runOk } from '../support/run.ts'
+import { repository } from '../support/sources.ts'
 import { until } from '../support/until.ts'
 import { consoleUrl, goTo, useBrowser } from './support/browser.ts'
 import { checkPage } from './support/check-page.ts'
 import { button, cellsOf, chooseNext, enter, follow, press, sees } from './support/find.ts'
 import { hostileName, hostileNameShown, Orders } from './support/orders.ts'
 
+const bin = join(repository, 'node_modules/.bin/gregor')
 const browser = useBrowser()
 let cluster: TestCluster
 let orders: Orders
@@ -112,6 +118,30 @@ test('an offset reset can be previewed and undone, but is rejected if the offset
   expect(await orders.offsets('billing')).toEqual([5, 8])
   await follow(page, 'Undo')
   expect(await cellsOf(page, 'Before an offset change')).toContain('User:ANONYMOUS')
+})
+
+test('a reset of all topics includes the partitions without a commit, and reads times as the other pages do', async () => {
+  await orders.commit('audit', [3])
+  const { json } = await callOperation(cluster, 'groups reset-offsets', { group: 'audit', target: { kind: 'latest' } })
+  expect(json).toMatchObject({
+    partitions: [
+      { from: 3, to: 10 },
+      { from: null, to: 10 }
+    ]
+  })
+
+  const page = await browser.open(consoleUrl(cluster, '/groups/audit'))
+  const dialog = page.getByRole('dialog')
+  await press(page, 'Move offsets')
+  await dialog.getByRole('radio', { name: 'Time' }).check()
+  await enter(dialog, 'First record at or after', '2026-02-30 10:00')
+  await sees(dialog, 'This is not a valid time.')
+  await checkPage(page, 'group-move-invalid-time')
+  await enter(dialog, 'First record at or after', '4h 30min ago')
+  await sees(dialog, 'The group skips 3 records and gets 1 offset.')
+  await press(dialog, 'Move offsets')
+  await sees(page, 'Group audit skips')
+  expect(await orders.offsets('audit')).toEqual([6, 6])
 })
 
 test('resets one partition of a classic group as soon as the consumer has stopped', async () => {
@@ -299,7 +329,75 @@ describe('a share group', () => {
     await until('the dead letter is written', async () => (await curl.records('dlq.mails')).length === 1)
     const page = await browser.open(consoleUrl(cluster, '/groups/mailers?view=dead-letters'))
     await sees(page, 'SmtpError: 552 the mailbox of <ben@example.com> is full')
-    await sees(page, `gregor queue redrive mailers mails-0@${job.offset} --execute`)
+    expect((await cellsOf(page, `mails-0@${job.offset}`)).slice(1, 4)).toEqual(['a', 'Hello', 'rejected'])
     await checkPage(page, 'share-group-dead-letters')
+  })
+})
+
+describe('dead letters', () => {
+  const jobs = Array.from({ length: 53 }, (_, offset) => ({ key: `user-${offset}`, value: `{"report":${offset}}` }))
+  let curl: Curl
+  const post = (path: string, json: object) =>
+    http(`${urlOf(cluster)}/console/api/${path}`, { json, headers: { 'x-gregor-console': '1' } })
+  const redrive = (...records: string[]) => post('group/redrive?id=reports', { records })
+  const resent = async () => (await curl.records('reports')).slice(jobs.length).map(({ key }): string => key)
+
+  beforeAll(async () => {
+    curl = new Curl(cluster)
+    await callOperation(cluster, 'queue setup', { topics: ['reports'] })
+    const producer = kafkaClient(cluster.bootstrap).producer()
+    await producer.connect()
+    await producer.send({ topic: 'reports', messages: jobs })
+    await producer.disconnect()
+    await curl.tell('reports', 'reject', ...(await curl.take('reports', 'topic=reports', jobs.length)))
+    await until('all are dead letters', async () => (await curl.records('dlq.reports')).length === jobs.length)
+  })
+
+  test('are counted in the summary and listed in pages, and each has its own Redrive button', async () => {
+    const page = await browser.open(consoleUrl(cluster, '/groups/reports'))
+    const dialog = page.getByRole('dialog')
+    await follow(page, '53 pending')
+    await sees(page, '1 to 50 of 53')
+    await button(page, 'Next').click()
+    await sees(page, '51 to 53 of 53')
+    expect((await cellsOf(page, 'reports-0@51')).slice(1, 3)).toEqual(['user-51', '{"report":51}'])
+    await checkPage(page, 'dead-letters-page-2')
+    await press(page, 'Redrive reports-0@51')
+    await sees(dialog, 'gregor queue redrive reports reports-0@51 --execute')
+    await checkPage(page, 'redrive')
+    await press(dialog, 'Redrive 1 job')
+    await sees(page, '52 pending')
+    await sees(page, '51 to 52 of 52')
+    expect(await resent()).toEqual(['user-51'])
+  })
+
+  test('are redriven, not resent, from the page of their topic', async () => {
+    const page = await browser.open(consoleUrl(cluster, '/topics/dlq.reports?from=oldest&show=10'))
+    const dialog = page.getByRole('dialog')
+    await page.getByLabel('Select offset 2 of partition 0').check()
+    await button(page, 'Resend').click()
+    for (const to of ['reports', 'dlq.reports']) {
+      const records = [{ partition: 0, offset: 2 }]
+      expect(await post('topics/dlq.reports/records/resend', { to, records })).toMatchObject({
+        status: 409,
+        text: expect.stringContaining('Use Redrive')
+      })
+    }
+    await checkPage(page, 'resend-dead-letter')
+    await button(dialog, 'Close').click()
+    await button(page, 'Redrive').click()
+    await button(dialog, 'Redrive 1 job').click()
+    await sees(page, 'Redrove 1 job of reports.')
+    expect(await resent()).toEqual(['user-51', 'user-2'])
+  })
+
+  test('run once each, even if buttons and commands race', async () => {
+    const presses = await Promise.all([1, 2, 3, 4].map(() => redrive('reports-0@7')))
+    expect(presses.map(({ status }) => status).toSorted((a, b) => a - b)).toEqual([200, 409, 409, 409])
+    const environment = { GREGOR_BOOTSTRAP: cluster.bootstrap }
+    const all = () => runOk(bin, ['queue', 'redrive', 'reports', '--execute'], { environment })
+    await Promise.all([all(), all(), redrive('reports-0@9')])
+    expect((await resent()).toSorted()).toEqual(jobs.map(({ key }) => key).toSorted())
+    expect((await curl.get('/console/api/groups')).text).not.toContain('.lock')
   })
 })

@@ -1,5 +1,4 @@
 import { buffer } from 'node:stream/consumers'
-import { crc32 } from 'node:zlib'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import kafkajs, { type Message, type Producer } from 'kafkajs'
 import type { Locator, Page } from 'playwright-core'
@@ -38,7 +37,19 @@ beforeAll(async () => {
     settings: { 'message.max.bytes': '30000000', 'log.retention.ms': '-1', 'transaction.state.log.num.partitions': '1' }
   })
   const kafka = kafkaClient(cluster.bootstrap)
-  const small = ['large', 'hostile', 'typed', 'notes', 'mail', 'mail.dlq', 'clicks', 'payments', 'refunds', 'mixed']
+  const small = [
+    'large',
+    'hostile',
+    'typed',
+    'notes',
+    'mail',
+    'mail.dlq',
+    'clicks',
+    'payments',
+    'refunds',
+    'mixed',
+    'late'
+  ]
   const topics = [
     ...['orders', 'hashed', 'counts', 'copies'].map((topic) => ({ topic, numPartitions: 3 })),
     ...small.map((topic) => ({ topic, numPartitions: 1 }))
@@ -93,15 +104,41 @@ describe('reading', () => {
     await submit(page, 'Exact key', 'order-1')
     await seeColumn(page, 'Key', orders(1))
 
-    const partition = crc32('a') % 3
     await send(
       'hashed',
-      ['a', 'b', 'a'].map((key) => ({ key, value: '', partition }))
+      ['x', 'b', 'x'].map((key) => ({ key, value: '', partition: 1 }))
     )
-    await goTo(page, '/topics/hashed?from=key&at=a&hash=crc32')
-    await seeColumn(page, 'Offset', ['2', '0'])
-    await goTo(page, `/topics/hashed?from=offset&at=1&partition=${partition}`)
+    await goTo(page, '/topics/hashed?from=offset&at=1&partition=1')
     await seeColumn(page, 'Offset', ['1', '2'])
+  })
+
+  test('finds a key in whichever partition its producers chose', async () => {
+    const messages = numbered(3).map((partition) => ({
+      key: 'a',
+      value: '',
+      partition,
+      timestamp: String(firstMs + partition)
+    }))
+    await send('hashed', messages)
+    await seeColumn(await open('hashed?from=key&at=a'), 'Partition', ['2', '1', '0'])
+  })
+
+  test('a reload shows the newest records, and an old range says that it is old', async () => {
+    await send('late', [{ value: 'early' }])
+    const page = await open('late?search=wanted')
+    await sees(page, 'No matching records')
+    await send('late', [{ value: 'wanted' }])
+    await page.reload()
+    await seeColumn(page, 'Value', ['wanted'])
+    await send('late', [{ value: 'wanted too' }])
+    await button(page, 'Refresh').click()
+    await seeColumn(page, 'Value', ['wanted too', 'wanted'])
+
+    await goTo(page, '/topics/late?from=oldest&search=wanted&range=0:0-1')
+    await sees(page, 'The topic has newer records, which were not read.')
+    await checkPage(page, 'records-old-range')
+    await button(page, 'Refresh').click()
+    await seeColumn(page, 'Value', ['wanted', 'wanted too'])
   })
 
   test('a search pauses at the scan limit and can be resumed without losing its matches', async () => {
@@ -251,6 +288,12 @@ describe('searching and saving', () => {
       const saved = (await save(page, 'jsonl', extent)).trim().split('\n')
       expect(saved.map((line): number => JSON.parse(line).value.id).toSorted((a, b) => a - b)).toEqual(ids)
     }
+
+    await button(page, 'Older records').click()
+    await seeColumn(page, 'Key', orders(1, 0))
+    await page.reload()
+    await button(page, 'Save').click()
+    expect((await save(page, 'jsonl', 'all')).trim().split('\n')).toHaveLength(12)
   })
 })
 

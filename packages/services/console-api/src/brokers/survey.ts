@@ -16,10 +16,13 @@ export async function surveyBrokers(node: HttpNode, local: LocalNode): Promise<B
   const hasSites = [...image.brokers.values()].some(({ rack }) => namesSite(rack ?? ''))
   const brokers = Array.from(image.brokers.values(), (broker): BrokerRow => {
     const heard = vitals.find(({ id }) => id === broker.id)
+    const state = stateOf(broker, heard, quorum)
     return {
       ...fromMetadata(image, broker),
+      // The metadata counts a failed broker until a controller has fenced it, which never happens without a quorum.
+      ...((state === 'silent' || state === 'fenced') && { leaders: 0, inSync: 0 }),
       site: hasSites && broker.rack ? siteOfRack(broker.rack) : null,
-      state: stateOf(broker, heard, quorum),
+      state,
       fencedMs: local.fencedMs(broker.id) ?? null,
       isController: quorum.leader?.id === broker.id,
       report: heard === undefined ? null : reportOf(image, heard)

@@ -13,6 +13,7 @@ import {
 import { ShareLevel, shareLevelOf } from '@gregor/admin/queues'
 import type { Connection } from '@gregor/client'
 import { HttpError, type HttpRequest, permissions } from '@gregor/http'
+import { redriveGroupOf } from '@gregor/protocol'
 import type { GroupResponse, GroupPartition } from './responses.ts'
 import { reportsOf, shareFacts } from './deliveries.ts'
 import { eventRows, historyOf, hostText } from './history.ts'
@@ -53,7 +54,11 @@ export async function describeGroup(request: HttpRequest, id: string): Promise<G
       heardAtMs: heard.get(member.id) ?? null
     })),
     history: history === undefined ? null : { sinceMs: history.sinceMs, events: eventRows(history, maySee) },
-    denied: { move: caller.lacks(permissions.group.read, id), delete: caller.lacks(permissions.group.delete, id) }
+    denied: {
+      move: caller.lacks(permissions.group.read, id),
+      delete: caller.lacks(permissions.group.delete, id),
+      redrive: caller.lacks(permissions.group.read, redriveGroupOf(id))
+    }
   }
 }
 

@@ -8,6 +8,7 @@ import { listKeptOffsets } from './kept-offsets.ts'
 import { groupRow, lateFirst } from './lag-total.ts'
 import { groupLags } from './lags.ts'
 import { previewMoves } from './preview.ts'
+import { redrive } from './redrive.ts'
 import { describeTopology } from './topology.ts'
 
 export const groupsRoutes: readonly Route[] = [
@@ -55,6 +56,12 @@ export const groupsRoutes: readonly Route[] = [
     permission: 'Read on the group and its topics',
     handle: (request) => moveOffsets(request, groupOf(request))
   },
+  route.post(
+    'group/redrive',
+    'Sends the jobs of the named dead letters of the share group `id` back to their topics.',
+    'The same as for `gregor queue redrive`',
+    (request) => redrive(request, groupOf(request))
+  ),
   route.get(
     'kept-offsets',
     'Lists the saved offsets that can be restored, for all groups or for the group `id`.',

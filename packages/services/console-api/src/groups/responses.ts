@@ -112,7 +112,13 @@ export interface GroupResponse extends GroupRow {
   readonly history: { readonly sinceMs: number; readonly events: readonly GroupEventRow[] } | null
   readonly share: ShareGroupFacts | null
   readonly streams: (StreamsWithLag & { readonly findings: readonly StreamsFinding[] }) | null
-  readonly denied: { readonly move?: string | undefined; readonly delete?: string | undefined }
+  readonly denied: Readonly<Partial<Record<'move' | 'delete' | 'redrive', string | undefined>>>
+}
+
+export interface RedriveResponse {
+  readonly sent: number
+  /** One sentence for each reason why dead letters are still pending. */
+  readonly failures: readonly string[]
 }
 
 export interface TopologyNode {

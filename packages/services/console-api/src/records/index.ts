@@ -12,12 +12,7 @@ const records = 'topics/{topic}/records'
 const permission = 'Read on the topic'
 
 export const recordsRoutes: readonly Route[] = [
-  route.ask(
-    `${records}/range`,
-    'Finds the offset range that starts at an offset or a time, or that contains a key.',
-    permission,
-    jump
-  ),
+  route.ask(`${records}/range`, 'Finds the offset range that starts at an offset or a time.', permission, jump),
   {
     method: 'POST',
     path: apiPath(`${records}/scan`),

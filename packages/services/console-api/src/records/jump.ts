@@ -1,18 +1,16 @@
 import * as s from '@gregor/admin/schema'
-import { crc32 } from 'node:zlib'
 import { count } from '@gregor/base/format'
-import { logPlace, partitionOfKey } from '@gregor/client'
+import { logPlace } from '@gregor/client'
 import { HttpError, type HttpRequest, permissions } from '@gregor/http'
 import type { PartitionImage, TopicImage } from '@gregor/metadata'
 import { bodyOf, long } from '../input.ts'
 import { offsetsAt } from '../topics/offsets.ts'
 import { topicOf } from '../topics/topic-of.ts'
-import { keyBytes } from './formats/key-bytes.ts'
 import type { RecordRange } from './responses.ts'
 import { rangeText } from './read/range.ts'
 import { readOptionsOf, type View, viewFields } from './view.ts'
 
-/** Resolves a starting point (an offset, a time, a key or the entire topic) to a fixed offset range. */
+/** Resolves a starting point (an offset, a time or the entire topic) to a fixed offset range. */
 export async function jump(request: HttpRequest): Promise<RecordRange> {
   const fields = await bodyOf(request, s.object({ ...viewFields, offset: s.optional(long), timeMs: s.optional(long) }))
   const partitions = chosenPartitions(topicOf(request, permissions.topic.read), fields)
@@ -41,25 +39,14 @@ function namesOf(partitions: readonly PartitionImage[]): string {
   return partitions.map(({ topic, partition }) => `${topic}-${partition}`).join(', ')
 }
 
+/** A key does not narrow the choice: producers partition differently, and adding partitions moves most keys. */
 export function chosenPartitions({ name, partitions }: TopicImage, view: View): readonly PartitionImage[] {
   const index = view.partition
-  if (index === undefined) return hashedPartitions(view, partitions)
+  if (index === undefined) return partitions
   const chosen = partitions[index]
   if (chosen !== undefined) return [chosen]
   throw new HttpError(
     404,
     `Topic ${name} has no partition ${index}. Valid partitions are 0 to ${partitions.length - 1}.`
   )
-}
-
-/** The key `42` hashes differently as text than as a Long, so several partitions may have to be read. */
-function hashedPartitions(
-  { hash, key = '', keyAs = 'auto' }: View,
-  all: readonly PartitionImage[]
-): readonly PartitionImage[] {
-  const encodings = hash === undefined ? undefined : keyBytes(key, keyAs)
-  const indexes = encodings?.map((bytes) =>
-    hash === 'crc32' ? crc32(bytes) % all.length : partitionOfKey(bytes, all.length)
-  )
-  return all.filter(({ partition }) => indexes?.includes(partition) ?? true)
 }

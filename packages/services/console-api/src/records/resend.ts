@@ -1,6 +1,8 @@
 import * as s from '@gregor/admin/schema'
+import { letterOf } from '@gregor/admin/queues'
 import { HttpError, httpErrorOf, type HttpRequest, permissions } from '@gregor/http'
 import { writeRecords } from '@gregor/rest'
+import { deadLetterGroups } from '../groups/redrive.ts'
 import { bodyOf, long } from '../input.ts'
 import { topicOf } from '../topics/topic-of.ts'
 import type { ResentRecords } from './responses.ts'
@@ -33,6 +35,17 @@ export async function resendRecords(request: HttpRequest): Promise<ResentRecords
       `Topic ${target} has no partition ${highest}, so nothing was resent. Turn off "Keep the original partition" to partition the records by key.`
     )
   const reader = new TopicReader(request, source)
+  const groups = deadLetterGroups(request.node, source.name)
+  for (const { partition, offset } of groups.length === 0 ? [] : places) {
+    const record = { ...(await reader.copy(partition, offset)), offset, timestamp: 0 }
+    const letter = letterOf({ topic: source.name, partition }, record)
+    // A copy would leave the dead letter pending, so a later redrive would run the job a second time.
+    if (letter && groups.includes(letter.group) && [source.name, letter.source.topic].includes(target))
+      throw new HttpError(
+        409,
+        `Nothing was resent, because offset ${offset} of partition ${partition} is a dead letter of group ${letter.group}. Use Redrive, so that its job runs only once.`
+      )
+  }
   let written = 0
   let failure: string | null = null
   try {

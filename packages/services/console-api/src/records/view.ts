@@ -16,7 +16,7 @@ export const viewFields = {
   scope: s.optional(s.oneOf(filterScopes)),
   key: s.optional(longText),
   partition: s.optional(s.id()),
-  hash: s.optional(s.oneOf(['murmur2', 'crc32']))
+  zone: s.optional(s.name())
 }
 
 export type View = s.ObjectOf<typeof viewFields>
@@ -26,4 +26,4 @@ export const readOptionsOf = ({ keyAs = 'auto', valueAs = 'auto', uncommitted = 
   readCommitted: !uncommitted
 })
 
-export const filterOf = ({ search = '', scope = 'all', key }: View): Filter => ({ search, scope, key })
+export const filterOf = ({ search = '', scope = 'all', key, zone }: View): Filter => ({ search, scope, key, zone })

@@ -1,3 +1,4 @@
+import { NO_BROKER } from '@gregor/base'
 import { brokerValues } from '@gregor/config'
 import { type HttpRequest, permissions, topicConfigOf } from '@gregor/http'
 import {
@@ -8,6 +9,7 @@ import {
   requiredReplicas,
   type TopicImage
 } from '@gregor/metadata'
+import { deadLetterGroups } from '../groups/redrive.ts'
 import { healthOf, unfencedFailures } from '../partition-health.ts'
 import type { LocalNode } from '../vitals/vitals.ts'
 import type { TopicList, TopicPartitionRow, TopicPartitions, TopicRow, TopicSummary } from './responses.ts'
@@ -69,6 +71,9 @@ export async function describeTopic(request: HttpRequest, local: LocalNode): Pro
     isTiered: config['remote.storage.enable'],
     keeps: lacks('describeConfigs') === undefined ? keeps : null,
     undeleteMs: config['remote.storage.enable'] ? values['gregor.tier.undelete.ms'] : 0,
+    deadLettersOf: deadLetterGroups(request.node, topic.name).filter((group) =>
+      request.caller.may(permissions.group.describe, group)
+    ),
     denied: { read: lacks('read'), write: lacks('write'), grow: lacks('alter'), delete: lacks('delete') }
   }
 }
@@ -76,17 +81,26 @@ export async function describeTopic(request: HttpRequest, local: LocalNode): Pro
 export async function describePartitions(request: HttpRequest, local: LocalNode): Promise<TopicPartitions> {
   const { node, caller } = request
   const topic = topicOf(request, permissions.topic.describe)
-  const partitions = [...topic.partitions]
-  const { starts, ends, sizes } = await extentsOf(request, partitions)
-  const judge = healthOf(node, await unfencedFailures(node, local))
-  const rowOf = (partition: PartitionImage): TopicPartitionRow => ({
+  const failed = await unfencedFailures(node, local)
+  const recorded = [...topic.partitions]
+  const partitions = recorded.map((partition) => ({
+    ...partition,
+    leader: failed.includes(partition.leader) ? NO_BROKER : partition.leader,
+    isr: partition.isr.filter((id) => !failed.includes(id))
+  }))
+  const { starts, ends, sizes } = await extentsOf(request, partitions, failed)
+  const judge = healthOf(node, failed)
+  const rowOf = (partition: PartitionImage, index: number): TopicPartitionRow => ({
     partition: partition.partition,
     leader: partition.leader,
     replicas: partition.replicas,
     isr: partition.isr,
-    health: judge(partition),
-    gaps: gapsOf(partition, node.metadata.image, sizes),
-    sinceMs: local.onsetOf(partition)?.lackingMs ?? null,
+    down: partition.replicas.filter(
+      (id) => failed.includes(id) || node.metadata.image.brokers.get(id)?.fenced !== false
+    ),
+    health: judge(recorded[index]!),
+    gaps: gapsOf(partition, node.metadata.image, sizes, failed),
+    sinceMs: local.onsetOf(recorded[index]!)?.lackingMs ?? null,
     start: starts.get(partition)?.offset.toString() ?? null,
     end: ends.get(partition)?.offset.toString() ?? null,
     bytes: sizes(partition.leader, partition) ?? null

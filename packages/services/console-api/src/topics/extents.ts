@@ -18,13 +18,17 @@ export function sizesOf(
   return logSizes(session.cluster, requested)
 }
 
-/** Returns each log's start and end offsets. For leaders and out-of-sync replicas, the log size is returned too. */
-export async function extentsOf(request: HttpRequest, partitions: readonly PartitionImage[]) {
+/** Returns each log's start and end offsets. For leaders and out-of-sync replicas, the log size is returned too, unless their broker has `failed`. */
+export async function extentsOf(
+  request: HttpRequest,
+  partitions: readonly PartitionImage[],
+  failed: readonly number[] = []
+) {
   const [starts, ends, sizes] = await Promise.all([
     offsetsAt(request.session.cluster, partitions, logPlace.earliest),
     offsetsAt(request.session.cluster, partitions, logPlace.latest),
     sizesOf(request, partitions, ({ leader, replicas, isr }) =>
-      replicas.filter((id) => id === leader || !isr.includes(id))
+      replicas.filter((id) => (id === leader || !isr.includes(id)) && !failed.includes(id))
     )
   ])
   return { starts, ends, sizes }

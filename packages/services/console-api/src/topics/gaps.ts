@@ -2,10 +2,12 @@ import { sizeText } from '@gregor/base'
 import type { LogSizes } from '@gregor/admin/moves'
 import type { MetadataImage, PartitionImage } from '@gregor/metadata'
 
+/** `failed` is the result of `unfencedFailures`. The partition must not list those brokers as leader or in sync. */
 export function gapsOf(
   partition: PartitionImage,
   image: Pick<MetadataImage, 'brokers' | 'reassignment'>,
-  sizes: LogSizes
+  sizes: LogSizes,
+  failed: readonly number[] = []
 ): string[] {
   const { replicas, isr, leader } = partition
   const move = image.reassignment(partition.topicId, partition.partition)
@@ -13,6 +15,7 @@ export function gapsOf(
     const broker = image.brokers.get(id)
     if (broker === undefined) return 'is not registered'
     if (broker.fenced) return 'is down'
+    if (failed.includes(id)) return 'does not respond'
     if (broker.inControlledShutdown) return 'is stopping'
     if (leader < 0) return 'is waiting for a leader'
     const [ownBytes, leaderBytes] = [sizes(id, partition), sizes(leader, partition)]
@@ -21,5 +24,10 @@ export function gapsOf(
     const distance = ownBytes < leaderBytes ? `is ${sizeText(leaderBytes - ownBytes)} behind` : 'is catching up'
     return move?.original.includes(id) === false ? `is receiving a new replica and ${distance}` : distance
   }
-  return replicas.filter((id) => leader < 0 || !isr.includes(id)).map((id) => `Broker ${id} ${reasonOf(id)}`)
+  // A running replica is not the reason why a partition has no leader.
+  const isRunning = (id: PartitionImage['leader']): boolean =>
+    image.brokers.get(id)?.fenced === false && !failed.includes(id)
+  const down = replicas.filter((id) => !isRunning(id))
+  const missing = leader >= 0 ? replicas.filter((id) => !isr.includes(id)) : down.length > 0 ? down : replicas
+  return missing.map((id) => `Broker ${id} ${reasonOf(id)}`)
 }

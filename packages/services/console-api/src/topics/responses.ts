@@ -58,6 +58,8 @@ export interface TopicSummary extends TopicRow {
   readonly keeps: { readonly policy: readonly string[]; readonly ms: number; readonly bytes: number } | null
   /** How long after deletion the topic can still be restored from the bucket. 0 if it cannot be restored. */
   readonly undeleteMs: number
+  /** The share groups that write their dead letters to this topic. */
+  readonly deadLettersOf: readonly string[]
   readonly denied: Readonly<Record<'read' | 'write' | 'grow' | 'delete', string | undefined>>
 }
 
@@ -67,6 +69,8 @@ export interface TopicPartitionRow {
   readonly leader: number
   readonly replicas: readonly number[]
   readonly isr: readonly number[]
+  /** The replicas whose broker is fenced or does not respond. */
+  readonly down: readonly number[]
   readonly health: PartitionHealth
   /** A sentence for each replica that is not in sync. */
   readonly gaps: readonly string[]

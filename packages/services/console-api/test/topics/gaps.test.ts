@@ -21,3 +21,11 @@ test('a reason is given for each replica that is out of sync', () => {
 test('no specific reason is given if the sizes are unknown', () => {
   expect(gapsOf(partition, image, () => undefined)[0]).toBe('Broker 2 is not in sync')
 })
+
+test('without a controller, the failed brokers are named, and the running one is not', () => {
+  const replicas = [1, 2, 3]
+  const reasons = (state: object) =>
+    gapsOf({ ...state, replicas } as unknown as PartitionImage, image, () => undefined, [2])
+  expect(reasons({ leader: -1, isr: [1] })).toEqual(['Broker 2 does not respond', 'Broker 3 is down'])
+  expect(reasons({ leader: 1, isr: [1] })).toEqual(['Broker 2 does not respond', 'Broker 3 is down'])
+})

@@ -1,5 +1,5 @@
-import { durationText } from '@gregor/base/format'
-import { now } from '../io/clock.ts'
+import { durationText, parseTypedTime } from '@gregor/base/format'
+import { now, nowMs } from '../io/clock.ts'
 import { timeZone } from '../io/preferences.ts'
 
 /** Formats a time as `2026-03-01 14:05:09.123` in the selected time zone. An invalid date is shown as a number. */
@@ -10,6 +10,12 @@ export function timeText(ms: number): string {
 }
 
 export const zoneText = (): string => (timeZone.value === 'utc' ? 'UTC' : 'local time')
+
+/** Every time field uses this function, so that all pages accept the same forms in the same zone. */
+export const typedTime = (text: string): number | undefined => parseTypedTime(text, timeZone.value, nowMs())
+
+export const timeExamples = 'Type a time like 2026-03-01 14:05, 14:05 or 15 min ago.'
+export const timeProblem = `This is not a valid time. ${timeExamples}`
 
 /** Shows a time with seconds. The date is omitted if it is today. `exact` always shows the date and milliseconds. */
 export function Time({ ms, exact = false }: { readonly ms: number; readonly exact?: boolean }) {

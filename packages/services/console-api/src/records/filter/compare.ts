@@ -10,18 +10,18 @@ import {
 } from '@gregor/schemas'
 import type { Operand, Operator } from './condition.ts'
 import { containsText, fold, spellingsOf } from './text.ts'
-import { periodTest, timeIn, timeOf } from './times.ts'
+import { periodTest, sinceTime } from './times.ts'
 
 type Fits = (json: Json) => boolean
 
 /** Returns a predicate for one value of a field. For `!=` it tests equality, and the caller negates the result. */
-export function valueTest(operator: Operator, operand: Operand): Fits {
-  if (operator === '=' || operator === '!=') return equalityTest(operand)
+export function valueTest(operator: Operator, operand: Operand, zone: string): Fits {
+  if (operator === '=' || operator === '!=') return equalityTest(operand, zone)
   if (operator === 'contains') {
     const contains = containsText(operand.text)
     return (json) => contains(textOf(json))
   }
-  const orderOf = orderTo(operand.text)
+  const orderOf = orderTo(operand.text, zone)
   const sign = operator.startsWith('<') ? -1 : 1
   return (json) => {
     const order = orderOf(json)
@@ -31,13 +31,13 @@ export function valueTest(operator: Operator, operand: Operand): Fits {
 
 const textOf = (json: Json): string => (typeof json === 'string' ? json : printJson(json))
 
-function equalityTest({ text, isQuoted, json: wanted }: Operand): Fits {
+function equalityTest({ text, isQuoted, json: wanted }: Operand, zone: string): Fits {
   if (wanted !== undefined) return (json) => includesJson(json, wanted)
   const spellings = spellingsOf(text)
   if (isQuoted) return (json) => typeof json === 'string' && spellings.includes(fold(json))
   const number = /^[+-]?0\d/.test(text) ? undefined : parseDecimal(text)
   const pieces = spellings.map((spelling) => spelling.split('*'))
-  const isInPeriod = periodTest(text)
+  const isInPeriod = periodTest(text, zone)
   return (json) => {
     if (isInPeriod?.(json)) return true
     if (isJsonArray(json) || isJsonObject(json)) return text === '*'
@@ -70,17 +70,17 @@ function fitsWildcards(text: string, parts: readonly string[]): boolean {
 }
 
 /** The returned function gives -1, 0 or 1, or undefined if the value and the operand are of different types. */
-function orderTo(text: string): (json: Json) => number | undefined {
-  const [number, timeMs, folded] = [parseDecimal(text), timeOf(text), fold(text)]
+function orderTo(text: string, zone: string): (json: Json) => number | undefined {
+  const [number, since, folded] = [parseDecimal(text), sinceTime(text, zone), fold(text)]
   return (json) => {
     if (typeof json !== 'string' && !(json instanceof JsonNumber)) return undefined
     if (number !== undefined) {
       const own = parseDecimal(textOf(json))
       return own && Math.sign(compareDecimals(own, number))
     }
-    if (timeMs === undefined) return typeof json === 'string' ? compare(fold(json), folded) : undefined
-    const ownMs = timeIn(json)
-    return ownMs === undefined ? undefined : compare(ownMs, timeMs)
+    if (since === undefined) return typeof json === 'string' ? compare(fold(json), folded) : undefined
+    const laterMs = since(json)
+    return laterMs === undefined ? undefined : compare(laterMs, 0)
   }
 }
 

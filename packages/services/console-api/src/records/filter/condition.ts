@@ -7,6 +7,8 @@ export interface Filter {
   readonly search: string
   readonly scope: (typeof filterScopes)[number]
   readonly key?: string | undefined
+  /** The IANA time zone of the times in `search` that do not name one. Defaults to UTC. */
+  readonly zone?: string | undefined
 }
 
 export interface FieldPath {
@@ -38,8 +40,8 @@ export interface Comparison {
 export type Condition =
   | Comparison
   /**
-   * `literal` is the text of a whole filter that was also parsed as comparisons. It never matches just a prefix of a
-   * JSON number.
+   * `literal` is the text of a whole filter that was also parsed as comparisons. It never matches just a part of a
+   * name or a value.
    */
   | { readonly kind: 'text' | 'literal'; readonly text: string }
   | { readonly kind: 'pattern'; readonly source: string; readonly flags: string }

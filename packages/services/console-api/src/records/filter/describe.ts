@@ -1,6 +1,7 @@
 import type { FilterReading } from '../responses.ts'
 import { type Comparison, comparisonsIn, type Condition, type Filter, type Operator } from './condition.ts'
 import { parseFilter } from './parse.ts'
+import { comparesTime } from './times.ts'
 
 const advice =
   'Write conditions such as `status = failed and total > 100`. The operators are `=`, `!=`, `<`, `<=`, `>`, `>=`, `contains` and `in (a, b)`. To search for literal text, put it in quotes.'
@@ -18,12 +19,14 @@ const verbs: Readonly<Record<Operator, string>> = {
 const subjects = { all: 'the record', key: 'the key', value: 'the value', headers: 'a header' }
 
 /** Explains to the user how the filter was read. Returns undefined if there is no filter. */
-export function describeFilter({ search, scope }: Filter): FilterReading | undefined {
+export function describeFilter({ search, scope, zone = 'UTC' }: Filter): FilterReading | undefined {
   if (search.trim() === '') return undefined
   const { condition, problem } = parseFilter(search)
+  const comparisons = comparisonsIn(condition)
+  const hasTime = comparisons.some(comparesTime)
   return {
-    text: describe(condition, subjects[scope]),
-    fields: [...new Set(comparisonsIn(condition).flatMap(({ path }) => path.text || []))],
+    text: describe(condition, subjects[scope]) + (hasTime ? ` (times are in ${zone})` : ''),
+    fields: [...new Set(comparisons.flatMap(({ path }) => path.text || []))],
     problem: problem && `The filter could not be parsed as a condition, because ${problem}. ${advice}`
   }
 }
@@ -34,8 +37,9 @@ const code = (text: string): string => (text === '' ? 'empty' : `\`${text.replac
 function describe(condition: Condition, subject: string): string {
   switch (condition.kind) {
     case 'text':
-    case 'literal':
       return `${subject} contains the text ${code(condition.text)}`
+    case 'literal':
+      return `${subject} contains the text ${code(condition.text)} as whole words`
     case 'pattern':
       return `${subject} matches the regular expression ${code(condition.source)}`
     case 'comparison':

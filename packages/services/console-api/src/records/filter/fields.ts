@@ -58,10 +58,3 @@ function visitMembers(json: Json, visit: (member: Json) => void): void {
     visitMembers(member, visit)
   }
 }
-
-/** Whether any string or field name in the document satisfies `fits`. */
-export function hasString(json: Json, fits: (text: string) => boolean): boolean {
-  if (isJsonArray(json)) return json.some((item) => hasString(item, fits))
-  if (isJsonObject(json)) return [...json].some(([name, member]) => fits(name) || hasString(member, fits))
-  return typeof json === 'string' && fits(json)
-}

@@ -51,6 +51,10 @@ export function parseFilter(typed: string): ParsedFilter {
   }
 }
 
+/** Whether the text has the form of a time, but names none, like February 30. */
+const isUnrealTime = (text: string): boolean =>
+  /^\d{4}-\d\d-\d\d(?:[T ]\d\d?:[\d:.]+Z?)?$/i.test(text) && timeOf(text) === undefined
+
 class NotUnderstood extends Error {}
 
 const joined = (kind: 'and' | 'or', parts: Condition[]): Condition => (parts.length === 1 ? parts[0]! : { kind, parts })
@@ -128,6 +132,9 @@ class Parser {
     const operands = isList ? this.#list() : [this.#operand(typed)]
     const comparison: Comparison = { kind: 'comparison', path: pathOf(field, typed), operator, operands }
     const { text, isQuoted } = operands[0]!
+    const unreal = operands.find((operand) => !operand.isQuoted && isUnrealTime(operand.text))
+    if (unreal !== undefined && operator !== 'contains')
+      throw new NotUnderstood(`\`${unreal.text}\` is not a valid time`)
     if (/[<>]/.test(operator) && !isQuoted && parseDecimal(text) === undefined && timeOf(text) === undefined)
       throw new NotUnderstood(
         `\`${operator}\` needs a number such as 1500.5, a date such as 2026-03-01, or quoted text`

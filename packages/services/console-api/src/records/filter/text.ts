@@ -44,6 +44,34 @@ export function containsText(typed: string): (text: string) => boolean {
   return tests.length === 1 ? tests[0]! : (text) => tests.some((test) => test(text))
 }
 
+/** Dots and dashes join the parts of names and values, as in `http.status`, `ord-7` and `1.5`. */
+const endsInWord = /[\p{L}\p{N}_][.-]?$/u
+const startsInWord = /^[.-]?[\p{L}\p{N}_]/u
+
+/**
+ * Like `containsText`, but the match must not begin or end within a word. `status=failed` is neither in
+ * `prev_status=failed` nor in `status=failed_over`.
+ */
+export function containsWords(typed: string): (text: string) => boolean {
+  const contains = containsText(typed)
+  const spellings = spellingsOf(typed)
+  const fits = (form: string): boolean => {
+    const folded = fold(form)
+    return spellings.some((wanted) => hasWords(folded, wanted))
+  }
+  return (text) => contains(text) && fitsUnescaped(text, fits)
+}
+
+function hasWords(text: string, wanted: string): boolean {
+  const [hasOpenStart, hasOpenEnd] = [startsInWord.test(wanted), endsInWord.test(wanted)]
+  for (let start = text.indexOf(wanted); start >= 0; start = text.indexOf(wanted, start + 1)) {
+    const end = start + wanted.length
+    if (hasOpenStart && endsInWord.test(text.slice(Math.max(0, start - 3), start))) continue
+    if (!hasOpenEnd || !startsInWord.test(text.slice(end, end + 3))) return true
+  }
+  return false
+}
+
 /** Unescaping and normalizing are slow, so first check that the text contains the longest ASCII part of `wanted`. */
 function spellingTest(wanted: string): (text: string) => boolean {
   const anchor = wanted.split(/[^ -~]/).reduce((longest, part) => (part.length > longest.length ? part : longest))

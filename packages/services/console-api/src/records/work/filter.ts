@@ -10,10 +10,9 @@ import {
   type Filter,
   type Operand
 } from '../filter/condition.ts'
-import { hasString } from '../filter/fields.ts'
 import { parseFilter } from '../filter/parse.ts'
-import { containsText, fitsUnescaped, fold } from '../filter/text.ts'
-import { timeOf } from '../filter/times.ts'
+import { containsText, containsWords, fitsUnescaped, fold } from '../filter/text.ts'
+import { comparesTime, isZone, timeOf } from '../filter/times.ts'
 import { isJavaFormat } from '../formats/java.ts'
 import { keyBytes } from '../formats/key-bytes.ts'
 import type { Coverage, ReadAs } from '../responses.ts'
@@ -29,12 +28,14 @@ type Test = (record: SearchedRecord) => boolean
 
 /** Filters never execute code, and patterns run in linear time. */
 export function compileFilter(filter: Filter, decode: Decode, keyAs: ReadAs = 'auto'): Result<Matches, string> {
-  const { search, scope, key } = filter
+  const { search, scope, key, zone = 'UTC' } = filter
   const tests = key === undefined ? [] : [keyTest(key, keyAs)]
   const { condition } = parseFilter(search)
   const fields = comparisonsIn(condition).map(({ path }) => ({ name: path.text, isIn: presenceTest(path) }))
+  if (comparisonsIn(condition).some(comparesTime) && !isZone(zone))
+    return err(`The broker does not know the time zone ${zone}. Add a zone to the time, as in 2026-03-01T14:05Z.`)
   if (search.trim() !== '') {
-    const test = condition.kind === 'pattern' ? patternTest(condition.source, condition.flags) : testOf(condition)
+    const test = condition.kind === 'pattern' ? patternTest(condition.source, condition.flags) : testOf(condition, zone)
     if (typeof test === 'string')
       return err(`The pattern is invalid: ${test}. Put it in quotes to search for the literal text.`)
     tests.push(test)
@@ -72,22 +73,22 @@ function patternTest(source: string, flags: string): Test | string {
   return (record) => record.some(({ text }) => fits(text), fits)
 }
 
-function testOf(condition: Condition): Test {
+function testOf(condition: Condition, zone: string): Test {
   switch (condition.kind) {
     case 'text':
       return textTest(condition.text)
     case 'literal':
       return literalTest(condition.text)
     case 'comparison':
-      return comparisonTest(condition)
+      return comparisonTest(condition, zone)
     case 'not': {
-      const test = testOf(condition.part)
+      const test = testOf(condition.part, zone)
       return (record) => !test(record)
     }
     case 'pattern':
       throw new TypeError('a pattern cannot be combined with other conditions')
     default: {
-      const tests = condition.parts.map(testOf)
+      const tests = condition.parts.map((part) => testOf(part, zone))
       if (condition.kind === 'or') return (record) => tests.some((test) => test(record))
       return (record) => tests.every((test) => test(record))
     }
@@ -108,16 +109,9 @@ function textTest(search: string): Test {
   return (record) => record.some(fits, contains)
 }
 
-/**
- * `"id": 1` must not match `"id": 12`, so in JSON, search text that ends in a digit matches only at the end of a number
- * or inside a string.
- */
 function literalTest(text: string): Test {
-  const contains = containsText(text)
-  const endings = /\d$/.test(text) ? [',', '}', ']'].map((next) => containsText(text + next)) : [contains]
-  const fits = (datum: SearchedDatum): boolean =>
-    contains(datum.text) && (endings.some((ends) => ends(datum.text)) || hasString(datum.json, contains))
-  return (record) => record.some(fits, contains)
+  const contains = containsWords(text)
+  return (record) => record.some((datum) => contains(datum.text), contains)
 }
 
 /**
@@ -147,8 +141,8 @@ function presenceTest(path: FieldPath): Test {
   return (record) => valuesIn(record).length > 0
 }
 
-function comparisonTest({ path, operator, operands }: Comparison): Test {
-  const tests = operands.map((operand) => valueTest(operator, operand))
+function comparisonTest({ path, operator, operands }: Comparison, zone: string): Test {
+  const tests = operands.map((operand) => valueTest(operator, operand, zone))
   const needles = operator === '=' ? operands.map(needleOf) : ['']
   const valuesIn = fieldReader(path, needles.includes('') ? undefined : needles)
   return (record) => {

@@ -4,7 +4,11 @@ import { describeFilter } from '../../../src/records/filter/describe.ts'
 const read = (search: string) => describeFilter({ search, scope: 'all' })!
 
 test.each([
-  ['total>100', '`total` is greater than `100`, or the record contains the text `total>100`'],
+  ['total>100', '`total` is greater than `100`, or the record contains the text `total>100` as whole words'],
+  [
+    'at>2026-03-01',
+    '`at` is greater than `2026-03-01`, or the record contains the text `at>2026-03-01` as whole words (times are in UTC)'
+  ],
   ['"a = b"', 'the record contains the text `a = b`'],
   [
     '(a OR b) AND c',
@@ -34,6 +38,8 @@ test.each([
   ['total >> 5', '`>>` is not an operator'],
   ['name =~ a', '`=~` is not an operator'],
   ['total > 1,000', '`>` needs a number'],
+  ['at > 2026-02-30', '`2026-02-30` is not a valid time'],
+  ['at = 2026-04-31 10:00', '`2026-04-31 10:00` is not a valid time'],
   ['a = 1 and', 'a condition is missing'],
   ['(a = 1', 'a closing parenthesis is missing'],
   ['a = "b', 'a closing quote is missing'],

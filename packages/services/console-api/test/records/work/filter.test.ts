@@ -56,8 +56,13 @@ const bytesOf = (data: Data): Buffer | null => (typeof data === 'string' ? Buffe
  * Returns the indexes of the matching records. Each record is either a value, or an array that holds the key, the value
  * and the `trace-id` header.
  */
-function find(search: string, records: readonly (Data | readonly Data[])[], coverage = noCoverage()): number[] {
-  const matches = compileFilter({ search, scope: 'all' }, decode)
+function find(
+  search: string,
+  records: readonly (Data | readonly Data[])[],
+  coverage = noCoverage(),
+  zone = 'UTC'
+): number[] {
+  const matches = compileFilter({ search, scope: 'all', zone }, decode)
   if (!matches.ok) throw new Error(matches.error)
   return records.flatMap((data, offset) => {
     const [key = null, value = null, trace] = (Array.isArray(data) ? data : [null, data]).map(bytesOf)
@@ -240,6 +245,47 @@ describe('conditions', () => {
     expect(find('_id = 1', values)).toEqual([1])
     expect(find('zip_code = 9', values.slice(0, 1), coverage)).toEqual([])
     expect(coverage.fields).toEqual(['zip_code'])
+  })
+
+  test.each(['status=failed', 'status:failed', 'status = failed'])(
+    '%s matches only whole names and values',
+    (search) => {
+      const others = ['prev_', 'prev-', 'prev.', 'sub', 'é'].map((prefix) => prefix + search)
+      others.push(...['_over', '-over', '.2', 'X'].map((suffix) => search + suffix))
+      const records = others.flatMap((text) => [
+        text,
+        `status=ok ${text}`,
+        JSON.stringify({ status: 'ok', note: text })
+      ])
+      expect(find(search, [...records, '{"prev_status":"failed"}'])).toEqual([])
+      const hits = [`prev_${search} ${search}`, `run --${search}.`, JSON.stringify({ log: `first\n${search}` })]
+      expect(find(search, hits)).toEqual([0, 1, 2])
+    }
+  )
+
+  test('a number in a log line does not match a longer number', () => {
+    expect(find('id=1', ['id=12', 'id=1.5', 'uid=1', 'id=1, id=2', '{"url":"/?id=12"}', '{"url":"/?id=1&a"}'])).toEqual(
+      [3, 5]
+    )
+  })
+
+  test('a time without a zone is in the zone of the console, also on the day when clocks change', () => {
+    const times = ['28T22:59Z', '28T23:00Z', '29T21:59Z', '29T22:00Z'].map((time) => `2026-03-${time}`)
+    const inBerlin = (search: string, values: unknown[]) =>
+      find(
+        search,
+        values.map((at) => JSON.stringify({ at })),
+        noCoverage(),
+        'Europe/Berlin'
+      )
+    expect(inBerlin('at = 2026-03-29', times)).toEqual([1, 2])
+    expect(inBerlin('at >= 2026-03-29 23:59', times.map(Date.parse))).toEqual([2, 3])
+    expect(inBerlin('at >= 2026-03-29T22:00Z', times)).toEqual([3])
+    // Days and clock readings in a record are compared as they are written.
+    expect(inBerlin('at = 2026-03-29', ['2026-03-29', '2026-03-29 23:30', '2026-03-28 23:30', 20_541])).toEqual([
+      0, 1, 3
+    ])
+    expect(() => find('at = 2026-03-29', [], noCoverage(), 'Nowhere')).toThrow('does not know the time zone')
   })
 
   test('a value can be a URL with a query string', () => {

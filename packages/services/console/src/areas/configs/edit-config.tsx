@@ -1,4 +1,4 @@
-import { measureOf } from '@gregor/base/format'
+import { measureOf, parseConfigAmount, sentence } from '@gregor/base/format'
 import type { ConfigChanged, ConfigEdit, ConfigPreview, ConfigRow } from '@gregor/console-api/responses'
 import { useState } from 'preact/hooks'
 import {
@@ -16,7 +16,6 @@ import {
   TextField,
   usePreview
 } from '../../ui/index.ts'
-import { withoutUnit } from './amounts.ts'
 import { ConfigValue } from './config-value.tsx'
 
 export interface ConfigOwner {
@@ -31,8 +30,10 @@ export function EditConfig({ owner, config }: { readonly owner: ConfigOwner; rea
   const { key, value, isOwn, isSecret, fallback } = config
   const [typed, setTyped] = useState(value ?? '')
   const [isReset, setReset] = useState(false)
-  const edit = { key, from: isOwn ? value : null, to: isReset ? null : withoutUnit(key, typed) }
-  const isChanged = edit.to !== (value ?? '')
+  const amount = parseConfigAmount(key, typed)
+  const problem = 'problem' in amount && !isReset ? sentence(amount.problem) : undefined
+  const edit = { key, from: isOwn ? value : null, to: isReset ? null : 'value' in amount ? amount.value : typed }
+  const isChanged = problem === undefined && edit.to !== (value ?? '')
   const preview = usePreview<ConfigPreview>(`${configsPath(owner)}/preview`, isChanged ? edit : undefined)
   const { refusal, effects = [] } = preview.data ?? {}
   const setting = isReset ? key : `${key}=${isSecret ? 'SECRET' : edit.to}`
@@ -52,7 +53,7 @@ export function EditConfig({ owner, config }: { readonly owner: ConfigOwner; rea
         config={config}
         value={isReset ? (fallback.value ?? '') : typed}
         disabled={isReset}
-        error={refusal ?? preview.error?.message}
+        error={problem ?? refusal ?? preview.error?.message}
         onChange={setTyped}
       />
       {isOwn && <Checkbox label="Reset to default" value={isReset} onChange={setReset} />}

@@ -1,16 +1,21 @@
 import type { ResultOf } from '@gregor/admin'
 import type { listDeadLetters } from '@gregor/admin/queues'
 import type { GroupResponse } from '@gregor/console-api/responses'
+import { useSignal } from '@preact/signals'
+import { useLayoutEffect } from 'preact/hooks'
 import {
+  actionColumn,
+  Button,
   type Column,
   Command,
   countText,
   Dash,
+  dialogFor,
   Empty,
   gregor,
   Loaded,
   path,
-  plural,
+  sizeText,
   Table,
   Text,
   TextBlock,
@@ -19,9 +24,13 @@ import {
   useResource,
   withQuery
 } from '../../ui/index.ts'
+import { Redrive } from './redrive.tsx'
 
 type Listing = ResultOf<typeof listDeadLetters>
 type Letter = Listing['letters'][number]
+
+const PAGE_LETTERS = 50
+const EXCERPT_LENGTH = 200
 
 const recordName = ({ topic, partition, offset }: Letter['letter']): string => `${topic}-${partition}@${offset}`
 
@@ -39,7 +48,13 @@ const columns: readonly Column<Letter>[] = [
       )
     }
   },
-  { title: 'Reason', kind: 'wide', cell: ({ reason }) => <Text value={reason} /> },
+  { title: 'Key', cell: ({ record }) => (record === null ? <Dash /> : <Excerpt data={record.key} />) },
+  {
+    title: 'Value',
+    kind: 'wide',
+    cell: ({ record }) => (record === null ? <span class="absent">deleted</span> : <Excerpt data={record.value} />)
+  },
+  { title: 'Reason', kind: 'narrow', cell: ({ reason }) => <Text value={reason} /> },
   { title: 'Attempts', kind: 'number', cell: ({ tries }) => (tries === null ? <Dash /> : countText(tries)) },
   { title: 'Time', kind: 'narrow', cell: ({ diedMs }) => <Time ms={diedMs} /> }
 ]
@@ -47,41 +62,107 @@ const columns: readonly Column<Letter>[] = [
 const errorOf = (job: Letter) =>
   job.error !== null && <TextBlock label={`Error of ${recordName(job)}`} value={job.error} />
 
-export function DeadLetters({ group: { id, share } }: { readonly group: GroupResponse }) {
-  const hasTopic = share?.deadLetters != null
-  // Each request reads all pending dead letters.
-  const listing = useResource<Listing>(hasTopic ? path`/admin/v1/queues/${id}/dead-letters` : undefined, {
-    everyMs: 15_000
-  })
-  if (!hasTopic)
-    return (
-      <Empty title="No dead-letter topic">
-        This group drops failed jobs. Run <code>gregor queue setup</code> to keep them.
-      </Empty>
-    )
-  return <Loaded resource={listing}>{(data) => <Letters {...data} />}</Loaded>
+function Excerpt({ data }: { readonly data: NonNullable<Letter['record']>['value'] }) {
+  if (data === null || data === '') return <span class="absent">{data === null ? 'null' : 'empty'}</span>
+  if (typeof data !== 'string') return <span class="absent">{sizeText(atob(data.base64).length)}, not text</span>
+  return (
+    <div class="datum-line">
+      <Text mono value={data.length > EXCERPT_LENGTH ? `${data.slice(0, EXCERPT_LENGTH)}…` : data} />
+    </div>
+  )
 }
 
-function Letters({ group, total, letters }: Listing) {
-  const [first] = letters
-  if (first === undefined)
+/** Polls slowly, because each request reads all pending dead letters. */
+const useLetters = (group: string, page: { readonly skip?: number; readonly count: number }) =>
+  useResource<Listing>(withQuery(path`/admin/v1/queues/${group}/dead-letters`, page), { everyMs: 15_000 })
+
+export function PendingLetters({ group }: { readonly group: string }) {
+  const { data, error } = useLetters(group, { count: 1 })
+  if (error !== undefined)
     return (
-      <Empty title="No pending dead letters">A job appears here when it is rejected or has no attempts left.</Empty>
+      <span class="muted" title={error.message}>
+        Unknown
+      </span>
     )
+  if (data === undefined) return <Dash />
+  return <a href={path`#/groups/${group}?view=dead-letters`}>{countText(data.total)} pending</a>
+}
+
+export function DeadLetters({ group }: { readonly group: GroupResponse }) {
+  if (group.share?.deadLetters != null) return <Pages group={group} />
+  return (
+    <Empty title="No dead-letter topic">
+      This group drops failed jobs. Run <code>gregor queue setup</code> to keep them.
+    </Empty>
+  )
+}
+
+function Pages({ group: { id, denied } }: { readonly group: GroupResponse }) {
+  // A page of large jobs is shorter, so the way back is known only from the pages that were shown.
+  const starts = useSignal<readonly number[]>([])
+  const skip = starts.value.at(-1) ?? 0
+  const listing = useLetters(id, { skip, count: PAGE_LETTERS })
+  const goBack = (): void => void (starts.value = starts.value.slice(0, -1))
+  useLayoutEffect(() => {
+    if (listing.data?.letters.length === 0 && skip > 0) goBack()
+  }, [listing.data])
+  // The dialog is not part of a row, so that its message stays if someone else has redriven the letter.
+  const chosen = useSignal<Letter | undefined>(undefined)
+  const action = actionColumn((job: Letter) => (
+    <Button
+      small
+      changes
+      label={`Redrive ${recordName(job)}`}
+      denied={denied.redrive}
+      off={job.record === null ? 'The job was deleted, and the dead letter does not contain a copy' : undefined}
+      onClick={() => (chosen.value = job)}
+    >
+      Redrive
+    </Button>
+  ))
   return (
     <>
-      <Table
-        label="Dead letters"
-        columns={columns}
-        rows={letters}
-        rowKey={({ letter }) => recordName(letter)}
-        detail={errorOf}
-      />
-      <p>
-        {plural(total, 'dead letter')} pending{total > letters.length && `, of which ${letters.length} are listed`}.
-        This command resends one job. Without a record, it resends all jobs.
-      </p>
-      <Command line={gregor('queue', 'redrive', group, recordName(first), '--execute')} />
+      <Loaded resource={listing}>
+        {({ total, letters }) =>
+          total === 0 ? (
+            <Empty title="No pending dead letters">
+              A job appears here when it is rejected or has no attempts left.
+            </Empty>
+          ) : (
+            <>
+              <Table
+                label="Dead letters"
+                columns={[...columns, action]}
+                rows={letters}
+                rowKey={({ letter }) => recordName(letter)}
+                detail={errorOf}
+              />
+              {total > letters.length && (
+                <div class="pager">
+                  <span role="status">
+                    {countText(skip + 1)} to {countText(skip + letters.length)} of {countText(total)}
+                  </span>
+                  <Button small disabled={skip === 0} onClick={goBack}>
+                    Previous
+                  </Button>
+                  <Button
+                    small
+                    disabled={skip + letters.length >= total}
+                    onClick={() => (starts.value = [...starts.value, skip + letters.length])}
+                  >
+                    Next
+                  </Button>
+                </div>
+              )}
+              <p>This command redrives all pending dead letters.</p>
+              <Command line={gregor('queue', 'redrive', id, '--execute')} />
+            </>
+          )
+        }
+      </Loaded>
+      {dialogFor(chosen, (job) => (
+        <Redrive group={id} records={[recordName(job)]} />
+      ))}
     </>
   )
 }

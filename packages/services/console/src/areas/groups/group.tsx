@@ -124,7 +124,7 @@ function Summary({ group }: { readonly group: GroupResponse }) {
           Coordinator: <a href={path`#/brokers/${coordinator}`}>Broker {coordinator}</a>
         }}
       />
-      {share && <Deliveries {...share} />}
+      {share && <Deliveries group={group.id} {...share} />}
       {group.streams?.findings.map(({ condition, title, detail, todo }) => (
         <Callout key={condition} tone={condition === 'streams-not-ready' ? 'warn' : 'info'}>
           <strong>

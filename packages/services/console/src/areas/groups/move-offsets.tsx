@@ -1,8 +1,20 @@
+import { time } from '@gregor/base/format'
 import type { GroupResponse, GroupPartition } from '@gregor/console-api/responses'
 import { useSignal } from '@preact/signals'
-import { bound, nowMs, Segments, TextField, timeText, timeZone, zoneText } from '../../ui/index.ts'
+import { useMemo } from 'preact/hooks'
+import {
+  bound,
+  nowMs,
+  Segments,
+  TextField,
+  timeProblem,
+  timeText,
+  timeZone,
+  typedTime,
+  zoneText
+} from '../../ui/index.ts'
 import { MoveDialog } from './move-dialog.tsx'
-import { localToUtc, resetCommand } from './offsets.ts'
+import { resetCommand } from './offsets.ts'
 
 type WayName = 'earliest' | 'latest' | 'time' | 'offset' | 'shift' | 'group'
 
@@ -20,7 +32,10 @@ const ways: Readonly<Record<WayName, Way>> = {
   shift: {
     words: 'Shift',
     option: '--shift-by',
-    field: { label: 'Shift by', hint: '1 skips one record, and -100 rewinds by 100 records.' }
+    field: {
+      label: 'Shift by',
+      hint: '1 skips one record, and -100 rewinds by 100 records. Partitions without an offset are not shifted.'
+    }
   },
   group: { words: 'Other group', option: '--from-group', field: { label: 'Copy from group' } }
 }
@@ -38,7 +53,8 @@ export function MoveOffsets({ group, only }: { readonly group: GroupResponse; re
     typed.value = name === 'time' ? timeText(nowMs() - HOUR_MS).slice(0, 16) : ''
   }
   const { option, field } = ways[to.value]
-  const position = positionOf(to.value, typed.value)
+  // An age is converted only once, so that the preview does not change with every render.
+  const position = useMemo(() => positionOf(to.value, typed.value), [to.value, typed.value, timeZone.value])
   const scope = scopeOf(topic.value.trim(), partitions.value)
   const isComplete = field === undefined || !['', '-'].includes(position)
   return (
@@ -55,6 +71,7 @@ export function MoveOffsets({ group, only }: { readonly group: GroupResponse; re
         {field && (
           <TextField
             hint={to.value === 'time' && `Times are in ${zoneText()} unless you add a time zone.`}
+            error={to.value === 'time' && typed.value !== '' && position === '' ? timeProblem : undefined}
             {...field}
             {...bound(typed)}
           />
@@ -73,7 +90,7 @@ export function MoveOffsets({ group, only }: { readonly group: GroupResponse; re
 
 function positionOf(way: WayName, typed: string): string {
   if (way === 'group') return typed
-  if (way === 'time') return timeZone.value === 'utc' ? typed.trim() : localToUtc(typed.trim())
+  if (way === 'time') return time(typedTime(typed) ?? -1) ?? ''
   // Offsets are displayed with commas, and users may paste them in that form.
   return typed.replaceAll(/[\s,+]/g, '')
 }

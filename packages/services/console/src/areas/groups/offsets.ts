@@ -40,10 +40,3 @@ export function resetCommand(group: string, topic: string | undefined, target: r
   const partitions = topic === undefined ? ['--all-topics'] : ['--topic', topic]
   return gregor('groups', 'reset-offsets', ...partitions, ...target, '--execute', group.startsWith('-') && '--', group)
 }
-
-/** The broker treats a time without a zone as UTC, so a local time is converted to UTC first. */
-export function localToUtc(text: string): string {
-  const [, date, time = '00:00'] = /^(\d{4}-\d\d-\d\d)(?:[T ]([\d:.]+))?$/i.exec(text) ?? []
-  const local = new Date(`${date}T${time}`)
-  return date === undefined || Number.isNaN(local.getTime()) ? text : local.toISOString()
-}

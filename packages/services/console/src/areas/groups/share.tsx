@@ -12,6 +12,7 @@ import {
   timeText,
   withQuery
 } from '../../ui/index.ts'
+import { PendingLetters } from './dead-letters.tsx'
 import { Incomplete } from './incomplete.tsx'
 
 const states = Object.entries({
@@ -22,7 +23,13 @@ const states = Object.entries({
   archiving: 'Being dead-lettered'
 }) as [keyof DeliveryCounts, string][]
 
-export function Deliveries({ partitions, missing, faults, deadLetters }: ShareGroupFacts) {
+export function Deliveries({
+  group,
+  partitions,
+  missing,
+  faults,
+  deadLetters
+}: ShareGroupFacts & { readonly group: string }) {
   const total = (state: keyof DeliveryCounts) =>
     partitions.length === 0 ? <Dash /> : countText(partitions.reduce((sum, { counts }) => sum + counts[state], 0))
   return (
@@ -30,7 +37,7 @@ export function Deliveries({ partitions, missing, faults, deadLetters }: ShareGr
       <Facts
         facts={{
           ...Object.fromEntries(states.map(([state, words]) => [words, total(state)])),
-          'Dead-letter topic': <DeadLetterTopic deadLetters={deadLetters} />
+          'Dead letters': <DeadLetterFact group={group} deadLetters={deadLetters} />
         }}
       />
       {faults.map((fault) => (
@@ -49,18 +56,26 @@ export function Deliveries({ partitions, missing, faults, deadLetters }: ShareGr
   )
 }
 
-function DeadLetterTopic({ deadLetters }: Pick<ShareGroupFacts, 'deadLetters'>) {
+function DeadLetterFact({ group, deadLetters }: Pick<ShareGroupFacts, 'deadLetters'> & { readonly group: string }) {
   if (deadLetters === null)
     return (
       <>
-        None <small>Failed records are dropped</small>
+        Not kept <small>Failed records are dropped</small>
       </>
     )
   const name = <Text value={deadLetters.topic} />
-  if (!deadLetters.isMissing) return <a href={path`#/topics/${deadLetters.topic}`}>{name}</a>
+  if (deadLetters.isMissing)
+    return (
+      <>
+        {name} <small>The topic does not exist</small>
+      </>
+    )
   return (
     <>
-      {name} <small>Does not exist</small>
+      <PendingLetters group={group} />{' '}
+      <small>
+        in <a href={path`#/topics/${deadLetters.topic}`}>{name}</a>
+      </small>
     </>
   )
 }

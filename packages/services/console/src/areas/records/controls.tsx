@@ -5,22 +5,20 @@ import {
   bound,
   Button,
   Checkbox,
-  nowMs,
   SearchField,
   Segments,
   Select,
   TextField,
+  timeProblem,
   timeText,
-  timeZone,
+  typedTime,
   zoneText
 } from '../../ui/index.ts'
 import { PartitionSelect } from '../topics/partition-select.tsx'
-import { parseTypedTime, timeExamples } from './typed-time.ts'
 import { changeView, needsPlace, readAs, type View } from './view.ts'
 
 const starts = { newest: 'Newest', oldest: 'Oldest', time: 'Time', offset: 'Offset', key: 'Key', live: 'Live' }
 const scopes = { all: 'Anywhere', key: 'In keys', value: 'In values', headers: 'In headers' }
-const hashes = { murmur2: 'By murmur2 (Java)', crc32: 'By CRC32 (librdkafka)', none: 'All' }
 const budgets = { 1: '1 MiB', 16: '16 MiB', 256: '256 MiB', 1024: '1 GiB', 16384: '16 GiB' }
 const counts = ['10', '50', '200']
 const formats = {
@@ -57,7 +55,7 @@ export function Controls({ topic, view }: { readonly topic: TopicSummary; readon
 
   function apply(changes: Partial<View> = {}): void {
     const at = changes.at ?? placeOf(from, place.value)
-    if (at === undefined) problem.value = from === 'time' ? timeExamples : 'The offset must be a whole number.'
+    if (at === undefined) problem.value = from === 'time' ? timeProblem : 'The offset must be a whole number.'
     else {
       problem.value = ''
       changeView({ search: search.value, at, ...changes })
@@ -72,13 +70,14 @@ export function Controls({ topic, view }: { readonly topic: TopicSummary; readon
   return (
     <form class="record-controls" aria-label="Choose records" onSubmit={submit}>
       <div class="toolbar">
-        <Segments label="Start at" options={starts} value={from} onChange={(start) => apply({ from: start, at: '' })} />
+        <Segments
+          label="Start at"
+          options={starts}
+          value={from}
+          onChange={(start) => apply({ from: start, at: '', ...(start === 'key' && { partition: '' }) })}
+        />
         {needsPlace(view) && <PlaceField from={from} place={place} problem={problem.value} />}
-        {from === 'key' ? (
-          <Select label="Partition" options={hashes} {...field('hash')} />
-        ) : (
-          <PartitionSelect partitions={topic.partitions} {...field('partition')} />
-        )}
+        <PartitionSelect partitions={topic.partitions} {...field('partition')} />
         <div class="toolbar limits" hidden={from === 'live'}>
           <Select label="Scan limit" options={budgets} {...field('look')} />
           <Select label="Show" options={counts} {...field('show')} />
@@ -105,7 +104,7 @@ export function Controls({ topic, view }: { readonly topic: TopicSummary; readon
 /** Converts typed input to the format used in the URL. Returns undefined if the input cannot be parsed. */
 function placeOf(from: string, typed: string): string | undefined {
   if (typed === '' || from === 'key') return typed
-  if (from === 'time') return parseTypedTime(typed, timeZone.value, nowMs())?.toString()
+  if (from === 'time') return typedTime(typed)?.toString()
   return /^\d+$/.exec(typed.replaceAll(/[\s,]/g, ''))?.[0]
 }
 

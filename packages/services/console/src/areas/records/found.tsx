@@ -1,4 +1,4 @@
-import type { TopicSummary } from '@gregor/console-api/responses'
+import type { RecordRange, TopicSummary } from '@gregor/console-api/responses'
 import { useLayoutEffect, useMemo, useRef } from 'preact/hooks'
 import {
   Button,
@@ -6,15 +6,20 @@ import {
   countText,
   Empty,
   Loading,
+  Message,
   Meter,
+  path,
   plural,
+  query,
   roughCountText,
   Sentence,
   setQuery,
-  Time
+  Time,
+  useResource
 } from '../../ui/index.ts'
 import { FilterNotes } from './filter-notes.tsx'
 import { Notes, RecordTable } from './record-table.tsx'
+import { endsLater } from './ranges.ts'
 import { SaveButton } from './save-records.tsx'
 import { Search, type SearchState } from './search.ts'
 import { changeView, type Question } from './view.ts'
@@ -46,8 +51,9 @@ export function Found({ topic, question, range, hasGaps }: Props) {
   const top = useRef<HTMLDivElement>(null)
   const state = search.state.value
   const { rows, stop, rest } = state
+  const whole = query.value.get('whole') ?? range ?? ''
   function turnPage(): void {
-    setQuery({ range: rest }, { replace: false })
+    setQuery({ range: rest, whole }, { replace: false })
     top.current?.focus()
   }
   return (
@@ -55,12 +61,13 @@ export function Found({ topic, question, range, hasGaps }: Props) {
       <div class="row result-bar">
         <Progress state={state} order={question.order} />
         {rows.length > 0 && (
-          <SaveButton topic={topic.name} question={question} range={range ?? ''} rows={rows} hasGaps={hasGaps} />
+          <SaveButton topic={topic.name} question={question} range={whole} rows={rows} hasGaps={hasGaps} />
         )}
         <Button small {...nextStep(search)} />
       </div>
       <FilterNotes {...state} />
       <Notes notes={state.notes} error={state.error} />
+      {rows.length === 0 && stop === 'end' && <NewerRecords topic={topic} question={question} range={whole} />}
       {rows.length > 0 && <RecordTable key={identity} topic={topic} rows={rows} />}
       {rows.length === 0 && state.error === undefined && (
         <Nothing state={state} question={question} hasGaps={hasGaps} />
@@ -103,6 +110,15 @@ function Progress({ state, order }: { readonly state: SearchState; readonly orde
   )
 }
 
+/** An empty result must not suggest that a record does not exist if the range is old, for example from a link. */
+function NewerRecords({ topic, question, range }: Pick<Props, 'topic' | 'question'> & { readonly range: string }) {
+  const { data } = useResource<RecordRange>(path`topics/${topic.name}/records/range`, { body: question, everyMs: 0 })
+  if (data === undefined || !endsLater(data.range, range)) return null
+  return (
+    <Message tone="warn" value='The topic has newer records, which were not read. Click "Refresh" to include them.' />
+  )
+}
+
 function Nothing({ state, question, hasGaps }: Pick<Props, 'question' | 'hasGaps'> & { readonly state: SearchState }) {
   const { stop, passed, left, filter, coverage } = state
   if (stop === undefined && passed === 0n) return <Loading />
@@ -115,6 +131,7 @@ function Nothing({ state, question, hasGaps }: Pick<Props, 'question' | 'hasGaps
       </Empty>
     )
   }
+  if (query.value.has('whole')) return <Empty title="No more records" />
   if (hasGaps || coverage.skipped + coverage.undecoded > 0)
     return (
       <Empty title="Nothing found in the records that could be read">
@@ -123,17 +140,11 @@ function Nothing({ state, question, hasGaps }: Pick<Props, 'question' | 'hasGaps
     )
   if (filter?.problem !== undefined)
     return <Empty title="The filter was not understood">No record contains the filter as literal text either.</Empty>
-  if ('hash' in question && question.hash !== null)
-    return (
-      <Empty title="No matching records">
-        The producer of this key may use a different hash function. Try all partitions.
-      </Empty>
-    )
   if ('key' in question || question.search !== null) {
     const absent = filter?.fields.filter((field) => !coverage.fields.includes(field)) ?? []
     const hints = absent.map((field) => ` No record has a field \`${field}\`.`)
     return (
-      <Empty title="No matching records">
+      <Empty title="No matching records in this range">
         <Sentence value={`The search has read the whole range.${hints.join('')}`} />
       </Empty>
     )

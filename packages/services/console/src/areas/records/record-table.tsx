@@ -14,10 +14,12 @@ import {
   plural,
   query,
   Table,
+  Text,
   Time,
   timeZone,
   withQuery
 } from '../../ui/index.ts'
+import { Redrive } from '../groups/redrive.tsx'
 import { DatumLine, formatLabel } from './datum.tsx'
 import { RecordDetail } from './record-detail.tsx'
 import { Resend } from './resend.tsx'
@@ -125,6 +127,8 @@ function Selection(props: {
   const chosen = rows.filter((row) => selected.value.has(idOf(row)))
   const select = (places: readonly RecordPlace[]): void => void (selected.value = new Set(places.map(idOf)))
   if (chosen.length === 0) return null
+  const groups = topic.deadLettersOf
+  const names = chosen.map(({ partition, offset }) => `${topic.name}-${partition}@${offset}`)
   return (
     <div class="row card selection">
       <strong role="status">{plural(chosen.length, 'record')} selected</strong>
@@ -134,7 +138,27 @@ function Selection(props: {
       <Button small kind="quiet" onClick={() => select([])}>
         Clear
       </Button>
-      <DialogButton small kind="primary" dialog={<Resend topic={topic} records={chosen} onLeft={select} />}>
+      {groups.map((group) => (
+        <DialogButton
+          key={group}
+          small
+          kind="primary"
+          dialog={<Redrive group={group} records={names} onDone={() => select([])} />}
+        >
+          Redrive
+          {groups.length > 1 && (
+            <>
+              {' '}
+              for <Text value={group} />
+            </>
+          )}
+        </DialogButton>
+      ))}
+      <DialogButton
+        small
+        kind={groups.length === 0 ? 'primary' : 'plain'}
+        dialog={<Resend topic={topic} records={chosen} onLeft={select} />}
+      >
         Resend
       </DialogButton>
     </div>

@@ -1,12 +1,23 @@
 import type { RecordRange, TopicSummary } from '@gregor/console-api/responses'
-import { useLayoutEffect, useState } from 'preact/hooks'
-import { Command, Empty, gregor, Loaded, path, query, setQuery, Text, useResource } from '../../ui/index.ts'
+import { signal } from '@preact/signals'
+import { useLayoutEffect, useMemo, useState } from 'preact/hooks'
+import {
+  Command,
+  Empty,
+  gregor,
+  Loaded,
+  path,
+  query,
+  setQuery,
+  Text,
+  timeExamples,
+  useResource
+} from '../../ui/index.ts'
 import { Controls } from './controls.tsx'
 import { Found } from './found.tsx'
 import { Live } from './live.tsx'
 import { Notes } from './record-table.tsx'
-import { timeExamples } from './typed-time.ts'
-import { currentView, needsPlace, questionOf, type View } from './view.ts'
+import { currentView, needsPlace, questionOf, type View, viewChanges } from './view.ts'
 
 interface Props {
   readonly topic: TopicSummary
@@ -16,7 +27,7 @@ interface Props {
 const prompts: Readonly<Record<string, string>> = {
   time: timeExamples,
   offset: 'Type an offset. Each partition has its own offsets.',
-  key: "Type a key. The key's hash determines the partition, so the other partitions are not read."
+  key: 'Type a key.'
 }
 
 export function Records({ topic }: Pick<Props, 'topic'>) {
@@ -43,10 +54,14 @@ function Results({ topic, view }: Props) {
   return <Ranged topic={topic} view={view} />
 }
 
-/** Polls until the offset range contains records, and then stores the range in the URL. */
+/**
+ * Polls until the offset range contains records, and then stores the range in the URL. The range of a view that starts
+ * at the newest record stays out of the URL, so that a reload includes the records that were written since.
+ */
 function Ranged({ topic, view }: Props) {
   const question = questionOf(topic.name, view)
-  const range = query.value.get('range') ?? undefined
+  const newest = useMemo(() => signal<string | undefined>(undefined), [JSON.stringify(question), viewChanges.value])
+  const range = query.value.get('range') ?? newest.value
   const jump = useResource<RecordRange>(range === undefined ? path`topics/${topic.name}/records/range` : undefined, {
     body: question
   })
@@ -54,7 +69,9 @@ function Ranged({ topic, view }: Props) {
   useLayoutEffect(() => {
     if (jump.data === undefined) return
     setNotes(jump.data.notes)
-    if (jump.data.range !== '') setQuery({ range: jump.data.range })
+    if (jump.data.range === '') return
+    if (question.order === 'newest') newest.value = jump.data.range
+    else setQuery({ range: jump.data.range })
   }, [jump.data])
   const isVoid = jump.error !== undefined || jump.data?.range === ''
   return (
@@ -70,13 +87,8 @@ function Ranged({ topic, view }: Props) {
 }
 
 function NoRecords({ topic, view }: Props) {
-  if (view.from === 'key')
-    return (
-      <Empty title="The partition for this key is empty">
-        The producer may use a different hash function. Try all partitions.
-      </Empty>
-    )
-  if (needsPlace(view)) return <Empty title={`No records at or after this ${view.from}`} />
+  if (view.from === 'time' || view.from === 'offset')
+    return <Empty title={`No records at or after this ${view.from}`} />
   if (view.partition !== '') return <Empty title={`Partition ${view.partition} has no records`} />
   if (topic.mirror !== null) return <Empty title="No records yet">Records appear here when the link copies them.</Empty>
   return (

@@ -1,6 +1,6 @@
 import type { RecordPlace, ResentRecords, TopicSummary } from '@gregor/console-api/responses'
 import { useState } from 'preact/hooks'
-import { ActDialog, api, Checkbox, notify, path, plural } from '../../ui/index.ts'
+import { ActDialog, api, Callout, Checkbox, notify, path, plural } from '../../ui/index.ts'
 import { resendCommand } from './commands.ts'
 import { PartitionWarning, TopicField } from './topic-field.tsx'
 
@@ -11,11 +11,12 @@ interface Props {
   readonly onLeft: (records: readonly RecordPlace[]) => void
 }
 
-/** Common suffixes of dead-letter topics. */
-const deadLetters = /[._-](?:dl[qt]|dead[._-]?letters?)$/i
+/** Common prefixes and suffixes of dead-letter topics. */
+const deadLetters = /^dl[qt][._-]|[._-](?:dl[qt]|dead[._-]?letters?)$/i
 
-export function Resend({ topic: { name: topic }, records: rows, onLeft }: Props) {
-  const [to, setTo] = useState(topic.replace(deadLetters, ''))
+export function Resend({ topic: { name: topic, deadLettersOf }, records: rows, onLeft }: Props) {
+  const hasRedrive = deadLettersOf.length > 0
+  const [to, setTo] = useState(hasRedrive ? '' : topic.replace(deadLetters, ''))
   const [keepsPartition, setKeepsPartition] = useState(true)
   const records = rows.map(({ partition, offset }) => ({ partition, offset }))
   async function resend(): Promise<void> {
@@ -40,6 +41,9 @@ export function Resend({ topic: { name: topic }, records: rows, onLeft }: Props)
         Keys, values and headers are copied byte for byte. The copies get the current time as their timestamp. The
         original records are kept.
       </p>
+      {hasRedrive && (
+        <Callout tone="warn">A dead letter stays pending if you copy it. To run its job again, use Redrive.</Callout>
+      )}
       <TopicField value={to} onChange={setTo} />
       <Checkbox
         label="Keep the original partition instead of partitioning by key"

@@ -9,6 +9,7 @@ import type { Question } from './view.ts'
 interface Props {
   readonly topic: string
   readonly question: Question
+  /** The range of all pages. */
   readonly range: string
   readonly rows: readonly RecordPlace[]
   /** True if some records in the range are missing because a leader did not respond or a transaction is open. */

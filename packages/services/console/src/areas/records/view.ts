@@ -1,6 +1,6 @@
 import type { ReadAs } from '@gregor/console-api/responses'
-import type { Signal } from '@preact/signals'
-import { preference, query, setQuery } from '../../ui/index.ts'
+import { signal, type Signal } from '@preact/signals'
+import { preference, query, setQuery, timeZone } from '../../ui/index.ts'
 
 const defaults = {
   /** `newest`, `oldest`, `time`, `offset`, `key` or `live`. */
@@ -8,7 +8,6 @@ const defaults = {
   /** The time in milliseconds, the offset or the key. */
   at: '',
   partition: '',
-  hash: 'murmur2',
   search: '',
   scope: 'all',
   /** The scan limit in MiB. */
@@ -17,17 +16,24 @@ const defaults = {
   uncommitted: ''
 }
 
-/** The page's settings. They are stored in the URL, along with the resulting `range` of offsets. */
+/**
+ * The page's settings. They are stored in the URL. The URL can also have the `range` of offsets that the page shows,
+ * and on later pages the `whole` range with which the first page started.
+ */
 export type View = Readonly<typeof defaults>
 
 export const currentView = (): View => ({ ...defaults, ...Object.fromEntries(query.value) })
+
+/** Counts the calls of `changeView`, because the URL may stay the same. */
+export const viewChanges = signal(0)
 
 /** Also clears the range, so that a new one is computed. */
 export function changeView(changes: Partial<View> = {}): void {
   const changed = Object.entries(changes).map(
     ([name, value]) => [name, value === defaults[name as keyof View] ? undefined : value] as const
   )
-  setQuery({ ...Object.fromEntries(changed), range: undefined })
+  setQuery({ ...Object.fromEntries(changed), range: undefined, whole: undefined })
+  viewChanges.value++
 }
 
 export const needsPlace = ({ from }: View): boolean => ['time', 'offset', 'key'].includes(from)
@@ -47,12 +53,12 @@ export function questionOf(topic: string, view: View) {
     ...formatsOf(topic),
     ...(from === 'time' && { timeMs: at }),
     ...(from === 'offset' && { offset: at }),
-    ...(from === 'key'
-      ? { key: at, hash: view.hash === 'none' ? null : view.hash }
-      : { partition: view.partition || null }),
+    ...(from === 'key' && { key: at }),
+    partition: view.partition || null,
     order: from === 'newest' || from === 'key' ? 'newest' : 'oldest',
     search: view.search || null,
     scope: view.scope,
+    zone: timeZone.value === 'utc' ? 'UTC' : new Intl.DateTimeFormat().resolvedOptions().timeZone,
     uncommitted: view.uncommitted !== '',
     rowsMax: Number(view.show),
     bytesMax: Number(view.look) * 2 ** 20

@@ -1,10 +1,9 @@
 import type { RecordDraft, RecordPlace } from '@gregor/console-api/responses'
 import { useState } from 'preact/hooks'
-import { ActDialog, api, apiUrl, notify, nowMs, path, TextField, timeZone, zoneText } from '../../ui/index.ts'
+import { ActDialog, api, apiUrl, notify, path, TextField, timeProblem, typedTime, zoneText } from '../../ui/index.ts'
 import { writeCommand } from './commands.ts'
 import { DatumFields, emptyDatum, HeaderFields } from './draft-fields.tsx'
 import { PartitionWarning, TopicField } from './topic-field.tsx'
-import { parseTypedTime, timeExamples } from './typed-time.ts'
 import { changeView, currentView } from './view.ts'
 
 const blank: RecordDraft = { key: { ...emptyDatum, isNull: true }, value: emptyDatum, headers: [] }
@@ -20,7 +19,7 @@ export function WriteRecord({ topic, draft = blank }: { readonly topic: string; 
   const hasSameKey = key.text === draft.key.text && key.isNull === draft.key.isNull
   const partition = typedPartition ?? (hasSameKey ? String(draft.partition ?? '') : '')
   const [time, setTime] = useState('')
-  const timestamp = parseTypedTime(time, timeZone.value, nowMs())
+  const timestamp = typedTime(time)
   const isTimeWrong = time !== '' && timestamp === undefined
   const record = { key, value, headers, partition: partition || undefined, timestamp }
   const address = path`topics/${to}/records`
@@ -53,7 +52,7 @@ export function WriteRecord({ topic, draft = blank }: { readonly topic: string; 
         <TextField
           label={`Timestamp (${zoneText()})`}
           placeholder="Now"
-          error={isTimeWrong ? timeExamples : undefined}
+          error={isTimeWrong ? timeProblem : undefined}
           value={time}
           onChange={setTime}
         />

@@ -134,15 +134,15 @@ function State({ row: { health, gaps, sinceMs } }: { readonly row: TopicPartitio
   )
 }
 
-function Replicas({ row: { replicas, isr, leader } }: { readonly row: TopicPartitionRow }) {
+function Replicas({ row: { replicas, isr, down } }: { readonly row: TopicPartitionRow }) {
   return (
     <span class="row replicas">
       {replicas.map((id) =>
-        leader >= 0 && isr.includes(id) ? (
+        isr.includes(id) && !down.includes(id) ? (
           <Badge key={id}>{id}</Badge>
         ) : (
           <Badge key={id} tone="warn">
-            {id} is missing
+            {id} is {down.includes(id) ? 'down' : 'not in sync'}
           </Badge>
         )
       )}

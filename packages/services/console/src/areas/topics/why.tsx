@@ -22,7 +22,12 @@ const columns: readonly Column<PartitionExplanation['replicas'][number]>[] = [
   {
     title: 'Role',
     kind: 'narrow',
-    cell: ({ role }) => <Status tone={role === 'leader' || role === 'in sync' ? 'ok' : 'warn'}>{role}</Status>
+    cell: ({ role, isUnreachable }) =>
+      isUnreachable ? (
+        <Status tone="bad">no response</Status>
+      ) : (
+        <Status tone={role === 'leader' || role === 'in sync' ? 'ok' : 'warn'}>{role}</Status>
+      )
   },
   { title: 'Details', kind: 'wide', cell: ({ note }) => note !== null && <Sentence value={note} /> }
 ]

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { effectText, localToUtc, resetCommand } from '../../../src/areas/groups/offsets.ts'
+import { effectText, resetCommand } from '../../../src/areas/groups/offsets.ts'
 
 const move = (from: string | null, to: string | null) => ({ topic: 'orders', partition: 0, from, to })
 
@@ -15,10 +15,4 @@ test('a group name that looks like an option is still passed as a name', () => {
   expect(resetCommand('--help', undefined, ['--to-latest'])).toBe(
     'gregor groups reset-offsets --all-topics --to-latest --execute -- --help'
   )
-})
-
-test('a time is treated as local only if it has no time zone', () => {
-  expect(localToUtc('2026-03-01 14:05')).toBe(new Date(2026, 2, 1, 14, 5).toISOString())
-  expect(localToUtc('2026-03-01')).toBe(new Date(2026, 2, 1).toISOString())
-  for (const text of ['2026-03-01T14:05+02:00', '1772373900000', 'noon']) expect(localToUtc(text)).toBe(text)
 })
