@@ -14,7 +14,6 @@ export {
   queueArguments,
   queueOf,
   recordText,
-  retentionMsOf,
   type Settings,
   settingsOf
 } from './queue.ts'
