@@ -3,5 +3,6 @@
 'use strict'
 
 require('./check-node.cjs').checkNode()
+if (process.argv[2] === 'dev') require('./end-with-npm.cjs')
 require('./compile-cache.cjs').keepCompiledCode()
 void require('../dist/cli.cjs').main(process.argv)

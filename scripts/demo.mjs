@@ -84,6 +84,10 @@ async function connect() {
     await local.stop(20_000)
     await rm(folder, { recursive: true, force: true })
   }
+  // The brokers would stop by themselves, but their directory would stay.
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
+    process.on(signal, () => void close().then(() => process.exit(1)))
+  }
   await local.ready(30_000).catch(async (error) => {
     await close()
     throw error

@@ -104,6 +104,50 @@ describe('gregor dev', () => {
     for (const pid of pids) expect(() => process.kill(Number(pid), 0)).toThrow('ESRCH')
   }, 120_000)
 
+  async function devArguments(brokers: number) {
+    const data = await mkdtemp(join(directory, 'dev-'))
+    const args = ['dev', '--brokers', String(brokers), '--data', data]
+    for (const flag of ['--port', '--rpc-port', '--admin-port']) args.push(flag, String(await freePortRange(brokers)))
+    const pidOf = async (id: number) => Number(await readFile(join(data, `broker-${id}`, 'pid'), 'utf8').catch(() => 0))
+    return { args, pidOf }
+  }
+
+  test.each([
+    ['it is killed', program, [], true],
+    ['it is killed while the broker starts', program, [], false],
+    ['npx is killed', 'npx', ['--no', '--prefix', repository, 'gregor'], true]
+  ])(
+    'stops the broker when %s',
+    async (_, command, first, waits) => {
+      const { args, pidOf } = await devArguments(1)
+      const dev = startProgram(command, [...first, ...args])
+      const isUp = () => dev.lines.some((line) => line.includes('Gregor is up'))
+      await until('the broker runs', async () => (waits ? isUp() : (await pidOf(1)) > 0), 60_000).finally(() =>
+        dev.signal('SIGKILL')
+      )
+      const pid = await pidOf(1)
+      await until('the broker has exited', () => hasExited(pid), 40_000).catch(() => process.kill(pid))
+      expect(await hasExited(pid)).toBe(true)
+    },
+    120_000
+  )
+
+  test('stops without a stack trace when its output is closed', async () => {
+    const { args, pidOf } = await devArguments(1)
+    const script = 'set -o pipefail; "$@" | head -n 1'
+    const { code, stderr } = await run('bash', ['-c', script, 'bash', program, ...args], { timeoutMs: 100_000 })
+    expect([code, stderr, await hasExited(await pidOf(1))]).toEqual([0, '', true])
+  }, 120_000)
+
+  test('a Ctrl-C that npm repeats stops three brokers without a complaint', async () => {
+    const dev = startProgram(program, (await devArguments(3)).args)
+    const hasPrinted = (text: string) => () => dev.lines.some((line) => line.includes(text))
+    await until('the cluster is up', hasPrinted('Gregor is up'), 60_000).finally(() => dev.signal('SIGINT'))
+    dev.signal('SIGINT')
+    expect(await dev.ended).toBe(0)
+    expect(dev.lines.filter((line) => line.includes('no controller responded'))).toEqual([])
+  }, 120_000)
+
   test.each([
     ['its terminal is closed', ''],
     ['its terminal is closed while the output goes to a pipe', '| cat']

@@ -10,6 +10,7 @@ const { isBundleFresh } = require('./fresh-bundle.cjs')
 
 if (process.env.GREGOR_BUNDLE !== 'off' && isBundleFresh()) require('../../../../bin/gregor.cjs')
 else {
+  if (process.argv[2] === 'dev') require('../../../../bin/end-with-npm.cjs')
   require('../../../../bin/compile-cache.cjs').keepCompiledCode()
   // If the code is not bundled, loading it starts the thread pool before the broker can size the pool for its log
   // directories (thread-pool.ts).

@@ -2,6 +2,7 @@ import { version } from '@gregor/base/version'
 import { addCommandsFor, addMigrate, addOperatorCommands } from '@gregor/cli'
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander'
 import type { DevOptions } from './dev/command.ts'
+import { ignoreClosedOutput } from './io/closed-output.ts'
 import { commitNativeMemoryOnDemand } from './io/native-allocator.ts'
 import type { RecoverOptions } from './recover/command.ts'
 
@@ -9,6 +10,8 @@ const USAGE_EXIT_CODE = 2
 
 /** Runs the `gregor` command with `argv` (as in process.argv) and sets the exit code. Commands are loaded lazily. */
 export async function main(argv: readonly string[]): Promise<void> {
+  // A broker opens its output itself, which fails if `process.stdout` has already opened it.
+  if (argv[2] !== 'server' || argv.some((word) => ['--check', '--help', '-h'].includes(word))) ignoreClosedOutput()
   try {
     // Skip defining the operator commands when starting a broker, so that it starts faster.
     const program = argv[2] === 'server' ? brokerCommands() : gregorProgram()

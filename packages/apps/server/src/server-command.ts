@@ -1,3 +1,4 @@
+import { followLifeline } from './io/lifeline.ts'
 import { readConfigOrExplain } from './io/read-config.ts'
 
 export interface ServerOptions {
@@ -7,6 +8,7 @@ export interface ServerOptions {
 
 /** `gregor server FILE`: runs one or more nodes in the foreground until SIGTERM or SIGINT. Returns the exit code. */
 export async function runServer(file: string, { ofHost }: ServerOptions = {}): Promise<number> {
+  followLifeline()
   if (ofHost !== undefined) {
     const { joinHost } = await import('./host/io/join-host.ts')
     const host = await joinHost()

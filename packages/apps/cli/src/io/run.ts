@@ -143,9 +143,6 @@ function stopSignal(): AbortSignal {
       process.removeAllListeners(signal)
       process.kill(process.pid, signal)
     })
-  process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-    if (error.code !== 'EPIPE') throw error
-    stop.abort()
-  })
+  process.stdout.on('error', () => stop.abort())
   return stop.signal
 }

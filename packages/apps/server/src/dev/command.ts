@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { isatty } from 'node:tty'
 import { addressText, asError } from '@gregor/base'
 import { count } from '@gregor/base/format'
+import { onHangup } from '../io/hangup.ts'
 import { portProblem } from './io/free-ports.ts'
 import { type LocalCluster, startLocalCluster } from './io/local-cluster.ts'
 import { type LocalBrokerLayout, type LocalClusterLayout, layOutCluster } from './layout.ts'
@@ -37,7 +38,7 @@ export async function runDevCluster(options: DevOptions, print: (line: string) =
 
   const paint = (id: number, text: string) =>
     isatty(1) ? `\u001B[${colours[id % colours.length]}m${text}\u001B[0m` : text
-  const stopper = abortedBySignals()
+  const stopper = stopRequests()
   const stopping = stopper.signal
   const startedMs = performance.now()
   const report = (id: number, line: string): void => print(`${paint(id, `broker ${id} |`)} ${line}`)
@@ -54,30 +55,22 @@ export async function runDevCluster(options: DevOptions, print: (line: string) =
     environment: { GREGOR_LOG_FORMAT: 'json', NODE_EXTRA_CA_CERTS: undefined }
   }).catch((error: unknown) => print(`The cluster did not start: ${asError(error).message}.`))
   if (cluster === undefined) return 1
-  // The brokers have their own process groups, so they would outlive a crash of this process.
-  process.once('exit', () => {
-    for (const { id } of layout.brokers) cluster.process(id).signal('SIGTERM')
-  })
   for (const { id } of layout.brokers) {
     void keepRunning(cluster, id, stopping, (line) => report(id, line))
   }
-  const up = await cluster.ready(60_000).then(
-    () => true,
-    (error: Error) => {
-      if (!stopping.aborted) print(`The cluster did not start: ${error.message}.`)
-      return false
-    }
-  )
-  if (up) {
+  const stopped = stopping.aborted ? Promise.resolve() : once(stopping, 'abort')
+  const failure = await Promise.race([stopped.then(() => undefined), cluster.ready(60_000).catch(asError)])
+  if (failure !== undefined) print(`The cluster did not start: ${failure.message}.`)
+  else if (!stopping.aborted) {
     for (const line of banner(layout, Math.round(performance.now() - startedMs))) print(line)
-    if (!stopping.aborted) await once(stopping, 'abort')
+    await stopped
   }
   // Abort now. Otherwise, after a failed start, the brokers would be restarted as soon as they stop.
   stopper.abort()
   print('Stopping the brokers …')
   await cluster.stop(30_000)
   print(`Stopped. The data stays in ${shorten(layout.folder)}.`)
-  return up ? 0 : 1
+  return failure === undefined ? 0 : 1
 }
 
 const absolutePaths = (list: string): string =>
@@ -150,12 +143,24 @@ function binDirectory(): string {
   return join(dirname(process.env['npm_package_json'] ?? resolve('package.json')), 'node_modules', '.bin')
 }
 
-/** The first SIGINT or SIGTERM aborts the returned controller. A second one terminates the process. */
-function abortedBySignals(): AbortController {
+/** npm forwards the signals that it receives from the terminal, so one Ctrl-C can arrive twice. */
+const REPEATED_SIGNAL_MS = 1000
+
+/**
+ * The controller aborts on a signal, or when the output is closed. A later signal ends this process at once, and the
+ * brokers then finish their shutdown by themselves.
+ */
+function stopRequests(): AbortController {
   const controller = new AbortController()
-  for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => controller.abort())
-  // Closing the terminal sends SIGHUP to this process, possibly twice. The brokers do not receive it.
-  if ([0, 1, 2].some((descriptor) => isatty(descriptor))) process.on('SIGHUP', () => controller.abort())
+  const abort = (): void => controller.abort()
+  for (const signal of ['SIGINT', 'SIGTERM'] as const) {
+    process.on(signal, () => {
+      abort()
+      setTimeout(() => process.removeAllListeners(signal), REPEATED_SIGNAL_MS).unref()
+    })
+  }
+  onHangup({ closed: abort, reload: abort })
+  process.stdout.on('error', abort)
   return controller
 }
 
@@ -175,7 +180,9 @@ async function keepRunning(
     report(`exited (${signal ?? `exit code ${code}`}); restarting in ${RESTART_DELAY_MS / 1000} s`)
     await sleep(RESTART_DELAY_MS, undefined, { signal: stopping }).catch(() => {})
     if (stopping.aborted) return
-    await cluster.start(id)
+    const started = await cluster.start(id)
+    // The other brokers may have been stopped while this one was being started.
+    if (stopping.aborted) started.signal('SIGTERM')
   }
   report(`exited ${RESTARTS_MAX} times and will not be restarted again`)
 }

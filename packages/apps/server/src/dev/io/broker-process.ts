@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn, type SpawnOptions } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
+import { LIFELINE_VARIABLE } from '../../io/lifeline.ts'
 
 export interface ProcessEnd {
   readonly code: number | null
@@ -24,12 +25,14 @@ interface SpawnSettings {
   readonly command?: string | undefined
 }
 
+/** The broker stops when this process exits. */
 export function spawnBroker(
   propertiesFile: string,
   onLine: (line: string) => void,
   settings: SpawnSettings
 ): BrokerProcess {
-  const child = spawnGregor(['server', propertiesFile], { ...settings, stdio: ['ignore', 'pipe', 'pipe'] })
+  const environment = { ...settings.environment, [LIFELINE_VARIABLE]: '1' }
+  const child = spawnGregor(['server', propertiesFile], { ...settings, environment, stdio: 'pipe' })
   if (child.pid === undefined) {
     child.on('error', () => {})
     throw new Error(`${child.spawnfile} cannot run the brokers: set GREGOR_NODE to the path of a Node.js executable`)
