@@ -88,7 +88,11 @@ describe.each(['0.1.0', '0.2.0'] as const)('in a cluster that runs %s', (release
       await untilAdviceIsLogged(...voters.filter((id) => id !== upgraded))
       await untilInSync(2)
       await untilWritesContinue()
-      for (const id of [upgraded, 4]) expect((await http(`${urlOf(cluster, id)}/readyz`)).status).toBe(503)
+      for (const id of [upgraded, 4]) {
+        const readiness = () => http(`${urlOf(cluster, id)}/readyz`)
+        await until('/readyz says what to do', async () => (await readiness()).text.includes(advice))
+        expect((await readiness()).status).toBe(503)
+      }
       expect(
         cluster.output.filter(({ broker, line }) => broker === 4 && line.includes('is a member of the quorum'))
       ).toEqual([])

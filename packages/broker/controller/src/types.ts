@@ -7,7 +7,14 @@ import type {
   ProducerId,
   TopicId
 } from '@gregor/base'
-import type { LinkChange, MetadataDelta, MetadataImage, TopicManifest, TopicOrigin } from '@gregor/metadata'
+import type {
+  LinkChange,
+  MetadataDelta,
+  MetadataImage,
+  SessionChange,
+  TopicManifest,
+  TopicOrigin
+} from '@gregor/metadata'
 import type { Api } from '@gregor/protocol'
 import type { RaftStatus } from 'raft-ts'
 import type { BalanceReport } from './balance/report.ts'
@@ -120,6 +127,8 @@ export interface ControllerClient {
   changeTier(change: TierChange): Promise<string | undefined>
   /** Resolves with the metadata index at which the change has taken effect. */
   changeLinks(change: LinkChange): Promise<number>
+  /** Opens or ends a console session. A controller that runs 0.3.0 rejects the call. */
+  changeSession(change: SessionChange, timeoutMs: number): Promise<void>
   /**
    * Reports that the connection to `peer` broke. Resolves with true if the controller finds that the peer is alive.
    * Resolves with false if the peer is not alive or no controller responds. Never rejects.
@@ -141,6 +150,8 @@ export interface BrokerLifecycle {
   /** Called when the node's `appliedIndex` has advanced. The controller may be waiting for this event. */
   applied(): void
   onBrokerEpoch(listener: (epoch: BrokerEpoch) => void): void
+  /** Whether the metadata shows that the other brokers, and with them the quorum, are stopping or have stopped. */
+  readonly isLastBroker: boolean
   /** Moves leadership to other brokers. Resolves on approval, on timeout, or when no quorum is left to approve. */
   controlledShutdown(timeoutMs: number): Promise<{ readonly letGo: boolean }>
 }
@@ -154,6 +165,11 @@ export interface ControllerNode {
   start(): Promise<void>
   /** The applied metadata. The object is updated in place. */
   readonly image: MetadataImage
+  /**
+   * Resolves with true once `image` contains every change that was committed before the call. Resolves with false if a
+   * majority of the quorum does not confirm that in time.
+   */
+  catchUp(timeoutMs: number): Promise<boolean>
   /** Listeners are called in the order in which they were added. Returns a function that unsubscribes. */
   onDelta(listener: DeltaListener): () => void
   /** True if this node is the active controller: it leads the quorum and has applied all entries from earlier terms. */
@@ -164,6 +180,8 @@ export interface ControllerNode {
   readonly quorumStatus: RaftStatus | undefined
   /** Explains why the quorum cannot elect a leader on its own, and how to fix that. Undefined if unknown. */
   readonly whyQuorumIsLost: string | undefined
+  /** While there is no leader, the reason why another node cannot work with this one, such as its release. */
+  readonly whyPeersRefuse: string | undefined
   /** Reports the balancer's state and next moves. Returns undefined unless this node is the active controller. */
   balance(): Promise<BalanceReport> | undefined
   readonly client: ControllerClient

@@ -61,6 +61,7 @@ export {
   scramSecretRecord,
   scramUsers
 } from './scram-credentials.ts'
+export * from './console-sessions.ts'
 export * from './balance/index.ts'
 export * from './tier/index.ts'
 export * from './links/index.ts'

@@ -1,5 +1,6 @@
 import type { BrokerId } from '@gregor/base'
 import type { ConfigurationsImage } from '@gregor/config'
+import { expiredSessionRecords } from './console-sessions.ts'
 import { type ConfigRecord, configRecord } from './records.ts'
 
 /**
@@ -22,14 +23,21 @@ function record(key: string, value: string | undefined): ConfigRecord {
 }
 
 /** Returns the metadata records that describe a new recovery. They replace the records of the previous recovery. */
-export function recoveryRecords(image: Image, index: number, leaderEpoch: number): ConfigRecord[] {
+export function recoveryRecords(
+  image: Image & Pick<ConfigurationsImage, 'configResources'>,
+  index: number,
+  leaderEpoch: number
+): ConfigRecord[] {
   const cleared = Array.from(valuesOf(image).keys(), (key) => record(key, undefined))
   return [
     ...cleared,
+    // The lost part of the log may have contained a logout.
+    ...expiredSessionRecords(image, Infinity),
     record(keys.index, String(index)),
     record(keys.epoch, String(leaderEpoch)),
     record(keys.comparing, 'true')
   ]
+}
 }
 
 /** Returns the index at which the metadata log resumed after the last recovery, or 0 if there has been no recovery. */

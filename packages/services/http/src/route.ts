@@ -23,6 +23,8 @@ export interface Route {
    * also allows clients that have not logged in. `brokers` allows only calls through `askBroker`.
    */
   readonly access?: 'users' | 'guests' | 'brokers'
+  /** Set if other brokers may call the route on a node that serves no clients, such as a dedicated controller. */
+  readonly isOfEveryNode?: true
   /** Set if the route changes nothing even though its method is not GET. Read-only mode allows such routes. */
   readonly isReadOnly?: true
   /** Set for a GET route that delivers its data only once. HEAD is rejected, because it would discard the data. */

@@ -193,6 +193,10 @@ export function composeNode(resources: NodeResources, node: NodeCallbacks): Node
       node: { nodeId, config: config.broker, metadata: controller, brokers, clock, scheduler, random, logger, metrics },
       broker: broker.inside(),
       whyNotServing: node.whyNotServing,
+      quorum: {
+        change: (change, timeoutMs) => client.changeSession(change, timeoutMs),
+        catchUp: (timeoutMs) => controller.catchUp(timeoutMs)
+      },
       openRelay: (id) => {
         const peer = image.brokers.get(id as BrokerId)
         const address = peer

@@ -180,6 +180,8 @@ class Node {
   get readiness(): Readiness {
     const { controller } = this.parts
     const { config, metadataLog } = this.#resources
+    const refusal = this.#serving ? undefined : controller.whyPeersRefuse
+    if (refusal !== undefined) return { ready: false, detail: `cannot work with another node: ${refusal}` }
     const whyLost = controller.whyQuorumIsLost
     const noLeader = `the quorum has no leader${whyLost === undefined ? '' : `: ${whyLost}`}`
     if (!config.roles.broker) {
@@ -228,12 +230,12 @@ class Node {
     if (this.#serving && config.values['controlled.shutdown.enable']) {
       logger.info({}, 'shutdown: transferring leadership of partitions')
       const { letGo } = await controller.lifecycle.controlledShutdown(CONTROLLED_SHUTDOWN_MS)
-      logger.info(
-        {},
-        letGo
-          ? 'shutdown: the controller has transferred leadership of every partition that another replica can lead'
-          : 'shutdown: no controller responded; continuing'
-      )
+      const outcome = letGo
+        ? 'the controller has transferred leadership of every partition that another replica can lead'
+        : controller.lifecycle.isLastBroker
+          ? 'no other broker is left to lead the partitions'
+          : 'no controller responded; continuing'
+      logger.info({}, `shutdown: ${outcome}`)
     }
     logger.info({}, 'shutdown: closing the listeners')
     await links.stop()

@@ -104,6 +104,10 @@ export class BrokerSession implements BrokerLifecycle {
     return this.#fenced
   }
 
+  get isLastBroker(): boolean {
+    return this.#options.isLastBroker()
+  }
+
   /** True from the start of a controlled shutdown, or from `stop` if there was none. */
   get isStopping(): boolean {
     return this.#askedToShutDown || this.#stopped

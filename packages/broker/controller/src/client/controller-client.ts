@@ -11,7 +11,7 @@ import {
   type Clock,
   type Random
 } from '@gregor/base'
-import type { LinkChange } from '@gregor/metadata'
+import type { LinkChange, SessionChange } from '@gregor/metadata'
 import { ApiKey, ErrorCode, errorInfo, ProtocolError, Reader, Writer, type Api } from '@gregor/protocol'
 import {
   defaultPeerLimits,
@@ -125,6 +125,13 @@ export class RetryingControllerClient implements ControllerClient {
     const { linkChange, errorCode, errorMessage } = await this.#request(() => request, requestOptions)
     if (linkChange === undefined) throw new ProtocolError(errorInfo(errorCode).code, errorMessage)
     return linkChange.index
+  }
+
+  async changeSession(change: SessionChange, timeoutMs: number): Promise<void> {
+    const request = { sessionChange: { json: JSON.stringify(change) } }
+    const what = 'SessionChange'
+    const response = await this.#request(() => request, { what, timeoutMs })
+    if (response.errorCode !== ErrorCode.NONE) throw rejectionError(what, response)
   }
 
   async reportPeerDown(peer: BrokerId): Promise<boolean> {

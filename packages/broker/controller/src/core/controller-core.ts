@@ -5,6 +5,7 @@ import { scramSecretRecords } from './admin/alter-user-scram-credentials.ts'
 import { ReplicaLoads } from './balance/replica-loads.ts'
 import { BrokerSessions } from './broker-sessions.ts'
 import { EndedPlacements } from './ended-placements.ts'
+import { ExpiredSessions } from './expired-sessions.ts'
 import { ExpiredTokens } from './expired-tokens.ts'
 import { foundingLevels } from './feature-levels.ts'
 import { fence } from './fencing.ts'
@@ -36,6 +37,7 @@ export class ControllerCore {
   readonly mutationQuotas: MutationQuotas
   readonly #preferred: PreferredLeaders
   readonly #expiredTokens = new ExpiredTokens()
+  readonly #expiredSessions = new ExpiredSessions()
   readonly #endedPlacements = new EndedPlacements()
   readonly #replicaOrder = new ReplicaOrder()
   #lastTickMs: number
@@ -136,7 +138,9 @@ export class ControllerCore {
         if (records.length > 0) return { records, response: undefined }
         this.#movesDue = false
       }
-      const expired = [...this.#expiredTokens.due(state, context), ...this.#endedPlacements.due(state, context)]
+      const expired = [this.#expiredTokens, this.#expiredSessions, this.#endedPlacements].flatMap((each) =>
+        each.due(state, context)
+      )
       const records = expired.length > 0 ? expired : this.#preferred.due(state, nowMs)
       return { records, response: undefined }
     }

@@ -1,5 +1,11 @@
 import { NO_BROKER, type BrokerId } from '@gregor/base'
-import { type MetadataRecord, QUOTA_RESOURCE_TYPE, SCRAM_RESOURCE_TYPE, TOKEN_RESOURCE_TYPE } from '@gregor/metadata'
+import {
+  type MetadataRecord,
+  QUOTA_RESOURCE_TYPE,
+  SCRAM_RESOURCE_TYPE,
+  SESSION_RESOURCE_TYPE,
+  TOKEN_RESOURCE_TYPE
+} from '@gregor/metadata'
 import { lastIndexOf, type Operation } from '../core/outcome.ts'
 import type { ControllerState } from '../core/state.ts'
 
@@ -11,8 +17,8 @@ export type AwaitedIndexes = ReadonlyMap<BrokerId, number>
 
 /**
  * Wraps an operation in order to track which brokers must apply the operation's changes before the response is sent. If
- * the operation creates partitions, their leaders must know about them. If it changes users, ACLs, quotas or
- * reassignments, all live brokers must know about the change.
+ * the operation creates partitions, their leaders must know about them. If it changes users, sessions, ACLs, quotas
+ * or reassignments, all live brokers must know about the change.
  */
 export function notingBrokers<Response>(operation: Operation<Response>): {
   readonly operation: Operation<Response>
@@ -32,7 +38,12 @@ export function notingBrokers<Response>(operation: Operation<Response>): {
 
 const nobody: readonly BrokerId[] = []
 
-const ofSecurityTypes: ReadonlySet<number> = new Set([QUOTA_RESOURCE_TYPE, SCRAM_RESOURCE_TYPE, TOKEN_RESOURCE_TYPE])
+const ofSecurityTypes: ReadonlySet<number> = new Set([
+  QUOTA_RESOURCE_TYPE,
+  SCRAM_RESOURCE_TYPE,
+  SESSION_RESOURCE_TYPE,
+  TOKEN_RESOURCE_TYPE
+])
 
 function concerned({ image }: ControllerState, record: MetadataRecord): readonly BrokerId[] {
   if (record.type === 'partition') {

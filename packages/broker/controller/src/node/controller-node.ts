@@ -58,6 +58,7 @@ import { AddressBook } from '../quorum/address-book.ts'
 import type { TakenOver } from '../quorum/kafka-metadata.ts'
 import { MembersTransport } from '../quorum/members-transport.ts'
 import { QuorumMembership } from '../quorum/quorum-membership.ts'
+import { catchUp } from '../raft/catch-up.ts'
 import { RaftDriver } from '../raft/raft-driver.ts'
 import type { RaftStorage } from '../raft/raft-storage.ts'
 import { raftTiming } from '../raft/raft-timing.ts'
@@ -312,12 +313,20 @@ class Node implements ControllerNode {
     return this.#membership.whyQuorumIsLost
   }
 
+  get whyPeersRefuse(): string | undefined {
+    return this.leaderId === NO_BROKER ? this.#membership.refusal : undefined
+  }
+
   get lifecycle(): BrokerLifecycle {
     return this.#session
   }
 
   balance(): Promise<BalanceReport> | undefined {
     return this.#balancer?.report()
+  }
+
+  catchUp(timeoutMs: number): Promise<boolean> {
+    return catchUp(this.#raft, timeoutMs, this.#options)
   }
 
   onDelta(listener: DeltaListener): () => void {

@@ -1,6 +1,6 @@
 import { BrokerEpoch, BrokerId, LeaderEpoch, NO_BROKER, PartitionEpoch, PartitionIndex, TopicId } from '@gregor/base'
 import type { Logger } from '@gregor/base'
-import type { BrokerRegistration, LinkChange } from '@gregor/metadata'
+import { type BrokerRegistration, type LinkChange, type SessionChange, sessionRecords } from '@gregor/metadata'
 import { ErrorCode, ProtocolError } from '@gregor/protocol'
 import type {
   AlterPartitionRequest,
@@ -58,6 +58,8 @@ export class ControllerService {
       return this.#changeTier(active, JSON.parse(request.tierChange.json) as TierChange)
     if (request.linkChange !== undefined)
       return this.#changeLinks(active, JSON.parse(request.linkChange.json) as LinkChange)
+    if (request.sessionChange !== undefined)
+      return this.#changeSession(active, JSON.parse(request.sessionChange.json) as SessionChange)
     if (request.joinQuorum !== undefined) return this.#joinQuorum(active, request.joinQuorum, peer)
     if (request.peerDown !== undefined) {
       const alive = await this.suspect(active, BrokerId(request.peerDown.peerId))
@@ -153,6 +155,14 @@ export class ControllerService {
     if (!result.ok) return this.refused(result.refusal)
     if (result.response !== undefined) return this.refused(result.response)
     return { leaderId: NO_BROKER, linkChange: { index: result.index } }
+  }
+
+  async #changeSession(active: ActiveController, change: SessionChange): Promise<CallResponseInput> {
+    const awaited = notingBrokers(({ image }) => ({ records: sessionRecords(image, change), response: undefined }))
+    const result = await active.run(awaited.operation)
+    if (!result.ok) return this.refused(result.refusal)
+    await active.brokersApplied(awaited.indexes, SERVED_WAIT_MS)
+    return { leaderId: NO_BROKER }
   }
 
   async #joinQuorum(

@@ -45,7 +45,7 @@ export class QuorumClient {
   /** The leader according to the latest response. */
   #leader: BrokerId = NO_BROKER
   /** The failure reason for each node that did not respond to the last request. */
-  readonly #failures = new Map<string, string>()
+  readonly #failures = new Map<string, PeerError>()
   /** The rejections that have already been logged. They recur constantly, so each one is logged only once. */
   readonly #logged = new Set<string>()
 
@@ -65,7 +65,12 @@ export class QuorumClient {
 
   /** Returns the reason why a node did not respond to the last request, or undefined if it was not queried. */
   failureOf(address: PeerAddress): string | undefined {
-    return this.#failures.get(failureKey(address))
+    return this.#failures.get(failureKey(address))?.message
+  }
+
+  /** The reason why the last request to some node was refused, if one was. Retries cannot solve such a problem. */
+  get refusal(): string | undefined {
+    return [...this.#failures.values()].find(({ kind }) => kind === 'refused')?.message
   }
 
   /** Queries every other node once for the state of its metadata log. */
@@ -182,7 +187,7 @@ export class QuorumClient {
       if (!(error instanceof PeerError)) throw error
       const place = { peer: nodeId, host, port, kind: error.kind }
       this.#options.logger.debug(place, `no response to a quorum status request: ${error.message}`)
-      this.#failures.set(failureKey(connection.address), error.message)
+      this.#failures.set(failureKey(connection.address), error)
       if (error.kind === 'refused') this.#logRejection(place, error.message)
       return undefined
     }

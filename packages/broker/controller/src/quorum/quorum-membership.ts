@@ -155,6 +155,10 @@ export class QuorumMembership {
     return this.#monitor.whyQuorumIsLost
   }
 
+  get refusal(): string | undefined {
+    return this.#quorumClient.refusal
+  }
+
   introduce(connection: PeerConnection): void {
     this.#quorumClient.introduce(connection)
   }

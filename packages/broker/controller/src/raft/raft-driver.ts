@@ -105,6 +105,9 @@ export interface AcceptedProposal {
 export class RaftDriver {
   readonly #options: RaftDriverOptions
   readonly #proposals = new Proposals()
+  /** The pending calls of `readIndex`, by their context. */
+  readonly #reads = new Map<number, (index: number | undefined) => void>()
+  #nextRead = 0
   readonly #liveness: QuorumLiveness
   readonly #campaigns: FastCampaigns
   readonly #snapshots: SnapshotTaker
@@ -308,6 +311,19 @@ export class RaftDriver {
     return this.#proposals.wait(lastIndex, term)
   }
 
+  /**
+   * Resolves with the leader's commit index, once a majority has confirmed that it is still the leader. Resolves with
+   * undefined if there is no such confirmation.
+   */
+  readIndex(): Promise<number | undefined> {
+    const context = this.#nextRead++
+    if (!this.#started || this.#stopped || !this.#node.readIndex(context).ok) return Promise.resolve(undefined)
+    return new Promise((resolve) => {
+      this.#reads.set(context, resolve)
+      this.#pump()
+    })
+  }
+
   /** Makes the leader contact a member that it normally hears from only through a relay. */
   contactDirectly(member: NodeId): void {
     if (this.#stopped || this.#soft.role !== 'leader') return
@@ -455,6 +471,13 @@ export class RaftDriver {
     this.#writer.add(ready)
     this.#apply(ready.committedEntries)
     this.#maybeActivate()
+    for (const { context, index } of ready.readStates) this.#endRead(context, index)
+    for (const context of ready.readsDropped) this.#endRead(context, undefined)
+  }
+
+  #endRead(context: number, index: number | undefined): void {
+    this.#reads.get(context)?.(index)
+    this.#reads.delete(context)
   }
 
   #changeRole(soft: SoftState): void {

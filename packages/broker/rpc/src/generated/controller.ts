@@ -679,6 +679,8 @@ export interface CallRequest {
   readonly linkChange: LinkMessage | undefined
   /** A report or a command of a link. Served by every broker. */
   readonly linkRequest: LinkMessage | undefined
+  /** The response contains only the error code. */
+  readonly sessionChange: SessionChangeRequest | undefined
 }
 export interface CallRequestInput {
   readonly alterPartition?: AlterPartitionRequestInput | undefined
@@ -693,6 +695,7 @@ export interface CallRequestInput {
   readonly offsetLookups?: OffsetLookupsRequestInput | undefined
   readonly linkChange?: LinkMessageInput | undefined
   readonly linkRequest?: LinkMessageInput | undefined
+  readonly sessionChange?: SessionChangeRequestInput | undefined
 }
 function sizeCallRequest(message: CallRequestInput): number {
   let size = 0
@@ -708,6 +711,7 @@ function sizeCallRequest(message: CallRequestInput): number {
   if (message.offsetLookups !== undefined) size += 2 + sizeNested(sizeOffsetLookupsRequest(message.offsetLookups))
   if (message.linkChange !== undefined) size += 2 + sizeNested(sizeLinkMessage(message.linkChange))
   if (message.linkRequest !== undefined) size += 2 + sizeNested(sizeLinkMessage(message.linkRequest))
+  if (message.sessionChange !== undefined) size += 2 + sizeNested(sizeSessionChangeRequest(message.sessionChange))
   return size
 }
 function writeCallRequest(message: CallRequestInput, writer: WireWriter): void {
@@ -759,6 +763,10 @@ function writeCallRequest(message: CallRequestInput, writer: WireWriter): void {
     writer.uint32(250).uint32(sizeLinkMessage(message.linkRequest))
     writeLinkMessage(message.linkRequest, writer)
   }
+  if (message.sessionChange !== undefined) {
+    writer.uint32(362).uint32(sizeSessionChangeRequest(message.sessionChange))
+    writeSessionChangeRequest(message.sessionChange, writer)
+  }
 }
 function readCallRequest(reader: Reader, end: number): CallRequest {
   let alterPartition: AlterPartitionRequest | undefined
@@ -773,63 +781,68 @@ function readCallRequest(reader: Reader, end: number): CallRequest {
   let offsetLookups: OffsetLookupsRequest | undefined
   let linkChange: LinkMessage | undefined
   let linkRequest: LinkMessage | undefined
+  let sessionChange: SessionChangeRequest | undefined
   while (reader.pos < end) {
     const tag = reader.tag()
     switch (tag) {
       case 10:
         alterPartition = readAlterPartitionRequest(reader, readEnd(reader))
-        allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = linkChange = linkRequest = undefined
+        allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = linkChange = linkRequest = sessionChange = undefined
         break
       case 18:
         allocateProducerIds = readAllocateProducerIdsRequest(reader, readEnd(reader))
-        alterPartition = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = linkChange = linkRequest = undefined
+        alterPartition = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = linkChange = linkRequest = sessionChange = undefined
         break
       case 26:
         forward = readForwardRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = linkChange = linkRequest = undefined
+        alterPartition = allocateProducerIds = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = linkChange = linkRequest = sessionChange = undefined
         break
       case 34:
         peerDown = readPeerDownRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = linkChange = linkRequest = undefined
+        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = linkChange = linkRequest = sessionChange = undefined
         break
       case 42:
         quorumState = readQuorumStateRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = peerDown = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = linkChange = linkRequest = undefined
+        alterPartition = allocateProducerIds = forward = peerDown = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = linkChange = linkRequest = sessionChange = undefined
         break
       case 50:
         joinQuorum = readJoinQuorumRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = peerDown = quorumState = brokerRequest = tierChange = misplacedState = offsetLookups = linkChange = linkRequest = undefined
+        alterPartition = allocateProducerIds = forward = peerDown = quorumState = brokerRequest = tierChange = misplacedState = offsetLookups = linkChange = linkRequest = sessionChange = undefined
         break
       case 58:
         brokerRequest = readBrokerRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = tierChange = misplacedState = offsetLookups = linkChange = linkRequest = undefined
+        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = tierChange = misplacedState = offsetLookups = linkChange = linkRequest = sessionChange = undefined
         break
       case 66:
         tierChange = readTierChangeRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = misplacedState = offsetLookups = linkChange = linkRequest = undefined
+        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = misplacedState = offsetLookups = linkChange = linkRequest = sessionChange = undefined
         break
       case 162:
         misplacedState = readMisplacedStateRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = offsetLookups = linkChange = linkRequest = undefined
+        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = offsetLookups = linkChange = linkRequest = sessionChange = undefined
         break
       case 170:
         offsetLookups = readOffsetLookupsRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = linkChange = linkRequest = undefined
+        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = linkChange = linkRequest = sessionChange = undefined
         break
       case 242:
         linkChange = readLinkMessage(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = linkRequest = undefined
+        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = linkRequest = sessionChange = undefined
         break
       case 250:
         linkRequest = readLinkMessage(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = linkChange = undefined
+        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = linkChange = sessionChange = undefined
+        break
+      case 362:
+        sessionChange = readSessionChangeRequest(reader, readEnd(reader))
+        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = linkChange = linkRequest = undefined
         break
       default:
         reader.skipType(tag & 7)
     }
   }
   checkEnd(reader, end)
-  return { alterPartition, allocateProducerIds, forward, peerDown, quorumState, joinQuorum, brokerRequest, tierChange, misplacedState, offsetLookups, linkChange, linkRequest }
+  return { alterPartition, allocateProducerIds, forward, peerDown, quorumState, joinQuorum, brokerRequest, tierChange, misplacedState, offsetLookups, linkChange, linkRequest, sessionChange }
 }
 export const CallRequest: Codec<CallRequest, CallRequestInput> = codec({ size: sizeCallRequest, write: writeCallRequest, read: readCallRequest })
 
@@ -1527,6 +1540,41 @@ function readLinkChangeResponse(reader: Reader, end: number): LinkChangeResponse
   return { index }
 }
 export const LinkChangeResponse: Codec<LinkChangeResponse, LinkChangeResponseInput> = codec({ size: sizeLinkChangeResponse, write: writeLinkChangeResponse, read: readLinkChangeResponse })
+
+/** Opens or ends a console session. */
+export interface SessionChangeRequest {
+  /** A SessionChange. */
+  readonly json: string
+}
+export interface SessionChangeRequestInput {
+  readonly json?: string | undefined
+}
+function sizeSessionChangeRequest(message: SessionChangeRequestInput): number {
+  let size = 0
+  if (message.json !== undefined && message.json !== '') size += 1 + sizeString(message.json)
+  return size
+}
+function writeSessionChangeRequest(message: SessionChangeRequestInput, writer: WireWriter): void {
+  if (message.json !== undefined && message.json !== '') {
+    writer.uint32(10).string(message.json)
+  }
+}
+function readSessionChangeRequest(reader: Reader, end: number): SessionChangeRequest {
+  let json = ''
+  while (reader.pos < end) {
+    const tag = reader.tag()
+    switch (tag) {
+      case 10:
+        json = reader.string()
+        break
+      default:
+        reader.skipType(tag & 7)
+    }
+  }
+  checkEnd(reader, end)
+  return { json }
+}
+export const SessionChangeRequest: Codec<SessionChangeRequest, SessionChangeRequestInput> = codec({ size: sizeSessionChangeRequest, write: writeSessionChangeRequest, read: readSessionChangeRequest })
 
 export interface TierChangeRequest {
   /** A TierChange. Its fields are stored in the metadata unchanged. */

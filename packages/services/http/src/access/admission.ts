@@ -7,27 +7,36 @@ import type { HttpNode } from '../http-node.ts'
 import type { Headers } from '../message.ts'
 import type { Route } from '../route.ts'
 import { isFromConsole } from './browser-rules.ts'
-import { Cookies } from './cookies.ts'
+import { ConsoleSessions, SESSION_MS, type SessionQuorum } from './console-sessions.ts'
+import { cookieOf, type Ticket, ticketIn } from './cookies.ts'
 import { forwardedOf } from './forwarded.ts'
 import { type Arrival, certifiedUser, type KafkaListener, listenersFor } from './listeners.ts'
 import { passwordMechanisms, Passwords } from './passwords.ts'
 
+export interface Login {
+  /** Whether the login is still valid, as far as this broker knows. */
+  readonly isValid: () => boolean
+  /** Resolves with false if the login may have ended without this broker's knowledge. */
+  readonly isCurrent?: () => Promise<boolean>
+}
+
 export interface Visit {
   readonly client: Client
   readonly isGuest: boolean
-  /** Returns whether the login is still valid. Undefined if the client has no login that could expire. */
-  readonly isValid: (() => boolean) | undefined
+  /** Undefined if the client has no login that could end. */
+  readonly login: Login | undefined
   readonly canLogIn: boolean
   /** Resolves with a Set-Cookie header, or fails with 401. */
   readonly logIn: (user: string, password: string) => Promise<string>
-  /** Returns a Set-Cookie header, along with the principal that the client has after it logs out. */
-  readonly logOut: () => { readonly cookie: string; readonly principal: string | undefined }
+  /** Ends the session. Resolves with a Set-Cookie header, and with the principal that the client has afterwards. */
+  readonly logOut: () => Promise<{ readonly cookie: string; readonly principal: string | undefined }>
 }
 
 interface AdmissionOptions {
   readonly node: Pick<HttpNode, 'nodeId' | 'config' | 'metadata' | 'clock' | 'scheduler' | 'random'>
   readonly broker: Pick<BrokerInside, 'audit' | 'scramUsers' | 'saslOf'>
   readonly listeners: readonly KafkaListener[]
+  readonly quorum: SessionQuorum
 }
 
 interface Peer {
@@ -39,7 +48,7 @@ interface Peer {
 interface Identity {
   readonly principal: string
   readonly listener: KafkaListener
-  readonly isValid?: () => boolean
+  readonly login?: Login
 }
 
 const NAME_LENGTH_MAX = 200
@@ -47,12 +56,14 @@ const NAME_LENGTH_MAX = 200
 export class Admission {
   readonly #options: AdmissionOptions
   readonly #passwords: Passwords
-  readonly #cookies: Cookies
+  readonly #sessions: ConsoleSessions
+  readonly #onLogout: () => void
 
-  constructor(options: AdmissionOptions) {
+  constructor(options: AdmissionOptions, onLogout: () => void) {
     this.#options = options
     this.#passwords = new Passwords(options.broker.scramUsers, options.node.random)
-    this.#cookies = new Cookies(options.node)
+    this.#sessions = new ConsoleSessions(options.node, options.quorum)
+    this.#onLogout = onLogout
   }
 
   /** Fails with 401 or 403 unless the client is allowed to access the route. */
@@ -60,32 +71,40 @@ export class Admission {
     const isNamed = this.#options.node.config.values['http.listener.names'].length > 0
     const listeners = listenersFor(arrival, this.#options.listeners, isNamed)
     const peer = { arrival, listeners, isConsole: isFromConsole(route, headers) }
-    const identity = this.#byCookie(peer, headers) ?? (await this.#byHeader(peer, headers)) ?? withoutLogin(peer)
+    const { clusterId } = this.#options.node.metadata.image
+    const ticket = peer.isConsole ? ticketIn(headers['cookie'], clusterId) : undefined
+    const identity =
+      (await this.#bySession(peer, ticket)) ?? (await this.#byHeader(peer, headers)) ?? withoutLogin(peer)
     if (identity === undefined && route.access !== 'guests') throw unauthorized(peer, howToLogIn(peer))
     const isSecure =
       arrival.tls !== undefined || forwardedOf(headers).isHttps || headers['origin']?.startsWith('https:') === true
+    const cookie = (of?: Ticket): string => cookieOf(of, { clusterId, lifetimeMs: SESSION_MS, isSecure })
     return {
       client: clientOf(peer, identity ?? { principal: anonymousPrincipal, listener: listeners[0]! }),
       isGuest: identity === undefined,
-      isValid: identity?.isValid,
+      login: identity?.login,
       canLogIn: takesPasswords(peer),
       logIn: async (user, password) => {
         const { listener } = await this.#byPassword(peer, user, password)
-        return this.#cookies.issue(user, this.#passwords.versionOf(listener, user)!, isSecure)
+        return cookie(await this.#sessions.open(user, this.#passwords.versionOf(listener, user)!))
       },
-      logOut: () => ({ cookie: this.#cookies.withdraw(isSecure), principal: withoutLogin(peer)?.principal })
+      logOut: async () => {
+        if (ticket !== undefined && takesPasswords(peer)) await this.#sessions.end(ticket)
+        this.#onLogout()
+        return { cookie: cookie(), principal: withoutLogin(peer)?.principal }
+      }
     }
   }
 
-  #byCookie({ listeners, isConsole }: Peer, { cookie }: Headers): Identity | undefined {
-    if (cookie === undefined || !isConsole) return undefined
-    for (const listener of listeners) {
-      const read = (): string | undefined =>
-        this.#cookies.userOf(cookie, (name) => this.#passwords.versionOf(listener, name))
-      const user = read()
-      if (user !== undefined) return { principal: principalOf(user), listener, isValid: () => read() === user }
-    }
-    return undefined
+  async #bySession({ listeners }: Peer, ticket: Ticket | undefined): Promise<Identity | undefined> {
+    if (ticket === undefined) return undefined
+    const isOpenAt = (listener: KafkaListener): boolean =>
+      this.#sessions.isOpen(ticket, this.#passwords.versionOf(listener, ticket.user))
+    const listener = listeners.find(isOpenAt)
+    if (listener === undefined) return undefined
+    const login = { isValid: () => isOpenAt(listener), isCurrent: () => this.#sessions.isCurrent(ticket) }
+    if (!(await login.isCurrent()) || !login.isValid()) return undefined
+    return { principal: principalOf(ticket.user), listener, login }
   }
 
   /** Ignores credentials if no listener requires them, because schema registry clients often send them anyway. */
@@ -103,7 +122,8 @@ export class Admission {
     const listener = await passwords.listenerOf(peer.listeners, { user, password, address })
     if (listener === undefined) return this.#reject(peer, user, 'The user name or the password is wrong')
     const version = passwords.versionOf(listener, user)
-    return { principal: principalOf(user), listener, isValid: () => passwords.versionOf(listener, user) === version }
+    const isValid = (): boolean => passwords.versionOf(listener, user) === version
+    return { principal: principalOf(user), listener, login: { isValid } }
   }
 
   async #byToken(peer: Peer, token: string): Promise<Identity> {
@@ -115,7 +135,7 @@ export class Admission {
       if (step?.type === 'refused') rejection = step
       if (step?.type !== 'authenticated') continue
       const endMs = node.clock.monotonicMs() + (step.validMs ?? Infinity)
-      return { principal: principalOf(step.user), listener, isValid: () => node.clock.monotonicMs() < endMs }
+      return { principal: principalOf(step.user), listener, login: { isValid: () => node.clock.monotonicMs() < endMs } }
     }
     return this.#reject(peer, rejection.user, rejection.why)
   }

@@ -5,6 +5,7 @@ import { contentTypeOf, type Headers, queryOf } from '../message.ts'
 import type { HttpRequest } from '../request.ts'
 import type { Route } from '../route.ts'
 import { forwardedOf, isProxied } from './forwarded.ts'
+import { isHostAmong, withoutPort } from './host-names.ts'
 
 type Settings = Pick<HttpNode, 'config' | 'metadata'>
 type BrowserRequest = Pick<HttpRequest, 'url' | 'origin' | 'headers'>
@@ -27,7 +28,7 @@ export const isAdminApi = ({ path }: Route): boolean => path.startsWith(`${ADMIN
  * session cookie.
  */
 export const isFromConsole = (route: Route, headers: Headers): boolean =>
-  route.path.startsWith('/console/') ||
+  route.path.startsWith('/console/api/') ||
   ((isAdminApi(route) || route.path.startsWith('/connect/')) && headers['x-gregor-console'] !== undefined)
 
 /** Rejects cross-site requests, because a page on any site can reach every port that the user's browser can reach. */
@@ -59,13 +60,13 @@ export function baseUrlOf(headers: Headers, isTls: boolean, node: Settings): str
   return `${isTls || isHttps ? 'https' : 'http'}://${publicHost}${prefix}`
 }
 
-/** Prevents DNS rebinding, in which an attacker points a host name at this broker to forge same-site requests. */
 function isKnownHost(host: string, node: Settings): boolean {
-  const name = withoutPort(host)
-  if (name === 'localhost' || /^(?:\d+\.\d+\.\d+\.\d+|\[[\da-f:.]+\])$/.test(name)) return true
-  if (namedHosts(node).some((named) => withoutPort(named) === name)) return true
+  if (isHostAmong(host, namedHosts(node).map(withoutPort))) return true
   const advertised = [...node.metadata.image.brokers.values()].flatMap(({ endpoints }) => endpoints)
-  return advertised.some((endpoint) => endpoint.host.toLowerCase() === name)
+  return isHostAmong(
+    host,
+    advertised.map((endpoint) => endpoint.host)
+  )
 }
 
 function isForeign({ headers, origin: own }: BrowserRequest, node: Settings): boolean {
@@ -113,5 +114,3 @@ function checkChange(route: Route, headers: Headers, { config }: Settings): void
 }
 
 const namedHosts = ({ config }: Settings): string[] => config.values['console.hosts'].map((name) => name.toLowerCase())
-
-const withoutPort = (host: string): string => host.replace(/:\d*$/, '')

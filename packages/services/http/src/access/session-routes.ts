@@ -33,9 +33,9 @@ export const sessionRoutes: readonly Route[] = [
   {
     ...session,
     method: 'DELETE',
-    doc: 'Logs out by removing the session cookie.',
-    handle: (request) => {
-      const { principal, cookie } = visits.get(request)!.logOut()
+    doc: 'Ends the session on every broker, and removes its cookie.',
+    handle: async (request) => {
+      const { principal, cookie } = await visits.get(request)!.logOut()
       return sessionResponse(request, principal, cookie)
     }
   }

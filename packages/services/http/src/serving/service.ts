@@ -1,9 +1,10 @@
 import { setMaxListeners } from 'node:events'
 import { onAbort, within } from '@gregor/base'
 import { type BrokerInside, LogLimiter } from '@gregor/kafka-api'
-import { brokerPrincipal, SCRAM_RESOURCE_TYPE } from '@gregor/metadata'
-import { Admission } from '../access/admission.ts'
+import { brokerPrincipal, SCRAM_RESOURCE_TYPE, SESSION_RESOURCE_TYPE } from '@gregor/metadata'
+import { Admission, type Login } from '../access/admission.ts'
 import { checkBrowserRules, isAdminApi, isFromConsole } from '../access/browser-rules.ts'
+import type { SessionQuorum } from '../access/console-sessions.ts'
 import type { Arrival, KafkaListener } from '../access/listeners.ts'
 import { visits } from '../access/session-routes.ts'
 import { Callers } from '../acting/callers.ts'
@@ -29,6 +30,7 @@ export interface HttpServiceOptions {
   /** Returns the reason why the node is not serving Kafka clients, or undefined if it is. */
   readonly whyNotServing: () => string | undefined
   readonly openRelay: OpenRelay
+  readonly quorum: SessionQuorum
   /** Called when the first request arrives. */
   readonly loadRoutes: () => Promise<readonly Route[]>
   readonly streamsMax: number
@@ -46,8 +48,8 @@ export class HttpService {
   readonly #stop = new AbortController()
   readonly #parts = new Parts()
   readonly #inFlight = new Map<Incoming, Promise<unknown>>()
-  /** One callback per running request. It aborts the request if the client's login is no longer valid. */
-  readonly #loginChecks = new Set<() => void>()
+  /** The running requests that have a login. Those that are `isPrompt` end as soon as the login does. */
+  readonly #logins = new Map<Incoming, { readonly login: Login; isPrompt: boolean }>()
   readonly #admission: Admission
   readonly #relay: Relay
   readonly #callers: Callers
@@ -74,11 +76,12 @@ export class HttpService {
       part: (part) => this.#parts.of(part, this.node)
     }
     setMaxListeners(0, this.#stop.signal)
-    this.#admission = new Admission(options)
+    this.#admission = new Admission(options, () => this.#checkLogins())
     this.#bodies = new Bodies(this.node)
     this.#log = new LogLimiter(node.logger, node.clock)
     node.metadata.onDelta(({ configs }) => {
-      if (configs.some(({ type }) => type === SCRAM_RESOURCE_TYPE)) for (const check of this.#loginChecks) check()
+      if (configs.some(({ type }) => type === SCRAM_RESOURCE_TYPE || type === SESSION_RESOURCE_TYPE))
+        this.#checkLogins()
     })
     node.metrics.onScrape(() => node.metrics.gauge(httpMetrics.streams).set(this.#streams))
   }
@@ -139,7 +142,7 @@ export class HttpService {
       if (incoming.url === pingRequest.url) return whole(json({}))
       try {
         const match = await this.#find(incoming)
-        this.#checkServing(match.route, incoming)
+        if (match.route.isOfEveryNode !== true) this.#checkServing(match.route, incoming)
         return whole(await match.route.handle(this.#requestOf(incoming, match, client, { isForwarded: true })))
       } catch (error) {
         return whole(errorResponse(this.#httpError(error, incoming)))
@@ -160,7 +163,7 @@ export class HttpService {
     this.#checkServing(route, incoming)
     const visit = await this.#admission.visit(route, incoming.headers, arrival)
     requirePlainBody(incoming.headers)
-    if (visit.isValid !== undefined) this.#endWithLogin(incoming, route, visit.isValid)
+    if (visit.login !== undefined) this.#endWithLogin(incoming, route, visit.login)
     const request = this.#requestOf(incoming, match, visit.client)
     visits.set(request, visit)
     return request
@@ -183,23 +186,31 @@ export class HttpService {
     throw new HttpError(503, `Broker ${this.node.nodeId} is not ready yet (${why}). Try again, or use another broker.`)
   }
 
-  #endWithLogin({ end, headers }: Incoming, route: Route, isValid: () => boolean): void {
+  #endWithLogin(incoming: Incoming, route: Route, login: Login): void {
+    const { end, headers } = incoming
     const { scheduler } = this.node
-    const check = (): void => {
-      timer.cancel()
-      if (isValid()) timer = scheduler.after(LOGIN_CHECK_MS, check)
-      else end.abort()
+    const check = async (): Promise<void> => {
+      if ((await login.isCurrent?.()) === false || !login.isValid()) end.abort()
+      if (!end.signal.aborted) timer = scheduler.after(LOGIN_CHECK_MS, () => void check())
     }
-    let timer = scheduler.after(LOGIN_CHECK_MS, check)
+    let timer = scheduler.after(LOGIN_CHECK_MS, () => void check())
     // An administrative change may invalidate the caller's own login, but the caller should still get the response.
-    if (route.method === 'GET' || !(isAdminApi(route) || isFromConsole(route, headers))) this.#loginChecks.add(check)
+    const isPrompt = route.method === 'GET' || !(isAdminApi(route) || isFromConsole(route, headers))
+    this.#logins.set(incoming, { login, isPrompt })
     onAbort(end.signal, () => {
       timer.cancel()
-      this.#loginChecks.delete(check)
+      this.#logins.delete(incoming)
     })
   }
 
-  #countStream({ end }: Incoming): void {
+  #checkLogins(): void {
+    for (const [{ end }, { login, isPrompt }] of this.#logins) if (isPrompt && !login.isValid()) end.abort()
+  }
+
+  #countStream(incoming: Incoming): void {
+    const { end } = incoming
+    const watched = this.#logins.get(incoming)
+    if (watched !== undefined) watched.isPrompt = true
     const { streamsMax } = this.#options
     if (this.#streams >= streamsMax) {
       throw new HttpError(

@@ -1,13 +1,13 @@
 import { once } from 'node:events'
 import { text } from 'node:stream/consumers'
-import { expect, test } from '@jest/globals'
+import { describe, expect, test } from '@jest/globals'
 import type { SaslSettings } from '@gregor/config'
-import { scramCredentialRecord } from '@gregor/metadata'
+import { recoveryRecords, scramCredentialRecord } from '@gregor/metadata'
 import { saltPassword, scramKeys } from '@gregor/protocol'
 import { openHttp } from '../../../../../test/support/http.ts'
 import { until } from '../../../../../test/support/until.ts'
 import { Passwords } from '../../src/access/passwords.ts'
-import { eventStream } from '../../src/index.ts'
+import { eventStream, type Route } from '../../src/index.ts'
 import { route, serve } from '../support/served-node.ts'
 
 const scram = 'SCRAM-SHA-256'
@@ -19,10 +19,13 @@ const sasl: SaslSettings = {
   failureDelayMs: 0,
   frameBytesMax: 0
 }
+const endless: Route['handle'] = (request) =>
+  eventStream(request, async () => void (await once(request.signal, 'abort')))
 const routes = [
   route('GET /who'),
   route('GET /console/api/who'),
-  route('GET /tail', (request) => eventStream(request, async () => void (await once(request.signal, 'abort'))))
+  route('GET /tail', endless),
+  route('POST /console/api/tail', endless)
 ]
 const ofConsole = { 'x-gregor-console': '1' }
 
@@ -38,7 +41,15 @@ async function start(failureDelayMs = 0) {
   const [setCookie = ''] = login.headers['set-cookie']!
   const cookie = setCookie.split(';')[0]!
   const statusWith = (shown: string) => node.status('/console/api/who', { headers: { cookie: `a=b; ${shown}` } })
-  return { ...node, setPassword, setCookie, cookie, statusWith }
+  const logIn = async (user = 'alice', password = 'a'): Promise<string> => {
+    const { headers } = await node.ask('/console/api/session', { json: { user, password }, headers: ofConsole })
+    return headers['set-cookie']![0]!.split(';')[0]!
+  }
+  const logOut = (shown: string) =>
+    node.ask('/console/api/session', { method: 'DELETE', headers: { ...ofConsole, cookie: shown } })
+  const tail = (shown: string) =>
+    openHttp(`${node.url}/console/api/tail`, { method: 'POST', headers: { ...ofConsole, cookie: shown } })
+  return { ...node, logIn, logOut, tail, setPassword, setCookie, cookie, statusWith }
 }
 
 test.each([
@@ -103,6 +114,63 @@ test('logging out removes the cookie', async () => {
     json: { principal: null },
     headers: { 'set-cookie': [expect.stringContaining('=; Max-Age=0')] }
   })
+})
+
+describe.each([
+  ['that the cluster stores', true],
+  ['that one broker keeps, because no controller responds', false]
+])('a session %s', (_, isReachable) => {
+  test.each([
+    ['alice', 'a'],
+    ['bob', 'b:ö']
+  ])('ends with its streams when %s logs out, and other sessions continue', async (user, password) => {
+    const { logIn, logOut, statusWith, tail, quorum } = await start()
+    quorum.isReachable = isReachable
+    const [ended, other] = [await logIn(user, password), await logIn(user, password)]
+    const [endedStream, otherStream] = [await tail(ended), await tail(other)]
+    expect([(await logOut(ended)).status, (await logOut(ended)).status]).toEqual([200, 200])
+    expect(await text(endedStream)).toBe('')
+    expect([await statusWith(ended), await statusWith(other), otherStream.complete]).toEqual([401, 200, false])
+  })
+
+  test('stays ended if the old password returns after the logout', async () => {
+    const { logIn, logOut, statusWith, setPassword, quorum } = await start()
+    quorum.isReachable = isReachable
+    const cookie = await logIn()
+    await setPassword('b')
+    await logOut(cookie)
+    await setPassword('a')
+    expect(await statusWith(cookie)).toBe(401)
+  })
+})
+
+test('a broker that is cut off from the quorum refuses the sessions of the cluster, and cannot end them', async () => {
+  const { cookie, logOut, statusWith, tail, quorum, harness } = await start()
+  const stream = await tail(cookie)
+  quorum.isReachable = false
+  harness.time.advance(1000)
+  expect(await text(stream)).toBe('')
+  expect(await statusWith(cookie)).toBe(401)
+  const { status, headers, json } = await logOut(cookie)
+  expect([status, headers['set-cookie']]).toEqual([503, undefined])
+  expect(json).toMatchObject({ message: expect.stringContaining('The session may still be open') })
+  quorum.isReachable = true
+  expect(await statusWith(cookie)).toBe(200)
+})
+
+test.each([
+  ['another broker', '2'],
+  ['0.3.0', '1900000000000']
+])('a cookie of %s is refused, and a logout does not claim to end its session', async (_, keeper) => {
+  const { cookie, logOut, statusWith } = await start()
+  const foreign = cookie.replace('.cluster.', `.${keeper}.`)
+  expect([await statusWith(foreign), (await logOut(foreign)).status]).toEqual([401, 409])
+})
+
+test('a quorum recovery ends all sessions, because it may have lost a logout', async () => {
+  const { cookie, statusWith, harness } = await start()
+  harness.cluster.replay(recoveryRecords(harness.ports.metadata.image, 100))
+  expect(await statusWith(cookie)).toBe(401)
 })
 
 test("changing a password invalidates the old password and the user's cookies and streams", async () => {

@@ -3,6 +3,7 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterEach } from '@jest/globals'
 import { BrokerId } from '@gregor/base'
+import { sessionRecords } from '@gregor/metadata'
 import { http, type HttpOptions } from '../../../../../test/support/http.ts'
 import { Harness, type HarnessOptions } from '../../../../broker/kafka-api/test/support/harness.ts'
 import { json, type Route } from '../../src/index.ts'
@@ -29,6 +30,7 @@ export async function serve(
     Partial<Pick<HttpServiceOptions, 'whyNotServing' | 'openRelay' | 'listeners' | 'loadRoutes'>> = {}
 ) {
   const harness = new Harness(options)
+  const quorum = { isReachable: true }
   const service = new HttpService({
     node: {
       ...harness.ports,
@@ -44,6 +46,13 @@ export async function serve(
     listeners: [{ name: 'PLAINTEXT', address: '', clientAuth: undefined, sasl: options.sasl }],
     whyNotServing: () => undefined,
     openRelay: () => undefined,
+    quorum: {
+      change: async (change) => {
+        if (!quorum.isReachable) throw new Error('no active controller')
+        harness.cluster.replay(sessionRecords(harness.ports.metadata.image, change))
+      },
+      catchUp: async () => quorum.isReachable
+    },
     loadRoutes: async () => [...routes, ...sessionRoutes],
     streamsMax: 2,
     ...options
@@ -55,5 +64,5 @@ export async function serve(
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
   const ask = (path: string, request?: HttpOptions) => http(url + path, request)
   const status = async (path: string, request?: HttpOptions) => (await ask(path, request)).status
-  return { harness, service, url, ask, status }
+  return { harness, quorum, service, url, ask, status }
 }
