@@ -3,7 +3,9 @@
 import { readFileSync } from 'node:fs'
 import { text as readText } from 'node:stream/consumers'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import kafkajs from 'kafkajs'
 import { type Connection, dialWith } from '@gregor/client'
+import type { Route } from '@gregor/http'
 import { AclPermission } from '@gregor/metadata'
 import { ErrorCode, saltPassword } from '@gregor/protocol'
 import { AlterClientQuotasApi } from '@gregor/protocol/messages/alter-client-quotas'
@@ -11,11 +13,13 @@ import { AlterUserScramCredentialsApi } from '@gregor/protocol/messages/alter-us
 import { CreateAclsApi } from '@gregor/protocol/messages/create-acls'
 import { CreateTopicsApi } from '@gregor/protocol/messages/create-topics'
 import { MetadataApi } from '@gregor/protocol/messages/metadata'
-import { topic } from '../../packages/broker/kafka-api/src/access/permissions.ts'
+import type { Wiring } from '../../packages/apps/server/src/http/wiring.ts'
+import { services } from '../../packages/apps/server/src/services/table.ts'
+import { group, topic } from '../../packages/broker/kafka-api/src/access/permissions.ts'
 import { aclFor, authorizer } from '../../packages/broker/kafka-api/test/support/acls.ts'
 import { TokenProvider } from '../../packages/broker/kafka-api/test/support/token-provider.ts'
 import { CertificateAuthority } from '../support/certificates.ts'
-import { startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { http, type HttpOptions, openHttp, urlOf } from '../support/http.ts'
 import { freePorts } from '../support/ports.ts'
 import { until } from '../support/until.ts'
@@ -29,8 +33,11 @@ let ports: readonly number[]
 
 beforeAll(async () => {
   provider = await TokenProvider.start()
-  ports = await freePorts(5)
-  const own = [{ 'schema.registry.port': `${ports[3]}`, 'rest.port': `${ports[4]}` }, { 'http.enable': 'false' }]
+  ports = await freePorts(6)
+  const own = [
+    { 'schema.registry.port': `${ports[3]}`, 'rest.port': `${ports[4]}`, 'connect.port': `${ports[5]}` },
+    { 'http.enable': 'false' }
+  ]
   cluster = await startTestCluster({
     settings: ({ id, kafkaPort, rpcPort }) => {
       const clients = `LOGINS://127.0.0.1:${kafkaPort},SSL://127.0.0.1:${ports[id - 1]}`
@@ -50,6 +57,7 @@ beforeAll(async () => {
         'authorizer.class.name': authorizer,
         'super.users': 'User:admin',
         'min.insync.replicas': '1',
+        'offsets.topic.num.partitions': '3',
         ...own[id - 1]
       }
     }
@@ -87,16 +95,91 @@ function byCertificate(user: string): HttpOptions {
   return { tls: { ca, cert: pem, key: pem } }
 }
 
-test('every non-public route returns 401 without credentials', async () => {
-  const page = readFileSync(new URL('../../docs/reference/http.md', import.meta.url), 'utf8')
+const ofConsole = { 'x-gregor-console': '1' }
+const health = ['GET /healthz', 'GET /readyz', 'GET /caught-up', 'GET /in-sync']
+const loginPage = [
+  'GET /',
+  'GET /console/',
+  'GET /console/{file}',
+  ...['GET', 'POST', 'DELETE'].map((method) => `${method} /console/api/session`)
+]
+
+async function allRoutes(): Promise<Route[]> {
+  const routes: Route[] = []
+  for (const service of services) routes.push(...(await service.operations({} as Wiring)))
+  return routes
+}
+
+/** The routes that respond to a client without a login. A new entry must disclose no topic, group or user. */
+test.each<[string, () => number, string[]]>([
+  ['admin.port', () => cluster.layout.brokers[0]!.adminPort, ['GET /metrics', ...health, ...loginPage]],
+  ['schema.registry.port', () => ports[3]!, [...health, ...loginPage]],
+  ['rest.port', () => ports[4]!, [...health, ...loginPage]],
+  ['connect.port', () => ports[5]!, health],
+  ['the admin port with http.enable=false', () => cluster.layout.brokers[1]!.adminPort, ['GET /metrics', ...health]]
+])('%s serves only the listed routes without a login', async (_, portOf, expected) => {
+  const routes = await allRoutes()
   const open: string[] = []
-  for (const [, method, path] of page.matchAll(/^\| `([A-Z]+) (\S+)`/gm)) {
-    const url = urlOf(cluster) + path!.replaceAll(/\{.*?\}/g, '1')
-    if ((await http(url, { method: method!, headers: { 'x-gregor-console': '1' } })).status !== 401) open.push(path!)
+  for (const { method, path } of routes) {
+    const url = `http://127.0.0.1:${portOf()}${path.replace('{file}', 'index.html').replaceAll(/\{.*?\}/g, '1')}`
+    const { status } = await http(url, { method, headers: ofConsole })
+    if (![401, 404, 405].includes(status)) open.push(`${method} ${path}`)
   }
-  expect([...new Set(open)].join(' ')).toBe(
-    '/metrics /healthz /readyz /caught-up /in-sync /balance /groups/history /groups/starts / /console/ /console/{file} /console/api/session'
-  )
+  expect(open).toEqual(expected)
+  // A route that responds with 404 above may still be open for another input.
+  const forGuests = routes.filter(({ access }) => access === 'guests').map(({ method, path }) => `${method} ${path}`)
+  expect(forGuests).toEqual(['GET /metrics', ...health, ...loginPage])
+})
+
+test.each(['//metrics', '/metrics/', '/%6detrics'])('%s does not lead to the metrics', async (path) => {
+  expect((await http(`http://127.0.0.1:${ports[3]}${path}`)).status).toBe(404)
+})
+
+test('any broker serves the state of the coordinator and the controller, as far as the ACLs allow', async () => {
+  const value = await provider.token({ sub: 'admin' })
+  const sasl = { mechanism: 'oauthbearer', oauthBearerProvider: async () => ({ value }) } as const
+  const kafka = new kafkajs.Kafka({ brokers: cluster.bootstrap.split(','), sasl, logLevel: kafkajs.logLevel.NOTHING })
+  const consumer = kafka.consumer({ groupId: 'payroll', maxWaitTimeInMs: 100 })
+  const asAdmin = { user: 'admin:secret' }
+  const ask = (path: string, options: HttpOptions, id = 3) => http(urlOf(cluster, id) + path, options)
+  const history = '/groups/history?group=payroll'
+  const starts = '/groups/starts?group=payroll'
+  const erin = await byToken({ sub: 'erin' })
+  try {
+    await consumer.subscribe({ topic: 'orders' })
+    await consumer.run({ autoCommit: false, eachMessage: async () => {} })
+    await until('the member has started', async () => (await ask(starts, asAdmin)).text.includes('orders'))
+    for (const path of [history, starts, '/balance']) expect((await ask(path, erin)).status).toBe(403)
+    await addAcl('erin', group.describe, '*', AclPermission.allow, 'payroll')
+    expect((await ask(starts, erin)).json).toEqual({ groups: [{ group: 'payroll', starts: [] }] })
+    expect((await ask(`${starts}&group=other`, erin)).status).toBe(403)
+  } finally {
+    await consumer.disconnect()
+  }
+  await until('the member has left', async () => (await ask(history, asAdmin)).text.includes('"topic":"orders"'))
+  for (const path of [history, '/admin/v1/groups/payroll/history']) {
+    const { text } = await ask(path, erin)
+    expect([text.includes('"left"'), text.includes('orders')]).toEqual([true, false])
+  }
+  for (const id of [1, 3]) expect((await ask('/balance', asAdmin, id)).json).toHaveProperty('moves')
+  const tooMany = Array.from({ length: 21 }, (_, index) => `group=g${index}`).join('&')
+  for (const query of ['', tooMany]) expect((await ask(`/groups/starts?${query}`, asAdmin)).status).toBe(400)
+})
+
+test('no route shows a topic, a group or another user to a user without ACLs', async () => {
+  const nobody = await byToken({ sub: 'nobody' })
+  const clusterId = ((await http(`${urlOf(cluster)}/console/api/session`)).json as { clusterId: string }).clusterId
+  const telling: string[] = []
+  for (const { method, path } of await allRoutes()) {
+    // The OpenAPI file has `orders` as an example.
+    if (method !== 'GET' || path === '/metrics' || path.endsWith('/openapi.json')) continue
+    const { text } = await http(
+      urlOf(cluster) + path.replace('{cluster}', clusterId).replaceAll(/\{.*?\}/g, '1'),
+      nobody
+    )
+    if (/orders|payroll|alice/.test(text)) telling.push(path)
+  }
+  expect(telling).toEqual([])
 })
 
 test('a token has the permissions of its user', async () => {
@@ -105,8 +188,14 @@ test('a token has the permissions of its user', async () => {
   expect(await write(await byToken({ exp: 1 }))).toBe(401)
 })
 
-async function addAcl(user: string, permission: Parameters<typeof aclFor>[0], host: string, permissionType: number) {
-  const { patternType: resourcePatternType, permission: _, ...acl } = aclFor(permission)
+async function addAcl(
+  user: string,
+  permission: Parameters<typeof aclFor>[0],
+  host: string,
+  permissionType: number,
+  name = '*'
+) {
+  const { patternType: resourcePatternType, permission: _, ...acl } = aclFor(permission, { name })
   const creation = { ...acl, principal: `User:${user}`, host, resourcePatternType, permissionType }
   return (await admin.request(CreateAclsApi, { creations: [creation] })).results[0]!.errorCode
 }
@@ -160,14 +249,6 @@ test('an HTTPS client on the same port gets the permissions of the user named in
   await expect(write({ tls: { ca } })).rejects.toThrow()
 })
 
-test('a session cookie issued by one broker is accepted by another broker', async () => {
-  const login = { json: { user: 'admin', password: 'secret' }, headers: { 'x-gregor-console': '1' } }
-  const { headers } = await http(`${urlOf(cluster)}/console/api/session`, login)
-  const cookie = headers['set-cookie']![0]!.split(';')[0]!
-  const { json } = await http(`${urlOf(cluster, 3)}/console/api/session`, { headers: { cookie } })
-  expect(json).toMatchObject({ principal: 'User:admin', nodeId: 3 })
-})
-
 test("the leader's quota applies across HTTP requests", async () => {
   const entity = [{ entityType: 'user', entityName: 'alice' }]
   const ops = [{ key: 'producer_byte_rate', value: 1000, remove: false }]
@@ -180,7 +261,7 @@ test("the leader's quota applies across HTTP requests", async () => {
 })
 
 test('schema.registry.port, rest.port: both ports serve the same routes under the same rules', async () => {
-  for (const port of ports.slice(3)) {
+  for (const port of ports.slice(3, 5)) {
     const url = `http://127.0.0.1:${port}/topics`
     expect((await http(url)).status).toBe(401)
     expect((await http(url, { user: 'admin:secret' })).json).toContain('orders')
@@ -212,3 +293,35 @@ test('the root path redirects only browsers to the console, and the console serv
   })
   expect((await get('/console/..%2Fconsole%2Findex.html')).status).toBe(404)
 })
+
+test('every broker accepts a session until its logout, also a broker that was down then', async () => {
+  const path = '/console/api/session'
+  const logIn = async () => {
+    const { headers } = await http(urlOf(cluster) + path, {
+      json: { user: 'admin', password: 'secret' },
+      headers: ofConsole
+    })
+    return { ...ofConsole, cookie: headers['set-cookie']![0]!.split(';')[0]! }
+  }
+  const statusAt = async (id: number, headers: Record<string, string>) =>
+    (await http(`${urlOf(cluster, id)}/admin/v1/topics`, { headers })).status
+  const [first, second, kept] = [await logIn(), await logIn(), await logIn()]
+  expect(await statusAt(3, first)).toBe(200)
+  const logOut = async (id: number, headers: Record<string, string>) =>
+    (await http(urlOf(cluster, id) + path, { method: 'DELETE', headers })).status
+  expect([await logOut(3, first), await statusAt(1, first), await statusAt(3, first)]).toEqual([200, 401, 401])
+
+  await killBroker(cluster, 3)
+  await until('the logout succeeds', async () => (await logOut(1, second)) === 200)
+  await cluster.start(3)
+  const seen = new Set<number>()
+  await until(
+    'broker 3 accepts the other session',
+    async () => {
+      seen.add(await statusAt(3, second).catch(() => 503))
+      return (await statusAt(3, kept).catch(() => 503)) === 200
+    },
+    60_000
+  )
+  expect([seen.has(200), await statusAt(3, second), await statusAt(3, first)]).toEqual([false, 401, 401])
+}, 120_000)

@@ -30,7 +30,7 @@ function generate(parent: Command, word: string, operation: Operation, fields: r
   const flags = fields.filter((field) => field.in !== 'path')
   for (const field of inPath) command.addArgument(argumentOf(field))
   for (const field of flags) command.addOption(optionOf(field))
-  if (operation.runsOn === 'leaders' || operation.runsOn === 'any broker') command.addOption(adminOption())
+  if (operation.runsOn !== undefined) command.addOption(adminOption())
   return command.action(() => {
     // Include the parent command's options, because the parent consumes any option that both commands define.
     const options = command.optsWithGlobals<ClusterOptions & Readonly<Record<string, unknown>>>()

@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import type { ClusterOptions } from '../io/run.ts'
-import { clusterAction, clusterCommand, collect, family, onCluster, wholeNumber } from './shared.ts'
+import { adminOption, clusterAction, clusterCommand, collect, family, onCluster, wholeNumber } from './shared.ts'
 
 export function addGroups(program: Command): void {
   const groups = family(
@@ -17,7 +17,8 @@ export function addGroups(program: Command): void {
     'show the members, their partitions, and the lag (both as a record count and as a time)'
   )
     .argument('<group...>')
-    .option('--history', "show which members joined and left recently, and why (needs the coordinator's admin port)")
+    .option('--history', "show which members joined and left recently, and why (needs a broker's admin port)")
+    .addOption(adminOption())
     .action((ids: readonly string[], options: ClusterOptions & { readonly history?: boolean }) =>
       onCluster(options, async (session) =>
         options.history === true

@@ -32,10 +32,6 @@ export async function hostResponse(brokers: readonly BrokerResponse[], url: stri
     case '/caught-up':
     case '/in-sync':
       return readinessOf(responses)
-    case '/balance':
-    case '/groups/history':
-    case '/groups/starts':
-      return bestOf(responses)
   }
 }
 
@@ -72,12 +68,4 @@ function readinessOf(responses: BrokerResponses): AdminResponse {
       .map((line) => `broker ${id}: ${line}\n`)
   )
   return { status: 503, text: lines.join('') }
-}
-
-/**
- * Only one broker has the data, so the response with the lowest HTTP status is used. For example, "no such group" takes
- * precedence over "wrong broker".
- */
-function bestOf(responses: BrokerResponses): AdminResponse {
-  return responses.toSorted((a, b) => a.status - b.status)[0]!
 }

@@ -14,8 +14,6 @@ export interface HostedBrokerPorts {
 
 /** Prometheus times out after 10 s. Stop waiting for a frozen process before that, or the whole scrape would fail. */
 const RESPONSE_TIMEOUT_MS = 8_000
-/** A request for a balance plan gets a longer timeout, because the controller first queries all brokers. */
-const PLAN_MS = 60_000
 
 /** One broker on this host. Its process is restarted whenever it exits. */
 export class HostedBroker {
@@ -75,8 +73,7 @@ export class HostedBroker {
   }
 
   async ask(url: string): Promise<AdminResponse> {
-    const timeoutMs = url.startsWith('/balance') ? PLAN_MS : RESPONSE_TIMEOUT_MS
-    const response = this.#process && (await within(this.#ports.scheduler, timeoutMs, this.#process.ask(url)))
+    const response = this.#process && (await within(this.#ports.scheduler, RESPONSE_TIMEOUT_MS, this.#process.ask(url)))
     return response ?? { status: 503, text: 'its process does not respond: check its log\n' }
   }
 

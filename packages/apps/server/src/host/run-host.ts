@@ -1,6 +1,7 @@
 import { once } from 'node:events'
 import type { Logger } from '@gregor/base'
 import { LogLimiter } from '@gregor/kafka-api'
+import { httpPortsOf } from '../config/http-ports.ts'
 import { AdminHttp } from '../io/admin-http.ts'
 import { avoidNodeAbort } from '../io/avoid-node-abort.ts'
 import { onHangup } from '../io/hangup.ts'
@@ -91,13 +92,13 @@ function warn({ warnings }: HostConfig, logger: Logger): void {
  * Responses to metrics and health requests are aggregated over all brokers. Connections that carry any other request
  * are handed over to the first available broker.
  */
-function adminServerOf({ processes }: HostConfig, supervisor: Supervisor, log: LogLimiter): AdminHttp {
+function adminServerOf({ file, processes }: HostConfig, supervisor: Supervisor, log: LogLimiter): AdminHttp {
   return new AdminHttp({
     answer: (url) => hostResponse(supervisor.brokers, url),
     handOver: (socket, first) => supervisor.brokers.some((broker) => broker.handOver(socket, first)),
     serve: async () =>
       errorResponse(503, 'No broker on this host is ready yet; /readyz shows why. Try again, or use another host.'),
-    clientPorts: [],
+    ...httpPortsOf(file),
     connectionsMax: httpConnectionsMax(openFilesLimit()),
     kafkaAddresses: processes.flatMap(({ config }) => config.advertised.map(endpointText)),
     log

@@ -2,12 +2,14 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { type AddressInfo, createServer as createTcpServer, type Server as TcpServer, type Socket } from 'node:net'
 import { asError, type HostPort, plainAddress, remoteText, whereToListen } from '@gregor/base'
 import type { LogLimiter } from '@gregor/kafka-api'
+import { mayBeOfOtherSite } from '@gregor/http/host-names'
 import type { Arrival, NodeExchange } from '@gregor/http/server'
 import { type ListenerTls, TlsAcceptor } from '@gregor/tls'
-import { type AdminResponse, isAdminUrl, errorResponse } from '../node/admin-responses.ts'
+import type { HttpPorts } from '../config/http-ports.ts'
+import { type AdminResponse, isAdminUrl, isMetricsUrl, errorResponse } from '../node/admin-responses.ts'
 import { recogniseProtocol } from './recognise-protocol.ts'
 
-export interface AdminHttpOptions {
+export interface AdminHttpOptions extends HttpPorts {
   /** Handles the metrics and health paths. */
   readonly answer: (url: string) => Promise<AdminResponse>
   /** Handles all other paths. Resolves with an error response if it cannot serve the request. */
@@ -17,8 +19,6 @@ export interface AdminHttpOptions {
    * health checks are not passed on. Returns false if no process is available.
    */
   readonly handOver?: (socket: Socket, first: Buffer) => boolean
-  /** The ports that are meant to serve clients, not just metrics. */
-  readonly clientPorts: readonly number[]
   readonly connectionsMax: number
   /** The addresses to suggest if a Kafka client connects to this port by mistake, such as PLAINTEXT://broker:9092. */
   readonly kafkaAddresses: readonly string[]
@@ -184,6 +184,7 @@ export class AdminHttp {
   async #answer(exchange: NodeExchange): Promise<AdminResponse | void> {
     const { answer, serve, connectionsMax } = this.#options
     const url = exchange.request.url!
+    if (isMetricsUrl(url)) return this.#refusalOfMetrics(exchange) ?? answer(url)
     if (isAdminUrl(url)) return answer(url)
     if (this.#served >= connectionsMax - RESERVED_FOR_METRICS) {
       return errorResponse(
@@ -194,11 +195,25 @@ export class AdminHttp {
     this.#served++
     return serve(exchange).finally(() => this.#served--)
   }
+
+  /** Metrics name topics, groups and users, and need no login. Only those who can reach the admin port may read them. */
+  #refusalOfMetrics({ request, arrival }: NodeExchange): AdminResponse | undefined {
+    const { adminPort, hostNames } = this.#options
+    if (arrival.isAtClientPort && request.socket.localPort !== adminPort) {
+      return errorResponse(404, 'Metrics are served only on the admin port (admin.port).')
+    }
+    if (!mayBeOfOtherSite(request.headers as Record<string, string>, hostNames)) return undefined
+    return errorResponse(
+      403,
+      'Pages of other websites may not read the metrics. In a browser, use an IP address or a host name in console.hosts.'
+    )
+  }
 }
 
 const urlIn = (first: Buffer): string => first.toString('latin1', 0, 100).split(' ')[1] ?? ''
 
 function respond(response: ServerResponse, { status, text, contentType = 'text/plain' }: AdminResponse): void {
   if (status === 503) response.setHeader('retry-after', '1')
-  response.writeHead(status, { 'content-type': contentType, 'x-content-type-options': 'nosniff' }).end(text)
+  const safety = { 'x-content-type-options': 'nosniff', 'cross-origin-resource-policy': 'same-origin' }
+  response.writeHead(status, { 'content-type': contentType, ...safety }).end(text)
 }

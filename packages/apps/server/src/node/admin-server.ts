@@ -1,7 +1,7 @@
 import { asError } from '@gregor/base'
 import type { LogLimiter } from '@gregor/kafka-api'
 import type { NodeExchange } from '@gregor/http/server'
-import { clientPortsOf } from '../config/http-config.ts'
+import { httpPortsOf } from '../config/http-ports.ts'
 import type { NodeConfig } from '../config/node-config.ts'
 import { AdminHttp } from '../io/admin-http.ts'
 import { openFilesLimit } from '../io/open-files-limit.ts'
@@ -33,7 +33,7 @@ export function createAdminServer(options: {
   return new AdminHttp({
     ...options,
     serve,
-    clientPorts: [...clientPortsOf(values).keys()],
+    ...httpPortsOf(options.config),
     connectionsMax: httpConnectionsMax(openFilesLimit()),
     kafkaAddresses: advertised.map(endpointText)
   })

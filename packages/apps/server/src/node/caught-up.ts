@@ -1,4 +1,5 @@
 import { type BrokerId, NO_BROKER } from '@gregor/base'
+import { count } from '@gregor/base/format'
 import type { ControllerNode } from '@gregor/controller'
 import { addingReplicas, type PartitionImage } from '@gregor/metadata'
 import type { Readiness } from './node.ts'
@@ -35,10 +36,9 @@ export class CaughtUp {
     if (shouldVote && !(quorumStatus?.voting === true && quorumStatus.confState.voters.includes(this.#nodeId))) {
       return { ready: false, detail: 'catching up: has not rejoined the quorum as a voter yet' }
     }
-    const [first, ...others] = this.#stillPending().filter(({ leader }) => leader !== NO_BROKER)
-    if (first === undefined) return { ready: true, detail: 'caught up' }
-    const more = others.length === 0 ? '' : ` and ${others.length} more`
-    return { ready: false, detail: `catching up: ${first.topic}-${first.partition}${more}` }
+    const behind = this.#stillPending().filter(({ leader }) => leader !== NO_BROKER)
+    if (behind.length === 0) return { ready: true, detail: 'caught up' }
+    return { ready: false, detail: `catching up: ${count(behind.length, 'replica')} (see gregor doctor)` }
   }
 
   #stillPending(): PartitionImage[] {

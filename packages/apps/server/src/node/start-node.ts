@@ -31,7 +31,6 @@ import { metricTables } from '../metric-tables.ts'
 import { type AdminResponse, type AdminSources, adminResponse } from './admin-responses.ts'
 import { createAdminServer, secureAdminServer } from './admin-server.ts'
 import { CaughtUp } from './caught-up.ts'
-import { historyOf, startsOf } from './group-history.ts'
 import { inSyncOf } from './in-sync.ts'
 import { endpointText } from './listen-problem.ts'
 import { type Readiness, type RunningNode, runNode } from './node.ts'
@@ -129,10 +128,7 @@ async function startOnDirectories(
     caughtUp: () => {
       const own = readinessForClients()
       return own.ready ? (caughtUp ??= new CaughtUp(node!.controller, config.nodeId)).check() : own
-    },
-    groupHistory: (group) => node && historyOf(node.groups, group),
-    groupStarts: (ids) => node && startsOf(node.groups, ids),
-    balance: () => node?.controller.balance()
+    }
   }
   const answer = (url: string): Promise<AdminResponse> => adminResponse(sources, url)
   const admin = createAdminServer({ config, answer: askHost ?? answer, node: () => node, log })

@@ -24,7 +24,7 @@ export const services: readonly Service[] = [
   {
     title: 'Metrics and health',
     introduction:
-      'These paths need no authentication and accept any host name. See [Monitoring](../operate/monitoring.md).',
+      'These paths need no login and accept any host name, but pages of other websites cannot read the metrics. See [Monitoring](../operate/monitoring.md).',
     operations: async (wiring) => (await import('../http/node-routes.ts')).nodeRoutes(wiring)
   },
   {

@@ -21,13 +21,6 @@ test('a host is ready only when all its brokers are ready, and lists any unready
   )
 })
 
-test('the response comes from the broker that has the data', async () => {
-  const other = { '/balance': no(503, 'not the controller'), '/groups/history': no(404, 'no such group') }
-  const elsewhere = { '/groups/history': no(503, 'NOT_COORDINATOR') }
-  expect(await ask('/balance', other, { '/balance': ok('{}') })).toMatchObject(ok('{}'))
-  expect(await ask('/groups/history?group=g', elsewhere, other)).toMatchObject(other['/groups/history'])
-})
-
 test('the "node" parameter selects one broker, and the response is the same as if that broker had been queried directly', async () => {
   const text = '# HELP a A.\n# TYPE a gauge\na 1\n'
   const metrics = { '/metrics': ok(text) }

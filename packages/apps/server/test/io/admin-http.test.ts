@@ -4,6 +4,8 @@ import { afterEach, expect, test } from '@jest/globals'
 import { type Logger, defineMetrics, silentLogger } from '@gregor/base'
 import { LogLimiter } from '@gregor/kafka-api'
 import { http, openHttp } from '../../../../../test/support/http.ts'
+import { freePorts } from '../../../../../test/support/ports.ts'
+import type { HttpPorts } from '../../src/config/http-ports.ts'
 import { AdminHttp } from '../../src/io/admin-http.ts'
 import { nodeClock } from '../../src/io/node-ports.ts'
 import { type AdminSources, adminResponse, errorResponse } from '../../src/node/admin-responses.ts'
@@ -22,7 +24,7 @@ afterEach(() => {
   admin?.close()
 })
 
-async function start(options: { readonly ready?: () => boolean } = {}) {
+async function start(options: { readonly ready?: () => boolean } & Partial<HttpPorts> = {}) {
   const metrics = createPrometheusMetrics({ tables: [table], clock: nodeClock, ofProcess: true })
   const readiness = () =>
     options.ready?.() === true ? { ready: true, detail: 'ready' } : { ready: false, detail: 'not registered' }
@@ -30,11 +32,7 @@ async function start(options: { readonly ready?: () => boolean } = {}) {
     scrape: () => metrics.scrape(),
     readiness,
     caughtUp: () => ({ ready: false, detail: 'catching up: orders-0' }),
-    inSync: () => ({ ready: false, detail: 'not in sync: orders-0' }),
-    groupStarts: (groups) => Promise.resolve({ status: 200, body: groups }),
-    groupHistory: (group) =>
-      group === 'orders & more' ? Promise.resolve({ status: 200, body: { group, events: [] } }) : undefined,
-    balance: () => Promise.resolve({ state: 'balanced' })
+    inSync: () => ({ ready: false, detail: 'not in sync: orders-0' })
   }
   const logger: Logger = { ...silentLogger, warn: (_fields, message) => void warnings.push(message) }
   admin = new AdminHttp({
@@ -44,7 +42,9 @@ async function start(options: { readonly ready?: () => boolean } = {}) {
       await once(response, 'close')
       return undefined
     },
-    clientPorts: [],
+    clientPorts: options.clientPorts ?? [],
+    adminPort: options.adminPort,
+    hostNames: ['Broker.example'],
     connectionsMax: 12,
     answer: (url) => adminResponse(sources, url),
     kafkaAddresses: ['PLAINTEXT://broker:9092'],
@@ -83,20 +83,39 @@ test('metrics, health and readiness are served', async () => {
   expect((await get('/')).status).toBe(404)
   const behind = await get('/in-sync')
   expect([behind.status, await behind.text()]).toEqual([503, 'not in sync: orders-0\n'])
-  const history = await get(`/groups/history?group=${encodeURIComponent('orders & more')}`)
-  expect([history.status, await history.json()]).toEqual([200, { group: 'orders & more', events: [] }])
-  expect((await get('/groups/history?group=x')).status).toBe(503)
-  expect((await get('/groups/history')).status).toBe(400)
-  expect(await (await get('/balance')).json()).toEqual({ state: 'balanced' })
 })
 
-test('a request for start offsets looks up each group once, and may name at most 20 groups', async () => {
+test('a client port serves health checks, but metrics only if it is also the admin port', async () => {
+  const clientPorts = await freePorts(2)
+  await start({ clientPorts, adminPort: clientPorts[1] })
+  const statuses: number[] = []
+  for (const each of clientPorts) {
+    await admin!.listen({ host: '127.0.0.1', port: each })
+    for (const path of ['/healthz', '/metrics', '/metrics?node=1']) {
+      statuses.push((await http(`http://127.0.0.1:${each}${path}`)).status)
+    }
+  }
+  expect(statuses).toEqual([200, 404, 404, 200, 200, 200])
+})
+
+const browser = { 'user-agent': 'Mozilla/5.0', 'accept-language': 'en' }
+const elsewhere = { host: 'other.example:9644' }
+
+test.each<[string, number, Record<string, string>]>([
+  ['Prometheus under any name', 200, { ...elsewhere, 'user-agent': 'Prometheus/3.5.0', 'accept-encoding': 'gzip' }],
+  ["Node's fetch under any name", 200, { ...elsewhere, 'accept-language': '*', 'sec-fetch-mode': 'cors' }],
+  ['a browser at an IP address', 200, browser],
+  ['a browser at a name of the node', 200, { ...browser, host: 'broker.EXAMPLE:9644' }],
+  ['a link on another site', 200, { ...browser, 'sec-fetch-site': 'cross-site', 'sec-fetch-mode': 'navigate' }],
+  ['a rebound page over plain HTTP', 403, { ...browser, ...elsewhere }],
+  ['a rebound page that poses as Prometheus', 403, { ...elsewhere, 'user-agent': 'Prometheus', 'accept-language': '' }],
+  ['a rebound page over HTTPS', 403, { ...elsewhere, 'sec-fetch-site': 'same-origin', 'sec-fetch-mode': 'cors' }],
+  ['a script of another site over plain HTTP', 403, { ...browser, origin: 'http://other.example' }],
+  ['a script of another site', 403, { ...browser, 'sec-fetch-site': 'cross-site', 'sec-fetch-mode': 'no-cors' }]
+])('the metrics respond to %s with status %d', async (_, expected, headers) => {
   await start()
-  const get = (groups: readonly unknown[]) =>
-    fetch(`http://127.0.0.1:${port}/groups/starts?group=${groups.join('&group=')}`)
-  const names = Array.from({ length: 21 }, (_, index) => `g${index}`)
-  expect(await (await get(names.flatMap(() => ['a', 'b']))).json()).toEqual(['a', 'b'])
-  expect([(await get(names.slice(1))).status, (await get(names)).status]).toEqual([200, 400])
+  const { status, headers: got } = await http(`http://127.0.0.1:${port}/metrics`, { headers })
+  expect([status, got['access-control-allow-origin']]).toEqual([expected, undefined])
 })
 
 test('does not send an HTTP response to a Kafka client, because the client would misread the response as a frame size', async () => {

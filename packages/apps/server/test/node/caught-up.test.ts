@@ -31,7 +31,7 @@ function start(...records: MetadataRecord[]) {
 
 test('a broker is not ready after startup or fencing until every replica has caught up', () => {
   const { apply, detail } = start(partition(0, 2, [2]), partition(1, 2, [2]))
-  expect(detail()).toBe('catching up: orders-0 and 1 more')
+  expect(detail()).toBe('catching up: 2 replicas (see gregor doctor)')
   apply(partition(0, 2, [2, 1]), partition(1, 2, [2, 1]))
   expect(detail()).toBe('caught up')
   apply(partition(0, 2, [2]))
@@ -46,14 +46,14 @@ test('a broker is not ready after startup or fencing until every replica has cau
     inControlledShutdown: false
   }
   apply({ type: 'registerBroker', registration })
-  expect(detail()).toBe('catching up: orders-0')
+  expect(detail()).toBe('catching up: 1 replica (see gregor doctor)')
 })
 
 test('the readiness check ignores leaderless partitions, so that a cold start cannot deadlock', () => {
   const { apply, detail } = start(partition(0, -1, []))
   expect(detail()).toBe('caught up')
   apply(partition(0, 2, [2]))
-  expect(detail()).toBe('catching up: orders-0')
+  expect(detail()).toBe('catching up: 1 replica (see gregor doctor)')
 })
 
 test('the readiness check ignores a replica that is being moved to this broker', () => {

@@ -10,6 +10,9 @@ test('a broker is in sync when it is in the ISR of each of its partitions', () =
   })
   expect(inSyncOf(imageOf(), BrokerId(2)).ready).toBe(true)
   expect(inSyncOf(imageOf([1, 2], [2]), BrokerId(2)).ready).toBe(true)
-  expect(inSyncOf(imageOf([1, 2], [1]), BrokerId(2))).toEqual({ ready: false, detail: 'not in sync: orders-1' })
-  expect(inSyncOf(imageOf([1], [2], [1], []), BrokerId(2)).detail).toBe('not in sync: orders-0 and 2 more')
+  expect(inSyncOf(imageOf([1, 2], [1]), BrokerId(2))).toEqual({
+    ready: false,
+    detail: 'not in sync: 1 replica (see gregor doctor)'
+  })
+  expect(inSyncOf(imageOf([1], [2], [1], []), BrokerId(2)).detail).toBe('not in sync: 3 replicas (see gregor doctor)')
 })

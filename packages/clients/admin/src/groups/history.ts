@@ -43,7 +43,7 @@ export const describeHistory = operation({
   result: groupHistory,
   async run(session, { group }) {
     const call = { runsOn: 'coordinator', group, url: urlWith('/groups/history', { group }) } as const
-    const { body, nodeId } = await callAdminPort<Omit<GroupHistory, 'coordinator'>>(session, call)
-    return { ...body, coordinator: nodeId }
+    const { body } = await callAdminPort<Omit<GroupHistory, 'coordinator'>>(session, call)
+    return { ...body, coordinator: (await session.cluster.coordinatorOf(group, session.pause)).id }
   }
 })

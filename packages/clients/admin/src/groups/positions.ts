@@ -88,8 +88,8 @@ interface StartsResponse {
 }
 
 /**
- * Asks one coordinator where the members of its groups started. Groups are omitted if the coordinator's admin port
- * cannot be reached.
+ * Asks one coordinator where the members of its groups started. Groups are omitted if no admin port can be
+ * used.
  */
 async function memberStarts(session: Session, groups: readonly ConsumerGroup[]) {
   const found: StartsResponse['groups'][number][] = []

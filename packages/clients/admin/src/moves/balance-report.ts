@@ -25,6 +25,11 @@ export const balanceReportFields = {
 
 export type BalanceReport = s.ObjectOf<typeof balanceReportFields>
 
+/** The controller queries all brokers before it plans. */
+const PLAN_TIMEOUT_MS = 10_000
+
 export async function balanceReport(session: Session): Promise<BalanceReport> {
-  return (await callAdminPort<BalanceReport>(session, { runsOn: 'controller', url: '/balance' })).body
+  // On a broker that runs 0.3.0, only the admin API passes the request on to the controller.
+  const url = session.nodeId === undefined ? '/admin/v1/balance' : '/balance'
+  return (await callAdminPort<BalanceReport>(session, { runsOn: 'any broker', url, timeoutMs: PLAN_TIMEOUT_MS })).body
 }

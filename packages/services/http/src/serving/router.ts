@@ -49,7 +49,7 @@ export class Router {
 
 export function unknownPath(path: string): HttpError {
   const others =
-    'Use /console/ for the console, /admin/v1 for the admin API, /v1/topics/NAME for records, /subjects for schemas or /metrics for metrics.'
+    'Use /console/ for the console, /admin/v1 for the admin API, /v1/topics/NAME for records or /subjects for schemas. The admin port also serves /metrics.'
   return new HttpError(404, `There is nothing at ${path}. ${others}`)
 }
 
