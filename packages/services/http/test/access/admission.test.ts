@@ -169,7 +169,7 @@ test.each([
 
 test('a quorum recovery ends all sessions, because it may have lost a logout', async () => {
   const { cookie, statusWith, harness } = await start()
-  harness.cluster.replay(recoveryRecords(harness.ports.metadata.image, 100))
+  harness.cluster.replay(recoveryRecords(harness.ports.metadata.image, 100, 0))
   expect(await statusWith(cookie)).toBe(401)
 })
 
