@@ -21,14 +21,15 @@ export function markerRequest(markers: readonly Marker[]): WriteTxnMarkersReques
 
 function markerOf(task: MarkerTask, markers: readonly Marker[]): WritableTxnMarkerInput {
   const byTopic = groupBy(markers, ({ topic }) => topic)
-  const { producerId, producerEpoch, commit, coordinatorEpoch, transactionVersion } = task
+  const { producerId, producerEpoch, commit, coordinatorEpoch, transactionVersion, decidedMs } = task
   return {
     producerId,
     producerEpoch,
     transactionResult: commit,
     topics: Array.from(byTopic, ([name, own]) => ({ name, partitionIndexes: own.map(({ partition }) => partition) })),
     coordinatorEpoch,
-    transactionVersion
+    transactionVersion,
+    decidedMs
   }
 }
 

@@ -24,7 +24,8 @@ export function beginMarkers(
     commit: transaction.state === TransactionState.prepareCommit,
     topics: listed(transaction.partitions),
     coordinatorEpoch: context.coordinatorEpoch,
-    transactionVersion: clientVersion
+    transactionVersion: clientVersion,
+    decidedMs: Math.floor(transaction.lastUpdateMs)
   }
   ending.set(transactionalId, { task, prepared: transaction })
   if (task.topics.length === 0) complete(context, task)

@@ -12,4 +12,6 @@ export interface MarkerTask extends ProducerIdentity {
   /** The leader epoch of the __transaction_state partition. Partitions reject markers with an older epoch. */
   readonly coordinatorEpoch: number
   readonly transactionVersion: number
+  /** When the outcome was decided. It is stored with the outcome, so a later coordinator sends the same time. */
+  readonly decidedMs: number
 }

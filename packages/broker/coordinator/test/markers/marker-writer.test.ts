@@ -89,7 +89,8 @@ const task = (transactionalId: string, producerId: number, partitions: readonly 
   commit: true,
   topics: [{ topic: 'a', partitions }],
   coordinatorEpoch: 7,
-  transactionVersion: 2
+  transactionVersion: 2,
+  decidedMs: 1000
 })
 
 describe('MarkerWriter', () => {
@@ -107,7 +108,8 @@ describe('MarkerWriter', () => {
       transactionResult: true,
       topics: [{ name: 'a', partitionIndexes: [0, 1] }],
       coordinatorEpoch: 7,
-      transactionVersion: 2
+      transactionVersion: 2,
+      decidedMs: 1000
     })
     expect(cluster.writer.pendingCount).toBe(4)
     cluster.sent[0]?.answer()

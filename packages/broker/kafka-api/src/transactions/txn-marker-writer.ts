@@ -141,7 +141,7 @@ class MarkerPlan {
       this.#offsetsWrites.push(offsetsMarkers.complete(ending).then((code) => void (this.#codes[slot] = code)))
     } else {
       const type = commits ? ControlRecordType.COMMIT : ControlRecordType.ABORT
-      const timestamp = clock.wallMs()
+      const timestamp = marker.decidedMs >= 0 ? marker.decidedMs : clock.wallMs()
       const records = buildEndTransactionBatch({ type, producerId, producerEpoch, coordinatorEpoch, timestamp })
       this.#slots.push(this.#codes.length)
       this.#codes.push(ErrorCode.NONE)

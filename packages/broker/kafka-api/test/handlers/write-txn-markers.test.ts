@@ -67,6 +67,15 @@ describe('WriteTxnMarkers', () => {
     }
   })
 
+  test("gives all markers of a transaction the coordinator's timestamp", async () => {
+    const { harness } = setUp()
+    const markers = [marker({ topics: [{ name: 'flights', partitionIndexes: [0, 2] }], decidedMs: 1234 })]
+    await harness.call(WriteTxnMarkersApi, 2, { markers })
+    expect(harness.replicas.appends[0]!.entries.map(({ records }) => readBatchHeader(records).maxTimestamp)).toEqual([
+      1234, 1234
+    ])
+  })
+
   test('returns a separate result for each partition', async () => {
     const { harness, topicId } = setUp()
     harness.replicas.refusals.set(`${topicId}-1`, { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER })
@@ -121,7 +130,7 @@ describe('WriteTxnMarkers', () => {
       { name: '__consumer_offsets', partitionIndexes: [0] },
       { name: 'flights', partitionIndexes: [1] }
     ]
-    const response = await write({ markers: [{ ...marker({ topics }), transactionVersion: 2 }] })
+    const response = await write({ markers: [{ ...marker({ topics }), transactionVersion: 2, decidedMs: -1 }] })
     expect(codesOf(response)).toEqual([
       [70, '__consumer_offsets-0', ErrorCode.NOT_COORDINATOR],
       [70, 'flights-1', 0]

@@ -21,6 +21,8 @@ export interface WritableTxnMarker {
   readonly coordinatorEpoch: number
   /** v2 */
   readonly transactionVersion: number
+  /** tag 10000 */
+  readonly decidedMs: number
 }
 
 export interface WritableTxnMarkerInput {
@@ -30,6 +32,7 @@ export interface WritableTxnMarkerInput {
   readonly topics: readonly WritableTxnMarkerTopicInput[]
   readonly coordinatorEpoch: number
   readonly transactionVersion?: number | undefined
+  readonly decidedMs?: number | undefined
 }
 
 export interface WritableTxnMarkerTopic {
@@ -90,8 +93,21 @@ export function decodeWritableTxnMarker(reader: Reader, version: number): Writab
   for (let left = reader.compactArrayCount(3); left > 0; left--) topics.push(decodeWritableTxnMarkerTopic(reader, version))
   const coordinatorEpoch = reader.int32()
   const transactionVersion: number = version >= 2 ? reader.int8() : 0
-  reader.skipTaggedFields()
-  return { producerId, producerEpoch, transactionResult, topics, coordinatorEpoch, transactionVersion }
+  let decidedMs: number = -1
+  for (let left = reader.taggedFieldCount(), tag = -1; left > 0; left--) {
+    tag = reader.tag(tag)
+    const end = reader.taggedFieldEnd()
+    switch (tag) {
+      case 10000: {
+        decidedMs = reader.int64()
+        reader.finishTaggedField(end)
+        break
+      }
+      default:
+        reader.skipTaggedField(end)
+    }
+  }
+  return { producerId, producerEpoch, transactionResult, topics, coordinatorEpoch, transactionVersion, decidedMs }
 }
 
 export function encodeWritableTxnMarker(writer: Writer, message: WritableTxnMarkerInput, version: number): void {
@@ -110,7 +126,16 @@ export function encodeWritableTxnMarker(writer: Writer, message: WritableTxnMark
   if (version >= 2) {
     writer.int8(transactionVersion)
   }
-  writer.uvarint(0)
+  const decidedMs = message.decidedMs ?? -1
+  {
+    const hasDecidedMs = decidedMs !== -1
+    writer.uvarint((hasDecidedMs ? 1 : 0))
+    if (hasDecidedMs) {
+      const start = writer.beginTaggedField(10000)
+      writer.int64(decidedMs)
+      writer.finishTaggedField(start)
+    }
+  }
 }
 
 export function decodeWritableTxnMarkerTopic(reader: Reader, _version: number): WritableTxnMarkerTopic {

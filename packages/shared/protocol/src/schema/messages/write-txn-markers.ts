@@ -1,4 +1,4 @@
-import { api, array, bool, int16, int32, int64, int8, string, struct } from '../schema.ts'
+import { api, array, bool, FIRST_OWN_TAG, int16, int32, int64, int8, string, struct } from '../schema.ts'
 
 /** Writes transaction end markers to partitions. It is sent by coordinators and by tools that abort transactions. */
 export const writeTxnMarkers = api({
@@ -20,7 +20,10 @@ export const writeTxnMarkers = api({
           struct('WritableTxnMarkerTopic', [string('name', '0+'), array('partitionIndexes', '0+', 'int32')])
         ),
         int32('coordinatorEpoch', '0+'),
-        int8('transactionVersion', '2+', { default: 0, ignorable: true })
+        int8('transactionVersion', '2+', { default: 0, ignorable: true }),
+        // When the coordinator decided the outcome. It becomes the marker's timestamp in every partition, which lets a
+        // restore from tiered storage recognize the parts of one transaction.
+        int64('decidedMs', '1+', { tag: FIRST_OWN_TAG, default: -1, ignorable: true })
       ])
     )
   ],
