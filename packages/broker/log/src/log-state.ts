@@ -123,6 +123,8 @@ export interface LogState {
   fileWriteMs: number
   /** The end of the last range of offsets that was found to be missing or unreadable since the log was opened, or 0. */
   missingBefore: number
+  /** True if the log was shorter when it was opened than its checkpoints said. */
+  wasShortened?: boolean
   /** True if the last append copied records from the leader. */
   isFollowing: boolean
   /** Incremented by each truncation. A read that overlaps a truncation is restarted. */

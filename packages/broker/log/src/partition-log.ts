@@ -445,6 +445,8 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     const [state, services] = [this.#state, this.#services]
     return {
       copyStartOffset: copyStartOf(state),
+      directory: state.directory,
+      wasShortened: state.wasShortened === true,
       setTierEndOffset: (offset) => {
         if (offset === state.tierEndOffset || !isTiered(state.config)) return
         state.tierEndOffset = offset

@@ -62,14 +62,15 @@ export const features: readonly Feature[] = [
   {
     name: 'gregor.version',
     minLevel: 1,
-    maxLevel: 6,
+    maxLevel: 7,
     firstLevel: 1,
     adds: {
       2: 'move partitions',
       3: 'keep records in a bucket',
       4: 'link clusters and span sites',
       5: 'run jobs',
-      6: 'run connectors'
+      6: 'run connectors',
+      7: 'leave incomplete transactions out of a restored topic'
     }
   },
   /** Consumer groups, KIP-848. */

@@ -6,7 +6,7 @@ import type { FollowerContacts } from './core/follower-contacts.ts'
 import type { BrokerDirectory } from './core/leader-state.ts'
 import type { ReplicationMeters } from './metrics/replication-metrics.ts'
 import type { ControllerContact, OwnRegistration } from './ports.ts'
-import type { ColdRecordsOf, TierRemainsOf } from './requests/cold-records.ts'
+import type { ColdRecordsOf, SaveTierStart, TierRemainsOf } from './requests/cold-records.ts'
 import type { ReplicationThrottles } from './throttle/replication-throttles.ts'
 
 /**
@@ -25,6 +25,7 @@ export interface ReplicationContext {
   /** Undefined if this broker has no tiered storage. */
   readonly coldRecordsOf: ColdRecordsOf | undefined
   readonly tierRemainsOf: TierRemainsOf | undefined
+  readonly saveTierStart: SaveTierStart | undefined
   readonly meters: ReplicationMeters
   /** Estimates how slow other brokers are. */
   readonly detector: FailureDetector

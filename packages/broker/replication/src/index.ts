@@ -11,7 +11,15 @@ export type {
   PrepareBatch
 } from './ports.ts'
 export { ReplicaManager, type ReplicaManagerOptions } from './replica-manager.ts'
-export type { ColdRecords, ColdRecordsOf, TierRemainsOf } from './requests/cold-records.ts'
+export type {
+  ColdRecords,
+  ColdRecordsOf,
+  CutTransaction,
+  RemainsLookup,
+  SaveTierStart,
+  TierRemains,
+  TierRemainsOf
+} from './requests/cold-records.ts'
 export { NotLeaderError } from './requests/scan.ts'
 export type * from './mirror-types.ts'
 export { OPEN_EPOCH_END } from './mirror/consumers.ts'

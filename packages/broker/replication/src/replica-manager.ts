@@ -36,7 +36,7 @@ import type {
   PrepareBatch
 } from './ports.ts'
 import { Appender } from './requests/append.ts'
-import type { ColdRecordsOf, TierRemainsOf } from './requests/cold-records.ts'
+import type { ColdRecordsOf, SaveTierStart, TierRemainsOf } from './requests/cold-records.ts'
 import { RecordDeleter } from './requests/delete-records.ts'
 import { DiskWaits } from './requests/disk-waits.ts'
 import { Fetcher } from './requests/fetch.ts'
@@ -69,6 +69,7 @@ export interface ReplicaManagerOptions {
   /** Undefined if this broker has no tiered storage. */
   readonly coldRecordsOf?: ColdRecordsOf | undefined
   readonly tierRemainsOf?: TierRemainsOf | undefined
+  readonly saveTierStart?: SaveTierStart | undefined
   /** Sends the controller a hint that the stream to or from a broker has broken. There is no response. */
   readonly reportPeerDown: (broker: BrokerId) => void
   readonly onSettled?: () => void
@@ -262,6 +263,7 @@ function contextOf(options: ReplicaManagerOptions): ReplicationContext {
     limits: { ...defaultReplicationLimits, ...limits },
     coldRecordsOf: options.coldRecordsOf,
     tierRemainsOf: options.tierRemainsOf,
+    saveTierStart: options.saveTierStart,
     meters: createMeters(metrics),
     brokers,
     connectedBrokers: { ...brokers, isActive: (broker) => contacts.has(broker) && brokers.isActive(broker) },

@@ -202,7 +202,8 @@ export interface Replicas {
   /**
    * Deletes the records below an offset. Must be called on the leader. Resolves when all live replicas have deleted the
    * records, or with REQUEST_TIMED_OUT if that takes too long. After a timeout, the records are gone from this broker,
-   * and the other replicas will delete them eventually. A read-only mirror rejects the call unless `isRetention` is set.
+   * and the other replicas will delete them eventually. Unless `isRetention` is set, a read-only mirror rejects the
+   * call, and a tiered log also waits until the bucket has the new start offset.
    */
   deleteRecords(
     entry: DeleteRecordsEntry,

@@ -33,6 +33,13 @@ export class Catalog {
     return Array.from(this.#objects?.values() ?? [], ({ object }) => object)
   }
 
+  /** The objects with records that the log has replaced, for example after a restore from a disk backup. */
+  get discarded(): TierObject[] {
+    const isDiscarded = ({ object, lineage, endOffset }: Shared): boolean =>
+      lineage === 'discarded' || (lineage === 'own' && endOffset < object.endOffset)
+    return [...(this.#objects?.values() ?? [])].filter(isDiscarded).map(({ object }) => object)
+  }
+
   /** The parts of objects that make up the log, from the log start offset onward. */
   get chain(): readonly Link[] {
     const startOffset = this.#log.logStartOffset
@@ -82,8 +89,15 @@ export class Catalog {
       objects.set(object.key, { object, lineage, endOffset: await this.#sharedEnd(object, lineage) })
     }
     for (const change of this.#changes) change(objects)
+    const before = this.discarded.length
     this.#objects = objects
     this.#chain = undefined
+    const { length } = this.discarded
+    if (length <= before) return
+    this.#services.ports.logger.warn(
+      { partition: `${identity.topic}-${identity.partition}`, objects: length },
+      'the bucket has records that are no longer part of the log. They are not served, and stay until retention deletes them'
+    )
   }
 
   async #sharedEnd(object: TierObject, lineage: Lineage): Promise<number> {

@@ -1,15 +1,17 @@
 import { Offset } from '@gregor/base'
 import type { PartitionLog } from '@gregor/log'
 import { ErrorCode } from '@gregor/protocol'
-import { bodyOf, BucketError, getIfExists } from './bucket.ts'
+import { BucketError } from './bucket.ts'
 import type { Catalog } from './catalog.ts'
-import { startKey, type TierObject } from './core/object-keys.ts'
+import type { TierObject } from './core/object-keys.ts'
 import type { TierServices } from './services.ts'
+import { readStart, type StartNotes, startOffsetOf } from './start-notes.ts'
 
 interface Expiring {
   readonly services: TierServices
   readonly log: PartitionLog
   readonly catalog: Catalog
+  readonly starts: StartNotes
   readonly signal: AbortSignal
 }
 
@@ -35,7 +37,7 @@ export function obsoleteObjects({ log, catalog, services }: Expiring): TierObjec
  * the unused objects.
  */
 export async function expireObjects(expiring: Expiring, startOffset: Offset): Promise<void> {
-  const { services, log, catalog, signal } = expiring
+  const { services, log, catalog, starts, signal } = expiring
   if (startOffset <= log.logStartOffset && obsoleteObjects(expiring).length === 0) return
   if (!(await raiseStart(expiring, startOffset))) return
   const obsolete = obsoleteObjects(expiring).filter(
@@ -44,7 +46,7 @@ export async function expireObjects(expiring: Expiring, startOffset: Offset): Pr
   if (obsolete.length === 0) return
   const { bucket } = services.ports
   const meters = services.meters.of(log.identity.topic)
-  const noteStart = (): Promise<void> => bucket.put(startKey(log.identity), bodyOf(Buffer.from(String(startOffset))))
+  const noteStart = (): Promise<void> => starts.save(startOffset)
   try {
     // If the bucket is full, the start offset can be written only after deletions have freed space.
     const isNoted = await noteStart().then(() => true, falseIfFull)
@@ -70,20 +72,25 @@ export async function skipDeleted(expiring: Expiring): Promise<void> {
   const { services, log, catalog } = expiring
   const next = Math.min(catalog.chain[0]?.fromOffset ?? Infinity, log.localStartOffset)
   if (next <= log.logStartOffset) return
-  const noted = await getIfExists(services.ports.bucket, startKey(log.identity))
-  if (Number(noted?.toString()) >= next) await raiseStart(expiring, Offset(next))
+  const noted = await readStart(services.ports.bucket, log.identity, services.histories.of(log.identity.topicId))
+  if (startOffsetOf(noted) >= next) await raiseStart(expiring, Offset(next))
+}
+
+/** Stores a log start offset that has moved without making an object obsolete, or that could not be stored earlier. */
+export async function saveStart(expiring: Expiring): Promise<void> {
+  const { log, starts } = expiring
+  const offset = log.logStartOffset
+  if (!(await starts.has(offset)) && (await raiseStart(expiring, offset))) await starts.save(offset)
 }
 
 /**
  * A discarded history may have left a start offset in the bucket that is higher than the log's. That offset would cause
  * a restore to skip records.
  */
-export async function correctStartNote({ services, log, signal }: Expiring): Promise<void> {
-  const { bucket } = services.ports
-  const noted = await getIfExists(bucket, startKey(log.identity))
-  if (noted === undefined || Number(noted.toString()) <= log.logStartOffset) return
+export async function correctStartNote({ log, starts, signal }: Expiring): Promise<void> {
+  if (startOffsetOf(await starts.read()) <= log.logStartOffset) return
   signal.throwIfAborted()
-  await bucket.put(startKey(log.identity), bodyOf(Buffer.from(String(log.logStartOffset))))
+  await starts.save(log.logStartOffset)
 }
 
 function falseIfFull(error: unknown): false {

@@ -1,4 +1,4 @@
-import type { Clock, FileSystem, Logger, Metrics, Random, Scheduler } from '@gregor/base'
+import type { BrokerId, Clock, FileSystem, Logger, Metrics, Random, Scheduler } from '@gregor/base'
 import type { BrokerConfigValues } from '@gregor/config'
 import type { MetadataImage } from '@gregor/metadata'
 import type { Replicas } from '@gregor/replication'
@@ -19,7 +19,8 @@ export type TierSettings = Pick<
 export interface TierPorts {
   /** The cluster's part of the bucket. */
   readonly bucket: Bucket
-  readonly image: Pick<MetadataImage, 'configOverrides' | 'appliedIndex'>
+  readonly nodeId: BrokerId
+  readonly image: Pick<MetadataImage, 'configOverrides' | 'appliedIndex' | 'clusterId' | 'topics'>
   readonly clock: Clock
   readonly scheduler: Scheduler
   readonly random: Random

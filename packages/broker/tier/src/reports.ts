@@ -46,6 +46,8 @@ export interface TierReport extends LogIdentity {
     readonly sinceMs: number | undefined
   }
   readonly toDelete: Backlog
+  /** The objects with records that are no longer part of the log. Brokers of 0.3.0 do not report them. */
+  readonly discarded?: Backlog | undefined
   /** The size as a fraction of retention.bytes and of local.retention.bytes. Undefined if the limit is unset. */
   readonly retentionUsed: { readonly total: number | undefined; readonly local: number | undefined }
   /** When this leader last uploaded a segment. */

@@ -4,11 +4,24 @@ import { BucketError, LATE_UPLOAD_MS } from './bucket.ts'
 import { Catalog } from './catalog.ts'
 import type { Stamp } from './core/object-keys.ts'
 import { nextUpload, onlyLocal, retainedFrom, type TwoTiers, uploadHold } from './core/tier-rules.ts'
-import { correctStartNote, expireObjects, skipDeleted, obsoleteObjects } from './expire-objects.ts'
+import { correctStartNote, expireObjects, saveStart, skipDeleted, obsoleteObjects } from './expire-objects.ts'
 import { ColdReader, missingRecords } from './read/cold-reader.ts'
 import { type Activity, problemOf, type TierProblem, type TierReport, type UploadHold } from './reports.ts'
 import type { TierServices } from './services.ts'
+import { StartNotes } from './start-notes.ts'
 import { uploadSegment } from './upload/upload-segment.ts'
+
+export interface Leadership {
+  readonly log: PartitionLog
+  readonly leaderEpoch: number
+}
+
+interface PartitionEvents {
+  /** Called when an activity fails or recovers. */
+  readonly onProblem: (problem: TierProblem | undefined) => void
+  /** Called after an upload, before replicas may delete the segment. */
+  readonly onUploaded: () => Promise<void>
+}
 
 /** Uploads a tiered partition's closed segments and applies retention to both tiers. Runs only on the leader. */
 export class TieredPartition {
@@ -16,10 +29,11 @@ export class TieredPartition {
   readonly reader: ColdReader
   readonly #services: TierServices
   readonly #catalog: Catalog
+  readonly #starts: StartNotes
   readonly #stamp: Stamp | undefined
   readonly #closed = new AbortController()
   readonly #problems = new Map<Activity, TierProblem>()
-  readonly #onProblem: (problem: TierProblem | undefined) => void
+  readonly #events: PartitionEvents
   #segments: readonly LocalSegment[] = []
   #isRunning = false
   #isDue = false
@@ -29,13 +43,13 @@ export class TieredPartition {
   #uploadedMs: number | undefined
   #behindSinceMs: number | undefined
 
-  /** `onProblem` is called when an activity fails or recovers. */
-  constructor(services: TierServices, log: PartitionLog, onProblem: (problem: TierProblem | undefined) => void) {
+  constructor(services: TierServices, { log, leaderEpoch }: Leadership, events: PartitionEvents) {
     this.log = log
     this.#services = services
-    this.#onProblem = onProblem
+    this.#events = events
     this.#catalog = new Catalog(services, log)
     this.#stamp = services.histories.stamp()
+    this.#starts = new StartNotes(services, log, { lastEpoch: leaderEpoch, stamp: this.#stamp })
     const onReadProblem = (error: Error | undefined): void => this.#note('read', error)
     const list = (): Promise<void> => this.#list()
     this.reader = new ColdReader({ services, log, catalog: this.#catalog, list, onProblem: onReadProblem })
@@ -56,6 +70,14 @@ export class TieredPartition {
     else this.#checkSegments().catch(() => {})
   }
 
+  /** Rejects if the bucket fails. The next round then tries again. */
+  async saveStart(offset: number): Promise<void> {
+    await this.#starts.save(offset).catch((error: unknown) => {
+      if (!this.#isOver) this.#note('delete', asError(error))
+      throw error
+    })
+  }
+
   close(): void {
     this.#closed.abort()
   }
@@ -64,10 +86,11 @@ export class TieredPartition {
     const { log } = this
     const catalog = this.#catalog
     const { logStartOffset, localStartOffset, logEndOffset } = log
-    const tierEndOffset = this.#tierEndOffset
+    const tierEndOffset = this.tierEndOffset
     const local = onlyLocal({ segments: this.#segments, tierEndOffset })
     const waiting = local.filter(({ isClosed }) => isClosed)
     const obsolete = catalog.isListed ? obsoleteObjects(this.#expiring) : []
+    const { discarded } = catalog
     const sum = (sizes: readonly number[]): number => sizes.reduce((total, bytes) => total + bytes, 0)
     const remoteBytes = sum(catalog.chain.map(({ object }) => object.recordBytes))
     const partOf = (bytes: number, limit: number): number | undefined => (limit > 0 ? bytes / limit : undefined)
@@ -87,6 +110,7 @@ export class TieredPartition {
         hold: this.#hold,
         sinceMs: this.#behindSinceMs
       },
+      discarded: { segments: discarded.length, bytes: sum(discarded.map((one) => one.recordBytes)) },
       toDelete: { segments: obsolete.length, bytes: sum(obsolete.map(({ recordBytes }) => recordBytes)) },
       retentionUsed: {
         total: partOf(remoteBytes + sum(local.map(({ sizeBytes }) => sizeBytes)), log.config['retention.bytes']),
@@ -97,7 +121,8 @@ export class TieredPartition {
     }
   }
 
-  get #tierEndOffset(): number {
+  /** The first offset that is not known to be in the bucket. */
+  get tierEndOffset(): number {
     const { log } = this
     return this.#catalog.isListed ? this.#catalog.endOffset : Math.max(log.tierEndOffset, log.localStartOffset)
   }
@@ -105,7 +130,7 @@ export class TieredPartition {
   get #hold(): UploadHold | undefined {
     const { config, lastStableOffset } = this.log
     const nowMs = this.#services.ports.clock.wallMs()
-    return uploadHold({ config, segments: this.#segments, tierEndOffset: this.#tierEndOffset, nowMs }, lastStableOffset)
+    return uploadHold({ config, segments: this.#segments, tierEndOffset: this.tierEndOffset, nowMs }, lastStableOffset)
   }
 
   async #checkSegments(): Promise<void> {
@@ -116,7 +141,13 @@ export class TieredPartition {
   }
 
   get #expiring(): Parameters<typeof expireObjects>[0] {
-    return { services: this.#services, log: this.log, catalog: this.#catalog, signal: this.#closed.signal }
+    return {
+      services: this.#services,
+      log: this.log,
+      catalog: this.#catalog,
+      starts: this.#starts,
+      signal: this.#closed.signal
+    }
   }
 
   get #isOver(): boolean {
@@ -153,10 +184,10 @@ export class TieredPartition {
 
   #note(activity: Activity, error: Error | undefined): void {
     const before = this.#problems.get(activity)
-    if (error === undefined) return void (this.#problems.delete(activity) && this.#onProblem(undefined))
+    if (error === undefined) return void (this.#problems.delete(activity) && this.#events.onProblem(undefined))
     const problem = problemOf(activity, error, before?.sinceMs ?? this.#services.ports.clock.wallMs())
     this.#problems.set(activity, problem)
-    this.#onProblem(problem)
+    this.#events.onProblem(problem)
   }
 
   /** Returns whether the log has records. Deletions and uploads wait until the bucket has been listed (kafka#22661). */
@@ -202,6 +233,7 @@ export class TieredPartition {
   async #expire(): Promise<void> {
     const tiers = await this.#currentTiers()
     if (!this.#isOver) await expireObjects(this.#expiring, retainedFrom(tiers, this.log))
+    if (!this.#isOver) await saveStart(this.#expiring)
   }
 
   /** Before its first upload, a leader writes the metadata that a restore of the topic needs. */
@@ -234,6 +266,7 @@ export class TieredPartition {
       throw error
     }
     this.#uploadedMs = ports.clock.wallMs()
+    await this.#events.onUploaded()
     this.#reportEnd()
     return true
   }

@@ -39,7 +39,7 @@ test('a mirror that was truncated to its log start offset does not serve the rem
   await leader.log.resetTo(Offset(10))
   await copy(leader, 1, 10, 11, 12)
   await leader.log.resetTo(Offset(10))
-  leader.manager.becomeLeader(leader.log)
+  leader.manager.becomeLeader(leader.log, 10)
   await leader.round()
   await copy(leader, 2, 10, 11, 12)
   expect([leader.log.localStartOffset, await readAll(leader)]).toEqual([12, ['10:2', '11:2', '12:2']])

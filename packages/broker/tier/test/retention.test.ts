@@ -39,7 +39,7 @@ describe('retention across both tiers', () => {
     })
     await leader.write(4)
     await leader.round()
-    leader.manager.becomeLeader(leader.log)
+    leader.manager.becomeLeader(leader.log, 10)
     leader.before = ({ kind }) => (kind === 'list' ? Promise.reject(new BucketError('unavailable', 'away')) : undefined)
     await leader.round()
     leader.before = () => {}
@@ -56,7 +56,7 @@ describe('retention across both tiers', () => {
     await leader.round()
     expect(leader.report).toMatchObject({ logStartOffset: 2, toDelete: { segments: 2, bytes: 2 * BYTES } })
     leader.startCode = ErrorCode.NONE
-    leader.manager.becomeLeader(leader.log)
+    leader.manager.becomeLeader(leader.log, 10)
     await leader.round()
     expect(leader.objects).toEqual(['2-2'])
   })

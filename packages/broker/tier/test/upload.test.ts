@@ -184,7 +184,7 @@ describe('a failing bucket', () => {
     await leader.round()
     const objects = new Map(leader.bucket.objects)
     leader.bucket.objects.clear()
-    leader.manager.becomeLeader(leader.log)
+    leader.manager.becomeLeader(leader.log, 10)
     await leader.write(2)
     await leader.round()
     expect([leader.objects, leader.log.logStartOffset, leader.log.localStartOffset]).toEqual([[], 0, 2])

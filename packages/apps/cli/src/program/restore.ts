@@ -32,4 +32,8 @@ const withRecoveryOptions = (command: Command): Command =>
   command
     .option('--dry-run', 'only show what would be restored')
     .option('--accept-loss', 'if objects are missing from the bucket, discard the records before the gap')
+    .option(
+      '--keep-partial-transactions',
+      'keep transactions committed even if the bucket may lack some of their records'
+    )
     .addOption(adminOption())

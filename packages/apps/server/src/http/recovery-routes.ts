@@ -22,14 +22,14 @@ export const routes = (wiring: Wiring): readonly Route[] => [
   {
     method: 'POST',
     path: undeletePath,
-    doc: 'Restores the deleted topic given by `?topic=NAME`, as `gregor topics undelete` does. Also accepts the parameters `dry-run` and `accept-loss`.',
+    doc: 'Restores the deleted topic given by `?topic=NAME`, as `gregor topics undelete` does. Also accepts the parameters `dry-run`, `accept-loss` and `keep-partial-transactions`.',
     permission: 'Create on the topic or the cluster',
     handle: async (request) => json(await undelete(request, recoveryOf(wiring, request)).catch(explain))
   },
   {
     method: 'POST',
     path: restorePath,
-    doc: "Restores a lost cluster's topics from the bucket given by `?from=BUCKET`, as `gregor restore` does. Also accepts the parameters `topic`, `dry-run`, `accept-loss` and `force`.",
+    doc: "Restores a lost cluster's topics from the bucket given by `?from=BUCKET`, as `gregor restore` does. Also accepts the parameters `topic`, `dry-run`, `accept-loss`, `keep-partial-transactions` and `force`.",
     permission: 'Alter and Create on the cluster',
     handle: async (request) => json(await restore(request, recoveryOf(wiring, request)).catch(explain))
   }
@@ -77,7 +77,8 @@ async function restore({ query, caller }: HttpRequest, recovery: Recovery): Retu
 
 const optionsOf = (query: URLSearchParams): RecoveryOptions => ({
   dryRun: flag(query, 'dry-run'),
-  acceptLoss: flag(query, 'accept-loss')
+  acceptLoss: flag(query, 'accept-loss'),
+  keepPartialTransactions: flag(query, 'keep-partial-transactions')
 })
 
 function flag(query: URLSearchParams, name: string): boolean {

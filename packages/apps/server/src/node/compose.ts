@@ -150,6 +150,7 @@ export function composeNode(resources: NodeResources, node: NodeCallbacks): Node
     prepareBatch,
     coldRecordsOf: openTier && ((log) => tier!.coldRecordsOf(log)),
     tierRemainsOf: openTier && ((log, options) => tier!.remainsOf(log, options)),
+    saveTierStart: openTier && ((log, offset) => tier!.saveStart(log, offset)),
     reportPeerDown: onPeerLost,
     onSettled: () => controller.lifecycle.applied(),
     config: values,

@@ -13,10 +13,11 @@ import { brokerValues } from '@gregor/config'
 import type { ControllerNode } from '@gregor/controller'
 import type { LogManager, PartitionLog } from '@gregor/log'
 import type { MetadataDelta, MetadataImage } from '@gregor/metadata'
-import type { ColdRecordsOf, LeadershipEvent, Replicas, TierRemainsOf } from '@gregor/replication'
+import type { ColdRecordsOf, LeadershipEvent, Replicas, SaveTierStart, TierRemainsOf } from '@gregor/replication'
 import {
   type Bucket,
   ClusterPrefix,
+  HeartbeatWatch,
   probeConditionalWrites,
   RemoteLogManager,
   type TierReport,
@@ -56,6 +57,7 @@ export class NodeTier {
   readonly prefix: ClusterPrefix
   readonly recovery: TopicRecovery
   readonly #keeper: TopicKeeper
+  readonly #heartbeats: HeartbeatWatch
   readonly #parts: TierParts
   readonly #whole: WholeBucket
   /** Undefined on a controller-only node. */
@@ -81,6 +83,7 @@ export class NodeTier {
     })
     const topicPorts = { ...platform, nodeId: config.nodeId, config: config.broker, prefix: this.prefix, controller }
     this.#keeper = new TopicKeeper(topicPorts)
+    this.#heartbeats = new HeartbeatWatch(topicPorts)
     this.recovery = topicRecovery(topicPorts)
     if (!config.roles.broker) return
     const logDir = logs.paths.find((path) => !logs.offlineDirs.includes(path)) ?? config.metadataDir
@@ -88,6 +91,7 @@ export class NodeTier {
       {
         ...platform,
         bucket: this.prefix.bucket,
+        nodeId: config.nodeId,
         image,
         cacheDirectory: join(logDir, CACHE_DIRECTORY),
         deleteRecords: (entry, options) => replicas.deleteRecords(entry, options)
@@ -101,13 +105,15 @@ export class NodeTier {
 
   readonly remainsOf: TierRemainsOf = (log, options) => this.#manager!.remains.of(log, options)
 
+  readonly saveStart: SaveTierStart = (log, offset) => this.#manager!.saveStart(log, offset)
+
   reports(): TierReport[] {
     return this.#manager?.reports() ?? []
   }
 
-  /** Explains why this node has never been able to use the bucket or is getting no response from it, and what to do. */
+  /** Explains why this node or the active controller cannot use the bucket, and what to do. */
   get bucketProblem(): string | undefined {
-    return this.#claimProblem ?? this.#whole.stall
+    return this.#claimProblem ?? this.#whole.stall ?? this.#heartbeats.problem
   }
 
   apply(delta: MetadataDelta): void {
@@ -122,11 +128,12 @@ export class NodeTier {
     this.#isClosed = true
     this.#claimTimer?.cancel()
     this.#keeper.close()
+    this.#heartbeats.close()
     this.#manager?.close()
     this.#whole.close?.()
   }
 
-  #noteLeadership({ topicId, partition, leading }: LeadershipEvent): void {
+  #noteLeadership({ topicId, partition, leading, leaderEpoch }: LeadershipEvent): void {
     const name = `${topicId}/${partition}`
     const before = this.#led.get(name)
     if (before !== undefined) this.#manager!.resign(before)
@@ -134,7 +141,7 @@ export class NodeTier {
     const log = leading && !this.#isClosed ? this.#parts.logs.get(topicId, partition) : undefined
     if (log === undefined) return
     this.#led.set(name, log)
-    this.#manager!.becomeLeader(log)
+    this.#manager!.becomeLeader(log, leaderEpoch)
   }
 
   /** Runs in the background, so that a misconfiguration is reported at startup rather than at the first upload. */

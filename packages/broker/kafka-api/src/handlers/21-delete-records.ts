@@ -25,6 +25,8 @@ const NO_WATERMARK = -1
  * - The response is sent once all live replicas have deleted the records. It contains the low watermark, which is the
  *   lowest start offset of their logs. If the timeout expires first, the response is REQUEST_TIMED_OUT, but the records
  *   are still deleted.
+ * - For a tiered topic, the response also waits until the bucket has the new start offset. It is KAFKA_STORAGE_ERROR if
+ *   the bucket fails.
  * - Returns POLICY_VIOLATION for topics whose cleanup.policy is only `compact`, and INVALID_TOPIC_EXCEPTION for
  *   internal topics.
  * - Only super users can delete records from a topic that has gregor.protected set.

@@ -12,7 +12,7 @@ test('lists features in v3 and later, although a v3 response omits any feature w
   const harness = new Harness()
   const at = async (version: number) => await harness.call(ApiVersionsApi, version, software)
   expect((await at(2)).finalizedFeatures).toEqual([])
-  const ownFormats = { name: 'gregor.version', minVersion: 1, maxVersion: 6 }
+  const ownFormats = { name: 'gregor.version', minVersion: 1, maxVersion: 7 }
   const clusterRelease = { name: 'metadata.version', minVersion: 30, maxVersion: 33 }
   expect((await at(3)).supportedFeatures).toEqual([ownFormats, clusterRelease])
   const newest = await at(4)

@@ -23,6 +23,7 @@ export function checkComplete(
     const message = `the log ${log} ends at offset ${logEndOffset}, but it previously ended at ${expectedEnd} or later`
     throw new IncompleteLogError(message, logEndOffset)
   }
+  state.wasShortened = true
   // A follower that is catching up can save a high watermark before it has flushed that far.
   services.logger[logEndOffset < recoveryPoint ? 'error' : 'warn'](
     { log, logEndOffset, expectedEnd },

@@ -20,7 +20,12 @@ export interface TopicHistory {
    * quorum that was recovered from a stale copy does not know about some of its own earlier terms.
    */
   readonly uncheckedBelowIndex?: number
+  /** The transactions that restores have left out, by partition. */
+  readonly leftOut?: Readonly<Record<number, readonly LeftOut[]>> | undefined
 }
+
+/** All transactions of a producer in this offset range count as aborted. `endOffset` is exclusive. */
+export type LeftOut = readonly [producerId: number, firstOffset: number, endOffset: number]
 
 /** The range of a partition's records that was in the bucket when the topic was restored or undeleted. */
 export interface PartitionOrigin {

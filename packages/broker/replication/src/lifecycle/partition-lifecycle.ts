@@ -18,10 +18,10 @@ import { rewriteAsLeader } from '../mirror/rewrite.ts'
 import { lastTermEpoch } from '../mirror/terms.ts'
 import { type FollowerPosition, Partition, type PartitionHost, type PartitionPorts } from '../partition.ts'
 import { DamagedReplicas } from './damaged-replicas.ts'
-import { EmptyLeaders } from './empty-leaders.ts'
 import { IncompleteReplicas } from './incomplete-replicas.ts'
 import { Resignation } from './resignation.ts'
 import { restartOf } from './restored-logs.ts'
+import { TieredLeaders } from './tiered-leaders.ts'
 
 export interface PartitionLifecyclePorts extends Omit<PartitionPorts, 'host'> {
   readonly partitions: HostedPartitions
@@ -43,7 +43,7 @@ export class PartitionLifecycle implements PartitionHost {
   readonly #partitionPorts: PartitionPorts
   readonly #damaged: DamagedReplicas
   readonly #incomplete: IncompleteReplicas
-  readonly #emptyLeaders: EmptyLeaders
+  readonly #tieredLeaders: TieredLeaders
   /** Partitions that have given up their old role (leader or follower) and are waiting for the new one. */
   readonly #next: TimeSlicedQueue<Partition>
   /** The deletions in progress, by partition name. A new partition with the same name must wait for the deletion. */
@@ -65,7 +65,7 @@ export class PartitionLifecycle implements PartitionHost {
     this.#damaged = new DamagedReplicas({ context, alterPartition, logs, onWithdrawn })
     const onReleased = (partition: Partition): void => this.#leaveOffline(partition)
     this.#incomplete = new IncompleteReplicas({ context, alterPartition, onReleased })
-    this.#emptyLeaders = new EmptyLeaders({ context, logs, onResponse: (partition) => this.settle(partition) })
+    this.#tieredLeaders = new TieredLeaders({ context, logs, onResponse: (partition) => this.settle(partition) })
   }
 
   /** Whether every log is open and every partition has taken its assigned role. */
@@ -78,7 +78,7 @@ export class PartitionLifecycle implements PartitionHost {
     const present = this.#ports.partitions.get(metadata.topicId, metadata.partition)
     if (present !== undefined) present.metadata = metadata
     const partition = present ?? this.#create(metadata, options)
-    this.#emptyLeaders.metadataChanged(partition)
+    this.#tieredLeaders.metadataChanged(partition)
     this.#damaged.metadataChanged(partition)
     this.settle(partition)
   }
@@ -94,7 +94,7 @@ export class PartitionLifecycle implements PartitionHost {
     partitions.remove(partition)
     this.#damaged.forget(partition)
     this.#incomplete.forget(partition)
-    this.#emptyLeaders.cancel(partition)
+    this.#tieredLeaders.cancel(partition)
     partition.leaveRole()
     this.#noteDeletion(name, this.#delete(partition))
     meters.removePartition(identity.topic, index)
@@ -209,7 +209,7 @@ export class PartitionLifecycle implements PartitionHost {
     const { partitions } = this.#ports
     for (const partition of partitions.all()) {
       partition.leaveRole()
-      this.#emptyLeaders.cancel(partition)
+      this.#tieredLeaders.cancel(partition)
     }
     await Promise.allSettled([...partitions.all()].map(({ busy }) => busy ?? Promise.resolve()))
     await Promise.allSettled(this.#deleting.values())
@@ -249,7 +249,7 @@ export class PartitionLifecycle implements PartitionHost {
   #lead(partition: Partition, log: PartitionLog): void {
     // Until this process has registered, any leadership in the metadata belongs to an earlier process. (B1)
     if (!isRegistered(this.#context)) return
-    const step = this.#emptyLeaders.nextStep(partition, log)
+    const step = this.#tieredLeaders.nextStep(partition, log)
     if (step === 'wait') return
     if (step !== 'lead') return this.#prepare(partition, step)
     const { lastEpoch } = log
@@ -257,7 +257,9 @@ export class PartitionLifecycle implements PartitionHost {
     // A promotion appends abort markers before the leadership begins.
     if (lastEpoch < leaderEpoch || lastTermEpoch(log.mirror.history) === leaderEpoch) {
       const preparation = mirrorPreparationOf(this.#context, partition)
-      return preparation === undefined ? partition.becomeLeader() : this.#prepare(partition, preparation)
+      if (preparation !== undefined) return this.#prepare(partition, preparation)
+      partition.becomeLeader()
+      return this.#tieredLeaders.beganLeading(partition, log)
     }
     const reason = `its log already has records of epoch ${lastEpoch}, so it must not lead in epoch ${leaderEpoch}`
     partition.becomeOffline(reason, 'error')

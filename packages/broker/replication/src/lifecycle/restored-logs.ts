@@ -1,7 +1,8 @@
-import { LeaderEpoch, Offset } from '@gregor/base'
+import { LeaderEpoch, Offset, TimestampMs } from '@gregor/base'
 import { encodeProducerSnapshot, isTiered, type PartitionLog } from '@gregor/log'
 import { type MetadataImage, originOf, type PartitionOrigin } from '@gregor/metadata'
 import { lastTermEpoch } from '../mirror/terms.ts'
+import type { CutTransaction } from '../requests/cold-records.ts'
 
 /**
  * Returns any work that must be done on the log before the replica becomes a leader or a follower. This applies to
@@ -22,13 +23,25 @@ export function restartOf(image: MetadataImage, log: PartitionLog): (() => Promi
 }
 
 /** Empties a log and restarts it after the last record in the bucket. The earlier records exist only in the bucket. */
-export function restartAt(log: PartitionLog, { startOffset, endOffset, epochs }: PartitionOrigin): () => Promise<void> {
+export function restartAt(
+  log: PartitionLog,
+  { startOffset, endOffset, epochs }: PartitionOrigin,
+  open: readonly CutTransaction[] = []
+): () => Promise<void> {
+  const producers = open.map(({ producerId, producerEpoch, firstOffset }) => ({
+    producerId,
+    producerEpoch,
+    coordinatorEpoch: -1,
+    lastTimestampMs: TimestampMs(-1),
+    transactionStartOffset: firstOffset,
+    batches: []
+  }))
   const prefix = {
     endOffset: Offset(endOffset),
     epochs: epochs.map(([epoch, offset]) => ({ epoch: LeaderEpoch(epoch), startOffset: Offset(offset) })),
-    // Drop all producer state. The lost tail of the log may have advanced sequences and ended transactions. Also, a
-    // different cluster would assign the same producer ids to other producers.
-    producerSnapshot: encodeProducerSnapshot([])
+    // Keep only the transactions that the caller is going to end. The lost tail of the log may have advanced sequences.
+    // Also, a different cluster would assign the same producer ids to other producers.
+    producerSnapshot: encodeProducerSnapshot(producers)
   }
   return () => log.tier.restartAfter(prefix, Offset(isTiered(log.config) ? startOffset : endOffset))
 }

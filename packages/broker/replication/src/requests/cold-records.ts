@@ -1,4 +1,4 @@
-import type { Offset, TimestampMs } from '@gregor/base'
+import type { Offset, ProducerEpoch, ProducerId, TimestampMs } from '@gregor/base'
 import type { LogRead, PartitionLog, TimestampedOffset } from '@gregor/log'
 import type { PartitionOrigin } from '@gregor/metadata'
 
@@ -26,15 +26,35 @@ export interface ColdRecords {
 /** Returns undefined if this broker has no tiered storage. */
 export type ColdRecordsOf = (log: PartitionLog) => ColdRecords | undefined
 
-/**
- * Looks up the records in tiered storage that predate a leader epoch of a partition. Returns undefined if there are
- * none. A required lookup is retried until it succeeds or is aborted. An optional lookup returns undefined if tiered
- * storage fails or is slow. The promise never rejects.
- */
-export type TierRemainsOf = (
-  log: PartitionLog,
-  options: { readonly leaderEpoch: number; readonly isRequired: boolean; readonly signal: AbortSignal }
-) => Promise<PartitionOrigin | undefined>
+/** A transaction that has records in tiered storage, but whose end marker was not uploaded. */
+export interface CutTransaction {
+  readonly producerId: ProducerId
+  readonly producerEpoch: ProducerEpoch
+  readonly firstOffset: Offset
+  readonly isCommitted: boolean
+}
+
+/** What tiered storage has of a partition. If all records were deleted, it ends where it starts. */
+export interface TierRemains extends PartitionOrigin {
+  /** An earlier leader has deleted the records below this offset. */
+  readonly deletedBefore: number
+  readonly cutTransactions: readonly CutTransaction[]
+}
+
+export interface RemainsLookup {
+  readonly leaderEpoch: number
+  /** A required lookup is retried until it succeeds or is aborted. An optional one gives up if it fails or is slow. */
+  readonly isRequired: boolean
+  /** Whether to ignore objects that may have been uploaded after the backup that this cluster was restored from. */
+  readonly isOwnOnly: boolean
+  readonly signal: AbortSignal
+}
+
+/** Looks up what earlier leaders left in tiered storage. Returns undefined if that is unknown. Never rejects. */
+export type TierRemainsOf = (log: PartitionLog, lookup: RemainsLookup) => Promise<TierRemains | undefined>
+
+/** Stores a leader's log start offset in tiered storage, so that no restore brings back earlier records. */
+export type SaveTierStart = (log: PartitionLog, offset: Offset) => Promise<void>
 
 export const noTierAdvice =
   'the records are in tiered storage, but this broker does not have remote.log.storage.system.enable=true'

@@ -1,4 +1,5 @@
-import { NO_EPOCH, Offset } from '@gregor/base'
+import { NO_EPOCH, Offset, within } from '@gregor/base'
+import { isTiered } from '@gregor/log'
 import { ErrorCode } from '@gregor/protocol'
 import type { ReplicationContext } from '../context.ts'
 import { OffsetWaits } from '../core/offset-waits.ts'
@@ -41,6 +42,7 @@ export class RecordDeleter {
     if (policy.includes('compact') && !policy.includes('delete')) return refused(ErrorCode.POLICY_VIOLATION)
     const offset = entry.offset === HIGH_WATERMARK ? log.highWatermark : Offset(entry.offset)
     if (offset < 0 || offset > log.highWatermark) return refused(outOfRangeCode(led))
+    const deadlineMs = context.clock.monotonicMs() + timeoutMs
     try {
       await log.setLogStartOffset(offset)
     } catch (error) {
@@ -48,7 +50,23 @@ export class RecordDeleter {
       return refused(ErrorCode.KAFKA_STORAGE_ERROR)
     }
     if (partition.leader !== leader) return refused(ErrorCode.NOT_LEADER_OR_FOLLOWER)
-    return this.#untilDeleted(led, offset, timeoutMs)
+    const outcome = await this.#untilDeleted(led, offset, timeoutMs)
+    if (outcome.errorCode !== ErrorCode.NONE || isRetention || !isTiered(log.config)) return outcome
+    return { ...outcome, errorCode: await this.#saveInTier(led, offset, deadlineMs) }
+  }
+
+  /** An undelete or a restore has only the bucket, so the records are not gone for good until the bucket says so. */
+  async #saveInTier({ partition, log }: Led, offset: Offset, deadlineMs: number): Promise<number> {
+    const { saveTierStart, scheduler, clock } = this.#ports.context
+    if (saveTierStart === undefined) return ErrorCode.KAFKA_STORAGE_ERROR
+    const saving = saveTierStart(log, offset).then(
+      () => ErrorCode.NONE,
+      () => ErrorCode.KAFKA_STORAGE_ERROR
+    )
+    const errorCode = await within(scheduler, Math.max(0, deadlineMs - clock.monotonicMs()), saving)
+    // A new leader or an undelete may have read the bucket before the offset arrived there.
+    if (partition.leader === undefined) return ErrorCode.NOT_LEADER_OR_FOLLOWER
+    return errorCode ?? ErrorCode.REQUEST_TIMED_OUT
   }
 
   #untilDeleted({ partition, leader, log }: Led, offset: Offset, timeoutMs: number): Promise<DeleteRecordsOutcome> {

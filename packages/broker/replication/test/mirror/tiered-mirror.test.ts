@@ -73,7 +73,13 @@ test.each([
     await cut(cluster, 0)
     await finish(cluster, mirrorLogOf(cluster).setLogStart(Offset(scenario.start)))
     if (scenario.isPromoted) await promote(cluster, 0, -1)
-    cluster.tierRemainsOf = async () => ({ startOffset: 0, endOffset: 4, epochs: [[scenario.bucketEpoch, 0]] })
+    cluster.tierRemainsOf = async () => ({
+      startOffset: 0,
+      endOffset: 4,
+      epochs: [[scenario.bucketEpoch, 0]],
+      deletedBefore: 0,
+      cutTransactions: []
+    })
     await cluster.kill(1)
     await cluster.boot(1)
     expect([cluster.image.leader, ...endsOf(cluster)]).toEqual([1, scenario.end])

@@ -9,7 +9,10 @@ import type { TierObject } from './object-keys.ts'
  */
 export type Lineage = 'own' | 'discarded' | 'unknown'
 
-export function lineageOf({ stamp, lastEpoch }: TierObject, history: TopicHistory): Lineage {
+export function lineageOf(
+  { stamp, lastEpoch }: Pick<TierObject, 'stamp' | 'lastEpoch'>,
+  history: TopicHistory
+): Lineage {
   if (stamp === undefined) return 'unknown'
   const endIndex = history.terms[stamp.term]
   if (endIndex === undefined) {

@@ -35,8 +35,8 @@ export const partitionPrefix = ({ topicId, partition }: PartitionLocation): stri
 /** The prefix for small objects with topic metadata. */
 export const topicNotesPrefix = (topicId: string): string => `topics/${topicId}/`
 /**
- * The key of the object that stores the log start offset, written as a decimal number. This object is written before
- * any objects below the start offset are deleted, unless the bucket is full.
+ * The key of the object that stores the log start offset as a decimal number. Releases up to 0.3.0 know no other record
+ * of that offset. See `StartNote`.
  */
 export const startKey = ({ topicId, partition }: PartitionLocation): string =>
   `${topicNotesPrefix(topicId)}start-${partition}`
@@ -49,8 +49,37 @@ export function objectKey(place: PartitionLocation, facts: SegmentFacts, random:
   const { baseOffset, endOffset, lastEpoch, maxTimestampMs, recordBytes, stamp } = facts
   const lastOffset = String(endOffset - 1).padStart(20, '0')
   const whole = BigInt(Math.floor(maxTimestampMs))
-  const suffix = stamp === undefined ? random : random + stamp.term + stamp.index.toString(16)
+  const suffix = random + stampText(stamp)
   return partitionPrefix(place) + [lastOffset, baseOffset, Math.max(0, lastEpoch), whole, recordBytes, suffix].join('-')
+}
+
+const stampText = (stamp: Stamp | undefined): string =>
+  stamp === undefined ? '' : stamp.term + stamp.index.toString(16)
+
+const stampOf = (term: string | undefined, index = ''): Stamp | undefined =>
+  term === undefined ? undefined : { term, index: Number.parseInt(index, 16) }
+
+/**
+ * A log start offset, stored in the key of an object. Each offset has its own key, so a request that arrives late cannot
+ * undo a later one.
+ */
+export interface StartNote {
+  readonly offset: number
+  /** The epoch of the leader that wrote the note. */
+  readonly lastEpoch: number
+  readonly stamp?: Stamp | undefined
+}
+
+export const startNotePrefix = (place: PartitionLocation): string => `${startKey(place)}-`
+
+export const startNoteKey = (place: PartitionLocation, { offset, lastEpoch, stamp }: StartNote): string =>
+  `${startNotePrefix(place)}${offset}-${lastEpoch}-${stampText(stamp)}`
+
+export function parseStartNote(key: string): StartNote | undefined {
+  const [, offset, epoch, term, index] = /\/start-\d+-(\d+)-(\d+)-(?:([\da-f]{16})([\da-f]+))?$/.exec(key) ?? []
+  return offset === undefined
+    ? undefined
+    : { offset: Number(offset), lastEpoch: Number(epoch), stamp: stampOf(term, index) }
 }
 
 /** Returns undefined if the object is not a segment. */
@@ -60,6 +89,6 @@ export function parseObject(listed: ListedObject): TierObject | undefined {
   const [lastOffset = 0, baseOffset = 0, lastEpoch = 0, maxTimestampMs = 0, recordBytes = 0] = fields
   if (recordBytes >= listed.sizeBytes || baseOffset > lastOffset) return undefined
   const [, term, index] = /-[\da-f]{16}([\da-f]{16})([\da-f]+)$/.exec(listed.key) ?? []
-  const stamp = term === undefined ? undefined : { term, index: Number.parseInt(index!, 16) }
+  const stamp = stampOf(term, index)
   return { ...listed, baseOffset, endOffset: lastOffset + 1, lastEpoch, maxTimestampMs, recordBytes, stamp }
 }

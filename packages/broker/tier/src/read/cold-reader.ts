@@ -1,11 +1,13 @@
 import { asError, Offset, type TimestampMs } from '@gregor/base'
 import { type LogRead, OffsetOutOfRangeError, type PartitionLog, type TimestampedOffset } from '@gregor/log'
+import { originOf } from '@gregor/metadata'
 import type { ColdRecords } from '@gregor/replication'
 import { BucketError, type ObjectRange } from '../bucket.ts'
 import type { Catalog } from '../catalog.ts'
 import { abortedIn } from '../core/aborted.ts'
 import type { Link } from '../core/chain.ts'
 import { DamagedObjectError, type Footer } from '../core/footer.ts'
+import { abortLeftOut } from '../core/left-out.ts'
 import type { TierServices } from '../services.ts'
 import { DamagedRecordsError } from './check-batches.ts'
 import { CHUNK_BYTES } from './chunk-cache.ts'
@@ -190,8 +192,11 @@ export class ColdReader implements ColdRecords {
     }
     if (this.#nextOffsets.delete(from)) this.#readAhead(links, position + read.records.length)
     forgetOldest(this.#nextOffsets.add(read.nextOffset))
-    if (options.withAborted !== true) return read
-    return { ...read, aborted: abortedIn(open.footer, log.mirror.history, { from, to: read.nextOffset }) }
+    const { topicId, partition } = log.identity
+    const leftOut = originOf(services.ports.image, topicId)?.history?.leftOut?.[partition] ?? []
+    if (options.withAborted !== true) return abortLeftOut(read, from, leftOut)
+    const aborted = abortedIn(open.footer, log.mirror.history, { from, to: read.nextOffset })
+    return abortLeftOut({ ...read, aborted }, from, leftOut)
   }
 
   #readAhead(links: readonly Link[], position: number): void {

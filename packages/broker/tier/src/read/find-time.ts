@@ -53,9 +53,9 @@ async function findMaxWithin(link: Link, open: OpenLink): Promise<TimestampedOff
   return largest < 0 ? undefined : findTimestamp([link], open, largest)
 }
 
-async function* batchesIn(opened: OpenObject, link: Link, offset: number) {
+export async function* batchesIn(opened: OpenObject, link: Link, offset: number, maxBytes = READ_BYTES) {
   for (let fromOffset = Math.max(offset, link.fromOffset); fromOffset < link.endOffset;) {
-    const wanted = { fromOffset, upTo: link.endOffset, maxBytes: READ_BYTES, minOneBatch: true }
+    const wanted = { fromOffset, upTo: link.endOffset, maxBytes, minOneBatch: true }
     const { records, nextOffset } = await readObject(opened, wanted)
     for (const batch of batchesOf(records)) yield { records, batch }
     fromOffset = Math.max(nextOffset, fromOffset + 1)

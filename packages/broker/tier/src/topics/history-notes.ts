@@ -28,14 +28,21 @@ async function listNotes(bucket: Bucket, topicId: TopicId): Promise<HistoryNote[
     .sort((left, right) => right.number - left.number)
 }
 
-/** Writes a term's history object unless it already exists. Deletes the older history objects that it supersedes. */
+/** Writes a term's history object unless it is up to date. Deletes the older history objects that it supersedes. */
 export async function noteHistory(
   bucket: Bucket,
   topicId: TopicId,
   { term, history }: { readonly term: string; readonly history: TopicHistory }
 ): Promise<void> {
   const notes = await listNotes(bucket, topicId)
-  if (notes.some((note) => note.term === term)) return
+  const present = notes.find((note) => note.term === term)
+  if (present !== undefined) {
+    // An undelete changes the history without starting a new term.
+    const stored = await readJson<TopicHistory>(bucket, present.key, isHistory)
+    if (JSON.stringify(stored?.leftOut) !== JSON.stringify(history.leftOut))
+      await writeJson(bucket, present.key, history)
+    return
+  }
   await writeJson(bucket, `${prefixOf(topicId)}${(notes[0]?.number ?? 0) + 1}-${term}`, history)
   for (const note of notes) if (note.term in history.terms) await bucket.delete(note.key)
 }

@@ -1,6 +1,8 @@
 import type { TopicId } from '@gregor/base'
 import { brokerConfigSources } from '@gregor/config'
 import { isInternalTopic, isTieredTopic, leftovers, manifestOf } from '@gregor/metadata'
+import { listAll } from '../bucket.ts'
+import { tailNotesPrefix } from '../transactions/tail-notes.ts'
 import { noteKey, heartbeatKey, type TopicNote, writeJson } from './notes.ts'
 import type { TopicPorts } from './ports.ts'
 
@@ -43,6 +45,9 @@ export class ManifestWriter {
       this.#hasWrittenHeartbeat = true
       await writeJson(prefix.bucket, heartbeatKey, { writtenMs: Math.floor(clock.wallMs()), everyMs, otherTopics })
     } else if (this.#hasWrittenHeartbeat ?? leftovers(image).size > 0) {
+      // A broker that is gone cannot delete its own note.
+      for (const { key } of await listAll(prefix.bucket, tailNotesPrefix(image.clusterId!)))
+        await prefix.bucket.delete(key)
       await prefix.bucket.delete(heartbeatKey)
       this.#hasWrittenHeartbeat = false
     }

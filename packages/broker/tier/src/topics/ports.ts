@@ -7,7 +7,7 @@ export interface TopicPorts {
   readonly nodeId: BrokerId
   readonly config: BrokerConfig
   readonly prefix: ClusterPrefix
-  readonly controller: Pick<ControllerNode, 'image' | 'isActive'> & {
+  readonly controller: Pick<ControllerNode, 'image' | 'isActive' | 'leaderId'> & {
     readonly client: Pick<ControllerClient, 'changeTier'>
   }
   readonly clock: Clock

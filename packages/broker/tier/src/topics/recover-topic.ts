@@ -1,15 +1,10 @@
 import type { TopicId } from '@gregor/base'
 import { brokerConfigSources } from '@gregor/config'
-import {
-  inheritedRetention,
-  type KeptTopic,
-  type TopicHistory,
-  type TopicManifest,
-  withOwnTerms
-} from '@gregor/metadata'
+import { inheritedRetention, type KeptTopic, type TopicManifest, withOwnTerms } from '@gregor/metadata'
 import type { Bucket } from '../bucket.ts'
 import { configsToRestore } from '../core/recovery.ts'
-import { transactionRemarks } from '../core/transactions-at-end.ts'
+import { leaveOut } from '../transactions/leave-out.ts'
+import type { TailReports } from '../transactions/tail-reports.ts'
 import { latestHistory } from './history-notes.ts'
 import type { TopicPorts } from './ports.ts'
 import type { RecoveredPartition, RecoveredTopic, RecoveryOptions } from './recovery-reports.ts'
@@ -21,8 +16,8 @@ import { type PartitionSurvey, surveyTopic } from './survey-topic.ts'
  */
 const EPOCH_MARGIN = 1000
 
-/** If the bucket has no history for a topic, all of the topic's objects are accepted. */
-const anyHistory: TopicHistory = { terms: {}, uncheckedBelowEpoch: Infinity }
+const keptPartial =
+  'Transactions are restored as they are, so consumers that use read_committed may receive only a part of one.'
 
 export interface Candidate {
   readonly topicId: TopicId
@@ -31,17 +26,22 @@ export interface Candidate {
   readonly kept: KeptTopic | undefined
 }
 
+export interface RecoverySource {
+  readonly bucket: Bucket
+  readonly reports: TailReports
+}
+
 /** Recreates a topic from its objects. This is a single metadata change, so a crash cannot leave it half done. */
 export async function recoverTopic(
   ports: TopicPorts,
   { topicId, manifest, kept }: Candidate,
-  { bucket, dryRun, acceptLoss }: RecoveryOptions & { readonly bucket: Bucket }
+  { bucket, reports, dryRun, acceptLoss, keepPartialTransactions }: RecoveryOptions & RecoverySource
 ): Promise<RecoveredTopic> {
   const inherited = kept?.inherited ?? (await latestHistory(bucket, topicId))
   const history = kept?.inherited === undefined ? inherited : withOwnTerms(ports.controller.image, kept.inherited)
   const surveys = await surveyTopic(bucket, topicId, {
     partitions: manifest.partitions,
-    history: history ?? anyHistory
+    history
   })
   const found = { name: manifest.name, topicId, partitions: surveys.map(describe) }
   const gaps = surveys.flatMap((survey, partition) => gapText(survey, partition) ?? [])
@@ -54,21 +54,26 @@ export async function recoverTopic(
   const highest = (of: (survey: PartitionSurvey) => number): number =>
     surveys.reduce((most, survey) => Math.max(most, of(survey)), 0)
   const lastEpoch = highest((survey) => survey.lastEpoch)
+  const epoch = Math.max(kept?.epoch ?? 0, lastEpoch) + EPOCH_MARGIN
+  const { leftOut, remarks } =
+    keepPartialTransactions === true
+      ? { leftOut: undefined, remarks: surveys.some(({ producers }) => producers.length > 0) ? [keptPartial] : [] }
+      : await leaveOut(ports, { bucket, reports, topicId, surveys, earlier: inherited?.leftOut })
   const rejection = await ports.controller.client.changeTier({
     kind: 'restore',
     topicId,
     manifest: fitted,
     origin: {
-      epoch: Math.max(kept?.epoch ?? 0, lastEpoch) + EPOCH_MARGIN,
+      epoch,
       partitions: surveys.map(({ startOffset, endOffset, epochs }) => ({ startOffset, endOffset, epochs })),
-      history: inherited
+      history: { terms: {}, uncheckedBelowEpoch: epoch, ...inherited, leftOut }
     },
     nextProducerId: highest(({ nextProducerId }) => nextProducerId),
     deletedMs: kept?.deletedMs,
     validateOnly: dryRun
   })
   if (rejection !== undefined) return { ...found, outcome: 'failed', remarks: [`${rejection}.`] }
-  return { ...found, outcome: 'restored', remarks: [...gaps, ...transactionRemarks(surveys), ...changes] }
+  return { ...found, outcome: 'restored', remarks: [...gaps, ...remarks, ...changes] }
 }
 
 function fit(

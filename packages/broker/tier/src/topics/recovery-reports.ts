@@ -4,6 +4,8 @@ export interface RecoveryOptions {
   readonly dryRun: boolean
   /** If true, a partition with gaps is restored starting from the end of its last gap. Earlier objects are deleted. */
   readonly acceptLoss: boolean
+  /** If true, transactions stay committed even if the bucket may lack some of their records. */
+  readonly keepPartialTransactions?: boolean
 }
 
 export interface RestoreRequest extends RecoveryOptions {

@@ -3,7 +3,8 @@ import { leftoverOf } from '@gregor/metadata'
 import type { Bucket } from '../bucket.ts'
 import { DamagedObjectError } from '../core/footer.ts'
 import { directoryOf } from '../marker.ts'
-import { recoverTopic } from './recover-topic.ts'
+import { TailReports } from '../transactions/tail-reports.ts'
+import { recoverTopic, type RecoverySource } from './recover-topic.ts'
 import { notedTopics, readNote, readHeartbeat, type ClusterHeartbeat, type TopicNote } from './notes.ts'
 import type { TopicPorts } from './ports.ts'
 import type { RecoveredTopic, RestoreReport, RestoreRequest } from './recovery-reports.ts'
@@ -47,7 +48,11 @@ export async function restore(ports: TopicPorts, request: RestoreRequest): Promi
     await ports.prefix.takeOver()
   }
   const topics = request.topics.length === 0 ? damaged : []
-  for (const one of wanted) topics.push(await restoreTopic(ports, one, { ...request, bucket }))
+  const live = new Map(
+    noted.filter(({ note }) => note.deletedMs === undefined).map(({ topicId, note }) => [topicId, note])
+  )
+  const source = { bucket, reports: new TailReports(bucket, live) }
+  for (const one of wanted) topics.push(await restoreTopic(ports, one, { ...request, ...source }))
   topics.sort((left, right) => (left.name < right.name ? -1 : Number(left.name > right.name)))
   return {
     formerCluster,
@@ -110,7 +115,7 @@ async function isAlive(
 async function restoreTopic(
   ports: TopicPorts,
   { topicId, note }: Noted,
-  request: RestoreRequest & { readonly bucket: Bucket }
+  request: RestoreRequest & RecoverySource
 ): Promise<RecoveredTopic> {
   const { image, client } = ports.controller
   const { deletedMs, writtenMs: _, ...manifest } = note

@@ -1,28 +1,36 @@
 import { Semaphore, groupBy, Offset, type TopicId } from '@gregor/base'
 import { decodeProducerSnapshot } from '@gregor/log'
-import type { PartitionOrigin, TopicHistory } from '@gregor/metadata'
-import { type Bucket, getIfExists, listAll } from '../bucket.ts'
+import type { TopicHistory } from '@gregor/metadata'
+import type { TierRemains } from '@gregor/replication'
+import { type Bucket, listAll } from '../bucket.ts'
 import { agreesUpTo, type Link } from '../core/chain.ts'
+import { cutTransactionsOf, type Producers } from '../core/cut-transactions.ts'
 import { type Lineage, lineageOf, type Shared, trustedChain } from '../core/lineage.ts'
-import { parseObject, startKey, type TierObject, topicPrefix } from '../core/object-keys.ts'
+import { parseObject, type TierObject, topicPrefix } from '../core/object-keys.ts'
 import { type Gap, gapsOf, historyOf, newestOf } from '../core/recovery.ts'
-import { type TransactionsAtEnd, transactionsAtEnd } from '../core/transactions-at-end.ts'
 import { Footers } from '../read/footers.ts'
+import { readStart, startOffsetOf } from '../start-notes.ts'
 
 const PARTITION_CONCURRENCY = 8
 
-export interface PartitionSurvey extends PartitionOrigin {
+/** If the bucket has no history for a topic, all of the topic's objects are accepted. */
+const anyHistory: TopicHistory = { terms: {}, uncheckedBelowEpoch: Infinity }
+
+export interface PartitionSurvey extends TierRemains {
   /** Covers `startOffset` to `endOffset`. A log cannot have gaps, so the chain starts after the last gap. */
   readonly chain: readonly Link[]
   readonly gaps: readonly Gap[]
-  /** The highest leader epoch in any of the partition's objects. */
+  /** The highest leader epoch in any of the partition's objects and notes. */
   readonly lastEpoch: number
+  /** The epoch of the leader that stored `deletedBefore`. */
+  readonly deletedEpoch: number
   readonly nextProducerId: number
-  readonly transactions: TransactionsAtEnd
+  /** The transactional producers at the end of the last object. */
+  readonly producers: Producers
 }
 
 export interface SurveyOptions {
-  readonly bucket: Pick<Bucket, 'get'>
+  readonly bucket: Pick<Bucket, 'get' | 'list'>
   readonly footers: Footers
   readonly history: TopicHistory
   /** Whether the result includes the records before a gap. */
@@ -33,7 +41,7 @@ export interface SurveyOptions {
 export async function surveyTopic(
   bucket: Bucket,
   topicId: TopicId,
-  { partitions, history }: { readonly partitions: number; readonly history: TopicHistory }
+  { partitions, history = anyHistory }: { readonly partitions: number; readonly history: TopicHistory | undefined }
 ): Promise<PartitionSurvey[]> {
   const listed = await listAll(bucket, topicPrefix(topicId))
   const objects = groupBy(
@@ -55,24 +63,28 @@ export async function surveyPartition(
   objects: readonly TierObject[],
   { bucket, footers, history, keepsGaps }: SurveyOptions
 ): Promise<PartitionSurvey> {
-  const noted = Number((await getIfExists(bucket, startKey(place)))?.toString())
-  const notedStart = Number.isSafeInteger(noted) ? noted : 0
+  const noted = await readStart(bucket, place, history)
+  const notedStart = startOffsetOf(noted)
+  const { offset: deletedBefore = 0, lastEpoch: deletedEpoch = 0 } = noted.notes[0] ?? {}
   const empty = {
     startOffset: notedStart,
     endOffset: notedStart,
     epochs: [],
     chain: [],
     gaps: [],
-    transactions: { areUsed: false, cutFrom: [] }
+    deletedBefore,
+    deletedEpoch,
+    producers: [],
+    cutTransactions: []
   }
   const withLineage = (lineage: Lineage): TierObject[] => objects.filter((one) => lineageOf(one, history) === lineage)
   const [own, unknown] = [withLineage('own'), withLineage('unknown')]
-  if (own.length + unknown.length === 0) return { ...empty, lastEpoch: 0, nextProducerId: 0 }
+  if (own.length + unknown.length === 0) return { ...empty, lastEpoch: deletedEpoch, nextProducerId: 0 }
   const newest = newestOf(own, unknown)
   const { epochs, producerSnapshot, aborted } = await footers.load(newest)
   const producers = decodeProducerSnapshot(producerSnapshot) ?? []
   const highest = {
-    lastEpoch: objects.reduce((most, { lastEpoch }) => Math.max(most, lastEpoch), 0),
+    lastEpoch: objects.reduce((most, { lastEpoch }) => Math.max(most, lastEpoch), deletedEpoch),
     nextProducerId: producers.reduce((next, { producerId }) => Math.max(next, producerId + 1), 0)
   }
   const log = historyOf({ epochs, endOffset: Offset(newest.endOffset) })
@@ -93,6 +105,9 @@ export async function surveyPartition(
     epochs: epochs.slice(Math.max(0, first)).map((one) => [one.epoch, one.startOffset]),
     chain: all.filter(({ fromOffset }) => fromOffset >= startOffset),
     gaps,
-    transactions: transactionsAtEnd(producers, aborted)
+    deletedBefore,
+    deletedEpoch,
+    producers: producers.filter((one) => one.coordinatorEpoch >= 0 || one.transactionStartOffset >= 0),
+    cutTransactions: cutTransactionsOf(producers, aborted)
   }
 }

@@ -10,6 +10,9 @@ const ROUND_MS_MIN = 1000
 /** Metadata changes that occur within this interval are handled in a single round. */
 const SOON_MS = 100
 
+export const roundMsOf = ({ config }: TopicPorts): number =>
+  Math.min(Math.max(config.values['remote.log.manager.task.interval.ms'], ROUND_MS_MIN), ROUND_MS_MAX)
+
 /** Maintains the topic-level data in the bucket. Runs on the active controller. */
 export class TopicKeeper {
   readonly #ports: TopicPorts
@@ -26,8 +29,7 @@ export class TopicKeeper {
 
   constructor(ports: TopicPorts) {
     this.#ports = ports
-    const intervalMs = ports.config.values['remote.log.manager.task.interval.ms']
-    this.#everyMs = Math.min(Math.max(intervalMs, ROUND_MS_MIN), ROUND_MS_MAX)
+    this.#everyMs = roundMsOf(ports)
     this.#roundLater()
   }
 

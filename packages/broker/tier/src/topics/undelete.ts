@@ -1,6 +1,7 @@
 import { TopicId } from '@gregor/base'
 import { brokerValues } from '@gregor/config'
 import { leftoverOf, leftovers } from '@gregor/metadata'
+import { TailReports } from '../transactions/tail-reports.ts'
 import { recoverTopic } from './recover-topic.ts'
 import type { TopicPorts } from './ports.ts'
 import type { DeletedTopic, RecoveredTopic, RecoveryOptions } from './recovery-reports.ts'
@@ -26,5 +27,10 @@ export async function undelete(
   const topicId = TopicId(id)
   const kept = leftoverOf(ports.controller.image, topicId)
   if (kept?.state !== 'kept') return undefined
-  return recoverTopic(ports, { topicId, manifest: kept.manifest, kept }, { ...options, bucket: ports.prefix.bucket })
+  const { bucket } = ports.prefix
+  return recoverTopic(
+    ports,
+    { topicId, manifest: kept.manifest, kept },
+    { ...options, bucket, reports: new TailReports(bucket) }
+  )
 }

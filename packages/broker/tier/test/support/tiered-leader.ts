@@ -1,5 +1,5 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
-import { type FileSystem, Offset } from '@gregor/base'
+import { BrokerId, type FileSystem, Offset } from '@gregor/base'
 import { defaultBrokerConfig } from '@gregor/config'
 import { type LogConfig, type LogRead, memoryFileSystem, type PartitionLog } from '@gregor/log'
 import { MetadataStore, termRecords } from '@gregor/metadata'
@@ -68,6 +68,7 @@ export class TieredLeader {
     image.replay(1, termRecords(image, '0123456789abcdef', 1))
     const ports = {
       bucket: withNotesApart(this.bucket),
+      nodeId: BrokerId(1),
       image,
       clock: time,
       scheduler: time,
@@ -87,7 +88,7 @@ export class TieredLeader {
       },
       { ...defaultBrokerConfig, ...settings }
     )
-    this.manager.becomeLeader(log)
+    this.manager.becomeLeader(log, 9)
   }
 
   static async start(options: LeaderOptions = {}): Promise<TieredLeader> {
@@ -172,11 +173,11 @@ export class TieredLeader {
   }
 
   /**
-   * Counts calls to the bucket. A leader reads the stored start offset before its first upload, and that read is not
+   * Counts calls to the bucket. A leader reads the stored start offset before its first upload, and that is not
    * counted.
    */
   count(kind: BucketCall['kind']): number {
-    return this.calls.filter((call) => call.kind === kind && !(kind === 'get' && call.key.includes('/start-'))).length
+    return this.calls.filter((call) => call.kind === kind && !(kind !== 'put' && call.key.includes('/start-'))).length
   }
 
   metric(name: string): number | undefined {

@@ -12,7 +12,10 @@ const RECOVERY_TIMEOUT_MS = 3_600_000
 
 export const recoveryFields = {
   dryRun: s.optional(s.boolean('Only report what would be restored.')),
-  acceptLoss: s.optional(s.boolean('If objects are missing from the bucket, discard the records before the gap.'))
+  acceptLoss: s.optional(s.boolean('If objects are missing from the bucket, discard the records before the gap.')),
+  keepPartialTransactions: s.optional(
+    s.boolean('Keep transactions committed even if the bucket may lack some of their records.')
+  )
 }
 
 export const recoveredTopic = s.object({
@@ -45,11 +48,16 @@ interface RecoveryQuery extends s.ObjectOf<typeof recoveryFields> {
 }
 
 export async function callRecovery<Body>(session: Session, path: string, input: RecoveryQuery): Promise<Body> {
-  const { topics = [], from, dryRun, acceptLoss, force } = input
+  const { topics = [], from, dryRun, acceptLoss, keepPartialTransactions, force } = input
+  const flags = {
+    'dry-run': dryRun,
+    'accept-loss': acceptLoss,
+    'keep-partial-transactions': keepPartialTransactions,
+    force
+  }
   const query = new URLSearchParams(topics.map((name): [string, string] => ['topic', name]))
   if (from !== undefined) query.set('from', from)
-  for (const [flag, isSet] of Object.entries({ 'dry-run': dryRun, 'accept-loss': acceptLoss, force }))
-    if (isSet === true) query.set(flag, 'true')
+  for (const [flag, isSet] of Object.entries(flags)) if (isSet === true) query.set(flag, 'true')
   // The port may belong to another cluster on the same host.
   query.set('cluster', (await session.cluster.metadata([])).clusterId ?? '')
   const change = path === deletedPath ? {} : ({ method: 'POST', timeoutMs: RECOVERY_TIMEOUT_MS } as const)

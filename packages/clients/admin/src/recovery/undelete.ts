@@ -33,8 +33,9 @@ export const undeleteTopic = operation({
   permission: { topic: 'Create' },
   input: s.object({ nameOrId: s.name('The name or id of the topic.'), ...recoveryFields }),
   result: recoveredTopic,
-  async run(session, { nameOrId, dryRun, acceptLoss }) {
-    const topic = await callRecovery<RecoveredTopic>(session, undeletePath, { topics: [nameOrId], dryRun, acceptLoss })
+  async run(session, { nameOrId, dryRun, acceptLoss, keepPartialTransactions }) {
+    const options = { dryRun, acceptLoss, keepPartialTransactions }
+    const topic = await callRecovery<RecoveredTopic>(session, undeletePath, { ...options, topics: [nameOrId] })
     if (topic.outcome === 'failed')
       throw new ConflictError(`topic ${topic.name} was not restored. ${topic.remarks.join(' ')}`)
     return topic

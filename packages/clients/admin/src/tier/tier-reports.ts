@@ -67,6 +67,7 @@ export const tierReportsSchema = s.object({
         'The closed segments that are not in the bucket yet.'
       ),
       toDelete: s.object(backlog),
+      discarded: s.optional(s.object(backlog, 'The objects with records that are no longer part of the log.')),
       retentionUsed: s.object(
         { total: s.optional(s.number()), local: s.optional(s.number()) },
         'The total size as a fraction of retention.bytes, and the local size as a fraction of local.retention.bytes.'

@@ -19,7 +19,15 @@ export function tierSentences(report: LeaderTier): string[] {
   const last = uploadedMs === undefined ? '' : ` The last upload was ${duration(Math.max(0, atMs - uploadedMs))} ago.`
   return [
     `${bucketSentence(report)} The leader's disk has ${local === undefined ? 'none' : `${local} (${sizeText(localBytes)})`}.`,
-    `${backlogSentence(report)}${last}`
+    `${backlogSentence(report)}${last}`,
+    ...discardedSentence(report)
+  ]
+}
+
+function discardedSentence({ discarded }: LeaderTier): string[] {
+  if (discarded === undefined || discarded.segments === 0) return []
+  return [
+    `The bucket also keeps ${count(discarded.segments, 'object')} (${sizeText(discarded.bytes)}) with records that are no longer part of the log, for example because the cluster was restored from a disk backup.`
   ]
 }
 

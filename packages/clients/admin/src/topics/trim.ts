@@ -21,6 +21,8 @@ import { mirrorIn } from './mirror.ts'
 const HIGH_WATERMARK = -1
 /** How long the leader waits for the replicas. */
 const DELETION_MS = 15_000
+const unconfirmed =
+  'the records may be hidden already, but they can come back until all replicas and the bucket of a tiered topic have confirmed the deletion. Run `gregor doctor`, and then trim again'
 
 /** Trims as many partitions as possible, and fails if any of them could not be trimmed. */
 export const trimTopic = operation({
@@ -69,8 +71,13 @@ export const trimTopic = operation({
     }
     await Promise.all(Array.from(byLeader(partitions, leaders), ([leader, led]) => trim(leader, led)))
     if (failures.some(({ code }) => code === ErrorCode.POLICY_VIOLATION)) await explainMirror(cluster, topic)
-    if (failures.length > 0)
-      throw new KafkaError(failures.map(({ message }) => message).join('; '), { code: failures[0]!.code })
+    if (failures.length > 0) {
+      const isUnconfirmed = failures.some(
+        ({ code }) => code === ErrorCode.KAFKA_STORAGE_ERROR || code === ErrorCode.REQUEST_TIMED_OUT
+      )
+      const messages = [...failures.map(({ message }) => message), ...(isUnconfirmed ? [unconfirmed] : [])]
+      throw new KafkaError(messages.join('; '), { code: failures[0]!.code })
+    }
     return {
       topic,
       partitions: partitions.map(({ partition }) => ({ partition, start: starts.get(partition) ?? null }))

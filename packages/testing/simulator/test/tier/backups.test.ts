@@ -105,6 +105,14 @@ test('objects from 0.2.0 stay readable and are not uploaded again', async () => 
   await expectHistory(stage, [...named('cold', 3), ...named('local', 3), 'new'])
 })
 
+test('the leader reports the objects of the discarded history', async () => {
+  const { stage, restore } = await withMistake()
+  await restore()
+  await stage.pass(2000)
+  // These are the objects of `last` and of all mistakes except the one in the active segment.
+  expect(stage.node().tier!.reports()[0]!.discarded?.segments).toBe(6)
+})
+
 test('a newer backup can still be restored after an older backup has been restored', async () => {
   const { stage, restore } = await withMistake()
   await uploaded(stage)

@@ -7,8 +7,8 @@ import { fetch, hour, offsetsIn, recordsIn } from './tiered-stage.ts'
 export const named = (label: string, count: number): string[] =>
   Array.from({ length: count }, (_, at) => `${label}${at}`)
 
-export const leaderOf = ({ cluster }: Stage): number =>
-  cluster.active?.controller.image.topicByName('t')?.partitions[0]!.leader ?? -1
+export const leaderOf = ({ cluster }: Stage, topic = 't'): number =>
+  cluster.active?.controller.image.topicByName(topic)?.partitions[0]!.leader ?? -1
 
 /** Writes a record to `t` for each key, retrying while there is no leader. Each record fills a segment. */
 export async function write(stage: Stage, keys: readonly string[], ageMs = 2 * hour): Promise<void> {
@@ -80,13 +80,13 @@ export async function restoreElsewhere(stage: Stage): Promise<Stage> {
 }
 
 /**
- * Converts the bucket to the older format, which has no stamps in its object keys and no `history-` objects. Returns
+ * Converts the bucket to the older format, which has no stamps in its object keys and no notes on history or tails. Returns
  * the object keys.
  */
 export function asEarlierVersion({ cluster: { bucket } }: Stage): string[] {
   for (const [key, bytes] of Array.from(bucket.objects)) {
     bucket.objects.delete(key)
-    if (!key.includes('/history-')) bucket.objects.set(key.replace(/(-[\da-f]{16})[\da-f]{17,}$/, '$1'), bytes)
+    if (!/\/(history-|tails\/)/.test(key)) bucket.objects.set(key.replace(/(-[\da-f]{16})[\da-f]{17,}$/, '$1'), bytes)
   }
   return [...bucket.objects.keys()].sort()
 }

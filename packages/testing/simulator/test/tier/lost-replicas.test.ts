@@ -1,24 +1,13 @@
-// Tests recovery after all replicas of a tiered partition have been lost and only the bucket still has the records.
+// Tests recovery after the in-sync replicas of a tiered partition have been lost, and only the bucket has their records.
+import { Offset } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import { AlterPartitionReassignmentsApi } from '@gregor/protocol/messages/alter-partition-reassignments'
-import { ElectLeadersApi } from '@gregor/protocol/messages/elect-leaders'
 import { ListOffsetsApi } from '@gregor/protocol/messages/list-offsets'
-import { expect, test } from '@jest/globals'
+import { describe, expect, test } from '@jest/globals'
 import type { Stage } from '../support/stage.ts'
-import {
-  keysIn,
-  leaderOf,
-  named,
-  restoreAll,
-  restoreElsewhere,
-  settled,
-  startAll,
-  startElsewhere,
-  stopAll,
-  uploaded,
-  write
-} from './histories.ts'
-import { endTransaction, newProducer, partitionOf, send, shortLocally, startTiered, tiered } from './tiered-stage.ts'
+import { keysIn, leaderOf, named, restoreElsewhere, startAll, stopAll, uploaded, write } from './histories.ts'
+import { committedKeys, electStaleReplica, electUncleanly, Teller } from './recoveries.ts'
+import { partitionOf, shortLocally, startTiered, tiered } from './tiered-stage.ts'
 
 const old = named('old', 4)
 
@@ -28,12 +17,6 @@ async function withRecords(replicas: number, nodes = 3): Promise<Stage> {
   await write(stage, old)
   await uploaded(stage)
   return stage
-}
-
-async function electUncleanly(stage: Stage, node: number): Promise<void> {
-  const topicPartitions = [{ topic: 't', partitions: [0] }]
-  await stage.ask(ElectLeadersApi, { electionType: 1, topicPartitions, timeoutMs: 10_000 }, { node })
-  await stage.until(() => leaderOf(stage) > 0)
 }
 
 async function wipe(stage: Stage, id: number): Promise<void> {
@@ -83,7 +66,7 @@ test.each(Object.keys(losses))(
     expect(await stage.produce('t', { node })).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER)
     expect(stage.node(node).readiness.ready).toBe(true)
     expect(stage.node(node).tier!.reports()[0]!.problems[0]!.message).toMatch(
-      /empty log.*the bucket rejected the request/
+      /may lack records.*the bucket rejected the request/
     )
 
     stage.cluster.bucket.trouble.clear()
@@ -139,24 +122,99 @@ test.each([1, 3])(
   }
 )
 
-test.each([
-  [
-    true,
-    [/transaction that starts at offset 0 may be incomplete: its records from offset 1 onward/, /other partitions/]
-  ],
-  [false, [/other partitions/]]
-])(
-  'a restore warns about a transaction that is only partly in the bucket (committed: %s)',
-  async (committed, remarks) => {
-    const stage = await startTiered()
-    await stage.createTopic('t', tiered)
-    const producer = await newProducer(stage, 'payments')
-    await send(stage, producer)
-    await send(stage, producer, 1)
-    await endTransaction(stage, producer, committed)
-    await stage.until(() => stage.log('t').tierEndOffset === 1)
-    const next = await startElsewhere(stage)
-    const { topics } = await settled(next, next.node().tier!.recovery.restore(restoreAll))
-    expect(topics[0]!.remarks).toEqual(remarks.map((remark) => expect.stringMatching(remark)))
+describe('a replica that has some of the records', () => {
+  const late = named('late', 4)
+
+  async function withTwoReplicas(): Promise<Stage> {
+    const stage = await startTiered({ 'broker.session.timeout.ms': 3000, 'min.insync.replicas': 1 }, 3)
+    await stage.createTopic('t', tiered, 2)
+    await write(stage, old)
+    return stage
   }
-)
+
+  const uploadedUpTo = (stage: Stage, offset: number) =>
+    stage.until(() => stage.log('t', leaderOf(stage)).tierEndOffset === offset)
+
+  /** Starts the old leader, and makes it lead again. */
+  async function switchBack(stage: Stage, first: number): Promise<void> {
+    const second = leaderOf(stage)
+    stage.cluster.node(first).boot()
+    await stage.until(() => partitionOf(stage, 't', second).isr.length === 2)
+    stage.cluster.node(second).kill()
+    await stage.until(() => leaderOf(stage) === first)
+  }
+
+  test.each([false, true])(
+    'waits for the bucket and continues after it (restarts while waiting: %s)',
+    async (restarts) => {
+      const stage = await withTwoReplicas()
+      const first = await electStaleReplica(stage, async () => {
+        await write(stage, [...late, 'lost'])
+        await uploadedUpTo(stage, 8)
+        stage.cluster.bucket.trouble.set('refused', 1)
+      })
+      const node = leaderOf(stage)
+      if (restarts) {
+        stage.cluster.node(node).kill()
+        stage.cluster.node(node).boot()
+      }
+      await stage.pass(15_000)
+      expect(await stage.produce('t', { node })).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER)
+      stage.cluster.bucket.trouble.clear()
+      await write(stage, ['new'])
+      expect(await keysIn(stage)).toEqual([...old, ...late, 'new'])
+      // A consumer that has read the lost record learns where the log diverges (KIP-320).
+      expect(stage.log('t', node).endOffsetForEpoch(stage.log('t', node).epochForOffset(Offset(7)))?.endOffset).toBe(8)
+      await switchBack(stage, first)
+      expect(await keysIn(stage)).toEqual([...old, ...late, 'new'])
+    }
+  )
+
+  test.each([
+    ['commit', ['cut']],
+    ['abort', []]
+  ] as const)('a transaction keeps its outcome on all replicas if its marker is lost (%s)', async (end, cut) => {
+    const stage = await withTwoReplicas()
+    const teller = await Teller.start(stage, 'bank')
+    const first = await electStaleReplica(stage, async () => {
+      await teller.transact('cut', [{ topic: 't' }, { topic: 't' }], end)
+      await uploadedUpTo(stage, 5)
+    })
+    await teller.transact('next', [{ topic: 't' }])
+    expect(await committedKeys(stage)).toEqual([...old, ...cut, 'next'])
+    await switchBack(stage, first)
+    expect(await committedKeys(stage)).toEqual([...old, ...cut, 'next'])
+  })
+
+  test.each([false, true])(
+    'continues after the bucket if it has lost its newest files (bucket down: %s)',
+    async (isDown) => {
+      const stage = await startTiered()
+      await stage.createTopic('t', tiered)
+      await write(stage, [...old, 'lost'])
+      await uploadedUpTo(stage, 4)
+      await stopAll(stage)
+      const { disk } = stage.cluster.node(1)
+      disk.intercept(undefined)
+      for (const name of await stage.files('t'))
+        if (Number.parseInt(name, 10) >= 2) await disk.remove(`/data/t-0/${name}`)
+      if (isDown) stage.cluster.bucket.trouble.set('refused', 1)
+      await startAll(stage)
+      await stage.pass(10_000)
+      stage.cluster.bucket.trouble.clear()
+      await write(stage, ['new'])
+      expect(await keysIn(stage)).toEqual([...old, 'new'])
+    }
+  )
+
+  test.each([1, 2])('%i intact replicas do not need the bucket after a restart', async (replicas) => {
+    const stage = await startTiered({ 'min.insync.replicas': 1 }, 3)
+    await stage.createTopic('t', tiered, replicas)
+    await write(stage, old)
+    stage.cluster.bucket.trouble.set('away', 1)
+    await stopAll(stage)
+    await startAll(stage)
+    await write(stage, ['new'])
+    expect(await keysIn(stage)).toEqual([...old, 'new'])
+  })
+})

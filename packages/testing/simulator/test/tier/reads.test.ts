@@ -104,7 +104,7 @@ describe('a fetch', () => {
     // Restart the node. Otherwise, it would serve the newly written data from memory.
     stage.cluster.node(1).kill()
     stage.cluster.node(1).boot()
-    await stage.until(() => stage.cluster.isSettled())
+    await stage.until(() => stage.cluster.isSettled() && stage.node().tier!.reports().length > 0)
     const log = stage.log('t')
     const read = log.read.bind(log)
     let wasOvertaken = false

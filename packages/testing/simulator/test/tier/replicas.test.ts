@@ -83,7 +83,7 @@ test.each(['new', 'wiped'])(
   }
 )
 
-test("after an unclean election, both the consumers and the old leader follow the new leader's history", async () => {
+test('after an automatic unclean election, the new leader and the old one both serve what the bucket has', async () => {
   const stage = await startTiered({ 'min.insync.replicas': 1, 'broker.session.timeout.ms': 3_000 }, 3)
   await stage.createTopic('t', { ...shortLocally, 'unclean.leader.election.enable': 'true' }, 2)
   await stage.pass(100)
@@ -97,20 +97,26 @@ test("after an unclean election, both the consumers and the old leader follow th
   await write('shared', old!.id)
   next!.kill()
   await stage.until(() => state().isr.length === 1)
-  for (let count = 0; count < 3; count++) await write('lost', old!.id)
+  for (let count = 0; count < 3; count++) await write('uploaded', old!.id)
   old!.kill()
   next!.boot()
   await stage.until(() => state().leader === next!.id && next!.running?.readiness.ready === true)
-  await stage.pass(100)
+  await stage.pass(1000)
   await write('new', next!.id)
   old!.boot()
   await stage.until(() => stage.cluster.isSettled())
 
   for (const { id: node } of [next!, old!]) {
     if (node === old!.id) await moveTo(stage, node)
-    const responses = await consume(stage, 2, { node })
-    expect(responses.flatMap(recordsIn).map(({ key }) => String(key))).toEqual(['shared', 'new'])
-    expect(responses.at(-1)).toMatchObject({ logStartOffset: 0, highWatermark: 2 })
+    const responses = await consume(stage, 5, { node })
+    expect(responses.flatMap(recordsIn).map(({ key }) => String(key))).toEqual([
+      'shared',
+      'uploaded',
+      'uploaded',
+      'uploaded',
+      'new'
+    ])
+    expect(responses.at(-1)).toMatchObject({ logStartOffset: 0, highWatermark: 5 })
   }
 })
 

@@ -119,7 +119,7 @@ describe('deleting objects', () => {
     await configure(tiered)
     await stage.produce('t', { bytes })
     await stage.pass(10_000)
-    expect(keysOf(stage, topicId)).toHaveLength(3)
+    expect(keysOf(stage, `${topicId}/0/`)).toHaveLength(1)
     expect(await read(stage, 4)).toEqual(['4 old', '5 old'])
   })
 })

@@ -122,7 +122,9 @@ export async function untilDone<Reply extends { readonly errorCode: number }>(
 }
 
 export async function coordinatorOf(stage: Stage, key: string, keyType: 0 | 1): Promise<number> {
-  const find = async () => (await stage.ask(FindCoordinatorApi, { keyType, coordinatorKeys: [key] }))?.coordinators[0]
+  const node = stage.cluster.nodes.find(({ up }) => up)!.id
+  const find = async () =>
+    (await stage.ask(FindCoordinatorApi, { keyType, coordinatorKeys: [key] }, { node }))?.coordinators[0]
   return (await untilDone(stage, find)).nodeId
 }
 

@@ -21,7 +21,7 @@ import { whatNeedsLinks } from '../links/link-rules.ts'
 import type { Outcome } from '../outcome.ts'
 import { SITES_LEVEL, whatNeedsSites } from '../sites/site-configs.ts'
 import type { ControllerState } from '../state.ts'
-import { TIER_LEVEL, whatNeedsTier } from '../tier/tier-configs.ts'
+import { LEFT_OUT_LEVEL, TIER_LEVEL, whatNeedsLeftOut, whatNeedsTier } from '../tier/tier-configs.ts'
 import { whatNeedsShareLimits } from './share-limits.ts'
 
 /** Kafka's FeatureUpdate.UpgradeType codes. */
@@ -118,6 +118,8 @@ function changeOf(state: ControllerState, update: FeatureUpdateKey): readonly Me
   if (ofJobs !== undefined) return ofJobs
   const needed = feature === gregorVersion && level < TIER_LEVEL ? whatNeedsTier(state) : undefined
   if (needed !== undefined) return needed
+  const leftOut = feature === gregorVersion && level < LEFT_OUT_LEVEL ? whatNeedsLeftOut(state) : undefined
+  if (leftOut !== undefined) return leftOut
   const linked = feature === gregorVersion && level < LINK_LEVEL ? whatNeedsLinks(state) : undefined
   if (linked !== undefined) return linked
   const ofSites = feature === gregorVersion && level < SITES_LEVEL ? whatNeedsSites(state) : undefined

@@ -27,7 +27,7 @@ import { PRODUCER_ID_RANGE } from '../producer-ids.ts'
 import { raiseForSites } from '../sites/site-configs.ts'
 import type { ControllerState, OperationContext } from '../state.ts'
 import { defaultSources, rulesOfConfigs } from '../topic-rules.ts'
-import { type Consequences, TIER_LEVEL, tierOfTopic, unawarePartition } from './tier-configs.ts'
+import { type Consequences, LEFT_OUT_LEVEL, TIER_LEVEL, tierOfTopic, unawarePartition } from './tier-configs.ts'
 
 const invalid = (message: string): Consequences => reject(ErrorCode.INVALID_REQUEST, message)
 
@@ -122,6 +122,8 @@ function restore(
   // placement that does not meet the topic's requirements.
   const sites = raiseForSites(state, configs.value.values)
   if (!sites.ok) return sites
+  const raised = origin.history?.leftOut === undefined ? [] : raiseFeature(state, gregorVersion, LEFT_OUT_LEVEL)
+  if ('code' in raised) return err(raised)
   const rules = rulesOfConfigs(configs.value.values, defaultSources(image, state.config))
   const assignment = assignReplicas(state, context, {
     partitionCount: origin.partitions.length,
@@ -133,6 +135,7 @@ function restore(
   return ok([
     ...tier.value,
     ...sites.value,
+    ...raised,
     ...(mustSkipProducerIds(image, nextProducerId) ? [{ type: 'producerIds' as const, nextProducerId }] : []),
     leftoverRecord(topicId, undefined),
     originRecord(topicId, origin),

@@ -15,7 +15,8 @@ import {
   leftoverOf,
   leftoverRecord,
   leftovers,
-  type MetadataRecord
+  type MetadataRecord,
+  originOf
 } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { raiseFeature } from '../feature-levels.ts'
@@ -31,6 +32,9 @@ export type Consequences = Result<readonly MetadataRecord[], Refusal>
  * uploaded, and would not know about the uploaded segments.
  */
 export const TIER_LEVEL = 3
+
+/** The `gregor.version` level for transactions that a restore has left out. An older broker would serve them. */
+export const LEFT_OUT_LEVEL = 7
 
 const invalid = (message: string): Consequences => reject(ErrorCode.INVALID_CONFIG, message)
 
@@ -122,6 +126,13 @@ export function whatNeedsTier(state: ControllerState): string | undefined {
   }
   if (leftovers(state.image).size === 0) return undefined
   return 'The bucket contains objects of deleted topics. The target version would never remove these objects. Set gregor.tier.undelete.ms=0, and wait 15 minutes.'
+}
+
+/** Returns the reason why `gregor.version` cannot be lowered below `LEFT_OUT_LEVEL`, if there is one. */
+export function whatNeedsLeftOut(state: ControllerState): string | undefined {
+  const { image } = state
+  const name = tieredNames(state).find((one) => originOf(image, image.topicByName(one)!.id)?.history?.leftOut)
+  return name && `Topic ${name} was restored without its incomplete transactions, which the target version would serve.`
 }
 
 const problemsWith = (sources: BrokerConfigSources): ((overrides: Configs) => { problem: string | undefined }) =>
