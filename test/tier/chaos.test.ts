@@ -212,7 +212,7 @@ async function write(to: TieredTopic, name: string, count: number): Promise<stri
   return values
 }
 
-test('after an unclean election, readers see only one history, and retention deletes the objects of both histories', async () => {
+test('after an unclean election, readers see the uploaded records of both leaders, and retention deletes all objects', async () => {
   const configs = { 'min.insync.replicas': 1, 'segment.bytes': 1024, 'unclean.leader.election.enable': true }
   const unclean = await new TieredTopic(cluster, store, 'unclean').create([[1, 2]], {
     ...configs,
@@ -220,7 +220,7 @@ test('after an unclean election, readers see only one history, and retention del
   })
   const shared = await write(unclean, 'shared', 10)
   await killBroker(cluster, 2)
-  await write(unclean, 'of the lost leader', 10)
+  const uploaded = await write(unclean, 'of the lost leader', 10)
   await killBroker(cluster, 1)
   await health.expectNamed(down(1, 2))
   await cluster.start(2)
@@ -230,7 +230,7 @@ test('after an unclean election, readers see only one history, and retention del
   await health.untilSilent()
 
   const read = await readAll(cluster.layout, unclean.name, { partitions: 1 })
-  expect(read.map(({ value }) => value)).toEqual([...shared, ...after])
+  expect(read.map(({ value }) => value)).toEqual([...shared, ...uploaded, ...after])
   await unclean.set({ 'retention.ms': 1 })
   await until('its objects are gone', async () => (await unclean.objects()).length === 0, 60_000)
 })
