@@ -26,7 +26,7 @@ const fewSeeds = {
 const esModuleTests = [
   'packages/apps/cli/test/commands/export/**/*',
   'packages/apps/server/test/io/compaction-thread',
-  'packages/broker/kafka-api/test/{every-version,access/matrix,authentication/{oauth-bearer,provider-keys}}',
+  'packages/broker/kafka-api/test/{every-version,memory/every-api,access/matrix,authentication/{oauth-bearer,provider-keys}}',
   'packages/clients/client/test/io/client-file',
   'packages/services/connect/test/connectors/file-sink/**/*',
   'packages/services/console-api/test/records/**/*',

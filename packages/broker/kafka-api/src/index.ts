@@ -7,6 +7,7 @@ export type {
 } from './network/client-listener.ts'
 export { LogLimiter } from './network/log-limiter.ts'
 export { createKafkaListener } from './io/kafka-listener.ts'
+export { writeInPieces } from './io/write-in-pieces.ts'
 export { createBrokerMemory, planMemory, type BrokerMemory, type MemoryPlan } from './memory/broker-memory.ts'
 export { prepareWithin, type PrepareBatchInWorker } from './memory/prepare-within.ts'
 export { ConnectionMemory } from './memory/connection-memory.ts'

@@ -135,13 +135,13 @@ export const brokerMetrics = defineMetrics({
   memoryUsed: {
     name: 'gregor_memory_share_used_bytes',
     type: 'gauge',
-    help: 'Bytes in use in each memory pool within gregor.memory.max.bytes. The "requests" pool holds requests, and the "answers" pool holds responses.',
+    help: 'Bytes in use in each memory pool within gregor.memory.max.bytes. The pools are "requests", "lists", "batches", "small", "answers" and "connections".',
     labels: ['share']
   },
   memoryMax: {
     name: 'gregor_memory_share_max_bytes',
     type: 'gauge',
-    help: 'The size of each memory pool within gregor.memory.max.bytes. The "requests" pool holds requests, and the "answers" pool holds responses.',
+    help: 'The size of each memory pool within gregor.memory.max.bytes. The pools are "requests", "lists", "batches", "small", "answers" and "connections".',
     labels: ['share']
   },
   memoryWaiting: {

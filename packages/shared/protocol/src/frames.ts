@@ -49,9 +49,10 @@ type ResponseEncoder<Input> = Pick<Api<unknown, never, unknown, Input>, 'key' | 
 /** Encodes a response frame, including its size, as chunks for a vectored write. Large records are not copied. */
 export function encodeResponse<Input>(
   api: ResponseEncoder<Input>,
-  frame: { readonly correlationId: number; readonly version: number; readonly message: Input }
+  frame: { readonly correlationId: number; readonly version: number; readonly message: Input },
+  bytesMax = Infinity
 ): Buffer[] {
-  const writer = new Writer()
+  const writer = new Writer(undefined, bytesMax)
   writer.int32(0)
   const { correlationId, version, message } = frame
   encodeResponseHeader(writer, { correlationId }, responseHeaderVersion(api, version))

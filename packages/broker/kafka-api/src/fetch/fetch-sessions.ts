@@ -61,16 +61,21 @@ const EVICTION_IDLE_MS = 120_000
 /** The maximum number of partitions per session. No session is created for a client that fetches more partitions. */
 const SESSION_PARTITIONS_MAX = 100_000
 
+/** No topic has a longer name. A session would keep a copy of the name for each partition. */
+const TOPIC_LENGTH_MAX = 249
+
 const NO_SESSION = 0
 
-/** Holds up to `slots` incremental fetch sessions (KIP-227). The least recently used session is evicted first. */
+/** Holds up to `slots` incremental fetch sessions (KIP-227), with up to `partitionsMax` partitions in total. The least recently used session is evicted first. */
 export class FetchSessionCache {
   private readonly slots: number
+  private readonly partitionsMax: number
   /** Ordered from least to most recently used. */
   private readonly sessions = new Map<number, FetchSession>()
   private evicted = 0
 
-  constructor(slots: number) {
+  constructor(slots: number, partitionsMax = Infinity) {
+    this.partitionsMax = partitionsMax
     this.slots = slots
   }
 
@@ -122,12 +127,17 @@ export class FetchSessionCache {
   }
 
   private continueSession(session: FetchSession, request: SessionRequest, now: Now): Result<FetchContext, number> {
+    const sizeBefore = session.size
     session.update(request.partitions)
     session.forget(request.forgotten)
     this.touch(session, now.nowMs)
     // Close the session if it is empty or has too many partitions. The client then continues without a session.
-    if (session.size === 0 || session.size > SESSION_PARTITIONS_MAX) this.sessions.delete(session.id)
-    if (session.size > SESSION_PARTITIONS_MAX) return err(ErrorCode.FETCH_SESSION_ID_NOT_FOUND)
+    const isTooLarge =
+      session.size > SESSION_PARTITIONS_MAX ||
+      hasOverlongName(request) ||
+      (session.size > sizeBefore && this.partitionCount > this.partitionsMax)
+    if (session.size === 0 || isTooLarge) this.sessions.delete(session.id)
+    if (isTooLarge) return err(ErrorCode.FETCH_SESSION_ID_NOT_FOUND)
     session.epoch = nextEpoch(session.epoch)
     return ok(this.incrementalContext(session))
   }
@@ -150,8 +160,8 @@ export class FetchSessionCache {
   /** Creates a session if a slot is free or can be freed. */
   private create(request: SessionRequest, { nowMs, newId }: Now): FetchSession | undefined {
     const { partitions, usesTopicIds, principal } = request
-    if (partitions.length === 0 || partitions.length > SESSION_PARTITIONS_MAX || !this.evictToFit(nowMs))
-      return undefined
+    if (partitions.length === 0 || partitions.length > SESSION_PARTITIONS_MAX) return undefined
+    if (hasOverlongName(request) || !this.evictToFit(partitions.length, nowMs)) return undefined
     let id = newId()
     while (this.sessions.has(id)) id = newId()
     const session = new FetchSession({ id, usesTopicIds, principal, nowMs })
@@ -160,12 +170,13 @@ export class FetchSessionCache {
     return session
   }
 
-  private evictToFit(nowMs: number): boolean {
-    if (this.sessions.size < this.slots) return true
-    const [oldest] = this.sessions.values()
-    if (oldest === undefined || nowMs - oldest.lastUsedMs < EVICTION_IDLE_MS) return false
-    this.sessions.delete(oldest.id)
-    this.evicted++
+  private evictToFit(partitions: number, nowMs: number): boolean {
+    while (this.sessions.size >= this.slots || this.partitionCount + partitions > this.partitionsMax) {
+      const [oldest] = this.sessions.values()
+      if (oldest === undefined || nowMs - oldest.lastUsedMs < EVICTION_IDLE_MS) return false
+      this.sessions.delete(oldest.id)
+      this.evicted++
+    }
     return true
   }
 
@@ -185,6 +196,9 @@ interface CachedPartition {
 
 const keyOf = ({ topic, partition }: { readonly topic: string; readonly partition: number }): string =>
   `${topic}-${partition}`
+
+const hasOverlongName = ({ partitions }: SessionRequest): boolean =>
+  partitions.some(({ topic }) => topic.length > TOPIC_LENGTH_MAX)
 
 /** The epoch wraps around to 1, because 0 is reserved for the first request (KIP-227). */
 function nextEpoch(epoch: number): number {

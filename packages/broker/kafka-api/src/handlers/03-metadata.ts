@@ -1,4 +1,4 @@
-import { ZERO_TOPIC_ID, TopicId, type BrokerId } from '@gregor/base'
+import { ZERO_TOPIC_ID, TopicId, type BrokerId, yieldToEventLoop } from '@gregor/base'
 import {
   internalTopics,
   isInternalTopic,
@@ -32,13 +32,18 @@ type Ports = PortsOf<
   | 'startingBrokers'
   | 'topicCreator'
   | 'settings'
+  | 'scheduler'
 >
+
+/** Responses with more partitions are built one at a time. Otherwise all that waited for leaders would pile up. */
+const LARGE_PARTITIONS = 1000
 
 /**
  * Metadata: v0-13
  *
  * Behavior:
- * - Returns the topics requested by name or id. Null means all topics, as does an empty list in v0.
+ * - Returns the topics requested by name or id. Null means all topics, as does an empty list in v0. A topic that is
+ *   requested several times is returned once.
  * - A topic that does not exist is created if both the client and auto.create.topics.enable allow it. The response
  *   waits a few seconds for its leaders. The only internal topic that is created this way is __consumer_offsets.
  * - Lists the live brokers with their endpoints for the client's listener (KIP-103). Fenced brokers stay listed for ten
@@ -61,12 +66,7 @@ type Ports = PortsOf<
  * - v13: top-level error, for rebootstrap (KIP-1102); never set
  */
 export const metadataHandler = serve(MetadataApi, (ports: Ports) => ({
-  handle: async (request, context) => {
-    const missing = missingNames(ports, request, context)
-    const failures = missing.length === 0 ? noFailures : await ports.topicCreator.create(missing, context)
-    await settleLeaders(ports, request, context)
-    return respond(ports, request, { context, failures })
-  },
+  handle: metadataResponder(ports),
   failed: (failure, request, context) => {
     const { apiVersion: version, connection } = context
     const { errorCode } = failure
@@ -80,6 +80,28 @@ export const metadataHandler = serve(MetadataApi, (ports: Ports) => ({
   },
   errorCodes: (response) => response.topics.map(({ errorCode }) => errorCode)
 }))
+
+function metadataResponder(ports: Ports) {
+  let turn = Promise.resolve()
+  return async (sent: MetadataRequest, context: RequestContext): Promise<MetadataResponseInput> => {
+    const request = withDistinctTopics(sent)
+    const missing = missingNames(ports, request, context)
+    const failures = missing.length === 0 ? noFailures : await ports.topicCreator.create(missing, context)
+    await settleLeaders(ports, request, context)
+    const topics = knownTopics(request, { context, image: ports.metadata.image })
+    if (topics.reduce((sum, { partitions }) => sum + partitions.length, 0) > LARGE_PARTITIONS)
+      await (turn = turn.then(() => yieldToEventLoop(ports)))
+    return respond(ports, request, { context, failures })
+  }
+}
+
+function withDistinctTopics(request: MetadataRequest): MetadataRequest {
+  if (request.topics === null || request.topics.length < 2) return request
+  const byKey = new Map(
+    request.topics.map((topic) => [topic.topicId === ZERO_TOPIC_ID ? topic.name : `id ${topic.topicId}`, topic])
+  )
+  return { ...request, topics: [...byKey.values()] }
+}
 
 const noFailures: ReadonlyMap<string, number> = new Map()
 
@@ -104,7 +126,8 @@ export function missingNames(
  * alive. A request for all topics skips the second wait if every broker is reachable.
  */
 async function settleLeaders(ports: Ports, request: MetadataRequest, context: RequestContext): Promise<void> {
-  const requested = (): PartitionImage[] => requestedPartitions(request, { context, image: ports.metadata.image })
+  const requested = (): PartitionImage[] =>
+    knownTopics(request, { context, image: ports.metadata.image }).flatMap(({ partitions }) => partitions)
   await ports.startingBrokers.awaitLeaders(requested)
   if (asksForAll(request, context.apiVersion) && !ports.unreachableBrokers.any) return
   await ports.unreachableBrokers.awaitDecision(new Set(requested().map(({ leader }) => leader)))
@@ -112,14 +135,15 @@ async function settleLeaders(ports: Ports, request: MetadataRequest, context: Re
   await ports.startingBrokers.awaitLeaders(requested)
 }
 
-function requestedPartitions(
+function knownTopics(
   request: MetadataRequest,
   { context, image }: { readonly context: RequestContext; readonly image: MetadataImage }
-): PartitionImage[] {
-  const topics = asksForAll(request, context.apiVersion)
+): TopicImage[] {
+  return asksForAll(request, context.apiVersion)
     ? [...image.topics.values()]
-    : request.topics!.map(({ name, topicId }) => image.topics.get(TopicId(topicId)) ?? image.topicByName(name ?? ''))
-  return topics.flatMap((topic) => topic?.partitions ?? [])
+    : request.topics!.flatMap(
+        ({ name, topicId }) => image.topics.get(TopicId(topicId)) ?? image.topicByName(name ?? '') ?? []
+      )
 }
 
 export const asksForAll = ({ topics }: MetadataRequest, version: number): boolean =>

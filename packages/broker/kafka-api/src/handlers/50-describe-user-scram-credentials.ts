@@ -1,3 +1,4 @@
+import { groupBy } from '@gregor/base'
 import { type MetadataImage, scramCredential, scramMechanismsOf, scramUsers } from '@gregor/metadata'
 import { ErrorCode, scramMechanisms } from '@gregor/protocol'
 import {
@@ -21,8 +22,9 @@ export const describeUserScramCredentialsHandler = serve(
       const { image } = metadata
       const named = (users ?? []).map(({ name }) => name)
       const names = named.length === 0 ? scramUsers(image) : named
-      const results = [...new Set(names)].map((name) =>
-        names.indexOf(name) === names.lastIndexOf(name) ? describe(image, name) : namedTwice(name)
+      const results = Array.from(
+        groupBy(names, (name) => name),
+        ([name, mentions]) => (mentions.length === 1 ? describe(image, name) : namedTwice(name))
       )
       return { errorCode: ErrorCode.NONE, errorMessage: null, results }
     },

@@ -15,6 +15,8 @@ import type { ClientConnection } from '../requests/request-context.ts'
 import { RequestPipeline } from '../requests/request-pipeline.ts'
 import { sendSlicesFromFiles } from './send-slices.ts'
 import { readArrived } from './socket-descriptor.ts'
+import { setReading } from './socket-reads.ts'
+import { writeInPieces } from './write-in-pieces.ts'
 
 // Saved when the module loads, so that a test's fake timers do not stall brokers in the same process.
 const nextTick = process.nextTick.bind(process)
@@ -29,8 +31,11 @@ const UNSENT_BYTES_MAX = 128 * 1024 * 1024
 /** A connection is not read while its requests use this part of the request memory, so that others do not wait. */
 const REQUEST_MEMORY_PART_MAX = 1 / 4
 
-/** Node reads at most this much at a time. After a chunk of this size, more bytes have probably arrived. */
-const FULL_CHUNK_BYTES = 64 * 1024
+/** A connection that cannot proceed is still read up to this size, so that the broker notices if the client leaves. */
+const READ_AHEAD_BYTES = 1024
+
+/** The memory of an unsent response apart from its bytes. */
+const RESPONSE_OVERHEAD_BYTES = 2 * 1024
 
 export interface ClientSocketOptions {
   readonly socket: Socket
@@ -41,6 +46,8 @@ export interface ClientSocketOptions {
   readonly scheduler: Scheduler
   readonly frameBytesMax: number
   readonly requestsMax: number
+  /** The most that the socket reads at a time. After a chunk of this size, more bytes have probably arrived. */
+  readonly readBytes: () => number
   readonly memory: BrokerMemory
   readonly clock: Clock
   readonly log: LogLimiter
@@ -65,6 +72,7 @@ export class ClientSocket {
   /** When the socket last started or finished sending a response. Used to detect clients that have stopped reading. */
   private unsentSinceMs: number
   private firstFrame = true
+  private reading = true
   private pumping = false
   private draining = false
   private gathering = false
@@ -106,12 +114,13 @@ export class ClientSocket {
 
   /**
    * Returns how long this connection has been holding memory that other connections are waiting for. A connection holds
-   * memory while a request is incomplete or a response is unread. Returns 0 if no connection is waiting.
+   * memory while a request is incomplete or waits for an event, or while a response is unread. Returns 0 if no connection is waiting.
    */
   blockingOthersMs(nowMs: number): number {
     if (!this.memory.isBlockingOthers) return 0
     const arriving = this.admission.admittedForMs(nowMs)
-    return Math.max(arriving, this.socket.writableLength > 0 ? nowMs - this.unsentSinceMs : 0)
+    const serving = this.pipeline.isServing && this.memory.areRequestsBlockingOthers ? nowMs - this.lastActiveMs : 0
+    return Math.max(arriving, serving, this.socket.writableLength > 0 ? nowMs - this.unsentSinceMs : 0)
   }
 
   /** Closes the connection because it has blocked other connections for too long (see `blockingOthersMs`). */
@@ -121,7 +130,9 @@ export class ClientSocket {
     const what =
       nowMs < this.pipeline.pausedUntilMs
         ? `was throttled for ${seconds} s by a quota`
-        : `did not ${missed} within ${seconds} s`
+        : this.pipeline.isServing
+          ? `had a large request in progress for ${seconds} s`
+          : `did not ${missed} within ${seconds} s`
     this.refuse(`${what}, while other connections waited for memory (gregor.memory.max.bytes)`)
     this.socket.destroy()
   }
@@ -135,7 +146,6 @@ export class ClientSocket {
   /** Stops reading requests, and closes the connection once in-flight requests have completed. */
   drain(): void {
     this.draining = true
-    this.socket.pause()
     this.pipeline.resume()
     this.endWhenDrained()
   }
@@ -160,6 +170,7 @@ export class ClientSocket {
     socket.setNoDelay(true)
     socket.setKeepAlive(true)
     if (this.connection.sendsSlices === true) sendSlicesFromFiles(socket, this.logFailedSlice)
+    if ('encrypted' in socket) writeInPieces(socket, this.options.memory.connections)
     socket.on('data', this.onData)
     socket.on('drain', this.pump)
     socket.allowHalfOpen = true
@@ -178,7 +189,7 @@ export class ClientSocket {
     this.options.instruments.received.inc(chunk.length)
     this.reader.push(chunk)
     this.pump()
-    if (chunk.length >= FULL_CHUNK_BYTES && !this.draining && this.mayTake()) this.readRestOfFrame()
+    if (chunk.length >= this.options.readBytes() && !this.draining && this.mayTake()) this.readRestOfFrame()
   }
 
   /** Node would allocate a buffer for each further chunk, and each chunk would then have to be copied (ADR 0023). */
@@ -215,13 +226,21 @@ export class ClientSocket {
     while (taken && this.mayTake()) taken = this.takeFrame()
     this.pumping = false
     if (this.closing) return
-    if (this.mayTake()) this.socket.resume()
-    else if (this.reader.bufferedBytes > 0) return void this.socket.pause()
+    const { bufferedBytes } = this.reader
+    const mayTake = this.mayTake()
+    this.read(mayTake || bufferedBytes < READ_AHEAD_BYTES)
+    if (!mayTake && bufferedBytes > 0) return
     if (this.hasClientClosed && !this.pipeline.isProducing) this.finish()
   }
 
+  private read(reads: boolean): void {
+    if (reads !== this.reading) setReading(this.socket, reads)
+    this.reading = reads
+  }
+
   private mayTake(): boolean {
-    return !this.closing && this.pipeline.takes && !this.socket.writableNeedDrain && !this.admission.waiting
+    const maySend = !this.socket.writableNeedDrain && !this.memory.mustSendFirst
+    return !this.closing && this.pipeline.takes && maySend && !this.admission.waiting
   }
 
   private takeFrame(): boolean {
@@ -274,14 +293,19 @@ export class ClientSocket {
       this.refuse(`left ${socket.writableLength} bytes of responses unread`)
       return
     }
-    this.gather()
-    if (socket.writableLength === 0) this.unsentSinceMs = this.options.clock.monotonicMs()
     let bytes = 0
     for (const chunk of response) bytes += chunk.length
-    this.memory.responseQueued(bytes)
+    if (!this.memory.mayQueue(bytes)) {
+      this.refuse(`needs a response of ${bytes} bytes, but unread responses fill the memory (gregor.memory.max.bytes)`)
+      return
+    }
+    this.gather()
+    if (socket.writableLength === 0) this.unsentSinceMs = this.options.clock.monotonicMs()
+    const cost = RESPONSE_OVERHEAD_BYTES + bytes
+    this.memory.responseQueued(cost)
     for (let index = 0; index < response.length; index++) {
       const chunk = response[index]!
-      if (index === response.length - 1) socket.write(chunk, (error) => this.sent(error, bytes, onSent))
+      if (index === response.length - 1) socket.write(chunk, (error) => this.sent(error, cost, onSent))
       else socket.write(chunk)
     }
     this.options.instruments.sent.inc(bytes)
@@ -304,7 +328,9 @@ export class ClientSocket {
     this.touch()
     this.unsentSinceMs = this.lastActiveMs
     this.memory.responseSent(bytes)
-    if (error === undefined || error === null) onSent?.()
+    if (error !== undefined && error !== null) return
+    onSent?.()
+    if (this.reader.bufferedBytes > 0 && !this.draining) this.pump()
   }
 
   private readonly touch = (): void => {
@@ -318,7 +344,7 @@ export class ClientSocket {
     if (why !== undefined) this.logRefusal(why)
     this.options.instruments.killed.inc()
     this.pipeline.abort()
-    this.socket.resume()
+    this.read(true)
     this.socket.destroySoon()
   }
 
@@ -341,6 +367,7 @@ export class ClientSocket {
   }
 
   private endWhenDrained(): void {
+    this.read(this.reader.bufferedBytes < this.options.readBytes())
     if (this.pipeline.idle || this.hasClientClosed) this.socket.destroySoon()
   }
 }

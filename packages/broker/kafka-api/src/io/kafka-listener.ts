@@ -3,6 +3,7 @@ import { addressText, plainAddress, shortageAdvice, type Timer, whereToListen } 
 import { anonymousPrincipal } from '@gregor/metadata'
 import { TlsAcceptor, type TlsOutcome } from '@gregor/tls'
 import { SaslSession } from '../authentication/sasl-session.ts'
+import { CONNECTION_BYTES } from '../memory/connection-budget.ts'
 import type { ClientListener, ClientListenerOptions } from '../network/client-listener.ts'
 import type { Delay } from '../network/connection-quota.ts'
 import { plaintextRejection } from '../network/foreign-protocol.ts'
@@ -17,6 +18,7 @@ import { RecentWaits } from '../quotas/recent-waits.ts'
 import type { ClientConnection } from '../requests/request-context.ts'
 import { ClientSocket } from './client-socket.ts'
 import { readUrl } from './read-url.ts'
+import { readBytesFor, withLimitedReads } from './socket-reads.ts'
 
 const IDLE_CHECK_MS = 5000
 
@@ -54,8 +56,10 @@ export class KafkaListener implements ClientListener {
     this.addressWaits = new RecentWaits(windows)
     registerListenerGauges(options.metrics, this.name, () => this.load())
     this.tls = options.tls && new TlsAcceptor(options.tls)
-    this.server = createServer((socket) => this.accept(socket))
-    if (options.background === true) this.server.unref().on('connection', (socket: Socket) => socket.unref())
+    this.server = createServer((socket) =>
+      this.accept(this.tls === undefined ? withLimitedReads(socket, this.readBytes) : socket)
+    )
+    if (options.background === true) this.server.unref()
   }
 
   get port(): number {
@@ -125,13 +129,34 @@ export class KafkaListener implements ClientListener {
     for (const socket of this.sockets) socket.destroy()
   }
 
+  private readonly readBytes = (): number => readBytesFor(this.sockets.size)
+
+  /** Counts the connection's memory until it closes. Returns false if there is not enough. */
+  private reserveMemory(socket: Socket, client: string): boolean {
+    const {
+      memory: { connections },
+      log
+    } = this.options
+    const bytes = CONNECTION_BYTES[this.tls === undefined ? 'plaintext' : 'tls']
+    if (connections.tryTake(bytes)) {
+      socket.once('close', () => connections.release(bytes))
+      return true
+    }
+    const message = 'Refused a connection: the memory for connections is used up. Raise gregor.memory.max.bytes'
+    log.warn('memory', { listener: this.name, client }, message)
+    this.instruments.refused.inc()
+    return false
+  }
+
   private accept(socket: Socket): void {
+    if (this.options.background === true) socket.unref()
     // The client has already disconnected.
     if (socket.remoteAddress === undefined) {
       socket.destroy()
       return
     }
     const remoteAddress = plainAddress(socket.remoteAddress)
+    if (!this.reserveMemory(socket, remoteAddress)) return void socket.destroy()
     const { quota, clock, log } = this.options
     const admission = quota.admit(remoteAddress, clock.monotonicMs())
     if ('refusedBy' in admission) {
@@ -230,6 +255,7 @@ export class KafkaListener implements ClientListener {
         admin,
         frameBytesMax: config['socket.request.max.bytes'],
         requestsMax: config['queued.max.requests'],
+        readBytes: this.readBytes,
         memory: this.options.memory,
         onClosed: (closed) => this.forget(closed)
       })

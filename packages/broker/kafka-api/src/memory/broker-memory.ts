@@ -1,3 +1,4 @@
+import { ConnectionBudget } from './connection-budget.ts'
 import { MemoryPool } from './memory-pool.ts'
 
 const MEBIBYTE = 1024 * 1024
@@ -16,6 +17,13 @@ export interface MemoryPlan {
   readonly requests: number
   /** Memory for responses to clients. It is reserved before the records are read and held until they have been sent. */
   readonly answers: number
+  /**
+   * Memory for the objects that the lists in requests turn into. It also limits the lists of a single request. It comes
+   * on top of the other budgets, because most requests have short lists.
+   */
+  readonly lists: number
+  /** Memory for open connections. Many connections take memory away from requests and responses. */
+  readonly connections: number
   /** Memory for appended records that have not been written to their files yet. */
   readonly unwritten: number
   /**
@@ -51,6 +59,8 @@ export function planMemory(bytesMax: number): MemoryPlan {
     buffers,
     requests: part(3),
     answers: part(3),
+    lists: Math.floor(bytesMax / 8),
+    connections: part(10),
     unwritten: part(4),
     recentRecords: part(2),
     indexes: part(1),
@@ -61,17 +71,34 @@ export function planMemory(bytesMax: number): MemoryPlan {
   }
 }
 
+/**
+ * A request takes memory from `requests`, then from `lists` or `batches`, and then from `answers`. It never waits for a
+ * pool that it already uses or that comes earlier, so requests cannot deadlock.
+ */
 export interface BrokerMemory {
   readonly requests: MemoryPool
+  readonly lists: MemoryPool
+  /** Like `lists`, but for Produce requests. Waiting producers and waiting consumers thus cannot block each other. */
+  readonly batches: MemoryPool
+  /** Small requests other than Produce use this pool first, so that they do not queue behind large ones. */
+  readonly small: MemoryPool
   readonly answers: MemoryPool
+  readonly connections: ConnectionBudget
 }
 
-export function createBrokerMemory({ requests, answers }: Pick<MemoryPlan, 'requests' | 'answers'>): BrokerMemory {
+export function createBrokerMemory(
+  plan: Pick<MemoryPlan, 'requests' | 'answers'> & Partial<Pick<MemoryPlan, 'lists' | 'connections'>>
+): BrokerMemory {
+  const { lists = Infinity, connections = Infinity } = plan
+  const bytesResume = Math.floor(plan.requests * (1 - REQUESTS_FREE_TO_RESUME))
+  const requests = new MemoryPool({ bytesMax: plan.requests, bytesResume })
+  const answers = new MemoryPool({ bytesMax: plan.answers })
   return {
-    requests: new MemoryPool({
-      bytesMax: requests,
-      bytesResume: Math.floor(requests * (1 - REQUESTS_FREE_TO_RESUME))
-    }),
-    answers: new MemoryPool({ bytesMax: answers })
+    requests,
+    lists: new MemoryPool({ bytesMax: lists }),
+    batches: new MemoryPool({ bytesMax: lists / 4 }),
+    small: new MemoryPool({ bytesMax: lists / 4 }),
+    answers,
+    connections: new ConnectionBudget(connections, [requests, answers])
   }
 }

@@ -1,4 +1,5 @@
 import type { BrokerMemory } from './broker-memory.ts'
+import type { MemoryPool } from './memory-pool.ts'
 
 /** The free memory needed to read the records for a response. One batch must fit, even if it exceeds the fetch size. */
 export const READ_BYTES_MIN = 1024 * 1024
@@ -13,12 +14,28 @@ export const SMALL_RESPONSE_BYTES = 256 * 1024
 /** A response gets at most this fraction of the free memory, so that some is left for other responses. */
 export const RESPONSE_SHARE_OF_FREE = 1 / 16
 
+/** Lists up to this cost may use the pool for small requests. That is enough for about 500 partitions. */
+export const SMALL_LISTS_BYTES = 256 * 1024
+
+/** A response up to this size is sent even if the pool is exhausted. The operating system nearly always accepts it. */
+export const UNRESERVED_RESPONSE_BYTES = 64 * 1024
+
+/** A large response without a reservation is sent only while the pool is less overdrawn than this. */
+const OVERDRAFT = 5 / 4
+
+/** The pools from which a connection's requests take memory. */
+export type RequestPool = 'requests' | 'lists' | 'batches' | 'small'
+const REQUEST_POOLS: readonly RequestPool[] = ['requests', 'lists', 'batches', 'small']
+
 const nothing = (): void => {}
 
 /** Tracks the broker memory that one connection holds. `close` releases all of it, and later calls have no effect. */
 export class ConnectionMemory {
   readonly #memory: BrokerMemory
-  #requestBytes = 0
+  readonly #held: Record<RequestPool, number> = { requests: 0, lists: 0, batches: 0, small: 0 }
+  /** The number of requests in progress that continue even if the connection closes. */
+  #appending = 0
+  #isWaitingForLists = false
   /** The bytes reserved for the response that is being filled with records. Only one response is filled at a time. */
   #readingBytes = 0
   /** The number of response bytes that the socket has not sent yet. */
@@ -36,28 +53,79 @@ export class ConnectionMemory {
 
   /** Whether another connection is waiting for memory that this connection holds. */
   get isBlockingOthers(): boolean {
-    const { requests, answers } = this.#memory
-    return (this.#requestBytes > 0 && requests.waiting > 0) || (this.#unsentBytes > 0 && answers.waiting > 0)
+    return this.areRequestsBlockingOthers || (this.#unsentBytes > 0 && this.#memory.answers.waiting > 0)
   }
 
-  tryRequest(bytes: number): boolean {
-    if (this.#closed || !this.#memory.requests.tryTake(bytes)) return false
-    this.#requestBytes += bytes
+  get areRequestsBlockingOthers(): boolean {
+    return (
+      !this.#isWaitingForLists && REQUEST_POOLS.some((pool) => this.#held[pool] > 0 && this.#memory[pool].waiting > 0)
+    )
+  }
+
+  /** While this is true, no later request may start, because it would overtake the one that waits. */
+  get isWaitingForLists(): boolean {
+    return this.#isWaitingForLists
+  }
+
+  /** Whether the client has to read its responses before it may cause more. */
+  get mustSendFirst(): boolean {
+    return this.#unsentBytes > 0 && this.#memory.answers.freeBytes === 0
+  }
+
+  /** The most that the lists of one request may cost. */
+  get listsBytesMax(): number {
+    return this.#memory.lists.bytesMax
+  }
+
+  /** The largest description. It takes twice its size while it is being encoded. */
+  get responseBytesMax(): number {
+    return Math.floor(this.#memory.answers.bytesMax / 2)
+  }
+
+  tryRequest(bytes: number, pool: RequestPool = 'requests'): boolean {
+    if (this.#closed || !this.#memory[pool].tryTake(bytes)) return false
+    this.#held[pool] += bytes
     return true
   }
 
   /** Calls `granted` when there is memory for the request. Returns a function that cancels the wait. */
-  waitForRequest(bytes: number, granted: () => void): () => void {
-    return this.#waitFor(this.#memory.requests, bytes, () => {
-      this.#requestBytes += bytes
+  waitForRequest(bytes: number, granted: () => void, pool: RequestPool = 'requests'): () => void {
+    return this.#waitFor(this.#memory[pool], bytes, () => {
+      this.#held[pool] += bytes
       granted()
     })
   }
 
-  releaseRequest(bytes: number): void {
+  waitForLists(bytes: number, granted: () => void, pool: RequestPool): () => void {
+    this.#isWaitingForLists = true
+    const resume = (): void => {
+      this.#isWaitingForLists = false
+      granted()
+    }
+    return this.waitForRequest(bytes, resume, pool)
+  }
+
+  releaseRequest(bytes: number, pool: RequestPool = 'requests'): void {
     if (this.#closed) return
-    this.#requestBytes -= bytes
-    this.#memory.requests.release(bytes)
+    this.#held[pool] -= bytes
+    this.#memory[pool].release(bytes)
+  }
+
+  /** Requests that use the pool for small requests never overlap, so all of it is released when one completes. */
+  releaseSmall(): void {
+    if (this.#held.small > 0) this.releaseRequest(this.#held.small, 'small')
+  }
+
+  /**
+   * Until the matching `endAppend`, closing the connection does not release the memory of its requests. Otherwise a
+   * producer that reconnects during a stall could have any number of requests in memory.
+   */
+  beginAppend(): void {
+    this.#appending++
+  }
+
+  endAppend(): void {
+    if (--this.#appending === 0 && this.#closed) this.#releaseRequests()
   }
 
   /**
@@ -109,6 +177,12 @@ export class ConnectionMemory {
     this.#adjustResponseBytes(change)
   }
 
+  /** Whether a response may be queued. This limits the responses whose size was not known in time to wait for memory. */
+  mayQueue(bytes: number): boolean {
+    const { usedBytes, bytesMax } = this.#memory.answers
+    return bytes - this.#readingBytes <= UNRESERVED_RESPONSE_BYTES || usedBytes <= bytesMax * OVERDRAFT
+  }
+
   /** Called when a response is handed to the socket. The caller must call `responseSent` later. */
   responseQueued(bytes: number): void {
     if (this.#closed) return
@@ -129,8 +203,16 @@ export class ConnectionMemory {
     this.#closed = true
     for (const cancel of this.#cancelWaits) cancel()
     this.#cancelWaits.clear()
-    this.#memory.requests.release(this.#requestBytes)
+    if (this.#appending === 0) this.#releaseRequests()
     this.#memory.answers.release(this.#readingBytes + this.#unsentBytes)
+  }
+
+  #releaseRequests(): void {
+    for (const pool of REQUEST_POOLS) {
+      const bytes = this.#held[pool]
+      this.#held[pool] = 0
+      this.#memory[pool].release(bytes)
+    }
   }
 
   #adjustResponseBytes(bytes: number): void {
@@ -138,7 +220,7 @@ export class ConnectionMemory {
     else this.#memory.answers.release(-bytes)
   }
 
-  #waitFor(share: BrokerMemory[keyof BrokerMemory], bytes: number, granted: () => void): () => void {
+  #waitFor(share: MemoryPool, bytes: number, granted: () => void): () => void {
     if (this.#closed) return nothing
     const leave = share.waitFor(bytes, () => {
       this.#cancelWaits.delete(cancel)

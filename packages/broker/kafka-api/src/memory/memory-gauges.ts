@@ -3,7 +3,11 @@ import { brokerMetrics } from '../metrics.ts'
 import type { BrokerMemory } from './broker-memory.ts'
 
 export function registerMemoryGauges(metrics: Metrics, memory: BrokerMemory): void {
-  for (const share of ['requests', 'answers'] as const) {
+  metrics.onScrape(() => {
+    metrics.gauge(brokerMetrics.memoryUsed, { share: 'connections' }).set(memory.connections.usedBytes)
+    metrics.gauge(brokerMetrics.memoryMax, { share: 'connections' }).set(memory.connections.bytesMax)
+  })
+  for (const share of ['requests', 'lists', 'batches', 'small', 'answers'] as const) {
     const used = metrics.gauge(brokerMetrics.memoryUsed, { share })
     const max = metrics.gauge(brokerMetrics.memoryMax, { share })
     const waiting = metrics.gauge(brokerMetrics.memoryWaiting, { share })

@@ -15,6 +15,7 @@ export class MemoryPool {
   readonly #bytesResume: number
   readonly #waiters = new Set<Waiter>()
   #used = 0
+  #lent = 0
   #waits = 0
   #granting = false
 
@@ -28,7 +29,7 @@ export class MemoryPool {
   }
 
   get freeBytes(): number {
-    return Math.max(0, this.bytesMax - this.#used)
+    return Math.max(0, this.bytesMax - this.#lent - this.#used)
   }
 
   get waiting(): number {
@@ -68,8 +69,14 @@ export class MemoryPool {
     if (bytes > 0) this.#grant()
   }
 
+  /** Makes the pool smaller by `bytes` in total, because that memory is in use elsewhere. */
+  lend(bytes: number): void {
+    this.#lent = bytes
+    this.#grant()
+  }
+
   #fits(bytes: number, limit: number): boolean {
-    return this.#used + bytes <= limit || this.#used === 0
+    return this.#lent + this.#used + bytes <= limit || this.#used === 0
   }
 
   /** If a `granted` callback releases bytes synchronously, the outer call's loop grants them to the next waiters. */

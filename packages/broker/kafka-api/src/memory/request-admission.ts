@@ -3,13 +3,19 @@ import { ApiKey } from '@gregor/protocol'
 import type { FrameReader } from '../network/frame-reader.ts'
 import type { ConnectionMemory } from './connection-memory.ts'
 
-/** A non-Produce request of up to this size bypasses the pool if its connection is otherwise idle. */
+/** The memory of a request in progress apart from its bytes. It includes the garbage that its objects leave behind. */
+export const REQUEST_OVERHEAD_BYTES = 8 * 1024
+
+/** On an idle connection, a non-Produce request of up to this size may use the pool for small requests. */
 const SMALL_BYTES_MAX = 64 * 1024
+
+/** If such a request is no larger than this, it is covered by the memory that is counted for its connection. */
+const TINY_BYTES_MAX = 2 * 1024
 
 /**
  * Decides whether a connection's next request may be read. The decision is made as soon as the request's size is known.
  * A request is admitted when there is enough memory for the entire request. Small requests such as Heartbeat and
- * Metadata are always admitted, one at a time. This keeps clients alive while large requests with records wait for
+ * Metadata do not queue behind others. This keeps clients alive while large requests with records wait for
  * memory.
  */
 export class RequestAdmission {
@@ -47,18 +53,20 @@ export class RequestAdmission {
     const bytes = reader.nextBytes
     // The header is incomplete or invalid. The frame reader deals with either case.
     if (bytes === undefined) return true
-    if (idle && bytes <= SMALL_BYTES_MAX && reader.nextApiKey !== ApiKey.Produce) {
+    const isSmall = idle && bytes <= SMALL_BYTES_MAX && reader.nextApiKey !== ApiKey.Produce
+    if (isSmall && (bytes <= TINY_BYTES_MAX || this.#memory.tryRequest(bytes, 'small'))) {
       this.#stopWaiting?.()
       this.#admit(0)
       return true
     }
     if (this.waiting) return false
-    if (this.#memory.tryRequest(bytes)) {
-      this.#admit(bytes)
+    const cost = bytes + REQUEST_OVERHEAD_BYTES
+    if (this.#memory.tryRequest(cost)) {
+      this.#admit(cost)
       return true
     }
-    this.#stopWaiting = this.#memory.waitForRequest(bytes, () => {
-      this.#admit(bytes)
+    this.#stopWaiting = this.#memory.waitForRequest(cost, () => {
+      this.#admit(cost)
       this.#onAdmitted()
     })
     return false

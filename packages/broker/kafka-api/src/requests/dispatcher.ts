@@ -2,19 +2,26 @@ import { type Clock, type Lease, TimeSlicedQueue, type Scheduler } from '@gregor
 import {
   ApiKey,
   apiKeyInfo,
-  decodeRequestBody,
   decodeRequestHeader,
   encodeResponse,
   ErrorCode,
   errorInfo,
+  MessageTooCostly,
   ProtocolError,
+  Reader,
   type DecodedRequestHeader
 } from '@gregor/protocol'
 import { ApiVersionsApi } from '@gregor/protocol/messages/api-versions'
 import type { LogLimiter } from '../network/log-limiter.ts'
-import type { ConnectionMemory } from '../memory/connection-memory.ts'
+import {
+  type ConnectionMemory,
+  type RequestPool,
+  SMALL_LISTS_BYTES,
+  UNRESERVED_RESPONSE_BYTES
+} from '../memory/connection-memory.ts'
 import type { ClientQuotas } from '../quotas/client-quotas.ts'
 import type { ApiRegistry, ServedApi } from './api-registry.ts'
+import { isDescribing, repetitionIn } from './describing-apis.ts'
 import type { Failure } from './handler.ts'
 import { CloseConnection, type ClientConnection, type RequestContext } from './request-context.ts'
 import type { ClientRedirects } from './client-redirects.ts'
@@ -101,7 +108,7 @@ export class Dispatcher implements RequestServer {
     const served = this.registry.get(header.apiKey)
     if (served?.handler.failed === undefined || !serves(served, header.apiVersion)) return undefined
     const call = new Call(this.lifecycle, served, header, frame, origin)
-    return this.send(call, served.handler.failed(failure, decode(call), contextOf(call)))
+    return this.send(call, served.handler.failed(failure, decode(call, SMALL_LISTS_BYTES), contextOf(call)))
   }
 
   /** ApiVersions gets a response even if its version is unsupported, so the client can pick another (KIP-511). */
@@ -125,12 +132,24 @@ export class Dispatcher implements RequestServer {
   private begin(call: Call): ResponseFrame | Promise<ResponseFrame> {
     if (RECORD_KEYS.has(call.header.apiKey) || this.turns.tryTakeSlot()) return this.run(call)
     return new Promise((resolve, reject) => {
-      this.turns.add(() => {
-        try {
-          resolve(this.run(call))
-        } catch (error) {
-          reject(error)
-        }
+      this.turns.add(() => settleWith(() => this.run(call), resolve, reject))
+    })
+  }
+
+  /**
+   * Starts the request again once `wait` reports that there is memory for it. Only its frame is kept until then. If the
+   * connection closes first, there is no response.
+   */
+  private retry(call: Call, wait: (granted: () => void) => () => void): Promise<ResponseFrame> {
+    return new Promise((resolve, reject) => {
+      if (call.origin.memory!.isClosed) return resolve(undefined)
+      const forget = call.origin.onGone(() => {
+        cancel()
+        resolve(undefined)
+      })
+      const cancel = wait(() => {
+        forget()
+        settleWith(() => this.begin(call), resolve, reject)
       })
     })
   }
@@ -139,16 +158,26 @@ export class Dispatcher implements RequestServer {
     const { times } = call
     this.redirects?.check(call.header, call.origin.connection)
     times.startedMs = this.clock.monotonicMs()
-    const request = decode(call)
+    const request = decode(call, call.origin.memory?.listsBytesMax ?? Infinity)
+    if (!call.reserveLists()) return this.retry(call, (granted) => call.waitForLists(granted))
+    return this.handle(call, request)
+  }
+
+  private handle(call: Call, request: unknown): ResponseFrame | Promise<ResponseFrame> {
+    const { times, served } = call
     const context = contextOf(call)
     const fail = (error: unknown): ResponseFrame => this.fail(call, error, { request, context })
     try {
-      const response = call.served.handler.handle(request, context)
+      const repetition = repetitionIn(served.api.key, request)
+      const response =
+        repetition === undefined
+          ? served.handler.handle(request, context)
+          : this.reject(call, repetition, { request, context })
       times.handledMs = this.clock.monotonicMs()
-      if (!(response instanceof Promise)) return this.send(call, response)
+      if (!(response instanceof Promise)) return this.sendWithin(call, response)
       return response.then((later: unknown) => {
         try {
-          return this.send(call, later)
+          return this.sendWithin(call, later)
         } catch (error) {
           return fail(error)
         }
@@ -158,8 +187,17 @@ export class Dispatcher implements RequestServer {
     }
   }
 
-  private fail(call: Call, error: unknown, failed: { request: unknown; context: RequestContext }): ResponseFrame {
+  /** Many responses have no field for an error message, so the reason is logged too. */
+  private reject({ served, header }: Call, failure: Failure, { request, context }: Decoded): unknown {
+    const { name } = served.api
+    const fields = { api: name, clientId: header.clientId ?? '', client: context.connection.remoteAddress }
+    this.log.warn(`rejected ${name}`, fields, `Rejected a ${name} request: ${failure.errorMessage}`)
+    return served.handler.failed!(failure, request, context)
+  }
+
+  private fail(call: Call, error: unknown, failed: Decoded): ResponseFrame {
     const { served, times } = call
+    if (error instanceof MessageTooCostly) return this.send(call, this.reject(call, responseTooLarge, failed))
     call.hasThrown = true
     this.report(call, error)
     times.handledMs = Math.max(times.handledMs, times.startedMs)
@@ -173,9 +211,27 @@ export class Dispatcher implements RequestServer {
     throw new CloseConnection(`sent ${served.api.name}, which failed: ${messageOf(error)}`)
   }
 
+  /** The size of a description is known only once it is encoded. If it does not fit, it is built again later. */
+  private sendWithin(call: Call, response: unknown): ResponseFrame | Promise<ResponseFrame> {
+    const { memory } = call.origin
+    if (memory === undefined || RECORD_KEYS.has(call.header.apiKey) || !isDescribing(call.served.api.name))
+      return this.send(call, response)
+    if (memory.isClosed) return undefined
+    call.times.respondedMs = this.clock.monotonicMs()
+    const frame = encode(call, response, memory.responseBytesMax)
+    const bytes = frame.reduce((sum, { length }) => sum + length, 0)
+    if (bytes <= UNRESERVED_RESPONSE_BYTES || call.hasWaitedToRespond || memory.tryBatch(bytes))
+      return this.finish(call, response, frame)
+    call.hasWaitedToRespond = true
+    return this.retry(call, memory.waitForBatch.bind(memory, bytes))
+  }
+
   private send(call: Call, response: unknown): ResponseFrame {
     call.times.respondedMs = this.clock.monotonicMs()
-    const frame = response === undefined ? undefined : encode(call, response)
+    return this.finish(call, response, response === undefined ? undefined : encode(call, response))
+  }
+
+  private finish(call: Call, response: unknown, frame: ResponseFrame): ResponseFrame {
     this.metrics.answered(call.served, call.header.apiVersion, response)
     return this.quotas?.isSet === true ? this.throttle(this.quotas, { call, response, frame }) : frame
   }
@@ -195,7 +251,7 @@ export class Dispatcher implements RequestServer {
       connection: origin.connection,
       clientId: header.clientId ?? '',
       apiKey: header.apiKey,
-      bytes: call.frame.length,
+      bytes: call.bytes,
       workMs: times.handledMs - times.startedMs + this.clock.monotonicMs() - times.respondedMs,
       isAnswered: response !== undefined,
       waitMs: throttleTimeMs
@@ -223,11 +279,30 @@ class UnencodableResponse extends Error {
   override readonly name = 'UnencodableResponse'
 }
 
-function encode({ served: { api }, header }: Call, message: unknown): ResponseFrame {
+interface Decoded {
+  readonly request: unknown
+  readonly context: RequestContext
+}
+
+const responseTooLarge: Failure = {
+  errorCode: ErrorCode.INVALID_REQUEST,
+  errorMessage: 'The response is too large for gregor.memory.max.bytes. Ask for less in one request'
+}
+
+function settleWith<Value>(task: () => Value, resolve: (value: Value) => void, reject: (error: unknown) => void): void {
+  try {
+    resolve(task())
+  } catch (error) {
+    reject(error)
+  }
+}
+
+function encode({ served: { api }, header }: Call, message: unknown, bytesMax?: number): Buffer[] {
   const { correlationId, apiVersion: version } = header
   try {
-    return encodeResponse(api, { correlationId, version, message })
+    return encodeResponse(api, { correlationId, version, message }, bytesMax)
   } catch (error) {
+    if (error instanceof MessageTooCostly) throw error
     throw new UnencodableResponse(messageOf(error), { cause: error })
   }
 }
@@ -240,6 +315,11 @@ const RECORD_KEYS: ReadonlySet<number> = new Set([
   ApiKey.ShareAcknowledge
 ])
 
+/** Lists up to this cost are covered by the memory that is counted for the request or its connection. */
+const SHORT_LISTS_BYTES = 4 * 1024
+
+const NO_BYTES = Buffer.alloc(0)
+
 interface Lifecycle {
   readonly clock: Clock
   readonly metrics: RequestMetrics
@@ -251,11 +331,17 @@ class Call implements PreparedRequest {
   readonly pipelined: boolean
   readonly served: ServedApi
   readonly header: DecodedRequestHeader
-  readonly frame: Buffer
+  frame: Buffer
+  readonly bytes: number
   readonly origin: RequestOrigin
   readonly times: RequestTimes
   readonly leases: Lease[] = []
   hasThrown = false
+  hasWaitedToRespond = false
+  /** The memory that the decoded request needs. */
+  cost = 0
+  /** The pool in which `cost` is reserved. */
+  #pool: RequestPool | undefined
   readonly #lifecycle: Lifecycle
 
   constructor(
@@ -269,6 +355,7 @@ class Call implements PreparedRequest {
     this.served = served
     this.header = header
     this.frame = frame
+    this.bytes = frame.length
     this.origin = origin
     this.times = new RequestTimes(lifecycle.clock.monotonicMs())
     this.#lifecycle = lifecycle
@@ -278,14 +365,32 @@ class Call implements PreparedRequest {
     return this.#lifecycle.begin(this)
   }
 
+  /** Returns false if the request has to wait for memory. */
+  reserveLists(): boolean {
+    const { cost, pipelined } = this
+    const { memory } = this.origin
+    if (cost <= SHORT_LISTS_BYTES || memory === undefined || this.#pool !== undefined) return true
+    const pool = pipelined ? 'batches' : 'lists'
+    if (memory.tryRequest(cost, pool)) this.#pool = pool
+    return this.#pool !== undefined || (!pipelined && cost <= SMALL_LISTS_BYTES && memory.tryRequest(cost, 'small'))
+  }
+
+  waitForLists(granted: () => void): () => void {
+    this.#pool = this.pipelined ? 'batches' : 'lists'
+    return this.origin.memory!.waitForLists(this.cost, granted, this.#pool)
+  }
+
   leaving(): void {
     this.times.leftMs = this.#lifecycle.clock.monotonicMs()
+    // This object is kept until the client reads the response, but the frame no longer counts against the budget.
+    this.frame = NO_BYTES
+    if (this.#pool !== undefined) this.origin.memory!.releaseRequest(this.cost, this.#pool)
   }
 
   sent(): void {
     const { clock, metrics } = this.#lifecycle
     for (const lease of this.leases) lease.release()
-    metrics.sent(this.served, this.times, { bytes: this.frame.length, sentMs: clock.monotonicMs() })
+    metrics.sent(this.served, this.times, { bytes: this.bytes, sentMs: clock.monotonicMs() })
   }
 }
 
@@ -293,10 +398,24 @@ function serves({ api }: ServedApi, version: number): boolean {
   return version >= api.versions.min && version <= api.versions.max
 }
 
-function decode({ served: { api }, frame, header }: Call): unknown {
+/** Also sets the cost of the call. */
+function decode(call: Call, costMax: number): unknown {
+  const {
+    served: { api },
+    frame,
+    header
+  } = call
+  const reader = new Reader(frame, { start: header.bodyOffset, costMax })
   try {
-    return decodeRequestBody(api, frame, header)
+    const request = api.decodeRequest(reader, header.apiVersion)
+    call.cost = reader.cost
+    return request
   } catch (error) {
+    if (error instanceof MessageTooCostly) {
+      throw new CloseConnection(
+        `sent a ${api.name} request whose lists need more than ${costMax} bytes of memory (gregor.memory.max.bytes). It must send fewer items at a time`
+      )
+    }
     throw new CloseConnection(`sent a malformed ${api.name} request, version ${header.apiVersion}: ${messageOf(error)}`)
   }
 }

@@ -4,6 +4,8 @@ import type { SharePartitionManager } from '@gregor/share'
 import type { AuditLog } from '../audit/audit-log.ts'
 import { liveSettings } from '../configs/live-settings.ts'
 import { registerFetchSessionGauges } from '../fetch/fetch-session-gauges.ts'
+import { ELEMENT_COST } from '@gregor/protocol'
+import { planMemory } from '../memory/broker-memory.ts'
 import { FetchSessionCache } from '../fetch/fetch-sessions.ts'
 import { StreamsTopics } from '../groups/streams-topics.ts'
 import { RecentlyFenced } from '../metadata/recently-fenced.ts'
@@ -48,7 +50,10 @@ export function createHandlerPorts(options: HandlerPortOptions) {
   const { values } = config
   const timeoutMsMax = values['request.timeout.ms']
   const software = new ClientSoftwareNames()
-  const sessions = new FetchSessionCache(values['max.incremental.fetch.session.cache.slots'])
+  const sessions = new FetchSessionCache(
+    values['max.incremental.fetch.session.cache.slots'],
+    planMemory(values['gregor.memory.max.bytes']).lists / ELEMENT_COST
+  )
   registerFetchSessionGauges(ports.metrics, sessions)
   // The group coordinator writes the markers for its own partitions, so that they stay in order with its other records.
   const offsetsMarkers: OffsetsMarkers = {

@@ -82,7 +82,7 @@ export class RequestPipeline {
   }
 
   get takes(): boolean {
-    const space = this.slots.length < this.requestsMax && this.bytes < this.bytesMax
+    const space = this.slots.length < this.requestsMax && this.bytes < this.bytesMax && !this.memory.isWaitingForLists
     return !this.closed && this.held === undefined && this.pipelined && space && this.pauseTimer === undefined
   }
 
@@ -98,6 +98,11 @@ export class RequestPipeline {
   /** Whether pipelined requests are in progress. Unlike other requests, they continue after `abort`. */
   get isProducing(): boolean {
     return this.pipelined && this.slots.length > 0
+  }
+
+  /** Whether a request is in progress that ends with its connection, such as a fetch that waits for records. */
+  get isServing(): boolean {
+    return !this.pipelined && this.slots.length > 0
   }
 
   /** The current load: the number of queued requests, the number of queued responses, and the total request size. */
@@ -140,22 +145,29 @@ export class RequestPipeline {
     this.slots.push(slot)
     this.bytes += bytes
     this.pipelined = request.pipelined
+    if (request.pipelined) this.memory.beginAppend()
     try {
       const response = request.run()
-      if (response instanceof Promise) response.then((later) => this.settle(slot, later), this.fail)
+      if (response instanceof Promise)
+        response.then(
+          (later) => this.settle(slot, later),
+          (error: unknown) => this.fail(slot, error)
+        )
       else this.settle(slot, response)
     } catch (error) {
-      this.fail(error)
+      this.fail(slot, error)
     }
   }
 
   private settle(slot: Slot, response: ResponseFrame): void {
+    if (slot.request.pipelined) this.memory.endAppend()
     slot.done = true
     slot.response = response
     if (this.slots[0] === slot) this.flush()
   }
 
-  private readonly fail = (error: unknown): void => {
+  private fail({ request, done }: Slot, error: unknown): void {
+    if (request.pipelined && !done) this.memory.endAppend()
     if (this.closed) return
     if (!(error instanceof CloseConnection)) return this.effects.close(`sent a request that failed: ${String(error)}`)
     if (error.response !== undefined) this.effects.send(error.response)
@@ -172,6 +184,7 @@ export class RequestPipeline {
       request.leaving?.()
       if (response === undefined) request.sent?.()
       else this.effects.send(response, () => request.sent?.())
+      if (!request.pipelined) this.memory.releaseSmall()
       if (reservedBytes > 0) this.memory.releaseRequest(reservedBytes)
     }
     this.proceed()

@@ -33,8 +33,8 @@ class Client {
   nowMs = 0
   private nextId = 100
 
-  constructor(slots = 10) {
-    this.cache = new FetchSessionCache(slots)
+  constructor(slots = 10, partitionsMax?: number) {
+    this.cache = new FetchSessionCache(slots, partitionsMax)
   }
 
   get now() {
@@ -219,4 +219,15 @@ describe('the session cache', () => {
   test('max.incremental.fetch.session.cache.slots: 0 disables sessions', () => {
     expect(new Client(0).fetch({ partitions: [requested(0)] })).toEqual({ id: 0, included: [0] })
   })
+})
+
+test('all sessions together hold a limited number of partitions, and no impossible names', () => {
+  const client = new Client(10, 3)
+  const partitions = [requested(0), requested(1)]
+  expect(client.fetch({ partitions: [{ ...requested(0), topic: 'x'.repeat(250) }] })).toEqual({ id: 0, included: [0] })
+  expect(client.fetch({ partitions })).toEqual({ id: 100, included: [0, 1] })
+  expect(client.fetch({ partitions })).toEqual({ id: 0, included: [0, 1] })
+  const growing = { sessionId: 100, sessionEpoch: 1, partitions: [requested(2), requested(3)] }
+  expect(client.fetch(growing)).toEqual({ error: ErrorCode.FETCH_SESSION_ID_NOT_FOUND })
+  expect(client.cache.partitionCount).toBe(0)
 })

@@ -129,7 +129,6 @@ describe('a topic that does not exist', () => {
     const harness = new Harness({ config })
     const { topics } = await harness.call(MetadataApi, 13, { ...named('new', 'new'), allowAutoTopicCreation: true })
     expect(topics.map(({ name, errorCode, partitions }) => [name, errorCode, partitions.length])).toEqual([
-      ['new', 0, 3],
       ['new', 0, 3]
     ])
     expect(harness.controller.forwarded).toHaveLength(1)

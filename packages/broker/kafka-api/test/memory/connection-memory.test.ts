@@ -109,3 +109,26 @@ test('a connection is reported as blocking if it holds memory that other connect
   other.waitForRequest(30, () => {})
   expect([one.isBlockingOthers, other.isBlockingOthers]).toEqual([true, false])
 })
+
+test('when unread responses fill the memory, their connections stop, and large new responses are refused', () => {
+  const { one, other } = connections({ answers: 4 * mebibyte })
+  one.responseQueued(4 * mebibyte)
+  expect([one.mustSendFirst, other.mustSendFirst, other.mayQueue(mebibyte)]).toEqual([true, false, true])
+  one.responseQueued(2 * mebibyte)
+  expect([other.mayQueue(1000), other.mayQueue(mebibyte)]).toEqual([true, false])
+})
+
+test('many connections take memory from requests and responses, and give it back', () => {
+  const { requests, answers, connections: budget } = createBrokerMemory(planMemory(512 * mebibyte))
+  const freeWith = (mebibytes: number): number[] => {
+    budget.tryTake(mebibytes * mebibyte)
+    const free = [requests.freeBytes / mebibyte, answers.freeBytes / mebibyte]
+    budget.release(mebibytes * mebibyte)
+    return free
+  }
+  expect([60, 300, 20].map(freeWith)).toEqual([
+    [76, 76],
+    [32, 32],
+    [96, 96]
+  ])
+})

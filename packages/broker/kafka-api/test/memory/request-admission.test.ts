@@ -2,15 +2,17 @@ import { ApiKey } from '@gregor/protocol'
 import { describe, expect, test } from '@jest/globals'
 import { createBrokerMemory } from '../../src/memory/broker-memory.ts'
 import { ConnectionMemory } from '../../src/memory/connection-memory.ts'
-import { RequestAdmission } from '../../src/memory/request-admission.ts'
+import { REQUEST_OVERHEAD_BYTES, RequestAdmission } from '../../src/memory/request-admission.ts'
 import { ManualTime } from '../../../../../test/support/manual-time.ts'
 
-const produce = (bytes: number) => ({ nextBytes: bytes, nextApiKey: ApiKey.Produce })
+const kibibyte = 1024
+/** A request that costs this many KiB, including its overhead. */
+const produce = (size: number) => ({ nextBytes: size * kibibyte - REQUEST_OVERHEAD_BYTES, nextApiKey: ApiKey.Produce })
 const heartbeat = { nextBytes: 100, nextApiKey: ApiKey.Heartbeat }
 
-function twoConnections(requests = 1000) {
+function twoConnections(requests = 1000 * kibibyte) {
   const time = new ManualTime()
-  const shares = createBrokerMemory({ requests, answers: 1000 })
+  const shares = createBrokerMemory({ requests, answers: 1000, lists: 256 * kibibyte })
   const admitted: string[] = []
   const one = new RequestAdmission(new ConnectionMemory(shares), time, () => admitted.push('one'))
   const memory = new ConnectionMemory(shares)
@@ -26,14 +28,18 @@ describe('a request with records', () => {
     expect(one.waiting).toBe(true)
     memory.releaseRequest(other.taken())
     expect(admitted).toEqual(['one'])
-    expect([one.waiting, one.admits(produce(300), true), shares.requests.usedBytes]).toEqual([false, true, 300])
-    expect([one.taken(), one.taken()]).toEqual([300, 0])
+    expect([one.waiting, one.admits(produce(300), true), shares.requests.usedBytes]).toEqual([
+      false,
+      true,
+      300 * kibibyte
+    ])
+    expect([one.taken(), one.taken()]).toEqual([300 * kibibyte, 0])
   })
 
   test('reserves memory only once, even if it arrives in many chunks', () => {
     const { shares, one } = twoConnections()
     for (let round = 0; round < 3; round++) expect(one.admits(produce(400), true)).toBe(true)
-    expect(shares.requests.usedBytes).toBe(400)
+    expect(shares.requests.usedBytes).toBe(400 * kibibyte)
   })
 
   test('may be larger than the pool if the pool is otherwise unused', () => {
@@ -56,7 +62,16 @@ describe('a small request without records', () => {
     const { one, other, shares } = twoConnections()
     other.admits(produce(1000), true)
     expect(one.admits(heartbeat, true)).toBe(true)
-    expect([one.taken(), shares.requests.usedBytes]).toEqual([0, 1000])
+    expect([one.taken(), shares.requests.usedBytes]).toEqual([0, 1000 * kibibyte])
+  })
+
+  test('uses the pool for small requests unless it is tiny, and queues with the others once that pool is full', () => {
+    const { one, other, shares, time } = twoConnections()
+    const metadata = { nextBytes: 40 * kibibyte, nextApiKey: ApiKey.Metadata }
+    const third = new RequestAdmission(new ConnectionMemory(shares), time, () => {})
+    other.admits(produce(1000), true)
+    expect([one.admits(metadata, true), third.admits(metadata, true)]).toEqual([true, false])
+    expect([shares.small.usedBytes, shares.requests.waiting]).toEqual([40 * kibibyte, 1])
   })
 
   test('waits for earlier requests on its connection, and is admitted when they complete', () => {

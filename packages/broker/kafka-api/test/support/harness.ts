@@ -206,11 +206,14 @@ export class Harness {
 
   /** Makes every handler fail from now on. */
   breakHandlers(): void {
-    const handle = (): never => {
+    this.replaceHandlers(() => {
       throw new Error('broken')
-    }
-    const broken = Array.from(this.registry, (served) => ({ ...served, handler: { ...served.handler, handle } }))
-    this.dispatcher = this.dispatcherOf(new ApiRegistry(broken))
+    })
+  }
+
+  replaceHandlers(handle: () => unknown): void {
+    const replaced = Array.from(this.registry, (served) => ({ ...served, handler: { ...served.handler, handle } }))
+    this.dispatcher = this.dispatcherOf(new ApiRegistry(replaced))
   }
 
   get config() {

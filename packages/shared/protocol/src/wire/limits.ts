@@ -9,3 +9,14 @@ export const TAGGED_FIELDS_MAX = 10_000
 
 /** The maximum total number of array elements in a message. A per-array limit alone would not bound nested arrays. */
 export const MESSAGE_ELEMENTS_MAX = 1_000_000
+
+/** The estimated memory for one array element: its decoded form, the objects that serve it, and its response. */
+export const ELEMENT_COST = 512
+
+/** The estimated memory for each byte of a string, which is decoded, used in keys and often quoted in the response. */
+export const STRING_BYTE_COST = 8
+
+/** Thrown before a message takes more memory than its reader or writer allows. */
+export class MessageTooCostly extends Error {
+  override readonly name = 'MessageTooCostly'
+}

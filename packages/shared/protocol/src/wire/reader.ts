@@ -1,7 +1,14 @@
 import { uuidFromBytes } from '@gregor/base'
 import { readInt16BE, readInt32BE } from './big-endian.ts'
 import { TWO_TO_32, UPPER_HALF_LIMIT } from './int64.ts'
-import { ARRAY_ELEMENTS_MAX, MESSAGE_ELEMENTS_MAX, TAGGED_FIELDS_MAX } from './limits.ts'
+import {
+  ARRAY_ELEMENTS_MAX,
+  ELEMENT_COST,
+  MESSAGE_ELEMENTS_MAX,
+  MessageTooCostly,
+  STRING_BYTE_COST,
+  TAGGED_FIELDS_MAX
+} from './limits.ts'
 import { malformed } from './protocol-error.ts'
 
 export interface ReaderOptions {
@@ -10,6 +17,8 @@ export interface ReaderOptions {
   readonly end?: number
   /** Limits the total number of array elements. Use a small value for unauthenticated clients. */
   readonly elementsMax?: number
+  /** The reader throws MessageTooCostly as soon as `cost` exceeds this value. */
+  readonly costMax?: number
 }
 
 /**
@@ -20,6 +29,10 @@ export class Reader {
   readonly buffer: Buffer
   readonly end: number
   position: number
+  /** An estimate of the memory that it takes to serve the arrays and strings that have been read so far, in bytes. */
+  cost = 0
+  private readonly costMax: number
+  private longestString = 0
   private elementsLeft: number
   /** The most recent array from a field marked `repeats`, and the position of its bytes. */
   private repeatable: unknown
@@ -31,6 +44,7 @@ export class Reader {
     this.position = options.start ?? 0
     this.end = Math.min(options.end ?? buffer.length, buffer.length)
     this.elementsLeft = options.elementsMax ?? MESSAGE_ELEMENTS_MAX
+    this.costMax = options.costMax ?? Infinity
   }
 
   get remaining(): number {
@@ -238,6 +252,8 @@ export class Reader {
 
   private utf8(length: number): string {
     const start = this.take(length)
+    this.charge(length * STRING_BYTE_COST)
+    if (length > this.longestString) this.longestString = length
     return this.buffer.toString('utf8', start, start + length)
   }
 
@@ -251,6 +267,13 @@ export class Reader {
       throw malformed(`an array of ${count} elements does not fit in the remaining ${this.remaining} bytes`)
     }
     this.elementsLeft -= count
+    // A name that precedes an array, such as a topic or group, may be copied into a key or record for each element.
+    this.charge(count * (ELEMENT_COST + this.longestString))
     return count
+  }
+
+  private charge(bytes: number): void {
+    this.cost += bytes
+    if (this.cost > this.costMax) throw new MessageTooCostly()
   }
 }

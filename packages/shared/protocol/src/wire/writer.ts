@@ -1,5 +1,6 @@
 import { invariant } from '@gregor/base'
 import { INT64_MAX, INT64_MIN, TWO_TO_32 } from './int64.ts'
+import { MessageTooCostly } from './limits.ts'
 import { unencodable } from './protocol-error.ts'
 
 /** Records of at least this size are passed by reference. Copying smaller records is cheaper than adding a chunk. */
@@ -21,6 +22,7 @@ interface Reference {
  */
 export class Writer {
   private buffer: Buffer
+  private readonly bytesMax: number
   private position = 0
   private references: Reference[] = []
   private referencedBytes = 0
@@ -29,7 +31,9 @@ export class Writer {
   private repeatableStart = 0
   private repeatableEnd = 0
 
-  constructor(initialBytes = 512) {
+  /** The writer throws MessageTooCostly rather than grow beyond `bytesMax`. Referenced records do not count. */
+  constructor(initialBytes = 512, bytesMax = Infinity) {
+    this.bytesMax = bytesMax
     this.buffer = Buffer.allocUnsafe(initialBytes)
   }
 
@@ -67,7 +71,8 @@ export class Writer {
   }
 
   private grow(needed: number): void {
-    const larger = Buffer.allocUnsafe(Math.max(needed, this.buffer.length * 2))
+    if (needed > this.bytesMax) throw new MessageTooCostly()
+    const larger = Buffer.allocUnsafe(Math.min(this.bytesMax, Math.max(needed, this.buffer.length * 2)))
     this.buffer.copy(larger, 0, 0, this.position)
     this.buffer = larger
   }
