@@ -42,6 +42,18 @@ describe('writing', () => {
     ])
   })
 
+  test('checks JSON without building it, but rejects as many values where they have to be parsed', async () => {
+    await curl.createTopic('wide', 1, { 'max.message.bytes': String(4 << 20) })
+    const wide = `[${'{},'.repeat(1 << 20)}0]`
+    const responses = [
+      await write('wide', wide, 'application/json'),
+      await write('wide', wide, 'application/x-ndjson'),
+      await write('wide', wide.slice(0, -1), 'application/json'),
+      await write('wide?lines=records', `{"value":${wide}}`, 'application/x-ndjson')
+    ]
+    expect(responses.map(({ status }) => status)).toEqual([200, 200, 400, 413])
+  })
+
   test('stores JSON so that it can be read back as one line, with the original numbers and keys', async () => {
     await curl.createTopic('exact')
     await write('exact', '{\n  "b":9007199254740993,\r\n  "1":1.10,"b":0\n}', 'application/json')

@@ -3,6 +3,7 @@ import type { HttpResponse } from './response.ts'
 import type { Caller } from './caller.ts'
 import type { HttpNode } from './http-node.ts'
 import type { Headers, Method } from './message.ts'
+import type { RequestMemory } from './serving/body-memory.ts'
 
 export interface HttpRequest {
   readonly method: Method
@@ -20,8 +21,12 @@ export interface HttpRequest {
   readonly body: (bytesMax?: number) => Promise<Buffer>
   /** Returns undefined for an empty body. Fails with 400 if the JSON is invalid or more than 100 levels deep. */
   readonly json: (bytesMax?: number) => Promise<unknown>
+  /** Returns the body for a handler that parses it as JSON itself, once there is memory for the parsed value. */
+  readonly jsonText: (bytesMax?: number) => Promise<Buffer>
   /** Streams a body of any length, as an alternative to `body`. The response can be streamed at the same time. */
   readonly chunks: () => AsyncIterable<Buffer>
+  /** A handler that streams the body reserves here what it keeps. `body`, `json` and `jsonText` do so themselves. */
+  readonly memory: RequestMemory
   /** Aborts when the response is complete, the client disconnects, or the node shuts down. */
   readonly signal: AbortSignal
   readonly caller: Caller

@@ -5,7 +5,7 @@ export { BoundedWorker } from './io/bounded-worker.ts'
 export { SchemaProcess } from './io/schema-process.ts'
 export { serveTasks } from './io/serve-tasks.ts'
 export { compareDecimals, parseDecimal, scaledInteger } from './json/decimal-number.ts'
-export { parseJson, withoutComments } from './json/parse.ts'
+export { jsonProblem, parseJson, withoutComments } from './json/parse.ts'
 export { printJson } from './json/print.ts'
 export {
   integerOf,

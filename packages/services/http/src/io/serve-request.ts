@@ -1,5 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
+import type { Socket } from 'node:net'
 import { onAbort } from '@gregor/base'
+import { writeInPieces } from '@gregor/kafka-api'
 import { baseUrlOf, safetyHeaders } from '../access/browser-rules.ts'
 import type { Arrival } from '../access/listeners.ts'
 import { type HttpResponse, bytesOf } from '../response.ts'
@@ -17,6 +19,9 @@ export interface NodeExchange {
 /** If a client stops reading while it holds memory that other requests need, it is disconnected after this long. */
 const STALLED_MS = 5000
 
+/** The TLS connections that already write in pieces. */
+const prepared = new WeakSet<Socket>()
+
 /** Passes a request to the service and sends the response. Never rejects. */
 export async function serveRequest(service: HttpService, { request, response, arrival }: NodeExchange): Promise<void> {
   if (request.socket.destroyed) return
@@ -24,6 +29,10 @@ export async function serveRequest(service: HttpService, { request, response, ar
   const gone = (): void => end.abort()
   // Listen for the socket's close event, because a pipelined response does not get one while it is queued.
   const socket = request.socket.setMaxListeners(0).once('close', gone)
+  if ('encrypted' in socket && !prepared.has(socket)) {
+    prepared.add(socket)
+    writeInPieces(socket, service.node.memory.connections)
+  }
   const incoming: Incoming = {
     method: request.method!,
     url: request.url!,
@@ -36,8 +45,9 @@ export async function serveRequest(service: HttpService, { request, response, ar
     await service.serve(incoming, arrival, (answer) =>
       send(answer, { response, node: service.node, signal: end.signal })
     )
-    // Many clients read the response only after they have sent the whole request body.
-    request.resume()
+    // Many clients read the response only after they have sent the whole request body. The listener keeps the
+    // stream flowing once a handler that was still reading has let go of it.
+    request.on('data', () => {}).resume()
   } catch {
     // The service has logged the cause. Closing the connection is the only way to signal an incomplete response.
     socket.destroy()
@@ -67,7 +77,23 @@ async function send({ status, headers, body }: HttpResponse, target: Target): Pr
   }
   // Once a request is aborted, a client that has stopped reading must not keep the connection open.
   if (target.signal.aborted && response.writableLength > 0) response.setTimeout(STALLED_MS)
-  response.end()
+  if (typeof body === 'function' || body.length === 0) response.end()
+  else endAfterRequest(response)
+}
+
+/**
+ * Closing a connection with unread bytes resets it. A client that is still sending a rejected body would then see a
+ * broken pipe instead of the error. The response is complete either way, because it has a Content-Length.
+ */
+function endAfterRequest(response: ServerResponse): void {
+  const { req: request } = response
+  if (response.shouldKeepAlive || request.complete) return void response.end()
+  const end = (): void => {
+    clearTimeout(timer)
+    response.end()
+  }
+  const timer = setTimeout(end, STALLED_MS).unref()
+  request.once('end', end)
 }
 
 /**

@@ -2,6 +2,7 @@ import { asError, onAbort, type Scheduler, within } from '@gregor/base'
 import type { BrokerMemory } from '@gregor/kafka-api'
 import { HttpError } from '../http-error.ts'
 import type { Headers } from '../message.ts'
+import { BodyMemory, outOfMemory } from './body-memory.ts'
 
 export const BODY_BYTES_BY_DEFAULT = 1024 * 1024
 const ARRIVAL_MS = 10_000
@@ -12,48 +13,60 @@ const JSON_LEVELS_MAX = 100
  */
 const SHARE_OF_MEMORY = 1 / 4
 
+/** Even a broker with little memory can parse the largest body, unless it has very many values. */
+const PARSED_BYTES_MIN = 64 * 1024 * 1024
+
+type OpenMemory = ReturnType<BodyMemory['open']>
+
 export class Bodies {
+  readonly memory: BodyMemory
   readonly #pool: BrokerMemory['requests']
   readonly #scheduler: Scheduler
-  #heldBytes = 0
 
-  constructor({ memory, scheduler }: { readonly memory: BrokerMemory; readonly scheduler: Scheduler }) {
-    this.#pool = memory.requests
+  constructor({ memory: { requests }, scheduler }: { readonly memory: BrokerMemory; readonly scheduler: Scheduler }) {
+    this.#pool = requests
     this.#scheduler = scheduler
+    this.memory = new BodyMemory(scheduler, {
+      sharedBytes: requests.bytesMax * SHARE_OF_MEMORY,
+      stepBytesMax: Math.max(requests.bytesMax, PARSED_BYTES_MIN)
+    })
   }
 
   /** The body counts toward the memory budget until `done` is aborted. */
-  async read(chunks: AsyncIterable<Buffer>, bytesMax: number, done: AbortSignal): Promise<Buffer> {
-    const body = await within(this.#scheduler, ARRIVAL_MS, this.#collect(chunks, bytesMax, done))
+  async read(chunks: AsyncIterable<Buffer>, bytesMax: number, memory: OpenMemory, done: AbortSignal): Promise<Buffer> {
+    let hasWaited = false
+    const take = (bytes: number): Promise<void> => {
+      const taking = memory.take(bytes)
+      hasWaited ||= memory.isWaiting()
+      return taking
+    }
+    const body = await within(this.#scheduler, ARRIVAL_MS, this.#collect(chunks, bytesMax, take, done))
     if (body !== undefined) return body
+    if (hasWaited) throw outOfMemory()
     const message = `The body did not arrive within ${ARRIVAL_MS / 1000} s. Send it faster, or in smaller requests.`
     throw new HttpError(408, message, { headers: { connection: 'close' } })
   }
 
-  async #collect(chunks: AsyncIterable<Buffer>, bytesMax: number, done: AbortSignal): Promise<Buffer> {
+  async #collect(
+    chunks: AsyncIterable<Buffer>,
+    bytesMax: number,
+    take: OpenMemory['take'],
+    done: AbortSignal
+  ): Promise<Buffer> {
     const parts: Buffer[] = []
     let bytes = 0
-    onAbort(done, () => {
-      this.#heldBytes -= bytes
-      this.#pool.release(bytes)
-    })
+    onAbort(done, () => this.#pool.release(bytes))
     for await (const chunk of chunks) {
-      if (done.aborted) throw new HttpError(503, 'The request ended before its body was complete. Send it again.')
       if (bytes + chunk.length > bytesMax) {
         throw new HttpError(413, `The body has more than ${bytesMax} bytes. Send smaller requests.`)
       }
-      if (this.#heldBytes - bytes > this.#pool.bytesMax * SHARE_OF_MEMORY) {
-        throw new HttpError(
-          503,
-          'Other requests have exhausted the memory budget of this broker (gregor.memory.max.bytes). Try again.'
-        )
-      }
+      await take(chunk.length)
+      if (done.aborted) throw outOfMemory()
       bytes += chunk.length
-      this.#heldBytes += chunk.length
       this.#pool.take(chunk.length)
       parts.push(chunk)
     }
-    return Buffer.concat(parts, bytes)
+    return Buffer.concat(parts.splice(0), bytes)
   }
 }
 

@@ -5,6 +5,7 @@ import { contentTypeOf, type Headers, queryOf } from '../message.ts'
 import type { HttpRequest } from '../request.ts'
 import { type Bodies, BODY_BYTES_BY_DEFAULT, parseJsonBody } from './bodies.ts'
 import { unmarkedBody } from './byte-order-mark.ts'
+import { jsonCost } from './json-cost.ts'
 import type { Match } from './router.ts'
 
 export interface Incoming {
@@ -27,7 +28,14 @@ export function requestOf(incoming: Incoming, { route, params }: Match, context:
   setMaxListeners(0, signal)
   let session: OpenSession | undefined
   let read: Promise<Buffer> | undefined
-  const body = (bytesMax = BODY_BYTES_BY_DEFAULT): Promise<Buffer> => (read ??= bodies.read(chunks(), bytesMax, signal))
+  const memory = bodies.memory.open(signal)
+  const body = (bytesMax = BODY_BYTES_BY_DEFAULT): Promise<Buffer> =>
+    (read ??= bodies.read(chunks(), bytesMax, memory, signal))
+  const jsonText = async (bytesMax?: number): Promise<Buffer> => {
+    const text = await unmarkedBody(await body(bytesMax))
+    await memory.take(jsonCost(text))
+    return text
+  }
   return {
     method,
     url,
@@ -35,13 +43,15 @@ export function requestOf(incoming: Incoming, { route, params }: Match, context:
     headers,
     chunks,
     body,
+    jsonText,
+    memory,
     signal,
     caller,
     node,
     isForwarded,
     query: queryOf(url),
     contentType: contentTypeOf(headers),
-    json: async (bytesMax) => parseJsonBody(await unmarkedBody(await body(bytesMax))),
+    json: async (bytesMax) => parseJsonBody(await jsonText(bytesMax)),
     param: (name) => {
       invariant(params.has(name), 'a route is missing a parameter', { path: route.path, name })
       return params.get(name)!

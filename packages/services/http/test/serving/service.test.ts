@@ -70,6 +70,22 @@ describe('a request body', () => {
     expect(service.node.memory.requests.usedBytes).toBe(0)
   })
 
+  test('is rejected if its values would not fit in memory, although a string of the same size fits', async () => {
+    const { status } = await serve([
+      route('POST /large', async (request) => json(typeof (await request.json(2 ** 24))))
+    ])
+    const wide = `[${'{},'.repeat(2 ** 20)}0]`
+    expect([await status('/large', { body: wide }), await status('/large', { body: `"${wide}"` })]).toEqual([413, 200])
+  })
+
+  test('that is rejected is read to its end before the connection closes, so the client sees the error', async () => {
+    const { url } = await serve([echo])
+    const request = send(`${url}/echo`, { method: 'POST', headers: { connection: 'close' } })
+    request.end(Buffer.alloc(32 * 2 ** 20, ' '))
+    const [[response]] = await Promise.all([once(request, 'response'), once(request, 'finish')])
+    expect(await text(response as IncomingMessage)).toContain('The body has more than')
+  })
+
   test('must arrive within ten seconds', async () => {
     const { url, service, harness } = await serve([echo])
     const request = send(`${url}/echo`, { method: 'POST' }).on('error', () => {})

@@ -1,5 +1,5 @@
-import { HttpError, type HttpRequest, unmarkedBody } from '@gregor/http'
-import { parseJson } from '@gregor/schemas'
+import { HttpError, type HttpRequest, jsonCost, unmarkedBody } from '@gregor/http'
+import { jsonProblem } from '@gregor/schemas'
 import { errors } from '../core/errors.ts'
 import { type Fields, isFields } from '../core/fields.ts'
 
@@ -54,8 +54,9 @@ async function parseIn(charset: string, request: HttpRequest): Promise<unknown> 
   const unmarked = await unmarkedBody(bytes)
   // A byte order mark takes precedence over the charset in the Content-Type header.
   const text = unmarked.equals(bytes) ? decode(bytes, charset) : unmarked.toString()
-  const parsed = parseJson(text, DEPTH_MAX)
-  if (!parsed.ok) throw new HttpError(400, `The body is not JSON: ${parsed.error}`)
+  const problem = jsonProblem(text, DEPTH_MAX)
+  if (problem !== undefined) throw new HttpError(400, `The body is not JSON: ${problem}`)
+  await request.memory.take(jsonCost(Buffer.from(text)))
   return JSON.parse(text)
 }
 

@@ -2,13 +2,14 @@ import * as s from '@gregor/admin/schema'
 import { expectation, fits } from '@gregor/admin/validate'
 import { isUtf8 } from 'node:buffer'
 import { parseSpan, parseTime, spanWords } from '@gregor/base/format'
-import { type HttpError, type HttpRequest, unmarkedBody } from '@gregor/http'
+import type { HttpError, HttpRequest } from '@gregor/http'
 import {
   isJsonArray,
   isJsonObject,
   isUnicode,
   type Json,
   JsonNumber,
+  jsonProblem,
   type JsonObject,
   parseJson
 } from '@gregor/schemas'
@@ -19,19 +20,29 @@ const ITEMS_MAX = 10_000
 
 /** Parses JSON without losing the precision of numbers. */
 export function parsed(bytes: Buffer, what = 'The body'): Json {
-  if (!isUtf8(bytes)) throw errors.malformed(`${what} is not valid UTF-8, so it is not JSON.`)
-  const result = parseJson(bytes.toString(), DEPTH_MAX)
+  const result = parseJson(textOf(bytes, what), DEPTH_MAX)
   if (!result.ok) throw errors.malformed(`${what} is not JSON: ${result.error}.`)
   return result.value
 }
 
+/** Fails like `parsed`, but needs no memory for the value. */
+export function requireJson(bytes: Buffer, what = 'The body'): void {
+  const problem = jsonProblem(textOf(bytes, what), DEPTH_MAX)
+  if (problem !== undefined) throw errors.malformed(`${what} is not JSON: ${problem}.`)
+}
+
+function textOf(bytes: Buffer, what: string): string {
+  if (!isUtf8(bytes)) throw errors.malformed(`${what} is not valid UTF-8, so it is not JSON.`)
+  return bytes.toString()
+}
+
 /** Parses a request body that must not be empty. */
 export const parsedBody = async (request: HttpRequest, bytesMax: number): Promise<Json> =>
-  parsed(await unmarkedBody(await request.body(bytesMax)))
+  parsed(await request.jsonText(bytesMax))
 
 /** Reads the JSON object in a request body. An empty body is treated as an empty object. */
 export async function bodyOf(request: HttpRequest, code: RestCode = RestCode.invalid): Promise<Fields> {
-  const bytes = await unmarkedBody(await request.body())
+  const bytes = await request.jsonText()
   return new Fields(bytes.length === 0 ? new Map() : (parsed(bytes) ?? new Map()), code)
 }
 

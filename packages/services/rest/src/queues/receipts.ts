@@ -1,5 +1,5 @@
 import { Readable } from 'node:stream'
-import { type HttpError, unmarkedBody } from '@gregor/http'
+import { type HttpError, jsonCost, unmarkedBody } from '@gregor/http'
 import { errors } from '../errors.ts'
 import { documentsOf } from '../input/documents.ts'
 
@@ -60,6 +60,9 @@ export const receiptLines = (receipts: readonly Receipt[]): string =>
 const reasonText = (reason: unknown): string | undefined =>
   (typeof reason === 'string' || reason === undefined ? reason : JSON.stringify(reason))?.slice(0, REASON_LENGTH_MAX)
 
+/** A parsed line is dropped at once, so it needs no reservation, only a limit. */
+const LINE_COST_MAX = 256 << 20
+
 async function* linesIn(body: Buffer): AsyncGenerator<Line> {
   if (!/^\s*\{/.test(body.toString('latin1', 0, 100))) {
     if (body.length > 64 * RECEIPTS_MAX) throw noReceipts()
@@ -70,6 +73,7 @@ async function* linesIn(body: Buffer): AsyncGenerator<Line> {
 }
 
 function parseLine(document: Buffer): Line {
+  if (jsonCost(document) > LINE_COST_MAX) throw errors.tooLarge('A line has too many values. Send only its receipt.')
   try {
     const { receipt, reason } = JSON.parse(document.toString()) as Line
     return { receipt, reason }

@@ -1,17 +1,19 @@
 import { yieldToEventLoop } from '@gregor/base'
 import { count } from '@gregor/base/format'
 import { holdBack, linesOf, LongLineError, type RecordMetadata } from '@gregor/client'
-import { type HttpResponse, errorBody, HttpError, type HttpRequest, json } from '@gregor/http'
+import { type HttpResponse, errorBody, HttpError, type HttpRequest, json, jsonCost } from '@gregor/http'
 import { isJsonObject, printJson } from '@gregor/schemas'
 import { concurrencyLimit } from '../concurrency-limit.ts'
 import { errors, RestCode, restErrorOf } from '../errors.ts'
-import { Fields, parsed } from '../input/fields.ts'
+import { countedStream, RECORD_BYTES } from '../input/counted-stream.ts'
+import { Fields, parsed, requireJson } from '../input/fields.ts'
 import type { OutgoingRecord, TopicWriter } from '../writing/topic-writer.ts'
 import type { LineEncoder, LineRecord } from './line-encoder.ts'
 
 /** A body within these limits is fully validated before the first record is written. */
 const holdLimits = { bytesMax: 1 << 20, quietMs: 100 }
 const LINES_PER_TURN = 1000
+const BUFFER_OBJECT_BYTES = 128
 /** A body below this size uses about as much memory as its connection, so it does not count toward the upload limit. */
 const UPLOAD_BYTES_MIN = 64 << 10
 const countUpload = concurrencyLimit(32, 'large line uploads')
@@ -32,6 +34,8 @@ interface LineWriting {
 interface Block {
   readonly records: readonly LineRecord[]
   readonly bytes: number
+  /** The memory that is reserved for the records. */
+  readonly cost: number
 }
 
 /**
@@ -48,10 +52,11 @@ export async function writeLines(request: HttpRequest, writing: LineWriting): Pr
       ...holdLimits,
       pause: request.session.pause
     })
-    for await (const { records } of blocks) {
+    for await (const { records, cost } of blocks) {
       for (const [index, result] of (await writing.writer.write(records)).entries())
         if ('error' in result) rejected.push({ line: records[index]!.line, ...result })
         else tally.add(result)
+      request.memory.release(cost)
       nextLine = records.at(-1)!.line + 1
       if (rejected[0] !== undefined) throw inLine(rejected[0].line, rejected[0].error)
     }
@@ -76,17 +81,27 @@ async function* blocksOf(request: HttpRequest, writing: LineWriting): AsyncGener
   for await (const lines of linesIn(request, writing.writer.recordBytesMax)) {
     for (let at = 0; at < lines.length; at += blockLines) {
       const some = lines.slice(at, at + blockLines)
-      const records = some.flatMap((text) => recordOf(text, ++line, writing) ?? [])
       const bytes = some.reduce((sum, { length }) => sum + length + commonBytes, 0)
-      if (records.length > 0) yield { records: await writing.encoder.encode(records), bytes }
+      const cost = some.reduce((sum, text) => sum + RECORD_BYTES + (isParsed(writing) ? jsonCost(text) : 0), bytes)
+      await request.memory.take(cost)
+      const records = some.flatMap((text) => recordOf(text, ++line, writing) ?? [])
+      if (records.length > 0) yield { records: await writing.encoder.encode(records), bytes, cost }
+      else request.memory.release(cost)
       await yieldToEventLoop(request.node)
     }
   }
 }
 
+/** All lines of a chunk are cut out at once, and each becomes a buffer object. */
+function splitCost(chunk: Buffer): number {
+  let cost = chunk.length
+  for (let at = chunk.indexOf(0x0a); at >= 0; at = chunk.indexOf(0x0a, at + 1)) cost += BUFFER_OBJECT_BYTES
+  return cost
+}
+
 async function* linesIn(request: HttpRequest, bytesMax: number): AsyncGenerator<readonly Buffer[]> {
   try {
-    yield* linesOf(request.chunks(), bytesMax)
+    yield* countedStream(request, (chunks) => linesOf(chunks, bytesMax), splitCost)
   } catch (error) {
     if (error instanceof LongLineError)
       throw errors.tooLarge(`In the body, ${error.message}. Raise the topic's max.message.bytes.`)
@@ -94,12 +109,19 @@ async function* linesIn(request: HttpRequest, bytesMax: number): AsyncGenerator<
   }
 }
 
+/** A plain value is stored as it is, so it only has to be checked. */
+const isParsed = ({ lines, encoder }: LineWriting): boolean => lines === 'records' || encoder.encodesAllValues
+
 /** Returns undefined for an empty line. */
-function recordOf(text: Buffer, line: number, { common, lines, encoder }: LineWriting): LineRecord | undefined {
+function recordOf(text: Buffer, line: number, writing: LineWriting): LineRecord | undefined {
+  const { common, lines, encoder } = writing
   if (text.every((byte) => byte === 0x20)) return undefined
+  if (!isParsed(writing)) {
+    requireJson(text, `Line ${line}`)
+    return { ...common, value: text, line, pending: {} }
+  }
   const document = parsed(text, `Line ${line}`)
-  if (lines === 'values')
-    return { ...common, value: text, line, pending: encoder.encodesAllValues ? { value: { json: document } } : {} }
+  if (lines === 'values') return { ...common, value: text, line, pending: { value: { json: document } } }
   const fields = new Fields(document, RestCode.malformed, `line ${line}`)
   fields.only([...writtenFields, ...ignoredFields])
   const pending = { key: encoder.pendingIn(fields, 'key'), value: encoder.pendingIn(fields, 'value') }

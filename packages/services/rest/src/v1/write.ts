@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer'
 import { type HttpResponse, type HttpRequest, json, unmarkedBody } from '@gregor/http'
 import { errors } from '../errors.ts'
-import { type Fields, parsed, queryOf } from '../input/fields.ts'
+import { type Fields, queryOf, requireJson } from '../input/fields.ts'
 import { Encoder } from '../schemas/encoder.ts'
 import { schemaHeaderOf } from '../schemas/schema-header.ts'
 import { partitionOf } from '../topics.ts'
@@ -46,7 +46,7 @@ async function valueOf(
   if (!isJson && encoder === undefined) return sent
   // The byte order mark is not stored, because many JSON parsers reject it.
   const body = await unmarkedBody(sent)
-  if (isJson) parsed(body)
+  if (isJson) requireJson(body)
   if (encoder === undefined) return body
   if (!isUtf8(body)) throw errors.malformed('The body is not valid UTF-8, so it is not JSON.')
   const [value = null] = await encoder.encodeOrFail([{ text: body.toString(), header }], () => 'The body')

@@ -6,12 +6,14 @@ import {
   HttpError,
   type HttpRequest,
   json,
+  jsonCost,
   type Route,
   unmarkedChunks
 } from '@gregor/http'
 import { errors, RestCode, restErrorOf } from '../errors.ts'
 import { Fields, parsed, parsedBody } from '../input/fields.ts'
 import { TopicWriter } from '../writing/topic-writer.ts'
+import { countedStream, RECORD_BYTES } from '../input/counted-stream.ts'
 import { documentsOf } from '../input/documents.ts'
 import { produceEach } from './produce-each.ts'
 import { batchedRecord, streamedRecord } from './record-request.ts'
@@ -47,11 +49,15 @@ async function produceStream(request: HttpRequest): Promise<HttpResponse> {
 
 async function* responseLines(request: HttpRequest, writer: TopicWriter): AsyncGenerator<string> {
   try {
-    for await (const documents of documentsOf(unmarkedChunks(request.chunks()), writer.recordBytesMax)) {
+    const batches = countedStream(request, (chunks) => documentsOf(unmarkedChunks(chunks), writer.recordBytesMax))
+    for await (const documents of batches) {
       if (request.signal.aborted)
         throw errors.unavailable('The broker is shutting down. Resend unacknowledged records to another broker.')
+      const cost = documents.reduce((sum, bytes) => sum + RECORD_BYTES + jsonCost(bytes), 0)
+      await request.memory.take(cost)
       const parsers = documents.map((bytes) => () => streamedRecord(parsed(bytes, 'The record'), writer.topic.name))
       yield (await produceEach(request, writer, parsers)).map(lineOf).join('')
+      request.memory.release(cost)
       await yieldToEventLoop(request.node)
     }
   } catch (error) {

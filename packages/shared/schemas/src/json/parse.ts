@@ -13,8 +13,18 @@ const SPACE = 0x20
 
 /** Parses JSON, preserving key order and number precision. On failure, the error gives the problem and its position. */
 export function parseJson(text: string, depthMax = DEPTH_MAX): Result<Json, string> {
+  return run(new Parser(text, depthMax, true))
+}
+
+/** Returns the error that `parseJson` would give, without building a value. That can take 80 times the text's size. */
+export function jsonProblem(text: string, depthMax = DEPTH_MAX): string | undefined {
+  const result = run(new Parser(text, depthMax, false))
+  return result.ok ? undefined : result.error
+}
+
+function run(parser: Parser): Result<Json, string> {
   try {
-    return ok(new Parser(text, depthMax).document())
+    return ok(parser.document())
   } catch (error) {
     if (error instanceof Malformed) return err(error.message)
     throw error
@@ -32,9 +42,12 @@ class Malformed extends Error {}
 class Parser {
   readonly #text: string
   readonly #depthMax: number
+  /** If false, the members of objects and arrays are dropped as soon as they are parsed. */
+  readonly #keeps: boolean
   #at = 0
 
-  constructor(text: string, depthMax: number) {
+  constructor(text: string, depthMax: number, keeps: boolean) {
+    this.#keeps = keeps
     this.#text = text
     this.#depthMax = depthMax
   }
@@ -61,7 +74,8 @@ class Parser {
       if (this.#peek() !== '"') this.#fail('expected a key in double quotes')
       const key = this.#string()
       if (!this.#take(':')) this.#fail("expected ':'")
-      object.set(key, this.#value(depth))
+      const value = this.#value(depth)
+      if (this.#keeps) object.set(key, value)
     } while (this.#take(','))
     return this.#take('}') ? object : this.#fail("expected ',' or '}'")
   }
@@ -69,8 +83,10 @@ class Parser {
   #array(depth: number): Json {
     const array: Json[] = []
     if (this.#take(']')) return array
-    do array.push(this.#value(depth))
-    while (this.#take(','))
+    do {
+      const value = this.#value(depth)
+      if (this.#keeps) array.push(value)
+    } while (this.#take(','))
     return this.#take(']') ? array : this.#fail("expected ',' or ']'")
   }
 

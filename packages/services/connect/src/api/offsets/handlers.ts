@@ -1,4 +1,4 @@
-import { content, HttpError, type HttpRequest, type HttpResponse, json, unmarkedBody } from '@gregor/http'
+import { content, HttpError, type HttpRequest, type HttpResponse, json } from '@gregor/http'
 import { jobsOf } from '@gregor/jobs'
 import { isJsonArray, isJsonObject, type Json, parseJson, printJson } from '@gregor/schemas'
 import type { OffsetFields, SourceOffset } from '../../kit/index.ts'
@@ -16,7 +16,7 @@ export async function readOffsets(request: HttpRequest): Promise<HttpResponse> {
 }
 
 export async function alterOffsets(request: HttpRequest): Promise<HttpResponse> {
-  const offsets = offsetsIn(String(await unmarkedBody(await request.body())))
+  const offsets = offsetsIn(String(await request.jsonText()))
   return change(request, 'altered', (store) => store.alter(offsets))
 }
 
