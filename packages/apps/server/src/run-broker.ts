@@ -4,7 +4,7 @@ import { planMemory } from '@gregor/kafka-api'
 import { tuneThreadsForBulkWrites, useAlignedArenas } from '@gregor/log'
 import type { NodeConfig } from './config/node-config.ts'
 import type { Host } from './host/io/join-host.ts'
-import { limitBuffers } from './io/collect-garbage.ts'
+import { limitGarbage } from './io/collect-garbage.ts'
 import { onHangup } from './io/hangup.ts'
 import { growHeap } from './io/heap-growth.ts'
 import { explained, openLog, traceOf } from './io/open-log.ts'
@@ -27,7 +27,7 @@ export async function runBroker(config: NodeConfig, host?: Host): Promise<number
   tuneThreadsForBulkWrites()
   growHeap()
   const memory = planMemory(config.values['gregor.memory.max.bytes'])
-  limitBuffers(memory.buffers)
+  limitGarbage(memory.buffers, config.values['gregor.memory.max.bytes'])
   // The arenas cannot use memory that malloc has kept, so they add to the peak usage and must stay small.
   useAlignedArenas({ write: memory.recentRecords / 2, read: memory.recentRecords / 8 })
   const { loggers, logger, output } = await openLog({

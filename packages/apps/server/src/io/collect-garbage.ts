@@ -1,7 +1,9 @@
-import { getHeapStatistics } from 'node:v8'
+import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8'
 import { bufferPool, type FileSystem, untilNextTick } from '@gregor/base'
 import { releaseFreeMemory } from '@gregor/log'
 import { CollectionPacer } from '../node/collection-pacer.ts'
+import { HeapPacer } from '../node/heap-pacer.ts'
+import { ResidentPacer } from '../node/resident-pacer.ts'
 import { TrimPacer } from '../node/trim-pacer.ts'
 import { YoungPacer } from '../node/young-pacer.ts'
 import { garbageCollector } from './garbage-collector.ts'
@@ -11,12 +13,17 @@ import { nodeClock } from './node-ports.ts'
 const POLL_INTERVAL_MS = 100
 const IDLE_POLL_INTERVAL_MS = 400
 
-/** For the lifetime of the process, triggers a garbage collection whenever buffer memory approaches `bytesMax`. */
-export function limitBuffers(bytesMax: number): void {
+/**
+ * For the lifetime of the process, triggers a garbage collection whenever buffer memory approaches `bytesMax`, the heap
+ * has grown by a sixth of that, or the whole process exceeds `residentBytesMax`.
+ */
+export function limitGarbage(bytesMax: number, residentBytesMax: number): void {
   // Exposing the garbage collector creates a V8 context, so do that at startup and not while requests are waiting.
   garbageCollector()
   const pacer = new CollectionPacer(bytesMax)
   collectionPacer = pacer
+  heapPacer = new HeapPacer(bytesMax / 6)
+  residentPacer = new ResidentPacer(residentBytesMax)
   bufferPool.idleBytesMax = bytesMax / 8
   bufferPool.onTake = (bytes) => {
     trimPacer.notePoolUse()
@@ -26,9 +33,10 @@ export function limitBuffers(bytesMax: number): void {
     const bytes = bufferBytes()
     const nowMs = nodeClock.monotonicMs()
     const isTrimDue = trimPacer.isDue(bufferPool.trim(nowMs), nowMs)
-    if (isTrimDue || pacer.isDue(bytes)) collectAll(pacer)
+    if (isTrimDue || pacer.isDue(bytes) || heapPacer!.isDue(oldHeapBytes())) collectAll(pacer)
     if (isTrimDue) releaseFreeMemory()
-    setTimeout(poll, untilNextTick(nodeClock, bytes < bytesMax / 8 ? IDLE_POLL_INTERVAL_MS : POLL_INTERVAL_MS)).unref()
+    const isLow = limitResident(pacer) < residentBytesMax / 2 && bytes < bytesMax / 8
+    setTimeout(poll, untilNextTick(nodeClock, isLow ? IDLE_POLL_INTERVAL_MS : POLL_INTERVAL_MS)).unref()
   }
   poll()
 }
@@ -36,20 +44,37 @@ export function limitBuffers(bytesMax: number): void {
 const youngPacer = new YoungPacer(bufferBytes)
 const trimPacer = new TrimPacer()
 let collectionPacer: CollectionPacer | undefined
+let residentPacer: ResidentPacer | undefined
+let heapPacer: HeapPacer | undefined
 
 /** A busy broker can allocate more than its limit between two timer callbacks, so traffic also triggers the checks. */
 function noteTraffic(bytes: number): void {
   if (youngPacer.isDue(bytes)) garbageCollector()({ type: 'minor' })
-  if (collectionPacer?.isCheckDue(bytes) && collectionPacer.isDue(bufferBytes())) collectAll(collectionPacer)
+  if (collectionPacer?.isCheckDue(bytes) !== true) return
+  if (collectionPacer.isDue(bufferBytes())) collectAll(collectionPacer)
+  limitResident(collectionPacer)
 }
 
-function collectAll(pacer: CollectionPacer): void {
+/** Returns the resident size before any collection. */
+function limitResident(pacer: CollectionPacer): number {
+  const bytes = process.memoryUsage.rss()
+  const startMs = nodeClock.monotonicMs()
+  if (!residentPacer!.isDue(bytes, startMs)) return bytes
+  // After an ordinary collection, V8 keeps the freed pages and the full size of the young generation.
+  collectAll(pacer, { type: 'major', flavor: 'last-resort' })
+  releaseFreeMemory()
+  residentPacer!.collected(process.memoryUsage.rss(), { startMs, endMs: nodeClock.monotonicMs() })
+  return bytes
+}
+
+function collectAll(pacer: CollectionPacer, ...options: Parameters<Collect>): void {
   const collect = garbageCollector()
-  collect()
+  collect(...options)
   // V8 frees buffers on a background thread, which lags on a busy machine. Running a second collection makes V8 wait
   // for that thread.
   collect({ type: 'minor' })
   pacer.collected(bufferBytes())
+  heapPacer?.collected(oldHeapBytes())
   trimPacer.collected()
 }
 
@@ -66,6 +91,11 @@ export function collectingAfterReads(fileSystem: FileSystem): FileSystem {
       return { ...file, read }
     }
   }
+}
+
+function oldHeapBytes(): number {
+  const spaces = getHeapSpaceStatistics().filter(({ space_name: name }) => !name.startsWith('new_'))
+  return spaces.reduce((sum, space) => sum + space.space_used_size, 0)
 }
 
 /** Returns the memory used by this process's buffers and their associated native memory. */

@@ -1,0 +1,11 @@
+import { expect, test } from '@jest/globals'
+import { GROWTH, ResidentPacer, REST_FACTOR } from '../../src/node/resident-pacer.ts'
+
+test('a process above its limit is collected again only after it has grown and has had time to work', () => {
+  const pacer = new ResidentPacer(512)
+  expect([pacer.isDue(512, 0), pacer.isDue(513, 0)]).toEqual([false, true])
+  pacer.collected(600, { startMs: 0, endMs: 50 })
+  const [grown, restedMs] = [600 + 512 * GROWTH + 1, 50 + 50 * REST_FACTOR]
+  const due = [pacer.isDue(grown, restedMs - 1), pacer.isDue(grown - 1, restedMs), pacer.isDue(grown, restedMs)]
+  expect(due).toEqual([false, false, true])
+})
