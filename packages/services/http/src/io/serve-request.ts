@@ -88,12 +88,8 @@ async function send({ status, headers, body }: HttpResponse, target: Target): Pr
 function endAfterRequest(response: ServerResponse): void {
   const { req: request } = response
   if (response.shouldKeepAlive || request.complete) return void response.end()
-  const end = (): void => {
-    clearTimeout(timer)
-    response.end()
-  }
-  const timer = setTimeout(end, STALLED_MS).unref()
-  request.once('end', end)
+  response.setTimeout(STALLED_MS)
+  request.once('end', () => response.end())
 }
 
 /**

@@ -86,6 +86,28 @@ describe('a request body', () => {
     expect(await text(response as IncomingMessage)).toContain('The body has more than')
   })
 
+  test('gets status 503 if other bodies hold the memory for ten seconds', async () => {
+    let isHeld = false
+    const hold = route('GET /hold', async ({ memory, signal }) => {
+      await memory.take(50 * 2 ** 20)
+      isHeld = true
+      return json(await once(signal, 'abort'))
+    })
+    const { url, service, harness } = await serve([hold, echo])
+    send(`${url}/hold`)
+      .on('error', () => {})
+      .end()
+    await until('the memory is held', () => isHeld)
+    const timers = harness.time.timerCount
+    const request = send(`${url}/echo`, { method: 'POST', headers: { connection: 'close' } })
+    request.end(Buffer.alloc(32 * 2 ** 20, ' '))
+    await until('the body waits', () => harness.time.timerCount === timers + 2)
+    harness.time.advance(10_000)
+    const [[response]] = await Promise.all([once(request, 'response'), once(request, 'finish')])
+    expect(await text(response as IncomingMessage)).toContain('exhausted the memory budget')
+    expect([(response as IncomingMessage).statusCode, service.node.memory.requests.usedBytes]).toEqual([503, 0])
+  })
+
   test('must arrive within ten seconds', async () => {
     const { url, service, harness } = await serve([echo])
     const request = send(`${url}/echo`, { method: 'POST' }).on('error', () => {})
