@@ -60,16 +60,18 @@ function limitResident(pacer: CollectionPacer): number {
   const bytes = process.memoryUsage.rss()
   const startMs = nodeClock.monotonicMs()
   if (!residentPacer!.isDue(bytes, startMs)) return bytes
-  // After an ordinary collection, V8 keeps the freed pages and the full size of the young generation.
-  collectAll(pacer, { type: 'major', flavor: 'last-resort' })
+  // After an ordinary collection, V8 keeps the freed pages and the full size of the young generation. Node 20
+  // treats these options as a minor collection, so an ordinary one has to follow.
+  garbageCollector()({ type: 'major', flavor: 'last-resort' })
+  collectAll(pacer)
   releaseFreeMemory()
   residentPacer!.collected(process.memoryUsage.rss(), { startMs, endMs: nodeClock.monotonicMs() })
   return bytes
 }
 
-function collectAll(pacer: CollectionPacer, ...options: Parameters<Collect>): void {
+function collectAll(pacer: CollectionPacer): void {
   const collect = garbageCollector()
-  collect(...options)
+  collect()
   // V8 frees buffers on a background thread, which lags on a busy machine. Running a second collection makes V8 wait
   // for that thread.
   collect({ type: 'minor' })
