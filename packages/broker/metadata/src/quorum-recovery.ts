@@ -38,7 +38,6 @@ export function recoveryRecords(
     record(keys.comparing, 'true')
   ]
 }
-}
 
 /** Returns the index at which the metadata log resumed after the last recovery, or 0 if there has been no recovery. */
 export function recoveryIndex(image: Image): number {
