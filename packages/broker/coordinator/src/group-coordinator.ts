@@ -96,6 +96,8 @@ export class GroupCoordinator {
   readonly offsetLookups: OffsetLookups
   private readonly memberStarts: MemberStarts | undefined
   private readonly options: GroupCoordinatorOptions
+  /** The leader epoch in which each partition was last loaded. */
+  private readonly epochs = new Map<number, number>()
   private readonly runtime: GroupRuntime
   private readonly committedOffsets: { inc(by?: number): void }
   private closed = false
@@ -114,8 +116,10 @@ export class GroupCoordinator {
     })
     this.runtime = new CoordinatorRuntime({
       ...options,
-      createCore: (partition, epoch) =>
-        new GroupCore({ settings, cluster, mayAdopt: this.relocation.begin(partition, epoch) }),
+      createCore: (partition, epoch) => {
+        this.epochs.set(partition, epoch)
+        return new GroupCore({ settings, cluster, mayAdopt: this.relocation.begin(partition, epoch) })
+      },
       codec: groupRecordCodec,
       observer: this.createObserver()
     })
@@ -374,11 +378,15 @@ export class GroupCoordinator {
 
   /** Runs share group tasks and reports the results to the core. All other events are logged and counted. */
   private createObserver(): RuntimeObserver<GroupOutput> {
-    const { logger, metrics, shareStates } = this.options
+    const { clock, logger, metrics, shareStates } = this.options
     const observer = createGroupObserver(logger, metrics)
+    let sequence = 0
     const event = (output: GroupOutput, partition: number): void => {
       if (output.type !== 'share-task') return observer.event(output, partition)
-      void runStateTask(shareStates, output).then((outcomes) =>
+      // The time keeps the sequence rising even if the broker restarts within one epoch.
+      sequence = Math.max(sequence + 1, Math.floor(clock.wallMs()))
+      const ticket = { coordinatorPartition: partition, coordinatorEpoch: this.epochs.get(partition)!, sequence }
+      void runStateTask(shareStates, output, ticket).then((outcomes) =>
         this.runtime.inject(partition, { type: 'share-task-done', task: output, outcomes })
       )
     }

@@ -17,7 +17,9 @@ import type {
   ShareStates,
   StateChange,
   StateOutcome,
-  StateSummary
+  StateStart,
+  StateSummary,
+  Ticket
 } from './share/share-states.ts'
 
 interface ShareCoordinatorOptions extends ShareCoreOptions, TopicLayout, RuntimePorts {
@@ -76,14 +78,15 @@ export class ShareCoordinator implements ShareStates {
     this.#runtime.close()
   }
 
-  initialize(key: SharePartitionKey, start: Pick<StateSummary, 'stateEpoch' | 'startOffset'>): Promise<StateOutcome> {
-    const { stateEpoch, startOffset } = start
+  initialize(key: SharePartitionKey, start: StateStart): Promise<StateOutcome> {
+    const { stateEpoch, startOffset, ticket } = start
     return this.#submit<StateOutcome>(key, (requestId) => ({
       type: 'initialize',
       requestId,
       key,
       stateEpoch,
-      startOffset
+      startOffset,
+      ticket
     }))
   }
 
@@ -99,8 +102,8 @@ export class ShareCoordinator implements ShareStates {
     return this.#submit<StateSummary>(key, (requestId) => ({ type: 'read-summary', requestId, key }))
   }
 
-  delete(key: SharePartitionKey): Promise<StateOutcome> {
-    return this.#submit<StateOutcome>(key, (requestId) => ({ type: 'delete', requestId, key }))
+  delete(key: SharePartitionKey, ticket: Ticket): Promise<StateOutcome> {
+    return this.#submit<StateOutcome>(key, (requestId) => ({ type: 'delete', requestId, key, ticket }))
   }
 
   #submit<Response>(

@@ -139,3 +139,17 @@ test('if the coordinator resigns while a heartbeat response is delayed, the resp
   story.resign(2)
   expect((await joined).errorCode).toBe(ErrorCode.NOT_COORDINATOR)
 })
+
+test('each change of share state gets a later ticket than the one before, also from the next coordinator', async () => {
+  const story = await leading()
+  const topics = [{ topicName: 't', partitions: [{ partitionIndex: 0, startOffset: 3 }] }]
+  const reset = () => response(story, story.coordinator.shareGroups.alterOffsets({ groupId: 'g', topics }))
+  await reset()
+  await reset()
+  story.lead(2)
+  await loaded()
+  await reset()
+  const { tickets } = story.shareStates
+  expect(tickets.map(({ coordinatorEpoch }) => coordinatorEpoch)).toEqual([1, 1, 2])
+  expect(tickets[1]!.sequence).toBeGreaterThan(tickets[0]!.sequence)
+})

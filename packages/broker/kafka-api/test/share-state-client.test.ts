@@ -8,6 +8,7 @@ import { MESSAGE_BATCHES_MAX, perRequest } from '../src/share-state/state-reques
 import { Harness } from './support/harness.ts'
 
 const turn = (): Promise<void> => new Promise((resolve) => void setImmediate(resolve))
+const ticket = { coordinatorPartition: 0, coordinatorEpoch: 0, sequence: 0 }
 const manyBatches: readonly StateBatch[] = Array(0.6 * MESSAGE_BATCHES_MAX)
 
 /** Broker 1 is the coordinator for all share partitions. The keys alternate between two topics. */
@@ -27,10 +28,12 @@ async function withKeys(count: number) {
 
 test('calls in one event-loop iteration are batched by group and API, and each call gets its own result', async () => {
   const { harness, keys, states } = await withKeys(64)
-  await Promise.all(keys.map((key) => states.initialize(key, { stateEpoch: 1, startOffset: 100 + key.partition })))
+  await Promise.all(
+    keys.map((key) => states.initialize(key, { stateEpoch: 1, startOffset: 100 + key.partition, ticket }))
+  )
   const [other, deleted, ...summaries] = await Promise.all([
     states.readSummary({ ...keys[0]!, groupId: 'others' }),
-    states.delete({ ...keys[0]!, groupId: 'gone' }),
+    states.delete({ ...keys[0]!, groupId: 'gone' }, ticket),
     ...keys.map((key) => states.readSummary(key))
   ])
   expect([other.startOffset, deleted.errorCode]).toEqual([-1, ErrorCode.NONE])
@@ -48,7 +51,11 @@ test('a non-retriable error is not retried', async () => {
 
 test('large changes are split across several requests', async () => {
   const { keys } = await withKeys(5)
-  const queries = keys.map((key) => ({ api: WriteShareGroupStateApi, key, fields: { stateBatches: manyBatches } }))
+  const queries = keys.map((key) => ({
+    api: WriteShareGroupStateApi,
+    key,
+    fields: { stateBatches: manyBatches, notes: [] }
+  }))
   expect(Array.from(perRequest(queries), ({ length }) => length)).toEqual([2, 2, 1])
 })
 

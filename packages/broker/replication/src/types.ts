@@ -247,6 +247,8 @@ export interface LedLog {
   readonly retentionMs: number
   readableEnd(readCommitted: boolean): Offset
   bytesBetween(fromOffset: number, toOffset: number): number
+  /** The offset at which each leader of the retained log began, oldest first. */
+  epochs(): readonly { readonly epoch: number; readonly startOffset: Offset }[]
   /**
    * Checks whether records were lost before this broker became the leader, for example in an unclean election. The
    * check covers the records below `endOffset` that were served by the leader of `epoch`. If records were lost, returns

@@ -1,5 +1,5 @@
 import type { Clock, Logger, Metrics, Scheduler } from '@gregor/base'
-import type { ShareSettings } from '@gregor/config'
+import type { BrokerConfigValues, ShareSettings } from '@gregor/config'
 import type { ShareStates } from '@gregor/coordinator'
 import type { MetadataDelta, MetadataImage, TopicImage } from '@gregor/metadata'
 import type { Replicas } from '@gregor/replication'
@@ -30,7 +30,7 @@ export interface SharePorts {
   readonly shareStates: Pick<ShareStates, 'read' | 'readSummary' | 'write'>
   readonly deadLetterTopics: DeadLetterTopics
   /** The current settings, some of which can change at runtime. */
-  readonly settings: () => ShareSettings
+  readonly settings: () => ShareSettings & Pick<BrokerConfigValues, 'gregor.memory.max.bytes'>
   /** The memory budget for in-flight records across all partitions. */
   readonly windowsBytesMax: number
 }

@@ -1,5 +1,5 @@
 import { err, ok, type Result } from '@gregor/base'
-import { ConfigResourceType, resolveShareGroupConfig } from '@gregor/config'
+import { ConfigResourceType, jobBatchBytesMax, resolveShareGroupConfig } from '@gregor/config'
 import type { SharePartitionKey } from '@gregor/coordinator'
 import { finalizedLevel, type MetadataDelta, shareGroupsAreOff, shareVersion } from '@gregor/metadata'
 import { ErrorCode, errorInfo } from '@gregor/protocol'
@@ -39,7 +39,7 @@ export class SharePartitionManager implements ShareReports {
   constructor(ports: SharePorts) {
     this.ports = ports
     this.#memory = new WindowMemory(ports.windowsBytesMax)
-    this.#meters = new ShareMeters(ports.metrics, this.sessions)
+    this.#meters = new ShareMeters(ports, this.sessions)
     ports.metadata.onDelta((delta) => this.#applied(delta))
   }
 
@@ -127,7 +127,8 @@ export class SharePartitionManager implements ShareReports {
     return {
       config,
       deadLetterTopic: hasDeadLetters ? deadLetterTopic : undefined,
-      waitingRecordsMax: settings['group.share.partition.max.waiting.records']
+      waitingRecordsMax: settings['group.share.partition.max.waiting.records'],
+      batchBytesMax: jobBatchBytesMax(settings)
     }
   }
 }

@@ -166,9 +166,9 @@ export class SharePartition implements LogWatcher {
     if (--this.#sessions === 0 && this.closed === undefined) this.#closeWhenIdle()
   }
 
-  releaseAll(memberId: string): void {
+  releaseAll(memberId: string, end: { readonly isOrderly: boolean }): void {
     if (this.state === undefined || this.closed !== undefined) return
-    this.state.releaseAll(memberId)
+    this.state.releaseAll(memberId, end)
     this.#changed()
   }
 
@@ -233,17 +233,14 @@ export class SharePartition implements LogWatcher {
   }
 
   /**
-   * Decides whether the member gets the records that `take` acquired. If this broker is still the leader but the
-   * coordinator is unavailable, the records are delivered anyway and the write is retried. The exception is a group
-   * with a delivery limit of 1, because the next leader would deliver its records a second time.
+   * Decides whether the member gets the records that `take` acquired. If the delivery could not be saved, it is undone,
+   * because the next leader would not know about the lock.
    */
   async confirmDelivery(holder: Holder, { saved, acquired }: Delivered): Promise<'deliver' | 'withhold' | 'fenced'> {
     const refusal = await saved
     if (refusal === undefined) return 'deliver'
     if (refusal.errorCode !== ErrorCode.COORDINATOR_NOT_AVAILABLE || this.closed !== undefined) return 'fenced'
-    const state = this.state!
-    if (state.rules.config['share.delivery.count.limit'] > 1) return 'deliver'
-    for (const offsets of acquired) state.undoDelivery(holder.memberId, offsets)
+    for (const offsets of acquired) this.state!.undoDelivery(holder.memberId, offsets)
     this.#changed()
     return 'withhold'
   }
@@ -290,6 +287,9 @@ export class SharePartition implements LogWatcher {
   close(refusal: Refusal | undefined): void {
     if (this.closed !== undefined) return
     this.closed = { refusal }
+    // The next leader reports the locks that it inherits. It does not learn of the others.
+    const locked = this.state === undefined || savesDeliveries(this.state.rules) ? 0 : this.state.window.counts.acquired
+    if (locked > 0 && refusal !== undefined) this.meters.unanswered('leader-changed', locked)
     this.log.unwatch(this)
     this.persister.close(refusal ?? notLeader("The group's offsets were changed"))
     this.deadLetters.close()
@@ -320,6 +320,13 @@ export class SharePartition implements LogWatcher {
       ports.logger.warn(
         fields,
         "a share group's start offset is beyond the end of the log, so the group will skip all records up to that offset. Use `gregor groups reset-offsets` to move the offset"
+      )
+    }
+    const skipped = loaded.saved.startOffset < 0 ? loaded.startOffset - this.log.logStartOffset : 0
+    if (skipped > 0) {
+      ports.logger.warn(
+        { group: this.key.groupId, topic: this.topic, partition: this.key.partition, skipped },
+        'a share group starts after the existing records of a partition, as its share.auto.offset.reset says. To deliver them, stop the workers and run `gregor groups reset-offsets`'
       )
     }
     this.state = state

@@ -143,7 +143,7 @@ async function acknowledgeAll(
       const refusal = request.refusalOf(requested) ?? (await acknowledgeOne(manager, session, request, requested))
       response.acknowledgeRefusal ??= refusal
     })
-  if (request.epoch === SessionEpoch.final) manager.sessions.close(session)
+  if (request.epoch === SessionEpoch.final) manager.sessions.close(session, { isOrderly: true })
   await Promise.all(saves)
 }
 

@@ -76,11 +76,11 @@ export class ShareSession {
     if (joined?.closed !== undefined) this.holding.delete(joined)
   }
 
-  /** Releases the session's records, unless the session is being replaced by `successor`. */
-  close(successor?: ShareSession): void {
+  /** Releases the session's records, unless `successor` replaces the session. It is orderly if the member ends it. */
+  close({ successor, isOrderly = false }: { readonly successor?: ShareSession; readonly isOrderly?: boolean }): void {
     this.isClosed = true
     for (const partition of this.holding) {
-      if (successor === undefined) partition.releaseAll(this.holder.memberId)
+      if (successor === undefined) partition.releaseAll(this.holder.memberId, { isOrderly })
       else successor.holding.add(partition)
     }
     for (const entry of this.partitions.values()) this.part(entry)

@@ -37,7 +37,7 @@ export class ShareSessions {
       return err({ errorCode: ErrorCode.SHARE_SESSION_LIMIT_REACHED, errorMessage })
     }
     const session = new ShareSession(groupId, holder)
-    before?.close(session)
+    before?.close({ successor: session })
     this.#sessions.set(name, session)
     session.onClosed.add(onGone(() => this.close(session)))
     return ok(session)
@@ -59,10 +59,10 @@ export class ShareSessions {
     return ok(session)
   }
 
-  close(session: ShareSession): void {
+  close(session: ShareSession, { isOrderly = false } = {}): void {
     if (session.isClosed) return
     this.#sessions.delete(sessionName(session.groupId, session.holder.memberId))
-    session.close()
+    session.close({ isOrderly })
   }
 
   closeAll(): void {

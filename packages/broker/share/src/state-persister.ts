@@ -3,13 +3,14 @@ import {
   REPLACES_STATE,
   type SavedState,
   type SharePartitionKey,
+  type StateChange,
   type StateOutcome,
   type StateSummary
 } from '@gregor/coordinator'
 import { ErrorCode, errorInfo } from '@gregor/protocol'
 import { type LedLog, OffsetSpec } from '@gregor/replication'
 import type { Refusal } from './core/acknowledgements.ts'
-import { progressBefore, seenEndOffset } from './core/lost-records.ts'
+import { firstLostOffset, progressBefore, SAVED_EPOCHS_MAX, seenEndOffset } from './core/lost-records.ts'
 import { nowOf } from './core/now.ts'
 import { resetTimestamp } from './core/offset-reset.ts'
 import { type GroupRules, readsCommitted } from './core/rules.ts'
@@ -31,7 +32,7 @@ export interface StatePersisterOptions {
   readonly ports: Pick<SharePorts, 'clock' | 'logger' | 'replicas' | 'shareStates'>
   readonly key: SharePartitionKey
   readonly leaderEpoch: LeaderEpoch
-  readonly log: Pick<LedLog, 'divergedAt'>
+  readonly log: LedLog
   readonly backoffs: Backoff
   readonly onSaved: () => void
   readonly onFenced: (fencing: Fencing) => void
@@ -110,20 +111,21 @@ export class StatePersister {
    * treated as completed. Returns undefined if the persister is closed or fenced.
    */
   async #withoutLostRecords(saved: SavedState, previous: StateSummary): Promise<SavedState | undefined> {
-    const { ports, key, leaderEpoch, log } = this.#options
-    if (previous.leaderEpoch < 0 || previous.stateEpoch !== saved.stateEpoch) return saved
-    const endOffset = seenEndOffset(saved)
-    const fromOffset = log.divergedAt(previous.leaderEpoch, endOffset)
-    if (fromOffset === undefined) return saved
+    const { ports, key, log } = this.#options
+    const fromOffset = firstLostOffset(saved, previous.stateEpoch === saved.stateEpoch ? previous.leaderEpoch : -1, log)
+    if (fromOffset === undefined) {
+      if (saved.logEpochs.length > 0 || seenEndOffset(saved) <= 0) return saved
+      // Save the epochs now, because the group may have nothing else to save before the log loses records.
+      const unchanged = { startOffset: saved.startOffset, deliveryCompleteCount: -1, stateBatches: [], notes: [] }
+      return (await this.#retryUntilDone(() => this.#send(unchanged))) && saved
+    }
     ports.logger.warn(
-      { ...key, fromOffset, endOffset },
-      'the log has lost records that had already been delivered to a share group. The new records that reuse those offsets will be delivered too'
+      { ...key, topic: log.topic, fromOffset, endOffset: seenEndOffset(saved) },
+      'the log has lost records that a share group had already passed. The new records that reuse those offsets will be delivered too'
     )
-    const { stateEpoch } = saved
     const kept = progressBefore(saved, fromOffset)
-    const change = { ...kept, stateEpoch, leaderEpoch, deliveryCompleteCount: REPLACES_STATE }
-    const outcome = await this.#retryUntilDone(() => ports.shareStates.write(key, change))
-    return outcome && { ...outcome, ...kept, stateEpoch }
+    const outcome = await this.#retryUntilDone(() => this.#send({ ...kept, deliveryCompleteCount: REPLACES_STATE }))
+    return outcome && { ...saved, ...kept }
   }
 
   async #saveAll(state: ShareState): Promise<void> {
@@ -133,10 +135,10 @@ export class StatePersister {
   }
 
   async #write(state: ShareState): Promise<StateOutcome> {
-    const { ports, key, leaderEpoch, onSaved } = this.#options
+    const { ports, onSaved } = this.#options
     const waiting = this.#waiting.splice(0)
     const save = state.beginSave()
-    const outcome = await ports.shareStates.write(key, { ...save.state, stateEpoch: this.#stateEpoch, leaderEpoch })
+    const outcome = await this.#send(save.state)
     for (const response of waiting) response(refusalOf(outcome))
     if (outcome.errorCode !== ErrorCode.NONE) state.notSaved(save)
     else if (this.#closedBy === undefined) {
@@ -144,6 +146,13 @@ export class StatePersister {
       onSaved()
     }
     return outcome
+  }
+
+  /** Reads the log's epochs each time, because a leader that stays in office can begin a new epoch. */
+  #send(change: Omit<StateChange, 'stateEpoch' | 'leaderEpoch' | 'logEpochs'>): Promise<StateOutcome> {
+    const { ports, key, leaderEpoch, log } = this.#options
+    const logEpochs = log.epochs().slice(-SAVED_EPOCHS_MAX)
+    return ports.shareStates.write(key, { ...change, stateEpoch: this.#stateEpoch, leaderEpoch, logEpochs })
   }
 
   async #chooseStart(rules: GroupRules): Promise<number | undefined> {

@@ -309,6 +309,45 @@ test("a dead letter contains the worker's most recent error, or the reason why t
   })
 })
 
+test('a new leader writes the dead letter with the error text and the cause that the previous leader knew', async () => {
+  const leader = withDeadLetters({ configs: { 'share.delivery.count.limit': 2 } })
+  leader.produce([{}, {}, { headers: { 'deliver-at': 'soon' } }])
+  leader.letterCode = ErrorCode.NOT_ENOUGH_REPLICAS
+  const worker = leader.worker()
+  await worker.settle('release', await worker.take(), 'first')
+  leader.log.changeLeader()
+  expect(await worker.take()).toBe('0-1#2')
+  await worker.settle('reject', '0', 'second')
+  await worker.settle('release', '1')
+  leader.log.changeLeader()
+  leader.letterCode = ErrorCode.NONE
+  await worker.take()
+  await leader.pass()
+  expect(leader.letters.map((letter) => [fieldOf(letter, 'message'), fieldOf(letter, 'detail')])).toEqual([
+    ['Offset rejected by client.', 'second'],
+    ['Offset delivery count exceeded the threshold.', 'attempt 1: first'],
+    ['Offset has a deliver-at or expires-at header that cannot be read.', undefined]
+  ])
+})
+
+test('the jobs of a batch that decompresses to 40 MB are copied into their dead letters', async () => {
+  const leader = withDeadLetters({ configs: copying })
+  const values = [600_000, 40e6, 600_001, 600_002, 3].map((bytes) => 'x'.repeat(bytes))
+  leader.produce(
+    values.map((value) => ({ value })),
+    { compression: CompressionCodec.LZ4 }
+  )
+  await rejectAll(leader)
+  expect(leader.letters.map(({ value }) => value?.length)).toEqual([600_000, undefined, 600_001, 600_002, 3])
+})
+
+test('a group without a dead-letter topic logs that it discards records', async () => {
+  const leader = new Leader()
+  leader.produce(2)
+  await rejectAll(leader)
+  expect(JSON.stringify(leader.logger.lines)).toContain('gave up on records and discarded them')
+})
+
 test('if a dead letter is too large, the error text is dropped in preference to the original record', async () => {
   const leader = withDeadLetters({ configs: copying }, { 'max.message.bytes': 2000 })
   leader.produce([1400, 1990].map((bytes) => ({ value: 'x'.repeat(bytes) })))

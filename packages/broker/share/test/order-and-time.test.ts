@@ -21,7 +21,7 @@ describe('ordering by key', () => {
     expect(await b.take()).toBe('1 5')
     await b.settle('release', '1')
     expect(await a.take()).toBe('1#2')
-    a.disconnect()
+    await a.leave()
     await leader.pass()
     expect(await b.take()).toBe('1#3 3-4#2')
   })
@@ -88,7 +88,7 @@ describe('ordering by key', () => {
       await leader.pass(20_000)
       expect([await a.settle('renew', '0'), await b.take()]).toEqual(['NONE', ''])
     }
-    a.disconnect()
+    await a.leave()
     await leader.pass()
     expect(await b.take()).toBe('0#2')
   })
@@ -123,12 +123,44 @@ describe('ordering by key', () => {
     expect(got.toSorted()).toEqual(['a:0', 'b:'])
   })
 
+  test('a keyed record stays locked when its connection drops, and its worker can still finish it', async () => {
+    const leader = new Leader({ configs: byKey })
+    leader.produce(keyed('ab-ab'))
+    const [a, b] = [leader.worker('a'), leader.worker('b')]
+    expect(await a.take()).toBe('0-2')
+    a.disconnect()
+    await leader.pass()
+    expect(await b.take()).toBe('2#2')
+    await b.settle('accept', '2')
+    await a.take()
+    expect(await a.settle('accept', '0')).toBe('NONE')
+    await b.settle('accept', await b.take())
+    await leader.pass(30_000)
+    expect(await b.take()).toBe('1#2')
+    const unanswered = (cause: string) =>
+      leader.metric(`gregor_share_unanswered_deliveries_total workers jobs ${cause}`)
+    expect([unanswered('disconnected'), unanswered('lock-expired')]).toEqual([1, 1])
+    expect(leader.logger.lines).toHaveLength(2)
+  })
+
+  test('a keyed record is not delivered while its lock cannot be saved, and loses no attempt', async () => {
+    const leader = new Leader({ configs: byKey })
+    const worker = leader.worker()
+    await worker.take()
+    leader.produce(keyed('aa'))
+    leader.states.isAway = true
+    expect(await worker.take()).toBe('')
+    leader.states.isAway = false
+    await leader.pass(2000)
+    expect(await worker.take()).toBe('0')
+  })
+
   test("an HTTP worker's record stays locked when the broker that serves the worker stops", async () => {
     const leader = new Leader({ configs: byKey })
     leader.produce(keyed('a-a'))
     const [viaHttp, other] = [leader.worker('a'), leader.worker('b')]
     await viaHttp.take({ request: { holder: { memberId: 'a', clientId: 'http-via-broker-2', host: '::1' } } })
-    viaHttp.disconnect()
+    await viaHttp.leave()
     await leader.pass()
     await other.settle('accept', await other.take())
     expect(leader.report().record).toMatchObject({ offset: 0, state: 'acquired' })
@@ -223,6 +255,12 @@ describe('deliver-at and expires-at', () => {
       expect(leader.report().record.state).toBe('scheduled')
     }
   )
+
+  test('a record is delayed even if its batch decompresses to 40 MB', async () => {
+    const leader = new Leader()
+    leader.produce([later(leader, 5000), { value: 'x'.repeat(40e6) }], { compression: CompressionCodec.LZ4 })
+    expect(await leader.worker().take()).toBe('1')
+  })
 
   test('share.time.headers.enable: a batch is tracked as a single range if the config is off or the header is absent', async () => {
     const leader = new Leader({ configs: { 'share.time.headers.enable': false } })

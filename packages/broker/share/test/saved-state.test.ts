@@ -82,6 +82,48 @@ describe('leader and coordinator changes', () => {
     }
   )
 
+  test.each([0, 1, 2, 3, 4, 5, 6, 7, 8, 9])(
+    'every job in the log runs exactly once, whatever elections and losses happen between fetches (seed %i)',
+    async (seed) => {
+      let state = seed + 1
+      const below = (limit: number): number => (state = (state * 48_271) % 2_147_483_647) % limit
+      const leader = new Leader()
+      const { log } = leader
+      const worker = leader.worker()
+      /** Whether the job that is now at each offset has run. */
+      const hasRun: boolean[] = []
+      for (let round = 0; round < 12; round++) {
+        for (let steps = below(25); steps > 0; steps--) {
+          const step = below(10)
+          if (step === 0) log.electUnclean((hasRun.length = below(2) * below(log.endOffset + 1)))
+          else if (step < 4) log.changeLeader()
+          else if (step < 6) log.beginEpoch()
+          else leader.produce(hasRun.push(false) && 1)
+        }
+        const answers = await worker.answers()
+        const offsets = answers
+          .flatMap(({ acquired = [] }) => acquired)
+          .flatMap(({ firstOffset, lastOffset }) => [...hasRun.keys()].slice(firstOffset, lastOffset + 1))
+        expect(offsets).toEqual([...hasRun.keys()].filter((offset) => !hasRun[offset]))
+        if (offsets.length > 0) await worker.settle('accept', offsets.join(' '))
+        hasRun.fill(true)
+      }
+    }
+  )
+
+  test('a loss is found even if a leader failed between reading the state and repairing it', async () => {
+    const leader = new Leader()
+    leader.produce(2)
+    leader.produce(2)
+    const worker = leader.worker()
+    await worker.settle('accept', await worker.take())
+    leader.log.electUnclean(2)
+    leader.produce(3)
+    await leader.states.read(leader.key, leader.log.leaderEpoch)
+    leader.log.changeLeader()
+    expect(await worker.take()).toBe('2-4')
+  })
+
   test('a new leader knows which records are complete, but not which are locked', async () => {
     const leader = new Leader()
     leader.produce(6)
@@ -141,7 +183,7 @@ describe('leader and coordinator changes', () => {
     expect(await worker.take()).toBe('')
     expect(leader.report(1)).toMatchObject({ record: { state: 'saving' }, problem: expect.any(String) })
     expect(leader.metric('gregor_share_stalled_partitions workers jobs coordinator')).toBe(1)
-    expect(leader.logger.lines).toHaveLength(1)
+    expect(leader.logger.lines.filter((line) => line.includes('share coordinator'))).toHaveLength(1)
     leader.states.isAway = false
     await leader.pass(2000)
     expect(await worker.take()).toBe('0-1#2')

@@ -53,6 +53,7 @@ export {
 export type { ShareGroupConfig } from './keys/share-group-keys.ts'
 export {
   configBeyondKafkaLimits,
+  jobBatchBytesMax,
   keepsEveryLock,
   resolveShareGroupConfig,
   type ShareSettings

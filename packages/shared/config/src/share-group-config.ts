@@ -38,6 +38,13 @@ export const keepsEveryLock = (
 ): boolean => config['share.delivery.count.limit'] === 1 || config['share.record.lock.duration.ms'] > 60_000
 
 /**
+ * The decompressed size up to which a broker reads the batches of a queue. It must not be below the size that the broker
+ * accepts from producers.
+ */
+export const jobBatchBytesMax = (broker: { readonly 'gregor.memory.max.bytes': number }): number =>
+  Math.max(64 << 20, Math.floor(broker['gregor.memory.max.bytes'] / 8))
+
+/**
  * Returns the name of a group config that a broker with Kafka's limits would clamp. Earlier versions of Gregor enforce
  * those limits: they accept a broker-level limit only within Kafka's range, and use Kafka's default if the limit is not
  * set.

@@ -22,7 +22,7 @@ export {
   prepareBatchQuickly,
   storedBatchRules
 } from './records/prepare-batch.ts'
-export { openBatch, openRecords, recordsOf } from './records/read.ts'
+export { openBatch, openRecords, recordAt, recordsOf } from './records/read.ts'
 export type { KafkaRecord, NewRecord, RecordHeader } from './records/record.ts'
 export { headerOf, type SkimmedRecord, skimRecord } from './records/skim-record.ts'
 export { type ProduceLimits, type RecordError, type RecordsFault, validateProduceBatch } from './records/validate.ts'

@@ -43,7 +43,7 @@ export function createCoordinators(options: {
   const shareCoordinator = new ShareCoordinator({
     ...storedIn(internalTopics.shareGroupState, values['share.coordinator.write.timeout.ms']),
     settings: values,
-    partitionExists: ({ topicId, partition }) => image.partition(topicId, partition) !== undefined
+    leaderEpochOf: ({ topicId, partition }) => image.partition(topicId, partition)?.leaderEpoch
   })
   const shareStates = new ShareStateClient({
     ...platformFor(platform, 'coordinator'),

@@ -36,7 +36,8 @@ export async function describeShareOffsets(
     topicId: ports.topics.byName(topic.topicName)?.id ?? ZERO_TOPIC_ID
   }))
   const topics = requested ?? namedLists(ports.topics, initialized)
-  const starts = await readStarts(ports, groupId, intersect(initialized, assignmentOf(topics)))
+  const read = await readStarts(ports, groupId, intersect(initialized, assignmentOf(topics)))
+  const starts = isRedriveGroup(groupId) ? read.map(withEpochOfOffset) : read
   const ends = await readEnds(ports.lag, starts.filter(isCounted))
   const found = new Map(starts.map((start) => [`${start.topic} ${start.partition}`, describe(start, ends.get(start))]))
   return topics.map(({ topicName, topicId, partitions }) => ({
@@ -72,6 +73,9 @@ function readStarts({ topics, states }: ShareOffsetPorts, groupId: string, parti
     })
   )
 }
+
+/** No leader ever reads a redrive group, so its client needs the epoch to find out whether the log has lost records. */
+const withEpochOfOffset = (start: Start): Start => ({ ...start, leaderEpoch: start.logEpochs.at(-1)?.epoch ?? -1 })
 
 const isCounted = ({ errorCode, startOffset, deliveryCompleteCount }: Start): boolean =>
   errorCode === ErrorCode.NONE && startOffset >= 0 && deliveryCompleteCount >= 0

@@ -17,6 +17,50 @@ export interface StateBatch {
   readonly deliveryCount: number
 }
 
+/** The offset at which a leader began to write to a partition. */
+export interface LogEpoch {
+  readonly epoch: number
+  readonly startOffset: number
+}
+
+/** What the next leader must know about an unfinished record, besides its state. */
+export interface RecordNote {
+  readonly offset: number
+  /** Of two notes on a record, the one with the higher revision is current. */
+  readonly revision: number
+  /** The attempt that `errorText` is about, or 0 if there is no text. */
+  readonly failedAttempt: number
+  readonly errorText: string
+  /** Why the group gave up on the record. Empty if the delivery count tells. */
+  readonly cause: string
+  /** An attempt that was saved but never reached a worker, or 0. A saved delivery count cannot be lowered. */
+  readonly undeliveredAttempt: number
+}
+
+/** The size of the notes of one share partition. Above it, the oldest notes are dropped. */
+export const NOTES_BYTES_MAX = 4 << 20
+
+export const noteBytes = ({ errorText }: RecordNote): number => 100 + Buffer.byteLength(errorText)
+
+/** The size of notes, as the number of state batches that take the same space. */
+export const notesWeight = (notes: readonly RecordNote[]): number =>
+  notes.reduce((sum, note) => sum + Math.ceil(noteBytes(note) / 20), 0)
+
+/**
+ * Orders the calls that initialize and delete state. State epochs cannot do that, because they start again when a group
+ * is deleted and created again.
+ */
+export interface Ticket {
+  /** The partition of __consumer_offsets that stores the group, and its leader epoch. */
+  readonly coordinatorPartition: number
+  readonly coordinatorEpoch: number
+  readonly sequence: number
+}
+
+export interface StateStart extends Pick<StateSummary, 'stateEpoch' | 'startOffset'> {
+  readonly ticket: Ticket
+}
+
 export interface StateOutcome {
   /** COORDINATOR_NOT_AVAILABLE means that no coordinator responded in time. A change may still have been saved. */
   readonly errorCode: number
@@ -31,11 +75,14 @@ export interface StateSummary extends StateOutcome {
   readonly startOffset: number
   /** The number of completed records at or after the start offset (KIP-1226), or -1 if unknown. */
   readonly deliveryCompleteCount: number
+  /** The last epochs of the log to which the offsets refer. Empty if the last writer was Kafka or Gregor 0.3. */
+  readonly logEpochs: readonly LogEpoch[]
 }
 
-export interface SavedState extends StateOutcome, Pick<StateSummary, 'stateEpoch' | 'startOffset'> {
+export interface SavedState extends StateOutcome, Pick<StateSummary, 'stateEpoch' | 'startOffset' | 'logEpochs'> {
   /** Sorted, non-overlapping, and all at or after the start offset. */
   readonly stateBatches: readonly StateBatch[]
+  readonly notes: readonly RecordNote[]
 }
 
 /**
@@ -48,6 +95,8 @@ export const REPLACES_STATE = -2
 export interface StateChange extends Omit<StateSummary, keyof StateOutcome> {
   /** The batches may be in any order. Where they overlap, the more advanced state wins. */
   readonly stateBatches: readonly StateBatch[]
+  /** The notes that have changed. */
+  readonly notes: readonly RecordNote[]
 }
 
 /**
@@ -57,10 +106,11 @@ export interface StateChange extends Omit<StateSummary, keyof StateOutcome> {
  */
 export interface ShareStates {
   /** Replaces the state. Leaders that have an older state epoch are fenced. */
-  initialize(key: SharePartitionKey, start: Pick<StateSummary, 'stateEpoch' | 'startOffset'>): Promise<StateOutcome>
+  initialize(key: SharePartitionKey, start: StateStart): Promise<StateOutcome>
   /** Fences leaders with an older epoch. */
   read(key: SharePartitionKey, leaderEpoch: LeaderEpoch): Promise<SavedState>
   write(key: SharePartitionKey, change: StateChange): Promise<StateOutcome>
   readSummary(key: SharePartitionKey): Promise<StateSummary>
-  delete(key: SharePartitionKey): Promise<StateOutcome>
+  /** Fails with FENCED_STATE_EPOCH if the state was initialized with a later ticket. */
+  delete(key: SharePartitionKey, ticket: Ticket): Promise<StateOutcome>
 }

@@ -15,7 +15,8 @@ const ports: ShareOffsetPorts = {
         stateEpoch: 0,
         leaderEpoch: 0,
         startOffset: partition === 0 ? 7 : -1,
-        deliveryCompleteCount: 0
+        deliveryCompleteCount: 0,
+        logEpochs: []
       })
   }
 }

@@ -2,8 +2,8 @@ import { LeaderEpoch } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import { describe, expect, test } from '@jest/globals'
 import { shareStateCodec } from '../../src/share/coordinator/record-codec.ts'
-import { REPLACES_STATE } from '../../src/share/share-states.ts'
-import { batch, keyOf, ShareStateStory } from '../support/share-state-story.ts'
+import { type RecordNote, REPLACES_STATE } from '../../src/share/share-states.ts'
+import { batch, keyOf, ShareStateStory, ticketOf } from '../support/share-state-story.ts'
 
 const key = keyOf()
 
@@ -22,7 +22,7 @@ describe('uninitialized state', () => {
       startOffset: -1,
       deliveryCompleteCount: -1
     })
-    expect((await story.answer(story.coordinator.delete(key))).errorCode).toBe(ErrorCode.NONE)
+    expect((await story.answer(story.coordinator.delete(key, ticketOf()))).errorCode).toBe(ErrorCode.NONE)
   })
 })
 
@@ -46,7 +46,9 @@ describe('initializing a state', () => {
 
   test('does not confirm a retry before the first attempt is committed', async () => {
     const story = await ShareStateStory.leading()
-    const attempts = [1, 2].map(() => story.coordinator.initialize(key, { stateEpoch: 1, startOffset: 0 }))
+    const attempts = [1, 2].map(() =>
+      story.coordinator.initialize(key, { stateEpoch: 1, startOffset: 0, ticket: ticketOf() })
+    )
     story.time.advance(0)
     story.log.refuse(ErrorCode.NOT_ENOUGH_REPLICAS)
     for (const { errorCode } of await Promise.all(attempts)) expect(errorCode).toBe(ErrorCode.COORDINATOR_NOT_AVAILABLE)
@@ -62,7 +64,90 @@ test('replacing the state can move the start offset backwards, and the change su
   expect(await story.read(6)).toMatchObject({ stateEpoch: 1, startOffset: 20, stateBatches: [batch(22, 24, 2)] })
 })
 
+describe('what a state knows besides its ranges', () => {
+  const note = (offset: number, revision: number, errorText: string): RecordNote => ({
+    offset,
+    revision,
+    failedAttempt: 1,
+    errorText,
+    cause: '',
+    undeliveredAttempt: 0
+  })
+  const epochs = [
+    { epoch: 5, startOffset: 0 },
+    { epoch: 6, startOffset: 9 }
+  ]
+
+  test.each([1, 500])(
+    'survives late writes, reads, pruning and failovers, with a snapshot every %i updates',
+    async (count) => {
+      const story = await ShareStateStory.inUse({ 'share.coordinator.snapshot.update.records.per.snapshot': count })
+      const first = {
+        logEpochs: epochs.slice(0, 1),
+        notes: [0, 1, 2, 3].map((offset) => note(offset, offset + 1, 'first'))
+      }
+      await story.write(first)
+      await story.write({
+        startOffset: 1,
+        stateBatches: [batch(2, 2, 2)],
+        logEpochs: epochs,
+        notes: [note(1, 5, 'second')]
+      })
+      await story.write(first)
+      for (const leaderEpoch of [7, 8, 9]) {
+        await story.failOver()
+        expect(await story.read(leaderEpoch)).toMatchObject({
+          logEpochs: epochs,
+          notes: [note(3, 4, 'first'), note(1, 5, 'second')]
+        })
+        await story.prune()
+        await story.prune()
+      }
+    }
+  )
+
+  test('keeps only the newest 4 MiB of notes', async () => {
+    const story = await ShareStateStory.inUse()
+    for (let offset = 0; offset < 5; offset++) await story.write({ notes: [note(offset, offset + 1, 'x'.repeat(1e6))] })
+    expect((await story.read()).notes.map(({ offset }) => offset)).toEqual([1, 2, 3, 4])
+  })
+
+  test('a reset remembers the leader epoch of its offset, and a write from an older broker clears the epochs', async () => {
+    const story = await ShareStateStory.inUse()
+    await story.initialize(2, 7)
+    expect((await story.read()).logEpochs).toEqual([{ epoch: 5, startOffset: 7 }])
+    await story.write({ stateEpoch: 2, startOffset: 20 })
+    expect((await story.read()).logEpochs).toEqual([])
+  })
+})
+
 describe('fencing', () => {
+  test.each([
+    ['a former coordinator', ticketOf(2, 900)],
+    ['the same coordinator', ticketOf(3, 10)]
+  ])('a late call of %s does not change the state of a new group with the same name', async (_, late) => {
+    const story = await ShareStateStory.leading()
+    const { coordinator } = story
+    await story.answer(coordinator.initialize(key, { stateEpoch: 1, startOffset: 4, ticket: ticketOf(3, 11) }))
+    await story.failOver()
+    const calls = [
+      coordinator.delete(key, late),
+      coordinator.initialize(key, { stateEpoch: 9, startOffset: 70, ticket: late })
+    ]
+    for (const { errorCode } of await story.answer(Promise.all(calls)))
+      expect(errorCode).toBe(ErrorCode.FENCED_STATE_EPOCH)
+    expect(await coordinator.readSummary(key)).toMatchObject({ stateEpoch: 1, startOffset: 4 })
+    await story.answer(coordinator.delete(key, ticketOf(3, 12)))
+    expect((await coordinator.readSummary(key)).startOffset).toBe(-1)
+  })
+
+  test('a new group does not inherit a leftover state that has the same state epoch', async () => {
+    const story = await ShareStateStory.inUse()
+    await story.write({ startOffset: 50 })
+    await story.answer(story.coordinator.initialize(key, { stateEpoch: 1, startOffset: 0, ticket: ticketOf(1) }))
+    expect((await story.read()).startOffset).toBe(0)
+  })
+
   test('a read fences older leaders, even after a failover', async () => {
     const story = await ShareStateStory.inUse()
     await story.read(6)
@@ -84,7 +169,7 @@ describe('fencing', () => {
 
   test('a recreated group does not receive writes meant for its predecessor, even if the epoch is the same', async () => {
     const story = await ShareStateStory.inUse()
-    await story.answer(story.coordinator.delete(key))
+    await story.answer(story.coordinator.delete(key, ticketOf()))
     expect(await story.write({ startOffset: 50 })).toBe(ErrorCode.INVALID_REQUEST)
     await story.initialize(1, 0)
     expect(await story.write({ startOffset: 50 })).toBe(ErrorCode.FENCED_STATE_EPOCH)

@@ -1,12 +1,15 @@
 import { expect, test } from '@jest/globals'
 import fc from 'fast-check'
 import { mergeRanges, toBatches, toRanges } from '../../src/share/coordinator/ranges.ts'
-import { fromSnapshot, stateBatchesOf, withUpdate } from '../../src/share/coordinator/stored-state.ts'
+import { fromSnapshot, merged, type StoredState, withUpdate } from '../../src/share/coordinator/stored-state.ts'
 import type { StateBatch } from '../../src/share/share-states.ts'
-import { batch, keyOf } from '../support/share-state-story.ts'
+import { batch, keyOf, ticketOf } from '../support/share-state-story.ts'
 
 /** The base is above 2^32, so any bitwise arithmetic would give wrong results. */
 const BASE = 2 ** 40
+
+const extras = { logEpochs: [], notes: [], ticket: ticketOf() }
+const stateBatchesOf = (state: StoredState): StateBatch[] => toBatches(merged(state).ranges)
 
 const batches = fc.array(
   fc
@@ -37,7 +40,7 @@ function model(all: readonly StateBatch[], startOffset: number): StateBatch[] {
 }
 
 test('each offset gets its most advanced state, regardless of the order or repetition of changes', () => {
-  const header = { snapshotEpoch: 0, leaderEpoch: 0, deliveryCompleteCount: 0 }
+  const header = { snapshotEpoch: 0, leaderEpoch: 0, deliveryCompleteCount: 0, ...extras }
   const empty = { ...header, stateEpoch: 1, startOffset: BASE, createTimestamp: 0, writeTimestamp: 0, stateBatches: [] }
   const arrivals = changes.chain((sent) =>
     fc.tuple(fc.constant(sent), fc.shuffledSubarray([...sent, ...sent], { minLength: 2 * sent.length }))
@@ -79,7 +82,7 @@ test('completed ranges are merged when there are many of them, but never across 
 
 test('a small update reuses the existing ranges of a large state', () => {
   const stateBatches = Array.from({ length: 1000 }, (_, index) => batch(2 * index, 2 * index, 2))
-  const header = { snapshotEpoch: 0, leaderEpoch: 0, startOffset: 0, deliveryCompleteCount: 0 }
+  const header = { snapshotEpoch: 0, leaderEpoch: 0, startOffset: 0, deliveryCompleteCount: 0, ...extras }
   const large = fromSnapshot(
     keyOf(),
     { ...header, stateEpoch: 1, createTimestamp: 0, writeTimestamp: 0, stateBatches },

@@ -2,7 +2,7 @@ import { ErrorCode } from '@gregor/protocol'
 import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
 import { loaded } from '../support/coordinator-story.ts'
-import { batch, keyOf, PRUNE_MS, ShareStateStory } from '../support/share-state-story.ts'
+import { batch, keyOf, PRUNE_MS, ShareStateStory, ticketOf } from '../support/share-state-story.ts'
 
 const perSnapshot = (count: number) => ({ 'share.coordinator.snapshot.update.records.per.snapshot': count })
 const typesIn = (story: ShareStateStory): string => story.records.map(({ type }) => type[0]).join('')
@@ -44,7 +44,7 @@ describe('pruning', () => {
     const story = await ShareStateStory.inUse({ 'share.coordinator.state.topic.prune.interval.ms': 1000 })
     await story.write({ startOffset: 3, stateBatches: [batch(4, 5, 2)] })
     await story.initialize(1, 0, keyOf(1))
-    await story.answer(story.coordinator.delete(keyOf(1)))
+    await story.answer(story.coordinator.delete(keyOf(1), ticketOf()))
     await story.prune(1000)
     await story.prune(999)
     expect(typesIn(story)).toBe('suust')
@@ -77,7 +77,7 @@ describe('pruning', () => {
 
   test('many states are rewritten in several batches', async () => {
     const story = await ShareStateStory.leading()
-    const start = { stateEpoch: 1, startOffset: 0 }
+    const start = { stateEpoch: 1, startOffset: 0, ticket: ticketOf() }
     await story.answer(
       Promise.all(Array.from({ length: 6000 }, (_, index) => story.coordinator.initialize(keyOf(index), start)))
     )

@@ -1,7 +1,14 @@
 import { ErrorCode } from '@gregor/protocol'
-import type { SharePartitionKey, ShareStates, StateOutcome, StateSummary } from '../../src/share/share-states.ts'
+import type {
+  SharePartitionKey,
+  ShareStates,
+  StateOutcome,
+  StateStart,
+  StateSummary,
+  Ticket
+} from '../../src/share/share-states.ts'
 
-type State = Omit<StateSummary, keyof StateOutcome>
+type State = Omit<StateSummary, keyof StateOutcome | 'logEpochs'>
 
 const done: StateOutcome = { errorCode: ErrorCode.NONE, errorMessage: null }
 const noState: State = { stateEpoch: 0, leaderEpoch: -1, startOffset: -1, deliveryCompleteCount: -1 }
@@ -11,10 +18,12 @@ const nameOf = ({ groupId, topicId, partition }: SharePartitionKey): string => `
 export class MemoryShareStates implements ShareStates {
   /** Keyed by "group topicId partition". */
   readonly states = new Map<string, State>()
+  readonly tickets: Ticket[] = []
   /** Returns the error outcome for a call that should fail, or undefined otherwise. */
   refuse: (key: SharePartitionKey) => StateOutcome | undefined = () => undefined
 
-  async initialize(key: SharePartitionKey, start: Pick<State, 'stateEpoch' | 'startOffset'>): Promise<StateOutcome> {
+  async initialize(key: SharePartitionKey, { ticket, ...start }: StateStart): Promise<StateOutcome> {
+    this.tickets.push(ticket)
     const isFenced = (this.states.get(nameOf(key))?.stateEpoch ?? 0) > start.stateEpoch
     if (isFenced) return { errorCode: ErrorCode.FENCED_STATE_EPOCH, errorMessage: null }
     const refused = this.refuse(key)
@@ -24,10 +33,11 @@ export class MemoryShareStates implements ShareStates {
   }
 
   async readSummary(key: SharePartitionKey): Promise<StateSummary> {
-    return { ...(this.states.get(nameOf(key)) ?? noState), ...(this.refuse(key) ?? done) }
+    return { ...(this.states.get(nameOf(key)) ?? noState), logEpochs: [], ...(this.refuse(key) ?? done) }
   }
 
-  async delete(key: SharePartitionKey): Promise<StateOutcome> {
+  async delete(key: SharePartitionKey, ticket: Ticket): Promise<StateOutcome> {
+    this.tickets.push(ticket)
     const refused = this.refuse(key)
     if (refused === undefined) this.states.delete(nameOf(key))
     return refused ?? done

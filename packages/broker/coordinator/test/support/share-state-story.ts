@@ -8,7 +8,8 @@ import type {
   SharePartitionKey,
   StateBatch,
   StateChange,
-  StateOutcome
+  StateOutcome,
+  Ticket
 } from '../../src/share/share-states.ts'
 import { loaded } from './coordinator-story.ts'
 import { MemoryLog } from './memory-log.ts'
@@ -20,6 +21,12 @@ export const keyOf = (partition = 0): SharePartitionKey => ({
   groupId: 'workers',
   topicId: TopicId('q6vMze7_ABEiM0RVZneImQ'),
   partition: PartitionIndex(partition)
+})
+
+export const ticketOf = (coordinatorEpoch = 0, sequence = 0): Ticket => ({
+  coordinatorPartition: 0,
+  coordinatorEpoch,
+  sequence
 })
 
 export const batch = (
@@ -70,7 +77,7 @@ export class ShareStateStory {
       log: this.log,
       placement: () => 'kafka',
       partitionCount: () => 1,
-      partitionExists: () => this.topicExists,
+      leaderEpochOf: () => (this.topicExists ? 5 : undefined),
       clock: this.time,
       scheduler: this.time,
       logger: silentLogger,
@@ -119,7 +126,7 @@ export class ShareStateStory {
   }
 
   initialize(stateEpoch: number, startOffset: number, key = keyOf()): Promise<StateOutcome> {
-    return this.answer(this.coordinator.initialize(key, { stateEpoch, startOffset }))
+    return this.answer(this.coordinator.initialize(key, { stateEpoch, startOffset, ticket: ticketOf() }))
   }
 
   async read(leaderEpoch = 5, key = keyOf()): Promise<SavedState> {
@@ -128,7 +135,15 @@ export class ShareStateStory {
 
   /** Starts a write. The test must complete the append. */
   beginWrite(change: Partial<StateChange>): Promise<StateOutcome> {
-    const usual = { stateEpoch: 1, leaderEpoch: 5, startOffset: 0, deliveryCompleteCount: 0, stateBatches: [] }
+    const usual = {
+      stateEpoch: 1,
+      leaderEpoch: 5,
+      startOffset: 0,
+      deliveryCompleteCount: 0,
+      stateBatches: [],
+      logEpochs: [],
+      notes: []
+    }
     const outcome = this.coordinator.write(keyOf(), { ...usual, ...change })
     this.time.advance(0)
     return outcome

@@ -21,6 +21,7 @@ type Ports = ShareMessagePorts & PortsOf<'shares'>
  * - The request cannot open a session. It must use one that ShareFetch opened. Epoch -1 closes the session and releases
  *   its remaining records.
  * - Gregor's own clients add the worker's error text in a tagged field. The text is copied into the dead letter.
+ *   Another tagged field marks released records that never reached a worker. That delivery is not counted.
  *
  * Version notes:
  * - v2: renews locks, and returns their duration (KIP-1222)

@@ -16,7 +16,9 @@ import {
   type ShareStates,
   type StateChange,
   type StateOutcome,
+  type StateStart,
   type StateSummary,
+  type Ticket,
   withoutState
 } from '@gregor/coordinator'
 import { internalTopics } from '@gregor/metadata'
@@ -99,7 +101,7 @@ export class ShareStateClient implements ShareStates {
     ports.metadata.onDelta(() => this.#leadersChanged())
   }
 
-  initialize(key: SharePartitionKey, start: Pick<StateSummary, 'stateEpoch' | 'startOffset'>): Promise<StateOutcome> {
+  initialize(key: SharePartitionKey, start: StateStart): Promise<StateOutcome> {
     return this.#call(InitializeShareGroupStateApi, key, start)
   }
 
@@ -116,9 +118,9 @@ export class ShareStateClient implements ShareStates {
     return this.#call(ReadShareGroupStateSummaryApi, key, { leaderEpoch: -1 })
   }
 
-  delete(key: SharePartitionKey): Promise<StateOutcome> {
+  delete(key: SharePartitionKey, ticket: Ticket): Promise<StateOutcome> {
     if (!this.#topicExists) return Promise.resolve(withoutState(ErrorCode.NONE))
-    return this.#call(DeleteShareGroupStateApi, key, {})
+    return this.#call(DeleteShareGroupStateApi, key, { ticket })
   }
 
   /** Fails all pending and future calls. */

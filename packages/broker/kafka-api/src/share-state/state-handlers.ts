@@ -7,7 +7,7 @@ import { ReadShareGroupStateApi } from '@gregor/protocol/messages/read-share-gro
 import { ReadShareGroupStateSummaryApi } from '@gregor/protocol/messages/read-share-group-state-summary'
 import { WriteShareGroupStateApi } from '@gregor/protocol/messages/write-share-group-state'
 import type { BrokerApi } from '../requests/broker-requests.ts'
-import { MESSAGE_BATCHES_MAX, type StateRequest, type StateResponse } from './state-requests.ts'
+import { MESSAGE_BATCHES_MAX, type StateRequest, type StateResponse, weightOf } from './state-requests.ts'
 
 /** API keys 83 to 87, which only brokers send. Clients can neither see nor call these APIs. */
 export function shareStateApis(coordinator: ShareStates): readonly BrokerApi[] {
@@ -19,7 +19,9 @@ export function shareStateApis(coordinator: ShareStates): readonly BrokerApi[] {
       callEach(request, (key, { leaderEpoch }) => coordinator.read(key, LeaderEpoch(leaderEpoch)), whileSpaceLeft())
     ),
     serve(WriteShareGroupStateApi, (request) => callEach(request, (key, change) => coordinator.write(key, change))),
-    serve(DeleteShareGroupStateApi, (request) => callEach(request, (key) => coordinator.delete(key))),
+    serve(DeleteShareGroupStateApi, (request) =>
+      callEach(request, (key, { ticket }) => coordinator.delete(key, ticket))
+    ),
     serve(ReadShareGroupStateSummaryApi, (request) => callEach(request, (key) => coordinator.readSummary(key)))
   ]
 }
@@ -56,7 +58,7 @@ function whileSpaceLeft(): (state: SavedState) => SavedState {
   return (state) => {
     if (space <= 0) return withoutState(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, 'The state did not fit in the response')
     const taken = { ...state }
-    space -= taken.stateBatches.length
+    space -= weightOf(taken)
     return taken
   }
 }

@@ -1,9 +1,12 @@
 import { groupBy } from '@gregor/base'
-import type { SharePartitionKey, StateChange, StateOutcome } from '@gregor/coordinator'
+import { notesWeight, type SharePartitionKey, type StateChange, type StateOutcome } from '@gregor/coordinator'
 import type { Api } from '@gregor/protocol'
 
 /** Inter-broker messages have a size limit. A message is full once it holds this many state batches (10 MB). */
 export const MESSAGE_BATCHES_MAX = 500_000
+
+export const weightOf = ({ stateBatches, notes }: Pick<StateChange, 'stateBatches' | 'notes'>): number =>
+  stateBatches.length + notesWeight(notes)
 
 /** The common structure of the requests with API keys 83 to 87. Each has one group and per-partition fields. */
 export interface StateRequest<Fields> {
@@ -38,7 +41,7 @@ export function* perRequest<Item extends Query>(queries: readonly Item[]): Gener
   for (const alike of groupBy(queries, ({ api, key }) => `${api.key} ${key.groupId}`).values()) {
     let [from, batchCount] = [0, 0]
     for (const [index, { fields }] of alike.entries()) {
-      if ('stateBatches' in fields) batchCount += (fields as StateChange).stateBatches.length
+      if ('stateBatches' in fields) batchCount += weightOf(fields as StateChange)
       if (batchCount < MESSAGE_BATCHES_MAX && index < alike.length - 1) continue
       yield alike.slice(from, index + 1)
       from = index + 1

@@ -114,7 +114,7 @@ export class Harness {
       settings: this.config.values,
       log: new MemoryCoordinatorLog(),
       ...topicLayout(this.cluster.image, '__share_group_state'),
-      partitionExists: ({ topicId, partition }) => this.cluster.image.partition(topicId, partition) !== undefined,
+      leaderEpochOf: ({ topicId, partition }) => this.cluster.image.partition(topicId, partition)?.leaderEpoch,
       clock: time,
       scheduler: time,
       logger: this.logger,

@@ -58,6 +58,13 @@ export function startAfter(ancestry: Ancestry, epoch: number, { storedOnly = fal
   return termsOf(ancestry).find(({ id }) => id >= (epoch + 1) * TERMS_PER_EPOCH && counts(id))?.startOffset
 }
 
+/** Returns the offset at which each of this cluster's leaders began, even if the batches have a source's epochs. */
+export function localEpochsOf(ancestry: Ancestry): { readonly epoch: number; readonly startOffset: Offset }[] {
+  return termsOf(ancestry)
+    .map(({ id, startOffset }) => ({ epoch: Math.floor(id / TERMS_PER_EPOCH), startOffset }))
+    .filter(({ epoch }, index, all) => epoch !== all[index - 1]?.epoch)
+}
+
 /**
  * Returns the offset up to which two logs agree, or 0 if they share no term. The offset may be beyond the end of either
  * log.

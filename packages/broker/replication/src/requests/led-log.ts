@@ -1,6 +1,6 @@
 import { Offset } from '@gregor/base'
 import type { Led } from '../hosted-partitions.ts'
-import { startAfter } from '../mirror/terms.ts'
+import { localEpochsOf, startAfter } from '../mirror/terms.ts'
 import type { LedLog } from '../types.ts'
 import { readableEnd } from './fetch-entry.ts'
 
@@ -21,6 +21,7 @@ export function ledLogOf({ partition, leader, log }: Led): LedLog {
     },
     readableEnd: (readCommitted) => readableEnd(log, readCommitted),
     bytesBetween: (from, to) => log.bytesBetween(Offset(Math.max(from, log.logStartOffset)), Offset(to)),
+    epochs: () => localEpochsOf(log.mirror),
     divergedAt(epoch, endOffset) {
       const since = partition.leadingSinceEpoch
       const { mirror, logEndOffset } = log

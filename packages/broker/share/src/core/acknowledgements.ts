@@ -10,11 +10,14 @@ export interface AcknowledgementBatch extends OffsetRange {
   readonly acknowledgeTypes: ArrayLike<number>
   /** Why the worker released or rejected the records. Only Gregor's own clients send it. */
   readonly errorText?: string | null
+  /** The released records never reached a worker. With an error text, the member cannot read them. */
+  readonly isUndelivered?: boolean
 }
 
 export interface Acknowledgement extends OffsetRange {
   readonly type: number
-  readonly errorText?: string
+  readonly errorText: string | undefined
+  readonly isUndelivered: boolean
 }
 
 export interface Refusal {
@@ -38,7 +41,8 @@ export function readAcknowledgements(
       }
       if (type === AcknowledgeType.renew && !mayRenew)
         return err(invalid('A request that renews locks must set IsRenewAck'))
-      read.push(batch.errorText ? { ...acknowledgement, errorText: batch.errorText } : acknowledgement)
+      const isUndelivered = batch.isUndelivered === true && type === AcknowledgeType.release
+      read.push({ ...acknowledgement, errorText: batch.errorText || undefined, isUndelivered })
     }
   }
   return ok(read)
@@ -64,7 +68,7 @@ function* byType({
   firstOffset,
   lastOffset,
   acknowledgeTypes: types
-}: AcknowledgementBatch): Generator<Acknowledgement> {
+}: AcknowledgementBatch): Generator<OffsetRange & { readonly type: number }> {
   let from = 0
   for (let at = 1; at < types.length; at++) {
     if (types[at] === types[from]) continue

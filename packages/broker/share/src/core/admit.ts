@@ -22,9 +22,12 @@ export function admitBatch(state: ShareState, records: Buffer, batch: BatchHeade
     keys,
     times,
     fromOffset: state.position.offset,
-    recordsMax: RECORDS_MAX
+    recordsMax: RECORDS_MAX,
+    bytesMax: state.rules.batchBytesMax
   })
-  if (traits === 'unreadable' && keys) admitUnknownKeys(state, batch, now)
+  const isUnreadable = typeof traits === 'string' && traits !== 'plain'
+  if (isUnreadable && times) state.observer.uninspected(traits, batch.baseOffset)
+  if (isUnreadable && keys) admitUnknownKeys(state, batch, now)
   else if (typeof traits === 'string') admitPlain(state, batch.lastOffset, now)
   else admitRecords(state, traits, batch, now)
   return bytes

@@ -1,6 +1,7 @@
 import {
   BATCH_HEADER_BYTES,
   type BatchHeader,
+  ErrorCode,
   headerOf,
   type KafkaRecord,
   openRecords,
@@ -25,15 +26,14 @@ export interface Wanted {
   readonly times: boolean
 }
 
+export type Unreadable = 'too-large' | 'corrupt'
+
 export interface Inspection {
   /** The traits of each record in order, or 'plain' if none of the records has any traits. */
-  readonly traits: readonly RecordTraits[] | 'plain' | 'unreadable'
+  readonly traits: readonly RecordTraits[] | 'plain' | Unreadable
   /** The number of bytes inspected, as a measure of the work done. */
   readonly bytes: number
 }
-
-/** Batches are decompressed on the event loop. At this size, that takes a few tens of milliseconds at worst. */
-export const UNPACKED_BYTES_MAX = 32 * 1024 * 1024
 
 const DELIVER_AT = Buffer.from('deliver-at')
 const EXPIRES_AT = Buffer.from('expires-at')
@@ -47,18 +47,18 @@ const DEAD_LETTER_OFFSET = Buffer.from('__dlq.errors.offset')
 export function inspectBatch(
   records: Buffer,
   batch: BatchHeader,
-  wanted: Wanted & { readonly fromOffset: number; readonly recordsMax: number }
+  wanted: Wanted & { readonly fromOffset: number; readonly recordsMax: number; readonly bytesMax: number }
 ): Inspection {
   if (!wanted.keys && !wanted.times) return { traits: 'plain', bytes: 0 }
   try {
-    const reader = openRecords(records, batch, Math.max(UNPACKED_BYTES_MAX, batch.sizeBytes - BATCH_HEADER_BYTES))
+    const reader = openRecords(records, batch, Math.max(wanted.bytesMax, batch.sizeBytes - BATCH_HEADER_BYTES))
     const { buffer } = reader
     const times = wanted.times && (buffer.includes(DELIVER_AT) || buffer.includes(EXPIRES_AT))
     const traits = wanted.keys || times ? traitsOf(reader, batch, { ...wanted, times }) : 'plain'
     return { traits, bytes: buffer.length }
   } catch (error) {
-    if (error instanceof ProtocolError) return { traits: 'unreadable', bytes: UNPACKED_BYTES_MAX }
-    throw error
+    if (!(error instanceof ProtocolError)) throw error
+    return { traits: error.code === ErrorCode.MESSAGE_TOO_LARGE ? 'too-large' : 'corrupt', bytes: wanted.bytesMax }
   }
 }
 

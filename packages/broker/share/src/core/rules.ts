@@ -6,6 +6,8 @@ export interface GroupRules {
   readonly deadLetterTopic: string | undefined
   /** The value of group.share.partition.max.waiting.records. */
   readonly waitingRecordsMax: number
+  /** The leader does not read a batch that is larger than this after decompression. */
+  readonly batchBytesMax: number
 }
 
 export const readsCommitted = ({ config }: GroupRules): boolean => config['share.isolation.level'] === 'read_committed'

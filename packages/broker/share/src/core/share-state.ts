@@ -3,11 +3,12 @@ import { DeliveryState, type SavedState, type StateChange } from '@gregor/coordi
 import { ErrorCode, HTTP_MEMBER_CLIENT_PREFIX } from '@gregor/protocol'
 import type { Holder } from '../reports.ts'
 import { AcknowledgeType, type Acknowledgement, type Refusal } from './acknowledgements.ts'
-import { AttemptErrors } from './attempt-errors.ts'
 import type { AcquiredRange, Delivery } from './delivery.ts'
 import type { Now } from './now.ts'
 import { ReadPosition } from './read-position.ts'
+import { RecordNotes, withoutUndelivered } from './record-notes.ts'
 import { type Lock, type OffsetRange, RecordRange, sizeOf } from './record-range.ts'
+import type { Unreadable } from './record-traits.ts'
 import { RecordWindow } from './record-window.ts'
 import { RetentionWatch } from './retention-watch.ts'
 import { backoffMs, recordsPerAttempt } from './retry-rules.ts'
@@ -21,8 +22,21 @@ export interface DeadRange extends AcquiredRange {
   readonly cause: Cause
 }
 
+/** Why a delivery ended without a result. The worker may have processed the record, or may still be processing it. */
+export type Silence = 'lock-expired' | 'disconnected' | 'leader-changed'
+
+const SILENCES: Readonly<Record<Silence, string>> = {
+  'lock-expired': 'the lock expired before the worker reported a result',
+  disconnected: 'the worker disconnected before it reported a result',
+  'leader-changed': 'the leader changed, and no worker reported a result'
+}
+
 export interface ShareObserver {
-  timedOut(records: number): void
+  unanswered(silence: Silence, records: number): void
+  /** The group has no dead-letter topic for records that it gave up on. */
+  discarded(cause: Cause, records: number): void
+  /** The time headers of the batch at this offset cannot be read. */
+  uninspected(cause: Unreadable, offset: number): void
   lastAttempt(records: number): void
   givenUp(cause: Cause, records: number): void
 }
@@ -30,7 +44,7 @@ export interface ShareObserver {
 /** A write to the share coordinator. */
 export interface Save {
   readonly changes: UnsavedChanges
-  readonly state: Omit<StateChange, 'stateEpoch' | 'leaderEpoch'>
+  readonly state: Omit<StateChange, 'stateEpoch' | 'leaderEpoch' | 'logEpochs'>
 }
 
 /**
@@ -44,6 +58,9 @@ const DUE_RANGES_MAX = 2000
  * The wait is short because it also delays records that no worker holds.
  */
 const TAKEOVER_MS = 15_000
+
+/** How long a record waits after a member has returned it as unreadable. Later records are delivered meanwhile. */
+const UNREADABLE_PAUSE_MS = 30_000
 
 /** The placeholder owner of locks that a previous leader may have granted. Lock owners are not persisted. */
 const UNKNOWN_HOLDER: Holder = { memberId: '', clientId: 'a worker of the previous leader', host: 'unknown' }
@@ -64,9 +81,9 @@ export class ShareState {
   rules: GroupRules
   readonly window = new RecordWindow()
   readonly retention = new RetentionWatch()
-  readonly errors = new AttemptErrors()
+  readonly notes: RecordNotes
   readonly position: ReadPosition
-  readonly #observer: ShareObserver
+  readonly observer: ShareObserver
   readonly #causes = new WeakMap<RecordRange, Cause>()
   #unsaved = new UnsavedChanges()
   #savedStartOffset: number
@@ -78,7 +95,7 @@ export class ShareState {
 
   /** `startOffset` is the saved start offset. If none was saved, the caller chooses one. */
   constructor(options: {
-    readonly saved: Pick<SavedState, 'startOffset' | 'stateBatches'>
+    readonly saved: Pick<SavedState, 'startOffset' | 'stateBatches' | 'notes'>
     readonly startOffset: number
     readonly rules: GroupRules
     readonly observer: ShareObserver
@@ -86,12 +103,14 @@ export class ShareState {
   }) {
     const { saved, rules } = options
     this.rules = rules
-    this.#observer = options.observer
+    this.observer = options.observer
     this.#savedStartOffset = saved.startOffset
-    this.position = new ReadPosition(options.startOffset, saved.stateBatches)
-    const tried = saved.stateBatches.findLast((one) => one.deliveryState === DeliveryState.available)
+    this.notes = new RecordNotes(saved.notes)
+    const batches = withoutUndelivered(saved.stateBatches, saved.notes)
+    this.position = new ReadPosition(options.startOffset, batches)
+    const tried = batches.findLast((one) => one.deliveryState === DeliveryState.available)
     this.#inherited = { sinceMs: options.now.monotonicMs, lastOffset: tried?.lastOffset ?? -1 }
-    for (const { firstOffset, lastOffset, deliveryState, deliveryCount } of saved.stateBatches) {
+    for (const { firstOffset, lastOffset, deliveryState, deliveryCount } of batches) {
       if (deliveryState !== DeliveryState.archiving) continue
       this.window.move(new RecordRange(firstOffset, lastOffset, deliveryCount), 'archiving')
     }
@@ -137,7 +156,7 @@ export class ShareState {
     const before = passed()
     position.advance(logStartOffset)
     const others = read + passed() - before
-    this.#observer.givenUp('deleted', others)
+    this.observer.givenUp('deleted', others)
     return scheduled + others
   }
 
@@ -173,10 +192,7 @@ export class ShareState {
         this.#lockEndMs = Math.min(this.#lockEndMs, endMs)
         continue
       }
-      if (holder !== UNKNOWN_HOLDER) this.#observer.timedOut(sizeOf(range))
-      if (holder === UNKNOWN_HOLDER)
-        this.#takeBack(range, 'offer', 'the leader changed, and no worker reported a result')
-      else this.#takeBack(range, 'backoff', 'the lock expired before the worker reported a result')
+      this.#takeBack(range, holder === UNKNOWN_HOLDER ? 'leader-changed' : 'lock-expired')
     }
   }
 
@@ -231,9 +247,11 @@ export class ShareState {
       range.lock = lock
       lock.records += sizeOf(range)
       this.#lockEndMs = Math.min(this.#lockEndMs, lock.endMs)
-      if (++range.deliveryCount === limit) this.#observer.lastAttempt(sizeOf(range))
-      if (range.key !== undefined || keepsEveryLock(this.rules.config))
+      if (++range.deliveryCount === limit) this.observer.lastAttempt(sizeOf(range))
+      if (this.#savesDeliveryOf(range)) {
         this.#unsaved.add(range, DeliveryState.available, range.deliveryCount)
+        this.notes.setDelivered(range)
+      }
       delivery.take(range, acquired)
     }
     return delivery.recordsLeft > 0 && this.locksLeft > 0
@@ -244,11 +262,20 @@ export class ShareState {
     for (const held of this.window.acquired.between(offsets.firstOffset, offsets.lastOffset)) {
       if (held.lock!.holder.memberId !== memberId) continue
       const range = this.window.carve(held, offsets)
-      range.deliveryCount--
-      // The coordinator keeps the highest delivery count, so the retried write must not contain this delivery.
+      // Older coordinators drop notes, so the retried write should not contain this delivery.
       this.#unsaved.discard(range)
-      this.#release(range, 'offer')
+      this.#undo(range, 'offer')
     }
+  }
+
+  #undo(range: RecordRange, next: 'offer' | 'pause'): void {
+    if (this.#savesDeliveryOf(range)) this.notes.setUndelivered(range)
+    range.deliveryCount--
+    this.#release(range, next)
+  }
+
+  #savesDeliveryOf({ key }: RecordRange): boolean {
+    return key !== undefined || keepsEveryLock(this.rules.config)
   }
 
   /** Skips offsets that were compacted away, or that hold markers or aborted records. */
@@ -276,21 +303,22 @@ export class ShareState {
       for (const held of this.window.acquired.between(acknowledgement.firstOffset, acknowledgement.lastOffset)) {
         const range = this.window.carve(held, acknowledgement)
         if (range.lock!.holder === UNKNOWN_HOLDER) range.lock = { ...range.lock!, holder }
-        if (acknowledgement.errorText !== undefined) this.errors.set(range, acknowledgement.errorText)
-        this.#apply(range, acknowledgement.type, now)
+        this.#apply(range, acknowledgement, now)
       }
     }
     return undefined
   }
 
-  /** Called when the member's session ends. No backoff is applied, because the records have not necessarily failed. */
-  releaseAll(memberId: string): void {
+  /**
+   * Called when the member's session ends. No backoff is applied, because the records have not necessarily failed. A
+   * record that is ordered by key stays locked if its worker may still be processing it, or the next record with that
+   * key could overtake it. That is so if the connection was lost, and for an HTTP worker, which outlives its member.
+   */
+  releaseAll(memberId: string, { isOrderly }: { readonly isOrderly: boolean }): void {
     for (const range of this.window.acquired.toArray()) {
       const { holder } = range.lock!
-      // An HTTP worker may still be processing the record, even though the broker that delivered it has stopped.
-      const mayStillBeProcessed = range.key !== undefined && holder.clientId.startsWith(HTTP_MEMBER_CLIENT_PREFIX)
-      if (holder.memberId === memberId && !mayStillBeProcessed)
-        this.#takeBack(range, 'offer', 'the worker disconnected before it reported a result')
+      const hasStopped = isOrderly && !holder.clientId.startsWith(HTTP_MEMBER_CLIENT_PREFIX)
+      if (holder.memberId === memberId && (hasStopped || range.key === undefined)) this.#takeBack(range, 'disconnected')
     }
   }
 
@@ -310,7 +338,9 @@ export class ShareState {
     return undefined
   }
 
-  #apply(range: RecordRange, type: number, now: Now): void {
+  #apply(range: RecordRange, { type, errorText, isUndelivered }: Acknowledgement, now: Now): void {
+    if (isUndelivered) return this.#undo(range, errorText === undefined ? 'offer' : 'pause')
+    if (errorText !== undefined) this.notes.setError(range, errorText)
     if (type === AcknowledgeType.accept) this.#finish(range, DeliveryState.acknowledged)
     else if (type === AcknowledgeType.gap) this.#finish(range, DeliveryState.archived)
     else if (type === AcknowledgeType.release) this.#release(range, 'backoff')
@@ -329,13 +359,14 @@ export class ShareState {
    * Ends a delivery that was not acknowledged. If that was the last attempt, the dead letter records why the delivery
    * ended.
    */
-  #takeBack(range: RecordRange, next: 'offer' | 'backoff', why: string): void {
+  #takeBack(range: RecordRange, silence: Silence): void {
+    this.observer.unanswered(silence, sizeOf(range))
     if (range.deliveryCount >= this.rules.config['share.delivery.count.limit'])
-      this.errors.setUnacknowledged(range, why)
-    this.#release(range, next)
+      this.notes.setUnacknowledged(range, SILENCES[silence])
+    this.#release(range, silence === 'lock-expired' ? 'backoff' : 'offer')
   }
 
-  #release(range: RecordRange, next: 'offer' | 'backoff'): void {
+  #release(range: RecordRange, next: 'offer' | 'backoff' | 'pause'): void {
     if (range.deliveryCount >= this.rules.config['share.delivery.count.limit'])
       return this.giveUp(range, 'delivery-limit')
     this.window.move(range, 'saving')
@@ -344,8 +375,12 @@ export class ShareState {
   }
 
   giveUp(range: RecordRange, cause: Cause): void {
-    this.#observer.givenUp(cause, sizeOf(range))
-    if (this.rules.deadLetterTopic === undefined) return this.#finish(range, DeliveryState.archived)
+    this.observer.givenUp(cause, sizeOf(range))
+    if (this.rules.deadLetterTopic === undefined) {
+      this.observer.discarded(cause, sizeOf(range))
+      return this.#finish(range, DeliveryState.archived)
+    }
+    if (cause !== this.#causeOf(range)) this.notes.setCause(range, cause)
     this.#causes.set(range, cause)
     this.window.move(range, 'saving')
     this.#unsaved.add(range, DeliveryState.archiving, range.deliveryCount)
@@ -354,7 +389,7 @@ export class ShareState {
 
   #finish(range: RecordRange, deliveryState: number): void {
     this.window.move(range, 'done')
-    this.errors.forget(range)
+    this.notes.forget(range)
     this.#unsaved.add(range, deliveryState, range.deliveryCount)
     if (range.key !== undefined) this.#unsaved.whenSaved(range, 'end-turn')
   }
@@ -385,7 +420,7 @@ export class ShareState {
     }
   }
 
-  /** Kafka's format has no field for the cause, so a new leader infers the cause from the delivery count. */
+  /** A new leader infers the cause from the delivery count. If that would be wrong, the record has a note. */
   #causeOf(range: RecordRange): Cause {
     const known = this.#causes.get(range)
     if (known !== undefined) return known
@@ -406,7 +441,8 @@ export class ShareState {
     this.#unsaved = new UnsavedChanges()
     const done = position.offset - startOffset + position.settledRecords - window.openRecords
     const deliveryCompleteCount = Math.min(done, 2 ** 31 - 1)
-    return { changes, state: { startOffset, deliveryCompleteCount, stateBatches: changes.batchesFrom(startOffset) } }
+    const stateBatches = changes.batchesFrom(startOffset)
+    return { changes, state: { startOffset, deliveryCompleteCount, stateBatches, notes: this.notes.takeUnsaved() } }
   }
 
   saved({ changes, state }: Save, now: Now): void {
@@ -415,7 +451,8 @@ export class ShareState {
     for (const { range, next } of changes.afterwards) {
       if (next === 'end-turn' || next === 'dead-letter') window.endTurn(range)
       if (range.state !== 'saving') continue
-      const pauseMs = next === 'backoff' ? backoffMs(range, this.rules.config) : 0
+      const pauseMs =
+        next === 'backoff' ? backoffMs(range, this.rules.config) : next === 'pause' ? UNREADABLE_PAUSE_MS : 0
       if (next === 'dead-letter') window.move(range, 'archiving')
       else if (pauseMs === 0) window.offer(range)
       else {
@@ -425,7 +462,8 @@ export class ShareState {
     }
   }
 
-  notSaved({ changes }: Save): void {
+  notSaved({ changes, state }: Save): void {
+    this.notes.notSaved(state.notes)
     this.#unsaved.takeBack(changes)
   }
 }

@@ -3,7 +3,7 @@ import type { OffsetRange, RecordRange } from './record-range.ts'
 
 export interface AfterSave {
   readonly range: RecordRange
-  readonly next: 'offer' | 'backoff' | 'dead-letter' | 'end-turn'
+  readonly next: 'offer' | 'backoff' | 'pause' | 'dead-letter' | 'end-turn'
 }
 
 /** The changes to a share partition that will be saved in a single write. */

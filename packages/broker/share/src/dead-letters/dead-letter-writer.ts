@@ -1,14 +1,13 @@
 import { ok } from '@gregor/base'
 import type { SharePartitionKey } from '@gregor/coordinator'
-import type { TopicImage } from '@gregor/metadata'
 import { BATCH_HEADER_BYTES, BatchBuilder } from '@gregor/protocol'
-import type { AttemptErrors } from '../core/attempt-errors.ts'
+import type { RecordNotes } from '../core/record-notes.ts'
 import { type OffsetRange, sizeOf } from '../core/record-range.ts'
 import type { DeadRange, ShareState } from '../core/share-state.ts'
 import type { QueueMeters } from '../metrics/queue-meters.ts'
 import type { Backoff } from '../backoff.ts'
 import type { SharePorts } from '../ports.ts'
-import { deadLetter, letterBytes } from './dead-letter.ts'
+import { deadLetter, knownCause, letterBytes } from './dead-letter.ts'
 import { findTarget, type Obstacle, obstacleOf } from './find-target.ts'
 import { type Copies, readCopies } from './read-copies.ts'
 
@@ -64,7 +63,7 @@ export class DeadLetterWriter {
       const records = settled.reduce((sum, range) => sum + sizeOf(range), 0)
       this.problem =
         obstacle && `dead letters ${obstacle.isTransient ? 'are on hold' : 'are dropped'}: ${obstacle.problem}`
-      meters.deadLetters(records, this.problem, this.#options.ports.logger)
+      meters.deadLetters(records, this.problem)
       for (const range of settled) state.archive(range)
       onArchived()
       failures = records > 0 ? 0 : failures + 1
@@ -73,7 +72,7 @@ export class DeadLetterWriter {
     this.#isWriting = false
   }
 
-  async #attempt({ rules, errors }: ShareState, dead: readonly DeadRange[]): Promise<Attempt> {
+  async #attempt({ rules, notes }: ShareState, dead: readonly DeadRange[]): Promise<Attempt> {
     const { ports, key } = this.#options
     const outcome = (ranges: readonly OffsetRange[], obstacle?: Obstacle): Attempt => ({
       settled: obstacle?.isTransient === true ? [] : ranges,
@@ -85,9 +84,12 @@ export class DeadLetterWriter {
     const target = await findTarget(ports, rules.deadLetterTopic)
     if (!target.ok) return outcome(dead, target.error)
     const copiesRecords = rules.config['errors.deadletterqueue.copy.record.enable']
-    const copies = copiesRecords ? await readCopies(ports.replicas, key, dead) : ok(NO_COPIES)
+    const letterBytesMax = ports.deadLetterTopics.configOf(target.value.name)['max.message.bytes']
+    const copies = copiesRecords
+      ? await readCopies(ports.replicas, key, dead, { ...rules, letterBytesMax })
+      : ok(NO_COPIES)
     if (!copies.ok) return outcome(dead, copies.error)
-    const { batch, ranges } = this.#pack(dead, { copies: copies.value, errors }, target.value)
+    const { batch, ranges } = this.#pack(dead, { copies: copies.value, notes }, letterBytesMax)
     const refusal = await ports.deadLetterTopics.write(
       target.value,
       key.partition % target.value.partitions.length,
@@ -99,20 +101,23 @@ export class DeadLetterWriter {
   /** Packs as many dead letters as possible into a batch. */
   #pack(
     dead: readonly DeadRange[],
-    { copies, errors }: { readonly copies: Copies; readonly errors: AttemptErrors },
-    target: TopicImage
+    { copies, notes }: { readonly copies: Copies; readonly notes: RecordNotes },
+    bytesMax: number
   ): { batch: Buffer; ranges: OffsetRange[] } {
     const { ports, key, topic } = this.#options
-    const bytesMax = ports.deadLetterTopics.configOf(target.name)['max.message.bytes']
     const timestamp = ports.clock.wallMs()
     const builder = new BatchBuilder()
     const ranges: OffsetRange[] = []
     for (const { firstOffset, lastOffset, deliveryCount, cause } of dead) {
       let offset = firstOffset
       for (; offset <= Math.min(lastOffset, copies.lastOffset); offset++) {
-        const origin = { groupId: key.groupId, topic, partition: key.partition, offset, deliveryCount, cause }
+        const origin = { groupId: key.groupId, topic, partition: key.partition, offset, deliveryCount }
         const letter = deadLetter(
-          { ...origin, errorText: errors.textOf(offset, deliveryCount) },
+          {
+            ...origin,
+            cause: knownCause(notes.causeOf(offset)) ?? cause,
+            errorText: notes.textOf(offset, deliveryCount)
+          },
           { timestamp, copy: copies.records.get(offset), bytesMax: bytesMax - BATCH_HEADER_BYTES }
         )
         if (builder.count > 0 && builder.bytes + letterBytes(letter) > bytesMax) break

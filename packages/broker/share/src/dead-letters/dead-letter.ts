@@ -26,6 +26,10 @@ const MESSAGES: Readonly<Record<Cause, string>> = {
   deleted: 'Offset was deleted from its topic before it was due.'
 }
 
+/** A saved cause may come from a later release. */
+export const knownCause = (saved: string | undefined): Cause | undefined =>
+  saved !== undefined && Object.hasOwn(MESSAGES, saved) ? (saved as Cause) : undefined
+
 /**
  * Builds the dead letter for a record (KIP-1191), including a copy of the record if one is given. If the dead letter
  * would exceed `bytesMax`, the error text is omitted. If that is not enough, the copy is omitted instead, and as a last

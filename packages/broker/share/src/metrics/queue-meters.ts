@@ -1,9 +1,11 @@
-import type { Counter, Logger, MetricDefinition, Metrics, Summary } from '@gregor/base'
+import type { Counter, MetricDefinition, Metrics, Summary } from '@gregor/base'
 import type { Acknowledgement } from '../core/acknowledgements.ts'
 import { stallOf } from '../core/deliver.ts'
 import { sizeOf } from '../core/record-range.ts'
+import type { Unreadable } from '../core/record-traits.ts'
 import type { RecordWindow } from '../core/record-window.ts'
-import type { Cause, ShareObserver, ShareState } from '../core/share-state.ts'
+import type { Cause, ShareObserver, ShareState, Silence } from '../core/share-state.ts'
+import type { SharePorts } from '../ports.ts'
 import { shareMetrics } from './share-metrics.ts'
 
 type Labels = Readonly<Record<string, string>>
@@ -18,28 +20,38 @@ interface MeasuredPartition {
 const ACK_TYPES = [undefined, 'Accept', 'Release', 'Reject', 'Renew']
 const STATES = ['acquired', 'available', 'scheduled', 'backoff', 'blocked', 'archiving'] as const
 const STALLS = ['locks', 'waiting-records', 'memory', 'coordinator'] as const
+/** How often the same warning is logged for a group and topic. The counters have the totals. */
+const WARNING_INTERVAL_MS = 60_000
+
+export type MeterPorts = Pick<SharePorts, 'clock' | 'logger' | 'metrics'>
 
 export class QueueMeters implements ShareObserver {
   readonly partitions = new Set<MeasuredPartition>()
   readonly loadTimeMs: Summary
   readonly readTimeMs: Summary
+  readonly #ports: MeterPorts
   readonly #metrics: Metrics
   readonly #labels: { readonly group: string; readonly topic: string }
   readonly #series = new Map<string, readonly [MetricDefinition, Labels]>()
   readonly #acknowledgements: readonly (Counter | undefined)[]
   readonly #timeouts: Counter
+  readonly #unanswered: Readonly<Record<Silence, Counter>>
   readonly #lastAttempts: Counter
   readonly #givenUp: Readonly<Record<Cause, Counter>>
   readonly #deadLetters: Readonly<Record<'written' | 'dropped', Counter>>
+  readonly #warnedAtMs = new Map<string, number>()
   /** The dead-letter problem that was last logged. */
   #logged: string | undefined
 
-  constructor(metrics: Metrics, labels: { readonly group: string; readonly topic: string }) {
+  constructor(ports: MeterPorts, labels: { readonly group: string; readonly topic: string }) {
+    const { metrics } = ports
+    this.#ports = ports
     this.#metrics = metrics
     this.#labels = labels
     const counter = (definition: MetricDefinition, more?: Labels): Counter =>
       metrics.counter(definition, this.#labelsOf(definition, more))
     const givenUp = (cause: Cause): Counter => counter(shareMetrics.givenUp, { cause })
+    const unanswered = (cause: Silence): Counter => counter(shareMetrics.unanswered, { cause })
     const deadLetters = (outcome: string): Counter => counter(shareMetrics.deadLetters, { outcome })
     this.loadTimeMs = metrics.summary(shareMetrics.loadTime)
     this.readTimeMs = metrics.summary(shareMetrics.readTime)
@@ -47,6 +59,11 @@ export class QueueMeters implements ShareObserver {
       acktype === undefined ? undefined : metrics.counter(shareMetrics.acknowledgements, { acktype })
     )
     this.#timeouts = counter(shareMetrics.lockTimeouts)
+    this.#unanswered = {
+      'lock-expired': unanswered('lock-expired'),
+      disconnected: unanswered('disconnected'),
+      'leader-changed': unanswered('leader-changed')
+    }
     this.#lastAttempts = counter(shareMetrics.lastTries)
     this.#givenUp = {
       rejected: givenUp('rejected'),
@@ -63,8 +80,27 @@ export class QueueMeters implements ShareObserver {
     for (const one of acknowledgements) this.#acknowledgements[one.type]?.inc(sizeOf(one))
   }
 
-  timedOut(records: number): void {
-    this.#timeouts.inc(records)
+  unanswered(cause: Silence, records: number): void {
+    if (cause === 'lock-expired') this.#timeouts.inc(records)
+    this.#unanswered[cause].inc(records)
+    this.#warn(
+      { cause, records },
+      'a worker did not report the result of its records. They may be processed twice, or out of key order'
+    )
+  }
+
+  discarded(cause: Cause, records: number): void {
+    this.#warn(
+      { cause, records },
+      'a share group gave up on records and discarded them. To keep such records, give the group a dead-letter topic with `gregor queue setup`'
+    )
+  }
+
+  uninspected(cause: Unreadable, offset: number): void {
+    this.#warn(
+      { cause, offset },
+      "the leader cannot read a batch, so it ignores the batch's deliver-at and expires-at headers"
+    )
   }
 
   lastAttempt(records: number): void {
@@ -76,9 +112,9 @@ export class QueueMeters implements ShareObserver {
   }
 
   /** Counts dead letters that were written or dropped. Logs each problem once rather than once per partition. */
-  deadLetters(records: number, problem: string | undefined, logger: Logger): void {
+  deadLetters(records: number, problem: string | undefined): void {
     this.#deadLetters[problem === undefined ? 'written' : 'dropped'].inc(records)
-    if (problem !== undefined && problem !== this.#logged) logger.warn(this.#labels, problem)
+    if (problem !== undefined && problem !== this.#logged) this.#ports.logger.warn(this.#labels, problem)
     this.#logged = problem
   }
 
@@ -104,6 +140,14 @@ export class QueueMeters implements ShareObserver {
 
   removeSeries(): void {
     for (const [definition, labels] of this.#series.values()) this.#metrics.remove(definition, labels)
+  }
+
+  #warn(fields: { readonly cause: string } & Record<string, unknown>, message: string): void {
+    const { clock, logger } = this.#ports
+    const [name, nowMs] = [fields.cause + message, clock.monotonicMs()]
+    if (nowMs - (this.#warnedAtMs.get(name) ?? -Infinity) < WARNING_INTERVAL_MS) return
+    this.#warnedAtMs.set(name, nowMs)
+    logger.warn({ ...this.#labels, ...fields }, message)
   }
 
   #labelsOf(definition: MetricDefinition, more: Labels = {}): Labels {

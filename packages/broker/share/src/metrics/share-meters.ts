@@ -1,16 +1,16 @@
-import type { Metrics } from '@gregor/base'
 import type { SharePartition } from '../share-partition.ts'
 import type { ShareSessions } from '../share-sessions.ts'
-import { QueueMeters } from './queue-meters.ts'
+import { type MeterPorts, QueueMeters } from './queue-meters.ts'
 import { shareMetrics } from './share-metrics.ts'
 
 /** A group's per-topic metrics exist only while this broker serves a partition of that topic to the group. */
 export class ShareMeters {
-  readonly #metrics: Metrics
+  readonly #ports: MeterPorts
   readonly #queues = new Map<string, QueueMeters>()
 
-  constructor(metrics: Metrics, sessions: ShareSessions) {
-    this.#metrics = metrics
+  constructor(ports: MeterPorts, sessions: ShareSessions) {
+    const { metrics } = ports
+    this.#ports = ports
     metrics.onScrape(() => {
       metrics.gauge(shareMetrics.sessions).set(sessions.size)
       metrics.gauge(shareMetrics.sessionPartitions).set(sessions.partitionCount)
@@ -20,7 +20,7 @@ export class ShareMeters {
 
   of(group: string, topic: string): QueueMeters {
     const name = queueName(group, topic)
-    const queue = this.#queues.get(name) ?? new QueueMeters(this.#metrics, { group, topic })
+    const queue = this.#queues.get(name) ?? new QueueMeters(this.#ports, { group, topic })
     this.#queues.set(name, queue)
     return queue
   }

@@ -66,6 +66,12 @@ export const shareMetrics = defineMetrics({
     help: 'Partitions where new records cannot be delivered to a share group, by cause: locks, waiting-records, memory or coordinator.',
     labels: [...labels, 'reason']
   },
+  unanswered: {
+    name: 'gregor_share_unanswered_deliveries_total',
+    type: 'counter',
+    help: 'Deliveries that ended without a result from the worker, by cause: lock-expired, disconnected or leader-changed. Such a record may be processed twice, or out of key order.',
+    labels: [...labels, 'cause']
+  },
   lastTries: {
     name: 'gregor_share_last_deliveries_total',
     type: 'counter',

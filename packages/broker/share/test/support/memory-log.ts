@@ -28,6 +28,7 @@ export class MemoryLog {
   leaderEpoch = 1
   /** The log end offset when the current leader was elected. */
   #electedAt = 0
+  #epochs = [{ epoch: 1, startOffset: Offset(0) }]
   leads = true
   reads = 0
   readonly watchers = new Set<LogWatcher>()
@@ -71,9 +72,16 @@ export class MemoryLog {
   /** Moves leadership to another broker and back. */
   changeLeader(): void {
     this.loseLeadership()
-    this.leaderEpoch += 2
+    this.beginEpoch()
     this.#electedAt = this.endOffset
     this.leads = true
+  }
+
+  /** Begins a leader epoch without a change of leader, as a reassignment does. */
+  beginEpoch(): void {
+    this.leaderEpoch += 2
+    const earlier = this.#epochs.filter(({ startOffset }) => startOffset < this.endOffset)
+    this.#epochs = [...earlier, { epoch: this.leaderEpoch, startOffset: Offset(this.endOffset) }]
   }
 
   /** Elects a replica that is missing every batch from `offset` onward. */
@@ -105,6 +113,7 @@ export class MemoryLog {
       },
       readableEnd: (readCommitted) => this.readableEnd(readCommitted),
       bytesBetween: (from, to) => Buffer.concat(this.#between(from, to)).length,
+      epochs: () => this.#epochs,
       divergedAt: (epoch, endOffset) =>
         epoch < this.leaderEpoch && endOffset > this.#electedAt ? Offset(this.#electedAt) : undefined,
       watch: (watcher) => void this.watchers.add(watcher),

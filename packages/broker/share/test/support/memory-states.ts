@@ -1,4 +1,6 @@
 import {
+  type LogEpoch,
+  type RecordNote,
   REPLACES_STATE,
   type SavedState,
   type SharePartitionKey,
@@ -15,6 +17,8 @@ interface State {
   leaderEpoch: number
   startOffset: number
   deliveryCompleteCount: number
+  logEpochs: readonly LogEpoch[]
+  readonly notes: Map<number, RecordNote>
   /** The state of each record, by offset. */
   readonly records: Map<number, Pick<StateBatch, 'deliveryState' | 'deliveryCount'>>
 }
@@ -41,6 +45,8 @@ export class MemoryStates implements Pick<ShareStates, 'read' | 'readSummary' | 
       leaderEpoch: -1,
       startOffset,
       deliveryCompleteCount: 0,
+      logEpochs: [],
+      notes: new Map(),
       records: new Map()
     })
   }
@@ -54,17 +60,31 @@ export class MemoryStates implements Pick<ShareStates, 'read' | 'readSummary' | 
   read(key: SharePartitionKey, leaderEpoch: number): Promise<SavedState> {
     const errorCode = this.#check(key, { leaderEpoch })
     if (errorCode !== ErrorCode.NONE)
-      return Promise.resolve({ ...outcome(errorCode), stateEpoch: -1, startOffset: -1, stateBatches: [] })
-    const { stateEpoch, startOffset, records } = Object.assign(this.of(key), { leaderEpoch })
+      return Promise.resolve({
+        ...outcome(errorCode),
+        stateEpoch: -1,
+        startOffset: -1,
+        stateBatches: [],
+        logEpochs: [],
+        notes: []
+      })
+    const { stateEpoch, startOffset, records, logEpochs, notes } = Object.assign(this.of(key), { leaderEpoch })
     const stateBatches = [...records]
       .filter(([offset]) => offset >= startOffset)
       .sort(([left], [right]) => left - right)
       .map(([offset, record]) => ({ firstOffset: offset, lastOffset: offset, ...record }))
-    return Promise.resolve({ ...outcome(errorCode), stateEpoch, startOffset, stateBatches })
+    return Promise.resolve({
+      ...outcome(errorCode),
+      stateEpoch,
+      startOffset,
+      stateBatches,
+      logEpochs,
+      notes: [...notes.values()]
+    })
   }
 
   readSummary(key: SharePartitionKey): Promise<StateSummary> {
-    const none = { stateEpoch: 0, leaderEpoch: -1, startOffset: -1, deliveryCompleteCount: -1 }
+    const none = { stateEpoch: 0, leaderEpoch: -1, startOffset: -1, deliveryCompleteCount: -1, logEpochs: [] }
     const errorCode = this.isAway ? ErrorCode.COORDINATOR_NOT_AVAILABLE : ErrorCode.NONE
     return Promise.resolve({ ...(this.#states.get(nameOf(key)) ?? none), ...outcome(errorCode) })
   }
@@ -74,12 +94,16 @@ export class MemoryStates implements Pick<ShareStates, 'read' | 'readSummary' | 
     const errorCode = this.#check(key, change)
     if (errorCode !== ErrorCode.NONE) return outcome(errorCode)
     this.writes.push(change)
-    const { startOffset, deliveryCompleteCount } = change
-    const { records } = Object.assign(this.of(key), { startOffset, deliveryCompleteCount })
-    if (deliveryCompleteCount === REPLACES_STATE) records.clear()
+    const { startOffset, deliveryCompleteCount, logEpochs } = change
+    const { records, notes } = Object.assign(this.of(key), { startOffset, deliveryCompleteCount, logEpochs })
+    if (deliveryCompleteCount === REPLACES_STATE) for (const map of [records, notes]) map.clear()
+    for (const note of change.notes) notes.set(note.offset, note)
     for (const { firstOffset, lastOffset, deliveryState, deliveryCount } of change.stateBatches) {
       for (let offset = firstOffset; offset <= lastOffset; offset++)
-        records.set(offset, { deliveryState, deliveryCount })
+        records.set(offset, {
+          deliveryState,
+          deliveryCount: Math.max(deliveryCount, records.get(offset)?.deliveryCount ?? 0)
+        })
     }
     return outcome(errorCode)
   }

@@ -78,6 +78,20 @@ export class Worker {
     return errorInfo(refusal?.errorCode ?? 0).name
   }
 
+  /** Gives back a record that reached no worker. With `errorText`, the member cannot read the record. */
+  giveBack(offset: number, errorText: string | null = null): Promise<string> {
+    const acknowledgeTypes = [AcknowledgeType.release]
+    return this.acknowledge([
+      { firstOffset: offset, lastOffset: offset, acknowledgeTypes, errorText, isUndelivered: true }
+    ])
+  }
+
+  /** Ends the session, as a worker does after it has stopped processing. */
+  async leave(): Promise<void> {
+    await this.acknowledge([], { epoch: -1 })
+    this.disconnect()
+  }
+
   disconnect(): void {
     this.epoch = 0
     for (const task of this.#goneTasks) task()

@@ -10,20 +10,43 @@ export interface DeleteShareGroupStateRequest {
   readonly topics: readonly DeleteStateData[]
 }
 
-export type DeleteShareGroupStateRequestInput = DeleteShareGroupStateRequest
+export interface DeleteShareGroupStateRequestInput {
+  readonly groupId: string
+  readonly topics: readonly DeleteStateDataInput[]
+}
 
 export interface DeleteStateData {
   readonly topicId: string
   readonly partitions: readonly PartitionData[]
 }
 
-export type DeleteStateDataInput = DeleteStateData
+export interface DeleteStateDataInput {
+  readonly topicId: string
+  readonly partitions: readonly PartitionDataInput[]
+}
 
 export interface PartitionData {
   readonly partition: number
+  /** tag 10002 */
+  readonly ticket: Ticket
 }
 
-export type PartitionDataInput = PartitionData
+export interface PartitionDataInput {
+  readonly partition: number
+  readonly ticket?: TicketInput | undefined
+}
+
+export interface Ticket {
+  readonly coordinatorPartition: number
+  readonly coordinatorEpoch: number
+  readonly sequence: number
+}
+
+export interface TicketInput {
+  readonly coordinatorPartition?: number | undefined
+  readonly coordinatorEpoch?: number | undefined
+  readonly sequence?: number | undefined
+}
 
 export interface DeleteShareGroupStateResponse {
   readonly results: readonly DeleteStateResult[]
@@ -53,6 +76,16 @@ export interface PartitionResultInput {
   readonly partition: number
   readonly errorCode: number
   readonly errorMessage?: string | null | undefined
+}
+
+const DEFAULT_Ticket: Ticket = {
+  coordinatorPartition: -1,
+  coordinatorEpoch: -1,
+  sequence: -1
+}
+
+function isDefaultTicket(message: TicketInput): boolean {
+  return !((message.coordinatorPartition ?? -1) !== -1) && !((message.coordinatorEpoch ?? -1) !== -1) && !((message.sequence ?? -1) !== -1)
 }
 
 export function decodeDeleteShareGroupStateRequest(reader: Reader, version: number): DeleteShareGroupStateRequest {
@@ -91,15 +124,55 @@ export function encodeDeleteStateData(writer: Writer, message: DeleteStateDataIn
   writer.uvarint(0)
 }
 
-export function decodePartitionData(reader: Reader, _version: number): PartitionData {
+export function decodePartitionData(reader: Reader, version: number): PartitionData {
   const partition = reader.int32()
-  reader.skipTaggedFields()
-  return { partition }
+  let ticket: Ticket = DEFAULT_Ticket
+  for (let left = reader.taggedFieldCount(), tag = -1; left > 0; left--) {
+    tag = reader.tag(tag)
+    const end = reader.taggedFieldEnd()
+    switch (tag) {
+      case 10002: {
+        ticket = decodeTicket(reader, version)
+        reader.finishTaggedField(end)
+        break
+      }
+      default:
+        reader.skipTaggedField(end)
+    }
+  }
+  return { partition, ticket }
 }
 
-export function encodePartitionData(writer: Writer, message: PartitionDataInput, _version: number): void {
+export function encodePartitionData(writer: Writer, message: PartitionDataInput, version: number): void {
   const partition = message.partition
   writer.int32(partition)
+  const ticket = message.ticket ?? DEFAULT_Ticket
+  {
+    const hasTicket = !isDefaultTicket(ticket)
+    writer.uvarint((hasTicket ? 1 : 0))
+    if (hasTicket) {
+      const start = writer.beginTaggedField(10002)
+      encodeTicket(writer, ticket, version)
+      writer.finishTaggedField(start)
+    }
+  }
+}
+
+export function decodeTicket(reader: Reader, _version: number): Ticket {
+  const coordinatorPartition = reader.int32()
+  const coordinatorEpoch = reader.int32()
+  const sequence = reader.int64()
+  reader.skipTaggedFields()
+  return { coordinatorPartition, coordinatorEpoch, sequence }
+}
+
+export function encodeTicket(writer: Writer, message: TicketInput, _version: number): void {
+  const coordinatorPartition = message.coordinatorPartition ?? -1
+  writer.int32(coordinatorPartition)
+  const coordinatorEpoch = message.coordinatorEpoch ?? -1
+  writer.int32(coordinatorEpoch)
+  const sequence = message.sequence ?? -1
+  writer.int64(sequence)
   writer.uvarint(0)
 }
 

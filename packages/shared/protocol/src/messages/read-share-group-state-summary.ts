@@ -53,6 +53,8 @@ export interface PartitionResult {
   readonly startOffset: number
   /** v1 */
   readonly deliveryCompleteCount: number
+  /** tag 10000 */
+  readonly logEpochs: readonly LogEpoch[]
 }
 
 export interface PartitionResultInput {
@@ -63,7 +65,15 @@ export interface PartitionResultInput {
   readonly leaderEpoch: number
   readonly startOffset: number
   readonly deliveryCompleteCount?: number | undefined
+  readonly logEpochs?: readonly LogEpochInput[] | undefined
 }
+
+export interface LogEpoch {
+  readonly epoch: number
+  readonly startOffset: number
+}
+
+export type LogEpochInput = LogEpoch
 
 export function decodeReadShareGroupStateSummaryRequest(reader: Reader, version: number): ReadShareGroupStateSummaryRequest {
   checkVersion('ReadShareGroupStateSummaryRequest', version, 0, 1)
@@ -157,8 +167,22 @@ export function decodePartitionResult(reader: Reader, version: number): Partitio
   const leaderEpoch = reader.int32()
   const startOffset = reader.int64()
   const deliveryCompleteCount: number = version >= 1 ? reader.int32() : -1
-  reader.skipTaggedFields()
-  return { partition, errorCode, errorMessage, stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount }
+  let logEpochs: LogEpoch[] = []
+  for (let left = reader.taggedFieldCount(), tag = -1; left > 0; left--) {
+    tag = reader.tag(tag)
+    const end = reader.taggedFieldEnd()
+    switch (tag) {
+      case 10000: {
+        logEpochs = []
+        for (let left = reader.compactArrayCount(13); left > 0; left--) logEpochs.push(decodeLogEpoch(reader, version))
+        reader.finishTaggedField(end)
+        break
+      }
+      default:
+        reader.skipTaggedField(end)
+    }
+  }
+  return { partition, errorCode, errorMessage, stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount, logEpochs }
 }
 
 export function encodePartitionResult(writer: Writer, message: PartitionResultInput, version: number): void {
@@ -178,6 +202,31 @@ export function encodePartitionResult(writer: Writer, message: PartitionResultIn
   if (version >= 1) {
     writer.int32(deliveryCompleteCount)
   }
+  const logEpochs = message.logEpochs ?? []
+  {
+    const hasLogEpochs = logEpochs.length !== 0
+    writer.uvarint((hasLogEpochs ? 1 : 0))
+    if (hasLogEpochs) {
+      const start = writer.beginTaggedField(10000)
+      writer.compactArrayCount(logEpochs.length)
+      for (const element of logEpochs) encodeLogEpoch(writer, element, version)
+      writer.finishTaggedField(start)
+    }
+  }
+}
+
+export function decodeLogEpoch(reader: Reader, _version: number): LogEpoch {
+  const epoch = reader.int32()
+  const startOffset = reader.int64()
+  reader.skipTaggedFields()
+  return { epoch, startOffset }
+}
+
+export function encodeLogEpoch(writer: Writer, message: LogEpochInput, _version: number): void {
+  const epoch = message.epoch
+  writer.int32(epoch)
+  const startOffset = message.startOffset
+  writer.int64(startOffset)
   writer.uvarint(0)
 }
 

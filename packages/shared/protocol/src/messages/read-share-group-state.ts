@@ -51,6 +51,10 @@ export interface PartitionResult {
   readonly stateEpoch: number
   readonly startOffset: number
   readonly stateBatches: readonly StateBatch[]
+  /** tag 10000 */
+  readonly logEpochs: readonly LogEpoch[]
+  /** tag 10001 */
+  readonly notes: readonly RecordNote[]
 }
 
 export interface PartitionResultInput {
@@ -60,6 +64,8 @@ export interface PartitionResultInput {
   readonly stateEpoch: number
   readonly startOffset: number
   readonly stateBatches: readonly StateBatchInput[]
+  readonly logEpochs?: readonly LogEpochInput[] | undefined
+  readonly notes?: readonly RecordNoteInput[] | undefined
 }
 
 export interface StateBatch {
@@ -70,6 +76,24 @@ export interface StateBatch {
 }
 
 export type StateBatchInput = StateBatch
+
+export interface LogEpoch {
+  readonly epoch: number
+  readonly startOffset: number
+}
+
+export type LogEpochInput = LogEpoch
+
+export interface RecordNote {
+  readonly offset: number
+  readonly revision: number
+  readonly failedAttempt: number
+  readonly errorText: string
+  readonly cause: string
+  readonly undeliveredAttempt: number
+}
+
+export type RecordNoteInput = RecordNote
 
 export function decodeReadShareGroupStateRequest(reader: Reader, version: number): ReadShareGroupStateRequest {
   checkVersion('ReadShareGroupStateRequest', version, 0, 0)
@@ -163,8 +187,29 @@ export function decodePartitionResult(reader: Reader, version: number): Partitio
   const startOffset = reader.int64()
   const stateBatches: StateBatch[] = []
   for (let left = reader.compactArrayCount(20); left > 0; left--) stateBatches.push(decodeStateBatch(reader, version))
-  reader.skipTaggedFields()
-  return { partition, errorCode, errorMessage, stateEpoch, startOffset, stateBatches }
+  let logEpochs: LogEpoch[] = []
+  let notes: RecordNote[] = []
+  for (let left = reader.taggedFieldCount(), tag = -1; left > 0; left--) {
+    tag = reader.tag(tag)
+    const end = reader.taggedFieldEnd()
+    switch (tag) {
+      case 10000: {
+        logEpochs = []
+        for (let left = reader.compactArrayCount(13); left > 0; left--) logEpochs.push(decodeLogEpoch(reader, version))
+        reader.finishTaggedField(end)
+        break
+      }
+      case 10001: {
+        notes = []
+        for (let left = reader.compactArrayCount(23); left > 0; left--) notes.push(decodeRecordNote(reader, version))
+        reader.finishTaggedField(end)
+        break
+      }
+      default:
+        reader.skipTaggedField(end)
+    }
+  }
+  return { partition, errorCode, errorMessage, stateEpoch, startOffset, stateBatches, logEpochs, notes }
 }
 
 export function encodePartitionResult(writer: Writer, message: PartitionResultInput, version: number): void {
@@ -181,7 +226,25 @@ export function encodePartitionResult(writer: Writer, message: PartitionResultIn
   const stateBatches = message.stateBatches
   writer.compactArrayCount(stateBatches.length)
   for (const element of stateBatches) encodeStateBatch(writer, element, version)
-  writer.uvarint(0)
+  const logEpochs = message.logEpochs ?? []
+  const notes = message.notes ?? []
+  {
+    const hasLogEpochs = logEpochs.length !== 0
+    const hasNotes = notes.length !== 0
+    writer.uvarint((hasLogEpochs ? 1 : 0) + (hasNotes ? 1 : 0))
+    if (hasLogEpochs) {
+      const start = writer.beginTaggedField(10000)
+      writer.compactArrayCount(logEpochs.length)
+      for (const element of logEpochs) encodeLogEpoch(writer, element, version)
+      writer.finishTaggedField(start)
+    }
+    if (hasNotes) {
+      const start = writer.beginTaggedField(10001)
+      writer.compactArrayCount(notes.length)
+      for (const element of notes) encodeRecordNote(writer, element, version)
+      writer.finishTaggedField(start)
+    }
+  }
 }
 
 export function decodeStateBatch(reader: Reader, _version: number): StateBatch {
@@ -202,6 +265,48 @@ export function encodeStateBatch(writer: Writer, message: StateBatchInput, _vers
   writer.int8(deliveryState)
   const deliveryCount = message.deliveryCount
   writer.int16(deliveryCount)
+  writer.uvarint(0)
+}
+
+export function decodeLogEpoch(reader: Reader, _version: number): LogEpoch {
+  const epoch = reader.int32()
+  const startOffset = reader.int64()
+  reader.skipTaggedFields()
+  return { epoch, startOffset }
+}
+
+export function encodeLogEpoch(writer: Writer, message: LogEpochInput, _version: number): void {
+  const epoch = message.epoch
+  writer.int32(epoch)
+  const startOffset = message.startOffset
+  writer.int64(startOffset)
+  writer.uvarint(0)
+}
+
+export function decodeRecordNote(reader: Reader, _version: number): RecordNote {
+  const offset = reader.int64()
+  const revision = reader.int64()
+  const failedAttempt = reader.int16()
+  const errorText = reader.compactString()
+  const cause = reader.compactString()
+  const undeliveredAttempt = reader.int16()
+  reader.skipTaggedFields()
+  return { offset, revision, failedAttempt, errorText, cause, undeliveredAttempt }
+}
+
+export function encodeRecordNote(writer: Writer, message: RecordNoteInput, _version: number): void {
+  const offset = message.offset
+  writer.int64(offset)
+  const revision = message.revision
+  writer.int64(revision)
+  const failedAttempt = message.failedAttempt
+  writer.int16(failedAttempt)
+  const errorText = message.errorText
+  writer.compactString(errorText)
+  const cause = message.cause
+  writer.compactString(cause)
+  const undeliveredAttempt = message.undeliveredAttempt
+  writer.int16(undeliveredAttempt)
   writer.uvarint(0)
 }
 

@@ -48,6 +48,8 @@ export interface AcknowledgementBatch {
   readonly acknowledgeTypes: readonly number[]
   /** v2, tag 10000 */
   readonly errorText: string | null
+  /** v2, tag 10001 */
+  readonly isUndelivered: boolean
 }
 
 export interface AcknowledgementBatchInput {
@@ -55,6 +57,7 @@ export interface AcknowledgementBatchInput {
   readonly lastOffset: number
   readonly acknowledgeTypes: readonly number[]
   readonly errorText?: string | null | undefined
+  readonly isUndelivered?: boolean | undefined
 }
 
 export interface ShareAcknowledgeResponse {
@@ -191,6 +194,7 @@ export function decodeAcknowledgementBatch(reader: Reader, version: number): Ack
   const acknowledgeTypes: number[] = []
   for (let left = reader.compactArrayCount(1); left > 0; left--) acknowledgeTypes.push(reader.int8())
   let errorText: string | null = null
+  let isUndelivered: boolean = false
   for (let left = reader.taggedFieldCount(), tag = -1; left > 0; left--) {
     tag = reader.tag(tag)
     const end = reader.taggedFieldEnd()
@@ -204,11 +208,20 @@ export function decodeAcknowledgementBatch(reader: Reader, version: number): Ack
         reader.finishTaggedField(end)
         break
       }
+      case 10001: {
+        if (!(version >= 2)) {
+          reader.skipTaggedField(end)
+          break
+        }
+        isUndelivered = reader.bool()
+        reader.finishTaggedField(end)
+        break
+      }
       default:
         reader.skipTaggedField(end)
     }
   }
-  return { firstOffset, lastOffset, acknowledgeTypes, errorText }
+  return { firstOffset, lastOffset, acknowledgeTypes, errorText, isUndelivered }
 }
 
 export function encodeAcknowledgementBatch(writer: Writer, message: AcknowledgementBatchInput, version: number): void {
@@ -220,12 +233,19 @@ export function encodeAcknowledgementBatch(writer: Writer, message: Acknowledgem
   writer.compactArrayCount(acknowledgeTypes.length)
   for (const element of acknowledgeTypes) writer.int8(element)
   const errorText = message.errorText ?? null
+  const isUndelivered = message.isUndelivered ?? false
   {
     const hasErrorText = version >= 2 && errorText !== null
-    writer.uvarint((hasErrorText ? 1 : 0))
+    const hasIsUndelivered = version >= 2 && isUndelivered !== false
+    writer.uvarint((hasErrorText ? 1 : 0) + (hasIsUndelivered ? 1 : 0))
     if (hasErrorText) {
       const start = writer.beginTaggedField(10000)
       writer.compactNullableString(errorText)
+      writer.finishTaggedField(start)
+    }
+    if (hasIsUndelivered) {
+      const start = writer.beginTaggedField(10001)
+      writer.bool(isUndelivered)
       writer.finishTaggedField(start)
     }
   }

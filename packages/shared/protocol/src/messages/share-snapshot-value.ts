@@ -14,6 +14,12 @@ export interface ShareSnapshotValue {
   readonly createTimestamp: number
   readonly writeTimestamp: number
   readonly stateBatches: readonly StateBatch[]
+  /** tag 10000 */
+  readonly logEpochs: readonly LogEpoch[]
+  /** tag 10001 */
+  readonly notes: readonly RecordNote[]
+  /** tag 10002 */
+  readonly ticket: Ticket
 }
 
 export interface ShareSnapshotValueInput {
@@ -25,6 +31,9 @@ export interface ShareSnapshotValueInput {
   readonly createTimestamp: number
   readonly writeTimestamp: number
   readonly stateBatches: readonly StateBatchInput[]
+  readonly logEpochs?: readonly LogEpochInput[] | undefined
+  readonly notes?: readonly RecordNoteInput[] | undefined
+  readonly ticket?: TicketInput | undefined
 }
 
 export interface StateBatch {
@@ -35,6 +44,46 @@ export interface StateBatch {
 }
 
 export type StateBatchInput = StateBatch
+
+export interface LogEpoch {
+  readonly epoch: number
+  readonly startOffset: number
+}
+
+export type LogEpochInput = LogEpoch
+
+export interface RecordNote {
+  readonly offset: number
+  readonly revision: number
+  readonly failedAttempt: number
+  readonly errorText: string
+  readonly cause: string
+  readonly undeliveredAttempt: number
+}
+
+export type RecordNoteInput = RecordNote
+
+export interface Ticket {
+  readonly coordinatorPartition: number
+  readonly coordinatorEpoch: number
+  readonly sequence: number
+}
+
+export interface TicketInput {
+  readonly coordinatorPartition?: number | undefined
+  readonly coordinatorEpoch?: number | undefined
+  readonly sequence?: number | undefined
+}
+
+const DEFAULT_Ticket: Ticket = {
+  coordinatorPartition: -1,
+  coordinatorEpoch: -1,
+  sequence: -1
+}
+
+function isDefaultTicket(message: TicketInput): boolean {
+  return !((message.coordinatorPartition ?? -1) !== -1) && !((message.coordinatorEpoch ?? -1) !== -1) && !((message.sequence ?? -1) !== -1)
+}
 
 export function decodeShareSnapshotValue(reader: Reader, version: number): ShareSnapshotValue {
   checkVersion('ShareSnapshotValue', version, 0, 0)
@@ -47,6 +96,9 @@ export function decodeShareSnapshotValue(reader: Reader, version: number): Share
   const writeTimestamp = reader.int64()
   const stateBatches: StateBatch[] = []
   for (let left = reader.compactArrayCount(20); left > 0; left--) stateBatches.push(decodeStateBatch(reader, version))
+  let logEpochs: LogEpoch[] = []
+  let notes: RecordNote[] = []
+  let ticket: Ticket = DEFAULT_Ticket
   for (let left = reader.taggedFieldCount(), tag = -1; left > 0; left--) {
     tag = reader.tag(tag)
     const end = reader.taggedFieldEnd()
@@ -56,11 +108,28 @@ export function decodeShareSnapshotValue(reader: Reader, version: number): Share
         reader.finishTaggedField(end)
         break
       }
+      case 10000: {
+        logEpochs = []
+        for (let left = reader.compactArrayCount(13); left > 0; left--) logEpochs.push(decodeLogEpoch(reader, version))
+        reader.finishTaggedField(end)
+        break
+      }
+      case 10001: {
+        notes = []
+        for (let left = reader.compactArrayCount(23); left > 0; left--) notes.push(decodeRecordNote(reader, version))
+        reader.finishTaggedField(end)
+        break
+      }
+      case 10002: {
+        ticket = decodeTicket(reader, version)
+        reader.finishTaggedField(end)
+        break
+      }
       default:
         reader.skipTaggedField(end)
     }
   }
-  return { snapshotEpoch, stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount, createTimestamp, writeTimestamp, stateBatches }
+  return { snapshotEpoch, stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount, createTimestamp, writeTimestamp, stateBatches, logEpochs, notes, ticket }
 }
 
 export function encodeShareSnapshotValue(writer: Writer, message: ShareSnapshotValueInput, version: number): void {
@@ -81,12 +150,35 @@ export function encodeShareSnapshotValue(writer: Writer, message: ShareSnapshotV
   const stateBatches = message.stateBatches
   writer.compactArrayCount(stateBatches.length)
   for (const element of stateBatches) encodeStateBatch(writer, element, version)
+  const logEpochs = message.logEpochs ?? []
+  const notes = message.notes ?? []
+  const ticket = message.ticket ?? DEFAULT_Ticket
   {
     const hasDeliveryCompleteCount = deliveryCompleteCount !== -1
-    writer.uvarint((hasDeliveryCompleteCount ? 1 : 0))
+    const hasLogEpochs = logEpochs.length !== 0
+    const hasNotes = notes.length !== 0
+    const hasTicket = !isDefaultTicket(ticket)
+    writer.uvarint((hasDeliveryCompleteCount ? 1 : 0) + (hasLogEpochs ? 1 : 0) + (hasNotes ? 1 : 0) + (hasTicket ? 1 : 0))
     if (hasDeliveryCompleteCount) {
       const start = writer.beginTaggedField(0)
       writer.int32(deliveryCompleteCount)
+      writer.finishTaggedField(start)
+    }
+    if (hasLogEpochs) {
+      const start = writer.beginTaggedField(10000)
+      writer.compactArrayCount(logEpochs.length)
+      for (const element of logEpochs) encodeLogEpoch(writer, element, version)
+      writer.finishTaggedField(start)
+    }
+    if (hasNotes) {
+      const start = writer.beginTaggedField(10001)
+      writer.compactArrayCount(notes.length)
+      for (const element of notes) encodeRecordNote(writer, element, version)
+      writer.finishTaggedField(start)
+    }
+    if (hasTicket) {
+      const start = writer.beginTaggedField(10002)
+      encodeTicket(writer, ticket, version)
       writer.finishTaggedField(start)
     }
   }
@@ -110,6 +202,66 @@ export function encodeStateBatch(writer: Writer, message: StateBatchInput, _vers
   writer.int8(deliveryState)
   const deliveryCount = message.deliveryCount
   writer.int16(deliveryCount)
+  writer.uvarint(0)
+}
+
+export function decodeLogEpoch(reader: Reader, _version: number): LogEpoch {
+  const epoch = reader.int32()
+  const startOffset = reader.int64()
+  reader.skipTaggedFields()
+  return { epoch, startOffset }
+}
+
+export function encodeLogEpoch(writer: Writer, message: LogEpochInput, _version: number): void {
+  const epoch = message.epoch
+  writer.int32(epoch)
+  const startOffset = message.startOffset
+  writer.int64(startOffset)
+  writer.uvarint(0)
+}
+
+export function decodeRecordNote(reader: Reader, _version: number): RecordNote {
+  const offset = reader.int64()
+  const revision = reader.int64()
+  const failedAttempt = reader.int16()
+  const errorText = reader.compactString()
+  const cause = reader.compactString()
+  const undeliveredAttempt = reader.int16()
+  reader.skipTaggedFields()
+  return { offset, revision, failedAttempt, errorText, cause, undeliveredAttempt }
+}
+
+export function encodeRecordNote(writer: Writer, message: RecordNoteInput, _version: number): void {
+  const offset = message.offset
+  writer.int64(offset)
+  const revision = message.revision
+  writer.int64(revision)
+  const failedAttempt = message.failedAttempt
+  writer.int16(failedAttempt)
+  const errorText = message.errorText
+  writer.compactString(errorText)
+  const cause = message.cause
+  writer.compactString(cause)
+  const undeliveredAttempt = message.undeliveredAttempt
+  writer.int16(undeliveredAttempt)
+  writer.uvarint(0)
+}
+
+export function decodeTicket(reader: Reader, _version: number): Ticket {
+  const coordinatorPartition = reader.int32()
+  const coordinatorEpoch = reader.int32()
+  const sequence = reader.int64()
+  reader.skipTaggedFields()
+  return { coordinatorPartition, coordinatorEpoch, sequence }
+}
+
+export function encodeTicket(writer: Writer, message: TicketInput, _version: number): void {
+  const coordinatorPartition = message.coordinatorPartition ?? -1
+  writer.int32(coordinatorPartition)
+  const coordinatorEpoch = message.coordinatorEpoch ?? -1
+  writer.int32(coordinatorEpoch)
+  const sequence = message.sequence ?? -1
+  writer.int64(sequence)
   writer.uvarint(0)
 }
 

@@ -33,6 +33,10 @@ export interface PartitionData {
   /** v1 */
   readonly deliveryCompleteCount: number
   readonly stateBatches: readonly StateBatch[]
+  /** tag 10000 */
+  readonly logEpochs: readonly LogEpoch[]
+  /** tag 10001 */
+  readonly notes: readonly RecordNote[]
 }
 
 export interface PartitionDataInput {
@@ -42,6 +46,8 @@ export interface PartitionDataInput {
   readonly startOffset: number
   readonly deliveryCompleteCount?: number | undefined
   readonly stateBatches: readonly StateBatchInput[]
+  readonly logEpochs?: readonly LogEpochInput[] | undefined
+  readonly notes?: readonly RecordNoteInput[] | undefined
 }
 
 export interface StateBatch {
@@ -52,6 +58,24 @@ export interface StateBatch {
 }
 
 export type StateBatchInput = StateBatch
+
+export interface LogEpoch {
+  readonly epoch: number
+  readonly startOffset: number
+}
+
+export type LogEpochInput = LogEpoch
+
+export interface RecordNote {
+  readonly offset: number
+  readonly revision: number
+  readonly failedAttempt: number
+  readonly errorText: string
+  readonly cause: string
+  readonly undeliveredAttempt: number
+}
+
+export type RecordNoteInput = RecordNote
 
 export interface WriteShareGroupStateResponse {
   readonly results: readonly WriteStateResult[]
@@ -127,8 +151,29 @@ export function decodePartitionData(reader: Reader, version: number): PartitionD
   const deliveryCompleteCount: number = version >= 1 ? reader.int32() : -1
   const stateBatches: StateBatch[] = []
   for (let left = reader.compactArrayCount(20); left > 0; left--) stateBatches.push(decodeStateBatch(reader, version))
-  reader.skipTaggedFields()
-  return { partition, stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount, stateBatches }
+  let logEpochs: LogEpoch[] = []
+  let notes: RecordNote[] = []
+  for (let left = reader.taggedFieldCount(), tag = -1; left > 0; left--) {
+    tag = reader.tag(tag)
+    const end = reader.taggedFieldEnd()
+    switch (tag) {
+      case 10000: {
+        logEpochs = []
+        for (let left = reader.compactArrayCount(13); left > 0; left--) logEpochs.push(decodeLogEpoch(reader, version))
+        reader.finishTaggedField(end)
+        break
+      }
+      case 10001: {
+        notes = []
+        for (let left = reader.compactArrayCount(23); left > 0; left--) notes.push(decodeRecordNote(reader, version))
+        reader.finishTaggedField(end)
+        break
+      }
+      default:
+        reader.skipTaggedField(end)
+    }
+  }
+  return { partition, stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount, stateBatches, logEpochs, notes }
 }
 
 export function encodePartitionData(writer: Writer, message: PartitionDataInput, version: number): void {
@@ -147,7 +192,25 @@ export function encodePartitionData(writer: Writer, message: PartitionDataInput,
   const stateBatches = message.stateBatches
   writer.compactArrayCount(stateBatches.length)
   for (const element of stateBatches) encodeStateBatch(writer, element, version)
-  writer.uvarint(0)
+  const logEpochs = message.logEpochs ?? []
+  const notes = message.notes ?? []
+  {
+    const hasLogEpochs = logEpochs.length !== 0
+    const hasNotes = notes.length !== 0
+    writer.uvarint((hasLogEpochs ? 1 : 0) + (hasNotes ? 1 : 0))
+    if (hasLogEpochs) {
+      const start = writer.beginTaggedField(10000)
+      writer.compactArrayCount(logEpochs.length)
+      for (const element of logEpochs) encodeLogEpoch(writer, element, version)
+      writer.finishTaggedField(start)
+    }
+    if (hasNotes) {
+      const start = writer.beginTaggedField(10001)
+      writer.compactArrayCount(notes.length)
+      for (const element of notes) encodeRecordNote(writer, element, version)
+      writer.finishTaggedField(start)
+    }
+  }
 }
 
 export function decodeStateBatch(reader: Reader, _version: number): StateBatch {
@@ -168,6 +231,48 @@ export function encodeStateBatch(writer: Writer, message: StateBatchInput, _vers
   writer.int8(deliveryState)
   const deliveryCount = message.deliveryCount
   writer.int16(deliveryCount)
+  writer.uvarint(0)
+}
+
+export function decodeLogEpoch(reader: Reader, _version: number): LogEpoch {
+  const epoch = reader.int32()
+  const startOffset = reader.int64()
+  reader.skipTaggedFields()
+  return { epoch, startOffset }
+}
+
+export function encodeLogEpoch(writer: Writer, message: LogEpochInput, _version: number): void {
+  const epoch = message.epoch
+  writer.int32(epoch)
+  const startOffset = message.startOffset
+  writer.int64(startOffset)
+  writer.uvarint(0)
+}
+
+export function decodeRecordNote(reader: Reader, _version: number): RecordNote {
+  const offset = reader.int64()
+  const revision = reader.int64()
+  const failedAttempt = reader.int16()
+  const errorText = reader.compactString()
+  const cause = reader.compactString()
+  const undeliveredAttempt = reader.int16()
+  reader.skipTaggedFields()
+  return { offset, revision, failedAttempt, errorText, cause, undeliveredAttempt }
+}
+
+export function encodeRecordNote(writer: Writer, message: RecordNoteInput, _version: number): void {
+  const offset = message.offset
+  writer.int64(offset)
+  const revision = message.revision
+  writer.int64(revision)
+  const failedAttempt = message.failedAttempt
+  writer.int16(failedAttempt)
+  const errorText = message.errorText
+  writer.compactString(errorText)
+  const cause = message.cause
+  writer.compactString(cause)
+  const undeliveredAttempt = message.undeliveredAttempt
+  writer.int16(undeliveredAttempt)
   writer.uvarint(0)
 }
 

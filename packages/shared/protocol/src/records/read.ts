@@ -40,6 +40,17 @@ export function openBatch(
   return { bytes: reader.remaining, records: readRecords(reader, header, headersMax) }
 }
 
+/** Decodes one record of a decompressed batch. A record that is copied does not keep the batch in memory. */
+export function recordAt(
+  records: Buffer,
+  { start, end }: { readonly start: number; readonly end: number },
+  header: BatchHeader,
+  { copies }: { readonly copies: boolean }
+): KafkaRecord {
+  const bytes = records.subarray(start, end)
+  return readRecord(new Reader(copies ? Buffer.from(bytes) : bytes), header, Infinity)
+}
+
 function* readRecords(reader: Reader, header: BatchHeader, headersMax = Infinity): Generator<KafkaRecord> {
   for (let left = header.count; left > 0; left--) yield readRecord(reader, header, headersMax)
   if (reader.remaining > 0) throw corrupt(header, `${reader.remaining} bytes follow the last record`)

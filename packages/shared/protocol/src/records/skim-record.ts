@@ -17,6 +17,7 @@ export interface SkimmedRecord {
   readonly valueStart: number
   /** -1 if the value is null. */
   readonly valueBytes: number
+  readonly headerCount: number
 }
 
 /** Skips over one record without decoding its key, value or headers. */
@@ -40,7 +41,18 @@ export function skimRecord(reader: Reader, headersMax = Infinity): SkimmedRecord
   }
   if (reader.position !== end)
     throw malformed(`its length is ${length} bytes, which does not match the size of its fields`)
-  return { start, end, length, timestampDelta, offsetDelta, keyStart, keyBytes, valueStart, valueBytes }
+  return {
+    start,
+    end,
+    length,
+    timestampDelta,
+    offsetDelta,
+    keyStart,
+    keyBytes,
+    valueStart,
+    valueBytes,
+    headerCount: headers
+  }
 }
 
 /** Returns the value of the last header with this name, if any. `records` is the buffer that contains the record. */

@@ -12,6 +12,7 @@ const topic = '__share_group_state'
 const prefix = 'share.coordinator.state.topic'
 const onePartition = { [`${prefix}.num.partitions`]: 1 }
 const alone = { [`${prefix}.replication.factor`]: 1, [`${prefix}.min.isr`]: 1 }
+const ticket = { coordinatorPartition: 0, coordinatorEpoch: 0, sequence: 0 }
 
 const change = (more: Partial<StateChange>): StateChange => ({
   stateEpoch: 1,
@@ -19,6 +20,8 @@ const change = (more: Partial<StateChange>): StateChange => ({
   startOffset: 0,
   deliveryCompleteCount: 0,
   stateBatches: [],
+  logEpochs: [],
+  notes: [],
   ...more
 })
 
@@ -45,7 +48,7 @@ async function keyIn(stage: Stage): Promise<SharePartitionKey> {
 async function inUse(settings: Readonly<Record<string, number>>, nodeCount: number) {
   const stage = await Stage.start(settings, nodeCount)
   const key = await keyIn(stage)
-  const made = await call(stage, 1, (states) => states.initialize(key, { stateEpoch: 1, startOffset: 0 }))
+  const made = await call(stage, 1, (states) => states.initialize(key, { stateEpoch: 1, startOffset: 0, ticket }))
   const read = await call(stage, 1, (states) => states.read(key, LeaderEpoch(0)))
   expect([made.errorCode, read.errorCode]).toEqual([ErrorCode.NONE, ErrorCode.NONE])
   const { partitions } = stage.node().controller.image.topicByName(topic)!
@@ -88,13 +91,13 @@ test('if there are too few brokers to create the state topic, the error names th
       /when 3 brokers are alive\. Only 1 is alive.*lower share.coordinator.state.topic.replication.factor in .* restart them$/
     )
   }
-  expect(await call(stage, 1, (states) => states.initialize(key, { stateEpoch: 1, startOffset: 0 }))).toMatchObject(
-    refusal
-  )
+  expect(
+    await call(stage, 1, (states) => states.initialize(key, { stateEpoch: 1, startOffset: 0, ticket }))
+  ).toMatchObject(refusal)
   const found = await stage.ask(FindCoordinatorApi, { keyType: 2, coordinatorKeys: [`workers:${key.topicId}:0`] })
   expect(found!.coordinators).toMatchObject([refusal])
   expect(await call(stage, 1, (states) => states.readSummary(key))).toMatchObject({ errorCode: 0, startOffset: -1 })
-  expect(await call(stage, 1, (states) => states.delete(key))).toMatchObject({ errorCode: 0 })
+  expect(await call(stage, 1, (states) => states.delete(key, ticket))).toMatchObject({ errorCode: 0 })
 })
 
 test('the share state APIs are not available to clients', async () => {

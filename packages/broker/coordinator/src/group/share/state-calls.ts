@@ -1,12 +1,12 @@
 import { PartitionIndex, TopicId } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
-import type { SharePartitionKey, ShareStates, StateOutcome } from '../../share/share-states.ts'
+import type { SharePartitionKey, ShareStates, StateOutcome, StateStart, Ticket } from '../../share/share-states.ts'
 
 export interface StateCall {
   readonly topicId: string
   readonly partition: number
   /** The initial state. If undefined, the state is deleted. */
-  readonly start?: Parameters<ShareStates['initialize']>[1]
+  readonly start?: Omit<StateStart, 'ticket'>
 }
 
 /** The calls that the core wants to make to the share coordinators for one group. */
@@ -28,12 +28,16 @@ export const stateKey = (groupId: string, topicId: string, partition: number): S
 })
 
 /** Makes all calls in one event-loop iteration, so that they are batched. */
-export function runStateTask(states: ShareStates, { group, calls }: StateTask): Promise<readonly CallOutcome[]> {
+export function runStateTask(
+  states: ShareStates,
+  { group, calls }: StateTask,
+  ticket: Ticket
+): Promise<readonly CallOutcome[]> {
   return Promise.all(
     calls.map(async ({ topicId, partition, start }) => {
       const key = stateKey(group, topicId, partition)
-      if (start === undefined) return states.delete(key)
-      const outcome = await states.initialize(key, start)
+      if (start === undefined) return states.delete(key, ticket)
+      const outcome = await states.initialize(key, { ...start, ticket })
       if (outcome.errorCode !== ErrorCode.FENCED_STATE_EPOCH) return outcome
       return { ...outcome, stateEpoch: (await states.readSummary(key)).stateEpoch }
     })

@@ -9,19 +9,13 @@ import {
   type SavedState,
   type SharePartitionKey,
   type StateChange,
-  type StateOutcome
+  type StateOutcome,
+  type Ticket
 } from '../share-states.ts'
 import type { InputOf, ShareContext, ShareEffect, ShareShard } from './context.ts'
-import { isValidBatch, toRanges } from './ranges.ts'
+import { isValidBatch, toBatches, toRanges } from './ranges.ts'
 import type { ShareStateRecord } from './record-codec.ts'
-import {
-  isSnapshotDue,
-  nextSnapshotEpoch,
-  snapshotOf,
-  stateBatchesOf,
-  type StoredState,
-  withUpdate
-} from './stored-state.ts'
+import { isSnapshotDue, merged, nextSnapshotEpoch, snapshotOf, type StoredState, withUpdate } from './stored-state.ts'
 
 type Rejection = ReturnType<typeof withoutState>
 
@@ -37,11 +31,13 @@ const invalidBatch = withoutState(
 
 /** Replaces the state. A retry is a no-op, because leaders may have updated the state since the first attempt. */
 export function initialize({ shard, now }: ShareContext, input: InputOf<'initialize'>): ShareEffect[] {
-  const { requestId, key, stateEpoch, startOffset } = input
-  if (!shard.partitionExists(key)) return respond(requestId, unknownPartition)
+  const { requestId, key, stateEpoch, startOffset, ticket } = input
+  const epoch = shard.leaderEpochOf(key)
+  if (epoch === undefined) return respond(requestId, unknownPartition)
   const state = shard.states.get(shareKeyName(key))
-  if (state !== undefined && stateEpoch < state.origin.stateEpoch) return respond(requestId, newerState)
-  if (stateEpoch === state?.origin.stateEpoch) {
+  if (state !== undefined && (stateEpoch < state.origin.stateEpoch || precedes(ticket, state.origin.ticket)))
+    return respond(requestId, newerState)
+  if (stateEpoch === state?.origin.stateEpoch && !precedes(state.origin.ticket, ticket)) {
     return [save(shard, { type: 'update', key, value: unchanged(state) }, requestId, success)]
   }
   const value = {
@@ -52,10 +48,19 @@ export function initialize({ shard, now }: ShareContext, input: InputOf<'initial
     deliveryCompleteCount: startOffset < 0 ? -1 : 0,
     createTimestamp: now.wallMs,
     writeTimestamp: now.wallMs,
-    stateBatches: []
+    stateBatches: [],
+    // The start offset was chosen in the log as it is now, which may lose records before a leader reads the state.
+    logEpochs: startOffset > 0 ? [{ epoch, startOffset }] : [],
+    notes: [],
+    ticket
   }
   return [save(shard, { type: 'snapshot', key, value }, requestId, success)]
 }
+
+/** Tickets from different partitions are not ordered. An older broker sends no ticket, which reads as partition -1. */
+const precedes = (one: Ticket, other: Ticket): boolean =>
+  one.coordinatorPartition === other.coordinatorPartition &&
+  (one.coordinatorEpoch - other.coordinatorEpoch || one.sequence - other.sequence) < 0
 
 /**
  * Every read writes a record, even if the leader epoch is already known. Once that record is committed, we know that
@@ -65,13 +70,18 @@ export function read({ shard }: ShareContext, { requestId, key, leaderEpoch }: I
   const state = shard.states.get(shareKeyName(key))
   if (state === undefined) return respond(requestId, whyMissing(shard, key))
   if (leaderEpoch < state.leaderEpoch) return respond(requestId, newerLeader)
+  let content: ReturnType<typeof merged> | undefined
   const saved: SavedState = {
     ...success,
     stateEpoch: state.origin.stateEpoch,
     startOffset: state.startOffset,
-    // Build the batches lazily, because they may not fit in the response.
+    logEpochs: state.logEpochs,
+    // Build the rest lazily, because it may not fit in the response.
     get stateBatches() {
-      return stateBatchesOf(state)
+      return toBatches((content ??= merged(state)).ranges)
+    },
+    get notes() {
+      return (content ??= merged(state)).notes
     }
   }
   return [save(shard, { type: 'update', key, value: { ...unchanged(state), leaderEpoch } }, requestId, saved)]
@@ -101,27 +111,30 @@ export function write({ shard, now }: ShareContext, { requestId, key, change }: 
 }
 
 export function readSummary({ shard }: ShareContext, { requestId, key }: InputOf<'read-summary'>): ShareEffect[] {
-  if (!shard.partitionExists(key)) return respond(requestId, unknownPartition)
+  if (shard.leaderEpochOf(key) === undefined) return respond(requestId, unknownPartition)
   const state = shard.states.committed(shareKeyName(key))
   if (state === undefined) return respond(requestId, withoutState(ErrorCode.NONE))
-  const { origin, leaderEpoch, startOffset, deliveryCompleteCount } = state
+  const { origin, leaderEpoch, startOffset, deliveryCompleteCount, logEpochs } = state
   return respond(requestId, {
     ...success,
     stateEpoch: origin.stateEpoch,
     leaderEpoch,
     startOffset,
-    deliveryCompleteCount
+    deliveryCompleteCount,
+    logEpochs
   })
 }
 
 /** Writes a tombstone even if the state is missing, because the record that removed it may not be committed yet. */
-export function deleteState({ shard }: ShareContext, { requestId, key }: InputOf<'delete'>): ShareEffect[] {
+export function deleteState({ shard }: ShareContext, { requestId, key, ticket }: InputOf<'delete'>): ShareEffect[] {
+  const state = shard.states.get(shareKeyName(key))
+  if (state !== undefined && precedes(ticket, state.origin.ticket)) return respond(requestId, newerState)
   return [save(shard, { type: 'tombstone', key }, requestId, success)]
 }
 
 /** Returns the error for missing state. Reads and writes must fail rather than assume a start offset of 0. */
 const whyMissing = (shard: ShareShard, key: SharePartitionKey): Rejection =>
-  shard.partitionExists(key) ? notInitialized : unknownPartition
+  shard.leaderEpochOf(key) === undefined ? unknownPartition : notInitialized
 
 /**
  * A leader may write only to the state that it has read. A group's epochs are reset when the group is recreated, so an
@@ -133,7 +146,8 @@ function checkChange(state: StoredState, change: StateChange): Rejection | undef
   return change.stateBatches.every(isValidBatch) ? undefined : invalidBatch
 }
 
-function replaced(state: StoredState, { leaderEpoch, startOffset, stateBatches }: StateChange): StoredState {
+function replaced(state: StoredState, change: StateChange): StoredState {
+  const { leaderEpoch, startOffset, stateBatches, logEpochs, notes } = change
   const doneCount = stateBatches
     .filter(
       ({ deliveryState }) => deliveryState === DeliveryState.acknowledged || deliveryState === DeliveryState.archived
@@ -146,6 +160,8 @@ function replaced(state: StoredState, { leaderEpoch, startOffset, stateBatches }
     startOffset,
     deliveryCompleteCount,
     ranges: toRanges(stateBatches),
+    logEpochs,
+    notes,
     unmerged: undefined
   }
 }
@@ -157,17 +173,34 @@ function replaced(state: StoredState, { leaderEpoch, startOffset, stateBatches }
 function updateOf(state: StoredState, change: StateChange): ShareUpdateValue {
   const startOffset = change.startOffset < 0 ? state.startOffset : change.startOffset
   const ahead = startOffset - state.startOffset || change.deliveryCompleteCount - state.deliveryCompleteCount
+  const hasOlderLog = (change.logEpochs.at(-1)?.epoch ?? Infinity) < (state.logEpochs.at(-1)?.epoch ?? -1)
   return {
     snapshotEpoch: state.origin.snapshotEpoch,
     leaderEpoch: change.leaderEpoch,
     startOffset: Math.max(startOffset, state.startOffset),
     deliveryCompleteCount: (ahead > 0 ? change : state).deliveryCompleteCount,
-    stateBatches: change.stateBatches
+    stateBatches: change.stateBatches,
+    logEpochs: (hasOlderLog ? state : change).logEpochs,
+    notes: change.notes
   }
 }
 
-function unchanged({ origin, leaderEpoch, startOffset, deliveryCompleteCount }: StoredState): ShareUpdateValue {
-  return { snapshotEpoch: origin.snapshotEpoch, leaderEpoch, startOffset, deliveryCompleteCount, stateBatches: [] }
+function unchanged({
+  origin,
+  leaderEpoch,
+  startOffset,
+  deliveryCompleteCount,
+  logEpochs
+}: StoredState): ShareUpdateValue {
+  return {
+    snapshotEpoch: origin.snapshotEpoch,
+    leaderEpoch,
+    startOffset,
+    deliveryCompleteCount,
+    stateBatches: [],
+    logEpochs,
+    notes: []
+  }
 }
 
 export function respond<Response>(request: RequestId<Response>, response: NoInfer<Response>): ShareEffect[] {

@@ -2,7 +2,15 @@ import type { BrokerConfigValues } from '@gregor/config'
 import type { RelocationInput } from '../../relocation/inputs.ts'
 import type { Effect, Now, RequestId, RequestInput } from '../../runtime/core.ts'
 import type { VersionedMap } from '../../runtime/versioned-map.ts'
-import type { SavedState, SharePartitionKey, StateChange, StateOutcome, StateSummary } from '../share-states.ts'
+import type {
+  SavedState,
+  SharePartitionKey,
+  StateChange,
+  StateOutcome,
+  StateStart,
+  StateSummary,
+  Ticket
+} from '../share-states.ts'
 import type { ShareStateRecord } from './record-codec.ts'
 import type { StoredState } from './stored-state.ts'
 
@@ -14,10 +22,10 @@ export type ShareCoordinatorSettings = Pick<
 export interface ShareCoreOptions {
   readonly settings: ShareCoordinatorSettings
   /**
-   * Whether the partition is in this broker's metadata. A partition that has state but is not in the metadata must have
-   * been deleted. See `MarkerPorts.leaderOf` for the reason.
+   * Returns undefined if the partition is not in this broker's metadata. A partition that has state but is not in the
+   * metadata must have been deleted. See `MarkerPorts.leaderOf` for the reason.
    */
-  readonly partitionExists: (key: SharePartitionKey) => boolean
+  readonly leaderEpochOf: (key: SharePartitionKey) => number | undefined
 }
 
 interface Call<Type, Response> extends RequestInput<Type, Response> {
@@ -25,11 +33,11 @@ interface Call<Type, Response> extends RequestInput<Type, Response> {
 }
 
 export type ShareInput =
-  | (Call<'initialize', StateOutcome> & Pick<StateSummary, 'stateEpoch' | 'startOffset'>)
+  | (Call<'initialize', StateOutcome> & StateStart)
   | (Call<'read', SavedState> & { readonly leaderEpoch: number })
   | (Call<'write', StateOutcome> & { readonly change: StateChange })
   | Call<'read-summary', StateSummary>
-  | Call<'delete', StateOutcome>
+  | (Call<'delete', StateOutcome> & { readonly ticket: Ticket })
   | { readonly type: 'topics-deleted' }
   | RelocationInput<ShareStateRecord>
   /** The response is the offset below which records can be deleted. It is undefined if that offset has not advanced. */

@@ -75,7 +75,7 @@ function giveUp(shard: ShareShard, pruning: Pruning): ShareEffect {
 export function removeOrphans(shard: ShareShard): ShareEffect[] {
   const keys = Array.from(shard.states.entries(), ([, { origin }]) => origin.key)
   return keys
-    .filter((key) => !shard.partitionExists(key))
+    .filter((key) => shard.leaderEpochOf(key) === undefined)
     .map((key) => {
       shard.hasObsolete = true
       return { type: 'append', records: [{ type: 'tombstone', key }], completion: { responses: [] } }

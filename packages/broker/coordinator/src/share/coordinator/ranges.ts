@@ -33,6 +33,16 @@ export function isValidBatch({ firstOffset, lastOffset, deliveryState, deliveryC
   return firstOffset >= 0 && firstOffset <= lastOffset && stages.has(deliveryState) && deliveryCount >= 0
 }
 
+export function isDoneAt(ranges: Ranges, offset: number): boolean {
+  let [low, high] = [0, countOf(ranges)]
+  while (low < high) {
+    const middle = (low + high) >> 1
+    if (ranges[middle * WIDTH + 1]! < offset) low = middle + 1
+    else high = middle
+  }
+  return rankAt(ranges, low * WIDTH, offset) >= DONE
+}
+
 /** Converts batches to ranges. The batches may be in any order and may overlap. */
 export function toRanges(batches: readonly StateBatch[]): Ranges {
   let run: number[] = []

@@ -21,7 +21,7 @@ export function adoptState({ shard }: ShareContext, { requestId, misplaced }: In
   const { states, deletedStates } = shard
   const { key } = misplaced
   const snapshot = misplaced.records[0]!
-  if (!states.has(key) && deletedStates?.has(key) !== true && shard.partitionExists(snapshot.key)) {
+  if (!states.has(key) && deletedStates?.has(key) !== true && shard.leaderEpochOf(snapshot.key) !== undefined) {
     const reply = committedResponse<Adoption | number>(requestId, COPIED, (errorCode) => errorCode)
     return [append(shard, snapshot, reply)]
   }

@@ -17,11 +17,11 @@ export class ShareCore implements ShardCore<ShareStateRecord, ShareInput, never>
   readonly #shard: ShareShard
   #replayedCount = 0
 
-  constructor({ settings, partitionExists, mayAdopt = false }: ShareCoreOptions & RelocationCoreOptions) {
+  constructor({ settings, leaderEpochOf, mayAdopt = false }: ShareCoreOptions & RelocationCoreOptions) {
     const states: ShareShard['states'] = new VersionedMap(this.undoLog)
     this.#shard = {
       settings,
-      partitionExists,
+      leaderEpochOf,
       states,
       oversized: new Set(),
       deletedStates: mayAdopt ? new VersionedMap(this.undoLog) : undefined,

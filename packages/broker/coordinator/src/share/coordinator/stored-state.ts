@@ -1,6 +1,7 @@
 import type { ShareSnapshotValue } from '@gregor/protocol/messages/share-snapshot-value'
 import type { ShareUpdateValue } from '@gregor/protocol/messages/share-update-value'
-import type { SharePartitionKey, StateBatch } from '../share-states.ts'
+import { notesWeight, type RecordNote, type SharePartitionKey } from '../share-states.ts'
+import { mergeNotes } from './notes.ts'
 import { countOf, mergeRanges, type Ranges, toBatches, toRanges } from './ranges.ts'
 import type { ShareStateRecord } from './record-codec.ts'
 
@@ -16,13 +17,14 @@ const UPDATES_WEIGHT_MAX = 50_000
 /** Changes that have not been merged into the ranges yet, newest first. */
 interface Unmerged {
   readonly ranges: Ranges
+  readonly notes: readonly RecordNote[]
   /** The total weight of this change and all earlier ones. */
   readonly weight: number
   readonly earlier: Unmerged | undefined
 }
 
 /** The snapshot fields that an update never changes. */
-interface Origin extends Pick<ShareSnapshotValue, 'snapshotEpoch' | 'stateEpoch' | 'createTimestamp'> {
+interface Origin extends Pick<ShareSnapshotValue, 'snapshotEpoch' | 'stateEpoch' | 'createTimestamp' | 'ticket'> {
   readonly key: SharePartitionKey
   /** The pruning round in which the snapshot was written, or 0 if it was loaded from the log. */
   readonly round: number
@@ -32,9 +34,15 @@ interface Origin extends Pick<ShareSnapshotValue, 'snapshotEpoch' | 'stateEpoch'
  * The state of one share partition. The state is immutable and shares its ranges with the previous version. An update
  * therefore takes up only about as much memory as the change itself, which lets the undo log keep every version.
  */
-export interface StoredState extends Pick<ShareUpdateValue, 'leaderEpoch' | 'startOffset' | 'deliveryCompleteCount'> {
+export interface StoredState extends Pick<
+  ShareUpdateValue,
+  'leaderEpoch' | 'startOffset' | 'deliveryCompleteCount' | 'logEpochs'
+> {
   readonly origin: Origin
   readonly ranges: Ranges
+  readonly notes: readonly RecordNote[]
+  /** The size of the ranges and notes, in batches. */
+  readonly mergedWeight: number
   readonly unmerged: Unmerged | undefined
   /** The number of updates in the log since the snapshot. */
   readonly updateCount: number
@@ -44,11 +52,12 @@ export interface StoredState extends Pick<ShareUpdateValue, 'leaderEpoch' | 'sta
 export function fromSnapshot(key: SharePartitionKey, snapshot: ShareSnapshotValue, round: number): StoredState {
   const { snapshotEpoch, stateEpoch, createTimestamp, leaderEpoch, startOffset, deliveryCompleteCount } = snapshot
   return {
-    origin: { key, snapshotEpoch, stateEpoch, createTimestamp, round },
+    origin: { key, snapshotEpoch, stateEpoch, createTimestamp, ticket: snapshot.ticket, round },
     leaderEpoch,
     startOffset,
     deliveryCompleteCount,
-    ranges: toRanges(snapshot.stateBatches),
+    logEpochs: snapshot.logEpochs,
+    ...weighed(toRanges(snapshot.stateBatches), snapshot.notes),
     unmerged: undefined,
     updateCount: 0,
     updatesWeight: 0
@@ -60,48 +69,75 @@ export function fromSnapshot(key: SharePartitionKey, snapshot: ShareSnapshotValu
  * result, merges are rare for a large state.
  */
 export function withUpdate(state: StoredState, update: ShareUpdateValue): StoredState {
-  const weight = UPDATE_WEIGHT + update.stateBatches.length
+  const weight = UPDATE_WEIGHT + update.stateBatches.length + notesWeight(update.notes)
   const startOffset = Math.max(state.startOffset, update.startOffset)
   const earlier = state.unmerged
-  const unmerged = { ranges: toRanges(update.stateBatches), weight: weight + (earlier?.weight ?? 0), earlier }
-  const merges = unmerged.weight >= countOf(state.ranges)
+  const unmerged = {
+    ranges: toRanges(update.stateBatches),
+    notes: update.notes,
+    weight: weight + (earlier?.weight ?? 0),
+    earlier
+  }
+  const merges = unmerged.weight >= state.mergedWeight
+  const { ranges, notes, mergedWeight } = merges ? merged({ ...state, unmerged, startOffset }) : state
   return {
     origin: state.origin,
     leaderEpoch: Math.max(state.leaderEpoch, update.leaderEpoch),
     startOffset,
     deliveryCompleteCount: update.deliveryCompleteCount,
-    ranges: merges ? merged({ ranges: state.ranges, unmerged, startOffset }) : state.ranges,
+    // An update without epochs comes from an older broker, which may have advanced the state in another log.
+    logEpochs: update.logEpochs,
+    ranges,
+    notes,
+    mergedWeight,
     unmerged: merges ? undefined : unmerged,
     updateCount: state.updateCount + 1,
     updatesWeight: state.updatesWeight + weight
   }
 }
 
-export const stateBatchesOf = (state: StoredState): StateBatch[] => toBatches(merged(state))
+type Content = Pick<StoredState, 'ranges' | 'notes' | 'mergedWeight'>
 
-function merged({ ranges, unmerged, startOffset }: Pick<StoredState, 'ranges' | 'unmerged' | 'startOffset'>): Ranges {
-  if (unmerged === undefined) return ranges
-  const changes: Ranges[] = []
-  for (let change: Unmerged | undefined = unmerged; change !== undefined; change = change.earlier)
-    changes.push(change.ranges)
-  return mergeRanges(ranges, changes, startOffset)
+const weighed = (ranges: Ranges, notes: readonly RecordNote[]): Content => ({
+  ranges,
+  notes,
+  mergedWeight: countOf(ranges) + notesWeight(notes)
+})
+
+/** Returns the ranges and notes with all changes applied. */
+export function merged(state: StoredState): Content {
+  const { unmerged, startOffset } = state
+  if (unmerged === undefined) return state
+  const changes: Unmerged[] = []
+  for (let change: Unmerged | undefined = unmerged; change !== undefined; change = change.earlier) changes.push(change)
+  const ranges = mergeRanges(
+    state.ranges,
+    changes.map((change) => change.ranges),
+    startOffset
+  )
+  const notes = [...state.notes, ...changes.flatMap((change) => change.notes)]
+  return weighed(ranges, mergeNotes(notes, ranges, startOffset))
 }
 
 /** The approximate size of the state's snapshot, in batches. */
-export const weightOf = ({ ranges, unmerged }: StoredState): number =>
-  UPDATE_WEIGHT + countOf(ranges) + (unmerged?.weight ?? 0)
+export const weightOf = ({ mergedWeight, unmerged }: StoredState): number =>
+  UPDATE_WEIGHT + mergedWeight + (unmerged?.weight ?? 0)
 
 /**
  * Whether the next update should be followed by a snapshot. For a large state, the snapshot is delayed until the
  * updates are as large as the state itself. This way, snapshots at most double the amount of data written.
  */
-export function isSnapshotDue({ updateCount, updatesWeight, ranges }: StoredState, updateCountMax: number): boolean {
-  return (updateCount + 1 >= updateCountMax || updatesWeight >= UPDATES_WEIGHT_MAX) && updatesWeight >= countOf(ranges)
+export function isSnapshotDue(
+  { updateCount, updatesWeight, mergedWeight }: StoredState,
+  updateCountMax: number
+): boolean {
+  return (updateCount + 1 >= updateCountMax || updatesWeight >= UPDATES_WEIGHT_MAX) && updatesWeight >= mergedWeight
 }
 
 export function snapshotOf(state: StoredState, writeTimestamp: number): ShareStateRecord {
-  const { key, snapshotEpoch, stateEpoch, createTimestamp } = state.origin
-  const { leaderEpoch, startOffset, deliveryCompleteCount } = state
+  const { key, snapshotEpoch, stateEpoch, createTimestamp, ticket } = state.origin
+  const { leaderEpoch, startOffset, deliveryCompleteCount, logEpochs } = state
+  const { ranges, notes } = merged(state)
   const value = {
     snapshotEpoch: nextSnapshotEpoch(snapshotEpoch),
     stateEpoch,
@@ -110,7 +146,10 @@ export function snapshotOf(state: StoredState, writeTimestamp: number): ShareSta
     deliveryCompleteCount,
     createTimestamp,
     writeTimestamp,
-    stateBatches: stateBatchesOf(state)
+    stateBatches: toBatches(ranges),
+    logEpochs,
+    notes,
+    ticket
   }
   return { type: 'snapshot', key, value }
 }

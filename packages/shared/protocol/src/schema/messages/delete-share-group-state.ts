@@ -1,4 +1,5 @@
 import { api, array, int16, int32, string, struct, uuid } from '../schema.ts'
+import { ticket } from '../share-state-fields.ts'
 
 /** Deletes the state of share partitions (KIP-932). */
 export const deleteShareGroupState = api({
@@ -13,7 +14,7 @@ export const deleteShareGroupState = api({
       '0+',
       struct('DeleteStateData', [
         uuid('topicId', '0+'),
-        array('partitions', '0+', struct('PartitionData', [int32('partition', '0+')]))
+        array('partitions', '0+', struct('PartitionData', [int32('partition', '0+'), ticket]))
       ])
     )
   ],

@@ -1,4 +1,5 @@
 import { api, array, int16, int32, int64, string, struct, uuid } from '../schema.ts'
+import { ticket } from '../share-state-fields.ts'
 
 /** Initializes the state of share partitions on the share coordinator (KIP-932). */
 export const initializeShareGroupState = api({
@@ -16,7 +17,12 @@ export const initializeShareGroupState = api({
         array(
           'partitions',
           '0+',
-          struct('PartitionData', [int32('partition', '0+'), int32('stateEpoch', '0+'), int64('startOffset', '0+')])
+          struct('PartitionData', [
+            int32('partition', '0+'),
+            int32('stateEpoch', '0+'),
+            int64('startOffset', '0+'),
+            ticket
+          ])
         )
       ])
     )

@@ -29,7 +29,9 @@ export const shareAcknowledge = api({
                 int64('lastOffset', '0+'),
                 array('acknowledgeTypes', '0+', 'int8'),
                 // Why the worker released or rejected the records. Kafka does not have this field, and skips it.
-                string('errorText', '2+', { nullable: '2+', tag: FIRST_OWN_TAG, default: null, ignorable: true })
+                string('errorText', '2+', { nullable: '2+', tag: FIRST_OWN_TAG, default: null, ignorable: true }),
+                // The released records never reached a worker, so the delivery does not count as an attempt.
+                bool('isUndelivered', '2+', { tag: FIRST_OWN_TAG + 1, default: false, ignorable: true })
               ])
             )
           ])

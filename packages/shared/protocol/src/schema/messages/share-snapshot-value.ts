@@ -1,4 +1,5 @@
 import { array, data, int16, int32, int64, int8, struct } from '../schema.ts'
+import { logEpochs, notes, ticket } from '../share-state-fields.ts'
 
 /** The complete state of a share partition, as stored in __share_group_state (KIP-932). */
 export const shareSnapshotValue = data({
@@ -22,6 +23,9 @@ export const shareSnapshotValue = data({
         int8('deliveryState', '0+'),
         int16('deliveryCount', '0+')
       ])
-    )
+    ),
+    logEpochs,
+    notes,
+    ticket
   ]
 })

@@ -1,4 +1,5 @@
 import { array, data, int16, int32, int64, int8, struct } from '../schema.ts'
+import { logEpochs, notes } from '../share-state-fields.ts'
 
 /** A change to a share partition's state since its last snapshot, as stored in __share_group_state (KIP-932). */
 export const shareUpdateValue = data({
@@ -19,6 +20,8 @@ export const shareUpdateValue = data({
         int8('deliveryState', '0+'),
         int16('deliveryCount', '0+')
       ])
-    )
+    ),
+    logEpochs,
+    notes
   ]
 })

@@ -1,4 +1,5 @@
 import { api, array, int16, int32, int64, int8, string, struct, uuid } from '../schema.ts'
+import { logEpochs, notes } from '../share-state-fields.ts'
 
 /** Writes the state of share partitions (KIP-932). */
 export const writeShareGroupState = api({
@@ -31,7 +32,9 @@ export const writeShareGroupState = api({
                 int8('deliveryState', '0+'),
                 int16('deliveryCount', '0+')
               ])
-            )
+            ),
+            logEpochs,
+            notes
           ])
         )
       ])

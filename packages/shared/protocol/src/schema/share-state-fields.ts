@@ -1,0 +1,37 @@
+// Fields that Gregor adds to the requests and records of the share coordinator. Kafka and older brokers skip them.
+import { array, FIRST_OWN_TAG, int16, int32, int64, nested, string, struct } from './schema.ts'
+
+/** The last leader epochs of the log to which the offsets of a state refer. */
+export const logEpochs = array(
+  'logEpochs',
+  '0+',
+  struct('LogEpoch', [int32('epoch', '0+'), int64('startOffset', '0+')]),
+  { tag: FIRST_OWN_TAG, ignorable: true }
+)
+
+/** What the next leader must know about the attempts of unfinished records. */
+export const notes = array(
+  'notes',
+  '0+',
+  struct('RecordNote', [
+    int64('offset', '0+'),
+    int64('revision', '0+'),
+    int16('failedAttempt', '0+'),
+    string('errorText', '0+'),
+    string('cause', '0+'),
+    int16('undeliveredAttempt', '0+')
+  ]),
+  { tag: FIRST_OWN_TAG + 1, ignorable: true }
+)
+
+/** Orders the calls of group coordinators. */
+export const ticket = nested(
+  'ticket',
+  '0+',
+  struct('Ticket', [
+    int32('coordinatorPartition', '0+', { default: -1 }),
+    int32('coordinatorEpoch', '0+', { default: -1 }),
+    int64('sequence', '0+', { default: -1 })
+  ]),
+  { tag: FIRST_OWN_TAG + 2, ignorable: true }
+)
