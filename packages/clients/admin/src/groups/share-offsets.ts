@@ -20,6 +20,8 @@ export interface ShareOffset extends TopicPartition {
   readonly startOffset: number | null
   /** The number of unfinished records (KIP-1226), or null if unknown. */
   readonly lag: number | null
+  /** For a redrive group, the leader epoch in which the start offset was set. Negative if unknown. */
+  readonly leaderEpoch?: number
   readonly errorCode: number
 }
 
@@ -43,6 +45,7 @@ export async function offsetsOfShareGroups(coordinator: Connection, ids: readonl
         partition: response.partitionIndex,
         startOffset: response.startOffset < 0 ? null : response.startOffset,
         lag: response.lag < 0 ? null : response.lag,
+        ...(isRedriveGroup(group) && { leaderEpoch: response.leaderEpoch }),
         errorCode: response.errorCode
       }))
     )

@@ -14,11 +14,12 @@ import { type KafkaRecord, redriveGroupOf } from '@gregor/protocol'
 import type { Session } from '../session.ts'
 import { offsetsByPartition } from '../groups/committed.ts'
 import { withCoordinator } from '../groups/coordinator.ts'
-import { setStartOffsets, shareStarts } from '../groups/share-offsets.ts'
+import { setStartOffsets } from '../groups/share-offsets.ts'
 import { findShareGroup, unknownGroup } from '../groups/state.ts'
 import { type DeadLetter, letterOf } from './letters.ts'
 import { deadLetterTopicIn, findPartitions, recordText, settingsOf } from './queue.ts'
 import { markedOffset } from './redrive-markers.ts'
+import { redrivePositions } from './redrive-positions.ts'
 
 /** Reads the dead letters that a group had when the reader was opened. The topic may be shared with other groups. */
 export class DeadLetterReader {
@@ -103,12 +104,12 @@ export class DeadLetterReader {
   }
 
   async #load(): Promise<void> {
-    const { cluster, pause } = this.#session
+    const { cluster } = this.#session
     const partitions = (await findPartitions(cluster, this.topic)) ?? []
     const marker = redriveGroupOf(this.group)
     this.#starts = await offsetsAt(cluster, partitions, logPlace.earliest)
     this.#ends = offsetsByPartition(await endOffsets(cluster, partitions))
-    const saved = await retry(this.#session, async () => shareStarts(await cluster.coordinator(marker, pause), marker))
+    const saved = await retry(this.#session, () => redrivePositions(this.#session, marker))
     this.#marks = offsetsByPartition(saved)
     this.checkpoints = saved.filter(({ topic }) => topic !== this.topic)
     for await (const { place, records } of this.#read(false))
