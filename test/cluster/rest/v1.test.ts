@@ -290,6 +290,21 @@ describe('a queue', () => {
     await until('the group is empty', async () => (await groupOf('rush')).state === 'Empty')
   })
 
+  test('delivers every job of a large compressed batch on its first attempt', async () => {
+    await curl.createTopic('scans')
+    await curl.setGroupConfig('scans', 'share.delivery.count.limit', '1')
+    const messages = Array.from({ length: 200 }, (_, n) => ({ value: `${n} `.padEnd(100_000, '.') }))
+    const producer = kafkaClient(cluster.bootstrap).producer()
+    await producer.connect()
+    await producer.send({ topic: 'scans', compression: kafkajs.CompressionTypes.GZIP, messages })
+    await producer.disconnect()
+    const jobs = await curl.take('scans', 'topic=scans', 200)
+    expect(jobs.map(({ value, deliveryCount }) => [Number.parseInt(value), deliveryCount])).toEqual(
+      messages.map((_, n) => [n, 1])
+    )
+    expect((await curl.tell('scans', 'accept', ...jobs)).json).toEqual({ records: 200 })
+  })
+
   test("honors each record's delivery time and expiry time", async () => {
     await curl.createTopic('timed', 1, { 'retention.ms': '-1' })
     await write('timed?deliver-at=2999-01-01T00:00:00Z&expires-at=2999-01-02', 'later')

@@ -55,4 +55,5 @@ export { isTransient, neverAborted, retry, type RetryContext, RETRY_BACKOFF_MS }
 export type { SaslLogin } from './sasl/log-in.ts'
 export type { Delivery, Outcome, Verdict } from './share/deliveries.ts'
 export { takeByPriority } from './share/priority.ts'
+export { Unpacker } from './share/unpacker.ts'
 export { ShareConsumer, type TakeOptions } from './share/share-consumer.ts'

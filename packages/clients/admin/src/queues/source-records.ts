@@ -5,6 +5,8 @@ import { findPartitions } from './queue.ts'
 
 /** Read ahead, because dead-lettered records are often adjacent in the log. */
 const READ_BYTES = 64 << 10
+/** The size of the records that are kept from one read. A small batch can decompress to many times that. */
+const KEPT_BYTES_MAX = 1 << 20
 /** The maximum number of partitions for which the last fetch response is cached. */
 const KEPT_MAX = 64
 
@@ -66,11 +68,31 @@ export class SourceRecords {
     const fetching = fetchAt(this.#session.cluster, position, { bytesMax: READ_BYTES, skipDeleted: true })
     // If the topic was recreated, the offset may be past the end of the log.
     const { records, nextOffset = fromOffset } = (await unlessCode(ErrorCode.OFFSET_OUT_OF_RANGE, fetching)) ?? {}
-    return {
-      fromOffset,
-      nextOffset,
-      records: new Map(Array.from(records ?? [], (record) => [record.offset, record])),
-      transactional: records?.batches.filter(({ attributes }) => isTransactional(attributes)) ?? []
+    const transactional = records?.batches.filter(({ attributes }) => isTransactional(attributes)) ?? []
+    const copies = new Map<number, KafkaRecord>()
+    let bytes = 0
+    for (const record of records ?? []) {
+      if (bytes >= KEPT_BYTES_MAX) return { fromOffset, nextOffset: record.offset, records: copies, transactional }
+      copies.set(record.offset, copyOf(record))
+      bytes += sizeOf(record)
     }
+    return { fromOffset, nextOffset, records: copies, transactional }
   }
 }
+
+/** A decoded record is a view that would keep its whole batch in memory. */
+function copyOf(record: KafkaRecord): KafkaRecord {
+  const { key, value, headers } = record
+  return {
+    ...record,
+    key: key && Buffer.from(key),
+    value: value && Buffer.from(value),
+    headers: headers.map((header) => ({ ...header, value: header.value && Buffer.from(header.value) }))
+  }
+}
+
+const sizeOf = ({ key, value, headers }: KafkaRecord): number =>
+  headers.reduce(
+    (sum, header) => sum + 100 + (header.value?.length ?? 0),
+    100 + (key?.length ?? 0) + (value?.length ?? 0)
+  )

@@ -1,5 +1,13 @@
-import { type BatchHeader, batchesOf, isControl, type KafkaRecord, openBatch, ProtocolError } from '@gregor/protocol'
-import { DECOMPRESSED_BYTES_MAX } from '../fetch.ts'
+import {
+  type BatchHeader,
+  batchesOf,
+  ErrorCode,
+  isControl,
+  type KafkaRecord,
+  ProtocolError,
+  recordAt
+} from '@gregor/protocol'
+import { isCompressed, type Unpacker } from './unpacker.ts'
 
 /** Offsets that a leader has locked for a member. */
 export interface AcquiredRange {
@@ -8,12 +16,28 @@ export interface AcquiredRange {
   readonly deliveryCount: number
 }
 
+export interface AcquiredRecord extends KafkaRecord {
+  /** 1 for the first delivery. */
+  readonly deliveryCount: number
+  /** The memory that the record takes, if it was decompressed. Otherwise 0. */
+  readonly unpackedBytes: number
+}
+
+/**
+ * An acquired offset that is not delivered:
+ * - gap: it has no record, because that was compacted away or is a transaction marker
+ * - deferred: the take is full
+ * - too-large: the record or its batch exceeds this consumer's limits
+ * - corrupt: no consumer can read the record
+ */
+export type Skipped = { readonly offset: number } & (
+  | { readonly kind: 'gap' | 'deferred'; readonly why?: undefined }
+  | { readonly kind: 'too-large' | 'corrupt'; readonly why: string }
+)
+
 export interface Acquired {
-  readonly records: readonly (KafkaRecord & { readonly deliveryCount: number })[]
-  /** Offsets that have no record, because they were compacted away or hold a transaction marker. */
-  readonly gaps: readonly number[]
-  /** Offsets in batches that cannot be decoded within the limits. */
-  readonly unreadable: readonly number[]
+  readonly records: readonly AcquiredRecord[]
+  readonly skipped: readonly Skipped[]
 }
 
 export interface UnpackLimits {
@@ -21,45 +45,114 @@ export interface UnpackLimits {
   readonly headersMax: number
 }
 
-export class UnpackBudget {
-  readonly #limits: UnpackLimits
-  #usedBytes = 0
+/** A take opens no further batch after decompressing this much, because that blocks the event loop. */
+const WORK_BYTES_MAX = 16 << 20
 
-  constructor(limits: UnpackLimits = { bytesMax: DECOMPRESSED_BYTES_MAX, headersMax: Infinity }) {
-    this.#limits = limits
+/** What one take may still deliver. A leader limits a fetch by its compressed size, which says little about memory. */
+export class TakeBudget {
+  readonly unpacker: Unpacker
+  recordsLeft: number
+  /** True once a record did not fit. */
+  isFull = false
+  workBytes = 0
+  readonly #bytesMax: number
+  #bytes = 0
+
+  constructor(unpacker: Unpacker, limits: { readonly recordsMax: number; readonly bytesMax: number }) {
+    this.unpacker = unpacker
+    this.recordsLeft = limits.recordsMax
+    this.#bytesMax = limits.bytesMax
   }
 
-  /** Throws a ProtocolError if the batch is corrupt or exceeds the remaining budget. */
-  open(bytes: Buffer, header: BatchHeader): Iterable<KafkaRecord> {
-    const bytesMax = Math.max(this.#limits.bytesMax - this.#usedBytes, header.sizeBytes)
-    const batch = openBatch(bytes, header, { ...this.#limits, bytesMax })
-    this.#usedBytes += batch.bytes
-    return batch.records
+  /** Returns whether the record fits. The first record may exceed `bytesMax`. */
+  add(unpackedBytes: number): boolean {
+    const fits = this.#bytes === 0 || this.#bytes + unpackedBytes <= this.#bytesMax
+    this.isFull ||=
+      this.recordsLeft === 0 || (unpackedBytes > 0 && !(fits && this.unpacker.hasRoom(unpackedBytes, this.#bytes)))
+    if (this.isFull) return false
+    this.recordsLeft--
+    this.#bytes += unpackedBytes
+    this.unpacker.hold(unpackedBytes)
+    return true
+  }
+
+  /** Called when the take ends. From then on, the caller accounts for its records. */
+  close(): void {
+    this.unpacker.free(this.#bytes)
+    this.unpacker.dropUnused()
   }
 }
 
+interface Reading {
+  /** The delivery count of each offset that is still unaccounted for. */
+  readonly counts: Map<number, number>
+  readonly records: AcquiredRecord[]
+  readonly skipped: Skipped[]
+  readonly budget: TakeBudget
+}
+
 /** A leader returns complete batches, but this member has acquired only the records in `ranges` (KIP-932). */
-export function readAcquired(bytes: Buffer, ranges: readonly AcquiredRange[], budget: UnpackBudget): Acquired {
+export function readAcquired(bytes: Buffer, ranges: readonly AcquiredRange[], budget: TakeBudget): Acquired {
   const counts = new Map<number, number>()
   for (const { firstOffset, lastOffset, deliveryCount } of ranges)
     for (let offset = firstOffset; offset <= lastOffset; offset++) counts.set(offset, deliveryCount)
-  const records: Acquired['records'][number][] = []
-  const unreadable: number[] = []
+  const reading: Reading = { counts, records: [], skipped: [], budget }
+  const { records, skipped } = reading
   for (const header of batchesOf(bytes)) {
-    const { attributes, baseOffset, lastOffset } = header
-    const isWanted = ranges.some((range) => range.firstOffset <= lastOffset && range.lastOffset >= baseOffset)
-    if (!isWanted || isControl(attributes)) continue
+    const offsets = ranges.flatMap((range) => offsetsIn(header, range))
+    if (offsets.length === 0 || isControl(header.attributes)) continue
+    const skipRest = (how: (offset: number) => Skipped): void => {
+      for (const offset of offsets) if (counts.delete(offset)) skipped.push(how(offset))
+    }
+    const { unpacker } = budget
+    const workBefore = unpacker.workBytes
+    budget.isFull ||= budget.workBytes >= WORK_BYTES_MAX
     try {
-      for (const record of budget.open(bytes, header)) {
-        const deliveryCount = counts.get(record.offset)
-        if (deliveryCount !== undefined) records.push({ ...record, deliveryCount })
-        counts.delete(record.offset)
-        if (counts.size === 0) break
-      }
+      if (!budget.isFull) readBatch({ bytes, header, offsets }, reading)
+      if (budget.isFull) skipRest((offset) => ({ offset, kind: 'deferred' }))
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error
-      for (let offset = baseOffset; offset <= lastOffset; offset++) if (counts.delete(offset)) unreadable.push(offset)
+      const isTooLarge = error.code === ErrorCode.MESSAGE_TOO_LARGE
+      const problem = isTooLarge
+        ? `decompresses to more than ${unpacker.limits.batchBytesMax} bytes`
+        : `cannot be decoded (${error.message})`
+      const why = `the batch at offset ${header.baseOffset} ${problem}`
+      skipRest((offset) => ({ offset, kind: isTooLarge ? 'too-large' : 'corrupt', why }))
     }
+    budget.workBytes += unpacker.workBytes - workBefore
   }
-  return { records, gaps: [...counts.keys()], unreadable }
+  for (const offset of counts.keys()) skipped.push({ offset, kind: 'gap' })
+  return { records, skipped }
+}
+
+function offsetsIn({ baseOffset, lastOffset }: BatchHeader, range: AcquiredRange): number[] {
+  const first = Math.max(baseOffset, range.firstOffset)
+  return Array.from({ length: Math.min(lastOffset, range.lastOffset) - first + 1 }, (_, index) => first + index)
+}
+
+function readBatch(
+  {
+    bytes,
+    header,
+    offsets
+  }: { readonly bytes: Buffer; readonly header: BatchHeader; readonly offsets: readonly number[] },
+  { counts, records, skipped, budget }: Reading
+): void {
+  const { recordBytesMax, headersMax } = budget.unpacker.limits
+  const copies = isCompressed(header)
+  let left = offsets.length
+  for (const { records: all, record } of budget.unpacker.skim(bytes, header, offsets[0]!)) {
+    const offset = header.baseOffset + record.offsetDelta
+    const deliveryCount = counts.get(offset)
+    if (deliveryCount === undefined) continue
+    const unpackedBytes = copies ? record.length : 0
+    if (unpackedBytes > recordBytesMax || record.headerCount > headersMax) {
+      const excess = unpackedBytes > recordBytesMax ? `${recordBytesMax} bytes` : `${headersMax} headers`
+      skipped.push({ offset, kind: 'too-large', why: `the record at offset ${offset} has more than ${excess}` })
+    } else if (budget.add(unpackedBytes))
+      records.push({ ...recordAt(all, record, header, { copies }), deliveryCount, unpackedBytes })
+    else return
+    counts.delete(offset)
+    if (--left === 0) return
+  }
 }

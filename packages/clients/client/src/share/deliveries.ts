@@ -1,6 +1,6 @@
-import type { KafkaRecord } from '@gregor/protocol'
 import type { ClientContext } from '../context.ts'
 import type { TopicPartition } from '../partitions.ts'
+import type { AcquiredRecord } from './acquired.ts'
 
 export type ConsumerSession = Pick<ClientContext, 'cluster' | 'clock' | 'pause' | 'newId' | 'stopping' | 'remark'>
 
@@ -10,16 +10,15 @@ export interface SharePartition extends TopicPartition {
 }
 
 /** A record that this member has acquired with a time-limited lock. */
-export interface Delivery extends KafkaRecord, TopicPartition {
-  /** 1 for the first delivery. */
-  readonly deliveryCount: number
+export interface Delivery extends AcquiredRecord, TopicPartition {
   /** Identifies this delivery in `acknowledge`. A redelivery of the same record gets a different number. */
   readonly lock: number
   /** How long the lock lasts unless it is renewed. */
   readonly lockMs: number
 }
 
-export type Verdict = 'accept' | 'release' | 'reject' | 'renew'
+/** `return` releases a record that no worker has started to process. The delivery does not count as an attempt. */
+export type Verdict = 'accept' | 'release' | 'reject' | 'renew' | 'return'
 
 export type Outcome =
   /** `lockMs` is the duration of a renewed lock. */

@@ -4,7 +4,7 @@ import type { ShareFetchResponse } from '@gregor/protocol/messages/share-fetch'
 import { KafkaError } from '../errors.ts'
 import { responseText, unlessFailed } from '../checked.ts'
 import { partitionText } from '../partitions.ts'
-import { readAcquired, UnpackBudget, type UnpackLimits } from './acquired.ts'
+import { readAcquired, type Skipped, type TakeBudget } from './acquired.ts'
 import type { ConsumerSession, Delivery, Outcome, SharePartition, Verdict } from './deliveries.ts'
 import type { Locks } from './locks.ts'
 import { type Acknowledgement, type FetchLimits, type MemberName, ShareSession } from './share-session.ts'
@@ -15,7 +15,7 @@ export interface Fetched {
   readonly faults: readonly KafkaError[]
   /** Why a partition that reported no error cannot deliver its records. */
   readonly holdUp: string | undefined
-  /** True if some acquired offsets had no record. In that case, more records may be available. */
+  /** True if some acquired offsets had no record that can be read. In that case, more records may be available. */
   readonly hasGaps: boolean
 }
 
@@ -55,11 +55,23 @@ const movedCodes: ReadonlySet<number | undefined> = new Set([
 const outcomeOf = (errorCode: number | undefined, why: string): Outcome =>
   lostCodes.has(errorCode) ? { status: 'lost', why, errorCode } : { status: 'failed', why, errorCode }
 
+/** Another client may be able to read a record that is too large for this one, so it must not lose an attempt. */
+const SKIPS: Readonly<Record<Skipped['kind'], Acknowledgement['type']>> = {
+  gap: 'gap',
+  deferred: 'return',
+  'too-large': 'return',
+  corrupt: 'release'
+}
+
+/** How long records that were too large are reported. The leader offers them again after 30 s. */
+const TOO_LARGE_MS = 35_000
+/** How many records a fetch acquires in order to get past those that are too large. The surplus is returned. */
+const SKIPPING_RECORDS = 500
+
 interface LinkOptions {
   readonly leader: number
   readonly member: MemberName
   readonly locks: Locks
-  readonly unpack: UnpackLimits | undefined
   readonly keepsEveryLock: (() => boolean) | undefined
 }
 
@@ -68,26 +80,32 @@ export class LeaderLink {
   readonly #leader: number
   readonly #member: MemberName
   readonly #locks: Locks
-  readonly #unpack: UnpackLimits | undefined
   readonly #keepsEveryLock: LinkOptions['keepsEveryLock']
   readonly #requests = new Semaphore(1)
   #share: ShareSession | undefined
   #waiting: Waiting[] = []
+  #tooLarge: { readonly why: string; readonly untilMs: number } | undefined
+  #isSkipping = false
 
   constructor(session: ConsumerSession, options: LinkOptions) {
     this.#session = session
     this.#leader = options.leader
     this.#member = options.member
     this.#locks = options.locks
-    this.#unpack = options.unpack
     this.#keepsEveryLock = options.keepsEveryLock
   }
 
-  fetch(partitions: readonly SharePartition[], limits: FetchLimits): Promise<Fetched> {
+  fetch(
+    partitions: readonly SharePartition[],
+    limits: Omit<FetchLimits, 'recordsMax'>,
+    budget: TakeBudget
+  ): Promise<Fetched> {
     return this.#requests.run(async () => {
       await prepareZstd()
       const share = await this.#connect()
-      const { skipped, ...fetched } = this.#read(await share.fetch(partitions, limits), partitions)
+      const recordsMax = Math.max(budget.recordsLeft, this.#isSkipping ? SKIPPING_RECORDS : 0)
+      const response = await share.fetch(partitions, { ...limits, recordsMax })
+      const { skipped, ...fetched } = this.#read(response, partitions, budget)
       if (skipped.length > 0) await share.acknowledge(skipped)
       return fetched
     })
@@ -142,14 +160,15 @@ export class LeaderLink {
   /** `skipped` contains the acquired offsets that cannot be delivered. */
   #read(
     { responses, acquisitionLockTimeoutMs: lockMs }: ShareFetchResponse,
-    pending: readonly SharePartition[]
+    pending: readonly SharePartition[],
+    budget: TakeBudget
   ): Fetched & { readonly skipped: readonly Acknowledgement[] } {
     const deliveries: Delivery[] = []
     const faults: KafkaError[] = []
     const skipped: Acknowledgement[] = []
     let holdUp: string | undefined
     const keepsEveryLock = this.#keepsEveryLock?.() === true
-    const budget = new UnpackBudget(this.#unpack)
+    const kinds = new Set<Skipped['kind']>()
     for (const { topicId, partitions } of responses) {
       const topic = pending.find((known) => known.topicId === topicId)?.topic ?? topicId
       for (const response of partitions) {
@@ -158,21 +177,31 @@ export class LeaderLink {
         if (code !== ErrorCode.NONE)
           faults.push(new KafkaError(`${partitionText(at)}: ${responseText(code, errorMessage)}`, { code }))
         else if (errorMessage) holdUp ??= `${partitionText(at)}: ${errorMessage}`
-        const { records, gaps, unreadable } = readAcquired(bytes, acquiredRecords, budget)
+        const { records, skipped: own } = readAcquired(bytes, acquiredRecords, budget)
         for (const record of records) {
           const maySurvive = keepsEveryLock || record.key !== null
           const lock = this.#locks.add({ ...at, offset: record.offset }, this.#leader, { lockMs, maySurvive })
           deliveries.push({ ...record, topic, partition, lock, lockMs })
         }
-        for (const offset of gaps) skipped.push({ ...at, offset, type: 'gap' })
-        // Another client may be able to decode these records. If none can, they are archived when they reach the
-        // delivery limit.
-        for (const offset of unreadable) skipped.push({ ...at, offset, type: 'release' })
-        if (unreadable.length > 0)
-          this.#session.remark(`${partitionText(at)}: the batch at offset ${unreadable[0]} cannot be decoded`)
+        for (const { offset, kind, why } of own) {
+          skipped.push({ ...at, offset, type: SKIPS[kind], errorText: why })
+          if (why !== undefined && !kinds.has(kind)) this.#report(kind, `${partitionText(at)}: ${why}`)
+          kinds.add(kind)
+        }
       }
     }
-    return { deliveries, faults, holdUp, skipped, hasGaps: skipped.some(({ type }) => type === 'gap') }
+    this.#isSkipping = kinds.has('too-large') && deliveries.length === 0
+    if (this.#session.clock.monotonicMs() < (this.#tooLarge?.untilMs ?? -Infinity)) holdUp ??= this.#tooLarge!.why
+    if (kinds.has('deferred') && deliveries.length === 0) holdUp ??= 'there is no memory left to decompress records'
+    return { deliveries, faults, holdUp, skipped, hasGaps: kinds.has('gap') || kinds.has('too-large') }
+  }
+
+  #report(kind: Skipped['kind'], problem: string): void {
+    const { clock, remark } = this.#session
+    if (kind === 'corrupt') return remark(problem)
+    const why = `${problem}, which is too much for this kind of worker. Another client must take those jobs`
+    if (why !== this.#tooLarge?.why) remark(why)
+    this.#tooLarge = { why, untilMs: clock.monotonicMs() + TOO_LARGE_MS }
   }
 
   /** Sends at most one acknowledgement per lock. Any other acknowledgement for that lock goes in a later request. */

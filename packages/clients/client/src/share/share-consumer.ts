@@ -3,15 +3,17 @@ import { ErrorCode } from '@gregor/protocol'
 import { KafkaError } from '../errors.ts'
 import { Alarm } from '../alarm.ts'
 import { unlessFailed } from '../checked.ts'
+import { DECOMPRESSED_BYTES_MAX } from '../fetch.ts'
 import { leadersOf } from '../leaders.ts'
 import { partitionText, type TopicPartition } from '../partitions.ts'
 import { neverAborted } from '../retry.ts'
-import type { UnpackLimits } from './acquired.ts'
+import { TakeBudget } from './acquired.ts'
 import type { ConsumerSession, Delivery, Outcome, Verdict } from './deliveries.ts'
 import { LeaderLink, lockIsGone } from './leader-link.ts'
 import { Locks } from './locks.ts'
 import { type Routes, routesOf } from './routes.ts'
 import { ShareMember, type ShareSubscription } from './share-member.ts'
+import { Unpacker } from './unpacker.ts'
 
 /** The polling interval for each leader while there are no records. */
 const ROUND_MS = 250
@@ -21,6 +23,13 @@ const NEW_LEADER_BACKOFF_MS = 100
 const DEFAULT_BYTES_MAX = 8 << 20
 /** Outages shorter than this are not reported. A new reason for an outage is reported after the same delay. */
 const QUIET_MS = 5000
+
+const UNPACKER_LIMITS = {
+  batchBytesMax: DECOMPRESSED_BYTES_MAX,
+  recordBytesMax: Infinity,
+  heldBytesMax: Infinity,
+  headersMax: Infinity
+}
 
 const finalCodes: ReadonlySet<number | undefined> = new Set([
   ErrorCode.GROUP_AUTHORIZATION_FAILED,
@@ -41,15 +50,15 @@ export interface ConsumerOptions extends ShareSubscription {
   readonly newLeaderWaitMs?: () => number
   /** Whether a new leader may honor the locks on all records. By default, this applies only to records with a key. */
   readonly keepsEveryLock?: () => boolean
-  /** The consumer releases any records that exceed these limits. */
-  readonly unpack?: UnpackLimits
+  /** Lets several consumers share a memory limit. Records that exceed its limits are returned to the leader. */
+  readonly unpacker?: Unpacker
 }
 
 export interface TakeOptions {
   readonly topics?: readonly string[]
   readonly recordsMax: number
   readonly waitMs: number
-  /** The size limit of a fetch from one leader. A leader always returns at least one batch. */
+  /** The size limit of a fetch from one leader, and of all decompressed records. The first record may exceed it. */
   readonly bytesMax?: number
   /** Cancels the wait for records. Records that were already acquired are still returned. */
   readonly signal?: AbortSignal
@@ -70,6 +79,7 @@ export class ShareConsumer {
   readonly #options: ConsumerOptions
   readonly #member: ShareMember
   readonly #locks: Locks
+  readonly #unpacker: Unpacker
   readonly #links = new Map<number, LeaderLink>()
   /** The metadata requests in flight, by topic. */
   readonly #leaderLookups = new Map<string, Promise<ReadonlyMap<string, number>>>()
@@ -80,7 +90,7 @@ export class ShareConsumer {
   #round = 0
   #faults: KafkaError[] = []
   #holdUp: string | undefined
-  /** True if the last poll reached a range of offsets whose records were removed by compaction. */
+  /** True if the last poll reached a range of offsets whose records are gone or cannot be read. */
   #isInGaps = false
   #outage: { sinceMs: number; reported?: string } | undefined
   #taking: Promise<unknown> | undefined
@@ -91,6 +101,7 @@ export class ShareConsumer {
     this.#options = options
     this.#alarm = new Alarm(session.pause)
     this.#locks = new Locks(session.clock)
+    this.#unpacker = options.unpacker ?? new Unpacker(session.clock, UNPACKER_LIMITS)
     this.#member = new ShareMember(session, options, this.#reroute)
   }
 
@@ -185,6 +196,7 @@ export class ShareConsumer {
     this.#alarm.ring()
     await this.#taking
     await Promise.all(Array.from(this.#links.values(), (link) => link.close()))
+    this.#unpacker.dropUnused()
     await this.#member.leave()
   }
 
@@ -254,7 +266,8 @@ export class ShareConsumer {
       this.#member.check()
       this.#alarm.reset()
       const roundEndMs = Math.min(endMs, clock.monotonicMs() + ROUND_MS)
-      const deliveries = await this.#pollLeaders(options, roundEndMs)
+      const budget = new TakeBudget(this.#unpacker, { bytesMax: DEFAULT_BYTES_MAX, ...options })
+      const deliveries = await this.#pollLeaders(options, budget, roundEndMs).finally(() => budget.close())
       this.#handleFaults({ isEmpty: deliveries.length === 0, hasPolledAll: options.topics === undefined })
       if (deliveries.length > 0) return deliveries
       if (this.#isInGaps && clock.monotonicMs() < endMs + ROUND_MS) continue
@@ -265,7 +278,7 @@ export class ShareConsumer {
   }
 
   /** Each round fetches from the leaders in turn. Only the last fetch waits for records, and never past `endMs`. */
-  async #pollLeaders(options: TakeOptions, endMs: number): Promise<Delivery[]> {
+  async #pollLeaders(options: TakeOptions, budget: TakeBudget, endMs: number): Promise<Delivery[]> {
     const { topics, bytesMax = DEFAULT_BYTES_MAX } = options
     const routes = Array.from(await this.#currentRoutes(), ([leader, all]) => ({
       leader,
@@ -275,14 +288,11 @@ export class ShareConsumer {
     const rotated = [...routes.slice(first), ...routes.slice(0, first)]
     let deliveries: Delivery[] = []
     for (const [index, { leader, partitions }] of rotated.entries()) {
-      const recordsMax = options.recordsMax - deliveries.length
-      if (recordsMax === 0) break
+      if (budget.recordsLeft === 0 || budget.isFull) break
       // Responses on a connection arrive in order, so a fetch that waits for records would delay acknowledgements.
       const mayWait = index === rotated.length - 1 && !this.#isInGaps && !this.#alarm.hasRung && this.locksHeld === 0
       const waitMs = mayWait ? Math.max(0, Math.floor(endMs - this.#session.clock.monotonicMs())) : 0
-      const fetched = await this.#recordingFailure(
-        this.#linkTo(leader).fetch(partitions, { recordsMax, bytesMax, waitMs })
-      )
+      const fetched = await this.#recordingFailure(this.#linkTo(leader).fetch(partitions, { bytesMax, waitMs }, budget))
       deliveries = deliveries.concat(fetched?.deliveries ?? [])
       this.#faults.push(...(fetched?.faults ?? []))
       this.#holdUp ??= fetched?.holdUp
@@ -316,8 +326,8 @@ export class ShareConsumer {
 
   #linkTo(leader: number): LeaderLink {
     const member = { groupId: this.#options.group, memberId: this.#member.id }
-    const { unpack, keepsEveryLock } = this.#options
-    const options = { leader, member, locks: this.#locks, unpack, keepsEveryLock }
+    const { keepsEveryLock } = this.#options
+    const options = { leader, member, locks: this.#locks, keepsEveryLock }
     const link = this.#links.get(leader) ?? new LeaderLink(this.#session, options)
     this.#links.set(leader, link)
     return link

@@ -8,7 +8,7 @@ import type { Connection } from '../connection.ts'
 import type { SharePartition } from './deliveries.ts'
 import type { RecordPlace } from './locks.ts'
 
-const acknowledgeTypes = { gap: 0, accept: 1, release: 2, reject: 3, renew: 4 } as const
+const acknowledgeTypes = { gap: 0, accept: 1, release: 2, reject: 3, renew: 4, return: 2 } as const
 
 export interface Acknowledgement extends RecordPlace {
   readonly type: keyof typeof acknowledgeTypes
@@ -140,14 +140,29 @@ function without(all: readonly SharePartition[], others: readonly SharePartition
 
 /** Merges the acknowledgements into ascending offset ranges, each with a single type and error text. */
 function batchesFor(acknowledgements: readonly Acknowledgement[]) {
-  const batches: { firstOffset: number; lastOffset: number; acknowledgeTypes: number[]; errorText: string | null }[] =
-    []
+  const batches: {
+    firstOffset: number
+    lastOffset: number
+    acknowledgeTypes: number[]
+    errorText: string | null
+    isUndelivered: boolean
+  }[] = []
   for (const { offset, type, errorText = null } of acknowledgements.toSorted((a, b) => a.offset - b.offset)) {
     const last = batches.at(-1)
-    const isAlike = last?.acknowledgeTypes[0] === acknowledgeTypes[type] && last.errorText === errorText
+    const isUndelivered = type === 'return'
+    const isAlike =
+      last?.acknowledgeTypes[0] === acknowledgeTypes[type] &&
+      last.errorText === errorText &&
+      last.isUndelivered === isUndelivered
     if (isAlike && last.lastOffset === offset - 1) last.lastOffset = offset
     else
-      batches.push({ firstOffset: offset, lastOffset: offset, acknowledgeTypes: [acknowledgeTypes[type]], errorText })
+      batches.push({
+        firstOffset: offset,
+        lastOffset: offset,
+        acknowledgeTypes: [acknowledgeTypes[type]],
+        errorText,
+        isUndelivered
+      })
   }
   return batches
 }

@@ -1,6 +1,20 @@
 import { expect, test } from '@jest/globals'
-import { BATCH_HEADER_BYTES, buildRecordBatch, CompressionCodec, type NewBatch } from '@gregor/protocol'
-import { readAcquired, UnpackBudget } from '../../src/share/acquired.ts'
+import { BATCH_HEADER_BYTES, buildRecordBatch, CompressionCodec, type NewBatch, prepareZstd } from '@gregor/protocol'
+import { ManualTime } from '../../../../../test/support/manual-time.ts'
+import { readAcquired, TakeBudget } from '../../src/share/acquired.ts'
+import { Unpacker, type UnpackerLimits } from '../../src/share/unpacker.ts'
+
+const MIB = 1 << 20
+const time = new ManualTime()
+const unpackerWith = (limits: Partial<UnpackerLimits> = {}): Unpacker =>
+  new Unpacker(time, {
+    batchBytesMax: 8 * MIB,
+    recordBytesMax: 4 * MIB,
+    heldBytesMax: 2 * MIB,
+    headersMax: 10,
+    ...limits
+  })
+const budgetOf = (unpacker = unpackerWith()): TakeBudget => new TakeBudget(unpacker, { recordsMax: 500, bytesMax: MIB })
 
 const batch = (baseOffset: number, deltas: readonly number[], more: Partial<NewBatch> = {}): Buffer =>
   buildRecordBatch({
@@ -9,13 +23,15 @@ const batch = (baseOffset: number, deltas: readonly number[], more: Partial<NewB
     ...more
   })
 
-function read(batches: readonly Buffer[], ranges: readonly (readonly [number, number, number])[]) {
+function read(batches: readonly Buffer[], ranges: readonly (readonly [number, number, number])[], budget = budgetOf()) {
   const acquired = ranges.map(([firstOffset, lastOffset, deliveryCount]) => ({
     firstOffset,
     lastOffset,
     deliveryCount
   }))
-  const { records, ...rest } = readAcquired(Buffer.concat(batches), acquired, new UnpackBudget())
+  const { records, skipped } = readAcquired(Buffer.concat(batches), acquired, budget)
+  const rest: Record<string, number[]> = {}
+  for (const { kind, offset } of skipped) (rest[kind] ??= []).push(offset)
   return { records: records.map(({ offset, deliveryCount }) => `${offset}#${deliveryCount}`), ...rest }
 }
 
@@ -28,12 +44,12 @@ test('returns only the acquired records of a batch, each with its delivery count
         [13, 14, 1]
       ]
     )
-  ).toEqual({ records: ['11#3', '13#1', '14#1'], gaps: [], unreadable: [] })
+  ).toEqual({ records: ['11#3', '13#1', '14#1'] })
 })
 
 test('an offset is reported as a gap if its record was removed by compaction or is a transaction marker', () => {
   const batches = [batch(0, [0, 2]), batch(3, [0], { control: true, transactional: true }), batch(6, [0])]
-  expect(read(batches, [[0, 6, 1]])).toEqual({ records: ['0#1', '2#1', '6#1'], gaps: [1, 3, 4, 5], unreadable: [] })
+  expect(read(batches, [[0, 6, 1]])).toEqual({ records: ['0#1', '2#1', '6#1'], gap: [1, 3, 4, 5] })
 })
 
 test('does not report the records of a corrupt batch as gaps, because gaps are discarded', () => {
@@ -46,14 +62,67 @@ test('does not report the records of a corrupt batch as gaps, because gaps are d
         [4, 4, 1]
       ]
     )
-  ).toEqual({ records: ['0#1', '4#1'], gaps: [], unreadable: [1, 2] })
+  ).toEqual({ records: ['0#1', '4#1'], corrupt: [1, 2] })
 })
 
-test('applies the budget to the total size of all batches', () => {
-  const records = [{ key: null, value: Buffer.alloc(4000), timestamp: 0 }]
-  const batches = [0, 1, 2].map((offset) => batch(offset, [], { records, compression: CompressionCodec.GZIP }))
-  const budget = new UnpackBudget({ bytesMax: 10_000, headersMax: 10 })
-  expect(
-    readAcquired(Buffer.concat(batches), [{ firstOffset: 0, lastOffset: 2, deliveryCount: 1 }], budget)
-  ).toMatchObject({ records: [{ offset: 0 }, { offset: 1 }], gaps: [], unreadable: [2] })
+/** Each value is filled with its record's index. */
+function sized(
+  baseOffset: number,
+  sizes: readonly number[],
+  compression: CompressionCodec = CompressionCodec.LZ4
+): Buffer {
+  const records = sizes.map((bytes, index) => ({ key: null, value: Buffer.alloc(bytes, index), timestamp: 0 }))
+  return buildRecordBatch({ baseOffset, records, compression })
+}
+
+test.each(['GZIP', 'SNAPPY', 'LZ4', 'ZSTD'] as const)(
+  'a large %s batch is decompressed once for all takes, and not held by them',
+  async (codec) => {
+    await prepareZstd()
+    const bytes = sized(100, Array<number>(50).fill(100_000), CompressionCodec[codec])
+    const unpacker = unpackerWith()
+    for (const index of [0, 1, 30, 49, 7, 7]) {
+      const budget = budgetOf(unpacker)
+      const { records } = readAcquired(
+        bytes,
+        [{ firstOffset: 100 + index, lastOffset: 100 + index, deliveryCount: 1 }],
+        budget
+      )
+      budget.close()
+      expect(records.map(({ value }) => [value![0], value!.buffer.byteLength < 101_000])).toEqual([[index, true]])
+    }
+    expect(Math.floor(unpacker.workBytes / 5e6)).toBe(1)
+    time.advance(3000)
+    unpacker.dropUnused()
+    read([bytes], [[100, 100, 1]], budgetOf(unpacker))
+    expect(Math.floor(unpacker.workBytes / 5e6)).toBe(2)
+  }
+)
+
+test('records beyond the size of a take are deferred, but the first record may be larger', () => {
+  const batches = [sized(0, [400_000, 400_000]), sized(2, [400_000, 1]), sized(4, [3 * MIB, 1])]
+  expect(read(batches, [[0, 5, 1]])).toEqual({ records: ['0#1', '1#1'], deferred: [2, 3, 4, 5] })
+  expect(read(batches, [[4, 5, 1]])).toEqual({ records: ['4#1'], deferred: [5] })
+})
+
+test('concurrent takes share one memory limit, which does not stop small ones', () => {
+  const unpacker = unpackerWith()
+  const batches = [sized(0, [1.5 * MIB, MIB, 10])]
+  const first = budgetOf(unpacker)
+  expect(read(batches, [[0, 0, 1]], first)).toEqual({ records: ['0#1'] })
+  expect(read(batches, [[1, 1, 1]], budgetOf(unpacker))).toEqual({ records: [], deferred: [1] })
+  expect(read(batches, [[2, 2, 1]], budgetOf(unpacker))).toEqual({ records: ['2#1'] })
+  first.close()
+  expect(read(batches, [[1, 1, 1]], budgetOf(unpacker))).toEqual({ records: ['1#1'] })
+})
+
+test('a batch or record that exceeds a limit is not mistaken for a corrupt one, and does not affect its neighbors', () => {
+  const headers = Array.from({ length: 11 }, () => ({ key: 'a', value: null }))
+  const crowded = batch(5, [], {
+    records: [headers, []].map((own) => ({ key: null, value: null, timestamp: 0, headers: own }))
+  })
+  expect(read([sized(0, [9 * MIB, 1]), sized(2, [1, 5 * MIB, 1]), crowded], [[0, 6, 1]])).toEqual({
+    records: ['2#1', '4#1', '6#1'],
+    'too-large': [0, 1, 3, 5]
+  })
 })

@@ -57,6 +57,7 @@ export class QueueMember {
   readonly #take: Consumer['take']
   #hasJoined = false
   #isServing = false
+  #lastRound = Promise.resolve()
   #isSubscribed = true
   #hasFailed = false
   #busyAtMs: number
@@ -89,18 +90,17 @@ export class QueueMember {
     return this.#options.consumer.acknowledge(lock, verdict, errorText)
   }
 
-  async release(deliveries: readonly Delivery[]): Promise<void> {
-    await Promise.all(
-      deliveries.map(({ lock }) =>
-        this.acknowledge(lock, 'release', 'the HTTP worker disconnected before it received the job')
-      )
-    )
+  /** Gives back records that reached no worker. They lose no attempt. */
+  async giveBack(deliveries: readonly Delivery[]): Promise<void> {
+    await Promise.all(deliveries.map(({ lock }) => this.acknowledge(lock, 'return')))
   }
 
-  close(): Promise<void> {
+  async close(): Promise<void> {
     this.#timer.cancel()
     for (const taker of this.#takers.all) taker.resolve([])
-    return this.#options.consumer.close()
+    // The current round must give back its records first. Closing the session would count them as attempts.
+    await this.#lastRound.catch(() => {})
+    await this.#options.consumer.close()
   }
 
   get #nowMs(): number {
@@ -112,7 +112,7 @@ export class QueueMember {
     try {
       if (!this.#hasJoined) await this.#options.prepare().then(() => this.#options.consumer.join())
       this.#hasJoined = true
-      while (this.#takers.size > 0) await this.#round(this.#takers.all)
+      while (this.#takers.size > 0) await (this.#lastRound = this.#round(this.#takers.all))
     } catch (error) {
       this.#hasFailed = true
       this.#takers.fail(error)
@@ -122,10 +122,7 @@ export class QueueMember {
     this.#busyAtMs = this.#nowMs
   }
 
-  /**
-   * Requests never time out during a fetch round, because the records fetched for them would use up a delivery attempt
-   * for nothing.
-   */
+  /** Requests never time out during a fetch round, because the records fetched for them would have to be given back. */
   async #round(takers: readonly Taker[]): Promise<void> {
     const wanted = takers.reduce((sum, { recordsMax }) => sum + recordsMax, 0)
     const leftMs = this.#obstacle === undefined ? Math.min(...takers.map(({ endMs }) => endMs)) - this.#nowMs : Infinity
@@ -136,7 +133,7 @@ export class QueueMember {
     })
     this.locksHeld = this.#options.consumer.locksHeld
     this.#noteObstacle()
-    if (deliveries.length > 0) await this.release(this.#takers.handOut(deliveries))
+    if (deliveries.length > 0) await this.giveBack(this.#takers.handOut(deliveries))
     else for (const taker of takers) if (taker.endMs <= this.#nowMs) this.#respondEmpty(taker)
   }
 

@@ -4,10 +4,10 @@ import { keepsEveryLock } from '@gregor/config'
 import type { Caller, HttpNode, Part } from '@gregor/http'
 import { HTTP_MEMBER_CLIENT_PREFIX } from '@gregor/protocol'
 import { errors } from '../errors.ts'
-import { unpackLimits } from '../reading/http-consumer.ts'
 import { QueueMember } from './queue-member.ts'
 import { MEMBER_KEY_BYTES } from './receipts.ts'
 import { shareConfigOf } from './share-config.ts'
+import { queueUnpacker } from './unpacker.ts'
 
 /** How long an acknowledgement waits for a new partition leader. It waits only if a new leader would honor the lock. */
 const NEW_LEADER_WAIT_MS = 3000
@@ -96,7 +96,7 @@ class QueueMembers {
       newLeaderWaitMs: () =>
         keepsLocks() || shareConfigOf(node, group)['share.ordering'] === 'key' ? NEW_LEADER_WAIT_MS : 0,
       keepsEveryLock: keepsLocks,
-      unpack: unpackLimits
+      unpacker: node.part(queueUnpacker)
     })
     const close = (): Promise<void> => {
       this.#byKey.delete(key)

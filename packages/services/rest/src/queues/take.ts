@@ -11,6 +11,7 @@ import { recordsAsJson } from '../v1/record-json.ts'
 import { RECORDS_PER_TAKE_MAX } from './queue-member.ts'
 import { type Membership, queueMembers } from './queue-members.ts'
 import { receiptText } from './receipts.ts'
+import { queueUnpacker } from './unpacker.ts'
 
 const WAIT_MS_DEFAULT = 20_000
 const WAIT_MS_MAX = 60_000
@@ -32,10 +33,12 @@ export async function take(request: HttpRequest): Promise<HttpResponse> {
   const membership = node.part(queueMembers).of(caller, queue)
   const deliveries = await membership.member.take({ recordsMax, endMs, signal: untilStop(request) }).catch(explain)
   if (deliveries.length === 0 && node.stopping.aborted) throw stops(node)
-  // On failure, let the locks expire instead of releasing them. Otherwise a worker that keeps retrying could use up the
-  // records' delivery attempts.
-  const lines = await linesOf(request, membership, { deliveries, format })
-  if (signal.aborted) await membership.member.release(deliveries)
+  holdUntilSent(request, deliveries)
+  const lines = await linesOf(request, membership, { deliveries, format }).catch(async (error: unknown) => {
+    await membership.member.giveBack(deliveries)
+    throw error
+  })
+  if (signal.aborted) await membership.member.giveBack(deliveries)
   return lines === '' || signal.aborted ? noContent : content('application/x-ndjson', lines)
 }
 
@@ -46,6 +49,13 @@ export async function take(request: HttpRequest): Promise<HttpResponse> {
 export function requirePermissions({ caller }: HttpRequest, queue: Pick<Membership, 'group' | 'topics'>): void {
   caller.require(permissions.group.read, queue.group)
   for (const topic of queue.topics) caller.require(permissions.topic.read, topic)
+}
+
+function holdUntilSent({ node, signal }: HttpRequest, deliveries: readonly Delivery[]): void {
+  const unpacker = node.part(queueUnpacker)
+  const bytes = deliveries.reduce((sum, { unpackedBytes }) => sum + unpackedBytes, 0)
+  unpacker.hold(bytes)
+  onAbort(signal, () => unpacker.free(bytes))
 }
 
 function topicsOf({ query }: HttpRequest): string[] {

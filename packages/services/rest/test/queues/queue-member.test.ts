@@ -79,14 +79,14 @@ test('fetches as many records as the workers need and serves the oldest request 
   expect(consumer.asked?.recordsMax).toBe(3)
 })
 
-test("releases a disconnected worker's records unless another worker can take them", async () => {
+test("gives back a disconnected worker's records unless another worker can take them", async () => {
   const { consumer, worker, deliver } = story()
   const gone = await worker(3)
   const other = await worker(1)
   gone.leave()
   await deliver(1, 2, 3)
   expect([gone.got, other.got]).toEqual([[], [1]])
-  expect(consumer.told).toEqual(['release 2', 'release 3'])
+  expect(consumer.told).toEqual(['return 2', 'return 3'])
 })
 
 test("returns an empty response only after a fetch round that included the worker's request", async () => {

@@ -10,6 +10,7 @@ function broker() {
   const members = queueMembers.open({
     clock: time,
     scheduler: time,
+    part: () => undefined,
     random: { bytes: randomBytes },
     metadata: { image: { brokers: new Set([1, 2, 3]) } },
     config: { values: { 'group.share.max.size': 12, 'group.share.max.share.sessions': 18 } }

@@ -26,7 +26,7 @@ export interface Program {
 /** EX_DATAERR from sysexits.h, which means invalid input. Programs that crash exit with other statuses. */
 const REJECT_STATUS = 65
 
-export function verdictOf(ending: Ending): Exclude<Verdict, 'renew'> {
+export function verdictOf(ending: Ending): Exclude<Verdict, 'renew' | 'return'> {
   if (ending.kind !== 'exit') return 'release'
   if (ending.status === 0) return 'accept'
   return ending.status === REJECT_STATUS ? 'reject' : 'release'

@@ -139,11 +139,11 @@ export class Worker {
     // Check that the program can be run before releasing the job. Otherwise, a worker with a broken program would
     // acquire the job again.
     this.#checkProgram(ending)
-    this.#report(
-      delivery,
-      { ending, tookMs },
-      await consumer.acknowledge(delivery.lock, verdictOf(ending), errorTextOf(ending))
-    )
+    const acknowledging =
+      ending.kind === 'not-started'
+        ? consumer.acknowledge(delivery.lock, 'return')
+        : consumer.acknowledge(delivery.lock, verdictOf(ending), errorTextOf(ending))
+    this.#report(delivery, { ending, tookMs }, await acknowledging)
   }
 
   /** If a lock is lost, the broker can deliver more jobs with the same key. Those jobs wait for the running command. */

@@ -4,7 +4,7 @@ import { jobVariables } from '../../../src/commands/queue/job-variables.ts'
 
 const place = { topic: 'jobs', partition: 1, offset: 17, timestamp: 99, deliveryCount: 2, lock: 1, lockMs: 1 }
 const variablesOf = (record: Partial<Delivery>) =>
-  jobVariables('mail', { ...place, key: null, value: null, headers: [], ...record })
+  jobVariables('mail', { ...place, key: null, value: null, headers: [], unpackedBytes: 0, ...record })
 
 test("passes the job's position, attempt number, key and headers to the command", () => {
   expect(variablesOf({ key: Buffer.from('anna'), headers: [{ key: 'trace-id', value: Buffer.from('x') }] })).toEqual({

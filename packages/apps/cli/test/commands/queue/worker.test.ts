@@ -88,7 +88,8 @@ const delivery = (offset: number, key?: string): Delivery => ({
   headers: [],
   deliveryCount: 1,
   lock: offset,
-  lockMs
+  lockMs,
+  unpackedBytes: 0
 })
 
 describe('Worker', () => {
@@ -173,7 +174,7 @@ describe('Worker', () => {
       await pass(500)
       expect(queue).toMatchObject({
         taken: 1,
-        said: ['release 0'],
+        said: [ending.kind === 'not-started' ? 'return 0' : 'release 0'],
         end: expect.stringContaining('job.sh could not be run')
       })
     }

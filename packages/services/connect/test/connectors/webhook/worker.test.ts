@@ -55,7 +55,8 @@ function start(
           headers: [{ key: 'trace', value: batch.subarray(3, 6) }],
           deliveryCount: 1,
           lock: offset,
-          lockMs
+          lockMs,
+          unpackedBytes: 0
         }
       })
     },

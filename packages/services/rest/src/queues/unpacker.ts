@@ -1,0 +1,18 @@
+import { Unpacker } from '@gregor/client'
+import { jobBatchBytesMax } from '@gregor/config'
+import type { Part } from '@gregor/http'
+import { unpackLimits } from '../reading/http-consumer.ts'
+
+/** Decompresses the jobs of all HTTP workers of a broker. A job takes several times its size while it becomes JSON. */
+export const queueUnpacker: Part<Unpacker> = {
+  open({ clock, config }) {
+    const batchBytesMax = jobBatchBytesMax(config.values)
+    return new Unpacker(clock, {
+      batchBytesMax,
+      // This is the size of the largest batch that a broker accepts at its default memory limit.
+      recordBytesMax: 48 << 20,
+      heldBytesMax: batchBytesMax / 4,
+      headersMax: unpackLimits.headersMax
+    })
+  }
+}
