@@ -45,9 +45,6 @@ export interface UnpackLimits {
   readonly headersMax: number
 }
 
-/** A take opens no further batch after decompressing this much, because that blocks the event loop. */
-const WORK_BYTES_MAX = 16 << 20
-
 /** What one take may still deliver. A leader limits a fetch by its compressed size, which says little about memory. */
 export class TakeBudget {
   readonly unpacker: Unpacker
@@ -55,20 +52,16 @@ export class TakeBudget {
   /** True once a record did not fit. */
   isFull = false
   workBytes = 0
-  readonly #bytesMax: number
   #bytes = 0
 
-  constructor(unpacker: Unpacker, limits: { readonly recordsMax: number; readonly bytesMax: number }) {
+  constructor(unpacker: Unpacker, recordsMax: number) {
     this.unpacker = unpacker
-    this.recordsLeft = limits.recordsMax
-    this.#bytesMax = limits.bytesMax
+    this.recordsLeft = recordsMax
   }
 
-  /** Returns whether the record fits. The first record may exceed `bytesMax`. */
+  /** Returns whether the record fits. */
   add(unpackedBytes: number): boolean {
-    const fits = this.#bytes === 0 || this.#bytes + unpackedBytes <= this.#bytesMax
-    this.isFull ||=
-      this.recordsLeft === 0 || (unpackedBytes > 0 && !(fits && this.unpacker.hasRoom(unpackedBytes, this.#bytes)))
+    this.isFull ||= this.recordsLeft === 0 || (unpackedBytes > 0 && !this.unpacker.hasRoom(unpackedBytes, this.#bytes))
     if (this.isFull) return false
     this.recordsLeft--
     this.#bytes += unpackedBytes
@@ -106,7 +99,8 @@ export function readAcquired(bytes: Buffer, ranges: readonly AcquiredRange[], bu
     }
     const { unpacker } = budget
     const workBefore = unpacker.workBytes
-    budget.isFull ||= budget.workBytes >= WORK_BYTES_MAX
+    // Decompression blocks the event loop, so a take also ends once it has decompressed as much as it may hold.
+    budget.isFull ||= budget.workBytes >= unpacker.limits.heldBytesMax
     try {
       if (!budget.isFull) readBatch({ bytes, header, offsets }, reading)
       if (budget.isFull) skipRest((offset) => ({ offset, kind: 'deferred' }))

@@ -58,7 +58,7 @@ export interface TakeOptions {
   readonly topics?: readonly string[]
   readonly recordsMax: number
   readonly waitMs: number
-  /** The size limit of a fetch from one leader, and of all decompressed records. The first record may exceed it. */
+  /** The size limit of a fetch from one leader. A leader always returns at least one batch. */
   readonly bytesMax?: number
   /** Cancels the wait for records. Records that were already acquired are still returned. */
   readonly signal?: AbortSignal
@@ -266,7 +266,7 @@ export class ShareConsumer {
       this.#member.check()
       this.#alarm.reset()
       const roundEndMs = Math.min(endMs, clock.monotonicMs() + ROUND_MS)
-      const budget = new TakeBudget(this.#unpacker, { bytesMax: DEFAULT_BYTES_MAX, ...options })
+      const budget = new TakeBudget(this.#unpacker, options.recordsMax)
       const deliveries = await this.#pollLeaders(options, budget, roundEndMs).finally(() => budget.close())
       this.#handleFaults({ isEmpty: deliveries.length === 0, hasPolledAll: options.topics === undefined })
       if (deliveries.length > 0) return deliveries

@@ -14,7 +14,7 @@ const unpackerWith = (limits: Partial<UnpackerLimits> = {}): Unpacker =>
     headersMax: 10,
     ...limits
   })
-const budgetOf = (unpacker = unpackerWith()): TakeBudget => new TakeBudget(unpacker, { recordsMax: 500, bytesMax: MIB })
+const budgetOf = (unpacker = unpackerWith()): TakeBudget => new TakeBudget(unpacker, 500)
 
 const batch = (baseOffset: number, deltas: readonly number[], more: Partial<NewBatch> = {}): Buffer =>
   buildRecordBatch({
@@ -100,7 +100,7 @@ test.each(['GZIP', 'SNAPPY', 'LZ4', 'ZSTD'] as const)(
 )
 
 test('records beyond the size of a take are deferred, but the first record may be larger', () => {
-  const batches = [sized(0, [400_000, 400_000]), sized(2, [400_000, 1]), sized(4, [3 * MIB, 1])]
+  const batches = [sized(0, [800_000, 800_000]), sized(2, [800_000, 1]), sized(4, [3 * MIB, 1])]
   expect(read(batches, [[0, 5, 1]])).toEqual({ records: ['0#1', '1#1'], deferred: [2, 3, 4, 5] })
   expect(read(batches, [[4, 5, 1]])).toEqual({ records: ['4#1'], deferred: [5] })
 })
