@@ -132,16 +132,17 @@ function readBatch(
   }: { readonly bytes: Buffer; readonly header: BatchHeader; readonly offsets: readonly number[] },
   { counts, records, skipped, budget }: Reading
 ): void {
-  const { recordBytesMax, headersMax } = budget.unpacker.limits
+  const { recordBytesMax, headersMax, costOf } = budget.unpacker.limits
   const copies = isCompressed(header)
   let left = offsets.length
   for (const { records: all, record } of budget.unpacker.skim(bytes, header, offsets[0]!)) {
     const offset = header.baseOffset + record.offsetDelta
     const deliveryCount = counts.get(offset)
     if (deliveryCount === undefined) continue
-    const unpackedBytes = copies ? record.length : 0
-    if (unpackedBytes > recordBytesMax || record.headerCount > headersMax) {
-      const excess = unpackedBytes > recordBytesMax ? `${recordBytesMax} bytes` : `${headersMax} headers`
+    const isTooLong = copies && record.length > recordBytesMax
+    const unpackedBytes = copies ? (costOf?.(all.subarray(record.start, record.end)) ?? record.length) : 0
+    if (isTooLong || record.headerCount > headersMax) {
+      const excess = isTooLong ? `${recordBytesMax} bytes` : `${headersMax} headers`
       skipped.push({ offset, kind: 'too-large', why: `the record at offset ${offset} has more than ${excess}` })
     } else if (budget.add(unpackedBytes))
       records.push({ ...recordAt(all, record, header, { copies }), deliveryCount, unpackedBytes })

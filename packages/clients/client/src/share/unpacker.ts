@@ -18,6 +18,8 @@ export interface UnpackerLimits {
   /** The size of the decompressed records that all users hold. A single record may exceed it. */
   readonly heldBytesMax: number
   readonly headersMax: number
+  /** What a record counts toward `heldBytesMax`. The default is its size. */
+  readonly costOf?: (record: Buffer) => number
 }
 
 /** A smaller batch is cheap to decompress again. */

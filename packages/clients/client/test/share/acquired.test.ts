@@ -105,6 +105,14 @@ test('records beyond the size of a take are deferred, but the first record may b
   expect(read(batches, [[4, 5, 1]])).toEqual({ records: ['4#1'], deferred: [5] })
 })
 
+test('a record counts with the cost that the limits give it', () => {
+  const unpacker = unpackerWith({ costOf: ({ length }) => 6 * length })
+  expect(read([sized(0, [200_000, 200_000])], [[0, 1, 1]], budgetOf(unpacker))).toEqual({
+    records: ['0#1'],
+    deferred: [1]
+  })
+})
+
 test('concurrent takes share one memory limit, which does not stop small ones', () => {
   const unpacker = unpackerWith()
   const batches = [sized(0, [1.5 * MIB, MIB, 10])]
@@ -121,7 +129,13 @@ test('a batch or record that exceeds a limit is not mistaken for a corrupt one, 
   const crowded = batch(5, [], {
     records: [headers, []].map((own) => ({ key: null, value: null, timestamp: 0, headers: own }))
   })
-  expect(read([sized(0, [9 * MIB, 1]), sized(2, [1, 5 * MIB, 1]), crowded], [[0, 6, 1]])).toEqual({
+  expect(
+    read(
+      [sized(0, [9 * MIB, 1]), sized(2, [1, 5 * MIB, 1]), crowded],
+      [[0, 6, 1]],
+      budgetOf(unpackerWith({ heldBytesMax: 64 * MIB }))
+    )
+  ).toEqual({
     records: ['2#1', '4#1', '6#1'],
     'too-large': [0, 1, 3, 5]
   })

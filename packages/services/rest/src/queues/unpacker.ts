@@ -12,7 +12,15 @@ export const queueUnpacker: Part<Unpacker> = {
       // This is the size of the largest batch that a broker accepts at its default memory limit.
       recordBytesMax: 48 << 20,
       heldBytesMax: batchBytesMax / 4,
-      headersMax: unpackLimits.headersMax
+      headersMax: unpackLimits.headersMax,
+      costOf: jsonBytes
     })
   }
+}
+
+/** JSON needs up to six bytes for a control character, and such data compresses especially well. */
+function jsonBytes(record: Buffer): number {
+  let bytes = record.length
+  for (let at = 0; at < record.length; at++) if (record[at]! < 0x20) bytes += 5
+  return bytes
 }
