@@ -9,8 +9,8 @@ export const queueUnpacker: Part<Unpacker> = {
     const batchBytesMax = jobBatchBytesMax(config.values)
     return new Unpacker(clock, {
       batchBytesMax,
-      // This is the size of the largest batch that a broker accepts at its default memory limit.
-      recordBytesMax: 48 << 20,
+      // The response for a larger job could take the broker past its default memory limit.
+      recordBytesMax: 32 << 20,
       heldBytesMax: batchBytesMax / 4,
       headersMax: unpackLimits.headersMax,
       costOf: jsonBytes
