@@ -179,23 +179,41 @@ describe('two log dirs', () => {
     }
   )
 
-  procedure(['records-missing.md'], 'a replica that has lost a middle segment is replaced', async (stage) => {
+  procedure(['log-damaged.md'], 'a replica that has lost a middle segment is replaced', async (stage) => {
     const { site, createTopic, killAfterwards } = stage
     const ledger = await createTopic('gapped', [3, 1, 2], { 'segment.bytes': 1 << 20 })
     for (const label of ['second', 'third', 'fourth']) await ledger.write(messages(label, 100, 6000))
     await site.stop(3)
-    const log = logOf(site, 3, 'gapped')
-    const segments = (await readdir(log)).filter((name) => name.endsWith('.log')).toSorted()
-    expect(segments).toHaveLength(3)
-    await rm(join(log, segments[1]!))
-    await site.start(3)
-    await site.untilReported('doctor', /broker 3 has missing or unreadable records in 1 of its logs/)
-    await site.stop(3)
-    await rename(log, join(site.cluster.layout.folder, 'gapped-0'))
+    await rm(await middleSegmentOf(logOf(site, 3, 'gapped')))
     await site.start(3)
     await site.untilLeads(3, ['gapped'])
     killAfterwards(1)
   })
+
+  procedure(
+    ['log-failed.md', 'records-missing.md'],
+    'the only replica has lost a middle segment, and continues without it until it is restored',
+    async (stage) => {
+      const { site, createTopic, killAfterwards } = stage
+      const ledger = await createTopic('holed', [3], { ...oneReplica, 'segment.bytes': 1 << 20 })
+      for (const label of ['second', 'third', 'fourth']) await ledger.write(messages(label, 100, 6000))
+      await site.stop(3)
+      const log = logOf(site, 3, 'holed')
+      const [segment, backup] = [await middleSegmentOf(log), join(site.cluster.layout.folder, 'holed.log')]
+      await rename(segment, backup)
+      await site.start(3)
+      await site.untilReported('doctor', /offline.*holed-0/)
+      await site.stop(3)
+      await writeFile(join(log, 'accept-loss'), '')
+      await site.start(3)
+      await site.untilReported('doctor', /broker 3 has missing or unreadable records in 1 of its logs/)
+      await site.stop(3)
+      await rename(backup, segment)
+      await site.start(3)
+      await site.untilLeads(3, ['holed'])
+      killAfterwards(1)
+    }
+  )
 
   procedure(
     ['log-failed.md'],
@@ -342,3 +360,9 @@ const mayMount = spawnSync('unshare', ['-m', 'mount', '-t', 'tmpfs', 'gregor-tes
     killAfterwards(3)
   })
 })
+
+async function middleSegmentOf(log: string): Promise<string> {
+  const segments = (await readdir(log)).filter((name) => name.endsWith('.log')).toSorted()
+  expect(segments).toHaveLength(3)
+  return join(log, segments[1]!)
+}

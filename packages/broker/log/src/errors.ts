@@ -68,6 +68,11 @@ export function errorCode(error: unknown): string | undefined {
   return typeof error.code === 'string' ? error.code : undefined
 }
 
+/** Whether an error from reading a log is explained by a file that is invalid or was removed. */
+export function mayBeDamage(error: unknown): boolean {
+  return error instanceof CorruptLogError || errorCode(error) === 'ENOENT'
+}
+
 /** Resolves with the result of a file operation, or with undefined if the file does not exist. */
 export function ignoreMissing<Value>(operation: Promise<Value>): Promise<Value | undefined> {
   return operation.catch((error: unknown) => {

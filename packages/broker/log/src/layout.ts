@@ -15,6 +15,13 @@ export const LEADER_EPOCH_FILE = 'leader-epoch-checkpoint'
 /** A file in the directory of a log that is, or was, a mirror. */
 export const MIRROR_HISTORY_FILE = 'mirror-history'
 export const PARTITION_METADATA_FILE = 'partition.metadata'
+/**
+ * Lists the files that a log must have. Release 0.3.0 does not update it, but removes `.tmp` files when it opens a log.
+ * The suffix therefore ensures that a downgrade cannot leave an outdated manifest behind.
+ */
+export const MANIFEST_FILE = 'manifest.tmp'
+/** An operator creates this file in a log's directory to open the log once although segments are missing. */
+export const ACCEPT_LOSS_FILE = 'accept-loss'
 /** A file in a log's directory. It describes damage that was found while the log was open. */
 export const DAMAGE_FILE = 'damaged.txt'
 /** A subdirectory of a log dir. It holds the directories of the other brokers on this host. */

@@ -256,7 +256,7 @@ class FileLogManager implements LogManager {
   }
 
   async #open(identity: LogIdentity, config: LogConfig, options: OpenLogOptions): Promise<PartitionLog> {
-    const { isNew = false, mustBeComplete = false } = options
+    const { isNew = false, mustBeComplete = false, hasOtherReplicas = false } = options
     const name = this.#noteName(identity)
     // A missing dir may hold a copy of this log. Before opening the log, persist the fact that the dir is offline.
     const away = this.#unreachable.map(({ dir }) => dir)
@@ -266,7 +266,7 @@ class FileLogManager implements LogManager {
     if (!isNew) this.#rejectIfUncertain(name, places)
     if (places.length === 0 && mustBeComplete) await this.#rejectIfRemoved(name)
     await this.#forgetMissing(name, { isLost: places.length === 0 && !isNew })
-    const wanted = { name, identity, config, mustBeComplete }
+    const wanted = { name, identity, config, mustBeComplete, hasOtherReplicas }
     const { dir, state } =
       places.length > 1
         ? await this.#keepOne(places, wanted)

@@ -125,6 +125,13 @@ export interface LogState {
   missingBefore: number
   /** True if the log was shorter when it was opened than its checkpoints said. */
   wasShortened?: boolean
+  /** See `PartitionLog`. */
+  purgedBefore: Offset
+  purges: number
+  /** Compaction keeps the tombstones and markers at or above the returned offset. */
+  purgeLimit: (() => number) | undefined
+  /** The content of the manifest file. Undefined if there is no file, and empty if the content is unknown. */
+  savedManifest: string | undefined
   /** True if the last append copied records from the leader. */
   isFollowing: boolean
   /** Incremented by each truncation. A read that overlaps a truncation is restarted. */

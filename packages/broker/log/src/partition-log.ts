@@ -12,7 +12,13 @@ import { BATCH_HEADER_BYTES, ErrorCode, MAGIC_V2, magicOf, readBatchHeader } fro
 import { appendAsFollower, appendAsLeader, appendUnchanged } from './append/append-batches.ts'
 import type { EpochStart } from './checkpoint.ts'
 import { type CompactedLog, LogCompaction } from './compact/log-compaction.ts'
-import { CorruptLogError, type LogDirOfflineError, LogUnusableError, OffsetOutOfRangeError } from './errors.ts'
+import {
+  CorruptLogError,
+  type LogDirOfflineError,
+  LogUnusableError,
+  mayBeDamage,
+  OffsetOutOfRangeError
+} from './errors.ts'
 import { flushBeforeClose, flushLog, syncBehind, writeBehind } from './flush/flush-log.ts'
 import { type FlushScheduler, FlushTicket } from './flush/flush-scheduler.ts'
 import { isJournalable, type JournaledLog, JournalFlush } from './flush/journal-flush.ts'
@@ -33,6 +39,7 @@ import {
   startAtFiles,
   withStableFiles
 } from './log-state.ts'
+import { saveManifest } from './manifest/save-manifest.ts'
 import { appendCopied } from './mirror/append-copied.ts'
 import { forgetAmbiguousProducers } from './mirror/forget-producers.ts'
 import { saveMirrorHistory } from './mirror/history-file.ts'
@@ -217,6 +224,27 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     return this.#state.missingBefore > localStartOf(this.#state)
   }
 
+  get purgedBefore(): Offset {
+    return this.#state.purgedBefore
+  }
+
+  get purges(): number {
+    return this.#state.purges
+  }
+
+  async notePurged(offset: Offset): Promise<void> {
+    const state = this.#state
+    await this.#files.repeatedly(() => {
+      state.purgedBefore = Offset(Math.max(state.purgedBefore, offset))
+      return saveManifest(state, this.#services)
+    })
+    if (state.failure !== undefined) throw state.failure
+  }
+
+  limitPurges(limit: () => number): void {
+    this.#state.purgeLimit = limit
+  }
+
   get #mayBeCompacted(): boolean {
     return this.#compaction !== undefined || isCompacted(this.#state.config)
   }
@@ -255,7 +283,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
       return read
     } catch (error) {
       // If compaction has removed the end of a segment, the read continues in the next one.
-      if (error instanceof CorruptLogError) await this.#files.verify({ from, segments: this.mayHaveGaps ? 2 : 1 })
+      if (mayBeDamage(error)) await this.#files.verify({ from, segments: this.mayHaveGaps ? 2 : 1 })
       throw error
     }
   }

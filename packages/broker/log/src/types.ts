@@ -205,6 +205,17 @@ export interface PartitionLog {
   readonly mayHaveGaps: boolean
   /** True if records were found to be missing or unreadable, and retention has not removed their offsets since. */
   readonly hasMissingRecords: boolean
+  /**
+   * Tombstones and transaction markers below this offset may have been *purged*, which means that compaction removed them
+   * from this log or from the log that it was copied from. A replica that ends below this offset may never receive them.
+   */
+  readonly purgedBefore: Offset
+  /** Increases whenever compaction purges something from this log. */
+  readonly purges: number
+  /** Raises `purgedBefore`. It must be durable before a follower appends records that the leader has purged. */
+  notePurged(offset: Offset): Promise<void>
+  /** Each compaction pass calls `limit`, and purges nothing at or above the returned offset. */
+  limitPurges(limit: () => number): void
 
   /**
    * Appends batches exactly as the leader stamped them. They must start at logEndOffset. Batches that are entirely
@@ -412,4 +423,6 @@ export interface OpenLogOptions {
   readonly isNew?: boolean
   /** Rejects with an IncompleteLogError if the log has lost files. A later attempt, even after a restart, does so too. */
   readonly mustBeComplete?: boolean
+  /** If true, a log without a manifest is rejected as damaged if it only appears to have lost segments. */
+  readonly hasOtherReplicas?: boolean
 }

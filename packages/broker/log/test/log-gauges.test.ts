@@ -73,7 +73,10 @@ describe('gregor_log_with_missing_records', () => {
     for (let index = 0; index < 30; index++) append(written, [`value ${index}`])
     await before.close()
     const [, second, third] = (await disk.list(directory)).filter((name) => name.endsWith('.log'))
-    if (isRemoved) await disk.remove(`${directory}/${second}`)
+    if (isRemoved) {
+      for (const name of await disk.list(directory))
+        if (name.startsWith(second!.slice(0, 20)) || name === 'manifest.tmp') await disk.remove(`${directory}/${name}`)
+    }
     const { metrics, values, scrape } = recordedGauges()
     const time = new ManualTime()
     const logs = await openLogs(disk, { metrics, time, 'log.scrub.bytes.per.second': 1 << 20 })
@@ -111,11 +114,12 @@ describe('gregor_log_with_missing_records', () => {
     expect(gauge()).toBe(expected)
   })
 
-  test('counts a segment that is removed while the log is open', async () => {
-    const { disk, gauge, scrub, second } = await reopened({})
+  test('does not count a segment that is removed while the log is open, because the log fails', async () => {
+    const { disk, log, gauge, scrub, second } = await reopened({})
     await disk.remove(second.path)
     await scrub()
-    expect(gauge()).toBe(1)
+    expect(log.failure?.message).toContain(`${second.path} is missing`)
+    expect(gauge()).toBe(0)
   })
 
   test('counts a removed segment that a read for a follower reaches before the scrubber does', async () => {

@@ -165,7 +165,10 @@ describe('after a crash', () => {
   test('a missing segment prevents the log from opening', async () => {
     const { disk } = await stoppedLog('killed')
     await disk.remove((await filesOf(disk, '.log'))[1]!)
-    await expect(reopen(disk)).rejects.toThrow(/ends before offset .*, but the next segment is /)
+    await expect(reopen(disk)).rejects.toThrow(/\.log is missing/)
+    const unlisted = disk.kill()
+    await unlisted.remove(`${directory}/manifest.tmp`)
+    await expect(reopen(unlisted)).rejects.toThrow(/ends before offset .*, but the next segment is /)
   })
 
   test('a log that ends before its recovery point fails to open', async () => {
@@ -276,7 +279,9 @@ describe('after a crash', () => {
     }
     const log = await reopen(disk)
     expect((await readAll(log)).equals(content)).toBe(true)
-    expect((await disk.list(directory)).filter((name) => /deleted|tmp|cleaned|07\.index/.test(name))).toEqual([])
+    expect((await disk.list(directory)).filter((name) => /deleted|tmp|cleaned|07\.index/.test(name))).toEqual([
+      'manifest.tmp'
+    ])
   })
 })
 

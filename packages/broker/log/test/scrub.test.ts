@@ -95,17 +95,19 @@ describe('the scrubber', () => {
   })
 
   test.each([
-    ['reports the offsets of a removed middle segment', 'delete', true],
+    ['reports the offsets of a middle segment whose loss was accepted', 'delete', true],
     ['does not report a gap between the segments of a compacted log', 'compact', false]
   ] as const)('%s', async (_, policy, isReported) => {
     const { disk, logs } = await world()
     await logs.close()
     const [, second, third] = (await disk.list(directory)).filter((name) => name.endsWith('.log'))
     await disk.remove(`${directory}/${second}`)
+    await disk.replaceFile(`${directory}/accept-loss`, '')
     const [time, errors] = [new ManualTime(), new Array<object>()]
     const logger = { ...silentLogger, error: (fields: object) => void errors.push(fields) }
     const reopened = await openLogs(disk, { time, logger, 'log.scrub.bytes.per.second': 1 << 20, scrubDelayMs: 0 })
     const log = await reopened.open(orders, { ...config, 'cleanup.policy': [policy] })
+    errors.length = 0
     await pass(time, 1000)
     const gap = { from: Number.parseInt(second!, 10), to: Number.parseInt(third!, 10) - 1 }
     expect(errors).toMatchObject(isReported ? [gap] : [])

@@ -29,6 +29,7 @@ import { HandOver } from './isr/hand-over.ts'
 import { IsrUpdate } from './isr/isr-update.ts'
 import { isolationOf, lostAmong } from './isr/lost-followers.ts'
 import { StepDown } from './isr/step-down.ts'
+import { type FreshCopy, purgeLimitOf } from './leader/purges.ts'
 import type { TopicMeters } from './metrics/replication-metrics.ts'
 import { writeRefusal } from './mirror/read-only.ts'
 import type { AppendEntry, AppendRequest, Isolation, LeadershipEvent } from './types.ts'
@@ -133,6 +134,8 @@ export class Partition {
   removed = false
   /** The sessions through which the leader pushes records to its followers. */
   readonly sessions = new SparseMap<BrokerId, FollowerSession>()
+  /** The followers that began with an empty log during this broker's current, uninterrupted leadership. */
+  readonly freshCopies = new SparseMap<BrokerId, FreshCopy>()
   /** The requests that are waiting for the high watermark. */
   readonly committed = new OffsetWaits()
   /** The requests that are waiting for this broker's own flush (acks=1). */
@@ -270,6 +273,7 @@ export class Partition {
     this.flushed.loseAll()
     this.deletions?.loseAll()
     this.deletions = undefined
+    this.freshCopies.clear()
     this.#endSessions(role)
   }
 
@@ -386,6 +390,7 @@ export class Partition {
     this.log = log
     this.isNew = false
     log.setConfig(this.settings)
+    log.limitPurges(() => purgeLimitOf(this))
     log.onProgress((_, progress) => this.#logProgressed(log, progress))
   }
 

@@ -52,6 +52,16 @@ async function expectInSync(cluster: SimCluster, records: number): Promise<void>
   expect(next.outcome).toMatchObject({ errorCode: ErrorCode.NONE, baseOffset: records })
 }
 
+test.each([
+  ['oldest', 0],
+  ['middle', 1]
+])('a leader that has lost its %s segment is copied again, and the others keep their records', async (_, index) => {
+  const cluster = await stoppedCluster({ minIsr: 2 })
+  await removeFiles(cluster.disks.get(1)!, (names) => [segmentsOf(names)[index]!])
+  await boot(cluster, [1, 2, 3])
+  await expectInSync(cluster, RECORDS)
+})
+
 describe.each(Object.entries(losses))('an electable replica that has lost %s', (_, lose) => {
   test.each([
     [1, [1, 3, 2]],

@@ -15,6 +15,7 @@ import {
   nodeFileSystem,
   nodeDirectoryLocks,
   offsetFileName,
+  parseOffsetFileName,
   RECOVERY_POINT_FILE,
   syncPath
 } from '@gregor/log'
@@ -109,6 +110,12 @@ function writeMarker(kafkaDirectory: string, marker: Marker): Promise<void> {
   return nodeFileSystem.replaceFile(path, `${JSON.stringify(marker, undefined, 2)}\n`)
 }
 
+/** If Kafka was killed, its checkpoint may predate the last retention run. The first segment would then look removed. */
+function startOf({ logStartOffset, files }: FoundLog): number | undefined {
+  const [first = 0] = Array.from(files.keys()).flatMap((name) => parseOffsetFileName(name, LOG_SUFFIX) ?? [])
+  return logStartOffset === undefined ? undefined : Math.max(logStartOffset, first)
+}
+
 async function fillDirectory(dir: DirPlan, { nodeId, clusterId, origin, random }: Build): Promise<BorrowedSegment[]> {
   const { path, logs } = dir
   const target = gregorDirectoryOf(path)
@@ -120,7 +127,7 @@ async function fillDirectory(dir: DirPlan, { nodeId, clusterId, origin, random }
   const files = {
     [RECOVERY_POINT_FILE]: checkpoint((log) => log.endOffset ?? log.recoveryPoint),
     [HIGH_WATERMARK_FILE]: checkpoint((log) => log.highWatermark),
-    [LOG_START_FILE]: checkpoint((log) => log.logStartOffset),
+    [LOG_START_FILE]: checkpoint(startOf),
     [CLEANER_OFFSET_FILE]: checkpoint((log) => log.cleanedOffset),
     // Broker epochs start over in the new cluster.
     ...(origin.run?.wasKilled === false && { [CLEAN_SHUTDOWN_FILE]: formatCleanShutdown(-1) }),

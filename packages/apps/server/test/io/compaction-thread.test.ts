@@ -32,6 +32,7 @@ const options = (keyBytesMax: number): PassOptions => ({
   keyBytesMax,
   secret: [1, 2, 3, 4],
   nowMs: 1000,
+  purgeLimit: Infinity,
   deleteRetentionMs: 1000,
   aborted: new Uint8Array(),
   producers: new Float64Array()

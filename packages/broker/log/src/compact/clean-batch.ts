@@ -1,4 +1,4 @@
-import type { Offset } from '@gregor/base'
+import { Offset } from '@gregor/base'
 import {
   ATTRIBUTE,
   BATCH,
@@ -43,6 +43,10 @@ export interface CleaningRules {
   readonly endOffset: Offset
   /** Whether a batch is the latest from its producer. The log must keep the sequence and epoch of such a batch. */
   readonly isProducersNewest: (header: BatchHeader) => boolean
+  /** Tombstones and end markers at or above this offset are kept, because a follower still has to copy them. */
+  readonly purgeLimit: number
+  /** Raised to the offset after each tombstone or end marker that is purged. */
+  purgedBefore: Offset
   /** Set if a batch could not be decoded. That batch may contain a value that a later tombstone deletes. */
   leftAlone: boolean
 }
@@ -94,17 +98,24 @@ function cleanMarker(batch: Buffer, header: BatchHeader, rules: CleaningRules): 
     const records = skimRecords(batch, header, UNPACKED_BYTES_MAX)
     return keepRecords(batch, header, { ...records, deleteHorizon: newHorizon(rules) })
   }
-  return rules.nowMs < horizon || mustStay(header, rules) ? batch : undefined
+  return mustStay(header, rules) || !purge(header.baseOffset, header, rules) ? batch : undefined
 }
 
 function isKept(bytes: Buffer, record: SkimmedRecord, header: BatchHeader, rules: CleaningRules): boolean {
-  const { newest, nowMs, leftAlone } = rules
+  const { newest, leftAlone } = rules
   const offset = header.baseOffset + record.offsetDelta
   if (offset >= newest.upTo) return true
   if (record.keyBytes < 0) return false
   const newestOffset = newest.offsets.get(bytes, record.keyStart, record.keyStart + record.keyBytes)
   if (newestOffset !== undefined && offset < newestOffset) return false
-  return record.valueBytes >= 0 || leftAlone || nowMs < (horizonIn(header) ?? Infinity)
+  return record.valueBytes >= 0 || leftAlone || !purge(offset, header, rules)
+}
+
+/** Decides whether a tombstone or end marker is removed although no later record replaces it, and notes the removal. */
+function purge(offset: number, header: BatchHeader, rules: CleaningRules): boolean {
+  if (rules.nowMs < (horizonIn(header) ?? Infinity) || offset >= rules.purgeLimit) return false
+  rules.purgedBefore = Offset(offset + 1)
+  return true
 }
 
 /**

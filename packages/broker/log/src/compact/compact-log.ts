@@ -1,6 +1,7 @@
-import { Offset } from '@gregor/base'
+import { asError, Offset, transientErrorCode } from '@gregor/base'
 import { CLEANED_SUFFIX } from '../layout.ts'
 import { activeSegment, type LogServices, type LogState, withStableFiles } from '../log-state.ts'
+import { listSegment, saveManifest } from '../manifest/save-manifest.ts'
 import { abortedEntries } from '../producers/aborted-transactions.ts'
 import { wrongChecksum } from '../read/read-files.ts'
 import { ageTimestamp } from '../remove/retention.ts'
@@ -11,7 +12,7 @@ import type { RunningPass } from './compaction-pass.ts'
 import { type CompactionPlan, groupSegments, planCompaction, type SegmentToCompact } from './compaction-plan.ts'
 import { swapGroup } from './swap-segments.ts'
 import type { Throttler } from './throttler.ts'
-import { cleanGroup } from './write-cleaned.ts'
+import { type CleanedGroup, cleanGroup } from './write-cleaned.ts'
 
 /** Each producer is encoded as three numbers. */
 const PRODUCER_NUMBERS_PER_SLICE = 3000
@@ -109,6 +110,7 @@ export async function compactLog(
     secret: Array.from({ length: 4 }, () => services.random.int(2 ** 32)),
     nowMs: services.clock.wallMs(),
     deleteRetentionMs: state.config['delete.retention.ms'],
+    purgeLimit: state.purgeLimit?.() ?? Infinity,
     aborted,
     producers
   })
@@ -117,11 +119,11 @@ export async function compactLog(
     const covered = segments.filter(({ baseOffset }) => baseOffset < upTo)
     const indexIntervalBytes = state.config['index.interval.bytes']
     for (const group of groupSegments(covered, endOffset, state.config)) {
-      const cleaned = await cleanGroup(services, group, { pass, indexIntervalBytes, throttler: host.throttler })
-      if (cleaned !== undefined) await replaceGroup(state, services, { host, generation, group, cleaned })
+      const output = await cleanGroup(services, group, { pass, indexIntervalBytes, throttler: host.throttler })
+      if (output !== undefined) await replaceGroup(state, services, { host, generation, group, ...output })
       if (state.generation !== generation || state.failure !== undefined) return result
       result.readBytes += bytesOf(group)
-      result.writtenBytes += cleaned?.sizeBytes ?? 0
+      result.writtenBytes += output?.cleaned.sizeBytes ?? 0
     }
     await host.saveProgress(upTo)
     result.endedEarly = upTo < endOffset
@@ -168,21 +170,49 @@ async function newestOfProducers({ producers }: LogState, throttler: Throttler):
 async function replaceGroup(
   state: LogState,
   services: LogServices,
-  replacement: {
+  replacement: CleanedGroup & {
     readonly host: CompactionHost
     readonly generation: number
     readonly group: readonly Segment[]
-    readonly cleaned: Segment
   }
 ): Promise<void> {
-  const { host, generation, group, cleaned } = replacement
+  const { host, generation, group, cleaned, purgedBefore } = replacement
   let swapped = false
+  let shortage: Error | undefined
   await host.exclusively(async () => {
     if (state.generation !== generation || !isInPlace(state, group)) return
+    if (purgedBefore > 0) state.purges++
+    state.purgedBefore = Offset(Math.max(state.purgedBefore, purgedBefore))
+    shortage = await trySaveManifest(state, services, group)
+    if (shortage !== undefined) return
     await swapGroup(state, services, group, cleaned)
     swapped = true
+    listSegment(cleaned)
+    shortage = await trySaveManifest(state, services, [])
   })
   if (!swapped) await services.fileSystem.remove(cleaned.path + CLEANED_SUFFIX)
+  if (shortage !== undefined) throw shortage
+}
+
+/**
+ * Saves the manifest without the given segments. Resolves with the error if a resource has run out. Waiting for it would
+ * block the log while the cleaned copy takes up the free space.
+ */
+async function trySaveManifest(
+  state: LogState,
+  services: LogServices,
+  without: readonly Segment[]
+): Promise<Error | undefined> {
+  services.impatient.add(state.directory)
+  try {
+    await saveManifest(state, services, without)
+    return undefined
+  } catch (error) {
+    if (transientErrorCode(error) === undefined) throw error
+    return asError(error)
+  } finally {
+    services.impatient.delete(state.directory)
+  }
 }
 
 const bytesOf = (group: readonly Segment[]): number => group.reduce((bytes, segment) => bytes + segment.sizeBytes, 0)

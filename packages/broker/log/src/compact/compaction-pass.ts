@@ -18,6 +18,8 @@ export interface PassOptions {
   readonly nowMs: number
   /** `delete.retention.ms` */
   readonly deleteRetentionMs: number
+  /** Tombstones and end markers at or above this offset are kept. */
+  readonly purgeLimit: number
   /** The aborted transactions, encoded as transaction index entries. */
   readonly aborted: Uint8Array<ArrayBuffer>
   /** Three numbers for each producer: its id, its epoch, and the offset of its last record or -1. */
@@ -28,6 +30,8 @@ export interface CleanedBatches {
   readonly left: Uint8Array
   /** Whether the pass removed anything. */
   readonly changed: boolean
+  /** The offset after the last tombstone or end marker that was purged from these batches, or 0. */
+  readonly purgedBefore: Offset
   /** Transaction index entries for the aborted transactions that end in these batches. */
   readonly aborted: Uint8Array
 }
@@ -61,6 +65,8 @@ export class CompactionPass {
       deleteRetentionMs,
       endOffset,
       isProducersNewest: newestOf(options.producers),
+      purgeLimit: options.purgeLimit,
+      purgedBefore: Offset(0),
       leftAlone: false
     }
   }
@@ -97,6 +103,7 @@ export class CompactionPass {
     const left: Buffer[] = []
     const aborted: AbortedTransaction[] = []
     let changed = false
+    this.#rules.purgedBefore = Offset(0)
     for (let at = 0; at < batches.length; at += batchBytesOf(batches, at)) {
       const batch = batches.subarray(at, at + batchBytesOf(batches, at))
       const header = readBatchHeader(batch)
@@ -107,7 +114,8 @@ export class CompactionPass {
       const transaction = isControl(header.attributes) ? this.#rules.transactions.abortedBy(header) : undefined
       if (transaction !== undefined) aborted.push(transaction)
     }
-    return ok({ left: changed ? Buffer.concat(left) : batches, changed, aborted: packAborted(aborted) })
+    const { purgedBefore } = this.#rules
+    return ok({ left: changed ? Buffer.concat(left) : batches, changed, purgedBefore, aborted: packAborted(aborted) })
   }
 }
 

@@ -1,5 +1,5 @@
 import { asError, Offset } from '@gregor/base'
-import { CorruptLogError } from '../errors.ts'
+import { mayBeDamage } from '../errors.ts'
 import { isCompacted } from '../log-config.ts'
 import { logName, type LogServices, type LogState } from '../log-state.ts'
 import { compactLog, type CompactionResources, type CompactionResult, planLog } from './compact-log.ts'
@@ -112,7 +112,7 @@ export class LogCompaction implements CleanableLog {
         fields,
         'the compaction of a log failed and will be retried later; no records were lost'
       )
-      if (error instanceof CorruptLogError) await this.#log.verify()
+      if (mayBeDamage(error)) await this.#log.verify()
       return undefined
     }
   }

@@ -1,4 +1,4 @@
-import type { FileHandle, Offset } from '@gregor/base'
+import { type FileHandle, Offset } from '@gregor/base'
 import { batchesOf } from '@gregor/protocol'
 import { pushAbortedEntries } from '../index/transaction-index.ts'
 import { CLEANED_SUFFIX } from '../layout.ts'
@@ -19,13 +19,20 @@ interface CleaningOptions {
   readonly throttler: Throttler
 }
 
+export interface CleanedGroup {
+  readonly cleaned: Segment
+  /** The offset after the last tombstone or end marker that was purged from the group, or 0. */
+  readonly purgedBefore: Offset
+}
+
 /** Compacts a group of segments into one synced file. Returns undefined if there is nothing to remove or merge. */
 export async function cleanGroup(
   services: LogServices,
   group: readonly Segment[],
   { pass, indexIntervalBytes, throttler }: CleaningOptions
-): Promise<Segment | undefined> {
+): Promise<CleanedGroup | undefined> {
   const output = new CleanedFile(services, group[0]!, indexIntervalBytes)
+  let purgedBefore = Offset(0)
   try {
     if (isWorthMerging(group)) await output.open()
     for (const segment of group) {
@@ -34,6 +41,7 @@ export async function cleanGroup(
         const cleaned = await pass.clean(batches)
         if (!cleaned.ok) throw wrongChecksum(segment.path, position + cleaned.error)
         const { left, changed, aborted } = cleaned.value
+        if (cleaned.value.purgedBefore > 0) purgedBefore = cleaned.value.purgedBefore
         pushAbortedEntries(output.segment.transactionIndex, aborted)
         if (changed && !output.isOpen) {
           await output.open()
@@ -43,7 +51,7 @@ export async function cleanGroup(
         if (throttler.spend(readBytes + (output.isOpen ? left.length : 0))) await throttler.rest()
       }
     }
-    return output.isOpen ? await output.finish(group.at(-1)!.nextOffset) : undefined
+    return output.isOpen ? { cleaned: await output.finish(group.at(-1)!.nextOffset), purgedBefore } : undefined
   } finally {
     await output.close()
   }

@@ -31,7 +31,6 @@ import type { LogConfig } from '../log-config.ts'
 import type { LogState } from '../log-state.ts'
 import { logMetrics } from '../metrics.ts'
 import { FilePartitionLog, type LogHost } from '../partition-log.ts'
-import { checkComplete } from '../recover/check-complete.ts'
 import { loadLog, type LoadOptions } from '../recover/load-log.ts'
 import type { LogDirDescription, LogIdentity, StrayLog } from '../types.ts'
 import { BackgroundWork } from './background-work.ts'
@@ -100,6 +99,7 @@ export interface LogToOpen {
   readonly identity: LogIdentity
   readonly config: LogConfig
   readonly mustBeComplete: boolean
+  readonly hasOtherReplicas: boolean
 }
 
 /** Manages the logs, checkpoints and journal of one log dir. A hung disk does not block the other log dirs. */
@@ -261,7 +261,7 @@ export class LogDir implements LogHost {
   }
 
   /** Loads a log, or creates it if it does not exist. After a crash, the tail of the log is checked first. */
-  async load({ name, identity, config, mustBeComplete }: LogToOpen): Promise<LogState> {
+  async load({ name, identity, config, mustBeComplete, hasOtherReplicas }: LogToOpen): Promise<LogState> {
     this.#expected.delete(name)
     const { services, settings, surveyed } = this.#context
     const path = join(this.path, name)
@@ -275,6 +275,8 @@ export class LogDir implements LogHost {
       diskSpace: this.diskSpace,
       config,
       isNew: !known,
+      mustBeComplete,
+      hasOtherReplicas,
       checkpoints: this.#checkpoints,
       identified: !this.#unidentified.has(name),
       clean: this.cleanEpoch !== undefined || !known,
@@ -291,7 +293,6 @@ export class LogDir implements LogHost {
       if (error instanceof CorruptLogError) this.noteDamage()
       throw error
     })
-    checkComplete(services, state, { ...options, mustBeComplete })
     await this.#checkpoints.lowerTo(name, state.logEndOffset)
     return state
   }

@@ -1,6 +1,7 @@
 import { invariant, type Offset } from '@gregor/base'
 import { allEnded } from '../concurrency.ts'
 import { activeSegment, type ClosingSegment, type LogServices, type LogState } from '../log-state.ts'
+import { listSegment, saveManifest } from '../manifest/save-manifest.ts'
 import { encodeProducerSnapshot } from '../producers/producer-snapshot.ts'
 import { removeSegment } from '../segment/remove-segment.ts'
 import { indexMaxTimestamp, type Segment } from '../segment/segment.ts'
@@ -63,6 +64,8 @@ export async function flushBeforeClose(state: LogState, services: LogServices, o
   await persistIndexes(active, services, { sync: true })
   // Recovery trusts the saved epochs up to the latest snapshot.
   await saveEpochs(state, services)
+  listSegment(active)
+  await saveManifest(state, services)
   // A log that has never been written to has no segment file, so the next startup would remove its snapshot.
   if (state.snapshotOffset !== state.logEndOffset && active.nameDurable) {
     const snapshot = encodeProducerSnapshot([...state.producers.entries()])
@@ -183,7 +186,8 @@ async function completeSegments(
   // snapshot is written.
   const indexWrites = group.map(({ segment }) => persistIndexes(segment, services, { sync: true }))
   await allEnded([...indexWrites, saveEpochs(state, services)])
-  await allEnded(group.map((closing) => writeSnapshot(state, services, closing)))
+  for (const { segment } of group) listSegment(segment)
+  await allEnded([...group.map((closing) => writeSnapshot(state, services, closing)), saveManifest(state, services)])
   await services.fileSystem.syncDirectory(state.directory)
   advance(state, group.at(-1)!.segment.nextOffset, true)
 }

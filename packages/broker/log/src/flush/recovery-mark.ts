@@ -3,6 +3,7 @@ import type { Offset } from '@gregor/base'
 import { allEnded } from '../concurrency.ts'
 import { offsetFileName, SNAPSHOT_SUFFIX } from '../layout.ts'
 import { activeSegment, type LogServices, type LogState } from '../log-state.ts'
+import { listSegment, saveManifest } from '../manifest/save-manifest.ts'
 import { encodeProducerSnapshot } from '../producers/producer-snapshot.ts'
 import { persistIndexes, saveEpochs, writeSnapshot } from './save-log.ts'
 
@@ -40,7 +41,8 @@ export async function placeMark(state: LogState, services: LogServices, mark: Re
   if (segment === undefined) return
   await allEnded([persistIndexes(segment, services, { sync: true }), saveEpochs(state, services)])
   await services.fileSystem.syncDirectory(state.directory)
-  await writeSnapshot(state, services, mark)
+  listSegment(segment, { nextOffset: mark.endOffset, sizeBytes: mark.sizeBytes })
+  await allEnded([writeSnapshot(state, services, mark), saveManifest(state, services)])
   const previous = state.markOffset
   segment.markedBytes = mark.sizeBytes
   state.markOffset = mark.endOffset

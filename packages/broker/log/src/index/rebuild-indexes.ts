@@ -1,13 +1,31 @@
 import { readBatchHeader } from '@gregor/protocol'
-import { CorruptLogError } from '../errors.ts'
+import { CorruptLogError, mayBeDamage } from '../errors.ts'
 import type { LogServices } from '../log-state.ts'
 import { emptiedSegment, indexBatch, scanSegment } from '../segment/scan-segment.ts'
 import { indexMaxTimestamp, type Segment } from '../segment/segment.ts'
+import type { IndexFile } from './index-file.ts'
 import { readEntryPosition } from './offset-index.ts'
 import { readTimeEntry } from './time-index.ts'
 
 /** The number of log bytes between two index entries. This is Kafka's default for index.interval.bytes. */
 const INTERVAL_BYTES = 4096
+
+/** Loads an offset index or a time index. Rebuilds it if it is invalid, or if its file was removed or cut short. */
+export async function loadIndex(
+  services: LogServices,
+  segment: Segment,
+  index: IndexFile,
+  isValid: (index: IndexFile) => boolean
+): Promise<void> {
+  let isUsable = false
+  try {
+    isUsable = !(await index.load(services.files)) || isValid(index)
+  } catch (error) {
+    if (!mayBeDamage(error)) throw error
+  }
+  if (!isUsable) await rebuildIndexes(services, segment)
+  services.indexMemory.touch(index)
+}
 
 /**
  * Rebuilds a segment's invalid indexes in memory by reading its batches. Pending entries are correct, so they are kept.

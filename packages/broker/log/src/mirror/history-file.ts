@@ -3,6 +3,7 @@ import { CorruptLogError } from '../errors.ts'
 import { identifyDirectory } from '../flush/save-log.ts'
 import { MIRROR_HISTORY_FILE } from '../layout.ts'
 import type { LogServices, LogState } from '../log-state.ts'
+import { saveManifest } from '../manifest/save-manifest.ts'
 import { DAMAGE_ADVICE } from '../scrub/damage.ts'
 import { formatMirrorHistory, type MirrorHistory, parseMirrorHistory } from './history.ts'
 
@@ -18,4 +19,5 @@ export async function saveMirrorHistory(state: LogState, services: LogServices, 
   await identifyDirectory(state, services)
   await services.fileSystem.replaceFile(join(state.directory, MIRROR_HISTORY_FILE), formatMirrorHistory(history))
   state.mirrorHistory = history
+  await saveManifest(state, services)
 }

@@ -4,8 +4,9 @@ import { batchBytesOf, lastOffsetOf } from '@gregor/protocol'
 import type { Throttler } from '../compact/throttler.ts'
 import type { DiskSpace } from '../dirs/disk-space.ts'
 import { ignoreMissing } from '../errors.ts'
-import { CLEANED_SUFFIX, DELETED_SUFFIX, PARTITION_METADATA_FILE } from '../layout.ts'
+import { CLEANED_SUFFIX, DELETED_SUFFIX, MANIFEST_FILE, PARTITION_METADATA_FILE } from '../layout.ts'
 import { activeSegment, type LogServices, type LogState } from '../log-state.ts'
+import { manifestText } from '../manifest/save-manifest.ts'
 import { checkCrcs } from '../read/read-files.ts'
 import { batchPieces } from '../segment/batch-pieces.ts'
 import { type Segment, segmentFiles } from '../segment/segment.ts'
@@ -104,6 +105,9 @@ export class LogCopy {
     }
     for (const name of names) if (!done.has(name)) await this.#copyFile(join(directory, name))
     await this.#keepOnly(names)
+    // The manifest in the old directory may be outdated if its disk is full.
+    if (this.#state.savedManifest !== undefined)
+      await fileSystem.replaceFile(join(this.directory, MANIFEST_FILE), manifestText(this.#state))
     await fileSystem.syncDirectory(this.directory)
   }
 

@@ -1,5 +1,5 @@
 import type { Offset } from '@gregor/base'
-import { CorruptLogError, errorCode } from '../errors.ts'
+import { mayBeDamage } from '../errors.ts'
 import type { IndexFile } from '../index/index-file.ts'
 import { abortedFrom, hasInvalidEntry, readAborted } from '../index/transaction-index.ts'
 import { type LogServices, type LogState, segmentIndexOf } from '../log-state.ts'
@@ -84,7 +84,7 @@ export async function loadTransactionIndex(state: LogState, services: LogService
     if (isNew && hasInvalidEntry(transactionIndex.loaded!, baseOffset))
       await rebuildTransactionIndex(state, services, segment)
   } catch (error) {
-    if (!(error instanceof CorruptLogError) && errorCode(error) !== 'ENOENT') throw error
+    if (!mayBeDamage(error)) throw error
     await rebuildTransactionIndex(state, services, segment)
   }
   services.indexMemory.touch(transactionIndex)

@@ -12,7 +12,7 @@ import {
 } from '@gregor/protocol'
 import { forEachBounded } from '../concurrency.ts'
 import { CorruptLogError } from '../errors.ts'
-import { rebuildIndexes } from '../index/rebuild-indexes.ts'
+import { loadIndex, rebuildIndexes } from '../index/rebuild-indexes.ts'
 import { entryBefore, entryBelow, isInOrder, type TimeEntry } from '../index/time-index.ts'
 import { localStartOf, type LogServices, type LogState } from '../log-state.ts'
 import { scanBatches, type ScanOptions } from '../segment/batch-scan.ts'
@@ -79,9 +79,7 @@ async function startOfSearch(
   segment: Segment,
   findEntry: () => TimeEntry | undefined
 ): Promise<number | undefined> {
-  const isNew = await segment.timeIndex.load(services.files)
-  if (isNew && !isInOrder(segment.timeIndex)) await rebuildIndexes(services, segment)
-  services.indexMemory.touch(segment.timeIndex)
+  await loadIndex(services, segment, segment.timeIndex, isInOrder)
   let entry = findEntry()
   if (entry !== undefined && !(await fits(state, services, segment, entry))) {
     await rebuildIndexes(services, segment)

@@ -2,7 +2,7 @@ import type { Offset } from '@gregor/base'
 import { baseOffsetOf, lastOffsetOf } from '@gregor/protocol'
 import { CorruptLogError } from '../errors.ts'
 import { canLocate, entryFor, isAscending } from '../index/offset-index.ts'
-import { rebuildIndexes } from '../index/rebuild-indexes.ts'
+import { loadIndex, rebuildIndexes } from '../index/rebuild-indexes.ts'
 import { type LogServices, type LogState, readerPlaceAt } from '../log-state.ts'
 import { HEADER_SCAN, scanBatches } from '../segment/batch-scan.ts'
 import type { Segment } from '../segment/segment.ts'
@@ -19,11 +19,7 @@ export async function positionOf(
   const known = readerPlaceAt(state, segment, from)
   if (known !== undefined && known.position < segment.writtenBytes) return known.position
   const { offsetIndex, baseOffset } = segment
-  if (!canLocate(offsetIndex, from, baseOffset)) {
-    const isNew = await offsetIndex.load(services.files)
-    if (isNew && !isAscending(offsetIndex)) await rebuildIndexes(services, segment)
-    services.indexMemory.touch(offsetIndex)
-  }
+  if (!canLocate(offsetIndex, from, baseOffset)) await loadIndex(services, segment, offsetIndex, isAscending)
   let found = await locate(services, segment, from)
   if (found === 'misled') {
     await rebuildIndexes(services, segment)

@@ -1,7 +1,7 @@
+import type { Offset } from '@gregor/base'
 import { IncompleteLogError } from '../errors.ts'
 import { logName, type LogServices, type LogState } from '../log-state.ts'
 import { forgetIndexes } from '../segment/remove-segment.ts'
-import type { LoadOptions } from './load-log.ts'
 
 /**
  * Compares the end of a loaded log with its checkpoints, to detect removed segments. If records are missing, this
@@ -10,9 +10,13 @@ import type { LoadOptions } from './load-log.ts'
 export function checkComplete(
   services: LogServices,
   state: LogState,
-  options: Pick<LoadOptions, 'recoveryPoint' | 'highWatermark'> & { readonly mustBeComplete: boolean }
+  options: {
+    readonly recoveryPoint: Offset
+    readonly highWatermark: Offset | undefined
+    readonly mustBeComplete: boolean
+  }
 ): void {
-  const { recoveryPoint = 0, highWatermark = 0, mustBeComplete } = options
+  const { recoveryPoint, highWatermark = 0, mustBeComplete } = options
   const { logEndOffset, config, segments } = state
   // The high watermark is saved more often, but it proves durability only if replicas flush before they acknowledge.
   const expectedEnd = Math.max(recoveryPoint, config['flush.before.ack'] ? highWatermark : 0)

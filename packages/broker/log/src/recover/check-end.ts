@@ -34,7 +34,7 @@ export async function checkEnd(services: LogServices, segment: Segment, snapshot
 }
 
 /** Finds the offset after the last batch. Scans from the last offset index entry, or from 0 if the entry is invalid. */
-async function findEnd(services: LogServices, segment: Segment): Promise<Offset> {
+export async function findEnd(services: LogServices, segment: Segment): Promise<Offset> {
   const position = await lastIndexedPosition(services, segment)
   try {
     if (position > 0 && position < segment.sizeBytes) return await endFrom(services, segment, position)

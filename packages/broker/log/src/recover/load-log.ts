@@ -7,8 +7,9 @@ import { readText } from '../files/read-text.ts'
 import { identifyDirectory } from '../flush/save-log.ts'
 import { LEADER_EPOCH_FILE, offsetFileName, SNAPSHOT_SUFFIX } from '../layout.ts'
 import { LeaderEpochCache } from '../leader-epoch-cache.ts'
-import { isCompacted, isTiered, type LogConfig } from '../log-config.ts'
+import { isCompacted, isTiered } from '../log-config.ts'
 import { activeSegment, logName, type LogServices, type LogState } from '../log-state.ts'
+import { adoptManifest, NO_MANIFEST } from '../manifest/load-manifest.ts'
 import { loadMirrorHistory } from '../mirror/history-file.ts'
 import { ProducerStateManager } from '../producers/producer-state-manager.ts'
 import { TailCache } from '../read/tail-cache.ts'
@@ -17,36 +18,39 @@ import { removeSegment } from '../segment/remove-segment.ts'
 import { resumeSegment } from '../segment/resume-segment.ts'
 import { scanEpochs } from '../segment/scan-segment.ts'
 import { Segment } from '../segment/segment.ts'
-import type { LogIdentity } from '../types.ts'
+import { checkComplete } from './check-complete.ts'
 import { checkEnd } from './check-end.ts'
 import { type DirectoryContent, loadSegments } from './load-segments.ts'
 import { firstToCheck, recoverSegments } from './recover-log.ts'
 import { loadProducersAndAborted } from './recover-transactions.ts'
 import { rebuildIndexFiles, reindexWhereMissing } from './reindex.ts'
+import type { CheckedLog } from './removed-files.ts'
 import { saveRecovered } from './save-recovered.ts'
 
-export interface LoadOptions {
-  readonly identity: LogIdentity
-  readonly directory: string
+export interface LoadOptions extends CheckedLog {
   readonly diskSpace: DiskSpace
-  readonly config: LogConfig
   readonly isNew: boolean
   /** True if `partition.metadata` is already synced. */
   readonly identified: boolean
   readonly checkpoints: LogState['checkpoints']
-  readonly clean: boolean
   /** Offsets from the checkpoints. Each is undefined if its checkpoint has no entry for the log. */
   readonly recoveryPoint: Offset | undefined
-  readonly logStartOffset: Offset | undefined
   readonly highWatermark: Offset | undefined
-  /** True if compaction has changed the log, so offsets may be missing. */
-  readonly compacted: boolean
+  readonly mustBeComplete: boolean
   /** If true, a cleanly stopped log opens even if its end is damaged. */
   readonly toleratesDamage: boolean
 }
 
 const START = Offset(0)
-const NOTHING: DirectoryContent = { segments: [], snapshots: [], hasMirrorHistory: false }
+const NOTHING: DirectoryContent = {
+  segments: [],
+  snapshots: [],
+  hasMirrorHistory: false,
+  acceptsLoss: false,
+  expectedEnd: 0,
+  missingBefore: 0,
+  ...NO_MANIFEST
+}
 /** If opening a log takes longer than this, the broker logs an info message. */
 const SLOW_MS = 1_000
 
@@ -55,9 +59,10 @@ const SLOW_MS = 1_000
  * crash, it checks the batches from the recovery point onward and truncates any torn tail. It then rebuilds the
  * indexes, epochs and producer state. A crash during recovery is harmless.
  */
-export async function loadLog(services: LogServices, options: LoadOptions): Promise<LogState> {
+export async function loadLog(services: LogServices, given: LoadOptions): Promise<LogState> {
   const startedMs = services.clock.monotonicMs()
-  const content = options.isNew ? NOTHING : await loadSegments(services, options)
+  const content = given.isNew ? NOTHING : await loadSegments(services, given)
+  const options = { ...given, logStartOffset: given.logStartOffset ?? content.manifest?.logStartOffset }
   const { identity, directory, checkpoints } = options
   const place = { identity, directory, checkpoints, identified: options.identified }
   if (content.segments.length > 0) await identifyDirectory(place, services)
@@ -73,13 +78,17 @@ export async function loadLog(services: LogServices, options: LoadOptions): Prom
   epochs.truncateFromStart(state.logStartOffset)
   state.epochsChanged = formatEpochCheckpoint(epochs.entries) !== formatEpochCheckpoint(saved ?? [])
   const snapshots = await dropInvalidSnapshots(state, services, content.snapshots)
-  state.producers = await loadProducersAndAborted(state, services, snapshots)
+  state.producers = await loadProducersAndAborted(state, services, snapshots, content)
   const newest = snapshots.at(-1) ?? -1
   if (newest > activeSegment(state).baseOffset) state.markOffset = newest
   const checkedSegments = options.clean
     ? 0
     : state.segments.length - firstToCheck(state.segments, options.recoveryPoint ?? START)
   if (checkedSegments > 1) await saveRecovered(state, services, newest)
+  const recoveryPoint = Offset(Math.max(options.recoveryPoint ?? 0, content.expectedEnd))
+  checkComplete(services, state, { ...options, recoveryPoint })
+  state.missingBefore = content.missingBefore
+  await adoptManifest(state, services, { ...content, compacted: options.compacted })
   noteDuration(services, state, { startedMs, ...options })
   return state
 }
@@ -118,7 +127,8 @@ async function dropInvalidSnapshots(
 /** Returns undefined if the file is missing or damaged. The epochs are then read from the batches. */
 async function loadEpochs(services: LogServices, directory: string): Promise<EpochStart[] | undefined> {
   const text = await readText(services.fileSystem, join(directory, LEADER_EPOCH_FILE))
-  const entries = text === undefined ? undefined : parseEpochCheckpoint(text)
+  // A file that was cut inside its last number would still parse.
+  const entries = text?.endsWith('\n') === true ? parseEpochCheckpoint(text) : undefined
   if (text !== undefined && entries === undefined) {
     services.logger.warn({ folder: directory }, 'leader-epoch-checkpoint is damaged; rebuilding it')
   }
@@ -253,6 +263,10 @@ async function assemble(
     fileWriteMs: -Infinity,
     isFollowing: false,
     missingBefore: 0,
+    purgedBefore: START,
+    purges: 0,
+    purgeLimit: undefined,
+    savedManifest: undefined,
     generation: 0,
     swaps: 0,
     swapping: undefined,

@@ -5,9 +5,11 @@ import { OFFSET_INDEX_ENTRY_BYTES } from '../index/offset-index.ts'
 import { TIME_INDEX_ENTRY_BYTES } from '../index/time-index.ts'
 import { TRANSACTION_INDEX_ENTRY_BYTES } from '../index/transaction-index.ts'
 import {
+  ACCEPT_LOSS_FILE,
   CLEANED_SUFFIX,
   DELETED_SUFFIX,
   LOG_SUFFIX,
+  MANIFEST_FILE,
   MIRROR_HISTORY_FILE,
   OFFSET_INDEX_SUFFIX,
   offsetFileName,
@@ -18,30 +20,31 @@ import {
   TRANSACTION_INDEX_SUFFIX
 } from '../layout.ts'
 import type { LogServices } from '../log-state.ts'
+import { type FoundManifest, loadManifest } from '../manifest/load-manifest.ts'
+import type { ListedSegment } from '../manifest/manifest.ts'
 import { checkNotMarked } from '../scrub/damage.ts'
 import { scanBatches } from '../segment/batch-scan.ts'
 import { Segment } from '../segment/segment.ts'
+import { type CheckedLog, checkRemovedFiles, type RemovedRecords } from './removed-files.ts'
 
 const LEFT_BEHIND = [DELETED_SUFFIX, CLEANED_SUFFIX, '.tmp']
 const INDEX_SUFFIXES = [OFFSET_INDEX_SUFFIX, TIME_INDEX_SUFFIX, TRANSACTION_INDEX_SUFFIX]
 
 /** The files in a log's directory. No segment has been read yet. */
-export interface DirectoryContent {
+export interface DirectoryContent extends FoundManifest, RemovedRecords {
   /** The segments in ascending order, if any. */
   readonly segments: Segment[]
   /** End offsets of the producer snapshots, ascending. */
   readonly snapshots: number[]
   readonly hasMirrorHistory: boolean
+  readonly acceptsLoss: boolean
 }
 
 /**
- * Lists the files in a log's directory. Removes orphaned indexes, files left over from interrupted work, and segments
- * that are entirely below the log start offset.
+ * Lists the files in a log's directory, and checks that none was removed. Then removes orphaned indexes, files left
+ * over from interrupted work, and segments that are entirely below the log start offset.
  */
-export async function loadSegments(
-  services: LogServices,
-  log: { readonly directory: string; readonly logStartOffset: Offset | undefined }
-): Promise<DirectoryContent> {
+export async function loadSegments(services: LogServices, log: CheckedLog): Promise<DirectoryContent> {
   const { directory } = log
   const found = await services.fileSystem.list(directory)
   await checkNotMarked(services, directory, found)
@@ -57,16 +60,24 @@ export async function loadSegments(
     bases.flatMap((base) => [LOG_SUFFIX, ...INDEX_SUFFIXES].map((suffix) => offsetFileName(base, suffix)))
   )
   for (const offset of snapshots) known.add(offsetFileName(offset, SNAPSHOT_SUFFIX))
+  const present = new Set(names)
+  const { text, manifest } = await loadManifest(services, directory, present)
+  const listed = new Map(manifest?.segments.map((one) => [one.baseOffset, one]))
+  const segments = await Promise.all(
+    bases
+      .map(Offset)
+      .map((baseOffset) =>
+        statSegment(services, directory, { baseOffset, names: present, listed: listed.get(baseOffset) })
+      )
+  )
+  const removed = await checkRemovedFiles(services, log, { names: present, segments, manifest })
   await removeStrays(
     services,
     directory,
     names.filter((name) => isStray(name) && !known.has(name))
   )
-  const present = new Set(names)
-  const segments = await Promise.all(
-    bases.map((baseOffset) => statSegment(services, directory, { baseOffset: Offset(baseOffset), names: present }))
-  )
-  return { segments, snapshots, hasMirrorHistory: present.has(MIRROR_HISTORY_FILE) }
+  const [hasMirrorHistory, acceptsLoss] = [present.has(MIRROR_HISTORY_FILE), present.has(ACCEPT_LOSS_FILE)]
+  return { segments, snapshots, hasMirrorHistory, acceptsLoss, text, manifest, ...removed }
 }
 
 /**
@@ -115,7 +126,7 @@ async function endOf(services: LogServices, path: string, base: number): Promise
 
 /** Whether the file belongs to a segment or is left over from interrupted work. */
 function isStray(name: string): boolean {
-  if (LEFT_BEHIND.some((suffix) => name.endsWith(suffix))) return true
+  if (LEFT_BEHIND.some((suffix) => name.endsWith(suffix))) return name !== MANIFEST_FILE
   return [LOG_SUFFIX, SNAPSHOT_SUFFIX, ...INDEX_SUFFIXES].some(
     (suffix) => parseOffsetFileName(name, suffix) !== undefined
   )
@@ -131,7 +142,11 @@ async function removeStrays(services: LogServices, directory: string, names: rea
 async function statSegment(
   services: LogServices,
   directory: string,
-  { baseOffset, names }: { readonly baseOffset: Offset; readonly names: ReadonlySet<string> }
+  {
+    baseOffset,
+    names,
+    listed
+  }: { readonly baseOffset: Offset; readonly names: ReadonlySet<string>; readonly listed: ListedSegment | undefined }
 ): Promise<Segment> {
   // Skip files that are not in the directory listing, because a stat call on a missing file is more expensive.
   const stat = async (suffix: string): ReturnType<FileSystem['stat']> => {
@@ -145,8 +160,10 @@ async function statSegment(
     stat(TRANSACTION_INDEX_SUFFIX)
   ])
   const whole =
-    (offsetIndex?.size ?? 0) % OFFSET_INDEX_ENTRY_BYTES === 0 && (timeIndex?.size ?? 0) % TIME_INDEX_ENTRY_BYTES === 0
-  // An index that ends in the middle of an entry is damaged. Both indexes are then treated as empty and rebuilt.
+    (offsetIndex?.size ?? 0) % OFFSET_INDEX_ENTRY_BYTES === 0 &&
+    (timeIndex?.size ?? 0) % TIME_INDEX_ENTRY_BYTES === 0 &&
+    (timeIndex?.size ?? 0) >= (listed?.timeEntries ?? 0) * TIME_INDEX_ENTRY_BYTES
+  // An index that has lost entries or ends inside one is damaged. Both indexes are then treated as empty and rebuilt.
   const entriesIn = (index: { readonly size: number } | undefined, bytes: number): number =>
     whole ? (index?.size ?? 0) / bytes : 0
   const segment = new Segment({
@@ -162,6 +179,7 @@ async function statSegment(
   segment.transactionsLost =
     transactionIndex !== undefined &&
     (transactionIndex.size === 0 || transactionIndex.size % TRANSACTION_INDEX_ENTRY_BYTES > 0)
+  segment.transactionsLost ||= segment.transactionIndex.count < (listed?.transactionEntries ?? 0)
   segment.nameDurable = true
   return segment
 }

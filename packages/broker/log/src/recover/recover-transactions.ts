@@ -1,11 +1,15 @@
 import { Offset } from '@gregor/base'
 import { replaceIndexes, replaceTransactionIndex } from '../flush/save-log.ts'
 import { countAbortedBefore, hasInvalidEntry, pushAborted } from '../index/transaction-index.ts'
-import { activeSegment, type LogServices, type LogState, segmentIndexOf } from '../log-state.ts'
+import { activeSegment, type LogServices, logSizeBytes, type LogState, segmentIndexOf } from '../log-state.ts'
+import type { FoundManifest } from '../manifest/load-manifest.ts'
 import { findProducers, type FoundProducers, restoreProducers, scanProducers } from '../producers/load-producers.ts'
 import type { ProducerStateManager } from '../producers/producer-state-manager.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { AbortedTransaction } from '../types.ts'
+
+/** Reading larger logs would make the first start after an upgrade or a migration too slow. */
+const UNLISTED_BYTES_MAX = 8 * 1024 * 1024
 
 /**
  * Loads the producer state at startup, and brings the transaction indexes up to date. When a snapshot is taken, the
@@ -18,11 +22,14 @@ import type { AbortedTransaction } from '../types.ts'
 export async function loadProducersAndAborted(
   state: LogState,
   services: LogServices,
-  snapshots: readonly number[]
+  snapshots: readonly number[],
+  found: FoundManifest
 ): Promise<ProducerStateManager> {
   const last = activeSegment(state)
   await checkTransactionIndex(services, last)
   const newest = await restoreProducers(state, services, snapshots)
+  if (doubtsIndexes(state, newest.producers, found))
+    for (const segment of state.segments) segment.transactionsLost = true
   for (const { baseOffset, transactionsLost } of state.segments) {
     if (!transactionsLost || baseOffset >= newest.from) continue
     const older = snapshots.filter((offset) => offset <= baseOffset)
@@ -33,6 +40,13 @@ export async function loadProducersAndAborted(
   }
   await replay(state, services, { ...newest, to: state.logEndOffset })
   return newest.producers
+}
+
+/** Without a manifest, only the batches can show whether a transaction index is complete. */
+function doubtsIndexes(state: LogState, producers: ProducerStateManager, { text, manifest }: FoundManifest): boolean {
+  if (text !== undefined) return manifest === undefined
+  if (logSizeBytes(state) > UNLISTED_BYTES_MAX) return false
+  return [...producers.entries()].some(({ coordinatorEpoch }) => coordinatorEpoch >= 0)
 }
 
 /**

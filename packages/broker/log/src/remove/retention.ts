@@ -1,16 +1,20 @@
-import { Offset, TimestampMs } from '@gregor/base'
+import { Offset, TimestampMs, transientErrorCode } from '@gregor/base'
 import { roll } from '../append/append-batches.ts'
+import { ignoreMissing } from '../errors.ts'
 import { flushLog } from '../flush/flush-log.ts'
 import { DELETED_SUFFIX } from '../layout.ts'
 import { isCompacted, isTiered, localRetention, type Retention } from '../log-config.ts'
 import {
   activeSegment,
+  logName,
   type LogServices,
   type LogState,
   logSizeBytes,
   startAtFiles,
   uncacheThrough
 } from '../log-state.ts'
+import { saveManifest } from '../manifest/save-manifest.ts'
+import { missingSegment } from '../scrub/damage.ts'
 import { forgetIndexes, removeSegment } from '../segment/remove-segment.ts'
 import { loadFirstTimestamp, loadMaxTimestamp } from '../segment/resume-segment.ts'
 import { type Segment, segmentFiles } from '../segment/segment.ts'
@@ -83,6 +87,7 @@ export async function deleteOldSegments(
   await flushLog(state, services, { sync: false, onProgress: options.onProgress })
   await createFileOf(state.segments[count]!, services)
   if (count === 0) return 0
+  await saveManifest(state, services, state.segments.slice(0, count))
   // The following steps cannot be retried as a whole, so each operation must wait for disk space instead of failing.
   services.impatient.delete(state.directory)
   const removed = state.segments.splice(0, count)
@@ -146,6 +151,7 @@ async function createFileOf(segment: Segment, services: LogServices): Promise<vo
 /**
  * Deletes up to `count` segments without saving the checkpoints first. Used when the disk is too full to save them.
  * Segments are deleted one by one, oldest first, so that a crash leaves no gap. The disk space is freed immediately.
+ * Until the manifest can be saved, an empty `.deleted` file shows that a segment was removed on purpose.
  */
 async function deleteImmediately(
   state: LogState,
@@ -153,6 +159,7 @@ async function deleteImmediately(
   { count, saveLater }: { readonly count: number; readonly saveLater: () => void }
 ): Promise<number> {
   const incomplete = state.closing[0]?.segment ?? activeSegment(state)
+  const traces: string[] = []
   let bytes = 0
   for (let left = count; left > 0; left--) {
     const [first, next] = state.segments
@@ -160,13 +167,31 @@ async function deleteImmediately(
     state.segments.shift()
     uncacheThrough(state, services, first)
     startAtFiles(state)
+    traces.push(await leaveTrace(services, first))
     await removeSegment(services, first)
     bytes += first.sizeBytes
   }
   if (bytes === 0) return 0
   saveLater()
   services.logger.info({ log: state.directory, bytes }, 'retention removed segments because the disk is full')
+  try {
+    await saveManifest(state, services)
+    for (const path of traces) await services.fileSystem.remove(path)
+  } catch (error) {
+    if (transientErrorCode(error) === undefined) throw error
+  }
   return bytes
+}
+
+/** Turns a segment's `.log` file into an empty `.deleted` file, which needs no space. Resolves with the new path. */
+async function leaveTrace({ files, fileSystem }: LogServices, segment: Segment): Promise<string> {
+  const path = segment.path + DELETED_SUFFIX
+  await files.forget(segment.path)
+  await fileSystem.rename(segment.path, path)
+  await fileSystem.syncDirectory(segment.directory)
+  await files.use(path, 'write', (file) => file.truncate(0))
+  await files.forget(path)
+  return path
 }
 
 async function agesOf(state: LogState, services: LogServices): Promise<SegmentAge[]> {
@@ -175,7 +200,9 @@ async function agesOf(state: LogState, services: LogServices): Promise<SegmentAg
   for (const [index, segment] of segments.entries()) {
     const next = segments[index + 1]
     const { sizeBytes } = segment
-    const largestTimestampMs = sizeBytes === 0 ? segment.createdMs : await ageTimestamp(services, segment)
+    const largestTimestampMs =
+      sizeBytes === 0 ? segment.createdMs : await ignoreMissing(ageTimestamp(services, segment))
+    if (largestTimestampMs === undefined) throw missingSegment(logName(state), segment.path)
     ages.push({ sizeBytes, endOffset: next?.baseOffset ?? state.logEndOffset, largestTimestampMs })
   }
   return ages

@@ -7,6 +7,7 @@ import { countUpTo, readTimeEntry } from '../index/time-index.ts'
 import { countAbortedBefore } from '../index/transaction-index.ts'
 import { offsetFileName, parseOffsetFileName, SNAPSHOT_SUFFIX } from '../layout.ts'
 import { activeSegment, localStartOf, type LogServices, type LogState, segmentIndexOf } from '../log-state.ts'
+import { listSegment, saveManifest } from '../manifest/save-manifest.ts'
 import { loadTransactionIndex } from '../producers/aborted-transactions.ts'
 import { loadProducers } from '../producers/load-producers.ts'
 import { ProducerStateManager } from '../producers/producer-state-manager.ts'
@@ -47,9 +48,15 @@ export async function truncateLog(
     return resetLog(state, services, Offset(Math.min(offset, state.logStartOffset)), options)
   }
   const removed = cutMemory(state, services, segment, cut.offset)
+  const isUnlisted = (segment.listed?.nextOffset ?? 0) > cut.offset
+  if (isUnlisted) segment.listed = undefined
   await options.saveCheckpoints()
+  await saveManifest(state, services)
   for (const later of removed.toReversed()) await removeSegment(services, later)
   if (cut.position < segment.sizeBytes) await cutSegment(state, services, segment, cut)
+  if (isUnlisted) listSegment(segment)
+  state.purgedBefore = Offset(Math.min(state.purgedBefore, cut.offset))
+  await saveManifest(state, services)
   const snapshots = await removeSnapshotsBeyond(state, services)
   state.producers = await loadProducers(state, services, snapshots)
   await saveEpochs(state, services)
@@ -209,7 +216,10 @@ export async function resetLog(
   state.epochsChanged = true
   state.producers = new ProducerStateManager(state.generation)
   await options.saveCheckpoints()
+  await saveManifest(state, services)
   for (const segment of removed.toReversed()) await removeSegment(services, segment)
+  state.purgedBefore = Offset(0)
+  await saveManifest(state, services)
   await identifyDirectory(state, services)
   await services.files.use(first.path, 'create', (file) => services.repeat(state.directory, () => file.sync()))
   state.snapshotOffset = -1

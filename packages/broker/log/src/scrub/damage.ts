@@ -7,6 +7,9 @@ import { DAMAGE_FILE } from '../layout.ts'
 export const DAMAGE_ADVICE =
   'The log stays closed to avoid silently losing acknowledged records. Once another broker leads the partition, the directory is renamed and the records are copied from the leader. If no other replica can become leader, restore the directory from a backup, or see docs/runbooks/log-failed.md. If there is no other replica, you can stop the broker and move the directory away to start with an empty log.'
 
+export const missingSegment = (log: string, path: string): CorruptLogError =>
+  new CorruptLogError(`the log ${log} is damaged: ${path} is missing. ${DAMAGE_ADVICE}`)
+
 /**
  * Marks a log as damaged by writing a file to its directory. Without this file, a startup that checks only the tail of
  * the log would miss the damage. If the file cannot be written, the function logs a warning and does not reject.

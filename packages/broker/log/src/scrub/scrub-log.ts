@@ -14,11 +14,11 @@ import {
   maxTimestampOf,
   storedBatchRules
 } from '@gregor/protocol'
-import { CorruptLogError } from '../errors.ts'
+import { CorruptLogError, errorCode } from '../errors.ts'
 import { logName, type LogServices, type LogState, noteMissingRecords, segmentIndexOf } from '../log-state.ts'
 import { readExactly } from '../segment/batch-scan.ts'
 import type { Segment } from '../segment/segment.ts'
-import { DAMAGE_ADVICE } from './damage.ts'
+import { DAMAGE_ADVICE, missingSegment } from './damage.ts'
 
 const INCOMPLETE_BATCH = 'no complete record batch'
 const WRONG_CHECKSUM = 'a record batch with a wrong checksum'
@@ -126,6 +126,8 @@ export class LogScrub {
     try {
       piece = await this.#services.files.use(segment.path, 'write', (file) => readPiece(file, cursor, bytes))
     } catch (error) {
+      if (this.#isStable(cursor) && errorCode(error) === 'ENOENT')
+        throw missingSegment(logName(this.#state), segment.path)
       if (this.#isStable(cursor)) this.#reportUnreadable(cursor, error)
       cursor.position = cursor.endBytes
       return 0

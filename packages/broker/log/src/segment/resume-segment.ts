@@ -1,5 +1,6 @@
 import { Offset, TimestampMs } from '@gregor/base'
 import { BATCH_HEADER_BYTES, maxTimestampOf } from '@gregor/protocol'
+import { ignoreMissing } from '../errors.ts'
 import { rebuildIndexes } from '../index/rebuild-indexes.ts'
 import { readTimeEntry, TIME_INDEX_ENTRY_BYTES, type TimeEntry } from '../index/time-index.ts'
 import type { LogServices } from '../log-state.ts'
@@ -19,7 +20,7 @@ export async function resumeSegment(services: LogServices, segment: Segment, end
 export async function loadMaxTimestamp(services: LogServices, segment: Segment): Promise<TimestampMs> {
   if (segment.maxTimestamp !== undefined) return segment.maxTimestamp.timestampMs
   await loadFirstTimestamp(services, segment)
-  const [before, last] = await lastEntries(services, segment)
+  const [before, last] = (await ignoreMissing(lastEntries(services, segment))) ?? []
   const max = isTrue(segment, before, last) ? last : (await rebuildIndexes(services, segment)).maxTimestamp
   segment.maxTimestamp = max ?? { timestampMs: NO_TIMESTAMP, offset: Offset(-1) }
   segment.indexedTimestampMs = segment.maxTimestamp.timestampMs

@@ -13,6 +13,7 @@ import {
   TRANSACTION_INDEX_SUFFIX
 } from '../layout.ts'
 import { isCompacted, type LogConfig } from '../log-config.ts'
+import type { ListedSegment } from '../manifest/manifest.ts'
 
 /** Largest relative offset that the indexes can hold. */
 const RELATIVE_OFFSET_MAX = 2 ** 31 - 1
@@ -54,6 +55,8 @@ export class Segment {
   readonly transactionIndex: IndexFile
   /** True if the transaction index may be incomplete and must be rebuilt from the batches. */
   transactionsLost = false
+  /** The segment's entry in the manifest. Undefined if the segment has none. */
+  listed: ListedSegment | undefined
   /** Bytes appended, including those that are not in the file yet. */
   sizeBytes: number
   /** The number of bytes that have been written to the file. */

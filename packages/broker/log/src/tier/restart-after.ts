@@ -5,6 +5,7 @@ import { writeSnapshot } from '../flush/save-log.ts'
 import { LEADER_EPOCH_FILE } from '../layout.ts'
 import { LeaderEpochCache } from '../leader-epoch-cache.ts'
 import { activeSegment, type LogServices, type LogState } from '../log-state.ts'
+import { saveManifest } from '../manifest/save-manifest.ts'
 import { decodeProducerSnapshot } from '../producers/producer-snapshot.ts'
 import { type CutOptions, resetLog } from '../remove/truncate-log.ts'
 import { Segment } from '../segment/segment.ts'
@@ -42,4 +43,5 @@ export async function restartAfter(
   for (const { epoch, startOffset } of epochs.entries) state.epochs.assign(epoch, startOffset)
   state.producers.restore(decodeProducerSnapshot(snapshot) ?? [])
   await options.saveCheckpoints()
+  await saveManifest(state, services)
 }

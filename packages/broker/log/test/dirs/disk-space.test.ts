@@ -144,7 +144,17 @@ describe('a log dir whose disk is nearly full', () => {
         if (kind === 'write' || kind === 'replace') throw Object.assign(new Error('ENOSPC'), { code: 'ENOSPC' })
       })
       await nextLook(time)
-      expect((await disk.list('/data/orders-0')).filter((name) => name.includes('.log'))).toHaveLength(kept)
+      const names = (await disk.list('/data/orders-0')).filter((name) => name.includes('.log'))
+      const files = await Promise.all(names.map((name) => disk.stat(`/data/orders-0/${name}`)))
+      expect(files.filter((file) => file!.size > 0)).toHaveLength(kept)
+      // Neither the checkpoints nor the manifest could be written, yet the segments do not count as lost.
+      let restarted = disk
+      for (let restarts = 0; restarts < 2; restarts++) {
+        restarted = restarted.crash()
+        const options = { hasOtherReplicas: true, mustBeComplete: true }
+        const reopened = await (await openLogs(restarted)).open(orders, log.config, options)
+        expect(reopened.sizeBytes).toBe(log.sizeBytes)
+      }
     }
   )
 })

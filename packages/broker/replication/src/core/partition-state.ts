@@ -4,6 +4,8 @@ import { LeaderState, type Leadership, type LogPosition } from './leader-state.t
 export interface PartitionMetadata extends Leadership {
   /** NO_BROKER if no replica can lead. */
   readonly leader: BrokerId
+  /** The eligible leader replicas (KIP-966). */
+  readonly elr?: readonly BrokerId[]
 }
 
 /** This broker replicates from `leader`, which is NO_BROKER while the partition has no leader. */

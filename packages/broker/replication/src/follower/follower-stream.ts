@@ -14,6 +14,7 @@ import type { FollowStream, OpenFollowStream } from '../ports.ts'
 import type { Partition } from '../partition.ts'
 import { Following } from './following.ts'
 import type { Intake } from './intake.ts'
+import { type PurgeStep, purgeStepFor } from './purges.ts'
 import { type AfterTier, truncate } from './truncate.ts'
 
 export interface FollowerStreamHost {
@@ -263,7 +264,10 @@ export class FollowerStream {
     }
     if (push.leaderEpoch !== following.leaderEpoch) return
     const { partition } = following
-    if (push.resetTo !== undefined) return this.#truncate(following, { kind: 'reset', offset: Offset(push.resetTo) })
+    if (push.resetTo !== undefined) {
+      const kind = push.purgedBefore === undefined ? 'reset' : 'recopy'
+      return this.#truncate(following, { kind, offset: Offset(push.resetTo) })
+    }
     if (push.mirrorHistory !== undefined) {
       const offset = Offset(push.logStartOffset)
       return this.#truncate(following, { kind: 'adopt-history', offset, sent: push.mirrorHistory })
@@ -296,6 +300,8 @@ export class FollowerStream {
     if (!gathered.ok) return this.#fail(following, gathered.error)
     const push = gathered.value
     if (push === undefined) return
+    const step = purgeStepFor(following, push)
+    if (step !== undefined) return this.#truncate(following, step)
     following.takenBytes += push.records?.length ?? 0
     following.committedEnd = push.highWatermark
     const durable = partition.durableOffset
@@ -317,7 +323,7 @@ export class FollowerStream {
     if (isAdding(image.reassignment(topicId, index), self.brokerId)) meters.reassignmentBytesIn.inc(bytes)
   }
 
-  #truncate(following: Following, truncation: Truncation | AfterTier | Adoption): void {
+  #truncate(following: Following, truncation: Truncation | AfterTier | Adoption | PurgeStep): void {
     following.phase = 'truncating'
     truncate(following.partition, truncation, this.#host.context).then(
       () => {

@@ -20,6 +20,8 @@ export class Following {
   phase: 'wanted' | 'following' | 'truncating' | 'failed' = 'wanted'
   /** True if the leader has verified that this replica's log matches its own. Each follow request resets the flag. */
   isEqual = false
+  /** True if the log has been empty at some point while following this leader. */
+  wasEmpty = false
   /** True if the log has rejected records because its disk is full. */
   refused = false
   /** The number of failed attempts since replication last made progress. */
@@ -43,6 +45,7 @@ export class Following {
   ask(): FollowPartitionInput {
     const log = this.partition.openLog
     this.phase = 'following'
+    this.wasEmpty ||= log.logEndOffset === log.logStartOffset
     this.session++
     this.#gathered = undefined
     this.takenBytes = 0

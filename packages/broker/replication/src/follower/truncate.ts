@@ -4,6 +4,7 @@ import type { ReplicationContext } from '../context.ts'
 import type { Truncation } from '../core/divergence.ts'
 import { adoptHistory, type Adoption } from '../mirror/share-history.ts'
 import type { Partition } from '../partition.ts'
+import { type PurgeStep, takePurgeStep } from './purges.ts'
 import { saveDiscarded } from './save-discarded.ts'
 
 /** The log starts at `offset`, but the records in the range described by `prefix` exist only in tiered storage. */
@@ -16,11 +17,13 @@ export interface AfterTier {
 /** Truncates a follower's log while holding exclusive access. The follower can then resume replication. */
 export function truncate(
   partition: Partition,
-  truncation: Truncation | AfterTier | Adoption,
+  truncation: Truncation | AfterTier | Adoption | PurgeStep,
   context: ReplicationContext
 ): Promise<void> {
   if (truncation.kind === 'adopt-history') return adoptHistory(partition, truncation, context)
   if (truncation.kind === 'after-tier') return restartAfterTier(partition, truncation, context)
+  if (truncation.kind === 'recopy' || truncation.kind === 'note-purged')
+    return takePurgeStep(partition, truncation, context.logger)
   const { kind, offset } = truncation
   const log = partition.openLog
   const from = kind === 'reset' ? log.localStartOffset : offset

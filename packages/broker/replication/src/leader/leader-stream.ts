@@ -10,6 +10,7 @@ import { historyToSend } from '../mirror/share-history.ts'
 import type { LeadStream } from '../ports.ts'
 import type { Partition } from '../partition.ts'
 import { admit, type Admission } from './admission.ts'
+import { missesPurged, noteFollowerStart, recopyOf } from './purges.ts'
 import { Pusher, type StreamLoad } from './pusher.ts'
 import { restartFollower } from './restart-follower.ts'
 import { PushSession } from './push-session.ts'
@@ -158,8 +159,11 @@ export class LeaderStream {
     const admission = admit(partition, request, this.follower)
     if (admission.kind === 'parked') return this.#park(request)
     invariant(partition !== undefined, 'a partition must be known before it is admitted or rejected', { request })
-    if (admission.kind === 'admitted') this.#begin(partition, request, admission)
-    else this.#decline(partition, request, admission)
+    if (admission.kind !== 'admitted') return this.#decline(partition, request, admission)
+    noteFollowerStart(partition, { ...request, brokerId: this.follower, brokerEpoch: this.#brokerEpoch })
+    if (missesPurged(partition, this.follower, admission.nextOffset))
+      this.#decline(partition, request, { kind: 'recopy' })
+    else this.#begin(partition, request, admission)
   }
 
   #begin(
@@ -197,7 +201,7 @@ export class LeaderStream {
   #decline(
     partition: Partition,
     request: FollowPartition,
-    verdict: Exclude<Admission, { kind: 'admitted' | 'parked' }>
+    verdict: Exclude<Admission, { kind: 'admitted' | 'parked' }> | { readonly kind: 'recopy' }
   ): void {
     const { log } = partition
     const { handle, session } = request
@@ -206,6 +210,7 @@ export class LeaderStream {
     if (verdict.kind === 'diverged') this.#pusher.say({ ...push, divergence: verdict.divergence })
     else if (verdict.kind === 'other-history')
       this.#pusher.say({ ...push, mirrorHistory: historyToSend(partition.openLog) })
+    else if (verdict.kind === 'recopy') this.#pusher.say({ ...push, ...recopyOf(partition.openLog) })
     else if (verdict.kind === 'reset')
       restartFollower(partition.openLog, (restart) => this.#pusher.say({ ...push, ...restart }))
     else {

@@ -120,7 +120,8 @@ export class PushSession implements FollowerSession {
 
   /** Creates a push that includes the current high watermark and log start offset. */
   push({ records, part, errorCode }: Pick<PushInput, 'records' | 'part' | 'errorCode'>): PushInput {
-    const { highWatermark, logStartOffset, tierEndOffset, mayHaveGaps } = this.partition.openLog
+    const { highWatermark, logStartOffset, tierEndOffset, mayHaveGaps, purgedBefore } = this.partition.openLog
+    const describesGaps = mayHaveGaps && records !== undefined
     this.sentHighWatermark = highWatermark
     this.sentLogStartOffset = logStartOffset
     this.sentTierEndOffset = tierEndOffset
@@ -131,7 +132,8 @@ export class PushSession implements FollowerSession {
       highWatermark,
       logStartOffset,
       tierEndOffset: Math.max(0, tierEndOffset),
-      gapsFrom: mayHaveGaps && records !== undefined ? this.readOffset : undefined,
+      gapsFrom: describesGaps ? this.readOffset : undefined,
+      purgedBefore: describesGaps ? purgedBefore : undefined,
       records,
       part,
       errorCode

@@ -8,6 +8,7 @@ import type { WindowBytes } from '../core/push-window.ts'
 import { DeferredTask } from '../scheduling/deferred-task.ts'
 import { isThrottled } from '../throttle/replication-throttles.ts'
 import { CatchUpLimiter } from './catch-up-limiter.ts'
+import { missesPurged, recopyOf } from './purges.ts'
 import { PushParts } from './push-parts.ts'
 import type { PushSession, SessionOwner } from './push-session.ts'
 import { type HeldRead, readBehind } from './read-behind.ts'
@@ -201,6 +202,7 @@ export class Pusher implements SessionOwner {
     if (session.ended || session.reading || session.parts !== undefined || !session.behind) return
     const log = session.partition.openLog
     if (session.nextOffset < log.localStartOffset) return this.#reset(session)
+    if (this.#recopies(session)) return
     if (session.nextOffset === log.logEndOffset) return this.#emit(session.push({}), 0)
     if (session.window.pushes >= this.#context.limits.pushesAheadMax && this.#holds(session)) return
     const maxBytes = this.#limiter.admit(session, this.#readBytesMax())
@@ -325,6 +327,14 @@ export class Pusher implements SessionOwner {
     this.dropped(session)
   }
 
+  /** Makes the follower start over if compaction has overtaken it. Returns true if that has ended the session. */
+  #recopies(session: PushSession): boolean {
+    if (!missesPurged(session.partition, this.#stream.follower, session.nextOffset)) return false
+    this.say({ ...session.push({}), ...recopyOf(session.partition.openLog) })
+    this.dropped(session)
+    return true
+  }
+
   #readFiles(): void {
     const { catchUpReadsMax } = this.#context.limits
     for (const catchUp of this.#catchingUp.values()) {
@@ -360,7 +370,7 @@ export class Pusher implements SessionOwner {
       (read) => {
         this.#endRead(session)
         sent(read.records.length)
-        if (session.ended || this.#closed) return read.release?.()
+        if (session.ended || this.#closed || this.#recopies(session)) return read.release?.()
         this.#pushRecords(session, read, true)
         this.pump()
       },

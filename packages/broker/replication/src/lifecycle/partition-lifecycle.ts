@@ -303,8 +303,9 @@ export class PartitionLifecycle implements PartitionHost {
     this.#prepare(partition, async () => {
       const { identity, settings, isNew } = partition
       const mustBeComplete = this.#incomplete.mustBeComplete(partition)
+      const hasOtherReplicas = partition.metadata.replicas.length > 1
       try {
-        partition.opened(await this.#ports.logs.open(identity, settings, { isNew, mustBeComplete }))
+        partition.opened(await this.#ports.logs.open(identity, settings, { isNew, mustBeComplete, hasOtherReplicas }))
         this.#incomplete.forget(partition)
       } catch (error) {
         if (!(error instanceof IncompleteLogError)) throw error

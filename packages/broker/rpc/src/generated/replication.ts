@@ -499,6 +499,11 @@ export interface Push {
    * the records skip after this offset are also missing on the leader.
    */
   readonly gapsFrom: number | undefined
+  /**
+   * The leader's log may lack tombstones and transaction markers below this offset. Set together with `gaps_from`, except
+   * by a 0.3.0 leader. Also set with `reset_to` if the follower must start over because it has missed some of them.
+   */
+  readonly purgedBefore: number | undefined
 }
 export interface PushInput {
   readonly handle?: number | undefined
@@ -515,6 +520,7 @@ export interface PushInput {
   readonly part?: RecordsPartInput | undefined
   readonly tierEndOffset?: number | undefined
   readonly gapsFrom?: number | undefined
+  readonly purgedBefore?: number | undefined
 }
 function sizePush(message: PushInput): number {
   let size = 0
@@ -532,6 +538,7 @@ function sizePush(message: PushInput): number {
   if (message.part !== undefined) size += 2 + sizeNested(sizeRecordsPart(message.part))
   if (message.tierEndOffset !== undefined && message.tierEndOffset !== 0) size += 2 + sizeSint64(message.tierEndOffset)
   if (message.gapsFrom !== undefined) size += 2 + sizeSint64(message.gapsFrom)
+  if (message.purgedBefore !== undefined) size += 2 + sizeSint64(message.purgedBefore)
   return size
 }
 function writePush(message: PushInput, writer: WireWriter): void {
@@ -581,6 +588,9 @@ function writePush(message: PushInput, writer: WireWriter): void {
   if (message.gapsFrom !== undefined) {
     writer.uint32(240).sint64(message.gapsFrom)
   }
+  if (message.purgedBefore !== undefined) {
+    writer.uint32(256).sint64(message.purgedBefore)
+  }
 }
 function readPush(reader: Reader, end: number): Push {
   let handle = 0
@@ -597,6 +607,7 @@ function readPush(reader: Reader, end: number): Push {
   let part: RecordsPart | undefined
   let tierEndOffset = 0
   let gapsFrom: number | undefined
+  let purgedBefore: number | undefined
   while (reader.pos < end) {
     const tag = reader.tag()
     switch (tag) {
@@ -648,12 +659,15 @@ function readPush(reader: Reader, end: number): Push {
       case 240:
         gapsFrom = readSint64(reader)
         break
+      case 256:
+        purgedBefore = readSint64(reader)
+        break
       default:
         reader.skipType(tag & 7)
     }
   }
   checkEnd(reader, end)
-  return { handle, session, leaderEpoch, records, divergence, resetTo, errorCode, afterTier, mirrorHistory, highWatermark, logStartOffset, part, tierEndOffset, gapsFrom }
+  return { handle, session, leaderEpoch, records, divergence, resetTo, errorCode, afterTier, mirrorHistory, highWatermark, logStartOffset, part, tierEndOffset, gapsFrom, purgedBefore }
 }
 export const Push: Codec<Push, PushInput> = codec({ size: sizePush, write: writePush, read: readPush })
 

@@ -1,0 +1,51 @@
+import { crc32 } from 'node:zlib'
+import { Offset } from '@gregor/base'
+
+/** What is known to be durable in a segment's files. The files may contain more. */
+export interface ListedSegment {
+  readonly baseOffset: Offset
+  readonly nextOffset: Offset
+  readonly sizeBytes: number
+  readonly timeEntries: number
+  readonly transactionEntries: number
+}
+
+/** The facts about a log that its other files cannot show once something has been removed. */
+export interface Manifest {
+  /** Used only if the checkpoint has no entry for the log, because it may be outdated. */
+  readonly logStartOffset: Offset
+  /** See `PartitionLog.purgedBefore`. */
+  readonly purgedBefore: Offset
+  readonly hasMirrorHistory: boolean
+  /** The segments that have durable records, in ascending order. */
+  readonly segments: readonly ListedSegment[]
+}
+
+const FORMAT =
+  /^(version 0\nstart (\d+)\npurged-before (\d+)\nmirror-history (true|false)\n((?:\d+ \d+ \d+ \d+ \d+\n)*))checksum (\d+)\n$/
+
+export function formatManifest({ logStartOffset, purgedBefore, hasMirrorHistory, segments }: Manifest): string {
+  const rows = segments.map(
+    (one) => `${one.baseOffset} ${one.nextOffset} ${one.sizeBytes} ${one.timeEntries} ${one.transactionEntries}\n`
+  )
+  const body = `version 0\nstart ${logStartOffset}\npurged-before ${purgedBefore}\nmirror-history ${hasMirrorHistory}\n${rows.join('')}`
+  return `${body}checksum ${crc32(body)}\n`
+}
+
+/** Returns undefined if the text is incomplete or does not match its checksum. */
+export function parseManifest(text: string): Manifest | undefined {
+  const [, body, start, purgedBefore, hasMirrorHistory, rows = '', checksum] = FORMAT.exec(text) ?? []
+  if (body === undefined || crc32(body) !== Number(checksum)) return undefined
+  const segments = rows.split('\n').slice(0, -1).map(parseRow)
+  return {
+    logStartOffset: Offset(Number(start)),
+    purgedBefore: Offset(Number(purgedBefore)),
+    hasMirrorHistory: hasMirrorHistory === 'true',
+    segments
+  }
+}
+
+function parseRow(row: string): ListedSegment {
+  const [base = 0, next = 0, sizeBytes = 0, timeEntries = 0, transactionEntries = 0] = row.split(' ').map(Number)
+  return { baseOffset: Offset(base), nextOffset: Offset(next), sizeBytes, timeEntries, transactionEntries }
+}
