@@ -10,11 +10,12 @@ import {
   MAGIC_V2,
   magicOf
 } from '@gregor/protocol'
+import { tableTopic } from '../workloads/table.ts'
 import type { SeededRandom } from '../world/random.ts'
 import { mainDir, spareDir } from '../world/sim-disk.ts'
 
-/** Matches the paths of internal topics. Their logs are compacted. */
-const INTERNAL = '/__'
+/** Internal topics are compacted too. */
+const isCompacted = (path: string): boolean => path.includes('/__') || path.includes(`/${tableTopic}-`)
 
 interface Batch {
   readonly path: string
@@ -52,7 +53,7 @@ async function flip(
 }
 
 function positionIn({ path, from, to }: Batch, fraction: number): number {
-  const first = path.includes(INTERNAL) ? BATCH.LENGTH : BATCH.BASE_OFFSET
+  const first = isCompacted(path) ? BATCH.LENGTH : BATCH.BASE_OFFSET
   const leaderEpochBytes = BATCH.MAGIC - BATCH.LEADER_EPOCH
   const drawn = first + Math.floor(fraction * (to - from - first - leaderEpochBytes))
   return from + (drawn < BATCH.LEADER_EPOCH ? drawn : drawn + leaderEpochBytes)
@@ -75,7 +76,7 @@ async function logFiles(disk: MemoryFileSystem): Promise<string[]> {
 /** Returns the batches before the first damaged one. The checksum covers neither the magic byte nor the base offset. */
 function goodBatches(path: string, content: Buffer): Batch[] {
   const good: Batch[] = []
-  const mayHaveGaps = path.includes(INTERNAL)
+  const mayHaveGaps = isCompacted(path)
   let offset = Number.parseInt(basename(path), 10)
   for (let at = 0; hasWholeBatch(content, at) && hasValidCrc(content, at); at += batchBytesOf(content, at)) {
     const follows = baseOffsetOf(content, at) === offset || mayHaveGaps

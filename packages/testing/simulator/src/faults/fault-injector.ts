@@ -17,7 +17,7 @@ export class FaultInjector {
     this.#cluster = cluster
     this.#rates = rates
     this.#random = cluster.random.fork()
-    const lossy = cluster.toleratesLoss && (rates.has('wipe') || rates.has('bitFlip'))
+    const lossy = cluster.toleratesLoss && (rates.has('wipe') || rates.has('bitFlip') || rates.has('removeFiles'))
     cluster.lossyNode = lossy ? this.#random.pick(cluster.nodes) : undefined
   }
 

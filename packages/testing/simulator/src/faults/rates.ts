@@ -34,7 +34,9 @@ const maxRates = {
   cutSites: 40,
   loseSite: 40,
   strikeRevocation: 60,
-  removeLogs: 30
+  removeLogs: 30,
+  absence: 60,
+  removeFiles: 60
 }
 
 export type FaultKind = keyof typeof maxRates
@@ -57,7 +59,9 @@ const minRates = {
   cutSites: 5,
   loseSite: 10,
   strikeRevocation: 10,
-  removeLogs: 10
+  removeLogs: 10,
+  absence: 30,
+  removeFiles: 30
 } satisfies Partial<Record<FaultKind, number>>
 
 /** Enables one more kind of fault, at a random rate. */

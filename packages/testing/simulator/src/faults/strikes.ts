@@ -7,6 +7,7 @@ import type { SeededRandom } from '../world/random.ts'
 import { type DiskFaults, spareDir, workingDisk } from '../world/sim-disk.ts'
 import { damageSomeBatch } from './bit-flip.ts'
 import type { FaultKind } from './rates.ts'
+import { removeFiles } from './remove-files.ts'
 import { removeLogs } from './remove-logs.ts'
 import type { Step, Steps } from './steps.ts'
 import { swapAddresses } from './swap-addresses.ts'
@@ -160,6 +161,23 @@ const strikes: Record<FaultKind, (context: FaultContext) => boolean> = {
       void removeLogs(node.disk)
       node.damaged = true
     }),
+  removeFiles: (context) =>
+    withLossyNode(context, (node) => {
+      // If the whole cluster stops, the node can be elected as soon as it returns.
+      const stopping = context.random.chance(0.3) ? context.cluster.nodes : [node]
+      for (const one of stopping) one.stop()
+      for (const other of stopping) if (other !== node) bootWhenDown(context, other, context.random.skewed(200, 2_000))
+      removeFilesWhenDown(context, node)
+    }),
+  absence: (context) =>
+    // Compaction goes on only while the other nodes can commit records.
+    withNode(context, context.cluster.nodes.every((node) => node.up) ? up(context) : [], (node) => {
+      const { random } = context
+      if (random.chance(0.2)) return cutOffFromNodes(context, node)
+      if (random.chance(0.5)) node.stop()
+      else node.kill()
+      bootWhenDown(context, node, random.between(1_500, 4_000))
+    }),
   logDirFails: (context) =>
     withNode(context, context.cluster.logDirs.includes(spareDir) ? disksAtRisk(context) : [], (node) => {
       node.storage.faults.spareFails = true
@@ -214,6 +232,16 @@ const strikes: Record<FaultKind, (context: FaultContext) => boolean> = {
   },
   strikeTier: (context) => strikeAtStep(context, context.random.pick(bucketSteps)!),
   strikeRevocation: (context) => strikeAtStep(context, 'revoke')
+}
+
+function removeFilesWhenDown(context: FaultContext, node: SimNode): void {
+  context.later(50, () => {
+    if (node.up) return node.stopping ? removeFilesWhenDown(context, node) : undefined
+    node.disk.intercept(undefined)
+    node.damaged = true
+    void removeFiles(node.disk, context.random.fork())
+    bootWhenDown(context, node, context.random.skewed(100, 1_000))
+  })
 }
 
 function strikeAtStep(context: FaultContext, step: Step): boolean {

@@ -5,11 +5,13 @@ import { consoleLogger } from './console-logger.ts'
 import { runSeeds } from './seed-pool.ts'
 import { Tally } from './tally.ts'
 
-const usage = `npm run simulate -- --seed N [--log] [--trace]       run one seed with full output\nnpm run simulate -- [--first N] --seeds M             run seeds N … N + M - 1\nnpm run simulate -- [--first N] --minutes M           run seeds from N for M minutes\n   --jobs N   number of processes (default 2)    --stop   stop at the first failure\n   --queues   use share groups in every run    --tier   use tiered storage in every run\n   --streams  use a streams group in every run\n   --sites    place the nodes in three sites in every run\n   --links    run two clusters with a link between them`
+const usage = `npm run simulate -- --seed N [--log] [--trace]       run one seed with full output\nnpm run simulate -- [--first N] --seeds M             run seeds N … N + M - 1\nnpm run simulate -- [--first N] --minutes M           run seeds from N for M minutes\n   --jobs N   number of processes (default 2)    --stop   stop at the first failure\n   --queues   use share groups in every run    --tier   use tiered storage in every run\n   --streams  use a streams group in every run\n   --sites    place the nodes in three sites in every run\n   --absences use long absences and removed files in every run without sites or a bucket\n   --links    run two clusters with a link between them`
 
 const SEEDS_PER_PROGRESS_LINE = 1_000
 
-type Flags = Readonly<Record<'log' | 'trace' | 'queues' | 'streams' | 'tier' | 'sites' | 'links' | 'stop', boolean>>
+type Flags = Readonly<
+  Record<'log' | 'trace' | 'queues' | 'streams' | 'tier' | 'sites' | 'absences' | 'links' | 'stop', boolean>
+>
 
 async function main(): Promise<number> {
   const { values } = parseArgs({
@@ -25,6 +27,7 @@ async function main(): Promise<number> {
       streams: { type: 'boolean', default: false },
       tier: { type: 'boolean', default: false },
       sites: { type: 'boolean', default: false },
+      absences: { type: 'boolean', default: false },
       links: { type: 'boolean', default: false },
       stop: { type: 'boolean', default: false }
     }
@@ -46,6 +49,7 @@ async function one(seed: number, options: Flags): Promise<number> {
     streams: options.streams,
     tier: options.tier,
     sites: options.sites,
+    absences: options.absences,
     links: options.links,
     ...(options.log ? { logger: consoleLogger } : {}),
     ...(options.trace ? { onTrace: (line: string) => void process.stdout.write(line) } : {})
@@ -62,7 +66,7 @@ async function one(seed: number, options: Flags): Promise<number> {
 
 async function many(
   { first, count, forMs, jobs }: Readonly<Record<'first' | 'count' | 'forMs' | 'jobs', number>>,
-  { stop, queues, streams, tier, sites, links }: Flags
+  { stop, queues, streams, tier, sites, absences, links }: Flags
 ): Promise<number> {
   const tally = new Tally()
   const startMs = performance.now()
@@ -71,7 +75,7 @@ async function many(
     jobs,
     next: () => {
       const over = given >= count || performance.now() - startMs > forMs || (stop && tally.failures > 0)
-      return over ? undefined : { seed: first + given++, queues, streams, tier, sites, links }
+      return over ? undefined : { seed: first + given++, queues, streams, tier, sites, absences, links }
     },
     onResult: (result) => {
       tally.add(result)
@@ -80,7 +84,7 @@ async function many(
       if (result.failure === undefined) return
       console.log(`seed ${result.seed} on ${commit()} FAILED ${result.failure.message.slice(0, 400)}`)
       console.log(
-        `  to reproduce: npm run simulate -- --seed ${result.seed}${queues ? ' --queues' : ''}${streams ? ' --streams' : ''}${tier ? ' --tier' : ''}${sites ? ' --sites' : ''}${links ? ' --links' : ''}`
+        `  to reproduce: npm run simulate -- --seed ${result.seed}${queues ? ' --queues' : ''}${streams ? ' --streams' : ''}${tier ? ' --tier' : ''}${sites ? ' --sites' : ''}${absences ? ' --absences' : ''}${links ? ' --links' : ''}`
       )
     }
   })

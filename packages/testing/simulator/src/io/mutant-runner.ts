@@ -36,6 +36,7 @@ export class MutantRunner {
       streams: mutant.streams === true,
       tier: mutant.tier === true,
       sites: mutant.sites === true,
+      absences: mutant.absences === true,
       links: mutant.links === true
     }
     let hangs = 0

@@ -18,6 +18,7 @@ import { raftReplicationMutants } from './raft-replication.ts'
 import { replicationFollowerMutants } from './replication-follower.ts'
 import { replicationLeaderMutants } from './replication-leader.ts'
 import { replicationRequestMutants } from './replication-requests.ts'
+import { returningReplicaMutants } from './returning-replicas.ts'
 import { shareGroupMutants } from './share-groups.ts'
 import { siteMutants } from './sites.ts'
 import { streamsGroupMutants } from './streams-groups.ts'
@@ -39,6 +40,7 @@ export const allMutants: readonly Mutant[] = [
   ...logJournalMutants,
   ...logRecoveryMutants,
   ...logCompactionMutants,
+  ...returningReplicaMutants,
   ...replicationLeaderMutants,
   ...replicationFollowerMutants,
   ...replicationRequestMutants,

@@ -156,7 +156,7 @@ export const logRecoveryMutants: readonly Mutant[] = [
   {
     name: 'producers-lost-at-start',
     in: 'loadLog',
-    find: 'state.producers = await loadProducersAndAborted(state, services, snapshots);',
+    find: 'state.producers = await loadProducersAndAborted(state, services, snapshots, content);',
     replace: 'state.producers = new ProducerStateManager();',
     breaks:
       'Producer state is lost on restart, so retries of batches that were acknowledged before the restart are appended again.',

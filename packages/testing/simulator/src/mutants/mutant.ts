@@ -23,6 +23,8 @@ export interface Mutant {
   readonly tier?: true
   /** Set if the bug affects only multi-site clusters. Every seed then runs a multi-site cluster. */
   readonly sites?: true
+  /** Set if the bug needs a long absence or a removed file. Seeds then have both. */
+  readonly absences?: true
   /** Set if the bug affects only links. Every seed then runs two clusters. */
   readonly links?: true
   /** Set if the simulator rarely triggers the bug. Otherwise, the simulator is required to find it. */

@@ -25,16 +25,16 @@ export const replicationFollowerMutants: readonly Mutant[] = [
   {
     name: 'removed-log-stays-electable',
     in: 'open',
-    find: 'logs.open(identity, settings, { isNew, mustBeComplete })',
-    replace: 'logs.open(identity, settings, { isNew })',
+    find: 'logs.open(identity, settings, { isNew, mustBeComplete, hasOtherReplicas })',
+    replace: 'logs.open(identity, settings, { isNew, hasOtherReplicas })',
     breaks: 'A replica whose directory was removed starts with an empty log while it can still be elected.',
     violates: ['P3', 'P6', 'P7']
   },
   {
     name: 'lost-log-recreated-uncounted',
     in: 'open',
-    find: 'logs.open(identity, settings, { isNew, mustBeComplete })',
-    replace: 'logs.open(identity, settings, { isNew: true })',
+    find: 'logs.open(identity, settings, { isNew, mustBeComplete, hasOtherReplicas })',
+    replace: 'logs.open(identity, settings, { isNew: true, hasOtherReplicas })',
     breaks:
       'A log is recreated while its replica is in sync or eligible, although the original log may be in an offline directory.',
     violates: ['P3', 'P6', 'P7'],

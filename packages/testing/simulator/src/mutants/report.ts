@@ -24,7 +24,7 @@ export function mutantsPage(results: readonly MutantResult[], options: { readonl
     '## Found by the simulator',
     '',
     'A seed counts only if it passes without the bug. The Seeds column shows how many seeds were run until one failed.',
-    'For share group bugs, every seed runs with `--queues`. For streams group bugs, every seed runs with `--streams`. For tiered storage bugs, every seed runs with `--tier`. For bugs in the rules for sites, every seed runs with `--sites`. For bugs in links, every seed runs with `--links`.',
+    'For share group bugs, every seed runs with `--queues`. For streams group bugs, every seed runs with `--streams`. For tiered storage bugs, every seed runs with `--tier`. For bugs in the rules for sites, every seed runs with `--sites`. For bugs in returning replicas, every seed runs with `--absences`. For bugs in links, every seed runs with `--links`.',
     '',
     '| Mutant | What is broken | Bug | Seeds | Found by |',
     '| --- | --- | --- | ---: | --- |',

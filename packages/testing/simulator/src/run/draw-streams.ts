@@ -6,7 +6,7 @@ import type { Draw } from './drawn.ts'
  * Mutation testing uses the seeds up to this one. Their runs must not change, because some mutants are caught by only a
  * single seed.
  */
-const MUTANT_SEEDS = 600
+export const MUTANT_SEEDS = 600
 
 /** A streams group takes the place of two other workloads, so that the average run does not take longer. */
 export const hasStreams = ({ groups, transactions }: Draw, seed: number): boolean =>

@@ -7,6 +7,7 @@ import { type ClockError, perfectClock } from '../world/sim-process.ts'
 import { transactionTopics } from '../workloads/transactions/transactions-workload.ts'
 import { type FaultRates, drawFaults, withFault } from '../faults/rates.ts'
 import { drawRestores } from '../faults/restore-backup.ts'
+import { hasAbsences, withAbsences } from './draw-absences.ts'
 import { withObservers } from './draw-observers.ts'
 import { hasQueues, withQueues } from './draw-queues.ts'
 import { withScaling } from './draw-scaling.ts'
@@ -24,6 +25,8 @@ export interface DrawOptions {
   readonly tier?: boolean
   /** If true, the nodes are in three sites regardless of the seed. */
   readonly sites?: boolean
+  /** If true, the run has long absences and removed files regardless of the seed, unless it has sites or a bucket. */
+  readonly absences?: boolean
   /** If true, the seed describes a run of two clusters with a link between them. */
   readonly links?: boolean
 }
@@ -31,7 +34,7 @@ export interface DrawOptions {
 /** Most seeds enable only a few kinds of faults, so that each fault hits an otherwise healthy cluster. */
 export function drawRun(
   seed: number,
-  { queues = false, streams = false, tier = false, sites = false }: DrawOptions = {}
+  { queues = false, streams = false, tier = false, sites = false, absences = false }: DrawOptions = {}
 ): Draw {
   const random = new SeededRandom(seed ^ 0x510e)
   const faulty = drawFaultyRun(seed)
@@ -46,7 +49,10 @@ export function drawRun(
   const draw = withObservers(tier || hasTier(seed) ? withTier(local, seed) : local, seed)
   if (random.chance(0.02)) return withOnlySlowProcesses(draw, random)
   const faults = random.chance(0.1) ? withFault(draw.faults, 'slow', random) : draw.faults
-  return withScaling({ ...draw, faults, restores: drawRestores(seed, tier || hasTier(seed)) }, seed)
+  const hasBucket = tier || hasTier(seed)
+  const restored = { ...draw, faults, restores: drawRestores(seed, hasBucket) }
+  const isAbsent = !hasBucket && (absences || (hasAbsences(seed) && draw.streams === undefined))
+  return withScaling(isAbsent ? withAbsences(restored, seed) : restored, seed)
 }
 
 /** Replaces a run's faults with occasional process slowdowns that last long enough for other nodes to notice. */

@@ -11,6 +11,7 @@ import { createQueuesWorkload } from './queues/queues-workload.ts'
 import { type QueueSettings, queueShape, type QueueEnvironment } from './queues/settings.ts'
 import type { StreamsSettings } from './streams/settings.ts'
 import { StreamsWorkload } from './streams/streams-workload.ts'
+import { TableWorkload } from './table.ts'
 import { createTransactionsWorkload } from './transactions/transactions-workload.ts'
 import type { WorldOf } from './world-of.ts'
 
@@ -30,6 +31,8 @@ export interface WorkloadDraw {
   readonly queues: QueueSettings | undefined
   /** Undefined if the run has no streams group. */
   readonly streams?: StreamsSettings
+  /** A compacted topic with tombstones. Undefined if the run has none. */
+  readonly table?: WorkloadShape
   readonly topicConfigs: Readonly<Record<string, string>>
   /** Undefined if no partition is reassigned. */
   readonly moves: MovesSettings | undefined
@@ -41,8 +44,8 @@ export interface WorkloadDraw {
   readonly log?: Partial<LogWorkloadSettings>
 }
 
-export function wholeShape({ shape, transactions, queues, topicConfigs }: WorkloadDraw): WorkloadShape {
-  const topics = [shape, transactions, queues && queueShape(queues)].flatMap((one) => one?.topics ?? [])
+export function wholeShape({ shape, transactions, queues, table, topicConfigs }: WorkloadDraw): WorkloadShape {
+  const topics = [shape, transactions, queues && queueShape(queues), table].flatMap((one) => one?.topics ?? [])
   return { topics: topics.map((topic) => ({ ...topic, configs: { ...topicConfigs, ...topic.configs } })) }
 }
 
@@ -61,6 +64,7 @@ export function createWorkloads(
   if (queues !== undefined) workloads.push(createQueuesWorkload(worldOf, queues, environment))
   if (draw.streams !== undefined)
     workloads.push(new StreamsWorkload(worldOf, shape, draw.streams, environment.onRevoke))
+  if (draw.table !== undefined) workloads.push(new TableWorkload(worldOf('table')))
   if (moves !== undefined) {
     const topics = [...wholeShape(draw).topics.map(({ name }) => name), ...internalTopics]
     if (queues !== undefined) topics.push('__share_group_state')

@@ -71,9 +71,18 @@ describe('the random run parameters', () => {
     expect(having).toBeLessThan(160)
   })
 
+  test('enable long absences for about one in ten seeds above 600, and removed files in most of those runs', () => {
+    const draws = Array.from({ length: 1_000 }, (_, index) => drawRun(601 + index))
+    const absences = draws.filter(({ faults, table }) => faults.has('absence') && table !== undefined)
+    expect(absences.length).toBeGreaterThan(70)
+    expect(absences.length).toBeLessThan(140)
+    expect(absences.filter(({ faults }) => faults.has('removeFiles')).length).toBeGreaterThan(absences.length / 2)
+  })
+
   test('enable each remaining kind of fault for only some of the seeds', () => {
     const draws = Array.from({ length: 500 }, (_, seed) => drawRun(seed))
-    for (const kind of faultKinds.filter((one) => !siteFaults.includes(one) && one !== 'strikeRevocation')) {
+    const covered = [...siteFaults, 'strikeRevocation', 'absence', 'removeFiles']
+    for (const kind of faultKinds.filter((one) => !covered.includes(one))) {
       const having = draws.filter(({ faults }) => faults.has(kind)).length
       expect([kind, having > 50 && having < 350]).toEqual([kind, true])
     }

@@ -2,6 +2,7 @@ import { Offset } from '@gregor/base'
 import { isCompacted, type PartitionLog } from '@gregor/log'
 import type { PartitionImage } from '@gregor/metadata'
 import {
+  type AbortedTransaction,
   attributesOf,
   baseOffsetOf,
   batchBytesOf,
@@ -13,17 +14,20 @@ import {
 } from '@gregor/protocol'
 import { type Checker, type ObservedCluster, Violation } from '../../types.ts'
 import { nameOf } from '../partitions/history.ts'
+import { abortedBatchesOf, type ReadRecords, tableOf } from './committed-view.ts'
 import { eventually } from './eventually.ts'
 
 const READ_BYTES = 1 << 20
 
-interface ReadLog {
+interface ReadLog extends ReadRecords {
   readonly id: number
   readonly log: PartitionLog
-  readonly records: Buffer
 }
 
-/** P10: after all faults have ended, a partition's replicas have identical bytes in their common offset range. */
+/**
+ * P10: after all faults have ended, a partition's replicas have identical bytes in their common offset range. P19: they
+ * also agree on which batches are aborted and, if they are compacted, on the value of each key.
+ */
 export class EqualLogs implements Checker {
   readonly #cluster: ObservedCluster
 
@@ -47,23 +51,36 @@ export class EqualLogs implements Checker {
     const start = Math.max(...logs.map(({ log }) => log.localStartOffset))
     let first: ReadLog | undefined
     for (const { id, log } of logs) {
-      const copy = { id, log, records: await readAll(log, start) }
+      const copy = { id, log, ...(await readAll(log, start)) }
       if (first === undefined) first = copy
       else if (isCompacted(log.config)) compareShared(name, first, copy)
       else compareBytes(name, first, copy)
+      if (copy !== first) compareViews(name, first, copy)
     }
   }
 }
 
-async function readAll(log: PartitionLog, start: number): Promise<Buffer> {
+async function readAll(log: PartitionLog, start: number): Promise<ReadRecords> {
   const parts: Buffer[] = []
-  for (let from = Offset(start); from < log.logEndOffset;) {
-    const read = await log.read(from, { maxBytes: READ_BYTES, upTo: log.logEndOffset, minOneBatch: true })
+  const aborted = new Map<number, AbortedTransaction>()
+  const options = { maxBytes: READ_BYTES, upTo: log.logEndOffset, minOneBatch: true, withAborted: true }
+  for (let from = Offset(start); from < options.upTo;) {
+    const read = await log.read(from, options)
+    for (const transaction of read.aborted ?? []) aborted.set(transaction.lastOffset, transaction)
     parts.push(Buffer.from(read.records))
     if (read.nextOffset <= from) break
     from = read.nextOffset
   }
-  return Buffer.concat(parts)
+  return { records: Buffer.concat(parts), aborted: [...aborted.values()] }
+}
+
+function compareViews(name: string, left: ReadLog, right: ReadLog): void {
+  const viewOf = isCompacted(left.log.config) ? tableOf : abortedBatchesOf
+  const [ours, theirs] = [new Set(viewOf(left)), new Set(viewOf(right))]
+  const only = [...ours, ...theirs].find((fact) => ours.has(fact) !== theirs.has(fact))
+  if (only === undefined) return
+  const [has, lacks] = ours.has(only) ? [left, right] : [right, left]
+  throw new Violation('P19', `${name}: node ${has.id} has ${only}, but node ${lacks.id} does not`)
 }
 
 function compareBytes(name: string, left: ReadLog, right: ReadLog): void {
