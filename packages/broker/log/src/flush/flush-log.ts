@@ -65,12 +65,13 @@ export async function flushBeforeClose(state: LogState, services: LogServices, o
   // Recovery trusts the saved epochs up to the latest snapshot.
   await saveEpochs(state, services)
   listSegment(active)
-  await saveManifest(state, services)
+  const writes = [saveManifest(state, services)]
   // A log that has never been written to has no segment file, so the next startup would remove its snapshot.
   if (state.snapshotOffset !== state.logEndOffset && active.nameDurable) {
     const snapshot = encodeProducerSnapshot([...state.producers.entries()])
-    await writeSnapshot(state, services, { endOffset: state.logEndOffset, snapshot })
+    writes.push(writeSnapshot(state, services, { endOffset: state.logEndOffset, snapshot }))
   }
+  await allEnded(writes)
 }
 
 /** Writes the journaled data to the log's own file. Flushes through the journal may run at the same time. */

@@ -87,7 +87,9 @@ export async function loadLog(services: LogServices, given: LoadOptions): Promis
   if (checkedSegments > 1) await saveRecovered(state, services, newest)
   const recoveryPoint = Offset(Math.max(options.recoveryPoint ?? 0, content.expectedEnd))
   checkComplete(services, state, { ...options, recoveryPoint })
-  state.missingBefore = content.missingBefore
+  // Other replicas return the missing end of a log. Without them, the loss is reported while the last segment exists.
+  const hasLostEnd = state.logEndOffset < recoveryPoint && !options.hasOtherReplicas && !isTiered(options.config)
+  state.missingBefore = hasLostEnd ? state.logEndOffset + 1 : content.missingBefore
   await adoptManifest(state, services, { ...content, compacted: options.compacted })
   noteDuration(services, state, { startedMs, ...options })
   return state

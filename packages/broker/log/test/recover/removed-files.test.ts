@@ -161,6 +161,7 @@ test('a log without its newest segment is incomplete, even if the checkpoints ar
   for (const name of await disk.list('/data')) if (name.endsWith('-checkpoint')) await disk.remove(`/data/${name}`)
   for (let attempt = 0; attempt < 2; attempt++)
     await expect(open(disk, plain, { mustBeComplete: true })).rejects.toThrow(IncompleteLogError)
+  expect((await open(disk)).log.hasMissingRecords).toBe(true)
 })
 
 test('every other file can be removed, emptied or cut short, with or without the manifest', async () => {

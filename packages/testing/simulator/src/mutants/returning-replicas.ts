@@ -28,7 +28,7 @@ export const returningReplicaMutants: readonly Mutant[] = [
     find: 'if (hole === undefined)',
     replace: 'if (true)',
     breaks: 'A log opens although one of its older segments was removed.',
-    violates: ['P10', 'P3', 'L1'],
+    violates: ['P10', 'P15', 'P19'],
     absences: true
   },
   {
