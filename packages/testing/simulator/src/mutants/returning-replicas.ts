@@ -37,7 +37,10 @@ export const returningReplicaMutants: readonly Mutant[] = [
     find: 'segment.transactionIndex.count < (listed?.transactionEntries ?? 0)',
     replace: 'false',
     breaks: 'A transaction index that was removed is not rebuilt.',
-    violates: ['P19', 'T1'],
-    absences: true
+    violates: ['P19'],
+    outside: {
+      suite: 'packages/broker/log/test/recover/removed-files.test.ts',
+      why: 'Few runs abort a transaction before a node loses files, and a later repair of the same log hides the bug.'
+    }
   }
 ]
