@@ -172,12 +172,13 @@ test('every other file can be removed, emptied or cut short, with or without the
     (disk, path) => disk.replaceFile(path, ''),
     (disk, path) => shorten(disk, path, entryBytes(path))
   ] satisfies ((disk: MemoryFileSystem, path: string) => Promise<void>)[]
-  const paths = (await pathsOf(await stopped(), '')).filter((path) => !/\.log$|partition\.metadata$/.test(path))
+  const intact = await stopped()
+  const paths = (await pathsOf(intact, '')).filter((path) => !/\.log$|partition\.metadata$/.test(path))
   expect(paths.filter((path) => path.endsWith('.txnindex')).length).toBeGreaterThan(3)
   for (const path of paths) {
     for (const harm of harms) {
       for (const harmed of path.endsWith('.txnindex') ? [[path], [path, MANIFEST]] : [[path]]) {
-        const disk = await stopped()
+        const disk = intact.crash()
         for (const one of harmed) await harm(disk, one)
         expect([harmed, await viewOf((await open(disk)).log)]).toEqual([harmed, view])
       }
