@@ -11,11 +11,11 @@ import { connect, createServer } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { setTimeout as pause } from 'node:timers/promises'
 import {
-  decodeRequestBody,
   decodeRequestHeader,
   encodeResponse,
   ErrorCode,
-  FrameSplitter
+  FrameSplitter,
+  Reader
 } from '../../packages/shared/protocol/dist/index.js'
 import { ApiVersionsApi } from '../../packages/shared/protocol/dist/messages/api-versions.js'
 import { CreateTopicsApi } from '../../packages/shared/protocol/dist/messages/create-topics.js'
@@ -92,7 +92,7 @@ function answer(frame) {
     const message = { errorCode: ErrorCode.UNSUPPORTED_VERSION, apiKeys: apiKeys() }
     return encodeResponse(ApiVersionsApi, { correlationId, version: 0, message })
   }
-  const message = handle(decodeRequestBody(api, frame, header))
+  const message = handle(api.decodeRequest(new Reader(frame, { start: header.bodyOffset }), version))
   return message === undefined ? [] : encodeResponse(api, { correlationId, version, message })
 }
 

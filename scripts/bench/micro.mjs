@@ -4,12 +4,12 @@ import {
   buildRecordBatch,
   CompressionCodec,
   crc32c,
-  decodeRequestBody,
   decodeRequestHeader,
   encodeRequest,
   encodeResponse,
   prepareBatch,
-  prepareZstd
+  prepareZstd,
+  Reader
 } from '../../packages/shared/protocol/dist/index.js'
 import { FetchApi } from '../../packages/shared/protocol/dist/messages/fetch.js'
 import { ProduceApi } from '../../packages/shared/protocol/dist/messages/produce.js'
@@ -65,7 +65,7 @@ function addProtocol(bench, records) {
   const chunks = encodeRequest(ProduceApi, { correlationId: 1, clientId: 'bench', version: 13, message })
   const frame = Buffer.concat(chunks).subarray(4)
   bench.add('decode a Produce request of two batches', () =>
-    decodeRequestBody(ProduceApi, frame, decodeRequestHeader(frame))
+    ProduceApi.decodeRequest(new Reader(frame, { start: decodeRequestHeader(frame).bodyOffset }), 13)
   )
   const partitions = [0, 1].map((partitionIndex) => ({
     partitionIndex,

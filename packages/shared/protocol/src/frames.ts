@@ -3,7 +3,7 @@ import { apiKeyInfo, requestHeaderVersion, responseHeaderVersion } from './api-k
 import { encodeRequestHeader } from './messages/request-header.ts'
 import { decodeResponseHeader, encodeResponseHeader } from './messages/response-header.ts'
 import { malformed } from './wire/protocol-error.ts'
-import { Reader, type ReaderOptions } from './wire/reader.ts'
+import { Reader } from './wire/reader.ts'
 import { Writer } from './wire/writer.ts'
 
 /** The length of the size field that precedes each frame. The size does not include the field itself. */
@@ -32,16 +32,6 @@ export function decodeRequestHeader(frame: Buffer): DecodedRequestHeader {
   const info = apiKeyInfo(apiKey)
   if (info && requestHeaderVersion(info, apiVersion) === 2) reader.skipTaggedFields()
   return { apiKey, apiVersion, correlationId, clientId, bodyOffset: reader.position }
-}
-
-/** Decodes a request body, ignoring trailing bytes. Fields of type records or bytes are views into the frame. */
-export function decodeRequestBody<Request>(
-  api: Pick<Api<Request, never, unknown, never>, 'decodeRequest'>,
-  frame: Buffer,
-  header: Pick<DecodedRequestHeader, 'apiVersion' | 'bodyOffset'>,
-  options: Pick<ReaderOptions, 'elementsMax'> = {}
-): Request {
-  return api.decodeRequest(new Reader(frame, { ...options, start: header.bodyOffset }), header.apiVersion)
 }
 
 type ResponseEncoder<Input> = Pick<Api<unknown, never, unknown, Input>, 'key' | 'flexibleFrom' | 'encodeResponse'>

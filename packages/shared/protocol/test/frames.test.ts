@@ -1,9 +1,10 @@
 import { describe, expect, test } from '@jest/globals'
 import { apiKeyInfo } from '../src/api-keys.ts'
-import { decodeRequestBody, decodeRequestHeader, decodeResponse, encodeRequest, encodeResponse } from '../src/frames.ts'
+import { decodeRequestHeader, decodeResponse, encodeRequest, encodeResponse } from '../src/frames.ts'
 import { ApiVersionsApi } from '../src/messages/api-versions.ts'
 import { FetchApi } from '../src/messages/fetch.ts'
 import { MetadataApi } from '../src/messages/metadata.ts'
+import { Reader } from '../src/wire/reader.ts'
 
 const body = (chunks: readonly Buffer[]): Buffer => {
   const frame = Buffer.concat(chunks)
@@ -21,7 +22,7 @@ describe('frames', () => {
     )
     const header = decodeRequestHeader(frame)
     expect(header).toEqual({ apiKey: 3, apiVersion: version, correlationId: 7, clientId: 'me', bodyOffset: bytes })
-    expect(decodeRequestBody(MetadataApi, frame, header).topics).toBeNull()
+    expect(MetadataApi.decodeRequest(new Reader(frame, { start: header.bodyOffset }), version).topics).toBeNull()
   })
 
   test('a request can omit the client id', () => {

@@ -1,13 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, test } from '@jest/globals'
 import { apiKeyInfo } from '../../src/api-keys.ts'
-import {
-  decodeRequestBody,
-  decodeRequestHeader,
-  decodeResponse,
-  encodeRequest,
-  encodeResponse
-} from '../../src/frames.ts'
+import { decodeRequestHeader, decodeResponse, encodeRequest, encodeResponse } from '../../src/frames.ts'
+import { Reader } from '../../src/wire/reader.ts'
 import { loadApis } from '../support/codecs.ts'
 
 /** Frames captured between a Kafka 4.3 broker and four clients: kcat, librdkafka, kafkajs and the Java client. */
@@ -33,7 +28,7 @@ describe('captured frames', () => {
     const request = Buffer.from(frame.request, 'base64')
     const header = decodeRequestHeader(request)
     expect(header).toMatchObject({ apiKey: key, apiVersion: version })
-    const message = decodeRequestBody(api, request, header)
+    const message = api.decodeRequest(new Reader(request, { start: header.bodyOffset }), version)
     const { correlationId, clientId } = header
     expect(whole(encodeRequest(api, { correlationId, clientId, version, message }))).toBe(frame.request)
 

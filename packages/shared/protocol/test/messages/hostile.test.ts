@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import * as fc from 'fast-check'
 import { API_KEYS } from '../../src/api-keys.ts'
-import { decodeRequestBody, decodeRequestHeader } from '../../src/frames.ts'
+import { decodeRequestHeader } from '../../src/frames.ts'
 import { CreateTopicsApi } from '../../src/messages/create-topics.ts'
 import { FetchApi } from '../../src/messages/fetch.ts'
 import { MetadataApi } from '../../src/messages/metadata.ts'
@@ -168,7 +168,6 @@ describe('lengths and counts that exceed the available bytes', () => {
   })
 
   test('a body is rejected with UNSUPPORTED_VERSION if its version is not in the schema', () => {
-    const header = { apiVersion: 99, bodyOffset: 0 }
-    expect(() => decodeRequestBody(MetadataApi, Buffer.alloc(20), header)).toThrow(/versions 0 to 13, not 99/)
+    expect(() => MetadataApi.decodeRequest(new Reader(Buffer.alloc(20)), 99)).toThrow(/versions 0 to 13, not 99/)
   })
 })
