@@ -10,9 +10,10 @@ import {
   isControl,
   isTransactional,
   keepRecords,
+  Reader,
   type SkimmedRecord,
-  type SkimmedRecords,
-  skimRecords
+  skimRecord,
+  visitRecords
 } from '@gregor/protocol'
 import { readEndMarker } from '../producers/track-producer.ts'
 import type { OffsetMap } from './offset-map.ts'
@@ -51,15 +52,21 @@ export interface CleaningRules {
   leftAlone: boolean
 }
 
-/** Returns undefined for control batches and undecodable batches, because compaction skips them. */
-export function compactableRecords(batch: Buffer, header: BatchHeader): SkimmedRecords | undefined {
+/**
+ * Returns the uncompressed records, or undefined for control batches and undecodable batches, because compaction skips
+ * them. Do not list the records: a small batch can decompress to millions of them.
+ */
+export function compactableRecords(batch: Buffer, header: BatchHeader): Buffer | undefined {
   if (isControl(header.attributes)) return undefined
   try {
-    return skimRecords(batch, header, UNPACKED_BYTES_MAX)
+    return validRecords(batch, header)
   } catch {
     return undefined
   }
 }
+
+const validRecords = (batch: Buffer, header: BatchHeader): Buffer =>
+  visitRecords(batch, header, UNPACKED_BYTES_MAX, () => {})
 
 /**
  * Returns the batch unchanged, a smaller batch with the same offsets, or undefined if the batch is dropped. Must be
@@ -71,17 +78,29 @@ export function cleanBatch(batch: Buffer, header: BatchHeader, rules: CleaningRu
   if (isTransactional(header.attributes)) transactions.sawRecords(header)
   if (header.baseOffset >= newest.upTo) return batch
   if (transactions.isAborted(header)) return withoutRecords(batch, header, rules)
-  const skimmed = compactableRecords(batch, header)
-  if (skimmed === undefined) {
+  const bytes = compactableRecords(batch, header)
+  if (bytes === undefined) {
     rules.leftAlone = true
     return batch
   }
-  const { bytes, records } = skimmed
-  const kept = records.filter((record) => isKept(bytes, record, header, rules))
-  if (kept.length === 0) return withoutRecords(batch, header, rules)
-  const deleteHorizon = horizonOf(kept, header, rules)
-  if (kept.length === records.length && deleteHorizon === horizonIn(header)) return batch
-  return keepRecords(batch, header, { bytes, records: kept, deleteHorizon })
+  const { kept, count, hasTombstone } = chooseRecords(bytes, header, rules)
+  if (count === 0) return withoutRecords(batch, header, rules)
+  const deleteHorizon = horizonOf(hasTombstone, header, rules)
+  if (count === header.count && deleteHorizon === horizonIn(header)) return batch
+  return keepRecords(batch, header, { bytes, isKept: (index) => kept[index] === 1, deleteHorizon })
+}
+
+function chooseRecords(bytes: Buffer, header: BatchHeader, rules: CleaningRules) {
+  const chosen = { kept: new Uint8Array(header.count), count: 0, hasTombstone: false }
+  const reader = new Reader(bytes)
+  for (let index = 0; index < header.count; index++) {
+    const record = skimRecord(reader)
+    if (!isKept(bytes, record, header, rules)) continue
+    chosen.kept[index] = 1
+    chosen.count++
+    chosen.hasTombstone ||= record.valueBytes < 0
+  }
+  return chosen
 }
 
 /**
@@ -95,8 +114,8 @@ function cleanMarker(batch: Buffer, header: BatchHeader, rules: CleaningRules): 
   if (hadRecords || header.baseOffset >= rules.newest.upTo) return batch
   const horizon = horizonIn(header)
   if (horizon === undefined) {
-    const records = skimRecords(batch, header, UNPACKED_BYTES_MAX)
-    return keepRecords(batch, header, { ...records, deleteHorizon: newHorizon(rules) })
+    const bytes = validRecords(batch, header)
+    return keepRecords(batch, header, { bytes, isKept: () => true, deleteHorizon: newHorizon(rules) })
   }
   return mustStay(header, rules) || !purge(header.baseOffset, header, rules) ? batch : undefined
 }
@@ -122,10 +141,10 @@ function purge(offset: number, header: BatchHeader, rules: CleaningRules): boole
  * Returns the delete horizon for tombstones. The horizon is set by the compaction pass that removes the older values
  * (KIP-534).
  */
-function horizonOf(kept: readonly SkimmedRecord[], header: BatchHeader, rules: CleaningRules): number | undefined {
+function horizonOf(hasTombstone: boolean, header: BatchHeader, rules: CleaningRules): number | undefined {
   const known = horizonIn(header)
   if (known !== undefined || rules.leftAlone || header.lastOffset >= rules.newest.upTo) return known
-  return kept.some(({ valueBytes }) => valueBytes < 0) ? newHorizon(rules) : undefined
+  return hasTombstone ? newHorizon(rules) : undefined
 }
 
 const horizonIn = (header: BatchHeader): number | undefined =>

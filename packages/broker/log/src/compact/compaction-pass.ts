@@ -1,5 +1,14 @@
 import { err, Offset, ok, type Result } from '@gregor/base'
-import { batchBytesOf, type BatchHeader, batchesOf, hasValidCrc, isControl, readBatchHeader } from '@gregor/protocol'
+import {
+  batchBytesOf,
+  type BatchHeader,
+  batchesOf,
+  hasValidCrc,
+  isControl,
+  readBatchHeader,
+  Reader,
+  skimRecord
+} from '@gregor/protocol'
 import { packAborted, unpackAborted } from '../index/transaction-index.ts'
 import type { AbortedTransaction } from '../types.ts'
 import { cleanBatch, type CleaningRules, compactableRecords } from './clean-batch.ts'
@@ -88,11 +97,13 @@ export class CompactionPass {
 
   /** Returns the offset of the first record whose key does not fit into the map. */
   #note(batches: Buffer, header: BatchHeader): Offset | undefined {
-    const skimmed = compactableRecords(batches, header)
-    for (const { offsetDelta, keyStart, keyBytes } of skimmed?.records ?? []) {
+    const bytes = compactableRecords(batches, header)
+    if (bytes === undefined) return undefined
+    for (const reader = new Reader(bytes); reader.remaining > 0;) {
+      const { offsetDelta, keyStart, keyBytes } = skimRecord(reader)
       const offset = Offset(header.baseOffset + offsetDelta)
       if (keyBytes < 0 || offset < this.#from) continue
-      if (!this.#offsets.set(skimmed!.bytes, keyStart, keyStart + keyBytes, offset)) return offset
+      if (!this.#offsets.set(bytes, keyStart, keyStart + keyBytes, offset)) return offset
     }
     return undefined
   }

@@ -197,7 +197,7 @@ export function firstRecord(
   if (isAppendTime && test(header.maxTimestamp, header.baseOffset))
     return answer(header.baseOffset, header.maxTimestamp)
   try {
-    for (const record of recordsOf(whole, { decompressedBytesMax: UNPACKED_BYTES_MAX })) {
+    for (const record of recordsOf(whole, { decompressedBytesMax: UNPACKED_BYTES_MAX, skipsHeaders: true })) {
       if (test(record.timestamp, record.offset)) return answer(record.offset, record.timestamp)
     }
     return undefined

@@ -156,7 +156,8 @@ export class BrokerPartitionLog implements PartitionLog {
       try {
         for (const { key, value, offset, timestamp } of recordsOf(bytes, {
           at: batch.position,
-          decompressedBytesMax: DECOMPRESSED_BYTES_MAX
+          decompressedBytesMax: DECOMPRESSED_BYTES_MAX,
+          skipsHeaders: true
         })) {
           if (offset >= from) yield { key: key?.toString() ?? '', value: value?.toString() ?? null, offset, timestamp }
         }

@@ -1,9 +1,9 @@
 import type { BatchHeader } from './batch.ts'
-import { recordsOf } from './read.ts'
+import { openBatch } from './read.ts'
 import type { KafkaRecord } from './record.ts'
 
-/** The decompressed size is limited because this code may run inside a broker. */
-const DECOMPRESSED_BYTES_MAX = 2 << 20
+/** This code may run inside a broker. */
+const limits = { bytesMax: 2 << 20, headersMax: 10_000 }
 
 /** Returns a batch's first record at or after `offset`, or undefined if there is none. */
 export function firstRecordFrom(
@@ -12,8 +12,7 @@ export function firstRecordFrom(
   offset: number
 ): KafkaRecord | 'unreadable' | undefined {
   try {
-    for (const record of recordsOf(bytes, { at: batch.position, decompressedBytesMax: DECOMPRESSED_BYTES_MAX }))
-      if (record.offset >= offset) return record
+    for (const record of openBatch(bytes, batch, limits).records) if (record.offset >= offset) return record
     return undefined
   } catch {
     return 'unreadable'

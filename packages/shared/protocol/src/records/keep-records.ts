@@ -7,7 +7,7 @@ import { type BatchHeader, compressionOf, computeCrc, hasLogAppendTime } from '.
 import { ATTRIBUTE, BATCH, BATCH_HEADER_BYTES, BATCH_OVERHEAD_BYTES } from './layout.ts'
 import { openRecords } from './read.ts'
 import { type SkimmedRecord, skimRecord } from './skim-record.ts'
-import { putVarint, putVarlong, readVarint, readVarlong, varintBytes, varlongBytes } from './varint.ts'
+import { putVarint, putVarlong, readVarint, readVarlong, varlongBytes } from './varint.ts'
 
 /** The uncompressed records of a batch, and the position of each record. */
 export interface SkimmedRecords {
@@ -15,7 +15,7 @@ export interface SkimmedRecords {
   readonly records: readonly SkimmedRecord[]
 }
 
-/** Like `recordsOf`, but does not decode the records. Intended for processing millions of records. */
+/** Like `recordsOf`, but does not decode the records. The list takes about 100 bytes per record. */
 export function skimRecords(batch: Buffer, header: BatchHeader, decompressedBytesMax: number): SkimmedRecords {
   const records: SkimmedRecord[] = []
   const bytes = visitRecords(batch, header, decompressedBytesMax, (record) => records.push(record))
@@ -35,18 +35,25 @@ export function visitRecords(
   return reader.buffer
 }
 
+/** The records of a batch that compaction keeps. */
+interface KeptRecords {
+  /** All records of the batch, uncompressed and valid. */
+  readonly bytes: Buffer
+  readonly isKept: (index: number) => boolean
+  /** The time after which compaction may remove the batch or its tombstones. It replaces the base timestamp (KIP-534). */
+  readonly deleteHorizon: number | undefined
+}
+
+/** A timestamp delta can grow by 9 bytes, and the length of its record by one. */
+const GROWTH_BYTES_MAX = 10
+
 /**
  * Returns a batch that contains only the selected records, unchanged. The header's offsets, leader epoch and producer
- * fields are preserved. `deleteHorizon` is the time after which compaction may remove the batch or its tombstones. It
- * is stored in place of the base timestamp (KIP-534).
+ * fields are preserved. Holds no object per record, because a small batch can decompress to millions of records.
  */
-export function keepRecords(
-  batch: Buffer,
-  header: BatchHeader,
-  kept: SkimmedRecords & { readonly deleteHorizon: number | undefined }
-): Buffer {
+export function keepRecords(batch: Buffer, header: BatchHeader, kept: KeptRecords): Buffer {
   const baseTimestamp = kept.deleteHorizon ?? header.baseTimestamp
-  const packed = pack(kept, header.baseTimestamp - baseTimestamp)
+  const { packed, count, latestDelta } = pack(header, kept, header.baseTimestamp - baseTimestamp)
   const codec = compressionOf(header.attributes)
   const left = Buffer.concat([
     batch.subarray(header.position, header.position + BATCH_HEADER_BYTES),
@@ -56,43 +63,41 @@ export function keepRecords(
   if (kept.deleteHorizon !== undefined)
     left.writeInt16BE(header.attributes | ATTRIBUTE.DELETE_HORIZON, BATCH.ATTRIBUTES)
   writeInt64(left, BATCH.BASE_TIMESTAMP, baseTimestamp)
-  writeInt64(left, BATCH.MAX_TIMESTAMP, maxTimestampOf(header, kept.records))
-  left.writeInt32BE(kept.records.length, BATCH.COUNT)
+  const maxTimestamp = hasLogAppendTime(header.attributes) ? header.maxTimestamp : header.baseTimestamp + latestDelta
+  writeInt64(left, BATCH.MAX_TIMESTAMP, maxTimestamp)
+  left.writeInt32BE(count, BATCH.COUNT)
   left.writeUInt32BE(computeCrc(left), BATCH.CRC)
   return left
 }
 
-function maxTimestampOf(header: BatchHeader, records: readonly SkimmedRecord[]): number {
-  if (hasLogAppendTime(header.attributes)) return header.maxTimestamp
-  let latest = -Infinity
-  for (const { timestampDelta } of records) latest = Math.max(latest, timestampDelta)
-  return header.baseTimestamp + latest
-}
-
-/** Concatenates the records, adding `shift` to each timestamp delta. */
-function pack({ bytes, records }: SkimmedRecords, shift: number): Buffer {
-  if (shift !== 0) return Buffer.concat(records.map((record) => shiftTimestamp(bytes, record, shift)))
-  const runs: Buffer[] = []
-  for (let first = 0; first < records.length;) {
-    let next = first + 1
-    while (next < records.length && records[next]!.start === records[next - 1]!.end) next++
-    runs.push(bytes.subarray(records[first]!.start, records[next - 1]!.end))
-    first = next
+/** Concatenates the kept records, adding `shift` to each timestamp delta. */
+function pack(header: BatchHeader, { bytes, isKept }: KeptRecords, shift: number) {
+  const packed = Buffer.allocUnsafe(bytes.length + (shift === 0 ? 0 : header.count * GROWTH_BYTES_MAX))
+  const reader = new Reader(bytes)
+  let [at, count, latestDelta] = [0, 0, -Infinity]
+  for (let index = 0; index < header.count; index++) {
+    const record = skimRecord(reader)
+    if (!isKept(index)) continue
+    count++
+    latestDelta = Math.max(latestDelta, record.timestampDelta)
+    if (shift === 0) at += bytes.copy(packed, at, record.start, record.end)
+    else at = putShifted(packed, at, { bytes, record, shift })
   }
-  return Buffer.concat(runs)
+  return { packed: packed.subarray(0, at), count, latestDelta }
 }
 
-function shiftTimestamp(bytes: Buffer, { start, end }: SkimmedRecord, shift: number): Buffer {
-  const reader = new Reader(bytes, { start })
+/** Returns the position after the record. */
+function putShifted(
+  target: Buffer,
+  position: number,
+  { bytes, record, shift }: { readonly bytes: Buffer; readonly record: SkimmedRecord; readonly shift: number }
+): number {
+  const reader = new Reader(bytes, { start: record.start })
   readVarint(reader)
   const attributes = reader.int8()
   const delta = readVarlong(reader) + shift
-  const rest = bytes.subarray(reader.position, end)
-  const length = 1 + varlongBytes(delta) + rest.length
-  const shifted = Buffer.allocUnsafe(varintBytes(length) + length)
-  let at = putVarint(shifted, 0, length)
-  shifted[at++] = attributes
-  at = putVarlong(shifted, at, delta)
-  rest.copy(shifted, at)
-  return shifted
+  let at = putVarint(target, position, 1 + varlongBytes(delta) + record.end - reader.position)
+  target[at++] = attributes
+  at = putVarlong(target, at, delta)
+  return at + bytes.copy(target, at, reader.position, record.end)
 }

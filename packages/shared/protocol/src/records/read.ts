@@ -20,14 +20,19 @@ import { readVarint, readVarlong } from './varint.ts'
  * Yields the records of the batch at `at`, decompressing them if necessary. Use this only for tools, compaction,
  * conversions and the replay of internal topics. The produce and fetch paths never build such objects. Throws a
  * ProtocolError with CORRUPT_MESSAGE if the batch is invalid, or with MESSAGE_TOO_LARGE if it decompresses to more than
- * `decompressedBytesMax`.
+ * `decompressedBytesMax`. A broker must set `skipsHeaders` for what clients have written, because a small batch can
+ * hold millions of headers, and each takes about a hundred bytes as an object.
  */
 export function* recordsOf(
   buffer: Buffer,
-  options: { readonly at?: number; readonly decompressedBytesMax: number }
+  options: { readonly at?: number; readonly decompressedBytesMax: number; readonly skipsHeaders?: boolean }
 ): Generator<KafkaRecord> {
   const header = readBatchHeader(buffer, options.at)
-  yield* readRecords(openRecords(buffer, header, options.decompressedBytesMax), header)
+  yield* readRecords(
+    openRecords(buffer, header, options.decompressedBytesMax),
+    header,
+    options.skipsHeaders ? 'skip' : Infinity
+  )
 }
 
 /** Like `recordsOf`, for callers that track their memory. `bytes` is the uncompressed size of the records. */
@@ -51,7 +56,9 @@ export function recordAt(
   return readRecord(new Reader(copies ? Buffer.from(bytes) : bytes), header, Infinity)
 }
 
-function* readRecords(reader: Reader, header: BatchHeader, headersMax = Infinity): Generator<KafkaRecord> {
+type HeadersMax = number | 'skip'
+
+function* readRecords(reader: Reader, header: BatchHeader, headersMax: HeadersMax): Generator<KafkaRecord> {
   for (let left = header.count; left > 0; left--) yield readRecord(reader, header, headersMax)
   if (reader.remaining > 0) throw corrupt(header, `${reader.remaining} bytes follow the last record`)
 }
@@ -69,7 +76,7 @@ export function openRecords(buffer: Buffer, header: BatchHeader, bytesMax: numbe
   return reader
 }
 
-function readRecord(reader: Reader, header: BatchHeader, headersMax: number): KafkaRecord {
+function readRecord(reader: Reader, header: BatchHeader, headersMax: HeadersMax): KafkaRecord {
   try {
     return parseRecord(reader, header, headersMax)
   } catch (cause) {
@@ -77,7 +84,7 @@ function readRecord(reader: Reader, header: BatchHeader, headersMax: number): Ka
   }
 }
 
-function parseRecord(reader: Reader, header: BatchHeader, headersMax: number): KafkaRecord {
+function parseRecord(reader: Reader, header: BatchHeader, headersMax: HeadersMax): KafkaRecord {
   const length = readVarint(reader)
   const end = reader.position + length
   reader.int8() // record attributes, currently unused
@@ -86,12 +93,18 @@ function parseRecord(reader: Reader, header: BatchHeader, headersMax: number): K
   const timestamp = hasLogAppendTime(header.attributes) ? header.maxTimestamp : header.baseTimestamp + timestampDelta
   const key = readBytes(reader)
   const value = readBytes(reader)
-  const headers = readHeaders(reader, headersMax)
+  const headers = headersMax === 'skip' ? skipHeaders(reader, end) : readHeaders(reader, headersMax)
   if (reader.position !== end) throw corrupt(header, `record at offset ${offset} does not match its declared length`)
   return { offset, timestamp, key, value, headers }
 }
 
 const NO_HEADERS: readonly RecordHeader[] = []
+
+function skipHeaders(reader: Reader, end: number): readonly RecordHeader[] {
+  if (end <= reader.position || end > reader.end) throw new RangeError('the headers do not fit')
+  reader.position = end
+  return NO_HEADERS
+}
 
 function readHeaders(reader: Reader, countMax: number): readonly RecordHeader[] {
   const count = readVarint(reader)

@@ -25,9 +25,8 @@ const records = Array.from({ length: 6 }, (_, index) => ({
 function keep(offsets: readonly number[], batch: Partial<NewBatch> = {}, deleteHorizon?: number) {
   const whole = buildRecordBatch({ records, baseOffset: 100, leaderEpoch: 3, ...batch })
   const header = readBatchHeader(whole)
-  const { bytes, records: all } = skimRecords(whole, header, bytesMax)
-  const kept = all.filter(({ offsetDelta }) => offsets.includes(offsetDelta))
-  const left = keepRecords(whole, header, { bytes, records: kept, deleteHorizon })
+  const { bytes } = skimRecords(whole, header, bytesMax)
+  const left = keepRecords(whole, header, { bytes, isKept: (index) => offsets.includes(index), deleteHorizon })
   const before = [...recordsOf(whole, { decompressedBytesMax: bytesMax })]
   return { header, left, expected: before.filter(({ offset }) => offsets.includes(offset - 100)) }
 }
