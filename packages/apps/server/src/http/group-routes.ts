@@ -22,8 +22,12 @@ export const routes = ({ running }: Wiring): readonly Route[] => [
       const group = groupsIn(request, 1)[0]!
       if (isFromBroker(request)) return json(await historyOf(running().groups, group))
       const history = await askCoordinator<History>(request, group)
-      const events = history.events.map((event) => ({
+      const events = history.events.map(({ topics = [], ...event }) => ({
         ...event,
+        // Kafka likewise describes a streams group only to those who may describe all of its topics.
+        detail: topics.every((topic) => request.caller.may(permissions.topic.describe, topic))
+          ? event.detail
+          : `${event.detail.split(':')[0]} (the cause is hidden without Describe on all topics of the group)`,
         partitions: event.partitions && visibleTo(request.caller, event.partitions)
       }))
       return json({ ...history, events })

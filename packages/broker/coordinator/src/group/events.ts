@@ -56,7 +56,12 @@ export type GroupEvent = { readonly group: string } & (
     }
   /** The share coordinators failed to initialize or delete the state of some share partitions. */
   | { readonly type: 'share-states-failed'; readonly reason: string }
-  | { readonly type: 'streams-not-ready' | 'topology-changed'; readonly reason: string }
+  | {
+      readonly type: 'streams-not-ready' | 'topology-changed'
+      readonly reason: string
+      /** The topics that the reason may name. */
+      readonly topics: readonly string[]
+    }
   /** A streams group has too few processes for the configured number of standby tasks. */
   | { readonly type: 'standbys-missing'; readonly count: number }
   | { readonly type: 'offsets-set'; readonly count: number }

@@ -68,9 +68,9 @@ function describe(event: Exclude<GroupEvent, { readonly type: 'group-deleted' }>
     case 'share-states-failed':
       return { what: 'refused', detail: `the share partition state could not be changed: ${event.reason}` }
     case 'streams-not-ready':
-      return { what: 'rebalance', detail: `no tasks can be assigned: ${event.reason}` }
+      return { what: 'rebalance', detail: `no tasks can be assigned: ${event.reason}`, topics: event.topics }
     case 'topology-changed':
-      return { what: 'rebalance', detail: `the topology changed: ${event.reason}` }
+      return { what: 'rebalance', detail: `the topology changed: ${event.reason}`, topics: event.topics }
     case 'offsets-set':
       return { what: 'offsets set', detail: `${event.count} offsets` }
     case 'offsets-removed':

@@ -16,6 +16,8 @@ export interface HistoryEvent {
   readonly epoch: number
   /** A short description of the cause or the result. */
   readonly detail: string
+  /** The topics that `detail` may name after its first colon. */
+  readonly topics?: readonly string[]
   readonly member?: string
   readonly instance?: string | null
   readonly clientId?: string

@@ -12,6 +12,7 @@ import { updateReport } from './reports.ts'
 import { heartbeatResult } from './respond.ts'
 import { failedHeartbeat, whenStored } from './responses.ts'
 import { updateTarget } from './target.ts'
+import { requiredTopics } from './topology/topology.ts'
 
 /** StreamsGroupHeartbeat (key 88). Handles joins, leaves and plain heartbeats (KIP-1071). */
 export function streamsHeartbeat(context: GroupContext, input: StreamsHeartbeatInput): void {
@@ -56,14 +57,16 @@ function updateTopology(
   const { topology, problem } = checked
   const soft = context.streamsSoftStateOf(group)
   if (problem !== undefined && problem.statusDetail !== soft.checked?.problem?.statusDetail)
-    context.emit({ type: 'streams-not-ready', group, reason: problem.statusDetail })
+    context.emit({ type: 'streams-not-ready', group, reason: problem.statusDetail, topics: requiredTopics(topology) })
   if (soft.checked !== checked) soft.endpoints = undefined
   soft.checked = checked
   if (topology === header.topology) return
   records.push({ type: 'streams-topology', group, value: topology })
   soft.description = undefined
-  const reason = header.topology && differenceOf(header.topology, topology)
-  if (reason !== undefined) context.emit({ type: 'topology-changed', group, reason })
+  if (header.topology === undefined) return
+  const reason = differenceOf(header.topology, topology)
+  const topics = [header.topology, topology].flatMap(requiredTopics)
+  if (reason !== undefined) context.emit({ type: 'topology-changed', group, reason, topics })
 }
 
 /** A static member that returns takes over the target assignment of its previous instance. */

@@ -342,6 +342,9 @@ describe('statuses', () => {
     story.beat(a)
     expect(a.active).toEqual([])
     expect(story.events.filter(({ type }) => type === 'streams-not-ready')).toHaveLength(1)
+    expect(story.history().events.filter(({ detail }) => detail.startsWith('no tasks'))).toMatchObject([
+      { topics: ['in', 'log'] }
+    ])
   })
 
   test.each([{}, { memberEpoch: -1 }])('a shutdown request (%j) lasts until the group is empty', (fields) => {
