@@ -35,6 +35,8 @@ export interface Operation<Input = never, Result = unknown> {
   readonly isReadOnly?: true
   /** Set this if the operation needs broker-local state that is not available through the Kafka protocol. */
   readonly runsOn?: 'leaders' | 'coordinator' | 'controller' | 'any broker'
+  /** Set this if the result can be large. A broker then builds and sends only this many at a time, and others wait. */
+  readonly atOnceMax?: number
   /** An object schema. */
   readonly input: Schema
   readonly permission: Permission

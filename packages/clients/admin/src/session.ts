@@ -28,6 +28,8 @@ export interface Session extends ClientContext {
   readonly adminAddress?: Address | undefined
   /** The id of the broker in which the session runs. Undefined on the command line. */
   readonly nodeId?: number
+  /** The decompressed size up to which that broker reads a batch. Undefined on the command line. */
+  readonly batchBytesMax?: number
   /**
    * Adds details to the audit log. These are details that the Kafka request does not contain, such as an old value.
    * This function is set only inside a broker.

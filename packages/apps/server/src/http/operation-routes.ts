@@ -7,11 +7,13 @@ import {
   routeOf,
   validate
 } from '@gregor/admin'
+import { onAbort, Semaphore } from '@gregor/base'
 import {
   type Caller,
   HttpError,
   type HttpRequest,
   json,
+  type Part,
   type Permission as AclPermission,
   permissions,
   type Route
@@ -39,7 +41,9 @@ export const operationRoutes = (operations: readonly Operation[]): readonly Rout
 ]
 
 function operationRoute(operation: Operation): Route {
-  const { summary, permission, isReadOnly } = operation
+  const { summary, permission, isReadOnly, atOnceMax } = operation
+  const turns: Part<Semaphore> | undefined =
+    atOnceMax === undefined ? undefined : { open: () => new Semaphore(atOnceMax) }
   const { method, path, fields } = routeOf(operation)
   return {
     method,
@@ -53,9 +57,16 @@ function operationRoute(operation: Operation): Route {
       requirePermission(request.caller, permission, {})
       const input = await inputOf(request, fields)
       requirePermission(request.caller, permission, input)
+      if (turns !== undefined) await takeTurn(request, turns)
       return json(await operation.run(request.session, input as never))
     }
   }
+}
+
+/** The turn lasts until the response has been sent. */
+async function takeTurn({ node, signal }: HttpRequest, turns: Part<Semaphore>): Promise<void> {
+  onAbort(signal, await node.part(turns).acquire())
+  if (signal.aborted) throw new HttpError(503, 'The request ended while it was waiting for its turn.')
 }
 
 async function inputOf(request: HttpRequest, fields: readonly InputField[]): Promise<Input> {

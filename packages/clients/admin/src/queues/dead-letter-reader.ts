@@ -18,6 +18,7 @@ import { setStartOffsets } from '../groups/share-offsets.ts'
 import { findShareGroup, unknownGroup } from '../groups/state.ts'
 import { type DeadLetter, letterOf } from './letters.ts'
 import { deadLetterTopicIn, findPartitions, recordText, settingsOf } from './queue.ts'
+import { everyRecord } from './read-records.ts'
 import { markedOffset } from './redrive-markers.ts'
 import { redrivePositions } from './redrive-positions.ts'
 
@@ -75,8 +76,8 @@ export class DeadLetterReader {
     }))
     const endOf = (place: TopicPartition): number => this.#ends.get(partitionText(place))!
     for (const start of from.filter((at) => at.offset < endOf(at)))
-      for await (const { place, records } of new Consumer(this.#session, { endOf }).readToEnd([start]))
-        yield { place, records: before(endOf(place), records) }
+      for await (const fetched of new Consumer(this.#session, { endOf }).readToEnd([start]))
+        yield { place: fetched.place, records: everyRecord(this.#session, fetched, endOf(start)) }
   }
 
   /** Marks the given dead letters as resent, along with all earlier dead letters in the same partitions. */
@@ -118,9 +119,4 @@ export class DeadLetterReader {
         if (offset !== undefined) this.#marked.add(recordText({ ...place, offset }))
       }
   }
-}
-
-/** Records are decoded one at a time, because a fetch may be large. */
-function* before(endOffset: number, records: Iterable<KafkaRecord>): Generator<KafkaRecord> {
-  for (const record of records) if (record.offset < endOffset) yield record
 }

@@ -5,6 +5,7 @@ import * as s from '../schema.ts'
 import { DeadLetterReader } from './dead-letter-reader.ts'
 import { deadLetterFault } from './dead-letter-topic.ts'
 import { type DeadLetter, type FoundJob, jobOf } from './letters.ts'
+import { RecordTooLargeError } from './read-records.ts'
 import { bytesJson, headersJson, jsonOf } from './record-json.ts'
 import { SourceRecords } from './source-records.ts'
 
@@ -26,14 +27,14 @@ const letterFields = {
   record: s.nullable(
     s.object(
       { key: bytesJson, value: bytesJson, headers: s.array(s.object({ key: s.string(), value: bytesJson })) },
-      'The job, in the format of `gregor queue send --lines json`. Null if there is no copy and the original record was deleted.'
+      'The job, in the format of `gregor queue send --lines json`. Null if there is no copy and the original record was deleted or is too large.'
     )
   )
 }
 
 export type LetterJson = s.ObjectOf<typeof letterFields>
 
-/** A broker builds the response in memory, so it truncates the list when the jobs add up to this many bytes. */
+/** A broker builds the response in memory, so it truncates the list when the letters add up to this many bytes. */
 const RESPONSE_BYTES_MAX = 8 << 20
 
 export const listDeadLetters = operation({
@@ -41,6 +42,7 @@ export const listDeadLetters = operation({
   summary: 'Lists the dead letters of a queue, with the reason why each job failed.',
   route: 'GET /queues/{group}/dead-letters',
   permission: { group: ['Describe', 'DescribeConfigs'], topic: 'Read' },
+  atOnceMax: 4,
   input: s.object({
     group: s.name('The share group. The caller also needs Describe on the group GROUP.redrive.'),
     all: s.optional(s.boolean('Include dead letters that were already resent.')),
@@ -56,7 +58,13 @@ export const listDeadLetters = operation({
     group: s.string(),
     topic: s.string('The dead-letter topic.'),
     total: s.integer('The number of dead letters, including those that are not listed.'),
-    letters: s.array(s.object({ ...letterFields, redriven: s.boolean('True if the job was resent.') })),
+    letters: s.array(
+      s.object({
+        ...letterFields,
+        redriven: s.boolean('True if the job was resent.'),
+        isTooLarge: s.optional(s.boolean('True if a broker cannot read the job. `gregor queue dead` lists it.'))
+      })
+    ),
     allHaveCopies: s.boolean('False if any listed dead letter lacks a copy of its job.'),
     fault: s.optional({ ...finding, description: 'The reason why new dead letters cannot be written.' })
   }),
@@ -70,15 +78,23 @@ export const listDeadLetters = operation({
     let bytesLeft = session.nodeId === undefined ? Infinity : RESPONSE_BYTES_MAX
     for await (const letter of reader.letters({ withRedriven: all })) {
       if (++total <= skip || letters.length === count || bytesLeft <= 0) continue
-      const job = jobOf(letter, letter.copy?.value == null ? await sources.at(letter.source) : undefined)
-      for (const { key, value } of job === undefined ? [] : [job, ...job.headers])
-        bytesLeft -= (key?.length ?? 0) + (value?.length ?? 0)
+      const listed = { ...(await withJob(letter, sources)), redriven: reader.wasRedriven(letter) }
+      if (bytesLeft < Infinity) bytesLeft -= JSON.stringify(listed).length
       allHaveCopies &&= letter.copy !== undefined
-      letters.push({ ...letterJson(letter, job), redriven: reader.wasRedriven(letter) })
+      letters.push(listed)
     }
     return { group, topic, total, letters: letters.sort((a, b) => a.diedMs - b.diedMs), allHaveCopies, fault }
   }
 })
+
+async function withJob(letter: DeadLetter, sources: SourceRecords): Promise<LetterJson & { isTooLarge?: boolean }> {
+  try {
+    return letterJson(letter, jobOf(letter, letter.copy?.value == null ? await sources.at(letter.source) : undefined))
+  } catch (error) {
+    if (!(error instanceof RecordTooLargeError)) throw error
+    return { ...letterJson(letter, undefined), isTooLarge: true }
+  }
+}
 
 export function letterJson(letter: DeadLetter, job: FoundJob | undefined): LetterJson {
   const { source, diedMs, tries, reason, error, place } = letter

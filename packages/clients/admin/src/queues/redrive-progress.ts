@@ -16,6 +16,7 @@ import { offsetsByPartition } from '../groups/committed.ts'
 import type { Session } from '../session.ts'
 import type { DeadLetterReader } from './dead-letter-reader.ts'
 import { headerText, jobName, originHeader } from './letters.ts'
+import { everyRecord } from './read-records.ts'
 
 /** The value that clears a share group's start offset. */
 const NO_OFFSET = -1
@@ -72,8 +73,8 @@ export class RedriveProgress {
     for (const at of checkpoints) ends.set(partitionText(at), await settledEnd(this.#session, at))
     const from = checkpoints.map((at) => ({ ...at, offset: Math.max(at.offset, starts.get(partitionText(at))!) }))
     const consumer = new Consumer(this.#session, { endOf: (place) => ends.get(partitionText(place))! })
-    for await (const { records } of consumer.readToEnd(from))
-      for (const record of records) {
+    for await (const fetched of consumer.readToEnd(from))
+      for (const record of everyRecord(this.#session, fetched)) {
         const origin = headerText(record, originHeader)
         if (origin !== undefined) this.sentBefore.add(jobName(origin, record))
       }

@@ -2,19 +2,23 @@ import { fetchAt, type FetchPosition, partitionText, retry, unlessCode } from '@
 import { type BatchHeader, ErrorCode, isTransactional, type KafkaRecord } from '@gregor/protocol'
 import type { Session } from '../session.ts'
 import { findPartitions } from './queue.ts'
+import { readRecords, RecordTooLargeError } from './read-records.ts'
 
 /** Read ahead, because dead-lettered records are often adjacent in the log. */
 const READ_BYTES = 64 << 10
 /** The size of the records that are kept from one read. A small batch can decompress to many times that. */
 const KEPT_BYTES_MAX = 1 << 20
-/** The maximum number of partitions for which the last fetch response is cached. */
-const KEPT_MAX = 64
+/** Limits the cache, which holds the last read of each partition. */
+const cacheMax = { partitions: 64, bytes: 8 << 20 }
 
 interface FetchedRange {
   readonly fromOffset: number
   readonly nextOffset: number
   readonly records: ReadonlyMap<number, KafkaRecord>
   readonly transactional: readonly BatchHeader[]
+  readonly bytes: number
+  /** The records from this offset on are too large to read. */
+  readonly tooLargeFrom?: number
 }
 
 export class SourceRecords {
@@ -41,9 +45,11 @@ export class SourceRecords {
     let range = this.#ranges.get(name)
     if (range === undefined || offset < range.fromOffset || offset >= range.nextOffset) {
       range = await retry(this.#session, () => this.#read(position))
-      if (this.#ranges.size >= KEPT_MAX) this.#ranges.clear()
+      const bytes = [...this.#ranges.values()].reduce((sum, kept) => sum + kept.bytes, 0)
+      if (this.#ranges.size >= cacheMax.partitions || bytes >= cacheMax.bytes) this.#ranges.clear()
       this.#ranges.set(name, range)
     }
+    if (offset >= (range.tooLargeFrom ?? Infinity)) throw new RecordTooLargeError(position)
     return range.records.get(offset)
   }
 
@@ -69,30 +75,13 @@ export class SourceRecords {
     // If the topic was recreated, the offset may be past the end of the log.
     const { records, nextOffset = fromOffset } = (await unlessCode(ErrorCode.OFFSET_OUT_OF_RANGE, fetching)) ?? {}
     const transactional = records?.batches.filter(({ attributes }) => isTransactional(attributes)) ?? []
-    const copies = new Map<number, KafkaRecord>()
-    let bytes = 0
-    for (const record of records ?? []) {
-      if (bytes >= KEPT_BYTES_MAX) return { fromOffset, nextOffset: record.offset, records: copies, transactional }
-      copies.set(record.offset, copyOf(record))
-      bytes += sizeOf(record)
+    const range = { fromOffset, nextOffset, records: new Map<number, KafkaRecord>(), transactional, bytes: 0 }
+    for (const { offset, lastOffset, record, bytes } of records ? readRecords(this.#session, records) : []) {
+      if (record === undefined) return { ...range, nextOffset: lastOffset + 1, tooLargeFrom: offset }
+      range.records.set(offset, record)
+      range.bytes += bytes
+      if (range.bytes >= KEPT_BYTES_MAX) return { ...range, nextOffset: offset + 1 }
     }
-    return { fromOffset, nextOffset, records: copies, transactional }
+    return range
   }
 }
-
-/** A decoded record is a view that would keep its whole batch in memory. */
-function copyOf(record: KafkaRecord): KafkaRecord {
-  const { key, value, headers } = record
-  return {
-    ...record,
-    key: key && Buffer.from(key),
-    value: value && Buffer.from(value),
-    headers: headers.map((header) => ({ ...header, value: header.value && Buffer.from(header.value) }))
-  }
-}
-
-const sizeOf = ({ key, value, headers }: KafkaRecord): number =>
-  headers.reduce(
-    (sum, header) => sum + 100 + (header.value?.length ?? 0),
-    100 + (key?.length ?? 0) + (value?.length ?? 0)
-  )

@@ -2,6 +2,7 @@ import { setMaxListeners } from 'node:events'
 import { addressText, asError, type BrokerId, type HostPort, pause, randomUuid } from '@gregor/base'
 import type { AdminRequest, AdminResponse } from '@gregor/admin'
 import { BrokerConnection, Cluster, type Connection, handshake, KafkaError } from '@gregor/client'
+import { jobBatchBytesMax } from '@gregor/config'
 import type { ApiVersionsResponse } from '@gregor/protocol/messages/api-versions'
 import type { OpenSession } from '../caller.ts'
 import type { HttpNode } from '../http-node.ts'
@@ -10,7 +11,7 @@ import { LinkWire } from './link-wire.ts'
 import type { Relay } from './relay.ts'
 
 export interface SessionPorts {
-  readonly node: Pick<HttpNode, 'nodeId' | 'metadata' | 'clock' | 'scheduler' | 'random'>
+  readonly node: Pick<HttpNode, 'nodeId' | 'config' | 'metadata' | 'clock' | 'scheduler' | 'random'>
   readonly relay: Relay
 }
 
@@ -33,7 +34,7 @@ export class Sessions {
   }
 
   open(client: Client, timeoutMs: number): OpenSession {
-    const { nodeId, clock, scheduler, random } = this.#ports.node
+    const { nodeId, config, clock, scheduler, random } = this.#ports.node
     const stop = new AbortController()
     const stopping = stop.signal
     setMaxListeners(0, stopping)
@@ -44,6 +45,7 @@ export class Sessions {
     const cluster = new Cluster({ bootstrap: [here], dial, advice: () => 'try again, or use another broker' })
     return {
       nodeId,
+      batchBytesMax: jobBatchBytesMax(config.values),
       http: (server, request) => this.#http(client, server.id, { ...request, signal: stopping }),
       cluster,
       clock,

@@ -52,7 +52,12 @@ const columns: readonly Column<Letter>[] = [
   {
     title: 'Value',
     kind: 'wide',
-    cell: ({ record }) => (record === null ? <span class="absent">deleted</span> : <Excerpt data={record.value} />)
+    cell: ({ record, isTooLarge }) =>
+      record === null ? (
+        <span class="absent">{isTooLarge ? 'too large to show' : 'deleted'}</span>
+      ) : (
+        <Excerpt data={record.value} />
+      )
   },
   { title: 'Reason', kind: 'narrow', cell: ({ reason }) => <Text value={reason} /> },
   { title: 'Attempts', kind: 'number', cell: ({ tries }) => (tries === null ? <Dash /> : countText(tries)) },
@@ -61,6 +66,11 @@ const columns: readonly Column<Letter>[] = [
 
 const errorOf = (job: Letter) =>
   job.error !== null && <TextBlock label={`Error of ${recordName(job)}`} value={job.error} />
+
+function whyNoRedrive({ record, isTooLarge }: Letter): string | undefined {
+  if (isTooLarge) return 'The job is too large for the console. Use gregor queue redrive'
+  return record === null ? 'The job was deleted, and the dead letter does not contain a copy' : undefined
+}
 
 function Excerpt({ data }: { readonly data: NonNullable<Letter['record']>['value'] }) {
   if (data === null || data === '') return <span class="absent">{data === null ? 'null' : 'empty'}</span>
@@ -114,7 +124,7 @@ function Pages({ group: { id, denied } }: { readonly group: GroupResponse }) {
       changes
       label={`Redrive ${recordName(job)}`}
       denied={denied.redrive}
-      off={job.record === null ? 'The job was deleted, and the dead letter does not contain a copy' : undefined}
+      off={whyNoRedrive(job)}
       onClick={() => (chosen.value = job)}
     >
       Redrive
