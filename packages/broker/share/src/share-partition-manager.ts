@@ -100,7 +100,8 @@ export class SharePartitionManager implements ShareReports {
     this.#dropAll({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, errorMessage: 'The broker is shutting down' })
   }
 
-  #applied({ configs }: MetadataDelta): void {
+  #applied({ configs, partitions: changed }: MetadataDelta): void {
+    if (this.#groups.size > 0) this.#reportGrowth(changed)
     if (configs.length === 0 || this.#groups.size + this.sessions.size === 0) return
     if (!this.isOn) return this.#dropAll(refusalWhileOff)
     for (const group of this.#groups.values()) group.rules = undefined
@@ -110,6 +111,20 @@ export class SharePartitionManager implements ShareReports {
       for (const { partitions } of this.#groups.values())
         for (const partition of partitions.values()) partition.advance(nowOf(this.ports.clock))
     })
+  }
+
+  /** Producers then send most keys to another partition, which no leader can order against the old one. */
+  #reportGrowth(changed: MetadataDelta['partitions']): void {
+    const grown = new Set(changed.flatMap(({ before, after }) => (before === undefined ? [after.topicId] : [])))
+    for (const topicId of grown)
+      for (const [group, { partitions }] of this.#groups) {
+        const isReading = [...partitions.values()].some(({ key }) => key.topicId === topicId)
+        if (!isReading || this.rulesOf(group).config['share.ordering'] !== 'key') continue
+        this.ports.logger.warn(
+          { group, topic: this.ports.metadata.image.topics.get(topicId)?.name },
+          'A queue that is ordered by key has new partitions. New jobs can overtake unfinished jobs with the same key'
+        )
+      }
   }
 
   #dropAll(refusal: Refusal): void {

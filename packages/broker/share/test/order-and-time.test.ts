@@ -1,4 +1,5 @@
 import { describe, expect, jest, test } from '@jest/globals'
+import { PartitionIndex } from '@gregor/base'
 import { BATCH_HEADER_BYTES, buildRecordBatch, CompressionCodec, prepareZstd } from '@gregor/protocol'
 import { type Job, Leader } from './support/leader.ts'
 
@@ -9,6 +10,18 @@ const later = (leader: Leader, ms: number, header = 'deliver-at'): Job => ({
 })
 
 describe('ordering by key', () => {
+  test.each([
+    [byKey, [expect.stringContaining('New jobs can overtake')]],
+    [{}, []]
+  ])('new partitions are reported if they break the order (%j)', async (configs, warnings) => {
+    const leader = new Leader({ configs })
+    await leader.worker().take()
+    leader.addTopic('other', {})
+    const first = leader.cluster.image.topicByName('jobs')!.partitions[0]!
+    leader.cluster.replay([1, 2].map((index) => ({ ...first, type: 'partition', partition: PartitionIndex(index) })))
+    expect(leader.logger.lines).toEqual(warnings)
+  })
+
   test('share.ordering: only one record per key is in flight at a time, across all members', async () => {
     const leader = new Leader({ configs: byKey })
     leader.produce(keyed('aab--ba'))

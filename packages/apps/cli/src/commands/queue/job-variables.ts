@@ -22,6 +22,12 @@ export function jobVariables(group: string, delivery: Delivery): Record<string, 
   }
 }
 
+/** Names the parts of a job that are too large for its variables. */
+export const omittedParts = ({ key }: Delivery, variables: Readonly<Record<string, string>>): string[] => [
+  ...((key?.length ?? 0) > BYTES_MAX ? ['its key'] : []),
+  ...('GREGOR_HEADERS' in variables ? [] : ['its headers'])
+]
+
 function keyVariables({ key }: Delivery): Record<string, string> {
   if (key === null || key.length > BYTES_MAX) return {}
   return isText(key) ? { GREGOR_KEY: key.toString() } : { GREGOR_KEY_BASE64: key.toString('base64') }

@@ -9,7 +9,7 @@ import {
   type ShareConsumer,
   takeByPriority
 } from '@gregor/client'
-import { jobVariables } from './job-variables.ts'
+import { jobVariables, omittedParts } from './job-variables.ts'
 import { type Ending, endingText, errorTextOf, type Program, isNotRunnable, verdictOf } from './program.ts'
 
 /** Durations are in milliseconds. */
@@ -149,10 +149,13 @@ export class Worker {
   /** If a lock is lost, the broker can deliver more jobs with the same key. Those jobs wait for the running command. */
   async #runInOrder(delivery: Delivery): Promise<Ending> {
     const { group, program, ordersByKey } = this.#parts
+    const variables = jobVariables(group, delivery)
+    for (const part of omittedParts(delivery, variables))
+      this.#session.remark(`${attemptText(delivery)}: runs without ${part}, because the limit for variables is 32 KiB`)
     const run = (): Promise<Ending> =>
       program.run({
         value: delivery.value ?? Buffer.alloc(0),
-        variables: jobVariables(group, delivery),
+        variables,
         timeLimitMs: this.#options.timeLimit
       })
     if (!ordersByKey || delivery.key === null) return run()

@@ -93,6 +93,12 @@ const delivery = (offset: number, key?: string): Delivery => ({
 })
 
 describe('Worker', () => {
+  test('says so if a job runs without its key', async () => {
+    const { queue, pass } = working([{ ms: 100, key: 'k'.repeat(40_000) }], { count: 1, quiet: true })
+    await pass(200)
+    expect(queue.remarks).toEqual(['jobs-0@0, try 1: runs without its key, because the limit for variables is 32 KiB'])
+  })
+
   test('runs jobs sequentially if they share a key, even if the broker delivers them together', async () => {
     const jobs = [
       { ms: 500, key: 'a' },
