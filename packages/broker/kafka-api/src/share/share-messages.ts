@@ -60,11 +60,14 @@ export function shareResponses<Data>(
   ) => Data
 ): { responses: { topicId: string; partitions: Data[] }[]; nodeEndpoints: NodeEndpoint[] } {
   const hints: LeaderHint[] = []
-  const leaderOf = ({ topicId, partition, leaderEpoch, fetchRefusal, acknowledgeRefusal }: PartitionResponse) => {
+  const leaderOf = (response: PartitionResponse) => {
+    const { topicId, partition, leaderEpoch, fetchRefusal, acknowledgeRefusal, acquired = [] } = response
     const isMisdirected = [fetchRefusal, acknowledgeRefusal].some(
       (refusal) => refusal?.errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER
     )
-    if (!isMisdirected) return leaderEpoch === undefined ? NO_LEADER : { leaderId: nodeId, leaderEpoch }
+    // The leader may have changed since the acknowledgements were refused. Records come with the one that locked them.
+    if (!isMisdirected || acquired.length > 0)
+      return leaderEpoch === undefined ? NO_LEADER : { leaderId: nodeId, leaderEpoch }
     const known = image.partition(topicId, partition)
     if (known === undefined || known.leader === NO_BROKER || known.leader === nodeId) return NO_LEADER
     const hint = { leaderId: known.leader, leaderEpoch: known.leaderEpoch }
