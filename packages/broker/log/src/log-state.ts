@@ -128,6 +128,8 @@ export interface LogState {
   /** See `PartitionLog`. */
   purgedBefore: Offset
   purges: number
+  /** Compaction may have removed records because of later ones below this offset, even in a pass that did not finish. */
+  compactedBefore: Offset
   /** Compaction keeps the tombstones and markers at or above the returned offset. */
   purgeLimit: (() => number) | undefined
   /** The content of the manifest file. Undefined if there is no file, and empty if the content is unknown. */

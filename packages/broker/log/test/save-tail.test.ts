@@ -3,6 +3,8 @@ import { batchesOf, recordsOf } from '@gregor/protocol'
 import { expect, test } from '@jest/globals'
 import { seededRandom } from '../../../../test/support/seeded-random.ts'
 import { type LogManager, type MemoryFileSystem, memoryFileSystem, type PartitionLog } from '../src/index.ts'
+import { ManualTime } from '../../../../test/support/manual-time.ts'
+import { entriesOf, maintain, openCompacted, put, seal } from './support/compacted-log.ts'
 import { append, at, flushed, openLogs, orders, runPendingWork, smallLog, valuesOf } from './support/logs.ts'
 
 const config = { ...smallLog, 'segment.bytes': 1000 }
@@ -94,4 +96,22 @@ test('a log that is set aside includes the records that were only in the journal
   }
   await logs.setAsideStray(orders.topicId, orders.partition)
   expect(await savedValues(disk.crash())).toEqual(range(0, 3))
+})
+
+test('a compaction pass that was interrupted counts as having used the later records', async () => {
+  const [disk, time] = [memoryFileSystem(), new ManualTime()]
+  const log = await openCompacted(disk, time)
+  for (let round = 0; round < 15; round++) put(log, [`ada=${round}`])
+  await seal(log)
+  let swaps = 0
+  disk.intercept(({ kind, path }) =>
+    kind === 'rename' && path.endsWith('.cleaned') && ++swaps === 2 ? new Promise(() => {}) : undefined
+  )
+  await maintain(disk, time)
+  const again = await openCompacted(disk.crash())
+  expect([swaps, (await entriesOf(again)).includes('0:ada=0')]).toEqual([2, false])
+  expect([log, again].map((one) => one.isCompactedPast(at(14)))).toEqual([true, true])
+  expect(again.isCompactedPast(again.logEndOffset)).toBe(false)
+  await again.resetTo(at(0))
+  expect(again.isCompactedPast(at(0))).toBe(false)
 })

@@ -262,6 +262,13 @@ test('an eligible leader replica keeps its log even if the leader must assume th
   expect(recopies(lines)).toBe(0)
 })
 
+function electUncleanly(cluster: SimCluster): void {
+  const { replicas, leaderEpoch, partitionEpoch } = cluster.image
+  const epochs = { leaderEpoch: LeaderEpoch(leaderEpoch + 1), partitionEpoch: PartitionEpoch(partitionEpoch + 1) }
+  const elected = { replicas, leader: BrokerId(2), isr: [BrokerId(2)], elr: [], lastKnownElr: [], ...epochs }
+  cluster.controller.commit([{ type: 'partition', topicId, partition: p0, ...elected }])
+}
+
 test('after an unclean election, a replica gets back the values that it had compacted away', async () => {
   const cluster = await start({ brokers: 2 })
   await put(cluster, 'bob', 'kept')
@@ -272,10 +279,53 @@ test('after an unclean election, a replica gets back the values that it had comp
   await compact(cluster, 1)
   await cluster.kill(1)
   await cluster.boot(2)
-  const { replicas, leaderEpoch, partitionEpoch } = cluster.image
-  const epochs = { leaderEpoch: LeaderEpoch(leaderEpoch + 1), partitionEpoch: PartitionEpoch(partitionEpoch + 1) }
-  const elected = { replicas, leader: BrokerId(2), isr: [BrokerId(2)], elr: [], lastKnownElr: [], ...epochs }
-  cluster.controller.commit([{ type: 'partition', topicId, partition: p0, ...elected }])
+  electUncleanly(cluster)
   await cluster.boot(1)
   await expectOn(cluster, 1, { ada: 'old', bob: 'kept', cyd: 'kept' })
+})
+
+test('a replica also gets those values back if it crashes while it empties its log', async () => {
+  const cluster = await start({ brokers: 2 })
+  await put(cluster, 'ada', 'old')
+  for (const key of ['bob', 'cyd', 'dan']) await put(cluster, key, 'kept')
+  await cluster.kill(2)
+  await put(cluster, 'ada', 'lost')
+  await compact(cluster, 1)
+  await cluster.kill(1)
+  await cluster.boot(2)
+  electUncleanly(cluster)
+  let isStuck = false
+  const { disk } = await cluster.bootFenced(1)
+  disk.intercept(({ kind, path }) => {
+    isStuck ||= kind === 'remove' && path.startsWith('/data/orders-0/00000000000000000000.')
+    return isStuck ? new Promise(() => {}) : undefined
+  })
+  cluster.controller.unfence(BrokerId(1))
+  await cluster.advance(1000)
+  expect(isStuck).toBe(true)
+  await cluster.kill(1)
+  await cluster.boot(1)
+  await expectOn(cluster, 1, { ada: 'old', bob: 'kept', cyd: 'kept', dan: 'kept' })
+})
+
+test('a replica with lost records that has also missed a tombstone saves the records before it is copied again', async () => {
+  const lines: string[] = []
+  const cluster = await start({ logger: recordingLogger(lines), brokers: 2 })
+  await put(cluster, 'ada', 'private')
+  await put(cluster, 'bob', 'kept')
+  await cluster.kill(2)
+  await put(cluster, 'cyd', 'acknowledged')
+  await cluster.advance(PASS_MS)
+  await cluster.kill(1)
+  await cluster.boot(2)
+  electUncleanly(cluster)
+  await cluster.settle()
+  await put(cluster, 'ada', null)
+  await compact(cluster)
+  await cluster.boot(1)
+  await expectOn(cluster, 1, { bob: 'kept' })
+  const { disk } = cluster.node(1)
+  const strays = (await disk.list('/data')).filter((name) => name.endsWith('-stray'))
+  expect([strays.length, recopies(lines)]).toEqual([1, 1])
+  expect((await disk.readFile(`/data/${strays[0]}/00000000000000000002.log`)).includes('acknowledged')).toBe(true)
 })

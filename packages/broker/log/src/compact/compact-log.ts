@@ -116,6 +116,7 @@ export async function compactLog(
   })
   try {
     const upTo = (await noteKeys(services, segments, { pass, fromOffset, throttler: host.throttler })) ?? endOffset
+    if (state.generation === generation) state.compactedBefore = Offset(Math.max(state.compactedBefore, upTo))
     const covered = segments.filter(({ baseOffset }) => baseOffset < upTo)
     const indexIntervalBytes = state.config['index.interval.bytes']
     for (const group of groupSegments(covered, endOffset, state.config)) {

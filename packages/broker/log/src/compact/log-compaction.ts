@@ -73,7 +73,7 @@ export class LogCompaction implements CleanableLog {
   }
 
   isPast(offset: Offset): boolean {
-    return this.#cleanedOffset > offset
+    return Math.max(this.#cleanedOffset, this.#state.compactedBefore) > offset
   }
 
   /** Called after the log was truncated to `offset`. */

@@ -47,6 +47,7 @@ export async function adoptManifest(
 ): Promise<void> {
   const mayHavePurged = compacted || (isCompacted(state.config) && state.segments.length > 1)
   state.purgedBefore = manifest?.purgedBefore ?? (mayHavePurged ? state.logEndOffset : Offset(0))
+  state.compactedBefore = manifest?.compactedBefore ?? Offset(0)
   state.savedManifest = text
   for (const segment of state.segments) listSegment(segment)
   // Keep the entry of the active segment if it still holds. Otherwise every log would need a write after a crash.

@@ -16,30 +16,34 @@ export interface Manifest {
   readonly logStartOffset: Offset
   /** See `PartitionLog.purgedBefore`. */
   readonly purgedBefore: Offset
+  /** See `LogState.compactedBefore`. */
+  readonly compactedBefore: Offset
   readonly hasMirrorHistory: boolean
   /** The segments that have durable records, in ascending order. */
   readonly segments: readonly ListedSegment[]
 }
 
 const FORMAT =
-  /^(version 0\nstart (\d+)\npurged-before (\d+)\nmirror-history (true|false)\n((?:\d+ \d+ \d+ \d+ \d+\n)*))checksum (\d+)\n$/
+  /^(version 0\nstart (\d+)\npurged-before (\d+)\ncompacted-before (\d+)\nmirror-history (true|false)\n((?:\d+ \d+ \d+ \d+ \d+\n)*))checksum (\d+)\n$/
 
-export function formatManifest({ logStartOffset, purgedBefore, hasMirrorHistory, segments }: Manifest): string {
+export function formatManifest(manifest: Manifest): string {
+  const { logStartOffset, purgedBefore, compactedBefore, hasMirrorHistory, segments } = manifest
   const rows = segments.map(
     (one) => `${one.baseOffset} ${one.nextOffset} ${one.sizeBytes} ${one.timeEntries} ${one.transactionEntries}\n`
   )
-  const body = `version 0\nstart ${logStartOffset}\npurged-before ${purgedBefore}\nmirror-history ${hasMirrorHistory}\n${rows.join('')}`
+  const body = `version 0\nstart ${logStartOffset}\npurged-before ${purgedBefore}\ncompacted-before ${compactedBefore}\nmirror-history ${hasMirrorHistory}\n${rows.join('')}`
   return `${body}checksum ${crc32(body)}\n`
 }
 
 /** Returns undefined if the text is incomplete or does not match its checksum. */
 export function parseManifest(text: string): Manifest | undefined {
-  const [, body, start, purgedBefore, hasMirrorHistory, rows = '', checksum] = FORMAT.exec(text) ?? []
+  const [, body, start, purgedBefore, compactedBefore, hasMirrorHistory, rows = '', checksum] = FORMAT.exec(text) ?? []
   if (body === undefined || crc32(body) !== Number(checksum)) return undefined
   const segments = rows.split('\n').slice(0, -1).map(parseRow)
   return {
     logStartOffset: Offset(Number(start)),
     purgedBefore: Offset(Number(purgedBefore)),
+    compactedBefore: Offset(Number(compactedBefore)),
     hasMirrorHistory: hasMirrorHistory === 'true',
     segments
   }

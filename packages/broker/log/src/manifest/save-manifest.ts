@@ -20,8 +20,8 @@ export function manifestText(state: LogState, without: readonly Segment[] = []):
   const leftOut = new Set(without)
   const segments = state.segments.flatMap((segment) => (leftOut.has(segment) ? [] : (segment.listed ?? [])))
   const hasMirrorHistory = state.mirrorHistory !== undefined
-  const { logStartOffset, purgedBefore } = state
-  return formatManifest({ logStartOffset, purgedBefore, hasMirrorHistory, segments })
+  const { logStartOffset, purgedBefore, compactedBefore } = state
+  return formatManifest({ logStartOffset, purgedBefore, compactedBefore, hasMirrorHistory, segments })
 }
 
 /**

@@ -267,6 +267,7 @@ async function assemble(
     missingBefore: 0,
     purgedBefore: START,
     purges: 0,
+    compactedBefore: START,
     purgeLimit: undefined,
     savedManifest: undefined,
     generation: 0,

@@ -17,6 +17,9 @@ export function purgeStepFor({ partition, wasEmpty }: Following, push: Push): Pu
   const { records, gapsFrom, purgedBefore, highWatermark } = push
   if (records === undefined || gapsFrom === undefined) return undefined
   const log = partition.openLog
+  // A crash while the log was being emptied leaves records that were compacted in favor of records that are gone.
+  if (highWatermark > log.logEndOffset && log.isCompactedPast(log.logEndOffset))
+    return { kind: 'recopy', offset: Offset(push.logStartOffset) }
   if (purgedBefore !== undefined) {
     const isNew = purgedBefore > Math.max(log.purgedBefore, log.logEndOffset)
     return isNew ? { kind: 'note-purged', offset: Offset(purgedBefore) } : undefined
@@ -45,7 +48,7 @@ export function takePurgeStep(partition: Partition, { kind, offset }: PurgeStep,
   if (kind === 'note-purged') return partition.exclusively(() => log.notePurged(offset))
   logger.warn(
     { partition: name, logEndOffset: log.logEndOffset },
-    'Copying the log again, because the leader may have removed tombstones or transaction markers while this replica was out of sync'
+    'Copying the log again, because compaction may have removed records, tombstones or transaction markers that this out-of-sync replica needs'
   )
   return partition.exclusively(() => log.resetTo(offset))
 }
