@@ -60,7 +60,7 @@ export async function openLogManager(options: LogManagerOptions): Promise<LogMan
   )
   const context: ManagerContext = {
     settings,
-    services: createServices(settings, { ...files, fileSystem: surveyed.fileSystem }),
+    services: createServices(settings, { ...files, fileSystem: surveyed.fileSystem }, aliases),
     aliases,
     surveyed,
     watch: files.watch,
@@ -477,7 +477,11 @@ class FileLogManager implements LogManager {
   }
 }
 
-function createServices(settings: LogSettings, { fileSystem, dirOf, retry, impatient }: LogDirFiles): LogServices {
+function createServices(
+  settings: LogSettings,
+  { fileSystem, dirOf, retry, impatient }: LogDirFiles,
+  aliases: CaseAliases
+): LogServices {
   const { clock, scheduler, random, logger } = settings
   return {
     fileSystem,
@@ -500,6 +504,7 @@ function createServices(settings: LogSettings, { fileSystem, dirOf, retry, impat
     }),
     leaderWrites: new WriteLoad(),
     quickPreparer: new QuickPreparer(clock),
+    onDisk: (path) => aliases.onDisk(path),
     indexMemory: new IndexMemory(settings.indexBytesMax),
     cacheBudget: new CacheBudget({ bytesMax: settings.cacheBytesMax, bytesMaxPerLog: settings.cacheBytesMaxPerLog }),
     openCompactionPass: settings.openCompactionPass,

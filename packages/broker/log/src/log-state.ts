@@ -35,6 +35,8 @@ export interface LogServices {
   readonly cacheBudget: CacheBudget
   readonly leaderWrites: WriteLoad
   readonly quickPreparer: QuickPreparer
+  /** Resolves a case alias. Paths need this if they are used without `fileSystem`, for example by an operator. */
+  readonly onDisk: (path: string) => string
   /** Leaders reject appends when the unwritten bytes of a log dir exceed this limit. */
   readonly unwrittenBytesMax: number
   readonly isInternalTopic: (topic: string) => boolean

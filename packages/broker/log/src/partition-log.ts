@@ -54,6 +54,8 @@ import { readFiles } from './read/read-files.ts'
 import { deleteOldSegments } from './remove/retention.ts'
 import { saveTail } from './remove/save-tail.ts'
 import { type CutOptions, resetLog, truncateLog } from './remove/truncate-log.ts'
+import type { RepairIndex } from './scrub/index-check.ts'
+import { repairIndex } from './scrub/repair-index.ts'
 import { LogScrub } from './scrub/scrub-log.ts'
 import type { ScrubbedLog } from './scrub/scrubber.ts'
 import { contentOf, copyStartOf, describeSegments, prefixAt } from './tier/local-segments.ts'
@@ -348,7 +350,11 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
   }
 
   scrub(upTo: Offset): LogScrub {
-    return new LogScrub(this.#state, this.#services, { upTo, mayHaveGaps: () => this.mayHaveGaps })
+    const repair: RepairIndex = (segment, kind) =>
+      this.#files.repeatedly(() =>
+        repairIndex(this.#state, this.#services, { segment, kind, onProgress: () => this.#announce() })
+      )
+    return new LogScrub(this.#state, this.#services, { upTo, mayHaveGaps: () => this.mayHaveGaps, repair })
   }
 
   async reportDamage(damage: CorruptLogError): Promise<void> {
@@ -473,7 +479,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     const [state, services] = [this.#state, this.#services]
     return {
       copyStartOffset: copyStartOf(state),
-      directory: state.directory,
+      directory: services.onDisk(state.directory),
       wasShortened: state.wasShortened === true,
       setTierEndOffset: (offset) => {
         if (offset === state.tierEndOffset || !isTiered(state.config)) return

@@ -141,6 +141,16 @@ describe('the scrubber', () => {
     }
   })
 
+  test('warns of a batch whose leader epoch contradicts the epoch history', async () => {
+    const warnings: object[] = []
+    const logger = { ...silentLogger, child: () => logger, warn: (fields: object) => void warnings.push(fields) }
+    const { disk, time, log } = await world({ logger })
+    await flip(disk, first, batchBytesOf(await disk.readFile(first)) + BATCH.LEADER_EPOCH + 3, 4)
+    await pass(time, roundMs)
+    expect(warnings).toMatchObject([{ offset: 1, epoch: 4, expected: 0 }])
+    expect(log.failure).toBeUndefined()
+  })
+
   test('checks a batch that is larger than one read', async () => {
     const { disk, time, log, counts } = await world()
     const offset = append(log, ['x'.repeat(5 * rate)])

@@ -73,7 +73,7 @@ export async function replaceTransactionIndex(segment: Segment, services: LogSer
   await services.fileSystem.syncDirectory(segment.directory)
 }
 
-async function replaceIndex(index: IndexFile, services: LogServices): Promise<void> {
+export async function replaceIndex(index: IndexFile, services: LogServices): Promise<void> {
   if (index.pendingCount < index.count) {
     // In the meantime, this index may have been evicted while other indexes were loaded.
     while (index.loaded === undefined) await index.load(services.files)

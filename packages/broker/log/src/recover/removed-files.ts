@@ -59,12 +59,15 @@ export async function checkRemovedFiles(
   found: FoundFiles
 ): Promise<RemovedRecords> {
   const { manifest, names } = found
+  const directory = services.onDisk(log.directory)
   const { hole, expectedEnd = 0 } =
-    manifest === undefined ? { hole: await inferHole(services, log, found) } : compare(log, manifest, found)
+    manifest === undefined
+      ? { hole: await inferHole(services, log, found) }
+      : compare({ ...log, directory }, manifest, found)
   if (hole === undefined) return { expectedEnd, missingBefore: 0 }
   // An inferred hole may have a harmless cause. That is a reason to copy a log again, but not to stop its only replica.
   if (!names.has(ACCEPT_LOSS_FILE) && (manifest !== undefined || log.hasOtherReplicas)) {
-    const accept = join(log.directory, ACCEPT_LOSS_FILE)
+    const accept = join(directory, ACCEPT_LOSS_FILE)
     throw new CorruptLogError(
       `the log ${logName(log)} is damaged: ${hole.what}. ${DAMAGE_ADVICE} To continue with the remaining records, create the file ${accept} and restart the broker.`
     )

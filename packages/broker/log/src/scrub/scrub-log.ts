@@ -1,4 +1,4 @@
-import { type FileHandle, type Offset, transientErrorCode } from '@gregor/base'
+import { type FileHandle, Offset, transientErrorCode } from '@gregor/base'
 import {
   BATCH,
   BATCH_HEADER_BYTES,
@@ -9,6 +9,7 @@ import {
   hasValidCrc,
   hasWholeBatch,
   lastOffsetOf,
+  leaderEpochOf,
   MAGIC_V2,
   magicOf,
   maxTimestampOf,
@@ -19,6 +20,7 @@ import { logName, type LogServices, type LogState, noteMissingRecords, segmentIn
 import { readExactly } from '../segment/batch-scan.ts'
 import type { Segment } from '../segment/segment.ts'
 import { DAMAGE_ADVICE, missingSegment } from './damage.ts'
+import { IndexCheck, type RepairIndex } from './index-check.ts'
 
 const INCOMPLETE_BATCH = 'no complete record batch'
 const WRONG_CHECKSUM = 'a record batch with a wrong checksum'
@@ -26,6 +28,8 @@ const LOW_TIMESTAMP =
   'A stored batch has newer records than its header says, so lookups by time and SQL filters on _timestamp can miss them. See docs/operate/upgrade.md#batches-that-were-stored-unchecked'
 const INVALID_RECORDS =
   'A stored batch has invalid records, so consumers may stop at it. See docs/operate/upgrade.md#batches-that-were-stored-unchecked'
+const WRONG_EPOCH =
+  "A stored batch has a leader epoch that differs from the log's epoch history, so followers may be unable to copy it. See docs/internals/disks.md#corruption"
 
 /** The number of bytes per read when a log is verified after an error. */
 const VERIFY_BYTES = 1024 * 1024
@@ -42,6 +46,7 @@ interface ScrubCursor {
   partial: PartialBatch | undefined
   /** Each segment gets at most one warning about its records. */
   hasWarned: boolean
+  hasWarnedOfEpoch: boolean
 }
 
 interface PartialBatch {
@@ -58,6 +63,8 @@ interface ScrubOptions {
   readonly upTo?: number
   /** If this returns false, offsets that are missing between two segments are logged. */
   readonly mayHaveGaps?: () => boolean
+  /** If this is given, the indexes are compared with the batches. */
+  readonly repair?: RepairIndex
 }
 
 /**
@@ -69,9 +76,11 @@ export class LogScrub {
   readonly #services: LogServices
   readonly #upTo: number
   readonly #mayHaveGaps: () => boolean
+  readonly #indexes: IndexCheck | undefined
   #from: number
   #segments: number
   #cursor: ScrubCursor | undefined
+  #previous: ScrubCursor | undefined
 
   /**
    * Checks all segments by default. If `segments` is given, only that many are checked, starting at offset `from`. If
@@ -82,6 +91,7 @@ export class LogScrub {
     this.#services = services
     this.#upTo = options.upTo ?? Infinity
     this.#mayHaveGaps = options.mayHaveGaps ?? (() => true)
+    this.#indexes = options.repair && new IndexCheck(state, services, options.repair)
     this.#from = options.from ?? 0
     this.#segments = options.segments ?? Infinity
   }
@@ -95,6 +105,7 @@ export class LogScrub {
       await this.#state.swapping
       const cursor = this.#cursor ?? this.#nextSegment()
       if (cursor === undefined || cursor.nextOffset > this.#upTo) return undefined
+      this.#previous = cursor
       const checked = await this.#check(cursor, bytes)
       this.#cursor = this.#isStable(cursor) && cursor.position < cursor.endBytes ? cursor : undefined
       if (checked > 0) return checked
@@ -109,7 +120,12 @@ export class LogScrub {
     this.#from = segment.baseOffset + 1
     this.#segments--
     const { writtenBytes: endBytes, baseOffset: nextOffset } = segment
-    return { segment, endBytes, generation, swaps, position: 0, nextOffset, partial: undefined, hasWarned: false }
+    const previous = this.#previous
+    const follows =
+      previous !== undefined && this.#isStable(previous) && previous.position === previous.segment.sizeBytes
+    this.#indexes?.begin(segment, { follows })
+    const warnings = { hasWarned: false, hasWarnedOfEpoch: false }
+    return { segment, endBytes, generation, swaps, position: 0, nextOffset, partial: undefined, ...warnings }
   }
 
   /** Whether the file is unchanged since the check started. */
@@ -130,14 +146,37 @@ export class LogScrub {
         throw missingSegment(logName(this.#state), segment.path)
       if (this.#isStable(cursor)) this.#reportUnreadable(cursor, error)
       cursor.position = cursor.endBytes
+      this.#previous = undefined
       return 0
     }
     const fault = this.#isStable(cursor)
-      ? checkPiece(cursor, piece, (batch) => this.#checkRecords(cursor, batch))
+      ? checkPiece(cursor, piece, (batch) => this.#inspect(cursor, batch))
       : undefined
     if (fault !== undefined) throw this.#damage(cursor, fault)
     if (cursor.position === segment.sizeBytes && this.#isStable(cursor)) this.#reportGapAfter(cursor)
+    await this.#indexes?.compare({
+      endOffset: cursor.nextOffset,
+      isWhole: cursor.position === segment.sizeBytes,
+      isStable: () => this.#isStable(cursor)
+    })
     return piece.length
+  }
+
+  /** `batch` is only the beginning of a batch that is larger than one read. */
+  #inspect(cursor: ScrubCursor, batch: Buffer): void {
+    this.#indexes?.note(batch)
+    this.#checkEpoch(cursor, batch)
+    if (hasWholeBatch(batch, 0)) this.#checkRecords(cursor, batch)
+  }
+
+  /** No checksum covers a batch's epoch or the history, so either may be wrong. The records are intact in both cases. */
+  #checkEpoch(cursor: ScrubCursor, batch: Buffer): void {
+    if (cursor.hasWarnedOfEpoch) return
+    const [offset, epoch] = [Offset(baseOffsetOf(batch)), leaderEpochOf(batch)]
+    const expected = this.#state.epochs.epochForOffset(offset)
+    if (expected < 0 || epoch === expected) return
+    cursor.hasWarnedOfEpoch = true
+    this.#services.logger.warn({ log: logName(this.#state), offset, epoch, expected }, WRONG_EPOCH)
   }
 
   /**
@@ -208,7 +247,7 @@ function readPiece(file: FileHandle, { position, endBytes, partial }: ScrubCurso
 }
 
 /** Checks the batches in a chunk and advances `cursor`. If a batch is invalid, returns a description of the problem. */
-function checkPiece(cursor: ScrubCursor, piece: Buffer, onIntact: (batch: Buffer) => void): string | undefined {
+function checkPiece(cursor: ScrubCursor, piece: Buffer, onBatch: (batch: Buffer) => void): string | undefined {
   if (cursor.partial !== undefined) return continueBatch(cursor, cursor.partial, piece)
   const start = cursor.position
   const left = cursor.endBytes - start
@@ -219,12 +258,14 @@ function checkPiece(cursor: ScrubCursor, piece: Buffer, onIntact: (batch: Buffer
       // The chunk may end in the middle of a batch.
       const isCut = at === 0 && piece.length < BATCH_HEADER_BYTES
       if (isCut || piece.length === left || !mayContinue(piece, at, left)) return INCOMPLETE_BATCH
-      return at === 0 ? begin(cursor, piece) : undefined
+      if (at > 0) return undefined
+      onBatch(piece)
+      return begin(cursor, piece)
     }
     const fault = faultInOffsets(cursor, piece, at)
     if (fault !== undefined) return fault
     if (!hasValidCrc(piece, at)) return WRONG_CHECKSUM
-    onIntact(piece.subarray(at, at + batchBytesOf(piece, at)))
+    onBatch(piece.subarray(at, at + batchBytesOf(piece, at)))
     cursor.nextOffset = lastOffsetOf(piece, at) + 1
     at += batchBytesOf(piece, at)
     cursor.position = start + at

@@ -45,6 +45,7 @@ export interface TieredLog {
   abortedBetween(from: Offset, to: Offset): Promise<AbortedTransaction[]>
   /** The offset at which a new replica starts if it skips the tiered records. Defaults to the log start offset. */
   readonly copyStartOffset: Offset | undefined
+  /** The log's directory under the name that it has on the disk. */
   readonly directory: string
   /** True if the log had lost its newest records when it was opened. Tiered storage may still have them. */
   readonly wasShortened: boolean

@@ -44,6 +44,18 @@ test('the second topic has an alias until its name is free at a startup', async 
   expect(await directories(disk)).toEqual(['Orders-0'])
 })
 
+test('tiered storage and operators get the directory of the alias, not that of the other topic', async () => {
+  const disk = caselessFiles(memoryFileSystem())
+  const logs = await openLogs(disk)
+  await write(logs, lower)
+  const log = await logs.open(upper, { ...smallLog, 'segment.bytes': 100 })
+  for (const value of ['first', 'second']) append(log, [value])
+  expect(log.tier.directory).toBe('/data/Orders-0.1-case')
+  await logs.close()
+  await disk.remove('/data/Orders-0.1-case/00000000000000000000.log')
+  await expect(read(await openLogs(disk), upper)).rejects.toThrow('create the file /data/Orders-0.1-case/accept-loss')
+})
+
 test('a log dir with an alias can be copied to a disk that distinguishes case', async () => {
   const disk = memoryFileSystem()
   const logs = await openLogs(caselessFiles(disk))
