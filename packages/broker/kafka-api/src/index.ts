@@ -8,6 +8,7 @@ export type {
 export { LogLimiter } from './network/log-limiter.ts'
 export { createKafkaListener } from './io/kafka-listener.ts'
 export { writeInPieces } from './io/write-in-pieces.ts'
+export { socketLimitsFor } from './memory/socket-limits.ts'
 export { createBrokerMemory, planMemory, type BrokerMemory, type MemoryPlan } from './memory/broker-memory.ts'
 export { prepareWithin, type PrepareBatchInWorker } from './memory/prepare-within.ts'
 export { ConnectionMemory } from './memory/connection-memory.ts'

@@ -24,6 +24,7 @@ export { isDiskFailure } from './files/log-dir-watch.ts'
 export { nodeFileSystem } from './io/node-file-system.ts'
 export { alignedBufferBytes, useAlignedArenas } from './io/aligned-arena.ts'
 export { tuneThreadsForBulkWrites } from './io/bulk-writes.ts'
+export { limitSocketBuffers } from './io/socket-buffers.ts'
 export { releaseFreeMemory } from './io/release-free-memory.ts'
 export { nodeDirectoryLocks } from './io/node-directory-locks.ts'
 export {

@@ -16,6 +16,7 @@ import { checkPorts } from '../io/check-ports.ts'
 import { collectingAfterReads } from '../io/collect-garbage.ts'
 import { CompactionThread } from '../io/compaction-thread.ts'
 import { nodeClock, nodeRandom, nodeScheduler } from '../io/node-ports.ts'
+import { socketLimiter } from '../io/limit-sockets.ts'
 import { type NodeTls, openTls } from '../io/open-tls.ts'
 import { RunningServices } from '../services/service.ts'
 import { consoleService, services } from '../services/table.ts'
@@ -257,7 +258,12 @@ function hostPlatform({
     openLinks,
     openTier,
     schemaChecks,
-    createClientListener: (options) => createKafkaListener({ ...options, tls: tls.clients.get(options.address.name) })
+    createClientListener: (options) =>
+      createKafkaListener({
+        ...options,
+        tls: tls.clients.get(options.address.name),
+        limitSockets: socketLimiter(options.config['gregor.memory.max.bytes'] * options.config['gregor.processes'])
+      })
   }
 }
 

@@ -18,6 +18,7 @@ import { RecentWaits } from '../quotas/recent-waits.ts'
 import type { ClientConnection } from '../requests/request-context.ts'
 import { ClientSocket } from './client-socket.ts'
 import { readUrl } from './read-url.ts'
+import { descriptorOf } from './socket-descriptor.ts'
 import { readBytesFor, withLimitedReads } from './socket-reads.ts'
 
 const IDLE_CHECK_MS = 5000
@@ -44,6 +45,8 @@ export class KafkaListener implements ClientListener {
   private readonly waiting = new Map<Socket, Timer>()
   private readonly waits: RecentWaits
   private readonly addressWaits: RecentWaits
+  /** Unlike `sockets`, this includes connections that are waiting or in their TLS handshake. */
+  private accepted = 0
   private idleCheck: Timer | undefined
   private onEmpty: (() => void) | undefined
 
@@ -83,6 +86,7 @@ export class KafkaListener implements ClientListener {
     this.server.on('error', (error) =>
       this.options.log.error('accept', { err: error, listener: this.name }, 'Cannot accept connections')
     )
+    this.countAccepted(0)
     this.scheduleIdleCheck()
   }
 
@@ -139,13 +143,23 @@ export class KafkaListener implements ClientListener {
     } = this.options
     const bytes = CONNECTION_BYTES[this.tls === undefined ? 'plaintext' : 'tls']
     if (connections.tryTake(bytes)) {
-      socket.once('close', () => connections.release(bytes))
+      this.countAccepted(1)
+      socket.once('close', () => {
+        connections.release(bytes)
+        this.countAccepted(-1)
+      })
       return true
     }
     const message = 'Refused a connection: the memory for connections is used up. Raise gregor.memory.max.bytes'
     log.warn('memory', { listener: this.name, client }, message)
     this.instruments.refused.inc()
     return false
+  }
+
+  private countAccepted(change: number): void {
+    this.accepted += change
+    const descriptor = descriptorOf(this.server)
+    if (descriptor !== undefined) this.options.limitSockets?.(descriptor, this.accepted)
   }
 
   private accept(socket: Socket): void {

@@ -1,12 +1,12 @@
 import { readSync } from 'node:fs'
-import type { Socket } from 'node:net'
+import type { Server, Socket } from 'node:net'
 
 /**
  * Returns the file descriptor of a plaintext socket. Node has no public API for it, so callers need a fallback. Windows
  * sockets have no descriptor.
  */
-export function descriptorOf(socket: Socket): number | undefined {
-  if (socket.destroyed || 'encrypted' in socket) return undefined
+export function descriptorOf(socket: Socket | Server): number | undefined {
+  if (('destroyed' in socket && socket.destroyed) || 'encrypted' in socket) return undefined
   // oxlint-disable-next-line no-underscore-dangle -- Node defines this name
   const descriptor = (socket as { _handle?: { fd?: number } })._handle?.fd
   return descriptor !== undefined && descriptor >= 0 ? descriptor : undefined

@@ -40,6 +40,8 @@ export interface ClientListenerOptions {
   readonly admin?: HostPort | undefined
   /** Undefined for a plaintext listener. */
   readonly tls?: ListenerTls | undefined
+  /** Called with the listening socket's descriptor whenever the number of its connections changes. */
+  readonly limitSockets?: ((descriptor: number, connections: number) => void) | undefined
   /** If true, the listener and its connections do not keep the process alive. */
   readonly background?: boolean
 }

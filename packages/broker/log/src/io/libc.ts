@@ -17,6 +17,7 @@ interface LibcFunctions {
   sched_getscheduler(thread: number): number
   sched_setscheduler(thread: number, policy: number, parameters: Int32Array): number
   sendfile(socket: number, file: number, position: BigInt64Array, bytes: bigint): bigint
+  setsockopt(socket: number, level: number, name: number, value: Int32Array, bytes: number): number
 }
 
 /** The unit in deploy/systemd must allow each of these that is a system call. */
@@ -30,7 +31,8 @@ export const SIGNATURES: Signatures<LibcFunctions> = {
   munmap: { arguments: ['i64', 'u64'], return: 'i32' },
   sched_getscheduler: { arguments: ['i32'], return: 'i32' },
   sched_setscheduler: { arguments: ['i32', 'i32', 'pointer'], return: 'i32' },
-  sendfile: { arguments: ['i32', 'i32', 'pointer', 'u64'], return: 'i64' }
+  sendfile: { arguments: ['i32', 'i32', 'pointer', 'u64'], return: 'i64' },
+  setsockopt: { arguments: ['i32', 'i32', 'i32', 'pointer', 'u32'], return: 'i32' }
 }
 
 export interface Libc {
