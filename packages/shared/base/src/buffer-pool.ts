@@ -140,6 +140,12 @@ export class BufferPool {
     return before - this.#idleBytes
   }
 
+  dropUnused(): void {
+    this.#idle.clear()
+    this.#idleBytes = 0
+    this.#unneededBytes = 0
+  }
+
   /** Drops a buffer from the size class that uses the most memory, so that obsolete sizes cannot fill the pool. */
   #dropOne(): void {
     let largest = 0

@@ -60,6 +60,7 @@ function limitResident(pacer: CollectionPacer): number {
   const bytes = process.memoryUsage.rss()
   const startMs = nodeClock.monotonicMs()
   if (!residentPacer!.isDue(bytes, startMs)) return bytes
+  bufferPool.dropUnused()
   // After an ordinary collection, V8 keeps the freed pages and the full size of the young generation. Node 20
   // treats these options as a minor collection, so an ordinary one has to follow.
   garbageCollector()({ type: 'major', flavor: 'last-resort' })
