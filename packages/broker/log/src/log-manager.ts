@@ -242,6 +242,10 @@ class FileLogManager implements LogManager {
     this.#moves.mover.bytesPerSecond = moveBytesPerSecond
   }
 
+  lendCacheMemory(bytes: number): void {
+    this.#context.services.cacheBudget.lentBytes = bytes
+  }
+
   failDir(path: string, cause: Error): void {
     this.#context.watch.fail(path, cause)
   }

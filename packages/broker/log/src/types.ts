@@ -408,6 +408,8 @@ export interface LogManager {
   /** Whether all log dirs are cordoned, which leaves no dir for new logs. */
   readonly isCordoned: boolean
   configureDirs(settings: LogDirSettings): void
+  /** Makes the cache of the newest records smaller by `bytes` in total, because that memory is in use elsewhere. */
+  lendCacheMemory(bytes: number): void
   /** Takes a log dir and all its logs offline. Called when another component gets an error in that dir. */
   failDir(path: string, cause: Error): void
   configureCleaner(settings: CleanerSettings): void

@@ -130,7 +130,9 @@ export function composeNode(resources: NodeResources, node: NodeCallbacks): Node
   // These connections carry Follow streams and inter-broker requests. The controller has separate connections.
   const brokerPeers = new PeerPool(peers)
   const memoryPlan = planMemory(values['gregor.memory.max.bytes'])
-  const memory = createBrokerMemory(memoryPlan)
+  const memory = createBrokerMemory(memoryPlan, [
+    { bytesMax: memoryPlan.recentRecords, lend: (bytes) => logs.lendCacheMemory(bytes) }
+  ])
   const prepareBatch = prepareWithin(memory.requests, platform.prepareBatch)
   const settingsOf = topicSettings({ image, nodeId, config: config.broker })
   const openTier = values['remote.log.storage.system.enable'] ? platform.openTier : undefined

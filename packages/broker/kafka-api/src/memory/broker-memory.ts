@@ -1,4 +1,4 @@
-import { ConnectionBudget } from './connection-budget.ts'
+import { ConnectionBudget, type Lender } from './connection-budget.ts'
 import { MemoryPool } from './memory-pool.ts'
 
 const MEBIBYTE = 1024 * 1024
@@ -22,7 +22,7 @@ export interface MemoryPlan {
    * on top of the other budgets, because most requests have short lists.
    */
   readonly lists: number
-  /** Memory for open connections. Many connections take memory away from requests and responses. */
+  /** Memory for open connections. Many connections take memory away from requests, responses and the cache. */
   readonly connections: number
   /** Memory for appended records that have not been written to their files yet. */
   readonly unwritten: number
@@ -87,7 +87,8 @@ export interface BrokerMemory {
 }
 
 export function createBrokerMemory(
-  plan: Pick<MemoryPlan, 'requests' | 'answers'> & Partial<Pick<MemoryPlan, 'lists' | 'connections'>>
+  plan: Pick<MemoryPlan, 'requests' | 'answers'> & Partial<Pick<MemoryPlan, 'lists' | 'connections'>>,
+  otherLenders: readonly Lender[] = []
 ): BrokerMemory {
   const { lists = Infinity, connections = Infinity } = plan
   const bytesResume = Math.floor(plan.requests * (1 - REQUESTS_FREE_TO_RESUME))
@@ -99,6 +100,6 @@ export function createBrokerMemory(
     batches: new MemoryPool({ bytesMax: lists / 4 }),
     small: new MemoryPool({ bytesMax: lists / 4 }),
     answers,
-    connections: new ConnectionBudget(connections, [requests, answers])
+    connections: new ConnectionBudget(connections, [requests, answers, ...otherLenders])
   }
 }

@@ -12,19 +12,30 @@ const PART_SPARE = 1 / 4
 /** A pool lends at most this part of its memory to connections. */
 const PART_LENT_MAX = 2 / 3
 
+export type Lender = Pick<MemoryPool, 'bytesMax' | 'lend'>
+
 /** Counts the memory of open connections, and shrinks other pools to make room for it. */
 export class ConnectionBudget {
   readonly bytesMax: number
-  readonly #lenders: readonly MemoryPool[]
+  readonly #lenders: readonly Lender[]
   #used = 0
 
-  constructor(bytesMax: number, lenders: readonly MemoryPool[]) {
+  constructor(bytesMax: number, lenders: readonly Lender[]) {
     this.bytesMax = bytesMax
     this.#lenders = lenders
   }
 
   get usedBytes(): number {
     return this.#used
+  }
+
+  /** Whether connections use so much memory that other work has to make room for them. */
+  get isCrowded(): boolean {
+    return this.#used > this.bytesMax * PART_SPARE
+  }
+
+  get freeBytes(): number {
+    return this.bytesMax - this.#used
   }
 
   tryTake(bytes: number): boolean {

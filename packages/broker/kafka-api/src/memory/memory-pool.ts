@@ -3,6 +3,9 @@ interface Waiter {
   readonly granted: () => void
 }
 
+/** This part of a pool stays available however much is borrowed, so that borrowers cannot starve the queue. */
+const PART_KEPT = 1 / 12
+
 /**
  * A byte budget shared by connections. Requests that do not fit are queued and served in order, so that small requests
  * cannot starve large ones.
@@ -16,6 +19,7 @@ export class MemoryPool {
   readonly #waiters = new Set<Waiter>()
   #used = 0
   #lent = 0
+  #borrowed = 0
   #waits = 0
   #granting = false
 
@@ -44,6 +48,17 @@ export class MemoryPool {
   /** Reserves bytes that are already in memory, even if doing so takes the pool over its limit. */
   take(bytes: number): void {
     this.#used += bytes
+  }
+
+  /** Like `take`, but for work that has a limit of its own and never queues here. */
+  borrow(bytes: number): void {
+    this.#borrowed += bytes
+    this.take(bytes)
+  }
+
+  giveBack(bytes: number): void {
+    this.#borrowed -= bytes
+    this.release(bytes)
   }
 
   /** Reserves the bytes if they are available and there are no waiters. Returns true on success. */
@@ -76,7 +91,8 @@ export class MemoryPool {
   }
 
   #fits(bytes: number, limit: number): boolean {
-    return this.#lent + this.#used + bytes <= limit || this.#used === 0
+    if (this.#lent + this.#used + bytes <= limit || this.#used === 0) return true
+    return this.#used - this.#borrowed + bytes <= this.bytesMax * PART_KEPT
   }
 
   /** If a `granted` callback releases bytes synchronously, the outer call's loop grants them to the next waiters. */

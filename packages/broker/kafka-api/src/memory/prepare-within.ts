@@ -27,11 +27,11 @@ export function prepareWithin(requests: MemoryPool, prepare: PrepareBatchInWorke
       if (prepared.ok || prepared.error.code !== ErrorCode.MESSAGE_TOO_LARGE) return prepared
     }
     return turns.run(async () => {
-      requests.take(bytesMax)
+      requests.borrow(bytesMax)
       try {
         return await prepare(batch, rules, bytesMax)
       } finally {
-        requests.release(bytesMax)
+        requests.giveBack(bytesMax)
       }
     })
   }

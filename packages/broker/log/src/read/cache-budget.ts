@@ -14,6 +14,8 @@ export class CacheBudget {
   /** The caches that may have batches to evict, ordered by the time of their last size change, oldest first. */
   readonly #caches = new Set<TailCache>()
   #bytes = 0
+  /** The part of the budget that is in use elsewhere. The cache shrinks with the next append. */
+  lentBytes = 0
 
   constructor(options: { readonly bytesMax: number; readonly bytesMaxPerLog: number }) {
     this.#bytesMax = options.bytesMax
@@ -36,7 +38,7 @@ export class CacheBudget {
     this.#record(cache)
     if (cache.memoryBytes > 0) this.#caches.add(cache)
     for (const oldest of this.#caches) {
-      if (this.#bytes <= this.#bytesMax) return
+      if (this.#bytes + this.lentBytes <= this.#bytesMax) return
       oldest.evict(0)
       this.#record(oldest)
       // Any remaining batches are unwritten. Their write adds the cache again, so other appends need not visit it.

@@ -24,3 +24,17 @@ test('appends do not revisit other logs with unwritten batches, and those batche
   for (const log of logs) budget.account(log)
   expect(budget.memoryBytes).toBeLessThanOrEqual(MEBIBYTE)
 })
+
+test('the cache shrinks by the memory that it has lent', () => {
+  const budget = new CacheBudget({ bytesMax: 4 * MEBIBYTE, bytesMaxPerLog: MEBIBYTE })
+  const source = Buffer.alloc(16_000)
+  const batch = { source, at: 0, sizeBytes: source.length, baseOffset: Offset(0), nextOffset: Offset(1) }
+  const segment = { writtenBytes: source.length } as Segment
+  budget.lentBytes = 3 * MEBIBYTE
+  for (let count = 0; count < 200; count++) {
+    const tail = new TailCache()
+    tail.append(segment, 0, batch)
+    budget.account({ tail, highWatermark: Offset(1) })
+  }
+  expect(Math.round((10 * budget.memoryBytes) / MEBIBYTE)).toBe(10)
+})

@@ -23,12 +23,15 @@ export class Bodies {
   readonly #pool: BrokerMemory['requests']
   readonly #scheduler: Scheduler
 
-  constructor({ memory: { requests }, scheduler }: { readonly memory: BrokerMemory; readonly scheduler: Scheduler }) {
+  constructor({ memory, scheduler }: { readonly memory: BrokerMemory; readonly scheduler: Scheduler }) {
+    const { requests, connections } = memory
     this.#pool = requests
     this.#scheduler = scheduler
     this.memory = new BodyMemory(scheduler, {
       sharedBytes: requests.bytesMax * SHARE_OF_MEMORY,
-      stepBytesMax: Math.max(requests.bytesMax, PARSED_BYTES_MIN)
+      stepBytesMax: Math.max(requests.bytesMax, PARSED_BYTES_MIN),
+      // Parsed bodies come on top of the other budgets, so they can have only what connections do not use.
+      spareBytes: () => (connections.isCrowded ? connections.freeBytes : Infinity)
     })
   }
 
@@ -55,7 +58,7 @@ export class Bodies {
   ): Promise<Buffer> {
     const parts: Buffer[] = []
     let bytes = 0
-    onAbort(done, () => this.#pool.release(bytes))
+    onAbort(done, () => this.#pool.giveBack(bytes))
     for await (const chunk of chunks) {
       if (bytes + chunk.length > bytesMax) {
         throw new HttpError(413, `The body has more than ${bytesMax} bytes. Send smaller requests.`)
@@ -63,7 +66,7 @@ export class Bodies {
       await take(chunk.length)
       if (done.aborted) throw outOfMemory()
       bytes += chunk.length
-      this.#pool.take(chunk.length)
+      this.#pool.borrow(chunk.length)
       parts.push(chunk)
     }
     return Buffer.concat(parts.splice(0), bytes)

@@ -12,6 +12,13 @@ export interface RequestMemory {
   release(bytes: number): void
 }
 
+interface Limits {
+  readonly sharedBytes: number
+  readonly stepBytesMax: number
+  /** The memory that the rest of the broker leaves for a step that is larger than `sharedBytes`. */
+  readonly spareBytes: () => number
+}
+
 interface Holder {
   bytes: number
   /** Set while the request waits for memory. */
@@ -33,14 +40,16 @@ export class BodyMemory {
   readonly #scheduler: Scheduler
   readonly #sharedBytes: number
   readonly #stepBytesMax: number
+  readonly #spareBytes: () => number
   readonly #holders = new Set<Holder>()
   readonly #waiting = new Map<Holder, number>()
   #heldBytes = 0
 
-  constructor(scheduler: Scheduler, limits: { readonly sharedBytes: number; readonly stepBytesMax: number }) {
+  constructor(scheduler: Scheduler, limits: Limits) {
     this.#scheduler = scheduler
     this.#sharedBytes = limits.sharedBytes
     this.#stepBytesMax = limits.stepBytesMax
+    this.#spareBytes = limits.spareBytes
   }
 
   open(done: AbortSignal): RequestMemory & { readonly isWaiting: () => boolean } {
@@ -63,6 +72,10 @@ export class BodyMemory {
     if (bytes > this.#stepBytesMax) {
       const message = `The body has too many values to parse within gregor.memory.max.bytes. Send smaller requests.`
       throw new HttpError(413, message)
+    }
+    if (bytes > Math.max(this.#sharedBytes, this.#spareBytes())) {
+      const message = `Open connections leave too little memory to parse a body this large (gregor.memory.max.bytes). Send smaller requests, or try again later.`
+      throw new HttpError(503, message)
     }
     if (!done.aborted && !this.#tryTake(holder, bytes, () => this.#largest())) {
       this.#waiting.set(holder, bytes)

@@ -4,9 +4,9 @@ import { BodyMemory } from '../../src/serving/body-memory.ts'
 
 const mebibyte = 1024 * 1024
 
-function setUp() {
+function setUp(spareBytes = () => Infinity) {
   const time = new ManualTime()
-  const memory = new BodyMemory(time, { sharedBytes: 10 * mebibyte, stepBytesMax: 50 * mebibyte })
+  const memory = new BodyMemory(time, { sharedBytes: 10 * mebibyte, stepBytesMax: 50 * mebibyte, spareBytes })
   const open = () => {
     const end = new AbortController()
     return { ...memory.open(end.signal), end: () => end.abort() }
@@ -44,4 +44,14 @@ test('requests that grow side by side all complete, within the shared memory plu
   }
   await Promise.all(Array.from({ length: 40 }, upload))
   expect(peak).toBeLessThanOrEqual(11 + 16)
+})
+
+test('a large body is refused only while the rest of the broker leaves no room for it', async () => {
+  let spareBytes = 0
+  const { open } = setUp(() => spareBytes)
+  const request = open()
+  await request.take(10 * mebibyte)
+  await expect(request.take(40 * mebibyte)).rejects.toMatchObject({ status: 503 })
+  spareBytes = 40 * mebibyte
+  await expect(request.take(40 * mebibyte)).resolves.toBeUndefined()
 })
