@@ -22,9 +22,9 @@ import { RecoveryBudget } from './flush/recovery-budget.ts'
 import { WriteLoad } from './flush/write-load.ts'
 import { IndexMemory } from './index/index-memory.ts'
 import { damagedDirectory, deletedDirectory, partitionDirectory, strayDirectory } from './layout.ts'
-import type { LogConfig } from './log-config.ts'
+import { isTiered, type LogConfig } from './log-config.ts'
 import { dropGauges, registerGauges } from './log-gauges.ts'
-import type { LogServices, LogState } from './log-state.ts'
+import { type LogServices, type LogState, noteMissingRecords } from './log-state.ts'
 import { logMetrics } from './metrics.ts'
 import { ReplicaMoves } from './move/replica-moves.ts'
 import type { FilePartitionLog } from './partition-log.ts'
@@ -269,12 +269,13 @@ class FileLogManager implements LogManager {
     const places = this.#dirs.filter((dir) => dir.has(name))
     if (!isNew) this.#rejectIfUncertain(name, places)
     if (places.length === 0 && mustBeComplete) await this.#rejectIfRemoved(name)
-    await this.#forgetMissing(name, { isLost: places.length === 0 && !isNew })
+    const hadRecords = await this.#forgetMissing(name, { isLost: places.length === 0 && !isNew })
     const wanted = { name, identity, config, mustBeComplete, hasOtherReplicas }
     const { dir, state } =
       places.length > 1
         ? await this.#keepOne(places, wanted)
         : await this.#loadFrom(places[0] ?? this.#dirFor(name), wanted)
+    if (hadRecords && !hasOtherReplicas && !isTiered(config)) noteMissingRecords(state, state.logEndOffset + 1)
     const log = dir.open(name, state)
     this.#placement.forget(name)
     this.#remember(log)
@@ -291,17 +292,20 @@ class FileLogManager implements LogManager {
 
   /**
    * If an operator has removed a log's directory, this lets the log start over as an empty log. The removal may have
-   * been a mistake, so an error is logged.
+   * been a mistake, so an error is logged. Resolves with true if the lost log had records.
    */
-  async #forgetMissing(name: string, { isLost }: { readonly isLost: boolean }): Promise<void> {
+  async #forgetMissing(name: string, { isLost }: { readonly isLost: boolean }): Promise<boolean> {
+    let hadRecords = false
     for (const dir of this.#dirs.slice()) {
       const endOffset = await dir.missing.forget(name)
       if (endOffset === 0 || !isLost) continue
+      hadRecords = true
       this.#context.services.logger.error(
         { folder: dir.path, partition: name, endOffset },
         'the directory of a log is missing. The log previously had records, but is being recreated as an empty log. Those records are lost unless another replica or the bucket has them. If this was unintended, stop the broker and restore the directory'
       )
     }
+    return hadRecords
   }
 
   /** Throws if opening the log is unsafe because an offline log dir may hold its only copy or a newer copy. */

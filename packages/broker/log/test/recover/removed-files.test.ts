@@ -164,6 +164,20 @@ test('a log without its newest segment is incomplete, even if the checkpoints ar
   expect((await open(disk)).log.hasMissingRecords).toBe(true)
 })
 
+test.each([
+  [false, true],
+  [true, false]
+])(
+  'a log whose directory is gone, with other replicas: %s, has missing records: %s',
+  async (hasOtherReplicas, expected) => {
+    const disk = await stopped()
+    for (const path of await pathsOf(disk, '')) await disk.remove(path)
+    await disk.removeDirectory(DIRECTORY)
+    const { log } = await open(disk, plain, { hasOtherReplicas })
+    expect([log.logEndOffset, log.hasMissingRecords]).toEqual([0, expected])
+  }
+)
+
 test('every other file can be removed, emptied or cut short, with or without the manifest', async () => {
   const view = await viewOf((await filled()).log)
   const entryBytes = (path: string): number => ({ txnindex: 34, timeindex: 12, index: 8 })[path.split('.')[1]!] ?? 1
