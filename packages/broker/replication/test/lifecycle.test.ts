@@ -80,7 +80,7 @@ describe('topics', () => {
     expect(await valuesOf(cluster.node(3).log(again, p0)!)).toEqual(['0:new'])
   })
 
-  test('B8, B9: a log that is on disk but not in the metadata is set aside, and a warning is logged', async () => {
+  test('B8, B9: a log that is on disk but not in the metadata is kept, and a warning is logged', async () => {
     const lines: string[] = []
     const cluster = await SimCluster.start({ logger: recordingLogger(lines) })
     cluster.append(1, ['a'])
@@ -89,12 +89,9 @@ describe('topics', () => {
     cluster.controller.removeTopic(topicId)
     await cluster.settle()
     await cluster.boot(3)
-    const strays = lines.filter((line) => line.startsWith('This partition is no longer assigned'))
-    expect(strays).toEqual([expect.stringContaining('"partition":"orders-0"')])
-    const { disk } = cluster.node(3)
-    const [stray, ...others] = (await disk.list('/data')).filter((name) => name.startsWith('orders-0'))
-    expect([stray, others]).toEqual([expect.stringMatching(/-stray$/), []])
-    expect(await disk.list(`/data/${stray}`)).toContain('00000000000000000000.log')
+    const strays = lines.filter((line) => line.startsWith('Found logs on disk for partitions that are not assigned'))
+    expect(strays).toEqual([expect.stringContaining('"examples":["orders-0"]')])
+    expect(await cluster.node(3).disk.list('/data')).toContain('orders-0')
   })
 
   test('an empty topic that was deleted while the broker was down leaves no directory behind', async () => {

@@ -79,7 +79,7 @@ export class MetadataApplier {
    * led, or it could delete a replica that was moved away and then moved back. (B1, B8)
    */
   #maybeBegin(): void {
-    const { context, partitions, lifecycle } = this.#ports
+    const { context, lifecycle } = this.#ports
     if (this.#phase !== 'waiting' || !isRegistered(context)) return
     this.#phase = 'running'
     const { image, self } = context
@@ -87,9 +87,8 @@ export class MetadataApplier {
     // Start with the partitions that this broker leads, since clients are waiting for them.
     for (const each of hosted) if (each.leader === self.brokerId) lifecycle.host(each, { isNew: false })
     for (const each of hosted) if (each.leader !== self.brokerId) lifecycle.host(each, { isNew: false })
-    const names = new Set(Array.from(partitions.all(), ({ name }) => name))
-    this.#removeLeftovers(names)
-    this.#handleStrays(names)
+    this.#removeLeftovers()
+    this.#handleStrays()
   }
 
   /** After a quorum recovery, a topic may have fewer partitions than before. A metadata delta cannot express that. */
@@ -147,27 +146,37 @@ export class MetadataApplier {
   }
 
   /** Removes the empty directories and the stale checkpoint entries of partitions that this broker no longer hosts. */
-  #removeLeftovers(hosted: ReadonlySet<string>): void {
-    const { logs, lifecycle } = this.#ports
+  #removeLeftovers(): void {
+    const { partitions, logs, lifecycle } = this.#ports
+    const hosted = new Set(Array.from(partitions.all(), ({ name }) => name))
     for (const name of logs.foundUnwritten) if (!hosted.has(name)) lifecycle.removeUnwritten(name)
     logs.forgetMissingExcept(hosted)
   }
 
   /**
    * Removes the logs of partitions that moved to other brokers while this broker was down. If a log belongs to no known
-   * partition, it is set aside and reported, so that an operator can decide what to do. (B8, B9)
+   * partition, it is kept and a warning is logged, so that an operator can decide what to do. (B8, B9)
    */
-  #handleStrays(hosted: ReadonlySet<string>): void {
-    const { context, logs, lifecycle } = this.#ports
+  #handleStrays(): void {
+    const { context, partitions, logs, lifecycle } = this.#ports
+    const strays: LogIdentity[] = []
     const mayBeForgotten = isUncheckedSinceRecovery(context.image, context.self.brokerId)
+    const hosted = new Set(Array.from(partitions.all(), ({ name }) => name))
     for (const found of logs.found) {
       // If the directory belongs to another topic with the same name, opening the log renames it.
       if (hosted.has(`${found.topic}-${found.partition}`)) continue
       const elsewhere = context.image.partition(found.topicId, found.partition)
-      if (mayBeForgotten || elsewhere === undefined) lifecycle.setAsideForgotten(found)
+      if (mayBeForgotten) lifecycle.setAsideForgotten(found)
+      else if (elsewhere === undefined) strays.push(found)
       else this.#leftBehind.add(found)
     }
     this.#removeLeftBehind()
+    if (strays.length === 0) return
+    const examples = strays.slice(0, 10).map(({ topic, partition }) => `${topic}-${partition}`)
+    context.logger.warn(
+      { logs: strays.length, examples },
+      'Found logs on disk for partitions that are not assigned to this broker; remove these logs manually'
+    )
   }
 
   /** While a partition has no leader, the local log may be the only remaining copy. */

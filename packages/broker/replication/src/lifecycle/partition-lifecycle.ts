@@ -361,7 +361,7 @@ export class PartitionLifecycle implements PartitionHost {
       if (directory === undefined) return
       logger.warn(
         { partition: name, topicId, folder: directory },
-        'This partition is no longer assigned to this broker. Its log has records of a deleted topic, or records that the cluster may have lost, so it was renamed instead of deleted. See docs/runbooks/stray-records.md'
+        'After a quorum recovery or an unclean election, this partition is no longer assigned to this broker. Its log may have acknowledged records that the cluster lacks, so it was renamed instead of deleted. See docs/runbooks/stray-records.md'
       )
     } catch (error) {
       logger.error({ partition: name, topicId, error }, 'Cannot rename a log that is no longer assigned to this broker')
