@@ -19,7 +19,8 @@ function exportRange(from: string, to: string, { endOffset = 0, fileSystem = {} 
     broker: async () => ({ request })
   }
   const destination = { topic: 't', folder: '/out', fileSystem }
-  return exportTopic({ cluster } as unknown as TerminalSession, destination, { from, to })
+  const clock = { wallMs: () => Date.UTC(2026, 5) }
+  return exportTopic({ cluster, clock } as unknown as TerminalSession, destination, { from, to })
 }
 
 test.each([
