@@ -46,6 +46,9 @@ function start(args: readonly string[]): ChildProcess {
   return child
 }
 
+/** Jobs that a test leaves behind would age, and the health checks of later tests would report them. */
+const discard = (topic: string): Promise<void> => queues.admin.deleteTopics({ topics: [topic] })
+
 describe('ordering by key', () => {
   /**
    * Each job logs when it starts and when it ends. The first run of the job named `open` blocks until `finish` is
@@ -97,6 +100,7 @@ describe('ordering by key', () => {
       'end:close'
     ])
     for (const worker of [first, second]) worker.kill('SIGKILL')
+    await discard('restarted')
   })
 
   test("is preserved when a worker is killed, because the worker's command and child processes are killed too", async () => {
@@ -113,6 +117,7 @@ describe('ordering by key', () => {
     await health.expectSilentDuring(() => until('the second job has run', () => ran().includes('end:close'), timeoutMs))
     expect(ran()).toEqual(['begin:open', 'begin:open', 'end:open', 'begin:close', 'end:close'])
     second.kill('SIGKILL')
+    await discard('killed')
   })
 })
 
@@ -167,6 +172,7 @@ describe('redrive', () => {
     await limit(1_000_000, true)
     expect(await redrive()).toMatchObject({ code: 0, jobs: 1, refused: 0, appended: 1 })
     expect(await redrive()).toMatchObject({ code: 0, jobs: 0, appended: 0 })
+    await discard('large')
   })
 
   test('sends each job once even if the command is killed repeatedly', async () => {

@@ -74,7 +74,7 @@ export async function checkRemovedFiles(
   }
   services.logger.error(
     { log: logName(log), reason: hole.what },
-    'files of a log were removed. The log continues without their records. See docs/runbooks/records-missing.md'
+    'files of a log were removed. The log continues without their records and abort markers, so read_committed consumers may receive aborted records from before the gap. See docs/runbooks/records-missing.md'
   )
   // A loss before the first segment is reported for as long as that segment exists.
   return { expectedEnd, missingBefore: Math.max(hole.endOffset, (found.segments[0]?.baseOffset ?? 0) + 1) }

@@ -113,7 +113,7 @@ export class ConsoleSessions {
 const notEnded = (why: string): HttpError =>
   new HttpError(
     503,
-    `The session may still be open. Log out again once an active controller runs this release (${why}).`
+    `The session may still be open. Log out again once the cluster has an active controller and any upgrade is complete (${why}).`
   )
 
 const idOf = ({ token }: Ticket): string => digest(token, [])

@@ -99,14 +99,14 @@ export const nodeKeys = configKeys({
     min: -1,
     max: 65_535,
     own: true,
-    doc: 'An additional port for the admin server, intended for clients that expect a schema registry on 8081. This port serves all paths. -1 = none.'
+    doc: 'An additional port for the admin server, intended for clients that expect a schema registry on 8081. This port serves all paths except /metrics. -1 = none.'
   }),
   'rest.port': intKey({
     defaultValue: -1,
     min: -1,
     max: 65_535,
     own: true,
-    doc: 'An additional port for the admin server, intended for clients that expect a REST proxy on 8082. This port serves all paths. -1 = none.'
+    doc: 'An additional port for the admin server, intended for clients that expect a REST proxy on 8082. This port serves all paths except /metrics. -1 = none.'
   }),
   'http.enable': booleanKey({
     defaultValue: true,
