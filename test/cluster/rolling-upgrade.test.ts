@@ -17,6 +17,8 @@ import { until } from '../support/until.ts'
 const topic = 'rolling'
 const partitions = 6
 const group = 'reader'
+/** The highest `gregor.version` that the previous release supports. */
+const PREVIOUS_LEVEL_MAX = 6
 
 /** The `gregor` command of each broker. Undefined means the current version. */
 const commands = new Map<number, string | undefined>()
@@ -46,10 +48,9 @@ async function inSync(): Promise<void> {
 }
 
 /** Asks a broker to set gregor.version. Returns the error message, or null on success. */
-async function setLevel(via: number, level: number): Promise<string | null> {
-  const { name, firstLevel } = gregorVersion
+async function setLevel(via: number, level: number, direction: 'up' | 'down' = 'up'): Promise<string | null> {
   const client = await rawClient(cluster.layout.brokers[via - 1]!.kafkaPort)
-  const update = { feature: name, maxVersionLevel: level, upgradeType: level === firstLevel ? 2 : 1 }
+  const update = { feature: gregorVersion.name, maxVersionLevel: level, upgradeType: direction === 'up' ? 1 : 2 }
   const request = { featureUpdates: [update], timeoutMs: 10_000, validateOnly: false }
   const { errorMessage } = await client.request(UpdateFeaturesApi, 1, request)
   client.close()
@@ -83,8 +84,8 @@ upgrading(
       await restart(id, undefined)
       await inSync()
     }
-    // The previous release supports every level, so the rollback needs no preparation.
     expect(await setLevel(1, gregorVersion.maxLevel)).toBeNull()
+    expect(await setLevel(1, PREVIOUS_LEVEL_MAX, 'down')).toBeNull()
     for (const id of await inOrder()) {
       await restart(id, old)
       await inSync()
@@ -124,7 +125,7 @@ upgrading(
     expect(await setLevel(1, 4)).toBeNull()
     // A restart changes the leader of every partition, and at level 4 the log stores only those changes.
     await run(undefined)
-    expect(await setLevel(1, 1)).toBeNull()
+    expect(await setLevel(1, 1, 'down')).toBeNull()
     let client = await rawClient(port)
     const member = { memberId: '', memberEpoch: 0, rebalanceTimeoutMs: 60_000, topicPartitions: [] }
     const joining = { groupId: 'members', ...member, subscribedTopicNames: [topic] }

@@ -240,6 +240,9 @@ describe('two log dirs', () => {
       await rename(log, join(site.cluster.layout.folder, 'salvaged-0'))
       site.edit(3, { 'log.scrub.bytes.per.second': '1048576' })
       await site.start(3)
+      await site.untilReported('doctor', /missing or unreadable records/)
+      await site.stop(3)
+      await site.start(3)
       ledger.entries = []
       killAfterwards(2)
     }
