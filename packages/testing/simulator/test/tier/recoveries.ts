@@ -9,8 +9,7 @@ import type { Stage } from '../support/stage.ts'
 import { leaderOf, settled } from './histories.ts'
 import { endTransaction, fetch, newProducer, type Producer, untilDone } from './tiered-stage.ts'
 
-const activeId = ({ cluster }: Stage): number =>
-  cluster.nodes.find(({ running }) => running?.controller.isActive)!.id
+const activeId = ({ cluster }: Stage): number => cluster.nodes.find(({ running }) => running?.controller.isActive)!.id
 
 export async function trim(stage: Stage, offset: number, topic = 't'): Promise<number> {
   const topics = [{ name: topic, partitions: [{ partitionIndex: 0, offset }] }]
