@@ -80,6 +80,7 @@ describe('replicas', () => {
       await site.untilLeads(2, ['allowed'])
       await site.gregor('configs set topic allowed unclean.leader.election.enable=false')
       await site.start(4, 1)
+      await site.removeStrays('allowed-0, offsets 100 to 199')
     }
   )
 
@@ -109,6 +110,7 @@ describe('replicas', () => {
         /^hanging/m
       )
       await site.kafka('kafka-transactions', `abort ${partition} --start-offset ${offset}`)
+      await site.removeStrays('hanging-0')
     }
   )
 })

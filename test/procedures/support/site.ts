@@ -85,6 +85,17 @@ export class Site {
     await retry(`gregor ${line}`, attempt, 500)
   }
 
+  /** Follows stray-records.md: expects the doctor to report the records, and removes the directories that it names. */
+  async removeStrays(records: string): Promise<void> {
+    await this.untilInSync()
+    await this.untilReported('doctor', records)
+    await retry('removing the stray directories', async () => {
+      const paths = (await this.tryGregor('doctor')).stdout.match(/\/\S+-stray/g) ?? []
+      for (const path of paths) await rm(path, { recursive: true, force: true })
+      expect(paths).toEqual([])
+    })
+  }
+
   /** Runs one of Kafka's tools and returns its output. */
   async kafka(tool: keyof typeof toolClasses, line: string): Promise<string> {
     const words = ['--bootstrap-server', this.cluster.bootstrap, ...line.split(' ')]
