@@ -22,9 +22,9 @@ import { RecoveryBudget } from './flush/recovery-budget.ts'
 import { WriteLoad } from './flush/write-load.ts'
 import { IndexMemory } from './index/index-memory.ts'
 import { damagedDirectory, deletedDirectory, partitionDirectory, strayDirectory } from './layout.ts'
-import { isTiered, type LogConfig } from './log-config.ts'
+import type { LogConfig } from './log-config.ts'
 import { dropGauges, registerGauges } from './log-gauges.ts'
-import { type LogServices, type LogState, noteMissingRecords } from './log-state.ts'
+import { type LogServices, type LogState, noteLostEnd } from './log-state.ts'
 import { logMetrics } from './metrics.ts'
 import { ReplicaMoves } from './move/replica-moves.ts'
 import type { FilePartitionLog } from './partition-log.ts'
@@ -115,7 +115,7 @@ class FileLogManager implements LogManager {
     this.foundUnwritten = dirs.flatMap((dir) => dir.unidentified)
     for (const identity of this.found) this.#noteName(identity)
     this.cleanShutdown = watch.failures.length === 0 && dirs.every(({ cleanEpoch }) => cleanEpoch !== undefined)
-    this.cleanShutdownEpoch = this.cleanShutdown ? Math.min(...dirs.map(({ cleanEpoch }) => cleanEpoch ?? -1)) : -1
+    this.cleanShutdownEpoch = this.cleanShutdown ? shutdownEpochOf(dirs, history) : -1
     registerGauges(settings.metrics, services, {
       dirs,
       watch,
@@ -275,7 +275,7 @@ class FileLogManager implements LogManager {
       places.length > 1
         ? await this.#keepOne(places, wanted)
         : await this.#loadFrom(places[0] ?? this.#dirFor(name), wanted)
-    if (hadRecords && !hasOtherReplicas && !isTiered(config)) noteMissingRecords(state, state.logEndOffset + 1)
+    if (hadRecords) noteLostEnd(state, wanted)
     const log = dir.open(name, state)
     this.#placement.forget(name)
     this.#remember(log)
@@ -519,6 +519,18 @@ function createServices(
     isInternalTopic: settings.isInternalTopic,
     unwrittenBytesMax: settings.unwrittenBytesMax / settings.directories.length
   }
+}
+
+/**
+ * The controller takes an old epoch as proof that the logs were restored from a copy. A log dir that was offline, lost
+ * or unused for a while also has an old epoch, which counts only as an unclean shutdown.
+ */
+function shutdownEpochOf(dirs: readonly LogDir[], history: OpenedLogDirs['history']): number {
+  const newest = Math.max(...dirs.map(({ cleanEpoch = -1 }) => cleanEpoch))
+  const wasAway = ({ path, names }: LogDir): boolean =>
+    names.length === 0 || history.missed(path) || history.dirsWith('lost').includes(path)
+  const epochOf = (dir: LogDir): number => (dir.cleanEpoch !== newest && wasAway(dir) ? -1 : (dir.cleanEpoch ?? -1))
+  return Math.min(...dirs.map(epochOf))
 }
 
 const closingError = (): LogUnusableError => new LogUnusableError('the logs are being closed')

@@ -165,6 +165,11 @@ export function localStartOf({ config, segments, logStartOffset }: LogState): Of
   return isTiered(config) && segments[0]!.baseOffset > logStartOffset ? segments[0]!.baseOffset : logStartOffset
 }
 
+/** Other replicas or the bucket return the lost end of a log. Without them, it is reported while its segment exists. */
+export function noteLostEnd(state: LogState, { hasOtherReplicas }: { readonly hasOtherReplicas: boolean }): void {
+  if (!hasOtherReplicas && !isTiered(state.config)) noteMissingRecords(state, state.logEndOffset + 1)
+}
+
 /** Records that a range of offsets that ends before `endOffset` cannot be read from this replica. */
 export function noteMissingRecords(state: LogState, endOffset: number): void {
   state.missingBefore = Math.max(state.missingBefore, endOffset)

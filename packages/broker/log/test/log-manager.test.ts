@@ -296,3 +296,17 @@ describe('the log manager', () => {
     await expect(logs.open({ ...orders, topic: '../x' }, smallLog)).rejects.toThrow(/not a valid partition name/)
   })
 })
+
+test.each([
+  ['has logs reports that epoch', '/data', 5],
+  ['has no logs counts as an unclean shutdown', '/spare', -1]
+])('a log dir with the marker of an earlier shutdown that %s', async (_, dir, expected) => {
+  const [disk, options] = [memoryFileSystem(), { directories: ['/data', '/spare'] }]
+  const first = await openLogs(disk, options)
+  append(await first.open(orders, smallLog), ['a'])
+  await first.close({ brokerEpoch: 5 })
+  const marker = await disk.readFile(`${dir}/.kafka_cleanshutdown`)
+  await (await openLogs(disk, options)).close({ brokerEpoch: 9 })
+  await disk.replaceFile(`${dir}/.kafka_cleanshutdown`, marker)
+  expect((await openLogs(disk, options)).cleanShutdownEpoch).toBe(expected)
+})

@@ -114,6 +114,22 @@ describe.each(Object.entries(losses))('an electable replica that has lost %s', (
   })
 })
 
+test('if a leader was restored from a copy of its running broker, the others save and report what it lacks', async () => {
+  const lines: string[] = []
+  const cluster = await stoppedCluster({ minIsr: 1, logger: recordingLogger(lines) })
+  const copy = cluster.disks.get(1)!
+  cluster.disks.set(1, copy.crash())
+  await boot(cluster, [1, 2, 3])
+  cluster.append(1, ['newer'])
+  await cluster.advance(CHECKPOINT_MS)
+  for (const id of [3, 2, 1]) await cluster.kill(id)
+  cluster.disks.set(1, copy.crash())
+  await boot(cluster, [1, 2, 3])
+  expect(lines.filter((line) => line.includes('They were saved'))).toHaveLength(2)
+  for (const id of [2, 3])
+    expect(await cluster.disks.get(id)!.list('/data')).toContainEqual(expect.stringMatching(/-stray$/))
+})
+
 describe('a missing directory', () => {
   const lose = losses['its directory']
 

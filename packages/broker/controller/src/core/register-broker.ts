@@ -106,8 +106,9 @@ function registrationOf(request: RegisterRequest, epoch: BrokerEpoch): BrokerReg
 /**
  * A broker with a new data directory has lost its logs. A broker that shut down uncleanly has lost its unflushed
  * records. In both cases, the broker must not be a leader until it is in sync again. An unclean shutdown does not
- * affect topics that flush records before acknowledging them. If a broker comes back with a data directory that it used
- * earlier, it is again eligible to lead the partitions that have had no leader since the broker left.
+ * affect topics that flush records before acknowledging them, but a restore from an older copy does. If a broker comes
+ * back with a data directory that it used earlier, it is again eligible to lead the partitions that have had no leader
+ * since the broker left.
  */
 function distrust(
   state: ControllerState,
@@ -118,6 +119,8 @@ function distrust(
   const wiped = known !== undefined && (known.storageId ?? '') !== '' && known.storageId !== storageId
   const unclean = known !== undefined && known.epoch !== previousBrokerEpoch
   if (!wiped && !unclean) return []
+  // The clean shutdown marker is valid for one start, so only a copy can have that of an earlier incarnation.
+  const isCopyFromBefore = (epoch: BrokerEpoch): boolean => previousBrokerEpoch >= 0 && previousBrokerEpoch < epoch
   const rules = topicRules(state.image, state.config)
   const mayLead = (broker: BrokerId): boolean => broker !== brokerId && canLead(state, broker)
   const former = wiped ? recallStorage(state.image, brokerId, storageId) : undefined
@@ -125,16 +128,20 @@ function distrust(
   for (const partition of state.image.partitionsOf(brokerId)) {
     const topic = rules(partition.topic)
     const replica = former?.replicaOf(partition)
-    if (replica !== undefined) {
+    const isCopy = isCopyFromBefore(replica?.brokerEpoch ?? known.epoch)
+    // The only replica continues with what it has, in an election that is reported as unclean.
+    const isOutdated = isCopy && partition.replicas.length > 1
+    const hasAllFlushed = topic.flushBeforeAck && !isCopy
+    if (replica !== undefined && !isOutdated) {
       const list = replica.eligible ? 'elr' : 'lastKnownElr'
       const restored = { ...partition, [list]: [...new Set([...partition[list], brokerId])] }
-      const isComplete = topic.flushBeforeAck || replica.brokerEpoch === previousBrokerEpoch
+      const isComplete = hasAllFlushed || replica.brokerEpoch === previousBrokerEpoch
       const change = { newVersion: true, untrusted: isComplete ? undefined : brokerId }
       records.push(changePartition(restored, change, partitionRules(state, restored, topic, mayLead))!)
       continue
     }
-    if (!wiped && topic.flushBeforeAck) continue
-    const change = wiped ? { wiped: brokerId } : { untrusted: brokerId }
+    if (!wiped && hasAllFlushed) continue
+    const change = wiped || isOutdated ? { wiped: brokerId } : { untrusted: brokerId }
     const record = changePartition(partition, change, partitionRules(state, partition, topic, mayLead))
     if (record !== undefined) records.push(record)
   }

@@ -162,6 +162,29 @@ describe('when a broker returns', () => {
     expect(controller.state('cached')).toBe('leader 2 epoch 2 isr 2')
   })
 
+  test('a broker that was restored from an older copy leads only partitions that have no other replica', () => {
+    const controller = new CoreHarness()
+    controller.up(1, 2)
+    const copied = controller.epoch(1)
+    controller.fence(1)
+    controller.register(1, { previousBrokerEpoch: copied })
+    controller.beat(1)
+    controller.createTopic('default', [[1, 2]])
+    controller.createTopic('safe', [[1, 2]], { 'min.insync.replicas': '2' })
+    controller.createTopic('single', [[1]])
+    for (const id of [2, 1]) controller.fence(id)
+    controller.register(1, { previousBrokerEpoch: copied })
+    // The election of a last known leader is reported as unclean.
+    expect(controller.state('single')).toBe('leader -1 epoch 1 isr  last 1')
+    controller.beat(1)
+    controller.up(2)
+    expect(['default', 'safe', 'single'].map((topic) => controller.state(topic))).toEqual([
+      'leader -1 epoch 1 isr ',
+      'leader 2 epoch 2 isr 2',
+      'leader 1 epoch 2 isr 1'
+    ])
+  })
+
   test('the broker stays eligible to lead after a clean shutdown', () => {
     const controller = new CoreHarness()
     controller.up(1, 2)
