@@ -83,11 +83,6 @@ async function expectTrueAnswers(log: PartitionLog, content: Buffer): Promise<vo
 
 describe('the tail of a log after a crash', () => {
   const tails: Record<string, (whole: Buffer, batch: Buffer) => Buffer> = {
-    'a last batch with several flipped bits': (whole, batch) => {
-      const bad = Buffer.from(batch)
-      bad[bad.length - 1]! ^= 0x55
-      return Buffer.concat([whole, bad])
-    },
     'zeros in place of the last batch': (whole, batch) => Buffer.concat([whole, Buffer.alloc(batch.length)]),
     'zeros after the first bytes of the last batch': (whole, batch) =>
       Buffer.concat([whole, batch.subarray(0, 30), Buffer.alloc(4096)]),
@@ -111,6 +106,17 @@ describe('the tail of a log after a crash', () => {
     const log = await reopen(disk)
     expect((await readAll(log)).equals(content)).toBe(true)
     await expectTrueAnswers(log, content)
+  })
+
+  test.each([
+    ['several flipped bits', 700, 0x55],
+    ['one flipped bit in 9 MiB', 9 << 20, 1]
+  ])('is not truncated if the last batch is complete but has %s', async (_, bytes, bits) => {
+    const { disk } = await stoppedLog('killed')
+    const bad = batchOf(['n'.repeat(bytes)], { baseOffset: 79 })
+    bad[bad.length - 9]! ^= bits
+    await change(disk, (await filesOf(disk, '.log')).at(-1)!, (whole) => Buffer.concat([whole, bad]))
+    await expect(reopen(disk)).rejects.toThrow('This is not a torn write')
   })
 
   test('is not truncated if there is valid data after the damage; instead, the log fails to open', async () => {

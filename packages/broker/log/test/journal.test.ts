@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import type { FileSystem } from '@gregor/base'
+import { type FileSystem, silentLogger } from '@gregor/base'
 import {
   LogDirOfflineError,
   type LogManager,
@@ -290,6 +290,20 @@ describe('a damaged journal', () => {
     await flip(disk, path, 30)
     const logs = await openLogs(disk)
     await expect(logs.open(orders, smallLog)).rejects.toThrow(/is damaged/)
+  })
+
+  test('is reported if any part of its last block is invalid', async () => {
+    const { disk, path } = await cutOff()
+    const content = await disk.readFile(path)
+    const begins = readBlock(content, readBlock(content, 0)!.end)!.end
+    const ends = readBlock(content, begins)!.end
+    // The magic bytes, the sequence, the table, the payload, and the padding after the block.
+    for (const position of [begins, begins + 15, begins + 30, ends - 10, ends + 100]) {
+      const [flipped, warnings] = [disk.kill(), new Array<string>()]
+      await flip(flipped, path, position)
+      await openLogs(flipped, { logger: { ...silentLogger, warn: (_, line) => void warnings.push(line) } })
+      expect(warnings).toEqual(position < ends ? [expect.stringContaining('torn write')] : [])
+    }
   })
 
   test('loses no acknowledged data, no matter where its last block is torn', async () => {

@@ -114,6 +114,8 @@ export function blockSizes(header: Buffer): { readonly tableEnd: number; readonl
   return { tableEnd: BLOCK_HEADER_BYTES + tableBytes, payloadBytes: header.readUInt32BE(20) }
 }
 
+export const sequenceOf = (buffer: Buffer, at = 0): number => Number(buffer.readBigUInt64BE(at + 8))
+
 /** Returns undefined if no block with a valid table starts at `at`. The payload may be torn. */
 export function readBlock(buffer: Buffer, at: number): ReadBlock | undefined {
   const sizes = blockSizes(buffer.subarray(at))
@@ -139,5 +141,5 @@ export function readBlock(buffer: Buffer, at: number): ReadBlock | undefined {
     }
     entryAt = nameEnd + ENTRY_BYTES - 2
   }
-  return { sequence: Number(buffer.readBigUInt64BE(at + 8)), entries, end: payloadAt }
+  return { sequence: sequenceOf(buffer, at), entries, end: payloadAt }
 }

@@ -1,5 +1,5 @@
 import type { FileHandle } from '@gregor/base'
-import { BLOCK_HEADER_BYTES, BLOCK_MAGIC, blockSizes, type ReadBlock, readBlock } from './journal-block.ts'
+import { BLOCK_HEADER_BYTES, BLOCK_MAGIC, blockSizes, type ReadBlock, readBlock, sequenceOf } from './journal-block.ts'
 
 /** The number of bytes to read at a time. A block that is larger than this is still read in one piece. */
 const PIECE_BYTES = 4 * 1024 * 1024
@@ -24,6 +24,14 @@ export class JournalReader {
   /** Reads a block but skips the contents of its entries. */
   tableAt(position: number): Promise<ReadBlock | undefined> {
     return this.#read(position, ({ tableEnd }) => tableEnd)
+  }
+
+  /** Whether a block starts at `position` whose header has the magic bytes or this sequence, but whose table is invalid. */
+  async hasBrokenBlockAt(position: number, sequence: number): Promise<boolean> {
+    const header = await this.#bytes(position, BLOCK_HEADER_BYTES)
+    if (header.length < BLOCK_HEADER_BYTES) return false
+    const isBegun = header.indexOf(BLOCK_MAGIC) === 0 || (sequence > 0 && sequenceOf(header) === sequence)
+    return isBegun && (await this.tableAt(position)) === undefined
   }
 
   /** Whether the file has a valid block table after position `from` with a sequence number of at least `sequence`. */

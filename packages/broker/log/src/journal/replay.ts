@@ -35,6 +35,7 @@ interface JournalSurvey {
 /** The journal is replayed in parts of this size to limit memory use. A part may exceed the size by one block. */
 const PART_BYTES = 64 * 1024 * 1024
 const CONCURRENT_LOGS = 4
+const TORN_BLOCK = 'skipping a torn write that the last crash left in the journal'
 
 /** Removes the journal. Its data must already be durable in the log files. */
 export async function removeJournal(fileSystem: FileSystem, directory: string): Promise<void> {
@@ -52,12 +53,12 @@ export async function removeJournal(fileSystem: FileSystem, directory: string): 
  * damaged.
  */
 export async function replayJournal(services: ReplayServices, directory: ReplayDirectory): Promise<void> {
-  const survey = await surveyJournal(services.fileSystem, directory.path)
+  const survey = await surveyJournal(services, directory.path)
   if (survey === undefined) return
   const { damagedAt } = survey
   const damages = new Map<string, CorruptLogError>()
   const replayed = new Set<string>()
-  await replayParts(services.fileSystem, directory.path, survey, async (part) => {
+  await replayParts(services, directory.path, survey, async (part) => {
     await forEachBounded(part, CONCURRENT_LOGS, async ([name, entries]) => {
       replayed.add(name)
       if (damages.has(name)) return
@@ -90,7 +91,10 @@ function isJournalFile(name: string): boolean {
 }
 
 /** Returns undefined if there is no journal. */
-async function surveyJournal(fileSystem: FileSystem, directory: string): Promise<JournalSurvey | undefined> {
+async function surveyJournal(
+  { fileSystem, logger }: ReplayServices,
+  directory: string
+): Promise<JournalSurvey | undefined> {
   const names = await journalFiles(fileSystem, directory)
   if (names.length === 0) return undefined
   const voids = new Map<string, number>()
@@ -111,8 +115,12 @@ async function surveyJournal(fileSystem: FileSystem, directory: string): Promise
         end = block.end
         sequence++
       }
+      if (index < names.length - 1) return true
       // The last block is followed by zeros, or by blocks from an earlier use of the file.
-      return index < names.length - 1 || !(await reader.hasBlockAfter(end, sequence))
+      const isBroken = await reader.hasBrokenBlockAt(end, sequence)
+      if (await reader.hasBlockAfter(end, sequence)) return false
+      if (isBroken) logger.warn({ folder: directory }, TORN_BLOCK)
+      return true
     })
     if (!isEnd) return { files: names, tornSequence: undefined, voids, damagedAt: join(directory, name) }
     tornSequence = sequence > first ? sequence - 1 : undefined
@@ -147,7 +155,7 @@ async function* blocksOf(
 
 /** Calls `replay` for each part of the journal, in order. The entries of each part are grouped by log name. */
 async function replayParts(
-  fileSystem: FileSystem,
+  { fileSystem, logger }: ReplayServices,
   directory: string,
   { files, tornSequence, voids }: JournalSurvey,
   replay: (part: ReadonlyMap<string, readonly DataEntry[]>) => Promise<void>
@@ -157,7 +165,8 @@ async function replayParts(
   let entryCount = 0
   const take = (entry: ReadEntry, mayBeTorn: boolean): void => {
     const isVoid = entryCount++ <= (voids.get(entry.name) ?? -1)
-    if (isVoid || entry.kind === 'void' || (mayBeTorn && entry.bytes === undefined)) return
+    if (isVoid || entry.kind === 'void') return
+    if (mayBeTorn && entry.bytes === undefined) return logger.warn({ folder: directory, log: entry.name }, TORN_BLOCK)
     bytes += entry.length
     const ofLog = part.get(entry.name)
     if (ofLog === undefined) part.set(entry.name, [entry])

@@ -8,7 +8,7 @@ import { identifyDirectory } from '../flush/save-log.ts'
 import { LEADER_EPOCH_FILE, offsetFileName, SNAPSHOT_SUFFIX } from '../layout.ts'
 import { LeaderEpochCache } from '../leader-epoch-cache.ts'
 import { isCompacted, isTiered } from '../log-config.ts'
-import { activeSegment, logName, type LogServices, type LogState } from '../log-state.ts'
+import { activeSegment, logName, type LogServices, type LogState, noteLostEnd } from '../log-state.ts'
 import { adoptManifest, NO_MANIFEST } from '../manifest/load-manifest.ts'
 import { loadMirrorHistory } from '../mirror/history-file.ts'
 import { ProducerStateManager } from '../producers/producer-state-manager.ts'
@@ -87,9 +87,8 @@ export async function loadLog(services: LogServices, given: LoadOptions): Promis
   if (checkedSegments > 1) await saveRecovered(state, services, newest)
   const recoveryPoint = Offset(Math.max(options.recoveryPoint ?? 0, content.expectedEnd))
   checkComplete(services, state, { ...options, recoveryPoint })
-  // Other replicas return the missing end of a log. Without them, the loss is reported while the last segment exists.
-  const hasLostEnd = state.logEndOffset < recoveryPoint && !options.hasOtherReplicas && !isTiered(options.config)
-  state.missingBefore = hasLostEnd ? state.logEndOffset + 1 : content.missingBefore
+  state.missingBefore = content.missingBefore
+  if (state.logEndOffset < recoveryPoint) noteLostEnd(state, options)
   await adoptManifest(state, services, { ...content, compacted: options.compacted })
   noteDuration(services, state, { startedMs, ...options })
   return state
@@ -191,6 +190,7 @@ async function recover(
     indexIntervalBytes: options.config['index.interval.bytes'],
     gaps: options.compacted || isCompacted(options.config),
     recoveryPoint: options.recoveryPoint,
+    highWatermark: options.highWatermark,
     marks: options.snapshots,
     logStartOffset: options.logStartOffset ?? START
   })

@@ -22,6 +22,8 @@ export interface Recovery {
   readonly gaps: boolean
   /** All records below this offset were durable. */
   readonly recoveryPoint: Offset
+  /** From the checkpoint, if it has an entry for the log. */
+  readonly highWatermark: Offset | undefined
   /** End offsets of the producer snapshots. Snapshots within the active segment serve as recovery marks. */
   readonly marks: readonly number[]
   /** Records below this offset are not needed. */
@@ -46,6 +48,7 @@ export async function recoverSegments(
     // the batches.
     recovery.epochs.truncateFromEnd(resumed?.nextOffset ?? segment.baseOffset)
     const { checked, check } = await checkAndIndex(services, segment, { ...recovery, resumed })
+    checkLastOffset(services, segment, { ...check, recovery })
     if (check.rest !== 'none') await cut(services, { segments, index, check, recovery })
     recovered.push(checked)
     wasCut = check.rest !== 'none'
@@ -103,6 +106,25 @@ function checkAdjacent(previous: Segment, segment: Segment, recovery: Recovery):
   if (segment.baseOffset === nextOffset || (recovery.gaps && segment.baseOffset > nextOffset)) return
   throw new CorruptLogError(
     `the log ${recovery.name} is damaged: ${previous.path} ends before offset ${nextOffset}, but the next segment is ${segment.path}. ${DAMAGE_ADVICE}`
+  )
+}
+
+/** No checksum covers a base offset. In a log with gaps, only a saved offset can confirm that of the last batch. */
+function checkLastOffset(
+  { logger }: LogServices,
+  { path }: Segment,
+  { nextOffset, endWithoutGap, rest, recovery }: SegmentCheck & { readonly recovery: Recovery }
+): void {
+  const saved: (number | undefined)[] = [recovery.recoveryPoint, recovery.highWatermark, ...recovery.marks]
+  if (endWithoutGap === undefined || rest === 'damaged' || saved.includes(nextOffset)) return
+  if (saved.includes(endWithoutGap)) {
+    throw new CorruptLogError(
+      `the log ${recovery.name} is damaged: the last record batch of ${path} ends at offset ${nextOffset - 1} instead of ${endWithoutGap - 1}. ${DAMAGE_ADVICE}`
+    )
+  }
+  logger.warn(
+    { log: recovery.name, offset: nextOffset - 1 },
+    'cannot verify the offset of the last batch after a crash. The gap before it is normal if this replica was copying compacted records'
   )
 }
 

@@ -27,6 +27,11 @@ export interface SegmentCheck {
   readonly nextOffset: number
   /** What follows the valid batches: nothing, a tail torn by a crash, or damage that a crash cannot explain. */
   readonly rest: 'none' | 'torn' | 'damaged'
+  /**
+   * Set if the last valid batch follows a gap that one flipped bit in its base offset would explain. It is the value
+   * that `nextOffset` would have without that bit.
+   */
+  readonly endWithoutGap: number | undefined
 }
 
 /**
@@ -38,8 +43,8 @@ export interface SegmentCheck {
  * valid batches are therefore a torn tail if they contain no valid batch, or if they contain a lost sector.
  *
  * If the invalid bytes contain no lost sector and are followed by a valid batch, they were damaged after being written.
- * Truncating them would lose records that may have been acknowledged. A complete batch with a single flipped bit also
- * counts as damage, because a crash cannot flip one bit.
+ * Truncating them would lose records that may have been acknowledged. A complete batch also counts as damage if it has
+ * no lost sector or a single flipped bit, because a crash cannot flip bits.
  */
 export async function checkSegment(
   file: FileHandle,
@@ -54,26 +59,35 @@ export async function checkSegment(
   }
 ): Promise<SegmentCheck> {
   let nextOffset = segment.from?.nextOffset ?? segment.baseOffset
+  let endWithoutGap: number | undefined
   const { baseOffset, gaps } = segment
   const { position } = await scanBatches(file, {
     from: segment.from?.position ?? 0,
     to: segment.sizeBytes,
     visit: (buffer, at, position) => {
       if (!isGood(buffer, at, { nextOffset, baseOffset, gaps })) return false
-      segment.onBatch(buffer, readBatchHeader(buffer, at), position)
-      nextOffset = lastOffsetOf(buffer, at) + 1
+      const header = readBatchHeader(buffer, at)
+      segment.onBatch(buffer, header, position)
+      const gap = header.baseOffset - nextOffset
+      endWithoutGap = gap > 0 && hasFlippedOffsetBit(buffer, nextOffset, at) ? header.lastOffset + 1 - gap : undefined
+      nextOffset = header.lastOffset + 1
       return true
     }
   })
-  if (position === segment.sizeBytes) return { position, nextOffset, rest: 'none' }
+  const valid = { position, nextOffset, endWithoutGap }
+  if (position === segment.sizeBytes) return { ...valid, rest: 'none' }
   const bad = await readExactly(file, position, Math.min(ONE_BIT_BYTES_MAX, segment.sizeBytes - position))
-  if (hasFlippedBit(bad, gaps ? undefined : nextOffset)) return { position, nextOffset, rest: 'damaged' }
+  if (hasFlippedBit(bad, nextOffset)) return { ...valid, rest: 'damaged' }
+  const closesGap = bad.length >= BATCH_HEADER_BYTES && magicOf(bad) === MAGIC_V2 && baseOffsetOf(bad) === endWithoutGap
   const expected = { nextOffset, baseOffset, gaps }
-  const good = await findGoodBatch(file, await searchFrom(file, position, { to: segment.sizeBytes, expected }))
+  const search = await searchFrom(file, position, { to: segment.sizeBytes, expected })
+  const isWhole = search.from >= position + BATCH_HEADER_BYTES
+  if (closesGap || (isWhole && !(await mayBeTorn(file, position, search.from)))) return { ...valid, rest: 'damaged' }
+  const good = await findGoodBatch(file, search)
   // A base offset starts with zeros, so a batch that begins in the last bytes of a lost sector can still be valid.
   const torn =
     good === undefined || (await hasLostSector(file, position, Math.ceil(good / SECTOR_BYTES) * SECTOR_BYTES))
-  return { position, nextOffset, rest: torn ? 'torn' : 'damaged' }
+  return { ...valid, rest: torn ? 'torn' : 'damaged' }
 }
 
 interface Expected {
@@ -150,6 +164,13 @@ function looksLikeBatch(
   if (magicOf(buffer, at) !== MAGIC_V2) return false
   const bytes = batchBytesOf(buffer, at)
   return bytes >= BATCH_HEADER_BYTES && bytes <= context.left && hasExpectedOffsets(buffer, at, context.expected)
+}
+
+/** Whether the part of a batch that lies in any one sector is all zeros. */
+async function mayBeTorn(file: FileHandle, from: number, to: number): Promise<boolean> {
+  const lastSector = Math.max(from, Math.floor((to - 1) / SECTOR_BYTES) * SECTOR_BYTES)
+  const last = await readExactly(file, lastSector, to - lastSector)
+  return isZero(last, 0, last.length) || hasLostSector(file, from, to)
 }
 
 /** Whether any sector between `from` and `to` is all zeros. Bytes before `from` were synced and are not checked. */

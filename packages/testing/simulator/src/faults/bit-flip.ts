@@ -27,7 +27,7 @@ interface Batch {
  * Flips one bit in one batch on the disk of a stopped node. Any undamaged batch can be chosen, including the last.
  * Damaged batches are excluded because two flipped bits may look like a torn write. The leader epoch is never changed:
  * no checksum covers it, and the leader would treat a wrong epoch as an ordinary divergence. Offsets in compacted logs
- * are not changed either: such logs normally have gaps, so a wrong offset in the last batch would be undetectable.
+ * are not changed either: such logs normally have gaps, so a wrong offset in the last batch may look like one.
  */
 export function damageSomeBatch(disk: MemoryFileSystem, random: SeededRandom): void {
   disk.intercept(undefined)

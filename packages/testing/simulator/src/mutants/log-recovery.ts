@@ -33,8 +33,8 @@ export const logRecoveryMutants: readonly Mutant[] = [
   {
     name: 'recovery-takes-a-flip-for-torn',
     in: 'checkSegment',
-    find: 'if (isOneBitOff(bad, gaps ? undefined : nextOffset))',
-    replace: 'if (isOneBitOff(bad, gaps ? undefined : nextOffset) && bad.length > segment.sizeBytes)',
+    find: 'if (hasFlippedBit(bad, nextOffset))',
+    replace: 'if (hasFlippedBit(bad, nextOffset) && bad.length > segment.sizeBytes)',
     breaks: 'A final batch with a flipped bit is truncated as if it were torn.',
     bug: 'B22',
     violates: ['P3', 'P6'],
