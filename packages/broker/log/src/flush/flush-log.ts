@@ -64,7 +64,8 @@ export async function flushBeforeClose(state: LogState, services: LogServices, o
   await persistIndexes(active, services, { sync: true })
   // Recovery trusts the saved epochs up to the latest snapshot.
   await saveEpochs(state, services)
-  listSegment(active)
+  // Indexes that are older than the manifest have a checksum once they have been loaded.
+  for (const segment of state.segments) listSegment(segment)
   const writes = [saveManifest(state, services)]
   // A log that has never been written to has no segment file, so the next startup would remove its snapshot.
   if (state.snapshotOffset !== state.logEndOffset && active.nameDurable) {

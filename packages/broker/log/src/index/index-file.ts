@@ -1,4 +1,5 @@
 import { join } from 'node:path'
+import { crc32 } from 'node:zlib'
 import { detachedCopy, invariant, type Offset } from '@gregor/base'
 import { CorruptLogError } from '../errors.ts'
 import type { FilePool } from '../files/file-pool.ts'
@@ -9,6 +10,15 @@ export interface IndexKind {
   readonly suffix: string
   readonly entryBytes: number
 }
+
+/** The first entries of an index file, as they were written. */
+export interface IndexPrefix {
+  readonly count: number
+  /** The CRC-32 of the entries, or undefined if it is unknown. */
+  readonly checksum: number | undefined
+}
+
+export const NO_ENTRIES: IndexPrefix = { count: 0, checksum: 0 }
 
 /**
  * An index of a segment. New entries are kept in memory until they are written to the file. Entries in the file are
@@ -27,6 +37,8 @@ export class IndexFile {
   #loading: Promise<void> | undefined
   /** True if the file is invalid. `loaded` then holds the rebuilt entries, which must stay in memory. */
   #isRebuilt = false
+  /** The part of the file whose checksum is known. Each load verifies it. */
+  #known = NO_ENTRIES
 
   /** `persisted` is the number of entries in the file. */
   constructor(segment: { readonly directory: string; readonly baseOffset: Offset }, kind: IndexKind, persisted = 0) {
@@ -66,6 +78,27 @@ export class IndexFile {
     return this.#loaded
   }
 
+  get isRebuilt(): boolean {
+    return this.#isRebuilt
+  }
+
+  /** Describes all entries that are in the file. */
+  get written(): IndexPrefix {
+    return this.#known.count === this.#persisted ? this.#known : { count: this.#persisted, checksum: undefined }
+  }
+
+  /** Makes `load` reject the file unless it starts with these entries. */
+  expect(prefix: IndexPrefix): void {
+    if (prefix.checksum !== undefined && prefix.count <= this.#persisted) this.#known = prefix
+  }
+
+  /** Whether the entries are known to start with `prefix`. A prefix without a checksum only has to fit. */
+  startsWith({ count, checksum }: IndexPrefix): boolean {
+    if (count > this.#persisted || checksum === undefined || count === 0) return count <= this.#persisted
+    if (this.#loaded === undefined) return count === this.#known.count && checksum === this.#known.checksum
+    return crc32(this.#loaded.bytes.subarray(0, count * this.entryBytes)) === checksum
+  }
+
   get memoryBytes(): number {
     return this.#pending.capacityBytes + (this.#loaded?.capacityBytes ?? 0)
   }
@@ -94,9 +127,22 @@ export class IndexFile {
       const filled = await files.use(this.path, 'write', (file) => file.read(bytes, 0))
       if (count !== this.#persisted) continue
       if (filled < bytes.length) throw new CorruptLogError(`${this.path} ends after ${filled} of ${bytes.length} bytes`)
+      this.#verify(bytes)
       this.#loaded = new IndexEntries(this.entryBytes, bytes)
       return
     }
+  }
+
+  #verify(bytes: Buffer): void {
+    const knownBytes = this.#known.count * this.entryBytes
+    if (knownBytes > 0 && crc32(bytes.subarray(0, knownBytes)) !== this.#known.checksum)
+      throw new CorruptLogError(`${this.path} does not match its checksum`)
+    if (knownBytes < bytes.length) this.#extendKnown(bytes.subarray(knownBytes))
+  }
+
+  #extendKnown(entries: Buffer): void {
+    const { count, checksum } = this.#known
+    this.#known = { count: count + entries.length / this.entryBytes, checksum: crc32(entries, checksum) }
   }
 
   /** Replaces an invalid file's entries with those from `rebuilt`, up to but not including the first pending entry. */
@@ -116,6 +162,7 @@ export class IndexFile {
     if (count === 0) return
     const rest = new IndexEntries(this.entryBytes, detachedCopy(written.bytes.subarray(count * this.entryBytes)))
     written.truncate(count)
+    if (this.#known.count === this.#persisted) this.#extendKnown(written.bytes)
     this.#loaded?.append(written)
     this.#persisted += count
     this.#pending = rest
@@ -134,9 +181,16 @@ export class IndexFile {
     })
     const all = this.#loaded
     all.append(this.#pending)
-    this.#loaded = new IndexEntries(this.entryBytes)
+    this.clear()
     this.#pending = all
+  }
+
+  /** Drops all entries, without reading the file. The caller rewrites the file. */
+  clear(): void {
+    this.#loaded = new IndexEntries(this.entryBytes)
+    this.#pending = new IndexEntries(this.entryBytes)
     this.#persisted = 0
+    this.#known = NO_ENTRIES
     this.#isRebuilt = false
   }
 }

@@ -53,10 +53,10 @@ export async function adoptManifest(
   // Keep the entry of the active segment if it still holds. Otherwise every log would need a write after a crash.
   const active = activeSegment(state)
   const [before, now] = [manifest?.segments.at(-1), active.listed]
-  if (now !== undefined && manifest !== undefined && now.transactionEntries === 0) {
+  if (now !== undefined && manifest !== undefined && now.transactions.count === 0) {
     if (before?.baseOffset !== now.baseOffset) active.listed = undefined
-    else if (before.sizeBytes <= now.sizeBytes && before.timeEntries <= now.timeEntries)
-      active.listed = { ...before, transactionEntries: 0 }
+    else if (before.sizeBytes <= now.sizeBytes && active.timeIndex.startsWith(before.times))
+      active.listed = { ...before, transactions: now.transactions }
   }
   await saveManifest(state, services)
   if (!acceptsLoss) return

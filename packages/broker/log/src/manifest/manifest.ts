@@ -1,13 +1,19 @@
 import { crc32 } from 'node:zlib'
 import { Offset } from '@gregor/base'
+import type { IndexPrefix } from '../index/index-file.ts'
+
+/** A larger log always has a manifest. */
+export const SMALL_LOG_BYTES = 8 * 1024
 
 /** What is known to be durable in a segment's files. The files may contain more. */
 export interface ListedSegment {
   readonly baseOffset: Offset
   readonly nextOffset: Offset
   readonly sizeBytes: number
-  readonly timeEntries: number
-  readonly transactionEntries: number
+  /** The largest timestamp in the first `sizeBytes` bytes, or undefined if it is unknown. */
+  readonly maxTimestampMs: number | undefined
+  readonly times: IndexPrefix
+  readonly transactions: IndexPrefix
 }
 
 /** The facts about a log that its other files cannot show once something has been removed. */
@@ -24,13 +30,11 @@ export interface Manifest {
 }
 
 const FORMAT =
-  /^(version 0\nstart (\d+)\npurged-before (\d+)\ncompacted-before (\d+)\nmirror-history (true|false)\n((?:\d+ \d+ \d+ \d+ \d+\n)*))checksum (\d+)\n$/
+  /^(version 0\nstart (\d+)\npurged-before (\d+)\ncompacted-before (\d+)\nmirror-history (true|false)\n((?:\d+(?: -?\d+| \?){7}\n)*))checksum (\d+)\n$/
 
 export function formatManifest(manifest: Manifest): string {
   const { logStartOffset, purgedBefore, compactedBefore, hasMirrorHistory, segments } = manifest
-  const rows = segments.map(
-    (one) => `${one.baseOffset} ${one.nextOffset} ${one.sizeBytes} ${one.timeEntries} ${one.transactionEntries}\n`
-  )
+  const rows = segments.map(formatRow)
   const body = `version 0\nstart ${logStartOffset}\npurged-before ${purgedBefore}\ncompacted-before ${compactedBefore}\nmirror-history ${hasMirrorHistory}\n${rows.join('')}`
   return `${body}checksum ${crc32(body)}\n`
 }
@@ -49,7 +53,15 @@ export function parseManifest(text: string): Manifest | undefined {
   }
 }
 
+function formatRow({ baseOffset, nextOffset, sizeBytes, maxTimestampMs, times, transactions }: ListedSegment): string {
+  const indexes = [times, transactions].map(({ count, checksum }) => `${count} ${checksum ?? '?'}`)
+  return `${baseOffset} ${nextOffset} ${sizeBytes} ${maxTimestampMs ?? '?'} ${indexes.join(' ')}\n`
+}
+
 function parseRow(row: string): ListedSegment {
-  const [base = 0, next = 0, sizeBytes = 0, timeEntries = 0, transactionEntries = 0] = row.split(' ').map(Number)
-  return { baseOffset: Offset(base), nextOffset: Offset(next), sizeBytes, timeEntries, transactionEntries }
+  const fields = row.split(' ').map((field) => (field === '?' ? undefined : Number(field)))
+  const [base = 0, next = 0, sizeBytes = 0, maxTimestampMs] = fields
+  const prefixAt = (at: number): IndexPrefix => ({ count: fields[at] ?? 0, checksum: fields[at + 1] })
+  const [times, transactions] = [prefixAt(4), prefixAt(6)]
+  return { baseOffset: Offset(base), nextOffset: Offset(next), sizeBytes, maxTimestampMs, times, transactions }
 }

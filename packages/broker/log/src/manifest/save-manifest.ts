@@ -1,20 +1,19 @@
 import { join } from 'node:path'
 import { identifyDirectory } from '../flush/save-log.ts'
-import type { IndexFile } from '../index/index-file.ts'
 import { MANIFEST_FILE } from '../layout.ts'
 import type { LogServices, LogState } from '../log-state.ts'
-import type { Segment } from '../segment/segment.ts'
-import { formatManifest, type ListedSegment } from './manifest.ts'
+import { listedMaxTimestamp, type Segment } from '../segment/segment.ts'
+import { formatManifest, type ListedSegment, SMALL_LOG_BYTES } from './manifest.ts'
 
 /** Makes later manifests list a segment up to `end`. Its batches and its index files must be durable that far. */
 export function listSegment(segment: Segment, end: Pick<ListedSegment, 'nextOffset' | 'sizeBytes'> = segment): void {
   const { baseOffset, timeIndex, transactionIndex } = segment
   const { nextOffset, sizeBytes } = end
-  const entries = { timeEntries: entriesInFile(timeIndex), transactionEntries: entriesInFile(transactionIndex) }
-  segment.listed = sizeBytes === 0 ? undefined : { baseOffset, nextOffset, sizeBytes, ...entries }
+  const largest = segment.maxTimestamp?.timestampMs ?? listedMaxTimestamp(segment)
+  const maxTimestampMs = sizeBytes === segment.sizeBytes ? largest : undefined
+  const indexes = { times: timeIndex.written, transactions: transactionIndex.written }
+  segment.listed = sizeBytes === 0 ? undefined : { baseOffset, nextOffset, sizeBytes, maxTimestampMs, ...indexes }
 }
-
-const entriesInFile = ({ count, pendingCount }: IndexFile): number => count - pendingCount
 
 export function manifestText(state: LogState, without: readonly Segment[] = []): string {
   const leftOut = new Set(without)
@@ -48,7 +47,8 @@ export async function saveManifest(
 /** Startup can check a very small log without a manifest. This saves a write for each of thousands of idle logs. */
 function needsManifest({ segments, logStartOffset, purgedBefore, mirrorHistory }: LogState): boolean {
   const { baseOffset, listed } = segments[0]!
-  const hasEntries = listed !== undefined && (listed.timeEntries > 1 || listed.transactionEntries > 0)
+  const hasEntries = listed !== undefined && (listed.times.count > 1 || listed.transactions.count > 0)
+  const isLarge = (listed?.sizeBytes ?? 0) > SMALL_LOG_BYTES
   const hasRemoved = Math.max(baseOffset, logStartOffset, purgedBefore) > 0
-  return segments.length > 1 || hasEntries || hasRemoved || mirrorHistory !== undefined
+  return segments.length > 1 || hasEntries || isLarge || hasRemoved || mirrorHistory !== undefined
 }

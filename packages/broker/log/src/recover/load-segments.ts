@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import { type FileSystem, Offset, TimestampMs } from '@gregor/base'
 import { lastOffsetOf } from '@gregor/protocol'
+import { NO_ENTRIES } from '../index/index-file.ts'
 import { OFFSET_INDEX_ENTRY_BYTES } from '../index/offset-index.ts'
 import { TIME_INDEX_ENTRY_BYTES } from '../index/time-index.ts'
 import { TRANSACTION_INDEX_ENTRY_BYTES } from '../index/transaction-index.ts'
@@ -162,7 +163,7 @@ async function statSegment(
   const whole =
     (offsetIndex?.size ?? 0) % OFFSET_INDEX_ENTRY_BYTES === 0 &&
     (timeIndex?.size ?? 0) % TIME_INDEX_ENTRY_BYTES === 0 &&
-    (timeIndex?.size ?? 0) >= (listed?.timeEntries ?? 0) * TIME_INDEX_ENTRY_BYTES
+    (timeIndex?.size ?? 0) >= (listed?.times.count ?? 0) * TIME_INDEX_ENTRY_BYTES
   // An index that has lost entries or ends inside one is damaged. Both indexes are then treated as empty and rebuilt.
   const entriesIn = (index: { readonly size: number } | undefined, bytes: number): number =>
     whole ? (index?.size ?? 0) / bytes : 0
@@ -179,7 +180,10 @@ async function statSegment(
   segment.transactionsLost =
     transactionIndex !== undefined &&
     (transactionIndex.size === 0 || transactionIndex.size % TRANSACTION_INDEX_ENTRY_BYTES > 0)
-  segment.transactionsLost ||= segment.transactionIndex.count < (listed?.transactionEntries ?? 0)
+  segment.transactionsLost ||= segment.transactionIndex.count < (listed?.transactions.count ?? 0)
   segment.nameDurable = true
+  segment.listed = listed
+  segment.timeIndex.expect(listed?.times ?? NO_ENTRIES)
+  segment.transactionIndex.expect(listed?.transactions ?? NO_ENTRIES)
   return segment
 }

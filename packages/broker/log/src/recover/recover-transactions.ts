@@ -1,4 +1,5 @@
 import { Offset } from '@gregor/base'
+import { mayBeDamage } from '../errors.ts'
 import { replaceIndexes, replaceTransactionIndex } from '../flush/save-log.ts'
 import { countAbortedBefore, hasInvalidEntry, pushAborted } from '../index/transaction-index.ts'
 import { activeSegment, type LogServices, logSizeBytes, type LogState, segmentIndexOf } from '../log-state.ts'
@@ -79,19 +80,29 @@ async function replay(
   }
 }
 
-/** Marks the segment's transaction index as lost if it has an invalid entry. */
+/** Marks the segment's transaction index as lost if it has an invalid entry or a wrong checksum. */
 async function checkTransactionIndex(services: LogServices, segment: Segment): Promise<void> {
   const { transactionIndex, baseOffset } = segment
-  while (transactionIndex.loaded === undefined) await transactionIndex.load(services.files)
-  if (hasInvalidEntry(transactionIndex.loaded, baseOffset)) segment.transactionsLost = true
+  try {
+    while (transactionIndex.loaded === undefined) await transactionIndex.load(services.files)
+    if (!hasInvalidEntry(transactionIndex.loaded, baseOffset)) return
+  } catch (error) {
+    if (!mayBeDamage(error)) throw error
+  }
+  services.logger.warn({ segment: segment.path }, 'a transaction index is damaged; rebuilding it')
+  segment.transactionsLost = true
 }
 
 /** Drops the in-memory index entries at or above `from`. Returns false if nothing was dropped. */
 async function dropAbortedFrom(services: LogServices, segment: Segment, from: Offset): Promise<boolean> {
   const { transactionIndex, baseOffset, transactionsLost } = segment
   if (transactionIndex.count === 0) return transactionsLost
+  if (from <= baseOffset) {
+    transactionIndex.clear()
+    return true
+  }
   while (transactionIndex.loaded === undefined) await transactionIndex.load(services.files)
-  const below = from <= baseOffset ? 0 : countAbortedBefore(transactionIndex, from)
+  const below = countAbortedBefore(transactionIndex, from)
   if (below === transactionIndex.count) return false
   transactionIndex.truncate(below)
   return true

@@ -3,7 +3,8 @@ import { Offset, TimestampMs } from '@gregor/base'
 import { BATCH_HEADER_BYTES, baseOffsetOf, lastOffsetOf, maxTimestampOf } from '@gregor/protocol'
 import { identifyDirectory, replaceIndexes, saveEpochs } from '../flush/save-log.ts'
 import { countBefore, readEntryPosition } from '../index/offset-index.ts'
-import { countUpTo, readTimeEntry } from '../index/time-index.ts'
+import { loadIndex } from '../index/rebuild-indexes.ts'
+import { countUpTo, isInOrder, readTimeEntry } from '../index/time-index.ts'
 import { countAbortedBefore } from '../index/transaction-index.ts'
 import { offsetFileName, parseOffsetFileName, SNAPSHOT_SUFFIX } from '../layout.ts'
 import { activeSegment, localStartOf, type LogServices, type LogState, segmentIndexOf } from '../log-state.ts'
@@ -137,7 +138,10 @@ async function cutSegment(state: LogState, services: LogServices, segment: Segme
   // Loading one index may evict another.
   while (indexesOf(segment).some(({ loaded }) => loaded === undefined)) {
     await loadTransactionIndex(state, services, segment)
-    await Promise.all([segment.offsetIndex.load(services.files), segment.timeIndex.load(services.files)])
+    await Promise.all([
+      segment.offsetIndex.load(services.files),
+      loadIndex(services, segment, segment.timeIndex, isInOrder)
+    ])
   }
   segment.offsetIndex.truncate(countBefore(segment.offsetIndex, cut.position))
   segment.timeIndex.truncate(countUpTo(segment.timeIndex, Offset(cut.offset - 1), segment.baseOffset))

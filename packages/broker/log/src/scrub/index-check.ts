@@ -97,6 +97,7 @@ export class IndexCheck {
     try {
       if (isStable() && isClosed && (await loadMaxTimestamp(services, segment)) !== this.#largestMs && isStable())
         await this.#repair(segment, 'time')
+      if (isStable() && isClosed && segment.timeIndex.isRebuilt) await this.#repair(segment, 'time')
       while (isStable() && segment.transactionIndex.loaded === undefined)
         await loadTransactionIndex(state, services, segment)
     } catch (error) {
@@ -107,7 +108,7 @@ export class IndexCheck {
       this.#comparedOffset = Infinity
     }
     if (!isStable() || this.#comparedOffset >= endOffset) return
-    const agrees = this.#agreesBelow(endOffset)
+    const agrees = !segment.transactionIndex.isRebuilt && this.#agreesBelow(endOffset)
     this.#aborts.clear()
     this.#comparedOffset = agrees ? endOffset : Infinity
     if (!agrees) await this.#repair(segment, 'transactions')

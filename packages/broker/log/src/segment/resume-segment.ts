@@ -1,27 +1,37 @@
 import { Offset, TimestampMs } from '@gregor/base'
-import { BATCH_HEADER_BYTES, maxTimestampOf } from '@gregor/protocol'
+import { BATCH_HEADER_BYTES, batchBytesOf, hasWholeBatch, maxTimestampOf } from '@gregor/protocol'
 import { ignoreMissing } from '../errors.ts'
 import { rebuildIndexes } from '../index/rebuild-indexes.ts'
 import { readTimeEntry, TIME_INDEX_ENTRY_BYTES, type TimeEntry } from '../index/time-index.ts'
 import type { LogServices } from '../log-state.ts'
+import { SMALL_LOG_BYTES } from '../manifest/manifest.ts'
 import { readExactly } from './batch-scan.ts'
-import { NO_TIMESTAMP, type Segment } from './segment.ts'
+import { listedMaxTimestamp, NO_TIMESTAMP, type Segment } from './segment.ts'
 
 /** Loads the state needed to append to the active segment. `end` is the offset after its last batch. */
 export async function resumeSegment(services: LogServices, segment: Segment, end: Offset): Promise<void> {
   if (segment.sizeBytes === 0) return
-  segment.firstTimestampMs = await firstTimestamp(services, segment)
+  // A small log may have no manifest, so its time index is compared with the batches.
+  const isSmall = segment.sizeBytes <= SMALL_LOG_BYTES
+  const head = await readHead(services, segment, isSmall ? segment.sizeBytes : BATCH_HEADER_BYTES)
+  segment.firstTimestampMs = firstTimestampOf(head)
   segment.nextOffset = end
-  await loadMaxTimestamp(services, segment)
+  await loadMaxTimestamp(services, segment, isSmall ? largestTimestampOf(head) : undefined)
   segment.markedBytes = segment.sizeBytes
 }
 
 /** Loads the largest timestamp of a closed segment from the last entry of the segment's time index. */
-export async function loadMaxTimestamp(services: LogServices, segment: Segment): Promise<TimestampMs> {
+export async function loadMaxTimestamp(
+  services: LogServices,
+  segment: Segment,
+  expectedMs = listedMaxTimestamp(segment)
+): Promise<TimestampMs> {
   if (segment.maxTimestamp !== undefined) return segment.maxTimestamp.timestampMs
   await loadFirstTimestamp(services, segment)
   const [before, last] = (await ignoreMissing(lastEntries(services, segment))) ?? []
-  const max = isTrue(segment, before, last) ? last : (await rebuildIndexes(services, segment)).maxTimestamp
+  const isExpected = expectedMs === undefined || expectedMs === (last?.timestampMs ?? NO_TIMESTAMP)
+  const max =
+    isExpected && isTrue(segment, before, last) ? last : (await rebuildIndexes(services, segment)).maxTimestamp
   segment.maxTimestamp = max ?? { timestampMs: NO_TIMESTAMP, offset: Offset(-1) }
   segment.indexedTimestampMs = segment.maxTimestamp.timestampMs
   return segment.maxTimestamp.timestampMs
@@ -29,13 +39,25 @@ export async function loadMaxTimestamp(services: LogServices, segment: Segment):
 
 /** Loads the max timestamp of a closed segment's first batch. The value is -1 if there is none. */
 export async function loadFirstTimestamp(services: LogServices, segment: Segment): Promise<TimestampMs> {
-  if (segment.firstTimestampMs < 0) segment.firstTimestampMs = await firstTimestamp(services, segment)
+  if (segment.firstTimestampMs < 0)
+    segment.firstTimestampMs = firstTimestampOf(await readHead(services, segment, BATCH_HEADER_BYTES))
   return segment.firstTimestampMs
 }
 
-async function firstTimestamp(services: LogServices, segment: Segment): Promise<TimestampMs> {
-  const first = await services.files.use(segment.path, 'write', (file) => readExactly(file, 0, BATCH_HEADER_BYTES))
-  return first.length === BATCH_HEADER_BYTES ? TimestampMs(maxTimestampOf(first)) : NO_TIMESTAMP
+function readHead(services: LogServices, segment: Segment, bytes: number): Promise<Buffer> {
+  return services.files.use(segment.path, 'write', (file) => readExactly(file, 0, bytes))
+}
+
+function firstTimestampOf(head: Buffer): TimestampMs {
+  return head.length >= BATCH_HEADER_BYTES ? TimestampMs(maxTimestampOf(head)) : NO_TIMESTAMP
+}
+
+/** Returns undefined unless `batches` consists of whole batches. */
+function largestTimestampOf(batches: Buffer): number | undefined {
+  let [at, largest]: [number, number] = [0, NO_TIMESTAMP]
+  for (; hasWholeBatch(batches, at); at += batchBytesOf(batches, at))
+    largest = Math.max(largest, maxTimestampOf(batches, at))
+  return at === batches.length ? largest : undefined
 }
 
 async function lastEntries(

@@ -134,6 +134,11 @@ export function segmentFiles(segment: Segment): string[] {
   return [segment.path, ...indexesOf(segment).map(({ path }) => path), snapshot]
 }
 
+/** The largest timestamp according to the manifest, if the manifest has it for the whole segment. */
+export function listedMaxTimestamp({ listed, sizeBytes }: Segment): number | undefined {
+  return listed?.sizeBytes === sizeBytes ? listed.maxTimestampMs : undefined
+}
+
 export function indexesOf(segment: Segment): readonly IndexFile[] {
   return [segment.offsetIndex, segment.timeIndex, segment.transactionIndex]
 }

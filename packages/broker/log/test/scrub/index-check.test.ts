@@ -4,7 +4,7 @@ import { expect, test } from '@jest/globals'
 import { ManualTime } from '../../../../../test/support/manual-time.ts'
 import { seededRandom } from '../../../../../test/support/seeded-random.ts'
 import { type LogConfig, type MemoryFileSystem, memoryFileSystem, type PartitionLog } from '../../src/index.ts'
-import { formatManifest, parseManifest } from '../../src/manifest/manifest.ts'
+import { formatManifest, type ListedSegment, parseManifest } from '../../src/manifest/manifest.ts'
 import { CHECK_MS, compacted, end, maintain, put } from '../support/compacted-log.ts'
 import { at, flushed, openLogs, orders } from '../support/logs.ts'
 import { pass } from '../support/pass-time.ts'
@@ -73,18 +73,89 @@ async function committedOf(log: PartitionLog): Promise<number[]> {
 const pathsOf = async (disk: MemoryFileSystem, suffix: string): Promise<string[]> =>
   (await disk.list(DIRECTORY)).filter((name) => name.endsWith(suffix)).map((name) => `${DIRECTORY}/${name}`)
 
-test('after a round, no flipped bit in a transaction index changes what is committed, even after a crash', async () => {
+async function flip(disk: MemoryFileSystem, path: string, position: number, bit: number): Promise<void> {
+  const bytes = Buffer.from(await disk.readFile(path))
+  bytes[position]! ^= bit
+  await disk.replaceFile(path, bytes)
+}
+
+async function editManifest(
+  disk: MemoryFileSystem,
+  change: (one: ListedSegment) => Partial<ListedSegment>
+): Promise<void> {
+  const manifest = parseManifest((await disk.readFile(`${DIRECTORY}/manifest.tmp`)).toString())!
+  const segments = manifest.segments.map((one) => ({ ...one, ...change(one) }))
+  await disk.replaceFile(`${DIRECTORY}/manifest.tmp`, formatManifest({ ...manifest, segments }))
+}
+
+/** Leaves the manifest as the first start after an upgrade writes it. */
+const forgetChecksums = (disk: MemoryFileSystem): Promise<void> =>
+  editManifest(disk, ({ times, transactions }) => ({
+    maxTimestampMs: undefined,
+    times: { ...times, checksum: undefined },
+    transactions: { ...transactions, checksum: undefined }
+  }))
+
+test.each(['stop', 'crash', 'upgrade'])(
+  'a flipped bit in a transaction index never changes what is committed (%s)',
+  async (how) => {
+    const { disk: intact, committed } = await stopped()
+    if (how === 'upgrade') {
+      await forgetChecksums(intact)
+      const { scrub, manager } = await open(intact)
+      await scrub()
+      await manager.close()
+    }
+    if (how === 'crash') await intact.remove('/data/.kafka_cleanshutdown')
+    const paths = await pathsOf(intact, '.txnindex')
+    for (const path of [paths[1]!, paths.at(-1)!]) {
+      for (const position of [9, 17, 25, 33]) {
+        const disk = intact.kill()
+        const original = Buffer.from(await disk.readFile(path))
+        await flip(disk, path, position, 1)
+        const { log, scrub } = await open(disk)
+        expect(await committedOf(log)).toEqual(committed)
+        if (position !== 9) continue
+        await scrub()
+        expect(await disk.readFile(path)).toEqual(original)
+      }
+    }
+  },
+  60_000
+)
+
+test.each([
+  ['many segments', 1000, 40],
+  ['one segment', 1 << 20, 200],
+  ['no manifest', 1 << 20, 4]
+])('a flipped bit in a time index of a log with %s changes no lookup', async (_, segmentBytes, count) => {
+  const config = { ...plain, 'segment.bytes': segmentBytes, 'index.interval.bytes': 4096 }
+  const intact = memoryFileSystem()
+  const { log, manager } = await open(intact, config)
+  // The largest timestamp is not the last one, so that recovery cannot learn it from the newest batches.
+  for (let index = 0; index < count; index++) put(log, ['k=value'], {}, START_MS + (index === 2 ? 3 : 0))
+  await manager.close()
+  const [path] = await pathsOf(intact, '.timeindex')
+  for (const crashed of [false, true]) {
+    const disk = intact.kill()
+    if (crashed) await disk.remove('/data/.kafka_cleanshutdown')
+    await flip(disk, path!, 7, 1)
+    const { log } = await open(disk, config)
+    expect((await log.offsetForTimestamp(TimestampMs(START_MS + 3), log.logEndOffset))?.offset).toBe(2)
+  }
+})
+
+test('a round repairs a flipped bit in a transaction index that has no checksum yet', async () => {
   const { disk: intact, committed } = await stopped()
   const paths = await pathsOf(intact, '.txnindex')
+  await forgetChecksums(intact)
   let wrongBefore = 0
   for (const path of [paths[1]!, paths.at(-1)!]) {
     // The low bytes of the producer id, the first offset, the marker's offset and the last stable offset.
     for (const position of [9, 17, 25, 33]) {
       for (const bit of [1, 8]) {
         const disk = intact.kill()
-        const bytes = Buffer.from(await disk.readFile(path))
-        bytes[position]! ^= bit
-        await disk.replaceFile(path, bytes)
+        await flip(disk, path, position, bit)
         const { log, scrub } = await open(disk)
         if ((await committedOf(log)).join() !== committed.join()) wrongBefore++
         await scrub()
@@ -101,9 +172,7 @@ test('a transaction index that was removed before the log had a manifest is rebu
   const [path] = await pathsOf(disk, '.txnindex')
   const original = await disk.readFile(path!)
   await disk.remove(path!)
-  const manifest = parseManifest((await disk.readFile(`${DIRECTORY}/manifest.tmp`)).toString())!
-  const segments = manifest.segments.map((one) => ({ ...one, transactionEntries: 0 }))
-  await disk.replaceFile(`${DIRECTORY}/manifest.tmp`, formatManifest({ ...manifest, segments }))
+  await editManifest(disk, () => ({ transactions: { count: 0, checksum: 0 } }))
   const { log, scrub } = await open(disk)
   expect(await committedOf(log)).not.toEqual(committed)
   await scrub()
@@ -113,6 +182,7 @@ test('a transaction index that was removed before the log had a manifest is rebu
 
 test('a time index that understates the largest timestamp of its segment is rebuilt', async () => {
   const { disk } = await stopped()
+  await forgetChecksums(disk)
   const [path] = await pathsOf(disk, '.timeindex')
   const bytes = Buffer.from(await disk.readFile(path!))
   const largestMs = bytes.readBigInt64BE(bytes.length - 12)

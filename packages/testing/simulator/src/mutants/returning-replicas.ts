@@ -34,7 +34,7 @@ export const returningReplicaMutants: readonly Mutant[] = [
   {
     name: 'recovery-misses-removed-txnindex',
     in: 'statSegment',
-    find: 'segment.transactionIndex.count < (listed?.transactionEntries ?? 0)',
+    find: 'segment.transactionIndex.count < (listed?.transactions.count ?? 0)',
     replace: 'false',
     breaks: 'A transaction index that was removed is not rebuilt.',
     violates: ['P19'],
