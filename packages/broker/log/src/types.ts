@@ -39,6 +39,8 @@ export interface AppendRefusal {
   readonly message: string
   /** The records that caused the error, where known. */
   readonly recordErrors?: readonly RecordError[]
+  /** Set to the producer's id if the log already has later batches from that producer. */
+  readonly overtakenProducerId?: number
   /**
    * Set when the batch needs to be prepared, but preparing it here would block the event loop for too long. This does
    * not mean that the batch is invalid. Prepare the batch with these rules (see `prepareBatch` in the protocol

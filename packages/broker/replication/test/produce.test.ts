@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import { BrokerId, PartitionIndex, TopicId } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
+import { recordingLogger } from './support/recording-logger.ts'
 import { batchOf, SimCluster, topic, topicId, valuesIn, valuesOf } from './support/sim-cluster.ts'
 
 describe('acks=all', () => {
@@ -78,6 +79,19 @@ describe('acks=all', () => {
     const second = send('b', 1, 1)
     await cluster.settle()
     expect([first.outcome?.errorCode, second.outcome?.errorCode]).toEqual([ErrorCode.NONE, ErrorCode.NONE])
+  })
+
+  test('a batch that a later batch of its producer has overtaken is logged once, and a gap is not', async () => {
+    const lines: string[] = []
+    const cluster = await SimCluster.start({ logger: recordingLogger(lines) })
+    const send = (baseSequence: number) =>
+      cluster.append(1, ['a'], { acks: 1, batch: { producerId: 7, producerEpoch: 0, baseSequence } })
+    const logged = () => lines.filter((line) => line.includes('arrived after later batches'))
+    send(1)
+    expect([send(5).outcome?.errorCode, logged()]).toEqual([ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, []])
+    send(0)
+    send(0)
+    expect(logged()).toEqual([expect.stringContaining('producer 7 sent sequence 0')])
   })
 
   test('min.insync.replicas: a change takes effect with the next write', async () => {

@@ -144,7 +144,9 @@ function checkTransaction(entry: ProducerEntry, batch: ProducedBatch): AppendRef
 function checkSequence(entry: ProducerEntry, batch: ProducedBatch): Result<undefined, AppendRefusal> {
   const last = entry.batches.at(-1)?.lastSequence ?? NO_SEQUENCE
   if (batch.baseSequence === (last + 1) % SEQUENCE_MODULUS) return ok(undefined)
+  const isBehind = (last - batch.baseSequence + SEQUENCE_MODULUS) % SEQUENCE_MODULUS < SEQUENCE_MODULUS / 2
   return err({
+    ...(isBehind && { overtakenProducerId: batch.producerId }),
     code: ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
     message: `producer ${batch.producerId} sent sequence ${batch.baseSequence}, but its last sequence in this partition is ${last}`
   })

@@ -39,6 +39,8 @@ export class Appender {
   readonly #timeouts: Timeouts
   readonly #prepareBatch: PrepareBatch
   readonly #queue = new AppendQueue<EntryAppend>((append) => this.#append(append))
+  /** The producer that was last logged, so that its retries do not flood the log. */
+  #overtakenProducerId: number | undefined
 
   constructor(options: {
     context: ReplicationContext
@@ -134,7 +136,15 @@ export class Appender {
     }
   }
 
-  #refuse(append: EntryAppend, partition: Partition, { code, message, recordErrors }: AppendRefusal): undefined {
+  #refuse(append: EntryAppend, partition: Partition, refusal: AppendRefusal): undefined {
+    const { code, message, recordErrors, overtakenProducerId } = refusal
+    if (overtakenProducerId !== undefined && overtakenProducerId !== this.#overtakenProducerId) {
+      this.#overtakenProducerId = overtakenProducerId
+      this.#context.logger.warn(
+        { topic: partition.identity.topic, partition: append.entry.partition, why: message },
+        "a batch arrived after later batches of its producer, and was rejected. If the producer sends it again, the producer's records are out of order"
+      )
+    }
     countRefusal(partition, code, append.entry.records.length)
     return this.#completeRejected(append, refusedAppend(code, message, { recordErrors }))
   }
