@@ -164,7 +164,11 @@ describe('every view of the lag', () => {
     })
     const v3 = `${await new Curl(cluster).v3()}/consumer-groups/unplaced`
     expect((await json(`${v3}/lags`)).data).toMatchObject([{ partition_id: 0 }])
-    expect((await json(`${v3}/lag-summary`)).total_lag).toBe(described.partitions[0].lag)
+    expect(await json(`${v3}/lag-summary`)).toMatchObject({
+      total_lag: described.partitions[0].lag,
+      omitted_partitions: [`${described.partitions[1].topic}-1`],
+      total_lag_upper_bound: described.partitions[0].lag + described.partitions[1].lag
+    })
   })
 
   test('is 0 if only markers and aborted records remain, and ignores a topic that the group no longer subscribes to', async () => {

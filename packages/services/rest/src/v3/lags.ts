@@ -14,7 +14,7 @@ export const v3LagRoutes: readonly Route[] = [
     path: `${groupPath}/lags`,
     what: 'the lag of a group in each partition',
     permission,
-    all: lags,
+    all: async (request, cluster) => (await lags(request, cluster)).all,
     item: partitionItem
   }),
   getRoute(
@@ -26,19 +26,20 @@ export const v3LagRoutes: readonly Route[] = [
 /**
  * Sorts by lag, largest first. Fails if a partition has no leader, because a partial total could look healthy. Omits
  * the partitions in which the group's position is unknown, because their lag is only an upper bound and the response
- * format cannot express that.
+ * format cannot express that. They are returned as `omitted`.
  */
 async function lags(request: HttpRequest, cluster: ResourcePath) {
   const { session } = request
   const group = await groupInPath(request)
   const { id, members } = group
-  const partitions = await retry(session, async () => {
+  const { partitions, omitted } = await retry(session, async () => {
     const found = await lagsOfGroup(session, await session.cluster.coordinator(id, session.pause), group)
     const counted = subscribed(found.lags)
     for (const name of counted.filter(({ lag }) => lag === null).map(partitionText))
       checked(found.ends.get(name)?.errorCode || ErrorCode.LEADER_NOT_AVAILABLE, `the end offset of ${name}`)
     // Reading the oldest unread record shows whether only transaction markers remain.
-    return (await withLagSeconds(session, [counted.filter(({ isUpperBound }) => !isUpperBound)])).flat()
+    const known = await withLagSeconds(session, [counted.filter(({ isUpperBound }) => !isUpperBound)])
+    return { partitions: known.flat(), omitted: counted.filter(({ isUpperBound }) => isUpperBound) }
   })
   const owners = new Map(
     members.flatMap((member) => assignedTo(member).map((place) => [partitionText(place), member] as const))
@@ -61,12 +62,12 @@ async function lags(request: HttpRequest, cluster: ResourcePath) {
         lag: lag!
       })
   })
-  return all.sort((a, b) => b.lag - a.lag)
+  return { all: all.sort((a, b) => b.lag - a.lag), omitted }
 }
 
 async function summary(request: HttpRequest, cluster: ResourcePath): Promise<object> {
   const id = request.param('group')
-  const all = await lags(request, cluster)
+  const { all, omitted } = await lags(request, cluster)
   const [worst] = all
   if (worst === undefined)
     throw errors.notFound(`Group ${id} has no lag yet, because it has committed no valid offsets.`)
@@ -80,6 +81,10 @@ async function summary(request: HttpRequest, cluster: ResourcePath): Promise<obj
     max_lag_partition_id: worst.partition_id,
     max_lag: worst.lag,
     total_lag: totalLag(all),
+    ...(omitted.length > 0 && {
+      omitted_partitions: omitted.map(partitionText),
+      total_lag_upper_bound: totalLag([...all, ...omitted])
+    }),
     max_lag_consumer: group.at('consumer', worst.consumer_id).related,
     max_lag_partition: cluster.at('topic', worst.topic_name).at('partition', worst.partition_id).related
   })
