@@ -7,7 +7,7 @@ import { sendJobs } from '../../packages/apps/cli/src/commands/queue/send.ts'
 import type { TerminalSession } from '../../packages/apps/cli/src/terminal-session.ts'
 import { applyConfigs } from '@gregor/admin/configs'
 import { findShareGroup } from '@gregor/admin/groups'
-import { beginAtEarliest } from '@gregor/admin/queues'
+import { beginAtEarliest, settingsOf } from '@gregor/admin/queues'
 import { Cluster, type Delivery, dialWith, parseBootstrap, retry, ShareConsumer } from '@gregor/client'
 import { UpdateFeaturesApi } from '@gregor/protocol/messages/update-features'
 import { createCluster, type TestCluster } from '@gregor/testing'
@@ -144,6 +144,23 @@ test('stops on a non-retriable error', async () => {
   const consumer = await queue('refused')
   cluster.failNext('ShareFetch', { error: 'GROUP_AUTHORIZATION_FAILED' })
   await expect(take(consumer, 1)).rejects.toThrow('GROUP_AUTHORIZATION_FAILED')
+})
+
+test.each([
+  ['allowed', 'read_committed', []],
+  ['denied', 'read_uncommitted', [expect.stringContaining('set group denied share.isolation.level=read_committed')]]
+])('a worker that is %s to configure its new group leaves it at %s', async (name, level, expected) => {
+  await cluster.createTopic(name)
+  await applyConfigs(session, { kind: 'group', name }, { set: { 'share.auto.offset.reset': 'latest' }, unset: [] })
+  const valueOf = async (key: string) => (await settingsOf(session.cluster, { kind: 'group', name })).get(key)
+  await until('the config is set', async () => (await valueOf('share.auto.offset.reset'))?.source === 'group')
+  if (name === 'denied') cluster.failNext('IncrementalAlterConfigs', { error: 'GROUP_AUTHORIZATION_FAILED' })
+  const remarks: string[] = []
+  const worker = { ...session, remark: (text: string) => void remarks.push(text) }
+  await retry(session, () => beginAtEarliest(worker, { group: name, topics: [name] }))
+  expect(remarks).toEqual(expected)
+  await until(`the level is ${level}`, async () => (await valueOf('share.isolation.level'))?.value === level)
+  expect((await valueOf('share.auto.offset.reset'))?.value).toBe('latest')
 })
 
 test('is rejected until `gregor queue enable` turns on share groups', async () => {

@@ -11,6 +11,8 @@ const endsAt = (broker: number, partitions: readonly unknown[]) =>
 /** All partitions end at offset 40. The leader of partition 1 does not respond. */
 const lag: LagPorts = {
   leaderOf: (_topic, partition) => (partition === 1 ? 2 : 1),
+  leaderEpochOf: () => 4,
+  keptEnds: () => Promise.reject(new Error('The current leaders have loaded the states')),
   ends: endsAt,
   stableEnds: endsAt,
   starts: (_broker, partitions) => Promise.resolve(partitions.map(() => 0)),

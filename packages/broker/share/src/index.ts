@@ -1,5 +1,6 @@
 export type { Refusal } from './core/acknowledgements.ts'
 export { deliverAtOf } from './core/record-traits.ts'
+export { keptEndOf } from './kept-end.ts'
 export { shareMetrics } from './metrics/share-metrics.ts'
 export type { DeadLetterTopics } from './ports.ts'
 export type * from './reports.ts'

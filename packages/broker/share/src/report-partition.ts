@@ -24,6 +24,7 @@ export function reportPartition(
     sessions,
     problem,
     deadLetterTopic,
+    needsIsolationLevel: state?.hasDeliveredTransactions === true && !rules.hasIsolationLevel,
     deliveryLimit: config['share.delivery.count.limit']
   }
   if (state === undefined) {

@@ -47,7 +47,9 @@ export interface SharePartitionReport extends SharePartitionKey {
     Record<'acquired' | 'available' | 'scheduled' | 'backoff' | 'blocked' | 'archiving', number>
   >
   /** The reason why members cannot get any more records. */
-  readonly stall: 'locks' | 'waiting-records' | 'memory' | 'open-transaction' | undefined
+  readonly stall: 'locks' | 'waiting-records' | 'memory' | 'large-batch' | 'open-transaction' | undefined
+  /** Whether the group receives records of transactions, although it has not chosen a share.isolation.level. */
+  readonly needsIsolationLevel: boolean
   /** Why the state cannot be loaded or saved, or why dead letters cannot be written. */
   readonly problem: string | undefined
   readonly deliveryLimit: number

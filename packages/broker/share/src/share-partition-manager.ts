@@ -136,11 +136,13 @@ export class SharePartitionManager implements ShareReports {
   #resolveRules(groupId: string): GroupRules {
     const { image } = this.ports.metadata
     const settings = this.ports.settings()
-    const config = resolveShareGroupConfig(image.configOverrides(ConfigResourceType.group, groupId), settings)
+    const overrides = image.configOverrides(ConfigResourceType.group, groupId)
+    const config = resolveShareGroupConfig(overrides, settings)
     const deadLetterTopic = config['errors.deadletterqueue.topic.name']
     const hasDeadLetters = deadLetterTopic !== '' && finalizedLevel(image, shareVersion) >= DEAD_LETTERS_LEVEL
     return {
       config,
+      hasIsolationLevel: overrides.has('share.isolation.level'),
       deadLetterTopic: hasDeadLetters ? deadLetterTopic : undefined,
       waitingRecordsMax: settings['group.share.partition.max.waiting.records'],
       batchBytesMax: jobBatchBytesMax(settings)

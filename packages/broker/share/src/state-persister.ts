@@ -10,7 +10,13 @@ import {
 import { ErrorCode, errorInfo } from '@gregor/protocol'
 import { type LedLog, OffsetSpec } from '@gregor/replication'
 import type { Refusal } from './core/acknowledgements.ts'
-import { firstLostOffset, progressBefore, SAVED_EPOCHS_MAX, seenEndOffset } from './core/lost-records.ts'
+import {
+  firstDoubtfulOffset,
+  firstLostOffset,
+  progressBefore,
+  SAVED_EPOCHS_MAX,
+  seenEndOffset
+} from './core/lost-records.ts'
 import { nowOf } from './core/now.ts'
 import { resetTimestamp } from './core/offset-reset.ts'
 import { type GroupRules, readsCommitted } from './core/rules.ts'
@@ -112,15 +118,24 @@ export class StatePersister {
    */
   async #withoutLostRecords(saved: SavedState, previous: StateSummary): Promise<SavedState | undefined> {
     const { ports, key, log } = this.#options
-    const fromOffset = firstLostOffset(saved, previous.stateEpoch === saved.stateEpoch ? previous.leaderEpoch : -1, log)
+    const leaderEpoch = previous.stateEpoch === saved.stateEpoch ? previous.leaderEpoch : -1
+    const seen = { leaderEpoch, logEpochs: saved.logEpochs, seenEndOffset: seenEndOffset(saved) }
+    const fields = { ...key, topic: log.topic, endOffset: seen.seenEndOffset }
+    const fromOffset = firstLostOffset(seen, log)
     if (fromOffset === undefined) {
-      if (saved.logEpochs.length > 0 || seenEndOffset(saved) <= 0) return saved
+      if (saved.logEpochs.length > 0 || seen.seenEndOffset <= 0) return saved
+      const doubtful = firstDoubtfulOffset(seen, log)
+      if (doubtful !== undefined)
+        ports.logger.warn(
+          { ...fields, fromOffset: doubtful },
+          "a share group's state comes from an older broker, so the leader cannot tell whether the group has processed these offsets. If the partition has lost records since, move the group back to fromOffset with `gregor groups reset-offsets`"
+        )
       // Save the epochs now, because the group may have nothing else to save before the log loses records.
       const unchanged = { startOffset: saved.startOffset, deliveryCompleteCount: -1, stateBatches: [], notes: [] }
       return (await this.#retryUntilDone(() => this.#send(unchanged))) && saved
     }
     ports.logger.warn(
-      { ...key, topic: log.topic, fromOffset, endOffset: seenEndOffset(saved) },
+      { ...fields, fromOffset },
       'the log has lost records that a share group had already passed. The new records that reuse those offsets will be delivered too'
     )
     const kept = progressBefore(saved, fromOffset)

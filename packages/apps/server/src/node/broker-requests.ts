@@ -4,6 +4,8 @@ import type { MetadataImage } from '@gregor/metadata'
 import { type Api, ErrorCode, errorInfo, ProtocolError, Reader, Writer } from '@gregor/protocol'
 import type {
   CallResponseInput,
+  KeptEndsRequest,
+  KeptEndsResponse,
   MisplacedStateRequest,
   MisplacedStateResponse,
   OffsetLookupsRequest,
@@ -21,6 +23,7 @@ export interface BrokerRequestsOptions {
   /** Passes a request to the coordinator of its topic. */
   readonly serveMisplacedState: (request: MisplacedStateRequest) => Promise<MisplacedStateResponse>
   readonly serveOffsetLookups: (request: OffsetLookupsRequest) => OffsetLookupsResponse
+  readonly serveKeptEnds: (request: KeptEndsRequest) => KeptEndsResponse
   readonly serveLinks: (json: string) => Promise<string>
 }
 
@@ -90,6 +93,18 @@ export class BrokerRequests {
 
   handleOffsetLookups(request: OffsetLookupsRequest): CallResponseInput {
     return { leaderId: -1, offsetLookups: this.#options.serveOffsetLookups(request) }
+  }
+
+  /** Asks a leader whether it has lost records that share groups have seen. Rejects in the same cases as `ask`. */
+  async askKeptEnds(broker: BrokerId, request: KeptEndsRequest, deadlineMs: number): Promise<KeptEndsResponse> {
+    if (broker === this.#options.nodeId) return this.#options.serveKeptEnds(request)
+    const response = await this.#connectionTo(broker).call({ keptEnds: request }, { deadlineMs })
+    if (response.keptEnds !== undefined) return response.keptEnds
+    throw rejection(broker, response)
+  }
+
+  handleKeptEnds(request: KeptEndsRequest): CallResponseInput {
+    return { leaderId: -1, keptEnds: this.#options.serveKeptEnds(request) }
   }
 
   /** Sends a cluster link request to a broker. Rejects in the same cases as `ask`. */

@@ -6,6 +6,7 @@ import type { LogManager } from '@gregor/log'
 import { type MetadataDelta, type MetadataRecord, supportedFeatures, withBucketSupport } from '@gregor/metadata'
 import { ReplicaManager } from '@gregor/replication'
 import { FailureDetector, PeerPool, type PeerServer } from '@gregor/rpc'
+import { keptEndOf } from '@gregor/share'
 import { processMetrics } from '../metrics/process-metrics.ts'
 import type { NodeConfig } from '../config/node-config.ts'
 import { BrokerRequests } from './broker-requests.ts'
@@ -121,6 +122,7 @@ export function composeNode(resources: NodeResources, node: NodeCallbacks): Node
     logDirsOf: (id) => logDirsOf(brokers, id, image),
     serveMisplacedState: (request) => brokers.handleMisplacedState(request),
     serveOffsetLookups: (request) => brokers.handleOffsetLookups(request),
+    serveKeptEnds: (request) => brokers.handleKeptEnds(request),
     serveLinks: (json) => brokers.handleLinks(json),
     serveBroker: (request) => brokers.answer(request),
     onFailure
@@ -177,6 +179,7 @@ export function composeNode(resources: NodeResources, node: NodeCallbacks): Node
     serve: () => (node.whyNotServing() === undefined ? broker.serveBrokerRequest : undefined),
     serveMisplacedState: (request) => coordinators.serveMisplacedState(request),
     serveLinks: (json) => links.serve(json),
+    serveKeptEnds: ({ partitions }) => ({ offsets: partitions.map((seen) => keptEndOf(replicas, seen)) }),
     serveOffsetLookups: ({ clients }) => ({
       clients: clients.map((client) => ({ lookups: coordinators.groups.offsetLookups.of(client) }))
     })

@@ -58,6 +58,11 @@ export function lagPorts(
       const leader = image.topicByName(name)?.partitions[index]?.leader
       return leader === undefined || leader < 0 ? undefined : leader
     },
+    leaderEpochOf: (name, index) => image.topicByName(name)?.partitions[index]?.leaderEpoch,
+    async keptEnds(broker, partitions) {
+      const { offsets } = await brokers.askKeptEnds(BrokerId(broker), { partitions }, DEADLINE_MS)
+      return offsets.map((offset) => (offset < 0 ? undefined : offset))
+    },
     starts: startsOf,
     stableEnds: offsetsAt(OffsetSpec.latest, READ_COMMITTED),
     ends: offsetsAt(OffsetSpec.latest, READ_UNCOMMITTED),

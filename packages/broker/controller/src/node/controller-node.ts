@@ -35,6 +35,7 @@ import type {
   LogEndInput,
   PeerAddress,
   MisplacedStateRequest,
+  KeptEndsRequest,
   OffsetLookupsRequest,
   PeerConnection,
   FailureDetector,
@@ -141,6 +142,7 @@ export interface ControllerNodeOptions {
   readonly serveMisplacedState?: (request: MisplacedStateRequest) => Promise<CallResponseInput>
   readonly serveLinks?: (json: string) => Promise<CallResponseInput>
   readonly serveOffsetLookups?: (request: OffsetLookupsRequest) => CallResponseInput
+  readonly serveKeptEnds?: (request: KeptEndsRequest) => CallResponseInput
   readonly storage: RaftStorage
   readonly peers: Peers
   /** Estimates how slow the other nodes are and adapts timeouts accordingly. */
@@ -283,9 +285,10 @@ class Node implements ControllerNode {
 
   /** Any node can serve inter-broker requests and quorum state queries. The rest must go to the active controller. */
   async #call(request: CallRequest, peer: PeerIdentity): Promise<CallResponseInput> {
-    const { serveBroker, serveMisplacedState, serveOffsetLookups, serveLinks } = this.#options
+    const { serveBroker, serveMisplacedState, serveOffsetLookups, serveKeptEnds, serveLinks } = this.#options
     if (request.linkRequest !== undefined && serveLinks) return serveLinks(request.linkRequest.json)
     if (request.offsetLookups !== undefined && serveOffsetLookups) return serveOffsetLookups(request.offsetLookups)
+    if (request.keptEnds !== undefined && serveKeptEnds) return serveKeptEnds(request.keptEnds)
     if (request.misplacedState !== undefined && serveMisplacedState) return serveMisplacedState(request.misplacedState)
     if (request.brokerRequest !== undefined && serveBroker !== undefined) return serveBroker(request.brokerRequest)
     if (request.quorumState === undefined) return this.#service.call(request, peer)

@@ -1,4 +1,5 @@
 import { groupBy } from '@gregor/base'
+import type { StateSummary } from '../share/share-states.ts'
 import type { OffsetLookup, PartitionClient } from './offset-lookups.ts'
 
 interface LagPartition {
@@ -17,16 +18,25 @@ export interface GroupPosition extends LagPartition {
   readonly doneCount?: number
 }
 
+/** What a share group knows about the log of a partition. */
+export interface SeenLog extends Pick<StateSummary, 'leaderEpoch' | 'logEpochs' | 'seenEndOffset'> {
+  readonly topicId: string
+  readonly partition: number
+}
+
 /** Sends queries to partition leaders. A query fails if the leader is unreachable. */
 export interface LagPorts {
   /** Returns undefined if the partition has no leader or does not exist. */
   leaderOf(topic: string, partition: number): number | undefined
+  leaderEpochOf(topic: string, partition: number): number | undefined
   /** Returns the last stable offsets in the same order as `partitions`. An unknown offset is undefined. */
   stableEnds(broker: number, partitions: readonly LagPartition[]): Promise<readonly (number | undefined)[]>
   /** Like `stableEnds`, but returns the high watermarks. */
   ends(broker: number, partitions: readonly LagPartition[]): Promise<readonly (number | undefined)[]>
   /** Like `stableEnds`, but returns the log start offsets. */
   starts(broker: number, partitions: readonly LagPartition[]): Promise<readonly (number | undefined)[]>
+  /** Like `stableEnds`, but returns the first seen offset that the log has lost, or else `seenEndOffset`. */
+  keptEnds(broker: number, partitions: readonly SeenLog[]): Promise<readonly (number | undefined)[]>
   /**
    * Returns the timestamp, if known, of the first committed record at or after an offset. Returns Infinity if there is
    * no such record, for example because only transaction markers remain. With `withAborted`, aborted records count too.

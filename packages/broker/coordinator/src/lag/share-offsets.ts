@@ -20,6 +20,7 @@ export interface ShareOffsetPorts {
 
 interface Start extends StateSummary {
   readonly topic: string
+  readonly topicId: string
   readonly partition: number
 }
 
@@ -38,7 +39,7 @@ export async function describeShareOffsets(
   const topics = requested ?? namedLists(ports.topics, initialized)
   const read = await readStarts(ports, groupId, intersect(initialized, assignmentOf(topics)))
   const starts = isRedriveGroup(groupId) ? read.map(withEpochOfOffset) : read
-  const ends = await readEnds(ports.lag, starts.filter(isCounted))
+  const ends = await askLeaders(ports.lag, 'ends', starts.filter(isCounted))
   const found = new Map(starts.map((start) => [`${start.topic} ${start.partition}`, describe(start, ends.get(start))]))
   return topics.map(({ topicName, topicId, partitions }) => ({
     topicName,
@@ -64,14 +65,42 @@ export async function sharePositions(
     })
 }
 
-function readStarts({ topics, states }: ShareOffsetPorts, groupId: string, partitions: Assignment): Promise<Start[]> {
-  return Promise.all(
+async function readStarts(ports: ShareOffsetPorts, groupId: string, partitions: Assignment): Promise<Start[]> {
+  const { topics, states, lag } = ports
+  const starts = await Promise.all(
     [...partitionsIn(partitions)].flatMap(([topicId, partition]) => {
       const topic = topics.nameOf(topicId)
       if (topic === undefined) return []
-      return states.readSummary(stateKey(groupId, topicId, partition)).then((found) => ({ ...found, topic, partition }))
+      return states.readSummary(stateKey(groupId, topicId, partition)).then((found): Start => {
+        const seenEndOffset = Math.max(
+          found.seenEndOffset,
+          found.startOffset + Math.max(0, found.deliveryCompleteCount)
+        )
+        return { ...found, seenEndOffset, topic, topicId, partition }
+      })
     })
   )
+  if (lag === undefined) return starts
+  const unchecked = new Set(starts.filter((start) => mayHaveLostRecords(lag, start)))
+  const keptEnds = await askLeaders(lag, 'keptEnds', [...unchecked])
+  return starts.map((start) => (unchecked.has(start) ? withinLog(start, keptEnds.get(start)) : start))
+}
+
+/** A log loses records only between leader epochs, and a leader repairs the state when a worker first fetches. */
+function mayHaveLostRecords(lag: LagPorts, start: Start): boolean {
+  const current = lag.leaderEpochOf(start.topic, start.partition)
+  return start.seenEndOffset > 0 && start.leaderEpoch !== current && start.logEpochs.at(-1)?.epoch !== current
+}
+
+/**
+ * Returns the progress that will remain after the leader's repair. The summary does not say which records after the
+ * start offset are complete, so their number is unknown if the log may have lost only some of them.
+ */
+function withinLog(start: Start, keptEnd: number | undefined): Start {
+  if (keptEnd === undefined) return { ...start, deliveryCompleteCount: UNKNOWN }
+  if (keptEnd >= start.seenEndOffset) return start
+  if (keptEnd <= start.startOffset) return { ...start, startOffset: keptEnd, deliveryCompleteCount: 0 }
+  return start.deliveryCompleteCount === 0 ? start : { ...start, deliveryCompleteCount: UNKNOWN }
 }
 
 /** No leader ever reads a redrive group, so its client needs the epoch to find out whether the log has lost records. */
@@ -80,14 +109,15 @@ const withEpochOfOffset = (start: Start): Start => ({ ...start, leaderEpoch: sta
 const isCounted = ({ errorCode, startOffset, deliveryCompleteCount }: Start): boolean =>
   errorCode === ErrorCode.NONE && startOffset >= 0 && deliveryCompleteCount >= 0
 
-/** Reads the high watermarks. The result is undefined for a partition whose leader is unreachable. */
-async function readEnds(
+/** The result is undefined for a partition whose leader is unreachable. */
+async function askLeaders(
   lag: LagPorts | undefined,
+  query: 'ends' | 'keptEnds',
   starts: readonly Start[]
 ): Promise<ReadonlyMap<Start, number | undefined>> {
   if (lag === undefined) return new Map()
   const responses = byLeader(lag, starts).map(async ([leader, own]) => {
-    const ends = await lag.ends(leader, own).catch(() => [])
+    const ends = await lag[query](leader, own).catch(() => [])
     return own.map((start, index) => [start, ends[index]] as const)
   })
   return new Map((await Promise.all(responses)).flat())

@@ -77,6 +77,8 @@ export interface StateSummary extends StateOutcome {
   readonly deliveryCompleteCount: number
   /** The last epochs of the log to which the offsets refer. Empty if the last writer was Kafka or Gregor 0.3. */
   readonly logEpochs: readonly LogEpoch[]
+  /** The offset after the last record that the group has seen. -1 if the coordinator is an older broker. */
+  readonly seenEndOffset: number
 }
 
 export interface SavedState extends StateOutcome, Pick<StateSummary, 'stateEpoch' | 'startOffset' | 'logEpochs'> {
@@ -92,7 +94,7 @@ export interface SavedState extends StateOutcome, Pick<StateSummary, 'stateEpoch
  */
 export const REPLACES_STATE = -2
 
-export interface StateChange extends Omit<StateSummary, keyof StateOutcome> {
+export interface StateChange extends Omit<StateSummary, keyof StateOutcome | 'seenEndOffset'> {
   /** The batches may be in any order. Where they overlap, the more advanced state wins. */
   readonly stateBatches: readonly StateBatch[]
   /** The notes that have changed. */

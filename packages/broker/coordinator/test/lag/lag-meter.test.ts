@@ -27,6 +27,8 @@ const group = (name: string, ...offsets: readonly (number | undefined)[]): Group
 function ports(requested: string[] = []): LagPorts {
   return {
     leaderOf: (_topic, partition) => (partition < 2 ? partition + 1 : undefined),
+    leaderEpochOf: () => 0,
+    keptEnds: () => Promise.resolve([]),
     stableEnds: (broker, partitions) => {
       requested.push(`ends at ${broker}`)
       return Promise.resolve(partitions.map(() => 10))

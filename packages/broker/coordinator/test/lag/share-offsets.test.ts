@@ -1,6 +1,8 @@
 import { expect, test } from '@jest/globals'
 import { ErrorCode } from '@gregor/protocol'
-import { type ShareOffsetPorts, sharePositions } from '../../src/lag/share-offsets.ts'
+import type { LagPorts } from '../../src/lag/ports.ts'
+import { describeShareOffsets, type ShareOffsetPorts, sharePositions } from '../../src/lag/share-offsets.ts'
+import { withoutState } from '../../src/share/share-key.ts'
 
 const topicId = 'AAAAAAAAAAAAAAAAAAAAAQ'
 /** Partition 0 has a start offset, partition 1 has none, and the state of partition 2 is unreadable. */
@@ -16,7 +18,8 @@ const ports: ShareOffsetPorts = {
         leaderEpoch: 0,
         startOffset: partition === 0 ? 7 : -1,
         deliveryCompleteCount: 0,
-        logEpochs: []
+        logEpochs: [],
+        seenEndOffset: -1
       })
   }
 }
@@ -27,4 +30,31 @@ test.each([
 ])('a partition without a start offset is omitted only for a redrive group: %s', async (group, expected) => {
   const positions = await sharePositions(ports, group, new Map([[topicId, [0, 1, 2]]]))
   expect(positions.map(({ partition, offset }) => `${partition}@${offset ?? 'unknown'}`)).toEqual(expected)
+})
+
+test.each([
+  ['has lost nothing', 2, 15, [10, 8]],
+  ['has lost everything', 2, 0, [0, 20]],
+  ['has lost everything after the start offset', 2, 10, [10, 10]],
+  ['has lost only unfinished records', 0, 12, [10, 10]],
+  ['may have lost some of the completed records', 2, 12, [10, -1]],
+  ['cannot be checked', 2, undefined, [10, -1]]
+])('a group at offset 10 that has seen 15 of 20 offsets, if the log %s', async (_, done, keptEnd, [start, lag]) => {
+  const state = { leaderEpoch: 1, startOffset: 10, seenEndOffset: 15, logEpochs: [{ epoch: 1, startOffset: 0 }] }
+  const leader: Partial<LagPorts> = {
+    leaderOf: () => 1,
+    leaderEpochOf: () => 2,
+    ends: () => Promise.resolve([20]),
+    keptEnds: () => (keptEnd === undefined ? Promise.reject(new Error('no response')) : Promise.resolve([keptEnd]))
+  }
+  const afterElection = {
+    topics: { ...ports.topics, byName: () => ({ id: topicId, partitionCount: 1 }) },
+    lag: leader,
+    states: { readSummary: () => Promise.resolve({ ...withoutState(0), ...state, deliveryCompleteCount: done }) }
+  } as unknown as ShareOffsetPorts
+  const initialized = new Map([[topicId, [0]]])
+  const [topic] = await describeShareOffsets(afterElection, { groupId: 'mail', topics: null }, initialized)
+  expect(topic!.partitions).toMatchObject([{ startOffset: start, lag }])
+  const [position] = await sharePositions(afterElection, 'mail', initialized)
+  expect(position!.offset === undefined ? -1 : 20 - position!.offset - position!.doneCount!).toBe(lag)
 })

@@ -60,7 +60,11 @@ test('replacing the state can move the start offset backwards, and the change su
   await story.write({ startOffset: 50, deliveryCompleteCount: 10, stateBatches: [batch(51, 60, 2)] })
   await story.write({ startOffset: 20, deliveryCompleteCount: REPLACES_STATE, stateBatches: [batch(22, 24, 2)] })
   await story.failOver()
-  expect(await story.coordinator.readSummary(key)).toMatchObject({ startOffset: 20, deliveryCompleteCount: 3 })
+  expect(await story.coordinator.readSummary(key)).toMatchObject({
+    startOffset: 20,
+    deliveryCompleteCount: 3,
+    seenEndOffset: 25
+  })
   expect(await story.read(6)).toMatchObject({ stateEpoch: 1, startOffset: 20, stateBatches: [batch(22, 24, 2)] })
 })
 
@@ -183,7 +187,11 @@ describe('a write', () => {
     await story.write({ startOffset: 10, deliveryCompleteCount: 1, stateBatches: [batch(11, 11, 2), batch(12, 12, 0)] })
     await story.write({ startOffset: 0, deliveryCompleteCount: 9, stateBatches: [batch(1, 9, 2)] })
     await story.failOver()
-    expect(await story.coordinator.readSummary(key)).toMatchObject({ startOffset: 10, deliveryCompleteCount: 2 })
+    expect(await story.coordinator.readSummary(key)).toMatchObject({
+      startOffset: 10,
+      deliveryCompleteCount: 2,
+      seenEndOffset: 13
+    })
     expect((await story.read()).stateBatches).toEqual([batch(11, 12, 2)])
   })
 

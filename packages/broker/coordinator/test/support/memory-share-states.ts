@@ -8,7 +8,7 @@ import type {
   Ticket
 } from '../../src/share/share-states.ts'
 
-type State = Omit<StateSummary, keyof StateOutcome | 'logEpochs'>
+type State = Omit<StateSummary, keyof StateOutcome | 'logEpochs' | 'seenEndOffset'>
 
 const done: StateOutcome = { errorCode: ErrorCode.NONE, errorMessage: null }
 const noState: State = { stateEpoch: 0, leaderEpoch: -1, startOffset: -1, deliveryCompleteCount: -1 }
@@ -33,7 +33,12 @@ export class MemoryShareStates implements ShareStates {
   }
 
   async readSummary(key: SharePartitionKey): Promise<StateSummary> {
-    return { ...(this.states.get(nameOf(key)) ?? noState), logEpochs: [], ...(this.refuse(key) ?? done) }
+    return {
+      ...(this.states.get(nameOf(key)) ?? noState),
+      logEpochs: [],
+      seenEndOffset: -1,
+      ...(this.refuse(key) ?? done)
+    }
   }
 
   async delete(key: SharePartitionKey, ticket: Ticket): Promise<StateOutcome> {

@@ -675,6 +675,8 @@ export interface CallRequest {
   readonly misplacedState: MisplacedStateRequest | undefined
   /** Served by every broker. */
   readonly offsetLookups: OffsetLookupsRequest | undefined
+  /** Served by every broker. */
+  readonly keptEnds: KeptEndsRequest | undefined
   /** A LinkChange, for the active controller. */
   readonly linkChange: LinkMessage | undefined
   /** A report or a command of a link. Served by every broker. */
@@ -693,6 +695,7 @@ export interface CallRequestInput {
   readonly tierChange?: TierChangeRequestInput | undefined
   readonly misplacedState?: MisplacedStateRequestInput | undefined
   readonly offsetLookups?: OffsetLookupsRequestInput | undefined
+  readonly keptEnds?: KeptEndsRequestInput | undefined
   readonly linkChange?: LinkMessageInput | undefined
   readonly linkRequest?: LinkMessageInput | undefined
   readonly sessionChange?: SessionChangeRequestInput | undefined
@@ -709,6 +712,7 @@ function sizeCallRequest(message: CallRequestInput): number {
   if (message.tierChange !== undefined) size += 1 + sizeNested(sizeTierChangeRequest(message.tierChange))
   if (message.misplacedState !== undefined) size += 2 + sizeNested(sizeMisplacedStateRequest(message.misplacedState))
   if (message.offsetLookups !== undefined) size += 2 + sizeNested(sizeOffsetLookupsRequest(message.offsetLookups))
+  if (message.keptEnds !== undefined) size += 2 + sizeNested(sizeKeptEndsRequest(message.keptEnds))
   if (message.linkChange !== undefined) size += 2 + sizeNested(sizeLinkMessage(message.linkChange))
   if (message.linkRequest !== undefined) size += 2 + sizeNested(sizeLinkMessage(message.linkRequest))
   if (message.sessionChange !== undefined) size += 2 + sizeNested(sizeSessionChangeRequest(message.sessionChange))
@@ -755,6 +759,10 @@ function writeCallRequest(message: CallRequestInput, writer: WireWriter): void {
     writer.uint32(170).uint32(sizeOffsetLookupsRequest(message.offsetLookups))
     writeOffsetLookupsRequest(message.offsetLookups, writer)
   }
+  if (message.keptEnds !== undefined) {
+    writer.uint32(178).uint32(sizeKeptEndsRequest(message.keptEnds))
+    writeKeptEndsRequest(message.keptEnds, writer)
+  }
   if (message.linkChange !== undefined) {
     writer.uint32(242).uint32(sizeLinkMessage(message.linkChange))
     writeLinkMessage(message.linkChange, writer)
@@ -779,6 +787,7 @@ function readCallRequest(reader: Reader, end: number): CallRequest {
   let tierChange: TierChangeRequest | undefined
   let misplacedState: MisplacedStateRequest | undefined
   let offsetLookups: OffsetLookupsRequest | undefined
+  let keptEnds: KeptEndsRequest | undefined
   let linkChange: LinkMessage | undefined
   let linkRequest: LinkMessage | undefined
   let sessionChange: SessionChangeRequest | undefined
@@ -787,62 +796,66 @@ function readCallRequest(reader: Reader, end: number): CallRequest {
     switch (tag) {
       case 10:
         alterPartition = readAlterPartitionRequest(reader, readEnd(reader))
-        allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = linkChange = linkRequest = sessionChange = undefined
+        allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = keptEnds = linkChange = linkRequest = sessionChange = undefined
         break
       case 18:
         allocateProducerIds = readAllocateProducerIdsRequest(reader, readEnd(reader))
-        alterPartition = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = linkChange = linkRequest = sessionChange = undefined
+        alterPartition = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = keptEnds = linkChange = linkRequest = sessionChange = undefined
         break
       case 26:
         forward = readForwardRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = linkChange = linkRequest = sessionChange = undefined
+        alterPartition = allocateProducerIds = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = keptEnds = linkChange = linkRequest = sessionChange = undefined
         break
       case 34:
         peerDown = readPeerDownRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = linkChange = linkRequest = sessionChange = undefined
+        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = keptEnds = linkChange = linkRequest = sessionChange = undefined
         break
       case 42:
         quorumState = readQuorumStateRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = peerDown = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = linkChange = linkRequest = sessionChange = undefined
+        alterPartition = allocateProducerIds = forward = peerDown = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = keptEnds = linkChange = linkRequest = sessionChange = undefined
         break
       case 50:
         joinQuorum = readJoinQuorumRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = peerDown = quorumState = brokerRequest = tierChange = misplacedState = offsetLookups = linkChange = linkRequest = sessionChange = undefined
+        alterPartition = allocateProducerIds = forward = peerDown = quorumState = brokerRequest = tierChange = misplacedState = offsetLookups = keptEnds = linkChange = linkRequest = sessionChange = undefined
         break
       case 58:
         brokerRequest = readBrokerRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = tierChange = misplacedState = offsetLookups = linkChange = linkRequest = sessionChange = undefined
+        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = tierChange = misplacedState = offsetLookups = keptEnds = linkChange = linkRequest = sessionChange = undefined
         break
       case 66:
         tierChange = readTierChangeRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = misplacedState = offsetLookups = linkChange = linkRequest = sessionChange = undefined
+        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = misplacedState = offsetLookups = keptEnds = linkChange = linkRequest = sessionChange = undefined
         break
       case 162:
         misplacedState = readMisplacedStateRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = offsetLookups = linkChange = linkRequest = sessionChange = undefined
+        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = offsetLookups = keptEnds = linkChange = linkRequest = sessionChange = undefined
         break
       case 170:
         offsetLookups = readOffsetLookupsRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = linkChange = linkRequest = sessionChange = undefined
+        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = keptEnds = linkChange = linkRequest = sessionChange = undefined
+        break
+      case 178:
+        keptEnds = readKeptEndsRequest(reader, readEnd(reader))
+        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = linkChange = linkRequest = sessionChange = undefined
         break
       case 242:
         linkChange = readLinkMessage(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = linkRequest = sessionChange = undefined
+        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = keptEnds = linkRequest = sessionChange = undefined
         break
       case 250:
         linkRequest = readLinkMessage(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = linkChange = sessionChange = undefined
+        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = keptEnds = linkChange = sessionChange = undefined
         break
       case 362:
         sessionChange = readSessionChangeRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = linkChange = linkRequest = undefined
+        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = keptEnds = linkChange = linkRequest = undefined
         break
       default:
         reader.skipType(tag & 7)
     }
   }
   checkEnd(reader, end)
-  return { alterPartition, allocateProducerIds, forward, peerDown, quorumState, joinQuorum, brokerRequest, tierChange, misplacedState, offsetLookups, linkChange, linkRequest, sessionChange }
+  return { alterPartition, allocateProducerIds, forward, peerDown, quorumState, joinQuorum, brokerRequest, tierChange, misplacedState, offsetLookups, keptEnds, linkChange, linkRequest, sessionChange }
 }
 export const CallRequest: Codec<CallRequest, CallRequestInput> = codec({ size: sizeCallRequest, write: writeCallRequest, read: readCallRequest })
 
@@ -860,6 +873,7 @@ export interface CallResponse {
   readonly brokerResponse: BrokerResponse | undefined
   readonly misplacedState: MisplacedStateResponse | undefined
   readonly offsetLookups: OffsetLookupsResponse | undefined
+  readonly keptEnds: KeptEndsResponse | undefined
   readonly linkChange: LinkChangeResponse | undefined
   readonly linkResponse: LinkMessage | undefined
 }
@@ -876,6 +890,7 @@ export interface CallResponseInput {
   readonly brokerResponse?: BrokerResponseInput | undefined
   readonly misplacedState?: MisplacedStateResponseInput | undefined
   readonly offsetLookups?: OffsetLookupsResponseInput | undefined
+  readonly keptEnds?: KeptEndsResponseInput | undefined
   readonly linkChange?: LinkChangeResponseInput | undefined
   readonly linkResponse?: LinkMessageInput | undefined
 }
@@ -893,6 +908,7 @@ function sizeCallResponse(message: CallResponseInput): number {
   if (message.brokerResponse !== undefined) size += 1 + sizeNested(sizeBrokerResponse(message.brokerResponse))
   if (message.misplacedState !== undefined) size += 2 + sizeNested(sizeMisplacedStateResponse(message.misplacedState))
   if (message.offsetLookups !== undefined) size += 2 + sizeNested(sizeOffsetLookupsResponse(message.offsetLookups))
+  if (message.keptEnds !== undefined) size += 2 + sizeNested(sizeKeptEndsResponse(message.keptEnds))
   if (message.linkChange !== undefined) size += 2 + sizeNested(sizeLinkChangeResponse(message.linkChange))
   if (message.linkResponse !== undefined) size += 2 + sizeNested(sizeLinkMessage(message.linkResponse))
   return size
@@ -943,6 +959,10 @@ function writeCallResponse(message: CallResponseInput, writer: WireWriter): void
     writer.uint32(170).uint32(sizeOffsetLookupsResponse(message.offsetLookups))
     writeOffsetLookupsResponse(message.offsetLookups, writer)
   }
+  if (message.keptEnds !== undefined) {
+    writer.uint32(178).uint32(sizeKeptEndsResponse(message.keptEnds))
+    writeKeptEndsResponse(message.keptEnds, writer)
+  }
   if (message.linkChange !== undefined) {
     writer.uint32(242).uint32(sizeLinkChangeResponse(message.linkChange))
     writeLinkChangeResponse(message.linkChange, writer)
@@ -965,6 +985,7 @@ function readCallResponse(reader: Reader, end: number): CallResponse {
   let brokerResponse: BrokerResponse | undefined
   let misplacedState: MisplacedStateResponse | undefined
   let offsetLookups: OffsetLookupsResponse | undefined
+  let keptEnds: KeptEndsResponse | undefined
   let linkChange: LinkChangeResponse | undefined
   let linkResponse: LinkMessage | undefined
   while (reader.pos < end) {
@@ -981,54 +1002,58 @@ function readCallResponse(reader: Reader, end: number): CallResponse {
         break
       case 34:
         alterPartition = readAlterPartitionResponse(reader, readEnd(reader))
-        allocateProducerIds = forward = quorumState = joinQuorum = peerDown = brokerResponse = misplacedState = offsetLookups = linkChange = linkResponse = undefined
+        allocateProducerIds = forward = quorumState = joinQuorum = peerDown = brokerResponse = misplacedState = offsetLookups = keptEnds = linkChange = linkResponse = undefined
         break
       case 42:
         allocateProducerIds = readAllocateProducerIdsResponse(reader, readEnd(reader))
-        alterPartition = forward = quorumState = joinQuorum = peerDown = brokerResponse = misplacedState = offsetLookups = linkChange = linkResponse = undefined
+        alterPartition = forward = quorumState = joinQuorum = peerDown = brokerResponse = misplacedState = offsetLookups = keptEnds = linkChange = linkResponse = undefined
         break
       case 50:
         forward = readForwardResponse(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = quorumState = joinQuorum = peerDown = brokerResponse = misplacedState = offsetLookups = linkChange = linkResponse = undefined
+        alterPartition = allocateProducerIds = quorumState = joinQuorum = peerDown = brokerResponse = misplacedState = offsetLookups = keptEnds = linkChange = linkResponse = undefined
         break
       case 58:
         quorumState = readQuorumStateResponse(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = joinQuorum = peerDown = brokerResponse = misplacedState = offsetLookups = linkChange = linkResponse = undefined
+        alterPartition = allocateProducerIds = forward = joinQuorum = peerDown = brokerResponse = misplacedState = offsetLookups = keptEnds = linkChange = linkResponse = undefined
         break
       case 66:
         joinQuorum = readJoinQuorumResponse(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = quorumState = peerDown = brokerResponse = misplacedState = offsetLookups = linkChange = linkResponse = undefined
+        alterPartition = allocateProducerIds = forward = quorumState = peerDown = brokerResponse = misplacedState = offsetLookups = keptEnds = linkChange = linkResponse = undefined
         break
       case 74:
         peerDown = readPeerDownResponse(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = brokerResponse = misplacedState = offsetLookups = linkChange = linkResponse = undefined
+        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = brokerResponse = misplacedState = offsetLookups = keptEnds = linkChange = linkResponse = undefined
         break
       case 82:
         brokerResponse = readBrokerResponse(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = peerDown = misplacedState = offsetLookups = linkChange = linkResponse = undefined
+        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = peerDown = misplacedState = offsetLookups = keptEnds = linkChange = linkResponse = undefined
         break
       case 162:
         misplacedState = readMisplacedStateResponse(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = peerDown = brokerResponse = offsetLookups = linkChange = linkResponse = undefined
+        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = peerDown = brokerResponse = offsetLookups = keptEnds = linkChange = linkResponse = undefined
         break
       case 170:
         offsetLookups = readOffsetLookupsResponse(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = peerDown = brokerResponse = misplacedState = linkChange = linkResponse = undefined
+        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = peerDown = brokerResponse = misplacedState = keptEnds = linkChange = linkResponse = undefined
+        break
+      case 178:
+        keptEnds = readKeptEndsResponse(reader, readEnd(reader))
+        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = peerDown = brokerResponse = misplacedState = offsetLookups = linkChange = linkResponse = undefined
         break
       case 242:
         linkChange = readLinkChangeResponse(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = peerDown = brokerResponse = misplacedState = offsetLookups = linkResponse = undefined
+        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = peerDown = brokerResponse = misplacedState = offsetLookups = keptEnds = linkResponse = undefined
         break
       case 250:
         linkResponse = readLinkMessage(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = peerDown = brokerResponse = misplacedState = offsetLookups = linkChange = undefined
+        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = peerDown = brokerResponse = misplacedState = offsetLookups = keptEnds = linkChange = undefined
         break
       default:
         reader.skipType(tag & 7)
     }
   }
   checkEnd(reader, end)
-  return { errorCode, errorMessage, leaderId, alterPartition, allocateProducerIds, forward, quorumState, joinQuorum, peerDown, brokerResponse, misplacedState, offsetLookups, linkChange, linkResponse }
+  return { errorCode, errorMessage, leaderId, alterPartition, allocateProducerIds, forward, quorumState, joinQuorum, peerDown, brokerResponse, misplacedState, offsetLookups, keptEnds, linkChange, linkResponse }
 }
 export const CallResponse: Codec<CallResponse, CallResponseInput> = codec({ size: sizeCallResponse, write: writeCallResponse, read: readCallResponse })
 
@@ -2675,6 +2700,202 @@ function readOffsetLookup(reader: Reader, end: number): OffsetLookup {
   return { offset, ageMs }
 }
 export const OffsetLookup: Codec<OffsetLookup, OffsetLookupInput> = codec({ size: sizeOffsetLookup, write: writeOffsetLookup, read: readOffsetLookup })
+
+/** Asks a partition leader whether its log still has the records that share groups have seen. */
+export interface KeptEndsRequest {
+  readonly partitions: readonly SeenLog[]
+}
+export interface KeptEndsRequestInput {
+  readonly partitions?: readonly SeenLogInput[] | undefined
+}
+function sizeKeptEndsRequest(message: KeptEndsRequestInput): number {
+  let size = 0
+  for (const one of message.partitions ?? []) size += 1 + sizeNested(sizeSeenLog(one))
+  return size
+}
+function writeKeptEndsRequest(message: KeptEndsRequestInput, writer: WireWriter): void {
+  for (const one of message.partitions ?? []) {
+    writer.uint32(10).uint32(sizeSeenLog(one))
+    writeSeenLog(one, writer)
+  }
+}
+function readKeptEndsRequest(reader: Reader, end: number): KeptEndsRequest {
+  const partitions: SeenLog[] = []
+  while (reader.pos < end) {
+    const tag = reader.tag()
+    switch (tag) {
+      case 10:
+        partitions.push(readSeenLog(reader, readEnd(reader)))
+        break
+      default:
+        reader.skipType(tag & 7)
+    }
+  }
+  checkEnd(reader, end)
+  return { partitions }
+}
+export const KeptEndsRequest: Codec<KeptEndsRequest, KeptEndsRequestInput> = codec({ size: sizeKeptEndsRequest, write: writeKeptEndsRequest, read: readKeptEndsRequest })
+
+export interface SeenLog {
+  readonly topicId: string
+  readonly partition: number
+  /** The offset after the last record that the group has seen. */
+  readonly seenEndOffset: number
+  /** The epoch in which a leader last loaded the group's state, or -1 after a reset. */
+  readonly leaderEpoch: number
+  /** The last epochs of the log, as saved with the state. */
+  readonly logEpochs: readonly SeenEpoch[]
+}
+export interface SeenLogInput {
+  readonly topicId?: string | undefined
+  readonly partition?: number | undefined
+  readonly seenEndOffset?: number | undefined
+  readonly leaderEpoch?: number | undefined
+  readonly logEpochs?: readonly SeenEpochInput[] | undefined
+}
+function sizeSeenLog(message: SeenLogInput): number {
+  let size = 0
+  if (message.topicId !== undefined && message.topicId !== '') size += 1 + sizeString(message.topicId)
+  if (message.partition !== undefined && message.partition !== 0) size += 1 + sizeInt32(message.partition)
+  if (message.seenEndOffset !== undefined && message.seenEndOffset !== 0) size += 1 + sizeSint64(message.seenEndOffset)
+  if (message.leaderEpoch !== undefined && message.leaderEpoch !== 0) size += 1 + sizeSint32(message.leaderEpoch)
+  for (const one of message.logEpochs ?? []) size += 1 + sizeNested(sizeSeenEpoch(one))
+  return size
+}
+function writeSeenLog(message: SeenLogInput, writer: WireWriter): void {
+  if (message.topicId !== undefined && message.topicId !== '') {
+    writer.uint32(10).string(message.topicId)
+  }
+  if (message.partition !== undefined && message.partition !== 0) {
+    writer.uint32(16).int32(message.partition)
+  }
+  if (message.seenEndOffset !== undefined && message.seenEndOffset !== 0) {
+    writer.uint32(24).sint64(message.seenEndOffset)
+  }
+  if (message.leaderEpoch !== undefined && message.leaderEpoch !== 0) {
+    writer.uint32(32).sint32(message.leaderEpoch)
+  }
+  for (const one of message.logEpochs ?? []) {
+    writer.uint32(42).uint32(sizeSeenEpoch(one))
+    writeSeenEpoch(one, writer)
+  }
+}
+function readSeenLog(reader: Reader, end: number): SeenLog {
+  let topicId = ''
+  let partition = 0
+  let seenEndOffset = 0
+  let leaderEpoch = 0
+  const logEpochs: SeenEpoch[] = []
+  while (reader.pos < end) {
+    const tag = reader.tag()
+    switch (tag) {
+      case 10:
+        topicId = reader.string()
+        break
+      case 16:
+        partition = reader.int32()
+        break
+      case 24:
+        seenEndOffset = readSint64(reader)
+        break
+      case 32:
+        leaderEpoch = reader.sint32()
+        break
+      case 42:
+        logEpochs.push(readSeenEpoch(reader, readEnd(reader)))
+        break
+      default:
+        reader.skipType(tag & 7)
+    }
+  }
+  checkEnd(reader, end)
+  return { topicId, partition, seenEndOffset, leaderEpoch, logEpochs }
+}
+export const SeenLog: Codec<SeenLog, SeenLogInput> = codec({ size: sizeSeenLog, write: writeSeenLog, read: readSeenLog })
+
+export interface SeenEpoch {
+  readonly epoch: number
+  readonly startOffset: number
+}
+export interface SeenEpochInput {
+  readonly epoch?: number | undefined
+  readonly startOffset?: number | undefined
+}
+function sizeSeenEpoch(message: SeenEpochInput): number {
+  let size = 0
+  if (message.epoch !== undefined && message.epoch !== 0) size += 1 + sizeSint32(message.epoch)
+  if (message.startOffset !== undefined && message.startOffset !== 0) size += 1 + sizeSint64(message.startOffset)
+  return size
+}
+function writeSeenEpoch(message: SeenEpochInput, writer: WireWriter): void {
+  if (message.epoch !== undefined && message.epoch !== 0) {
+    writer.uint32(8).sint32(message.epoch)
+  }
+  if (message.startOffset !== undefined && message.startOffset !== 0) {
+    writer.uint32(16).sint64(message.startOffset)
+  }
+}
+function readSeenEpoch(reader: Reader, end: number): SeenEpoch {
+  let epoch = 0
+  let startOffset = 0
+  while (reader.pos < end) {
+    const tag = reader.tag()
+    switch (tag) {
+      case 8:
+        epoch = reader.sint32()
+        break
+      case 16:
+        startOffset = readSint64(reader)
+        break
+      default:
+        reader.skipType(tag & 7)
+    }
+  }
+  checkEnd(reader, end)
+  return { epoch, startOffset }
+}
+export const SeenEpoch: Codec<SeenEpoch, SeenEpochInput> = codec({ size: sizeSeenEpoch, write: writeSeenEpoch, read: readSeenEpoch })
+
+export interface KeptEndsResponse {
+  /**
+   * For each partition in the request, the first offset that was lost, or seen_end_offset if none was. -1 if the broker
+   * does not lead the partition.
+   */
+  readonly offsets: readonly number[]
+}
+export interface KeptEndsResponseInput {
+  readonly offsets?: readonly number[] | undefined
+}
+function sizeKeptEndsResponse(message: KeptEndsResponseInput): number {
+  let size = 0
+  if (message.offsets !== undefined && message.offsets.length > 0) size += 1 + sizeNested(sizePacked(message.offsets, sizeSint64))
+  return size
+}
+function writeKeptEndsResponse(message: KeptEndsResponseInput, writer: WireWriter): void {
+  if (message.offsets !== undefined && message.offsets.length > 0) {
+    writer.uint32(10).uint32(sizePacked(message.offsets, sizeSint64))
+    for (const one of message.offsets) writer.sint64(one)
+  }
+}
+function readKeptEndsResponse(reader: Reader, end: number): KeptEndsResponse {
+  const offsets: number[] = []
+  while (reader.pos < end) {
+    const tag = reader.tag()
+    switch (tag) {
+      case 8:
+        offsets.push(readSint64(reader))
+        break
+      case 10:
+        for (const stop = readEnd(reader); reader.pos < stop; ) offsets.push(readSint64(reader))
+        break
+      default:
+        reader.skipType(tag & 7)
+    }
+  }
+  checkEnd(reader, end)
+  return { offsets }
+}
+export const KeptEndsResponse: Codec<KeptEndsResponse, KeptEndsResponseInput> = codec({ size: sizeKeptEndsResponse, write: writeKeptEndsResponse, read: readKeptEndsResponse })
 
 /**
  * Asks the leader of a coordinator partition for state that Kafka stored there, but that this cluster expects in the

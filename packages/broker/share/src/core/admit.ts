@@ -13,6 +13,13 @@ const UNKNOWN_KEY = -1
 /** Whether any records with unknown keys are still in flight. Any later record could have one of those keys. */
 export const waitsForUnknownKeys = ({ window }: ShareState): boolean => window.keys.oldest(UNKNOWN_KEY) !== undefined
 
+/** Whether the next unread batch is too large to search for time headers. Its records might not be due yet. */
+export const waitsAtLargeBatch = ({ largeBatch, position, rules }: ShareState): boolean =>
+  largeBatch !== undefined &&
+  position.offset <= largeBatch.lastOffset &&
+  rules.batchBytesMax <= largeBatch.bytesMax &&
+  rules.config['share.time.headers.enable']
+
 /** Admits a batch's unread records into the window. Returns the number of bytes inspected. */
 export function admitBatch(state: ShareState, records: Buffer, batch: BatchHeader, now: Now): number {
   const { config } = state.rules
@@ -27,7 +34,9 @@ export function admitBatch(state: ShareState, records: Buffer, batch: BatchHeade
   })
   const isUnreadable = typeof traits === 'string' && traits !== 'plain'
   if (isUnreadable && times) state.observer.uninspected(traits, batch.baseOffset)
-  if (isUnreadable && keys) admitUnknownKeys(state, batch, now)
+  if (traits === 'too-large' && times)
+    state.largeBatch = { lastOffset: batch.lastOffset, bytesMax: state.rules.batchBytesMax }
+  else if (isUnreadable && keys) admitUnknownKeys(state, batch, now)
   else if (typeof traits === 'string') admitPlain(state, batch.lastOffset, now)
   else admitRecords(state, traits, batch, now)
   return bytes

@@ -2,7 +2,7 @@ import { type BatchHeader, batchesOf, isControl, isTransactional } from '@gregor
 import type { FetchOutcome } from '@gregor/replication'
 import type { SharePartitionReport } from '../reports.ts'
 import type { Refusal } from './acknowledgements.ts'
-import { admitBatch, waitsForUnknownKeys } from './admit.ts'
+import { admitBatch, waitsAtLargeBatch, waitsForUnknownKeys } from './admit.ts'
 import type { AcquiredRange, Delivery } from './delivery.ts'
 import type { Now } from './now.ts'
 import type { ShareState } from './share-state.ts'
@@ -39,9 +39,13 @@ export function stallOf(
   return state.locksLeft <= 0 ? 'locks' : windowStallOf(state, isLowOnMemory)
 }
 
-/** Returns the reason why the window has no space for more records, regardless of how many are locked. */
-export function windowStallOf(state: ShareState, isLowOnMemory: boolean): 'waiting-records' | 'memory' | undefined {
+/** Returns the reason why the window takes no more records, regardless of how many are locked. */
+export function windowStallOf(
+  state: ShareState,
+  isLowOnMemory: boolean
+): 'large-batch' | 'waiting-records' | 'memory' | undefined {
   const { window, rules } = state
+  if (waitsAtLargeBatch(state)) return 'large-batch'
   if (window.waitingRecords > rules.waitingRecordsMax || waitsForUnknownKeys(state)) return 'waiting-records'
   return isLowOnMemory && window.open.size > rules.config['share.partition.max.record.locks'] ? 'memory' : undefined
 }
@@ -82,7 +86,13 @@ export function deliver(
       inspectedBytes += admitBatch(state, read.records, batch, now)
     const before = take.lock.records
     const continues = state.acquire(batch.lastOffset, take)
-    if (take.lock.records > before) runs.add(batch)
+    if (take.lock.records > before) {
+      runs.add(batch)
+      if (isTransactional(batch.attributes) && !state.rules.hasIsolationLevel) {
+        state.hasDeliveredTransactions = true
+        state.observer.transactional(batch.baseOffset)
+      }
+    }
     if (!continues || state.position.offset <= batch.lastOffset || inspectedBytes >= INSPECTED_BYTES_MAX) break
   }
   runs.end()

@@ -1,7 +1,8 @@
-import type { LogEpoch, SavedState } from '@gregor/coordinator'
+import type { LogEpoch, SavedState, SeenLog } from '@gregor/coordinator'
 import type { LedLog } from '@gregor/replication'
 
 type Progress = Pick<SavedState, 'startOffset' | 'stateBatches' | 'notes'>
+type Seen = Omit<SeenLog, 'topicId' | 'partition'>
 type Log = Pick<LedLog, 'epochs' | 'logEndOffset' | 'divergedAt'>
 
 /** How many of the log's last epochs are saved with the state. Each write includes them. */
@@ -13,12 +14,12 @@ export const seenEndOffset = ({ startOffset, stateBatches }: Progress): number =
 
 /**
  * Returns the first offset at which the log no longer has the records that the state describes, or undefined if it has
- * all of them. `lastLeaderEpoch` is the epoch in which a leader last loaded the state, or -1 after a reset.
+ * all of them. `leaderEpoch` is the epoch in which a leader last loaded the state, or -1 after a reset.
  */
-export function firstLostOffset(saved: SavedState, lastLeaderEpoch: number, log: Log): number | undefined {
-  const endOffset = seenEndOffset(saved)
+export function firstLostOffset(seen: Seen, log: Log): number | undefined {
+  const { logEpochs, leaderEpoch: lastLeaderEpoch, seenEndOffset: endOffset } = seen
   const epochs = log.epochs()
-  if (saved.logEpochs.length === 0) {
+  if (logEpochs.length === 0) {
     if (lastLeaderEpoch < 0 || endOffset <= 0) return undefined
     // That leader may have stayed in office for later epochs, so the end of its epoch alone does not prove a loss.
     const [first] = epochs
@@ -27,8 +28,17 @@ export function firstLostOffset(saved: SavedState, lastLeaderEpoch: number, log:
   }
   // A reset may deliberately point past the end of the log.
   const logEndOffset = lastLeaderEpoch < 0 ? Infinity : log.logEndOffset
-  const sharedEnd = Math.min(commonEnd(saved.logEpochs, epochs), logEndOffset)
+  const sharedEnd = Math.min(commonEnd(logEpochs, epochs), logEndOffset)
   return sharedEnd < endOffset ? sharedEnd : undefined
+}
+
+/**
+ * For a state without epochs in which `firstLostOffset` finds no loss, returns the offset from which a loss cannot be
+ * ruled out either. The group has seen records of a later epoch than its last leader's, or the offsets were reused.
+ */
+export function firstDoubtfulOffset({ leaderEpoch, seenEndOffset: endOffset }: Seen, log: Log): number | undefined {
+  const offset = log.epochs().find(({ epoch }) => epoch > leaderEpoch)?.startOffset ?? Infinity
+  return leaderEpoch >= 0 && offset < endOffset ? offset : undefined
 }
 
 /** Two logs agree until the last epoch that both have ends in either of them (KIP-279). */

@@ -2,6 +2,8 @@ import { keepsEveryLock, type ShareGroupConfig } from '@gregor/config'
 
 export interface GroupRules {
   readonly config: ShareGroupConfig
+  /** Whether share.isolation.level is set on the group, rather than left at its default. */
+  readonly hasIsolationLevel: boolean
   /** The dead-letter topic. If undefined, failed records are dropped. */
   readonly deadLetterTopic: string | undefined
   /** The value of group.share.partition.max.waiting.records. */

@@ -37,6 +37,8 @@ export interface ShareObserver {
   discarded(cause: Cause, records: number): void
   /** The time headers of the batch at this offset cannot be read. */
   uninspected(cause: Unreadable, offset: number): void
+  /** A group without an isolation level of its own has received the transactional batch at this offset. */
+  transactional(offset: number): void
   lastAttempt(records: number): void
   givenUp(cause: Cause, records: number): void
 }
@@ -79,6 +81,10 @@ const UNKNOWN_HOLDER: Holder = { memberId: '', clientId: 'a worker of the previo
  */
 export class ShareState {
   rules: GroupRules
+  /** Whether records of a transaction were delivered while the group had no isolation level of its own. */
+  hasDeliveredTransactions = false
+  /** The last batch that was too large to search for time headers, and the limit at that time. */
+  largeBatch: { readonly lastOffset: number; readonly bytesMax: number } | undefined
   readonly window = new RecordWindow()
   readonly retention = new RetentionWatch()
   readonly notes: RecordNotes

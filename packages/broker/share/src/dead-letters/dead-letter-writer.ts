@@ -7,7 +7,7 @@ import type { DeadRange, ShareState } from '../core/share-state.ts'
 import type { QueueMeters } from '../metrics/queue-meters.ts'
 import type { Backoff } from '../backoff.ts'
 import type { SharePorts } from '../ports.ts'
-import { deadLetter, knownCause, letterBytes } from './dead-letter.ts'
+import { deadLetter, hasCopy, knownCause, letterBytes } from './dead-letter.ts'
 import { findTarget, type Obstacle, obstacleOf } from './find-target.ts'
 import { type Copies, readCopies } from './read-copies.ts'
 
@@ -104,7 +104,7 @@ export class DeadLetterWriter {
     { copies, notes }: { readonly copies: Copies; readonly notes: RecordNotes },
     bytesMax: number
   ): { batch: Buffer; ranges: OffsetRange[] } {
-    const { ports, key, topic } = this.#options
+    const { ports, key, topic, meters } = this.#options
     const timestamp = ports.clock.wallMs()
     const builder = new BatchBuilder()
     const ranges: OffsetRange[] = []
@@ -112,16 +112,18 @@ export class DeadLetterWriter {
       let offset = firstOffset
       for (; offset <= Math.min(lastOffset, copies.lastOffset); offset++) {
         const origin = { groupId: key.groupId, topic, partition: key.partition, offset, deliveryCount }
+        const copy = copies.records.get(offset)
         const letter = deadLetter(
           {
             ...origin,
             cause: knownCause(notes.causeOf(offset)) ?? cause,
             errorText: notes.textOf(offset, deliveryCount)
           },
-          { timestamp, copy: copies.records.get(offset), bytesMax: bytesMax - BATCH_HEADER_BYTES }
+          { timestamp, copy, bytesMax: bytesMax - BATCH_HEADER_BYTES }
         )
         if (builder.count > 0 && builder.bytes + letterBytes(letter) > bytesMax) break
         builder.add(letter)
+        if (copies !== NO_COPIES && !hasCopy(letter, copy)) meters.uncopied({ cause, partition: key.partition, offset })
       }
       if (offset > firstOffset) ranges.push({ firstOffset, lastOffset: offset - 1 })
       if (offset <= lastOffset) break

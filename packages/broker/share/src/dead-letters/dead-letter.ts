@@ -62,6 +62,10 @@ function build(origin: Origin, timestamp: number, copy?: KafkaRecord): NewRecord
   return { timestamp, key: copy?.key ?? null, value: copy?.value ?? null, headers: [...theirs, ...ours] }
 }
 
+/** Whether a dead letter still holds the copy that it was built with. */
+export const hasCopy = ({ key, value }: NewRecord, copy: KafkaRecord | undefined): boolean =>
+  copy !== undefined && key === copy.key && value === copy.value
+
 /** An upper bound on the record's size in a batch. */
 export function letterBytes({ key, value, headers = [] }: NewRecord): number {
   const ofHeaders = headers.reduce(

@@ -19,7 +19,12 @@ interface MeasuredPartition {
 /** Indexed by acknowledge type. Gaps are not counted. */
 const ACK_TYPES = [undefined, 'Accept', 'Release', 'Reject', 'Renew']
 const STATES = ['acquired', 'available', 'scheduled', 'backoff', 'blocked', 'archiving'] as const
-const STALLS = ['locks', 'waiting-records', 'memory', 'coordinator'] as const
+const STALLS = ['locks', 'waiting-records', 'memory', 'large-batch', 'coordinator'] as const
+const UNINSPECTED: Readonly<Record<Unreadable, string>> = {
+  'too-large':
+    "a share group waits at a batch that is too large to search for deliver-at and expires-at headers. Raise gregor.memory.max.bytes, or set the group's share.time.headers.enable=false to ignore these headers",
+  corrupt: "the leader cannot read a batch, so it ignores the batch's deliver-at and expires-at headers"
+}
 /** How often the same warning is logged for a group and topic. The counters have the totals. */
 const WARNING_INTERVAL_MS = 60_000
 
@@ -42,6 +47,7 @@ export class QueueMeters implements ShareObserver {
   readonly #warnedAtMs = new Map<string, number>()
   /** The dead-letter problem that was last logged. */
   #logged: string | undefined
+  #hasLoggedTransactions = false
 
   constructor(ports: MeterPorts, labels: { readonly group: string; readonly topic: string }) {
     const { metrics } = ports
@@ -97,9 +103,23 @@ export class QueueMeters implements ShareObserver {
   }
 
   uninspected(cause: Unreadable, offset: number): void {
+    this.#warn({ cause, offset }, UNINSPECTED[cause])
+  }
+
+  transactional(offset: number): void {
+    if (this.#hasLoggedTransactions) return
+    this.#hasLoggedTransactions = true
+    this.#ports.logger.warn(
+      { ...this.#labels, offset },
+      'a share group has no share.isolation.level, so it also receives the records of aborted transactions. To skip them, run `gregor configs set group GROUP share.isolation.level=read_committed`. To keep them, set read_uncommitted'
+    )
+  }
+
+  /** The group keeps copies of its jobs, but a dead letter has none. */
+  uncopied(fields: { readonly cause: Cause; readonly partition: number; readonly offset: number }): void {
     this.#warn(
-      { cause, offset },
-      "the leader cannot read a batch, so it ignores the batch's deliver-at and expires-at headers"
+      fields,
+      'a dead letter has no copy of its job, because the job is too large, damaged or deleted. If the job still exists, redrive it before retention deletes it'
     )
   }
 

@@ -63,7 +63,7 @@ export const shareMetrics = defineMetrics({
   stalled: {
     name: 'gregor_share_stalled_partitions',
     type: 'gauge',
-    help: 'Partitions where new records cannot be delivered to a share group, by cause: locks, waiting-records, memory or coordinator.',
+    help: 'Partitions where new records cannot be delivered to a share group, by cause: locks, waiting-records, memory, large-batch or coordinator.',
     labels: [...labels, 'reason']
   },
   unanswered: {

@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals'
 import { Offset } from '@gregor/base'
-import { withoutState } from '@gregor/coordinator'
 import { firstLostOffset } from '../../src/core/lost-records.ts'
 
 /** Parses text such as `1@0 3@5`, which means that epoch 1 began at offset 0 and epoch 3 at offset 5. */
@@ -22,7 +21,7 @@ test.each([
   ['a lost disk, if no epochs were saved', '', 1, '3@0 4@12', 20, 0],
   ['a new epoch of the same leader, if no epochs were saved', '', 1, '1@0 2@5 3@10', 20, undefined]
 ])('a group at offset 10 after %s', (_, saved, lastLeaderEpoch, current, end, expected) => {
-  const state = { ...withoutState(0), startOffset: 10, logEpochs: epochsIn(saved) }
+  const state = { seenEndOffset: 10, leaderEpoch: lastLeaderEpoch, logEpochs: epochsIn(saved) }
   const log = { epochs: () => epochsIn(current), logEndOffset: Offset(end), divergedAt: () => undefined }
-  expect(firstLostOffset(state, lastLeaderEpoch, log)).toBe(expected)
+  expect(firstLostOffset(state, log)).toBe(expected)
 })

@@ -93,6 +93,7 @@ export const conditions = {
   'dead-letters-misconfigured': see('dead-letters-dropped', problem('warning', 'A dead-letter topic is unusable.')),
   'dead-letters-dropped': remarkAlert('warning', 'A broker dropped dead letters in the last 15 minutes.'),
   'queue-stalled': problemAlert('warning', 'A share partition cannot deliver new records.', 0, 1),
+  'queue-runs-aborted': remark('warning', 'A share group receives transactional records and has no isolation level.'),
   'streams-not-ready': remark(
     'warning',
     'A streams group has members, but its topics do not match its topology.',

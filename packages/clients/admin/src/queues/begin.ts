@@ -16,6 +16,8 @@ import { findAnyGroup } from '../groups/state.ts'
 import { isolationKey, offsetResetKey, partitionsOfQueue, type Queue, settingsOf } from './queue.ts'
 import { requireShareGroups } from './share-level.ts'
 
+const NEW_GROUP_CONFIGS = { [offsetResetKey]: 'earliest', [isolationKey]: 'read_committed' }
+
 /**
  * Makes the group start at the oldest record, unless the group has its own share.auto.offset.reset. Call this before a
  * worker joins. By default, a share group starts at the end of a partition, so it would skip the jobs that are already
@@ -31,11 +33,17 @@ export async function beginAtEarliest(session: Session, queue: Queue): Promise<v
   if (fresh.length === 0) return
   const resource = { kind: 'group', name: group } as const
   const settings = await ifAllowed(settingsOf(cluster, resource))
-  if (settings?.get(offsetResetKey)?.source === 'group') return
-  const isolation = settings?.get(isolationKey)?.source === 'default' ? { [isolationKey]: 'read_committed' } : {}
-  // Setting the config also covers partitions that are added later, but a worker may not have permission to set it.
-  const change = { set: { [offsetResetKey]: 'earliest', ...isolation }, unset: [] }
-  const isSet = isNew && (await ifAllowed(applyConfigs(session, resource, change).then(() => true))) === true
+  const isChosen = (key: string): boolean => settings?.get(key)?.source === 'group'
+  // Setting the reset config also covers partitions that are added later, but a worker may not have permission to.
+  const unchosen = Object.entries(NEW_GROUP_CONFIGS).filter(([key]) => !isChosen(key))
+  const change = { set: Object.fromEntries(unchosen), unset: [] }
+  const isSet =
+    isNew && unchosen.length > 0 && (await ifAllowed(applyConfigs(session, resource, change).then(() => true))) === true
+  if (isNew && !isSet && !isChosen(isolationKey))
+    remark(
+      `this user may not configure the new group ${group}, so it may also run the jobs of aborted transactions; to skip them, have an administrator run \`gregor configs set group ${group} ${isolationKey}=read_committed\``
+    )
+  if (isChosen(offsetResetKey)) return
   if ((await startAtOldest(session, group, fresh)) || isSet) return
   // Another worker joined first, and may already have set the start offsets.
   const left = await partitionsWithoutStart(session, coordinator, queue)

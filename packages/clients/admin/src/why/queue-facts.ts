@@ -10,7 +10,14 @@ import { isBehind, totalLag } from '../groups/lag.ts'
 import { shareOffsets } from '../groups/share-offsets.ts'
 import { type GroupState, groupState } from '../groups/state.ts'
 import { deadLetterFault } from '../queues/dead-letter-topic.ts'
-import { deadLetterTopicIn, offsetResetKey, queueArguments, retentionMsOf, settingsOf } from '../queues/queue.ts'
+import {
+  deadLetterTopicIn,
+  isolationKey,
+  offsetResetKey,
+  queueArguments,
+  retentionMsOf,
+  settingsOf
+} from '../queues/queue.ts'
 import { requireShareGroups } from '../queues/share-level.ts'
 import { stateFaults } from '../queues/state-faults.ts'
 import { type GroupReports, leaderReports, type ReportQuestion } from './share-reports.ts'
@@ -77,6 +84,7 @@ export function queueFindings(facts: QueueFacts): Finding[] {
   return [
     ...(facts.deadLetterFault === undefined ? [] : [facts.deadLetterFault]),
     ...retentionFindings(facts),
+    ...isolationFindings(facts),
     ...deliveryFindings(facts)
   ]
 }
@@ -104,6 +112,17 @@ export function retentionFindings({ state, partitions, retentionMs }: QueueFacts
       `add workers, or increase retention with \`gregor configs set topic ${topic} retention.ms=…\``
     )
   })
+}
+
+export function isolationFindings({ state: { id }, reports }: QueueFacts): Finding[] {
+  const topics = new Set(reports.partitions.filter((report) => report.needsIsolationLevel).map(({ topic }) => topic))
+  if (topics.size === 0) return []
+  return [
+    remark(
+      `group ${id} also runs the jobs of aborted transactions: it has received transactional records of ${some([...topics])}, and has no ${isolationKey}`,
+      `skip those jobs with \`gregor configs set group ${id} ${isolationKey}=read_committed\`, or set read_uncommitted to keep running them`
+    )
+  ]
 }
 
 function workerFindings({ state: { id, members }, partitions, reports }: QueueFacts): Finding[] {

@@ -98,7 +98,7 @@ export function partitionFindings(report: LeaderReport): Finding[] {
   return [problem(`${place}: ${report.problem}`, `check the logs on broker ${report.leader}`), ...findings]
 }
 
-function stallFinding({ stall, counts, leader }: LeaderReport, stalled: string): Finding | undefined {
+function stallFinding({ stall, counts, leader, groupId }: LeaderReport, stalled: string): Finding | undefined {
   const waiting = counts.available + counts.scheduled + counts.backoff + counts.blocked + counts.archiving
   switch (stall) {
     case undefined:
@@ -117,6 +117,11 @@ function stallFinding({ stall, counts, leader }: LeaderReport, stalled: string):
       return problem(
         `${stalled}: broker ${leader} has no memory left for the records of share groups`,
         'reduce the number of waiting records, or raise gregor.memory.max.bytes'
+      )
+    case 'large-batch':
+      return problem(
+        `${stalled}: the next batch is too large to search for deliver-at and expires-at headers`,
+        `raise gregor.memory.max.bytes, or ignore these headers with \`gregor configs set group ${groupId} share.time.headers.enable=false\``
       )
     case 'open-transaction':
       return remark(

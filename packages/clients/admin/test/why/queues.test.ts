@@ -21,6 +21,7 @@ const report = (status: RecordStatus, more: Partial<LeaderReport> = {}, delivery
   sessions: 1,
   counts: { acquired: 2, available: 0, scheduled: 0, backoff: 0, blocked: 0, archiving: 0 },
   stall: undefined,
+  needsIsolationLevel: false,
   problem: undefined,
   deliveryLimit: 3,
   deadLetterTopic: 'dlq.mail',
@@ -134,6 +135,8 @@ describe('the diagnosis of a queue', () => {
     [{ stall: 'locks' }, /^remark: .* its workers hold 2 records/],
     [{ stall: 'waiting-records' }, /^problem: .* records that are scheduled, blocked by their key/],
     [{ stall: 'memory' }, /^problem: .* broker 1 has no memory/],
+    [{ stall: 'large-batch' }, /^problem: .* too large to search for deliver-at/],
+    [{ needsIsolationLevel: true }, /^remark: group mail also runs the jobs of aborted transactions/],
     [{ stall: 'open-transaction' }, /^remark: .* a transaction is open/],
     [{ problem: 'the state cannot be saved' }, /^problem: group mail in jobs-0: the state cannot be saved/]
   ])('has a finding if the leader reports %j', (more, finding) => {

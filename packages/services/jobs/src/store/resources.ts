@@ -155,6 +155,11 @@ export class JobResources {
 }
 
 async function shareLagOf(coordinator: Connection, group: string): Promise<number | null> {
-  const lags = (await shareOffsets(coordinator, group)).flatMap(({ lag }) => lag ?? [])
-  return lags.length === 0 ? null : lags.reduce((sum, lag) => sum + lag)
+  const offsets = await shareOffsets(coordinator, group)
+  const lags = offsets.flatMap(({ lag }) => lag ?? [])
+  // A sum over some of the partitions would look like the whole lag.
+  const isPartial = offsets.some(
+    ({ startOffset, lag, errorCode }) => lag === null && (startOffset !== null || errorCode !== ErrorCode.NONE)
+  )
+  return lags.length === 0 || isPartial ? null : lags.reduce((sum, lag) => sum + lag)
 }

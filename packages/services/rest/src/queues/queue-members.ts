@@ -88,6 +88,7 @@ class QueueMembers {
     const key = Buffer.from(node.random.bytes(MEMBER_KEY_BYTES)).toString('hex')
     const remark = (why: string): void => node.logger.warn({ group, why }, 'cannot deliver records to HTTP workers')
     const session = { ...caller.openSession({ clientId: HTTP_MEMBER_CLIENT_PREFIX + node.nodeId }), remark }
+    const warn = (warning: string): void => node.logger.warn({ group, warning }, 'an HTTP worker has joined a queue')
     const keepsLocks = (): boolean => keepsEveryLock(shareConfigOf(node, group))
     const consumer = new ShareConsumer(session, {
       group,
@@ -107,7 +108,7 @@ class QueueMembers {
       topics,
       consumer,
       keepsEveryLock: keepsLocks,
-      prepare: () => retry(session, () => beginAtEarliest(session, queue)),
+      prepare: () => retry(session, () => beginAtEarliest({ ...session, remark: warn }, queue)),
       priority: () => (topics.length === 1 ? [] : shareConfigOf(node, group)['share.topic.priority']),
       onIdle: () => void close()
     })

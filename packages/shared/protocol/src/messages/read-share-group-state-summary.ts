@@ -55,6 +55,8 @@ export interface PartitionResult {
   readonly deliveryCompleteCount: number
   /** tag 10000 */
   readonly logEpochs: readonly LogEpoch[]
+  /** tag 10003 */
+  readonly seenEndOffset: number
 }
 
 export interface PartitionResultInput {
@@ -66,6 +68,7 @@ export interface PartitionResultInput {
   readonly startOffset: number
   readonly deliveryCompleteCount?: number | undefined
   readonly logEpochs?: readonly LogEpochInput[] | undefined
+  readonly seenEndOffset?: number | undefined
 }
 
 export interface LogEpoch {
@@ -168,6 +171,7 @@ export function decodePartitionResult(reader: Reader, version: number): Partitio
   const startOffset = reader.int64()
   const deliveryCompleteCount: number = version >= 1 ? reader.int32() : -1
   let logEpochs: LogEpoch[] = []
+  let seenEndOffset: number = -1
   for (let left = reader.taggedFieldCount(), tag = -1; left > 0; left--) {
     tag = reader.tag(tag)
     const end = reader.taggedFieldEnd()
@@ -178,11 +182,16 @@ export function decodePartitionResult(reader: Reader, version: number): Partitio
         reader.finishTaggedField(end)
         break
       }
+      case 10003: {
+        seenEndOffset = reader.int64()
+        reader.finishTaggedField(end)
+        break
+      }
       default:
         reader.skipTaggedField(end)
     }
   }
-  return { partition, errorCode, errorMessage, stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount, logEpochs }
+  return { partition, errorCode, errorMessage, stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount, logEpochs, seenEndOffset }
 }
 
 export function encodePartitionResult(writer: Writer, message: PartitionResultInput, version: number): void {
@@ -203,13 +212,20 @@ export function encodePartitionResult(writer: Writer, message: PartitionResultIn
     writer.int32(deliveryCompleteCount)
   }
   const logEpochs = message.logEpochs ?? []
+  const seenEndOffset = message.seenEndOffset ?? -1
   {
     const hasLogEpochs = logEpochs.length !== 0
-    writer.uvarint((hasLogEpochs ? 1 : 0))
+    const hasSeenEndOffset = seenEndOffset !== -1
+    writer.uvarint((hasLogEpochs ? 1 : 0) + (hasSeenEndOffset ? 1 : 0))
     if (hasLogEpochs) {
       const start = writer.beginTaggedField(10000)
       writer.compactArrayCount(logEpochs.length)
       for (const element of logEpochs) encodeLogEpoch(writer, element, version)
+      writer.finishTaggedField(start)
+    }
+    if (hasSeenEndOffset) {
+      const start = writer.beginTaggedField(10003)
+      writer.int64(seenEndOffset)
       writer.finishTaggedField(start)
     }
   }

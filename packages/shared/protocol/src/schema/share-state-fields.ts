@@ -24,6 +24,9 @@ export const notes = array(
   { tag: FIRST_OWN_TAG + 1, ignorable: true }
 )
 
+/** The offset after the last record that the group has seen. */
+export const seenEndOffset = int64('seenEndOffset', '0+', { tag: FIRST_OWN_TAG + 3, default: -1, ignorable: true })
+
 /** Orders the calls of group coordinators. */
 export const ticket = nested(
   'ticket',

@@ -38,6 +38,10 @@ export async function work(
   await retry(session, () => beginAtEarliest(session, queue))
   const settings = await ifAllowed(settingsOf(session.cluster, { kind: 'group', name: queue.group }))
   if (settings !== undefined) await warnOfLosses(session, queue, settings, options)
+  else if (topics.length > 1)
+    session.remark(
+      `this user may not describe the configs of group ${queue.group}, so ${priorityKey} applies only within each broker`
+    )
   const priority = settings?.get(priorityKey)?.value?.match(/[^\s,]+/g) ?? []
   const ordering = settings?.get('share.ordering')?.value
   // Always wait for a new leader, because the group config may be unreadable or may change while the worker runs.

@@ -15,7 +15,15 @@ import {
 import type { InputOf, ShareContext, ShareEffect, ShareShard } from './context.ts'
 import { isValidBatch, toBatches, toRanges } from './ranges.ts'
 import type { ShareStateRecord } from './record-codec.ts'
-import { isSnapshotDue, merged, nextSnapshotEpoch, snapshotOf, type StoredState, withUpdate } from './stored-state.ts'
+import {
+  isSnapshotDue,
+  merged,
+  seenEndOf,
+  nextSnapshotEpoch,
+  snapshotOf,
+  type StoredState,
+  withUpdate
+} from './stored-state.ts'
 
 type Rejection = ReturnType<typeof withoutState>
 
@@ -121,7 +129,8 @@ export function readSummary({ shard }: ShareContext, { requestId, key }: InputOf
     leaderEpoch,
     startOffset,
     deliveryCompleteCount,
-    logEpochs
+    logEpochs,
+    seenEndOffset: seenEndOf(state)
   })
 }
 

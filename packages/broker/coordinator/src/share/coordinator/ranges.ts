@@ -56,6 +56,13 @@ export function toRanges(batches: readonly StateBatch[]): Ranges {
   return overlayAll(runs)
 }
 
+/** The offset after the last range, or -1 if there are no ranges. The ranges may be in any order. */
+export function endOf(ranges: Ranges): number {
+  let end = -1
+  for (let at = 0; at < ranges.length; at += WIDTH) end = Math.max(end, ranges[at + 1]! + 1)
+  return end
+}
+
 export function toBatches(ranges: Ranges): StateBatch[] {
   const batches: StateBatch[] = []
   for (let at = 0; at < ranges.length; at += WIDTH) {

@@ -2,7 +2,7 @@ import type { ShareSnapshotValue } from '@gregor/protocol/messages/share-snapsho
 import type { ShareUpdateValue } from '@gregor/protocol/messages/share-update-value'
 import { notesWeight, type RecordNote, type SharePartitionKey } from '../share-states.ts'
 import { mergeNotes } from './notes.ts'
-import { countOf, mergeRanges, type Ranges, toBatches, toRanges } from './ranges.ts'
+import { countOf, endOf, mergeRanges, type Ranges, toBatches, toRanges } from './ranges.ts'
 import type { ShareStateRecord } from './record-codec.ts'
 
 /** The fixed overhead of an update in the log, expressed as a number of batches. */
@@ -117,6 +117,13 @@ export function merged(state: StoredState): Content {
   )
   const notes = [...state.notes, ...changes.flatMap((change) => change.notes)]
   return weighed(ranges, mergeNotes(notes, ranges, startOffset))
+}
+
+/** The offset after the last record that the group has seen. */
+export function seenEndOf({ startOffset, ranges, unmerged }: StoredState): number {
+  let end = Math.max(startOffset, endOf(ranges))
+  for (let change = unmerged; change !== undefined; change = change.earlier) end = Math.max(end, endOf(change.ranges))
+  return end
 }
 
 /** The approximate size of the state's snapshot, in batches. */

@@ -1,0 +1,13 @@
+import { PartitionIndex, TopicId } from '@gregor/base'
+import type { SeenLog } from '@gregor/coordinator'
+import type { Replicas } from '@gregor/replication'
+import { firstLostOffset } from './core/lost-records.ts'
+
+/**
+ * Returns the offset up to which the log still has the records that a group has seen, or -1 if this broker does not
+ * lead the partition. It does not load the group's state, because that would start the clock on inherited locks.
+ */
+export function keptEndOf(replicas: Pick<Replicas, 'ledLog'>, seen: SeenLog): number {
+  const log = replicas.ledLog(TopicId(seen.topicId), PartitionIndex(seen.partition))
+  return log.ok ? (firstLostOffset(seen, log.value) ?? seen.seenEndOffset) : -1
+}
