@@ -4,8 +4,10 @@ import {
   type PartitionIndex,
   type Shortage,
   type ShortageRetry,
-  type TopicId
+  type TopicId,
+  Semaphore
 } from '@gregor/base'
+import { prepareBatch } from '@gregor/protocol'
 import { QuickPreparer } from './append/quick-preparer.ts'
 import { BackgroundWork } from './dirs/background-work.ts'
 import { isBetterCopy, isSameLog } from './dirs/log-copies.ts'
@@ -240,6 +242,10 @@ class FileLogManager implements LogManager {
   configureDirs({ cordoned, moveBytesPerSecond }: LogDirSettings): void {
     this.#placement.cordoned = cordoned
     this.#moves.mover.bytesPerSecond = moveBytesPerSecond
+  }
+
+  prepareBatchesWith(prepare: LogServices['prepareBatch']): void {
+    this.#context.services.prepareBatch = prepare
   }
 
   lendCacheMemory(bytes: number): void {
@@ -485,6 +491,8 @@ class FileLogManager implements LogManager {
   }
 }
 
+const STORED_CHECKS_MAX = 4
+
 function createServices(
   settings: LogSettings,
   { fileSystem, dirOf, retry, impatient }: LogDirFiles,
@@ -512,10 +520,13 @@ function createServices(
     }),
     leaderWrites: new WriteLoad(),
     quickPreparer: new QuickPreparer(clock),
+    prepareBatch: (batch, rules) => Promise.resolve(prepareBatch(batch, rules, settings.unpackedBytesMax)),
+    storedChecks: new Semaphore(STORED_CHECKS_MAX),
     onDisk: (path) => aliases.onDisk(path),
     indexMemory: new IndexMemory(settings.indexBytesMax),
     cacheBudget: new CacheBudget({ bytesMax: settings.cacheBytesMax, bytesMaxPerLog: settings.cacheBytesMaxPerLog }),
     openCompactionPass: settings.openCompactionPass,
+    unpackedBytesMax: settings.unpackedBytesMax,
     isInternalTopic: settings.isInternalTopic,
     unwrittenBytesMax: settings.unwrittenBytesMax / settings.directories.length
   }

@@ -1,4 +1,16 @@
-import type { Clock, FileSystem, LeaderEpoch, Logger, Offset, Random, Scheduler, SparseMap } from '@gregor/base'
+import type {
+  Clock,
+  FileSystem,
+  LeaderEpoch,
+  Logger,
+  Offset,
+  Random,
+  Result,
+  Scheduler,
+  Semaphore,
+  SparseMap
+} from '@gregor/base'
+import type { BatchRules, RecordsFault } from '@gregor/protocol'
 import type { QuickPreparer } from './append/quick-preparer.ts'
 import type { OpenCompactionPass } from './compact/compaction-pass.ts'
 import type { DiskSpace } from './dirs/disk-space.ts'
@@ -14,6 +26,7 @@ import type { CacheBudget } from './read/cache-budget.ts'
 import type { TailCache } from './read/tail-cache.ts'
 import type { Segment } from './segment/segment.ts'
 import type { LogIdentity } from './types.ts'
+import type { Suspects } from './unchecked/suspects.ts'
 
 /** Shared by all logs of a broker. */
 export interface LogServices {
@@ -35,10 +48,15 @@ export interface LogServices {
   readonly cacheBudget: CacheBudget
   readonly leaderWrites: WriteLoad
   readonly quickPreparer: QuickPreparer
+  /** Checks a stored batch that is too large for `quickPreparer`. See `LogManager.prepareBatchesWith`. */
+  prepareBatch: (batch: Buffer, rules: BatchRules) => Promise<Result<Buffer, RecordsFault>>
+  /** Limits the memory for checking stored batches, because one request can look up thousands of partitions. */
+  readonly storedChecks: Semaphore
   /** Resolves a case alias. Paths need this if they are used without `fileSystem`, for example by an operator. */
   readonly onDisk: (path: string) => string
   /** Leaders reject appends when the unwritten bytes of a log dir exceed this limit. */
   readonly unwrittenBytesMax: number
+  readonly unpackedBytesMax: number
   readonly isInternalTopic: (topic: string) => boolean
   /** The distance in bytes between two recovery marks of a log. */
   readonly markBytes: number
@@ -125,6 +143,9 @@ export interface LogState {
   fileWriteMs: number
   /** The end of the last range of offsets that was found to be missing or unreadable since the log was opened, or 0. */
   missingBefore: number
+  suspects: Suspects
+  /** The running check of pending batches. */
+  checking: Promise<number | undefined> | undefined
   /** True if the log was shorter when it was opened than its checkpoints said. */
   wasShortened?: boolean
   /** See `PartitionLog`. */

@@ -119,6 +119,16 @@ export const logMetrics = defineMetrics({
     type: 'gauge',
     help: 'Number of logs that are in use although one of their segments was found to be missing or unreadable.'
   },
+  logsWithInvalidBatches: {
+    name: 'gregor_log_with_invalid_batches',
+    type: 'gauge',
+    help: 'Number of logs in which a batch that was stored unchecked was found to have invalid records.'
+  },
+  logsWithUnverifiableBatches: {
+    name: 'gregor_log_with_unverifiable_batches',
+    type: 'gauge',
+    help: 'Number of logs with batches that were stored unchecked, and that are too large to check or only in the bucket.'
+  },
   strayLogs: {
     name: 'gregor_log_stray',
     type: 'gauge',

@@ -6,7 +6,8 @@ import {
   Offset,
   type ProducerEpoch,
   type ProducerId,
-  type Result
+  type Result,
+  transientErrorCode
 } from '@gregor/base'
 import { BATCH_HEADER_BYTES, ErrorCode, MAGIC_V2, magicOf, readBatchHeader } from '@gregor/protocol'
 import { appendAsFollower, appendAsLeader, appendUnchanged } from './append/append-batches.ts'
@@ -49,7 +50,6 @@ import { firstGap } from './offset-gaps.ts'
 import { abortedBetween, cachedAborted } from './producers/aborted-transactions.ts'
 import { producedBatch } from './producers/track-producer.ts'
 import { bytesBetween } from './read/bytes-between.ts'
-import { findMaxTimestamp, findTimestamp } from './read/find-timestamp.ts'
 import { readFiles } from './read/read-files.ts'
 import { deleteOldSegments } from './remove/retention.ts'
 import { saveTail } from './remove/save-tail.ts'
@@ -78,6 +78,17 @@ import type {
   SavedTail,
   TimestampedOffset
 } from './types.ts'
+import { checkNextPending, checkPending } from './unchecked/check-pending.ts'
+import { findRealMaxTimestamp, findRealTimestamp } from './unchecked/find-hidden.ts'
+import { noteSuspect } from './unchecked/note-suspects.ts'
+import {
+  hiddenTimestampMs,
+  suspect,
+  type SuspectKind,
+  suspectsWithin,
+  withoutPending,
+  withSuspect
+} from './unchecked/suspects.ts'
 
 export interface LogHost {
   readonly flusher: FlushScheduler
@@ -224,6 +235,27 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
 
   get hasMissingRecords(): boolean {
     return this.#state.missingBefore > localStartOf(this.#state)
+  }
+
+  hasSuspects(kind: SuspectKind): boolean {
+    const { suspects, logStartOffset } = this.#state
+    return suspects.some((one) => one.kind === kind && one.to > logStartOffset)
+  }
+
+  checkedEndFrom(offset: number): number {
+    const { suspects, logEndOffset } = this.#state
+    if (suspects.length > 0) for (const { from, to } of suspects) if (to > offset) return from
+    return logEndOffset
+  }
+
+  noteUnchecked(from: number): void {
+    const state = this.#state
+    state.suspects = withSuspect(state.suspects, suspect('pending', from, state.logEndOffset))
+  }
+
+  checkUnchecked(): Promise<number | undefined> {
+    // The scrubber has just read the same files, and has reported any that it could not read.
+    return checkNextPending(this.#state, this.#services).catch(() => undefined)
   }
 
   get purgedBefore(): Offset {
@@ -396,11 +428,11 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     timestampMs: TimestampedOffset['timestampMs'],
     upTo: Offset
   ): Promise<TimestampedOffset | undefined> {
-    return this.#whenWritten(() => findTimestamp(this.#state, this.#services, { timestampMs, upTo }))
+    return this.#whenWritten(() => findRealTimestamp(this.#state, this.#services, { timestampMs, upTo }))
   }
 
   maxTimestampOffset(upTo: Offset): Promise<TimestampedOffset | undefined> {
-    return this.#whenWritten(() => findMaxTimestamp(this.#state, this.#services, upTo))
+    return this.#whenWritten(() => findRealMaxTimestamp(this.#state, this.#services, upTo))
   }
 
   activeProducers(): ActiveProducer[] {
@@ -486,6 +518,8 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
         state.tierEndOffset = offset
         this.#listener?.(this, 'start')
       },
+      checkBelow: async (offset) => void (await checkPending(state, services, offset)),
+      hiddenTimestampMs: (from, to) => hiddenTimestampMs(state.suspects, from, to),
       segments: () => withStableFiles(state, () => describeSegments(state, services)),
       contentOf: (baseOffset) => withStableFiles(state, () => contentOf(state, services, baseOffset)),
       abortedBetween: (from, to) => withStableFiles(state, () => abortedBetween(state, services, from, to)),
@@ -515,6 +549,8 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
         forgetAmbiguousProducers(state.producers, history, state.logEndOffset, state.logEndOffset)
       },
       append: (records, leaderEpoch) => flushAfter(() => appendCopied(state, services, records, leaderEpoch)),
+      noteUnverifiable: ({ from, to, reason }) =>
+        noteSuspect(state, services, suspect('unverifiable', from, to), reason),
       appendFinal: (batches) => {
         const appended = flushAfter(() => appendUnchanged(state, services, batches, true))
         if (!appended.ok) throw new Error(appended.error.message)
@@ -543,6 +579,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
       await this.#files.exclusively(work, { rethrow: true })
       await this.#compaction?.truncateTo(Offset(Math.min(offset, this.logEndOffset)))
     } finally {
+      this.#state.suspects = suspectsWithin(this.#state.suspects, this.logStartOffset, this.logEndOffset)
       this.#state.truncating = false
       this.#announcedOffset = this.#state.flushedOffset
     }
@@ -599,13 +636,39 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
 
   async applyRetention(): Promise<number> {
     let bytes = 0
+    // Segments are checked and deleted in turns, so that space is freed early. Writes continue during a check.
+    for (;;) {
+      let uncheckedEnd: Offset | undefined
+      bytes += await this.#deleteOldSegments((endOffset) => (uncheckedEnd = endOffset))
+      if (uncheckedEnd === undefined || !(await this.#checkExpired(uncheckedEnd))) return bytes
+    }
+  }
+
+  /** Resolves with whether retention can continue. */
+  async #checkExpired(endOffset: Offset): Promise<boolean> {
+    const state = this.#state
+    try {
+      return await checkPending(state, this.#services, endOffset)
+    } catch (error) {
+      if (state.failure !== undefined || transientErrorCode(error) !== undefined) return false
+      // Otherwise an unreadable segment would keep all later ones, and the disk would fill up.
+      const fields = { log: logName(state), endOffset, error }
+      this.#services.logger.warn(fields, 'cannot check the records of an expired segment, so it is deleted unchecked')
+      state.suspects = withoutPending(state.suspects, 0, endOffset)
+      return true
+    }
+  }
+
+  async #deleteOldSegments(onUnchecked: (endOffset: Offset) => void): Promise<number> {
+    let bytes = 0
     const active = activeSegment(this.#state)
     const work = async (): Promise<void> => {
       bytes = await deleteOldSegments(this.#state, this.#services, {
         saveCheckpoints: () => this.#host.saveCheckpoints(),
         saveLater: () => this.#host.noteMark(),
         removeLater: (paths, delayMs) => this.#host.removeLater(paths, delayMs),
-        onProgress: () => this.#announce()
+        onProgress: () => this.#announce(),
+        onUnchecked
       })
     }
     // If the disk is full, this retention run stops early and the next run picks up the rest.

@@ -1,5 +1,6 @@
 import type { Clock, FileSystem, Logger, Metrics, Random, Scheduler } from '@gregor/base'
 import type { BrokerConfigValues } from '@gregor/config'
+import { UNPACKED_BYTES_MAX } from '@gregor/protocol'
 import { type OpenCompactionPass, openPassHere } from './compact/compaction-pass.ts'
 import type { DirectoryLocks } from './dirs/locks.ts'
 import type { DirectorySurvey } from './files/surveyed-files.ts'
@@ -45,6 +46,8 @@ export interface LogManagerOptions extends LogManagerConfig, CleanerSettings {
   readonly indexBytesMax?: number
   /** Limits the unwritten bytes, and is split evenly between the log dirs. Beyond that, leaders reject appends. */
   readonly unwrittenBytesMax?: number
+  /** The decompressed size up to which compaction reads a batch. It must cover what producers may send. */
+  readonly unpackedBytesMax?: number
   /** Whether coordinators write to the topic. Its followers may then use as much of the disk reserve as its leaders. */
   readonly isInternalTopic?: (topic: string) => boolean
   /** The distance in bytes between a log's recovery marks. Crash recovery checks at most about this much per log. */
@@ -70,6 +73,7 @@ const DEFAULTS = {
   cacheBytesMax: 64 * MEBIBYTE,
   indexBytesMax: 32 * MEBIBYTE,
   unwrittenBytesMax: 256 * MEBIBYTE,
+  unpackedBytesMax: UNPACKED_BYTES_MAX,
   isInternalTopic: (_topic: string): boolean => false,
   recoveryMarkBytes: 64 * MEBIBYTE,
   recoveryBytesMax: 256 * MEBIBYTE,

@@ -11,7 +11,7 @@ import type {
   TopicId
 } from '@gregor/base'
 import type { BrokerConfigValues } from '@gregor/config'
-import type { BatchRules, RecordError } from '@gregor/protocol'
+import type { BatchRules, RecordsFault, RecordError } from '@gregor/protocol'
 import type { EpochStart } from './checkpoint.ts'
 import type { LogConfig } from './log-config.ts'
 import type { MirrorHistory } from './mirror/history.ts'
@@ -207,6 +207,10 @@ export interface PartitionLog {
   readonly mayHaveGaps: boolean
   /** True if records were found to be missing or unreadable, and retention has not removed their offsets since. */
   readonly hasMissingRecords: boolean
+  /** The batches from `offset` up to the returned offset are known to be valid, and to have correct headers. */
+  checkedEndFrom(offset: number): number
+  /** A follower calls this right after an append if its leader does not vouch for the batches from `from` on. */
+  noteUnchecked(from: number): void
   /**
    * Tombstones and transaction markers below this offset may have been *purged*, which means that compaction removed them
    * from this log or from the log that it was copied from. A replica that ends below this offset may never receive them.
@@ -314,6 +318,8 @@ export interface MirroredLog {
    * timestamps and sequences are not. Their epochs must be below `leaderEpoch`.
    */
   append(records: Buffer, leaderEpoch: LeaderEpoch): Result<{ readonly nextOffset: Offset }, AppendRefusal>
+  /** Reports an appended batch whose records exceed the limits of the check. `to` is the first offset after it. */
+  noteUnverifiable(batch: { readonly from: number; readonly to: number; readonly reason: string }): void
   /**
    * Appends the few small batches that complete the promotion of a mirror, even if the disk is low on space. Throws on
    * failure.
@@ -412,6 +418,8 @@ export interface LogManager {
   configureDirs(settings: LogDirSettings): void
   /** Makes the cache of the newest records smaller by `bytes` in total, because that memory is in use elsewhere. */
   lendCacheMemory(bytes: number): void
+  /** Sets the function that checks large stored batches. Until then, they are checked on the current thread. */
+  prepareBatchesWith(prepare: (batch: Buffer, rules: BatchRules) => Promise<Result<Buffer, RecordsFault>>): void
   /** Takes a log dir and all its logs offline. Called when another component gets an error in that dir. */
   failDir(path: string, cause: Error): void
   configureCleaner(settings: CleanerSettings): void

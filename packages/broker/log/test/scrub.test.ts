@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import { type MetricDefinition, type Metrics, noMetrics, PartitionIndex, silentLogger } from '@gregor/base'
-import { baseOffsetOf, BATCH, batchBytesOf, computeCrc } from '@gregor/protocol'
+import { baseOffsetOf, BATCH, batchBytesOf } from '@gregor/protocol'
 import {
   CorruptLogError,
   type LogManager,
@@ -58,25 +58,6 @@ async function flip(disk: MemoryFileSystem, path: string, position: number, bit 
 const roundMs = 20_000
 
 describe('the scrubber', () => {
-  test.each([
-    ['a largest timestamp that is too low', BATCH.MAX_TIMESTAMP + 2, /newer records than its header says/],
-    ['invalid records', BATCH.RECORDS + 3, /invalid records/]
-  ])('warns of a stored batch with %s, and leaves the log as it is', async (_, position, expected) => {
-    const warnings: unknown[][] = []
-    const logger = { ...silentLogger, child: () => logger, warn: (...line: unknown[]) => void warnings.push(line) }
-    const { disk, time, log } = await world({ logger })
-    const bytes = Buffer.from(await disk.readFile(first))
-    bytes[position]! ^= 1
-    bytes.writeUInt32BE(computeCrc(bytes), BATCH.CRC)
-    const file = await disk.open(first, 'write')
-    await file.write([bytes], 0)
-    await file.close()
-    await pass(time, roundMs)
-    expect(warnings).toEqual([[expect.objectContaining({ offset: 0 }), expect.stringMatching(expected)]])
-    expect(log.failure).toBeUndefined()
-    expect(bytes.equals(await disk.readFile(first))).toBe(true)
-  })
-
   test('marks a log as failed if a closed segment has a flipped bit, and reports the position of the damaged batch', async () => {
     const { disk, time, logs, log, counts } = await world()
     let told = 0

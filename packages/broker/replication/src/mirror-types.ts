@@ -28,6 +28,8 @@ export interface MirrorLog extends LedLog {
    * this leader's epoch. The log takes ownership of the buffer. Returns the new log end offset.
    */
   append(records: Buffer): Result<Offset, AppendRefusal>
+  /** Reports an appended batch whose records exceed the limits of the check. `to` is the first offset after it. */
+  noteUnverifiable(batch: { readonly from: number; readonly to: number; readonly reason: string }): void
   /** Returns the greatest epoch in the log that is at most `epoch`, and the offset at which that epoch ends. */
   endOfEpoch(epoch: number): { readonly epoch: LeaderEpoch; readonly endOffset: Offset }
   /**

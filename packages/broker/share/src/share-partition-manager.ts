@@ -1,5 +1,5 @@
 import { err, ok, type Result } from '@gregor/base'
-import { ConfigResourceType, jobBatchBytesMax, resolveShareGroupConfig } from '@gregor/config'
+import { ConfigResourceType, storedBatchBytesMax, resolveShareGroupConfig } from '@gregor/config'
 import type { SharePartitionKey } from '@gregor/coordinator'
 import { finalizedLevel, type MetadataDelta, shareGroupsAreOff, shareVersion } from '@gregor/metadata'
 import { ErrorCode, errorInfo } from '@gregor/protocol'
@@ -145,7 +145,7 @@ export class SharePartitionManager implements ShareReports {
       hasIsolationLevel: overrides.has('share.isolation.level'),
       deadLetterTopic: hasDeadLetters ? deadLetterTopic : undefined,
       waitingRecordsMax: settings['group.share.partition.max.waiting.records'],
-      batchBytesMax: jobBatchBytesMax(settings)
+      batchBytesMax: storedBatchBytesMax(settings)
     }
   }
 }

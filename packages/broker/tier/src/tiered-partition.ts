@@ -2,6 +2,7 @@ import { asError, Offset } from '@gregor/base'
 import { isTiered, localRetention, type LocalSegment, type PartitionLog } from '@gregor/log'
 import { BucketError, LATE_UPLOAD_MS } from './bucket.ts'
 import { Catalog } from './catalog.ts'
+import { withRealTimestamps } from './core/chain.ts'
 import type { Stamp } from './core/object-keys.ts'
 import { nextUpload, onlyLocal, retainedFrom, type TwoTiers, uploadHold } from './core/tier-rules.ts'
 import { correctStartNote, expireObjects, saveStart, skipDeleted, obsoleteObjects } from './expire-objects.ts'
@@ -225,14 +226,21 @@ export class TieredPartition {
     const { log } = this
     await this.#checkSegments()
     const tierEndOffset = this.#catalog.endOffset
-    const chain = this.#catalog.chain.filter(({ endOffset }) => endOffset <= tierEndOffset)
+    const listed = this.#catalog.chain.filter(({ endOffset }) => endOffset <= tierEndOffset)
+    const chain = withRealTimestamps(listed, log.tier)
     const nowMs = this.#services.ports.clock.wallMs()
     return { config: log.config, chain, tierEndOffset, segments: this.#segments, nowMs }
   }
 
   async #expire(): Promise<void> {
-    const tiers = await this.#currentTiers()
-    if (!this.#isOver) await expireObjects(this.#expiring, retainedFrom(tiers, this.log))
+    let startOffset = retainedFrom(await this.#currentTiers(), this.log)
+    if (this.log.checkedEndFrom(this.log.logStartOffset) < startOffset) {
+      // An unchecked batch may have newer records than its header says.
+      await this.log.tier.checkBelow(startOffset)
+      const afterCheck = retainedFrom(await this.#currentTiers(), this.log)
+      if (afterCheck < startOffset) startOffset = afterCheck
+    }
+    if (!this.#isOver) await expireObjects(this.#expiring, startOffset)
     if (!this.#isOver) await saveStart(this.#expiring)
   }
 

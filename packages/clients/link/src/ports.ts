@@ -40,6 +40,8 @@ export interface LinkPorts {
   readonly askBroker: (broker: BrokerId, json: string, timeoutMs: number) => Promise<string>
   /** The memory that all links of this broker may use for fetched records that are not yet committed. */
   readonly memoryBytes: number
+  /** The decompressed size up to which the records of a mirror's batch are read. */
+  readonly unpackedBytesMax: number
   readonly clock: Clock
   readonly scheduler: Scheduler
   readonly random: Random

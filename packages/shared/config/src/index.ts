@@ -53,7 +53,7 @@ export {
 export type { ShareGroupConfig } from './keys/share-group-keys.ts'
 export {
   configBeyondKafkaLimits,
-  jobBatchBytesMax,
+  storedBatchBytesMax,
   keepsEveryLock,
   resolveShareGroupConfig,
   type ShareSettings

@@ -38,10 +38,10 @@ export const keepsEveryLock = (
 ): boolean => config['share.delivery.count.limit'] === 1 || config['share.record.lock.duration.ms'] > 60_000
 
 /**
- * The decompressed size up to which a broker reads the batches of a queue. It must not be below the size that the broker
+ * The decompressed size up to which a broker reads the batches of a queue, a mirror or an internal topic. It must not be below the size that the broker
  * accepts from producers.
  */
-export const jobBatchBytesMax = (broker: { readonly 'gregor.memory.max.bytes': number }): number =>
+export const storedBatchBytesMax = (broker: { readonly 'gregor.memory.max.bytes': number }): number =>
   Math.max(64 << 20, Math.floor(broker['gregor.memory.max.bytes'] / 8))
 
 /**

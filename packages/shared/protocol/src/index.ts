@@ -6,7 +6,7 @@ export { prepareZstd } from './compression/zstd.ts'
 export * from './errors.ts'
 export { FrameSplitter } from './frame-splitter.ts'
 export * from './frames.ts'
-export { type AbortedTransaction, createAbortedFilter } from './records/aborted.ts'
+export { type AbortedTransaction, createAbortedFilter, isAbortMarker } from './records/aborted.ts'
 export * from './records/batch.ts'
 export { BatchBuilder } from './records/batch-builder.ts'
 export { buildEmptyBatch, buildRecordBatch, type NewBatch } from './records/build.ts'
@@ -18,11 +18,12 @@ export * from './records/layout.ts'
 export {
   type BatchCompression,
   type BatchRules,
+  isBeyondCheck,
   prepareBatch,
   prepareBatchQuickly,
   storedBatchRules
 } from './records/prepare-batch.ts'
-export { openBatch, openRecords, recordAt, recordsOf } from './records/read.ts'
+export { openBatch, openRecords, recordAt, recordsOf, UNPACKED_BYTES_MAX } from './records/read.ts'
 export type { KafkaRecord, NewRecord, RecordHeader } from './records/record.ts'
 export { headerOf, type SkimmedRecord, skimRecord } from './records/skim-record.ts'
 export { type ProduceLimits, type RecordError, type RecordsFault, validateProduceBatch } from './records/validate.ts'

@@ -68,6 +68,8 @@ async function vitalsOf(wiring: Wiring): Promise<Vitals> {
     },
     failedLogs: family(logMetrics.failedLogs).value() ?? 0,
     logsWithMissingRecords: family(logMetrics.logsWithMissingRecords).value() ?? 0,
+    logsWithInvalidBatches: family(logMetrics.logsWithInvalidBatches).value() ?? 0,
+    logsWithUnverifiableBatches: family(logMetrics.logsWithUnverifiableBatches).value() ?? 0,
     strayLogs: { count: strays.length, first: strays.slice(0, STRAY_LOGS_LISTED) },
     commitMs: family(controllerMetrics.commitLatencyAverage).value() ?? 0,
     certificateDays: family(tlsMetrics.daysLeft).values(),

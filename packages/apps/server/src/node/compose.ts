@@ -1,5 +1,5 @@
 import { type BrokerId, LoggerTree, randomUuid } from '@gregor/base'
-import { brokerValues, ConfigResourceType } from '@gregor/config'
+import { brokerValues, ConfigResourceType, storedBatchBytesMax } from '@gregor/config'
 import { type ControllerNode, createControllerNode, type TakenOver } from '@gregor/controller'
 import { createBroker, createBrokerMemory, type KafkaBroker, planMemory, prepareWithin } from '@gregor/kafka-api'
 import type { LogManager } from '@gregor/log'
@@ -136,6 +136,7 @@ export function composeNode(resources: NodeResources, node: NodeCallbacks): Node
     { bytesMax: memoryPlan.recentRecords, lend: (bytes) => logs.lendCacheMemory(bytes) }
   ])
   const prepareBatch = prepareWithin(memory.requests, platform.prepareBatch)
+  logs.prepareBatchesWith(prepareBatch)
   const settingsOf = topicSettings({ image, nodeId, config: config.broker })
   const openTier = values['remote.log.storage.system.enable'] ? platform.openTier : undefined
   const replicas: ReplicaManager = new ReplicaManager({
@@ -227,7 +228,8 @@ export function composeNode(resources: NodeResources, node: NodeCallbacks): Node
         http: http.node,
         askBroker: brokers.askLinks
       }
-      return platform.openLinks?.({ ...own, memoryBytes: memoryPlan.links, clock, scheduler, random, logger, metrics })
+      const limits = { memoryBytes: memoryPlan.links, unpackedBytesMax: storedBatchBytesMax(values) }
+      return platform.openLinks?.({ ...own, ...limits, clock, scheduler, random, logger, metrics })
     }
   })
   server.register({ follow: (stream, peer) => replicas.acceptFollower(stream, peer), relay: http.acceptRelay })

@@ -2,6 +2,7 @@ import { addressText, asError, NO_BROKER, shortageAdvice } from '@gregor/base'
 import type { TakenOver } from '@gregor/controller'
 import type { ShareStates } from '@gregor/coordinator'
 import { type KafkaBroker, planMemory } from '@gregor/kafka-api'
+import { storedBatchBytesMax } from '@gregor/config'
 import { type LogManager, openLogManager } from '@gregor/log'
 import { isInternalTopic, type MetadataDelta, type MetadataRecord } from '@gregor/metadata'
 import type { NodeConfig } from '../config/node-config.ts'
@@ -146,6 +147,7 @@ async function openLogs(
     openFilesMax: descriptors.logFiles,
     cacheBytesMax: memory.recentRecords,
     indexBytesMax: memory.indexes,
+    unpackedBytesMax: storedBatchBytesMax(values),
     unwrittenBytesMax: memory.unwritten
   })
   logs.configureDirs(logDirSettings(values))

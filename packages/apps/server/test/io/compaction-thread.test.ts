@@ -33,6 +33,7 @@ const options = (keyBytesMax: number): PassOptions => ({
   secret: [1, 2, 3, 4],
   nowMs: 1000,
   purgeLimit: Infinity,
+  unpackedBytesMax: 64 << 20,
   deleteRetentionMs: 1000,
   aborted: new Uint8Array(),
   producers: new Float64Array()

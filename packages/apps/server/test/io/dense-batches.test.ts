@@ -27,7 +27,7 @@ test('compaction keeps no object per record', () => {
   }))
   const script = `
     const pass = new log.CompactionPass({
-      fromOffset: 0, endOffset: 500000, keyBytesMax: 64 << 20, secret: [1, 2, 3, 4], nowMs: 1000, purgeLimit: Infinity,
+      fromOffset: 0, endOffset: 500000, keyBytesMax: 64 << 20, unpackedBytesMax: 64 << 20, secret: [1, 2, 3, 4], nowMs: 1000, purgeLimit: Infinity,
       deleteRetentionMs: 1000, aborted: new Uint8Array(), producers: new Float64Array()
     })
     pass.noteKeys(batch)

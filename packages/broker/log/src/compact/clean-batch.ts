@@ -19,9 +19,6 @@ import { readEndMarker } from '../producers/track-producer.ts'
 import type { OffsetMap } from './offset-map.ts'
 import type { TransactionsInPass } from './transactions-in-pass.ts'
 
-/** A batch is left unchanged if its decompressed size exceeds this limit. */
-const UNPACKED_BYTES_MAX = 64 * 1024 * 1024
-
 /** The offset of each key's newest record below `upTo`. */
 interface NewestOffsets {
   readonly offsets: Pick<OffsetMap, 'get'>
@@ -48,6 +45,8 @@ export interface CleaningRules {
   readonly purgeLimit: number
   /** Raised to the offset after each tombstone or end marker that is purged. */
   purgedBefore: Offset
+  /** A batch is left unchanged if its decompressed size exceeds this limit. */
+  readonly unpackedBytesMax: number
   /** Set if a batch could not be decoded. That batch may contain a value that a later tombstone deletes. */
   leftAlone: boolean
 }
@@ -56,17 +55,17 @@ export interface CleaningRules {
  * Returns the uncompressed records, or undefined for control batches and undecodable batches, because compaction skips
  * them. Do not list the records: a small batch can decompress to millions of them.
  */
-export function compactableRecords(batch: Buffer, header: BatchHeader): Buffer | undefined {
+export function compactableRecords(batch: Buffer, header: BatchHeader, rules: CleaningRules): Buffer | undefined {
   if (isControl(header.attributes)) return undefined
   try {
-    return validRecords(batch, header)
+    return validRecords(batch, header, rules)
   } catch {
     return undefined
   }
 }
 
-const validRecords = (batch: Buffer, header: BatchHeader): Buffer =>
-  visitRecords(batch, header, UNPACKED_BYTES_MAX, () => {})
+const validRecords = (batch: Buffer, header: BatchHeader, rules: CleaningRules): Buffer =>
+  visitRecords(batch, header, rules.unpackedBytesMax, () => {})
 
 /**
  * Returns the batch unchanged, a smaller batch with the same offsets, or undefined if the batch is dropped. Must be
@@ -78,7 +77,7 @@ export function cleanBatch(batch: Buffer, header: BatchHeader, rules: CleaningRu
   if (isTransactional(header.attributes)) transactions.sawRecords(header)
   if (header.baseOffset >= newest.upTo) return batch
   if (transactions.isAborted(header)) return withoutRecords(batch, header, rules)
-  const bytes = compactableRecords(batch, header)
+  const bytes = compactableRecords(batch, header, rules)
   if (bytes === undefined) {
     rules.leftAlone = true
     return batch
@@ -114,7 +113,7 @@ function cleanMarker(batch: Buffer, header: BatchHeader, rules: CleaningRules): 
   if (hadRecords || header.baseOffset >= rules.newest.upTo) return batch
   const horizon = horizonIn(header)
   if (horizon === undefined) {
-    const bytes = validRecords(batch, header)
+    const bytes = validRecords(batch, header, rules)
     return keepRecords(batch, header, { bytes, isKept: () => true, deleteHorizon: newHorizon(rules) })
   }
   return mustStay(header, rules) || !purge(header.baseOffset, header, rules) ? batch : undefined

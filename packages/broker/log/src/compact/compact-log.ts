@@ -4,7 +4,7 @@ import { activeSegment, type LogServices, type LogState, withStableFiles } from 
 import { listSegment, saveManifest } from '../manifest/save-manifest.ts'
 import { abortedEntries } from '../producers/aborted-transactions.ts'
 import { wrongChecksum } from '../read/read-files.ts'
-import { ageTimestamp } from '../remove/retention.ts'
+import { checkedAgeTimestamp } from '../remove/retention.ts'
 import { batchPieces } from '../segment/batch-pieces.ts'
 import { loadFirstTimestamp } from '../segment/resume-segment.ts'
 import type { Segment } from '../segment/segment.ts'
@@ -59,7 +59,8 @@ export function planLog(
     for (const segment of state.segments.slice(0, -1)) {
       const { baseOffset, sizeBytes, nextOffset } = segment
       const isDirty = nextOffset > cleanedOffset && sizeBytes > 0
-      const newestMs = isDirty && config['min.compaction.lag.ms'] > 0 ? await ageTimestamp(services, segment) : -1
+      const newestMs =
+        isDirty && config['min.compaction.lag.ms'] > 0 ? await checkedAgeTimestamp(state, services, segment) : -1
       const isBounded = isDirty && Number.isSafeInteger(config['max.compaction.lag.ms'])
       const oldestMs = isBounded ? await loadFirstTimestamp(services, segment) : -1
       segments.push({ baseOffset, sizeBytes, newestMs, oldestMs })
@@ -107,6 +108,7 @@ export async function compactLog(
     fromOffset,
     endOffset,
     keyBytesMax: host.keyBytesMax,
+    unpackedBytesMax: services.unpackedBytesMax,
     secret: Array.from({ length: 4 }, () => services.random.int(2 ** 32)),
     nowMs: services.clock.wallMs(),
     deleteRetentionMs: state.config['delete.retention.ms'],

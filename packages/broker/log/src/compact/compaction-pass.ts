@@ -22,6 +22,8 @@ export interface PassOptions {
   readonly endOffset: Offset
   /** Memory limit for the offset map. */
   readonly keyBytesMax: number
+  /** See `CleaningRules`. */
+  readonly unpackedBytesMax: number
   /** Secret hash key: four 32-bit numbers. */
   readonly secret: readonly number[]
   readonly nowMs: number
@@ -76,6 +78,7 @@ export class CompactionPass {
       isProducersNewest: newestOf(options.producers),
       purgeLimit: options.purgeLimit,
       purgedBefore: Offset(0),
+      unpackedBytesMax: options.unpackedBytesMax,
       leftAlone: false
     }
   }
@@ -97,7 +100,7 @@ export class CompactionPass {
 
   /** Returns the offset of the first record whose key does not fit into the map. */
   #note(batches: Buffer, header: BatchHeader): Offset | undefined {
-    const bytes = compactableRecords(batches, header)
+    const bytes = compactableRecords(batches, header, this.#rules)
     if (bytes === undefined) return undefined
     for (const reader = new Reader(bytes); reader.remaining > 0;) {
       const { offsetDelta, keyStart, keyBytes } = skimRecord(reader)

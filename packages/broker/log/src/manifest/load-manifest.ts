@@ -3,6 +3,7 @@ import { Offset } from '@gregor/base'
 import { ACCEPT_LOSS_FILE, DELETED_SUFFIX, LOG_SUFFIX, MANIFEST_FILE, offsetFileName } from '../layout.ts'
 import { isCompacted } from '../log-config.ts'
 import { activeSegment, type LogServices, type LogState } from '../log-state.ts'
+import { loadSuspects } from '../unchecked/note-suspects.ts'
 import { formatManifest, type Manifest, parseManifest } from './manifest.ts'
 import { listSegment, saveManifest } from './save-manifest.ts'
 
@@ -49,6 +50,7 @@ export async function adoptManifest(
   state.purgedBefore = manifest?.purgedBefore ?? (mayHavePurged ? state.logEndOffset : Offset(0))
   state.compactedBefore = manifest?.compactedBefore ?? Offset(0)
   state.savedManifest = text
+  loadSuspects(state, services, manifest)
   for (const segment of state.segments) listSegment(segment)
   // Keep the entry of the active segment if it still holds. Otherwise every log would need a write after a crash.
   const active = activeSegment(state)

@@ -1,6 +1,7 @@
 import { crc32 } from 'node:zlib'
 import { Offset } from '@gregor/base'
 import type { IndexPrefix } from '../index/index-file.ts'
+import { formatSuspects, parseSuspects, type Suspects } from '../unchecked/suspects.ts'
 
 /** A larger log always has a manifest. */
 export const SMALL_LOG_BYTES = 8 * 1024
@@ -27,15 +28,17 @@ export interface Manifest {
   readonly hasMirrorHistory: boolean
   /** The segments that have durable records, in ascending order. */
   readonly segments: readonly ListedSegment[]
+  /** The ranges within the listed segments, or before them, whose headers cannot be trusted. */
+  readonly suspects: Suspects
 }
 
 const FORMAT =
-  /^(version 0\nstart (\d+)\npurged-before (\d+)\ncompacted-before (\d+)\nmirror-history (true|false)\n((?:\d+(?: -?\d+| \?){7}\n)*))checksum (\d+)\n$/
+  /^(version 0\nstart (\d+)\npurged-before (\d+)\ncompacted-before (\d+)\nmirror-history (true|false)\n((?:\d+(?: -?\d+| \?){7}\n)*)(?:[a-z]+ \d+ \d+ -?\d+\n)*)checksum (\d+)\n$/
 
 export function formatManifest(manifest: Manifest): string {
   const { logStartOffset, purgedBefore, compactedBefore, hasMirrorHistory, segments } = manifest
   const rows = segments.map(formatRow)
-  const body = `version 0\nstart ${logStartOffset}\npurged-before ${purgedBefore}\ncompacted-before ${compactedBefore}\nmirror-history ${hasMirrorHistory}\n${rows.join('')}`
+  const body = `version 0\nstart ${logStartOffset}\npurged-before ${purgedBefore}\ncompacted-before ${compactedBefore}\nmirror-history ${hasMirrorHistory}\n${rows.join('')}${formatSuspects(manifest.suspects)}`
   return `${body}checksum ${crc32(body)}\n`
 }
 
@@ -49,7 +52,8 @@ export function parseManifest(text: string): Manifest | undefined {
     purgedBefore: Offset(Number(purgedBefore)),
     compactedBefore: Offset(Number(compactedBefore)),
     hasMirrorHistory: hasMirrorHistory === 'true',
-    segments
+    segments,
+    suspects: parseSuspects(body)
   }
 }
 

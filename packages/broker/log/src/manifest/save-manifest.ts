@@ -3,6 +3,7 @@ import { identifyDirectory } from '../flush/save-log.ts'
 import { MANIFEST_FILE } from '../layout.ts'
 import type { LogServices, LogState } from '../log-state.ts'
 import { listedMaxTimestamp, type Segment } from '../segment/segment.ts'
+import { suspectsWithin } from '../unchecked/suspects.ts'
 import { formatManifest, type ListedSegment, SMALL_LOG_BYTES } from './manifest.ts'
 
 /** Makes later manifests list a segment up to `end`. Its batches and its index files must be durable that far. */
@@ -20,7 +21,10 @@ export function manifestText(state: LogState, without: readonly Segment[] = []):
   const segments = state.segments.flatMap((segment) => (leftOut.has(segment) ? [] : (segment.listed ?? [])))
   const hasMirrorHistory = state.mirrorHistory !== undefined
   const { logStartOffset, purgedBefore, compactedBefore } = state
-  return formatManifest({ logStartOffset, purgedBefore, compactedBefore, hasMirrorHistory, segments })
+  // The next startup treats all later batches as pending anyway.
+  const listedEnd = segments.at(-1)?.nextOffset ?? state.segments[0]!.baseOffset
+  const suspects = suspectsWithin(state.suspects, logStartOffset, listedEnd)
+  return formatManifest({ logStartOffset, purgedBefore, compactedBefore, hasMirrorHistory, segments, suspects })
 }
 
 /**

@@ -8,7 +8,8 @@ import {
   leaderEpochOf,
   maxTimestampOf,
   readBatchHeader,
-  recordsOf
+  recordsOf,
+  UNPACKED_BYTES_MAX
 } from '@gregor/protocol'
 import { forEachBounded } from '../concurrency.ts'
 import { CorruptLogError } from '../errors.ts'
@@ -20,9 +21,6 @@ import { loadMaxTimestamp } from '../segment/resume-segment.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { TimestampedOffset } from '../types.ts'
 import { positionOf } from './locate-batch.ts'
-
-/** Batches above this size are not decompressed, to limit memory use. The lookup returns their base offset instead. */
-const UNPACKED_BYTES_MAX = 64 * 1024 * 1024
 
 /** How many segments may load their max timestamps concurrently after startup. A log may have thousands of segments. */
 const SEGMENT_CONCURRENCY = 16

@@ -18,6 +18,7 @@ import { removeSegment } from '../segment/remove-segment.ts'
 import { resumeSegment } from '../segment/resume-segment.ts'
 import { scanEpochs } from '../segment/scan-segment.ts'
 import { Segment } from '../segment/segment.ts'
+import { NO_SUSPECTS } from '../unchecked/suspects.ts'
 import { checkComplete } from './check-complete.ts'
 import { checkEnd } from './check-end.ts'
 import { type DirectoryContent, loadSegments } from './load-segments.ts'
@@ -263,6 +264,8 @@ async function assemble(
     readAhead: new SparseMap(),
     fileReadMs: -Infinity,
     fileWriteMs: -Infinity,
+    suspects: NO_SUSPECTS,
+    checking: undefined,
     isFollowing: false,
     missingBefore: 0,
     purgedBefore: START,

@@ -10,6 +10,7 @@ import {
   type LogServices,
   type LogState,
   logSizeBytes,
+  segmentIndexOf,
   startAtFiles,
   uncacheThrough
 } from '../log-state.ts'
@@ -18,6 +19,8 @@ import { missingSegment } from '../scrub/damage.ts'
 import { forgetIndexes, removeSegment } from '../segment/remove-segment.ts'
 import { loadFirstTimestamp, loadMaxTimestamp } from '../segment/resume-segment.ts'
 import { type Segment, segmentFiles } from '../segment/segment.ts'
+import { checkPending, firstPending } from '../unchecked/check-pending.ts'
+import { hiddenTimestampMs } from '../unchecked/suspects.ts'
 
 export interface SegmentAge {
   readonly sizeBytes: number
@@ -67,6 +70,8 @@ export async function deleteOldSegments(
     /** Arranges for the checkpoints to be written once disk space is available. */
     readonly saveLater: () => void
     readonly onProgress: () => void
+    /** Called if an expired segment is kept until the batches below `endOffset` have been checked. */
+    readonly onUnchecked: (endOffset: Offset) => void
     readonly removeLater: (paths: readonly string[], delayMs: number) => void
   }
 ): Promise<number> {
@@ -74,9 +79,13 @@ export async function deleteOldSegments(
   state.producers.expire(services.clock.monotonicMs(), state.config['producer.id.expiration.ms'])
   const isOverdue = await awaitsCompaction(state, services, nowMs)
   if (!isOverdue && !mayDelete(state)) return 0
-  const planned = plan(state, await agesOf(state, services), nowMs)
-  const { count } = planned
-  const rolls = planned.rolls || (isOverdue && activeSegment(state).sizeBytes > 0)
+  const ages = await agesOf(state, services)
+  const planned = plan(state, ages, nowMs)
+  // An unchecked batch may have newer records than its header says.
+  const pending = firstPending(state)
+  const count = Math.min(planned.count, pending ? segmentIndexOf(state, Offset(pending.from)) : Infinity)
+  if (count < planned.count) options.onUnchecked(ages[count]!.endOffset)
+  const rolls = (planned.rolls && count === planned.count) || (isOverdue && activeSegment(state).sizeBytes > 0)
   if (count === 0 && !rolls) return 0
   if (state.diskSpace.isExhausted) {
     const bytes = await deleteImmediately(state, services, { ...options, count })
@@ -201,7 +210,7 @@ async function agesOf(state: LogState, services: LogServices): Promise<SegmentAg
     const next = segments[index + 1]
     const { sizeBytes } = segment
     const largestTimestampMs =
-      sizeBytes === 0 ? segment.createdMs : await ignoreMissing(ageTimestamp(services, segment))
+      sizeBytes === 0 ? segment.createdMs : await ignoreMissing(ageTimestamp(state, services, segment))
     if (largestTimestampMs === undefined) throw missingSegment(logName(state), segment.path)
     ages.push({ sizeBytes, endOffset: next?.baseOffset ?? state.logEndOffset, largestTimestampMs })
   }
@@ -222,9 +231,20 @@ function mayDelete(state: LogState): boolean {
 }
 
 /** The timestamp of a segment's newest record, or the segment's creation time if the records have no timestamps. */
-export async function ageTimestamp(services: LogServices, segment: Segment): Promise<TimestampMs> {
+async function ageTimestamp(state: LogState, services: LogServices, segment: Segment): Promise<TimestampMs> {
   const largest = await loadMaxTimestamp(services, segment)
-  return largest >= 0 ? largest : segment.createdMs
+  const hiddenMs = hiddenTimestampMs(state.suspects, segment.baseOffset, segment.nextOffset)
+  return TimestampMs(Math.max(largest >= 0 ? largest : segment.createdMs, hiddenMs))
+}
+
+/** Like `ageTimestamp`, but first checks the segment's batches if they were stored unchecked. */
+export async function checkedAgeTimestamp(
+  state: LogState,
+  services: LogServices,
+  segment: Segment
+): Promise<TimestampMs> {
+  await checkPending(state, services, segment.nextOffset)
+  return ageTimestamp(state, services, segment)
 }
 
 async function setAside(state: LogState, services: LogServices, segments: readonly Segment[]): Promise<string[]> {

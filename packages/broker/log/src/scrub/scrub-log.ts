@@ -11,9 +11,7 @@ import {
   lastOffsetOf,
   leaderEpochOf,
   MAGIC_V2,
-  magicOf,
-  maxTimestampOf,
-  storedBatchRules
+  magicOf
 } from '@gregor/protocol'
 import { CorruptLogError, errorCode } from '../errors.ts'
 import { logName, type LogServices, type LogState, noteMissingRecords, segmentIndexOf } from '../log-state.ts'
@@ -24,10 +22,6 @@ import { IndexCheck, type RepairIndex } from './index-check.ts'
 
 const INCOMPLETE_BATCH = 'no complete record batch'
 const WRONG_CHECKSUM = 'a record batch with a wrong checksum'
-const LOW_TIMESTAMP =
-  'A stored batch has newer records than its header says, so lookups by time and SQL filters on _timestamp can miss them. See docs/operate/upgrade.md#batches-that-were-stored-unchecked'
-const INVALID_RECORDS =
-  'A stored batch has invalid records, so consumers may stop at it. See docs/operate/upgrade.md#batches-that-were-stored-unchecked'
 const WRONG_EPOCH =
   "A stored batch has a leader epoch that differs from the log's epoch history, so followers may be unable to copy it. See docs/internals/disks.md#corruption"
 
@@ -44,8 +38,7 @@ interface ScrubCursor {
   nextOffset: number
   /** If the next batch needs several reads, this is the part that has been read so far. */
   partial: PartialBatch | undefined
-  /** Each segment gets at most one warning about its records. */
-  hasWarned: boolean
+  /** Each segment gets at most one warning. */
   hasWarnedOfEpoch: boolean
 }
 
@@ -124,8 +117,16 @@ export class LogScrub {
     const follows =
       previous !== undefined && this.#isStable(previous) && previous.position === previous.segment.sizeBytes
     this.#indexes?.begin(segment, { follows })
-    const warnings = { hasWarned: false, hasWarnedOfEpoch: false }
-    return { segment, endBytes, generation, swaps, position: 0, nextOffset, partial: undefined, ...warnings }
+    return {
+      segment,
+      endBytes,
+      generation,
+      swaps,
+      position: 0,
+      nextOffset,
+      partial: undefined,
+      hasWarnedOfEpoch: false
+    }
   }
 
   /** Whether the file is unchanged since the check started. */
@@ -166,7 +167,6 @@ export class LogScrub {
   #inspect(cursor: ScrubCursor, batch: Buffer): void {
     this.#indexes?.note(batch)
     this.#checkEpoch(cursor, batch)
-    if (hasWholeBatch(batch, 0)) this.#checkRecords(cursor, batch)
   }
 
   /** No checksum covers a batch's epoch or the history, so either may be wrong. The records are intact in both cases. */
@@ -177,21 +177,6 @@ export class LogScrub {
     if (expected < 0 || epoch === expected) return
     cursor.hasWarnedOfEpoch = true
     this.#services.logger.warn({ log: logName(this.#state), offset, epoch, expected }, WRONG_EPOCH)
-  }
-
-  /**
-   * Release 0.3.0 and Kafka store some batches that a leader now rejects or corrects. Every replica has the same bytes, so
-   * failing the log would repair nothing.
-   */
-  #checkRecords(cursor: ScrubCursor, batch: Buffer): void {
-    if (cursor.hasWarned) return
-    const declaredMs = maxTimestampOf(batch)
-    const checked = this.#services.quickPreparer.prepare(batch, storedBatchRules)
-    if (checked === undefined || (checked.ok && maxTimestampOf(batch) === declaredMs)) return
-    cursor.hasWarned = true
-    const where = { log: logName(this.#state), offset: baseOffsetOf(batch) }
-    if (checked.ok) return this.#services.logger.warn(where, LOW_TIMESTAMP)
-    this.#services.logger.warn({ ...where, reason: checked.error.message }, INVALID_RECORDS)
   }
 
   #reportUnreadable({ segment, position }: ScrubCursor, error: unknown): void {

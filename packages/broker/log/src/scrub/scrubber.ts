@@ -6,6 +6,8 @@ export interface ScrubbedLog {
   readonly logEndOffset: Offset
   /** Returns a check of the records below `upTo`. */
   scrub(upTo: Offset): LogScrub
+  /** Checks the records of a few batches that were stored unchecked. Resolves with their size, or undefined if done. */
+  checkUnchecked(): Promise<number | undefined>
   /** Marks the log as failed. */
   reportDamage(damage: CorruptLogError): Promise<void>
 }
@@ -87,7 +89,7 @@ export class Scrubber {
     piece: number
   ): Promise<number | undefined> {
     try {
-      return await scrub.next(piece)
+      return (await scrub.next(piece)) ?? (await log.checkUnchecked())
     } catch (error) {
       if (!(error instanceof CorruptLogError)) throw error
       await log.reportDamage(error)

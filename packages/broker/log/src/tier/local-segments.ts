@@ -6,14 +6,16 @@ import { producersAt } from '../producers/load-producers.ts'
 import { encodeProducerSnapshot } from '../producers/producer-snapshot.ts'
 import { loadMaxTimestamp } from '../segment/resume-segment.ts'
 import type { Segment } from '../segment/segment.ts'
+import { hiddenTimestampMs } from '../unchecked/suspects.ts'
 import type { LocalSegment, LogPrefix, SegmentContent } from './types.ts'
 
 export async function describeSegments(state: LogState, services: LogServices): Promise<LocalSegment[]> {
   const described: LocalSegment[] = []
   // Retention may change the list in the meantime.
   for (const segment of state.segments.slice()) {
-    const maxTimestampMs = segment.sizeBytes === 0 ? TimestampMs(-1) : await loadMaxTimestamp(services, segment)
+    const declaredMs = segment.sizeBytes === 0 ? -1 : await loadMaxTimestamp(services, segment)
     const { baseOffset, nextOffset: endOffset, sizeBytes, createdMs } = segment
+    const maxTimestampMs = TimestampMs(Math.max(declaredMs, hiddenTimestampMs(state.suspects, baseOffset, endOffset)))
     described.push({ baseOffset, endOffset, sizeBytes, maxTimestampMs, createdMs, isClosed: isClosed(state, segment) })
   }
   // If the log was compacted in the past, there may be gaps between its segments.

@@ -37,6 +37,10 @@ export interface SegmentContent extends LogPrefix {
 export interface TieredLog {
   /** Called when all records up to `offset` are in tiered storage. Followers learn this offset from their leader. */
   setTierEndOffset(offset: Offset): void
+  /** Checks the local batches below `offset` that were stored unchecked. */
+  checkBelow(offset: number): Promise<void>
+  /** Returns the largest timestamp that a check has found the headers between two offsets to hide, or -1. */
+  hiddenTimestampMs(from: number, to: number): number
   /** Returns the segments, oldest first. The last one is the active segment. */
   segments(): Promise<LocalSegment[]>
   /** Rejects when there is no such closed segment. */

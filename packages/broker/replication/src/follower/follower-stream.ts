@@ -305,7 +305,10 @@ export class FollowerStream {
     following.takenBytes += push.records?.length ?? 0
     following.committedEnd = push.highWatermark
     const durable = partition.durableOffset
+    const log = partition.openLog
+    const uncheckedFrom = Math.max(log.logEndOffset, push.checkedEnd)
     const refusal = partition.appendAsFollower(push.records, push.highWatermark, push.gapsFrom)
+    if (log.logEndOffset > uncheckedFrom) log.noteUnchecked(uncheckedFrom)
     following.refused = refusal !== undefined
     if (refusal !== undefined) {
       if (partition.openLog.failure === undefined) this.#fail(following, refusal.message)

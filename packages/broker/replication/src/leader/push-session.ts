@@ -134,6 +134,7 @@ export class PushSession implements FollowerSession {
       tierEndOffset: Math.max(0, tierEndOffset),
       gapsFrom: describesGaps ? this.readOffset : undefined,
       purgedBefore: describesGaps ? purgedBefore : undefined,
+      checkedEnd: records === undefined ? 0 : this.partition.openLog.checkedEndFrom(this.readOffset),
       records,
       part,
       errorCode

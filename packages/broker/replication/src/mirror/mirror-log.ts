@@ -56,6 +56,10 @@ class LedMirror {
     return this.#refusal() === undefined && this.#led.log.room === 'enough'
   }
 
+  noteUnverifiable(batch: Parameters<MirrorLog['noteUnverifiable']>[0]): void {
+    this.#led.log.mirror.noteUnverifiable(batch)
+  }
+
   append(records: Buffer): Result<Offset, AppendRefusal> {
     const refusal = this.#refusal()
     if (refusal !== undefined) return err(refusal)

@@ -504,6 +504,11 @@ export interface Push {
    * by a 0.3.0 leader. Also set with `reset_to` if the follower must start over because it has missed some of them.
    */
   readonly purgedBefore: number | undefined
+  /**
+   * The batches in `records` are known to be valid up to this offset. The follower checks the others itself before it
+   * relies on their headers. A 0.3.0 leader does not set it.
+   */
+  readonly checkedEnd: number
 }
 export interface PushInput {
   readonly handle?: number | undefined
@@ -521,6 +526,7 @@ export interface PushInput {
   readonly tierEndOffset?: number | undefined
   readonly gapsFrom?: number | undefined
   readonly purgedBefore?: number | undefined
+  readonly checkedEnd?: number | undefined
 }
 function sizePush(message: PushInput): number {
   let size = 0
@@ -539,6 +545,7 @@ function sizePush(message: PushInput): number {
   if (message.tierEndOffset !== undefined && message.tierEndOffset !== 0) size += 2 + sizeSint64(message.tierEndOffset)
   if (message.gapsFrom !== undefined) size += 2 + sizeSint64(message.gapsFrom)
   if (message.purgedBefore !== undefined) size += 2 + sizeSint64(message.purgedBefore)
+  if (message.checkedEnd !== undefined && message.checkedEnd !== 0) size += 2 + sizeSint64(message.checkedEnd)
   return size
 }
 function writePush(message: PushInput, writer: WireWriter): void {
@@ -591,6 +598,9 @@ function writePush(message: PushInput, writer: WireWriter): void {
   if (message.purgedBefore !== undefined) {
     writer.uint32(256).sint64(message.purgedBefore)
   }
+  if (message.checkedEnd !== undefined && message.checkedEnd !== 0) {
+    writer.uint32(264).sint64(message.checkedEnd)
+  }
 }
 function readPush(reader: Reader, end: number): Push {
   let handle = 0
@@ -608,6 +618,7 @@ function readPush(reader: Reader, end: number): Push {
   let tierEndOffset = 0
   let gapsFrom: number | undefined
   let purgedBefore: number | undefined
+  let checkedEnd = 0
   while (reader.pos < end) {
     const tag = reader.tag()
     switch (tag) {
@@ -662,12 +673,15 @@ function readPush(reader: Reader, end: number): Push {
       case 256:
         purgedBefore = readSint64(reader)
         break
+      case 264:
+        checkedEnd = readSint64(reader)
+        break
       default:
         reader.skipType(tag & 7)
     }
   }
   checkEnd(reader, end)
-  return { handle, session, leaderEpoch, records, divergence, resetTo, errorCode, afterTier, mirrorHistory, highWatermark, logStartOffset, part, tierEndOffset, gapsFrom, purgedBefore }
+  return { handle, session, leaderEpoch, records, divergence, resetTo, errorCode, afterTier, mirrorHistory, highWatermark, logStartOffset, part, tierEndOffset, gapsFrom, purgedBefore, checkedEnd }
 }
 export const Push: Codec<Push, PushInput> = codec({ size: sizePush, write: writePush, read: readPush })
 

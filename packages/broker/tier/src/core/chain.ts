@@ -7,6 +7,8 @@ export interface Link {
   readonly object: TierObject
   readonly fromOffset: number
   readonly endOffset: number
+  /** True if the timestamps in the object's index may be too low. */
+  readonly isUnderstated?: boolean
 }
 
 export type History = Pick<PartitionLog, 'endOffsetForEpoch' | 'nextEpoch' | 'logStartOffset'>
@@ -65,4 +67,17 @@ export function linkIndexFor(chain: readonly Link[], offset: number): number {
     else high = middle
   }
   return low
+}
+
+/** Release 0.3.0 took an object's timestamps from the batch headers. The log knows better if it has checked its copy. */
+export function withRealTimestamps(
+  chain: readonly Link[],
+  log: { hiddenTimestampMs(from: number, to: number): number }
+): Link[] {
+  return chain.map((link) => {
+    const hiddenMs = log.hiddenTimestampMs(link.fromOffset, link.endOffset)
+    if (hiddenMs < 0) return link
+    const maxTimestampMs = Math.max(link.object.maxTimestampMs, hiddenMs)
+    return { ...link, object: { ...link.object, maxTimestampMs }, isUnderstated: true }
+  })
 }

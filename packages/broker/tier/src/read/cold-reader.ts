@@ -5,7 +5,7 @@ import type { ColdRecords } from '@gregor/replication'
 import { BucketError, type ObjectRange } from '../bucket.ts'
 import type { Catalog } from '../catalog.ts'
 import { abortedIn } from '../core/aborted.ts'
-import type { Link } from '../core/chain.ts'
+import { type Link, withRealTimestamps } from '../core/chain.ts'
 import { DamagedObjectError, type Footer } from '../core/footer.ts'
 import { abortLeftOut } from '../core/left-out.ts'
 import type { TierServices } from '../services.ts'
@@ -224,7 +224,8 @@ export class ColdReader implements ColdRecords {
     const search = async (): Promise<Found> => {
       if (catalog.endOffset < log.localStartOffset) await this.#list()
       if (catalog.endOffset < log.localStartOffset) throw new Error(missingRecords(log, catalog, catalog.endOffset))
-      return find(catalog.chain.filter(({ fromOffset }) => fromOffset < log.localStartOffset))
+      const chain = catalog.chain.filter(({ fromOffset }) => fromOffset < log.localStartOffset)
+      return find(withRealTimestamps(chain, log.tier))
     }
     const timeoutMs = services.settings['remote.list.offsets.request.timeout.ms']
     return new Promise((resolve, reject) => {

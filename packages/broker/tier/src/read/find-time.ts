@@ -15,12 +15,13 @@ export async function findTimestamp(
   for (const link of chain) {
     if (link.object.maxTimestampMs < timestampMs) continue
     const opened = await open(link)
-    const entry = opened.footer.index.findLast(({ timestampBeforeMs }) => timestampBeforeMs < timestampMs)
+    const index = link.isUnderstated === true ? [] : opened.footer.index
+    const entry = index.findLast(({ timestampBeforeMs }) => timestampBeforeMs < timestampMs)
     for await (const { records, batch } of batchesIn(opened, link, entry?.baseOffset ?? 0)) {
-      if (batch.maxTimestamp < timestampMs) continue
+      // A header may understate its batch, so all are decoded. The index normally leaves only a few.
       const matches = (timestamp: number, offset: number) => timestamp >= timestampMs && offset >= link.fromOffset
       const found = firstRecord(records, batch.position, matches)
-      if (found !== undefined) return found
+      if (found !== undefined && found.timestampMs >= timestampMs) return found
     }
   }
   return undefined

@@ -34,11 +34,20 @@ const STALL_MS = 120_000
 /** Uploads a closed segment as one object. The file is read twice, because the checksum must be sent first. */
 export async function uploadSegment(ports: TierPorts, upload: Upload): Promise<TierObject> {
   const { log, segment, fromOffset } = upload
+  await log.tier.checkBelow(segment.endOffset)
   const content = await log.tier.contentOf(segment.baseOffset)
   const buffer = Buffer.allocUnsafeSlow(Math.min(CHUNK_BYTES, content.sizeBytes))
   const survey = await surveySegment(upload, content, buffer.subarray(0, SURVEY_BYTES))
-  const { index, startPosition = content.sizeBytes } = survey
+  const { startPosition = content.sizeBytes } = survey
   const { endOffset } = content
+  // The key and the index get the real timestamps, because the object outlives what this replica knows.
+  const realMs = (declaredMs: number, to: number): number =>
+    Math.max(declaredMs, log.tier.hiddenTimestampMs(fromOffset, to))
+  const index = survey.index.map((one) => ({
+    ...one,
+    timestampBeforeMs: realMs(one.timestampBeforeMs, one.baseOffset)
+  }))
+  const largestMs = realMs(survey.maxTimestampMs, endOffset)
   const baseOffset = Math.min(fromOffset, index[0]?.baseOffset ?? fromOffset)
   const aborted = await log.tier.abortedBetween(Offset(baseOffset), endOffset)
   const footer = encodeFooter({ ...content, index, aborted })
@@ -46,7 +55,7 @@ export async function uploadSegment(ports: TierPorts, upload: Upload): Promise<T
     baseOffset,
     endOffset,
     lastEpoch: log.epochForOffset(Offset(endOffset - 1)),
-    maxTimestampMs: survey.maxTimestampMs >= 0 ? survey.maxTimestampMs : segment.createdMs,
+    maxTimestampMs: largestMs >= 0 ? largestMs : segment.createdMs,
     recordBytes: content.sizeBytes - startPosition,
     stamp: upload.stamp
   }

@@ -44,7 +44,9 @@ function quorumRules(vitals: readonly BrokerVitals[]): Rule[] {
 }
 
 function brokerRules(own: BrokerVitals): Rule[] {
-  const { memory, commitMs, logsWithMissingRecords } = own
+  const { memory, commitMs, logsWithMissingRecords, logsWithInvalidBatches = 0, logsWithUnverifiableBatches = 0 } = own
+  const findBatches =
+    "search this broker's log for 'Stored batches', and see docs/operate/upgrade.md#batches-that-were-stored-unchecked"
   const broker = `broker ${own.id}`
   const events = (name: RateName, minutes: number) => eventsOf(own, name, minutes)
   // Only events from the last minute are counted, because a single burst is over before anyone can react to it.
@@ -64,6 +66,10 @@ function brokerRules(own: BrokerVitals): Rule[] {
     ['records-missing', { count: logsWithMissingRecords },
       `${broker} has missing or unreadable records in ${logsWithMissingRecords} of its logs`,
       "find the partitions in this broker's log, and copy them from another replica or restore them from a backup"],
+    ['batches-invalid', { count: logsWithInvalidBatches },
+      `${broker} has invalid records in ${logsWithInvalidBatches} of its logs, so consumers may stop or skip records`, findBatches],
+    ['batches-unverifiable', { count: logsWithUnverifiableBatches },
+      `${broker} cannot check some batches in ${logsWithUnverifiableBatches} of its logs`, findBatches],
     ['log-damaged', events('damages', 60), `${broker} found corrupt data on its disks`,
       "the broker copies the data again if another replica has it, and otherwise its log says what to do; if this recurs, replace the disk and test the memory"],
     ['produce-fails', ongoing('failedProduces'),

@@ -105,6 +105,7 @@ export const conditions = {
   'transaction-hangs': remarkAlert('warning', 'A transaction has been open for {} minutes or is orphaned.', 15),
   'log-failed': remarkAlert('warning', 'A broker cannot use one of its logs.'),
   'records-missing': remarkAlert('warning', 'A segment of a log that is in use is missing or unreadable.'),
+  'batches-invalid': remark('warning', 'A batch that was stored unchecked has invalid records.'),
   'stray-records': remarkAlert('warning', 'A broker has set aside records that may have been acknowledged.'),
   'under-replicated': problemAlert('warning', 'A partition has a replica that is out of sync.'),
   'one-site-in-sync': see(
@@ -140,6 +141,7 @@ export const conditions = {
   'clock-skew': problem('warning', 'The clocks of two brokers differ by more than {} seconds.', 2),
   'preferred-leaders': remarkAlert('info', 'A fully replicated partition is not led by its preferred replica.'),
   'open-node-port': remark('info', 'Client listeners are secured, but the listener between nodes is not.'),
+  'batches-unverifiable': remark('info', 'Batches that were stored unchecked cannot be checked.'),
   'mixed-versions': remark('info', 'Brokers support different API versions.'),
   'even-voters': remark('info', 'The quorum has an even number of voters.'),
   'no-spare-replica': remark('info', 'Writes with `acks=all` to a replicated partition need all of its replicas.'),

@@ -103,6 +103,9 @@ export interface BrokerVitals extends BrokerStatus, RecentHistory {
   readonly memory: { readonly residentBytes: number; readonly limitBytes: number }
   readonly failedLogs: number
   readonly logsWithMissingRecords: number
+  /** Both are absent if the broker runs 0.3.0. */
+  readonly logsWithInvalidBatches?: number
+  readonly logsWithUnverifiableBatches?: number
   /** Absent if the broker runs 0.3.0. */
   readonly strayLogs?: StrayLogFacts | undefined
   /** The average time to commit a metadata change. */

@@ -357,6 +357,11 @@ describe('the broker metrics check', () => {
     ['a log directory of broker 1 will be full in 50 min', past({ 'free:/data': (ago) => (50 + ago) * GIB })],
     ['broker 1 cannot use 2 of its logs', { failedLogs: 2 }],
     ['broker 1 has missing or unreadable records in 2 of its logs', { logsWithMissingRecords: 2 }],
+    [
+      'broker 1 has invalid records in 2 of its logs, so consumers may stop or skip records',
+      { logsWithInvalidBatches: 2 }
+    ],
+    ['broker 1 cannot check some batches in 2 of its logs', { logsWithUnverifiableBatches: 2 }],
     ['broker 1 found corrupt data on its disks', past({ damages: burst(1, 50) })],
     ['broker 1 rejects 1,200 batches a minute', past({ failedProduces: () => 20 })],
     ['broker 1 cannot read a log that consumers are fetching', past({ failedFetches: () => 1 })],

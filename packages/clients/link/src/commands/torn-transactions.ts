@@ -1,5 +1,5 @@
 import { groupBy, within } from '@gregor/base'
-import { DECOMPRESSED_BYTES_MAX, KafkaError, partitionText, type TopicPartition } from '@gregor/client'
+import { KafkaError, partitionText, type TopicPartition } from '@gregor/client'
 import type { LinkProblem } from '@gregor/metadata'
 import {
   batchesOf,
@@ -160,7 +160,7 @@ export function partCollector(
       const last = latest.get(producerId)
       const isOpen = last !== undefined && last.marker === undefined
       if (isControl(attributes)) {
-        const [record] = recordsOf(bytes, { at: batch.position, decompressedBytesMax: DECOMPRESSED_BYTES_MAX })
+        const [record] = recordsOf(bytes, { at: batch.position, decompressedBytesMax: batch.sizeBytes })
         const isCommit = controlRecordTypeOf(record?.key ?? null) === ControlRecordType.COMMIT
         if (isOpen) last.marker = { isCommit, epoch: producerEpoch, atMs: maxTimestamp }
       } else if (isOpen) last.lastMs = maxTimestamp

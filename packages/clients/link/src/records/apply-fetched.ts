@@ -2,7 +2,7 @@ import { KafkaError, partitionText, responseText } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import type { PartitionData } from '@gregor/protocol/messages/fetch'
 import { sourceProblem } from '../source.ts'
-import type { InvalidBatch } from './check-fetched.ts'
+import type { Findings } from './check-fetched.ts'
 import { compactionOf } from './compaction.ts'
 import type { CopyContext } from './copy-context.ts'
 import { scanBatches } from './core/batches.ts'
@@ -24,7 +24,7 @@ export function applyFetched(
   context: CopyContext,
   partition: MirrorPartition,
   data: PartitionData,
-  { sentMs, invalid }: { readonly sentMs: number; readonly invalid: InvalidBatch | undefined }
+  { sentMs, findings }: { readonly sentMs: number; readonly findings: Findings | undefined }
 ): void {
   const { log, route, copy } = partition
   // Reading `partition.log` restarts the partition if the leader epoch has changed.
@@ -32,6 +32,7 @@ export function applyFetched(
   if (data.errorCode !== ErrorCode.NONE) return failWithCode(context, partition, data.errorCode)
   if (data.preferredReadReplica >= 0) return partition.fail(redirected(partition))
   partition.catchUpWithFetcher()
+  const invalid = findings?.invalid
   const records = (data.records ?? noRecords).subarray(0, invalid?.position)
   const scanned = scanBatches(records, copy.nextOffset, route.epoch < 0 ? log.leaderEpoch - 1 : route.epoch)
   // If a batch has a newer epoch, the high watermark may belong to another leader's log, so the whole response is
@@ -57,6 +58,7 @@ export function applyFetched(
         refusal === undefined ? notWritable(partition) : batchRejected(partition, copy.nextOffset, refusal)
       )
     }
+    for (const batch of findings?.unverifiable ?? []) if (batch.to <= scanned.nextOffset) log.noteUnverifiable(batch)
     copy.appended(scanned.nextOffset, scanned.bytes)
     context.memory.hold(scanned.bytes)
     context.meters.copiedBytes.inc(scanned.bytes)

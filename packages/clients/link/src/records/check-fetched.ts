@@ -1,9 +1,11 @@
 import { yieldToEventLoop } from '@gregor/base'
 import {
+  baseOffsetOf,
   batchBytesOf,
-  ErrorCode,
   hasValidCrc,
   hasWholeBatch,
+  isBeyondCheck,
+  lastOffsetOf,
   prepareBatchQuickly,
   storedBatchRules
 } from '@gregor/protocol'
@@ -13,21 +15,28 @@ import { isOldFormat } from './core/batches.ts'
 
 const SLICE_MS = 4
 
-/** Kafka accepts larger batches and timestamps than Gregor does. They are no sign of damage, and must not stop a link. */
-const BEYOND_LIMITS: ReadonlySet<number> = new Set([ErrorCode.MESSAGE_TOO_LARGE, ErrorCode.INVALID_TIMESTAMP])
-
 /** The first invalid batch in a partition's fetched records. */
-export interface InvalidBatch {
+interface InvalidBatch {
   readonly position: number
   readonly reason: string
+}
+
+export interface Findings {
+  invalid?: InvalidBatch
+  /** The batches that exceed the limits of the check. They are no sign of damage, and must not stop a link. */
+  readonly unverifiable: { readonly from: number; readonly to: number; readonly reason: string }[]
 }
 
 /** Checks the records of every fetched batch, and raises a largest timestamp that is too low in place. */
 export async function checkFetched(
   ports: Pick<LinkPorts, 'clock' | 'scheduler' | 'prepareBatch'>,
   { responses }: Pick<FetchResponse, 'responses'>
-): Promise<ReadonlyMap<PartitionData, InvalidBatch>> {
-  const invalid = new Map<PartitionData, InvalidBatch>()
+): Promise<ReadonlyMap<PartitionData, Findings>> {
+  const findings = new Map<PartitionData, Findings>()
+  const findingsOf = (data: PartitionData): Findings => {
+    if (!findings.has(data)) findings.set(data, { unverifiable: [] })
+    return findings.get(data)!
+  }
   let sliceEndMs = ports.clock.monotonicMs() + SLICE_MS
   for (const data of responses.flatMap(({ partitions }) => partitions)) {
     for (const { position, batch } of wholeBatches(data.records)) {
@@ -37,18 +46,22 @@ export async function checkFetched(
       }
       // Correcting the header computes a new CRC, which would hide the damage.
       if (!hasValidCrc(batch)) {
-        invalid.set(data, { position, reason: 'the batch does not match its CRC' })
+        findingsOf(data).invalid = { position, reason: 'the batch does not match its CRC' }
         break
       }
       const prepared =
         prepareBatchQuickly(batch, storedBatchRules) ?? (await ports.prepareBatch(batch, storedBatchRules))
       if (prepared.ok && prepared.value !== batch) prepared.value.copy(batch)
-      if (prepared.ok || BEYOND_LIMITS.has(prepared.error.code)) continue
-      invalid.set(data, { position, reason: prepared.error.message })
-      break
+      if (prepared.ok) continue
+      const reason = prepared.error.message
+      if (!isBeyondCheck(prepared.error)) {
+        findingsOf(data).invalid = { position, reason }
+        break
+      }
+      findingsOf(data).unverifiable.push({ from: baseOffsetOf(batch), to: lastOffsetOf(batch) + 1, reason })
     }
   }
-  return invalid
+  return findings
 }
 
 function* wholeBatches(records: Buffer | null): Generator<{ readonly position: number; readonly batch: Buffer }> {

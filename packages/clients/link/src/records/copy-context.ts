@@ -13,6 +13,8 @@ export interface CopyContext {
   readonly memory: FetchMemory
   /** Limits how many partitions write to `.diverged` topics concurrently, because thousands can diverge at once. */
   readonly saves: Semaphore
+  /** Held while a large diverged batch is decompressed in memory. */
+  readonly largeSaves: Semaphore
   readonly rate: ByteRate
   readonly meters: LinkMeters
 }

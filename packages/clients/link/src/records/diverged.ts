@@ -1,16 +1,17 @@
-import { checked, DECOMPRESSED_BYTES_MAX, KafkaError, Producer, retry } from '@gregor/client'
+import { checked, KafkaError, Producer, retry } from '@gregor/client'
 import {
   batchesOf,
   type BatchHeader,
   CompressionCodec,
   compressionOf,
-  ControlRecordType,
-  controlRecordTypeOf,
   ErrorCode,
+  isAbortMarker,
   isControl,
   isTransactional,
+  type KafkaRecord,
+  openBatch,
   prepareZstd,
-  recordsOf
+  ProtocolError
 } from '@gregor/protocol'
 import { CreateTopicsApi } from '@gregor/protocol/messages/create-topics'
 import { DIVERGED_SUFFIX } from '../state/select-topics.ts'
@@ -25,6 +26,10 @@ interface Range {
 
 const TOPIC_NAME_LENGTH_MAX = 249
 const READ_BYTES = 1 << 20
+/** Batches that decompress to more than this are saved one at a time. */
+const SMALL_BYTES = 4 << 20
+/** A header takes two bytes in a batch, but about a hundred bytes as an object. */
+const HEADERS_MAX = 100_000
 const INT64_MAX_TEXT = '9223372036854775807'
 
 /** Whatever the cluster's defaults are, the topic must accept every record unchanged and keep it. */
@@ -59,22 +64,44 @@ export async function saveDiverged(
   const producer = new Producer(local, { signal: local.stopping })
   const partitionHeader = { key: 'gregor.partition', value: Buffer.from(String(mirror.partition)) }
   let saved = 0
-  for await (const [batch, bytes] of batches()) {
-    if (isControl(batch.attributes) || abortedBatches.has(batch.baseOffset)) continue
-    for (const record of recordsIn(batch, bytes)) {
+  const save = async (records: Iterable<KafkaRecord>): Promise<void> => {
+    for (const record of records) {
       if (record.offset < range.from) continue
       if (saved++ === 0) await createTopic(context, mirror, topic)
       const offsetHeader = { key: 'gregor.offset', value: Buffer.from(String(record.offset)) }
       producer.append(topic, 0, { ...record, headers: [...record.headers, partitionHeader, offsetHeader] })
+      await producer.ready()
     }
-    await producer.ready()
+  }
+  const saveLarge = async (batch: BatchHeader, bytes: Buffer): Promise<void> => {
+    const { unpackedBytesMax } = context.ports
+    const records = recordsIn(batch, bytes, unpackedBytesMax)
+    if (records === undefined) {
+      throw new KafkaError(
+        `the batch at offset ${batch.baseOffset} decompresses to more than ${unpackedBytesMax} bytes; raise gregor.memory.max.bytes to eight times its decompressed size`
+      )
+    }
+    await save(records)
+    await producer.flush()
+  }
+  for await (const [batch, bytes] of batches()) {
+    if (isControl(batch.attributes) || abortedBatches.has(batch.baseOffset)) continue
+    const records = recordsIn(batch, bytes, SMALL_BYTES)
+    await (records === undefined ? context.largeSaves.run(() => saveLarge(batch, bytes)) : save(records))
   }
   await producer.flush()
   return saved
 }
 
-const recordsIn = ({ position }: BatchHeader, bytes: Buffer) =>
-  recordsOf(bytes, { at: position, decompressedBytesMax: DECOMPRESSED_BYTES_MAX })
+/** Returns undefined if the batch decompresses to more than `bytesMax`. */
+function recordsIn(batch: BatchHeader, bytes: Buffer, bytesMax: number): Iterable<KafkaRecord> | undefined {
+  try {
+    return openBatch(bytes, batch, { bytesMax: Math.max(bytesMax, batch.sizeBytes), headersMax: HEADERS_MAX }).records
+  } catch (error) {
+    if (error instanceof ProtocolError && error.code === ErrorCode.MESSAGE_TOO_LARGE) return undefined
+    throw error
+  }
+}
 
 /**
  * Returns the base offsets of the aborted batches. The log's index of aborted transactions cannot be read beyond an
@@ -87,9 +114,7 @@ async function findAbortedBatches(batches: AsyncIterable<[BatchHeader, Buffer]>)
     if (!isTransactional(batch.attributes)) continue
     const offsets = open.get(batch.producerId) ?? []
     if (isControl(batch.attributes)) {
-      const [marker] = recordsIn(batch, bytes)
-      if (controlRecordTypeOf(marker?.key ?? null) === ControlRecordType.ABORT)
-        for (const offset of offsets) aborted.add(offset)
+      if (isAbortMarker(bytes, batch.position)) for (const offset of offsets) aborted.add(offset)
       open.delete(batch.producerId)
     } else {
       offsets.push(batch.baseOffset)

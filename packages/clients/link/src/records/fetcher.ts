@@ -5,7 +5,7 @@ import { ErrorCode } from '@gregor/protocol'
 import { FetchApi, type FetchResponse, type PartitionData } from '@gregor/protocol/messages/fetch'
 import { sourceProblem } from '../source.ts'
 import { applyFetched } from './apply-fetched.ts'
-import { checkFetched, type InvalidBatch } from './check-fetched.ts'
+import { checkFetched, type Findings } from './check-fetched.ts'
 import type { CopyContext } from './copy-context.ts'
 import { type FetchPosition, FetchSession, type SessionRequest } from './core/fetch-session.ts'
 import type { MirrorPartition, SourceLeader } from './mirror-partition.ts'
@@ -187,7 +187,7 @@ export class Fetcher {
       { max: usesIds ? Infinity : FETCH_BY_NAME_MAX, extraMs: 60_000 }
     )
     const nowMs = (this.#respondedMs = ports.clock.monotonicMs())
-    const invalid = await checkFetched(ports, response)
+    const findings = await checkFetched(ports, response)
     const { throttleTimeMs, errorCode } = response
     this.#session.respondedWith(errorCode === ErrorCode.NONE ? response.sessionId : 0)
     if (!sessionErrors.has(errorCode)) checked(errorCode, `source broker ${this.#broker.id} rejected a fetch`)
@@ -196,7 +196,7 @@ export class Fetcher {
       0
     )
     this.#broker.fetched(bytes, nowMs - sentMs, nowMs)
-    this.#apply(response, sentMs, invalid)
+    this.#apply(response, sentMs, findings)
     rate.spend(bytes, nowMs)
     // A broker that throttles a fetch omits the partitions that have records (KIP-219).
     if (throttleTimeMs > 0) this.#throttledMs = nowMs
@@ -229,14 +229,14 @@ export class Fetcher {
     return { sessionId, sessionEpoch, topics, forgottenTopicsData }
   }
 
-  #apply({ responses }: FetchResponse, sentMs: number, invalid: ReadonlyMap<PartitionData, InvalidBatch>): void {
+  #apply({ responses }: FetchResponse, sentMs: number, findings: ReadonlyMap<PartitionData, Findings>): void {
     for (const { topic, topicId, partitions } of responses) {
       const members = this.#topics.get(topic === '' ? `id:${topicId}` : topic)
       for (const data of partitions) {
         const partition = members?.get(data.partitionIndex)
         if (partition === undefined || !this.#session.wasRequested(partition)) continue
         const { offset, maxBytes } = positionOf(partition)
-        applyFetched(this.#context, partition, data, { sentMs, invalid: invalid.get(data) })
+        applyFetched(this.#context, partition, data, { sentMs, findings: findings.get(data) })
         if (partition.fetcher !== this) continue
         if (partition.copy.nextOffset !== offset || maxBytes !== PARTITION_BYTES) this.#session.move(partition)
         this.#broker.attach(partition)

@@ -48,6 +48,7 @@ export class LinkCopier {
       logger: ports.logger.child({ link: link.name }),
       meters: this.meters,
       saves: new Semaphore(SAVES_AT_ONCE_MAX),
+      largeSaves: new Semaphore(1),
       rate: new ByteRate(link.bytesPerSecond ?? NO_LIMIT, ports.clock.monotonicMs())
     }
     void this.#run()

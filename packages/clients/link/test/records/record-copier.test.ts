@@ -373,11 +373,26 @@ describe('batches that the source did not check', () => {
     expect([broker.mirror.state, broker.report().problem]).toEqual(['copying', undefined])
   })
 
-  test('a batch that is too large to check is copied', async () => {
+  test('a batch that is too large to check is copied, and reported to the log', async () => {
     const broker = new CopyingBroker()
     broker.theirs.write(large(1, 2_000_000), { compression })
     await broker.start().caughtUp()
     expect(broker.own.batches).toEqual(broker.theirs.batches)
+    expect(broker.own.unverifiable).toEqual([{ from: 0, to: 1, reason: expect.stringContaining('decompresses') }])
+  })
+
+  test.each([
+    ['within the limit for decompression is saved', 5 << 20, { saved: 1, end: 1, problem: undefined }],
+    ['beyond that limit is kept', 7 << 20, { saved: 0, end: 2, problem: expect.stringContaining('memory.max.bytes') }]
+  ])('a large diverged batch %s', async (_, bytes, expected) => {
+    const broker = await copied(['a'])
+    broker.theirs.write(['x'.repeat(bytes)], { compression })
+    await broker.caughtUp()
+    broker.theirs.truncate(1)
+    broker.theirs.elect()
+    await broker.time.pass(5000)
+    const problem = broker.report().problem?.message
+    expect({ saved: broker.saved.length, end: broker.own.end, problem }).toEqual(expected)
   })
 })
 

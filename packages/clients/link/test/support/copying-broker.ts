@@ -46,6 +46,7 @@ class OwnLog extends BatchLog {
   acceptsRecords = true
   cutInEpoch = -1
   abortedAtCut: readonly object[] = []
+  readonly unverifiable: object[] = []
   readonly watchers = new Set<LogWatcher>()
 
   get committed(): number {
@@ -248,6 +249,7 @@ export class CopyingBroker {
         }
         return ok(log.end)
       },
+      noteUnverifiable: (batch: object) => log.unverifiable.push(batch),
       endOfEpoch(asked: number) {
         const end = log.endOfEpoch(asked)
         return end.epoch === undefined ? { epoch: -1, endOffset: log.start } : end
@@ -318,6 +320,7 @@ export class CopyingBroker {
       partitionReports: async () => this.copier!.report('dr'),
       offsetsAgeMs: async () => this.offsetsReadMs && time.nowMs - this.offsetsReadMs,
       memoryBytes: this.#memoryBytes,
+      unpackedBytesMax: 6 << 20,
       clock: time,
       scheduler: time,
       logger: silentLogger,

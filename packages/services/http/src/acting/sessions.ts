@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events'
 import { addressText, asError, type BrokerId, type HostPort, pause, randomUuid } from '@gregor/base'
 import type { AdminRequest, AdminResponse } from '@gregor/admin'
 import { BrokerConnection, Cluster, type Connection, handshake, KafkaError } from '@gregor/client'
-import { jobBatchBytesMax } from '@gregor/config'
+import { storedBatchBytesMax } from '@gregor/config'
 import type { ApiVersionsResponse } from '@gregor/protocol/messages/api-versions'
 import type { OpenSession } from '../caller.ts'
 import type { HttpNode } from '../http-node.ts'
@@ -45,7 +45,7 @@ export class Sessions {
     const cluster = new Cluster({ bootstrap: [here], dial, advice: () => 'try again, or use another broker' })
     return {
       nodeId,
-      batchBytesMax: jobBatchBytesMax(config.values),
+      batchBytesMax: storedBatchBytesMax(config.values),
       http: (server, request) => this.#http(client, server.id, { ...request, signal: stopping }),
       cluster,
       clock,

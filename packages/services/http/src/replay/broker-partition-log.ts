@@ -1,5 +1,6 @@
 import { asError } from '@gregor/base'
 import { responseText, logPlace } from '@gregor/client'
+import { storedBatchBytesMax } from '@gregor/config'
 import { isReadOnly, mirrorOf } from '@gregor/metadata'
 import {
   type AbortedTransaction,
@@ -11,6 +12,7 @@ import {
   hasValidCrc,
   isControl,
   prepareZstd,
+  ProtocolError,
   recordsOf
 } from '@gregor/protocol'
 import { FetchApi } from '@gregor/protocol/messages/fetch'
@@ -33,7 +35,6 @@ const asConsumer = { replicaId: -1, isolationLevel: 1 }
 const RESPONSE_TIMEOUT_MS = 3000
 const APPEND_MS = 10_000
 const FETCH_BYTES = 256 * 1024
-const DECOMPRESSED_BYTES_MAX = 64 * 1024 * 1024
 
 interface StoredIn {
   readonly topic: string
@@ -147,6 +148,7 @@ export class BrokerPartitionLog implements PartitionLog {
 
   *#recordsIn(bytes: Buffer, from: number, aborted: readonly AbortedTransaction[]): Generator<LoggedRecord> {
     const isAborted = createAbortedFilter(bytes, aborted)
+    const decompressedBytesMax = storedBatchBytesMax(this.#node.config.values)
     for (const batch of batchesOf(bytes)) {
       // Do not skip a corrupt batch. Skipping it would lose records that another replica still has.
       if (!hasValidCrc(bytes, batch.position)) {
@@ -156,12 +158,18 @@ export class BrokerPartitionLog implements PartitionLog {
       try {
         for (const { key, value, offset, timestamp } of recordsOf(bytes, {
           at: batch.position,
-          decompressedBytesMax: DECOMPRESSED_BYTES_MAX,
+          decompressedBytesMax,
           skipsHeaders: true
         })) {
           if (offset >= from) yield { key: key?.toString() ?? '', value: value?.toString() ?? null, offset, timestamp }
         }
       } catch (error) {
+        // The records may be valid, and a broker with more memory would apply them.
+        if (error instanceof ProtocolError && error.code === ErrorCode.MESSAGE_TOO_LARGE) {
+          throw new Unavailable(
+            `its record batch at offset ${batch.baseOffset} decompresses to more than ${decompressedBytesMax} bytes. Raise gregor.memory.max.bytes to eight times the batch's decompressed size`
+          )
+        }
         const problem = asError(error).message
         this.#node.logger.warn({ offset: batch.baseOffset }, `skipping a batch of ${this.#storedIn.topic}: ${problem}`)
       }

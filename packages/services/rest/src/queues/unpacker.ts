@@ -1,12 +1,12 @@
 import { Unpacker } from '@gregor/client'
-import { jobBatchBytesMax } from '@gregor/config'
+import { storedBatchBytesMax } from '@gregor/config'
 import type { Part } from '@gregor/http'
 import { unpackLimits } from '../reading/http-consumer.ts'
 
 /** Decompresses the jobs of all HTTP workers of a broker. A job takes several times its size while it becomes JSON. */
 export const queueUnpacker: Part<Unpacker> = {
   open({ clock, config }) {
-    const batchBytesMax = jobBatchBytesMax(config.values)
+    const batchBytesMax = storedBatchBytesMax(config.values)
     return new Unpacker(clock, {
       batchBytesMax,
       // The response for a larger job could take the broker past its default memory limit.

@@ -22,14 +22,14 @@ export function createAbortedFilter(bytes: Buffer, aborted: readonly AbortedTran
     const producerId = producerIdOf(bytes, position)
     if (!isTransactional(attributes)) return false
     if (isControl(attributes)) {
-      if (isAbort(bytes, position)) open.delete(producerId)
+      if (isAbortMarker(bytes, position)) open.delete(producerId)
       return false
     }
     return open.has(producerId)
   }
 }
 
-function isAbort(bytes: Buffer, position: number): boolean {
+export function isAbortMarker(bytes: Buffer, position: number): boolean {
   for (const { key } of recordsOf(bytes, { at: position, decompressedBytesMax: MARKER_BYTES_MAX })) {
     return controlRecordTypeOf(key) === ControlRecordType.ABORT
   }

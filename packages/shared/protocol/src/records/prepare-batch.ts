@@ -35,6 +35,10 @@ export const storedBatchRules: BatchRules = {
   isStored: true
 }
 
+/** Kafka accepts larger batches and timestamps than Gregor can check. Such a fault says nothing about a stored batch. */
+export const isBeyondCheck = ({ code }: RecordsFault): boolean =>
+  code === ErrorCode.MESSAGE_TOO_LARGE || code === ErrorCode.INVALID_TIMESTAMP
+
 type Prepared = Result<Buffer, RecordsFault>
 
 /** Decompressing and checking this many bytes of records takes about a millisecond. */

@@ -16,6 +16,9 @@ import { BATCH_HEADER_BYTES, RECORD_BYTES_MIN } from './layout.ts'
 import type { KafkaRecord, RecordHeader } from './record.ts'
 import { readVarint, readVarlong } from './varint.ts'
 
+/** The decompressed size up to which a broker reads a stored batch. At the default memory limit, it accepts less. */
+export const UNPACKED_BYTES_MAX = 64 * 1024 * 1024
+
 /**
  * Yields the records of the batch at `at`, decompressing them if necessary. Use this only for tools, compaction,
  * conversions and the replay of internal topics. The produce and fetch paths never build such objects. Throws a
