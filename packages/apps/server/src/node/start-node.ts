@@ -262,7 +262,10 @@ function hostPlatform({
       createKafkaListener({
         ...options,
         tls: tls.clients.get(options.address.name),
-        limitSockets: socketLimiter(options.config['gregor.memory.max.bytes'] * options.config['gregor.processes'])
+        limitSockets: socketLimiter(
+          options.config['gregor.memory.max.bytes'] * options.config['gregor.processes'],
+          loggers.of('gregor.broker')
+        )
       })
   }
 }
