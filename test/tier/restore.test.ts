@@ -100,7 +100,7 @@ test('a lost cluster is restored, and new transactions are appended after the re
   await killBroker(lost, 1)
   expect(await gregor(next, 'restore', '--from', from)).toMatchObject({
     code: 0,
-    stdout: expect.stringMatching(/^Restored 1 topic of the cluster .*topics that were not tiered: plain\n/s)
+    stdout: expect.stringMatching(/^Restored 1 topic of the cluster .*topics that were not tiered, .*: plain\n/s)
   })
   await write(next, ['e'], 'commit')
   await until('the new record is committed', async () => (await committed(next)).length > 2)

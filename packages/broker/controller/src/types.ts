@@ -140,6 +140,8 @@ export interface ControllerClient {
 export type DeltaListener = (delta: MetadataDelta, image: MetadataImage) => void
 
 export interface BrokerLifecycle {
+  /** The largest recent difference between this host's clock and that of the active controller. */
+  readonly clockSkewMs: number
   /** Resolves when this incarnation is registered and unfenced. Rejects if the registration fails permanently. */
   readonly ready: Promise<void>
   /** -1 until registered. */

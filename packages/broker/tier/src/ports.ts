@@ -22,6 +22,8 @@ export interface TierPorts {
   readonly nodeId: BrokerId
   readonly image: Pick<MetadataImage, 'configOverrides' | 'appliedIndex' | 'clusterId' | 'topics'>
   readonly clock: Clock
+  /** How much `clock` has recently differed from the active controller's clock. */
+  readonly clockSkewMs: () => number
   readonly scheduler: Scheduler
   readonly random: Random
   readonly logger: Logger

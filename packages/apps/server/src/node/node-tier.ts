@@ -93,6 +93,7 @@ export class NodeTier {
         bucket: this.prefix.bucket,
         nodeId: config.nodeId,
         image,
+        clockSkewMs: () => controller.lifecycle.clockSkewMs,
         cacheDirectory: join(logDir, CACHE_DIRECTORY),
         deleteRecords: (entry, options) => replicas.deleteRecords(entry, options)
       },

@@ -96,6 +96,10 @@ export class BrokerSession implements BrokerLifecycle {
     this.ready.catch(() => {})
   }
 
+  get clockSkewMs(): number {
+    return this.#skew.recentMs
+  }
+
   get brokerEpoch(): BrokerEpoch {
     return this.#epoch
   }

@@ -54,3 +54,12 @@ test('matches the first response to the first of two heartbeats in flight', () =
   // The uncertainty is four and a half seconds in either direction.
   expect(skew.answered(first)).toBeUndefined()
 })
+
+test('remembers a skew of any size for 15 to 30 minutes, without what the round trip explains', () => {
+  const skew = new ClockSkew()
+  const recent = [0, -500, 0, 0].map((aheadMs, at) => {
+    beat(skew, { atMs: [0, 1, 16, 31][at]! * minute, aheadMs })
+    return skew.recentMs
+  })
+  expect(recent).toEqual([0, 498, 498, 0])
+})

@@ -141,8 +141,9 @@ class MarkerPlan {
       this.#offsetsWrites.push(offsetsMarkers.complete(ending).then((code) => void (this.#codes[slot] = code)))
     } else {
       const type = commits ? ControlRecordType.COMMIT : ControlRecordType.ABORT
-      const timestamp = marker.decidedMs >= 0 ? marker.decidedMs : clock.wallMs()
-      const records = buildEndTransactionBatch({ type, producerId, producerEpoch, coordinatorEpoch, timestamp })
+      const isDecisionTime = marker.decidedMs >= 0
+      const time = { isDecisionTime, timestamp: isDecisionTime ? marker.decidedMs : clock.wallMs() }
+      const records = buildEndTransactionBatch({ type, producerId, producerEpoch, coordinatorEpoch, ...time })
       this.#slots.push(this.#codes.length)
       this.#codes.push(ErrorCode.NONE)
       this.#entries.push({ topicId: topic.id, partition, records, transactionVersion })

@@ -4,6 +4,8 @@ import {
   controlRecordTypeOf,
   ControlRecordType,
   ErrorCode,
+  hasDecisionTime,
+  hasValidCrc,
   isControl,
   isTransactional,
   readBatchHeader,
@@ -74,6 +76,13 @@ describe('WriteTxnMarkers', () => {
     expect(harness.replicas.appends[0]!.entries.map(({ records }) => readBatchHeader(records).maxTimestamp)).toEqual([
       1234, 1234
     ])
+  })
+
+  test.each([1234, -1])('a marker shows whether its timestamp is that of the decision (%i)', async (decidedMs) => {
+    const { harness } = setUp()
+    await harness.call(WriteTxnMarkersApi, 2, { markers: [marker({ decidedMs })] })
+    const { records } = harness.replicas.appends[0]!.entries[0]!
+    expect([hasDecisionTime(records, 0), hasValidCrc(records, 0)]).toEqual([decidedMs >= 0, true])
   })
 
   test('returns a separate result for each partition', async () => {

@@ -24,6 +24,12 @@ export class DamagedObjectError extends Error {
   override readonly name = 'DamagedObjectError'
 }
 
+/** For `catch`: returns undefined for damage, and throws any other error again. */
+export function unlessDamaged(error: unknown): undefined {
+  if (error instanceof DamagedObjectError) return undefined
+  throw error
+}
+
 const MAGIC = 0x47_52_54_31 // "GRT1" in ASCII.
 /**
  * The header holds the magic number, a CRC-32C of the remaining bytes, and three counts: index entries, aborted

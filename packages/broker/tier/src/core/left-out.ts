@@ -41,7 +41,7 @@ export function abortLeftOut(read: LogRead, fromOffset: number, leftOut: readonl
         aborted.push(abort(producerId, firstOffset, baseOffset))
         bytes = buildEndTransactionBatch({
           ...batch,
-          ...marker,
+          coordinatorEpoch: marker.coordinatorEpoch,
           type: ControlRecordType.ABORT,
           timestamp: batch.maxTimestamp
         })

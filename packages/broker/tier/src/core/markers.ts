@@ -1,12 +1,21 @@
-import { type BatchHeader, ControlRecordType, controlRecordTypeOf, isControl, recordsOf } from '@gregor/protocol'
+import {
+  type BatchHeader,
+  ControlRecordType,
+  controlRecordTypeOf,
+  hasDecisionTime,
+  isControl,
+  recordsOf
+} from '@gregor/protocol'
 
 /** End markers are tiny and never compressed. */
 const MARKER_BYTES_MAX = 4096
 
 export interface Marker {
   readonly isCommit: boolean
-  /** The coordinator's time. The batch keeps it as its base timestamp even if the topic uses LogAppendTime. */
-  readonly decidedMs: number
+  /** The batch keeps this as its base timestamp even if the topic uses LogAppendTime. */
+  readonly atMs: number
+  /** If false, the other markers of the transaction may have different timestamps. */
+  readonly isDecisionTime: boolean
   readonly coordinatorEpoch: number
 }
 
@@ -17,5 +26,10 @@ export function markerOf(records: Buffer, { attributes, position, baseTimestamp 
   const type = controlRecordTypeOf(record?.key ?? null)
   if (type === undefined || (record?.value?.length ?? 0) < 6) return undefined
   const coordinatorEpoch = record!.value!.readInt32BE(2)
-  return { isCommit: type === ControlRecordType.COMMIT, decidedMs: baseTimestamp, coordinatorEpoch }
+  return {
+    isCommit: type === ControlRecordType.COMMIT,
+    atMs: baseTimestamp,
+    isDecisionTime: hasDecisionTime(records, position),
+    coordinatorEpoch
+  }
 }

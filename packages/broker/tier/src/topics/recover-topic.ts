@@ -58,7 +58,7 @@ export async function recoverTopic(
   const { leftOut, remarks } =
     keepPartialTransactions === true
       ? { leftOut: undefined, remarks: surveys.some(({ producers }) => producers.length > 0) ? [keptPartial] : [] }
-      : await leaveOut(ports, { bucket, reports, topicId, surveys, earlier: inherited?.leftOut })
+      : await leaveOut(ports, { reports, topicId, name: manifest.name, surveys, earlier: inherited?.leftOut })
   const rejection = await ports.controller.client.changeTier({
     kind: 'restore',
     topicId,

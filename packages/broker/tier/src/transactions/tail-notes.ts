@@ -21,4 +21,5 @@ export async function readTailNotes(bucket: Bucket, clusterId?: string): Promise
   return notes
 }
 
-const isNote = ({ tails, untiered }: Partial<TailNote>): boolean => Array.isArray(tails) && Array.isArray(untiered)
+const isNote = ({ atMs, skewMs, partitions, tails, untiered }: Partial<TailNote>): boolean =>
+  [atMs, skewMs].every(Number.isFinite) && partitions instanceof Object && [tails, untiered].every(Array.isArray)

@@ -42,7 +42,10 @@ export class TailReader {
       })
     const tailOffset = Math.max(tierEndOffset, log.localStartOffset)
     const commits = (before?.commits ?? []).filter(([, , lastOffset]) => lastOffset >= tailOffset)
-    if (producers.length > 0) await this.#addCommits(commits, Math.max(tailOffset, this.#nextOffset), logEndOffset)
+    // If no leader has followed the tail lately, it may have commits of producers that the log has forgotten.
+    const isUnknown = (before?.atMs ?? -Infinity) < atMs - TRANSACTION_MS_MAX
+    if (producers.length > 0 || isUnknown)
+      await this.#addCommits(commits, Math.max(tailOffset, this.#nextOffset), logEndOffset)
     this.#nextOffset = logEndOffset
     const { topicId, partition } = identity
     this.#tail = { topicId, partition, nodeId, leaderEpoch, atMs, checkedOffset, commits, open }
@@ -63,10 +66,12 @@ export class TailReader {
         const { producerId, baseOffset } = batch
         const segmentOffset = segments.findLast((one) => one.baseOffset <= baseOffset)?.baseOffset ?? 0
         const at = lastOf.get(producerId) ?? -1
-        const [, sinceMs = Infinity, lastOffset = -1] = commits[at] ?? []
-        if (lastOffset < segmentOffset)
-          lastOf.set(producerId, commits.push([producerId, marker.decidedMs, baseOffset]) - 1)
-        else commits[at] = [producerId, Math.min(sinceMs, marker.decidedMs), Math.max(lastOffset, baseOffset)]
+        const [, sinceMs = Infinity, lastOffset = -1, isDecisionTime = false] = commits[at] ?? []
+        const own: Commits = [producerId, marker.atMs, baseOffset, marker.isDecisionTime]
+        if (lastOffset < segmentOffset) lastOf.set(producerId, commits.push(own) - 1)
+        else if (marker.atMs < sinceMs)
+          commits[at] = [producerId, marker.atMs, Math.max(lastOffset, baseOffset), marker.isDecisionTime]
+        else commits[at] = [producerId, sinceMs, Math.max(lastOffset, baseOffset), isDecisionTime]
       }
       offset = Math.max(nextOffset, offset + 1)
     }

@@ -70,19 +70,24 @@ export class TailReporter {
   }
 
   async #write(): Promise<void> {
-    const { bucket, image, nodeId } = this.#services.ports
+    const { bucket, image, nodeId, clock, clockSkewMs } = this.#services.ports
     const { clusterId } = image
-    const hasTiered = [...image.topics.values()].some(({ name }) => isTieredTopic(image, name))
+    const atMs = Math.floor(clock.wallMs())
+    const topics = [...image.topics.values()].filter(({ name }) => isTieredTopic(image, name))
+    const partitions = Object.fromEntries(topics.map((topic) => [topic.id, topic.partitions.length]))
+    const hasTiered = topics.length > 0
     if (clusterId === undefined || (!hasTiered && (this.#last === undefined || !this.#isStored))) return
     const led = this.#led().filter(({ leadership }) => !isInternalTopic(leadership.log.identity.topic))
     if (this.#last === undefined || led.some(({ leadership }) => !this.#seenMs.has(leadership)))
       this.#earlier = (await readTailNotes(bucket, clusterId)).get(clusterId) ?? []
     const known = [...this.#earlier, ...(this.#last === undefined ? [] : [this.#last])]
-    const note = { untiered: hasTiered ? this.#untiered(led, known) : [], tails: await this.#tails(led, known) }
+    const untiered = hasTiered ? this.#untiered(led, known) : []
+    const note = { atMs, partitions, untiered, tails: await this.#tails(led, known), skewMs: clockSkewMs() }
     this.#last = note
     if (this.#isClosed) return
     const key = tailNoteKey(clusterId, nodeId)
-    if (note.tails.length + note.untiered.length > 0) {
+    // A broker without tails can still be a coordinator, so a restore needs to know about its clock.
+    if (hasTiered || note.tails.length > 0) {
       this.#isStored = true
       await bucket.put(key, bodyOf(Buffer.from(JSON.stringify(note))))
     } else if (this.#isStored) {

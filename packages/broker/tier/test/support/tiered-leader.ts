@@ -80,6 +80,7 @@ export class TieredLeader {
         ...ports,
         random: seededRandom(after === undefined ? 1 : 2),
         fileSystem: cacheDisk,
+        clockSkewMs: () => 0,
         cacheDirectory: '/cache',
         deleteRecords: async ({ offset }) => {
           await log.setLogStartOffset(Offset(offset))

@@ -96,10 +96,17 @@ test.each(Array.from({ length: SEEDS }, (_, at) => at + 1))('seed %i', async (se
       await stage.until(() => stage.cluster.isSettled())
     }
   }
+  // The last transactions run with a wrong clock, or the reports on them are missing as in a bucket of 0.3.0.
+  const last = random.pick(['as usual', 'wrong clock', 'no reports'] as const)
+  if (last === 'wrong clock')
+    stage.cluster.node(random.pick([1, 2, 3])!).setClock(random.pick([-20_000, -300, 20_000])!)
   await work()
   for (let [cluster, restores] = [stage, 0]; restores < 2; restores++) {
     const before = [await look(cluster), await look(cluster, 'u')]
     const { nowMs } = cluster.cluster.time
+    const { objects } = cluster.cluster.bucket
+    if (last === 'no reports' && restores === 0)
+      for (const key of objects.keys()) if (key.includes('/tails/')) objects.delete(key)
     cluster = await restoreElsewhere(cluster)
     // The clock of each simulated cluster starts at the same time.
     await cluster.pass(nowMs)

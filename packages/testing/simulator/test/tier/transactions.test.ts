@@ -1,7 +1,10 @@
 // A restore must not show read_committed consumers a part of a transaction.
+import { ZERO_TOPIC_ID } from '@gregor/base'
 import { finalizedLevel, gregorVersion } from '@gregor/metadata'
 import { batchesOf, ControlRecordType, controlRecordTypeOf, ErrorCode, isControl, recordsOf } from '@gregor/protocol'
 import { CreatePartitionsApi } from '@gregor/protocol/messages/create-partitions'
+import { CreateTopicsApi } from '@gregor/protocol/messages/create-topics'
+import { TxnOffsetCommitApi } from '@gregor/protocol/messages/txn-offset-commit'
 import { UpdateFeaturesApi } from '@gregor/protocol/messages/update-features'
 import type { RestoreRequest } from '@gregor/tier'
 import { expect, test } from '@jest/globals'
@@ -18,7 +21,16 @@ import {
   write
 } from './histories.ts'
 import { committedKeys, deleteTopic, Teller, undelete } from './recoveries.ts'
-import { consume, startTiered, tiered } from './tiered-stage.ts'
+import {
+  consume,
+  coordinatorOf,
+  endTransaction,
+  newProducer,
+  send,
+  startTiered,
+  tiered,
+  untilDone
+} from './tiered-stage.ts'
 
 const restore = (stage: Stage, more: Partial<RestoreRequest> = {}) =>
   settled(stage, stage.node().tier!.recovery.restore({ ...restoreAll, ...more }))
@@ -35,6 +47,19 @@ async function withTransfers(configsOfU: Record<string, string> = { ...tiered, '
   return stage
 }
 
+const noteIn = (bytes: Buffer) => JSON.parse(String(bytes)) as { tails: { topicId: string }[] }
+
+/** Removes the reports on a topic, as if release 0.3.0 had led it. */
+function forgetReports(stage: Stage, topic: string): void {
+  const { objects } = stage.cluster.bucket
+  const { id } = stage.node().controller.image.topicByName(topic)!
+  for (const [key, bytes] of [...objects].filter(([one]) => one.includes('/tails/'))) {
+    const note = noteIn(bytes)
+    const tails = note.tails.filter(({ topicId }) => topicId !== id)
+    objects.set(key, Buffer.from(JSON.stringify({ ...note, tails })))
+  }
+}
+
 const both = async (stage: Stage): Promise<string[][]> => [await committedKeys(stage), await committedKeys(stage, 'u')]
 
 test.each([1, 3])('only transactions that are in the bucket in all topics stay committed (%i nodes)', async (nodes) => {
@@ -43,7 +68,8 @@ test.each([1, 3])('only transactions that are in the bucket in all topics stay c
   expect(await both(next)).toEqual([named('k', 4), named('k', 4)])
   expect(topics.find(({ name }) => name === 't')!.remarks).toEqual([
     expect.stringMatching(/^In partition 0, .* producer \d+ from offset 8\.$/),
-    expect.stringMatching('--keep-partial-transactions')
+    expect.stringMatching('--keep-partial-transactions'),
+    expect.stringMatching('clock was set back')
   ])
 })
 
@@ -86,16 +112,17 @@ test('a transaction is left out if it may have written to a topic that no leader
   await stage.createTopic('t', tiered)
   const teller = await Teller.start(stage, 'bank')
   await teller.transact('before', [{ topic: 't' }])
+  await stage.pass(500)
+  const { objects } = stage.cluster.bucket
+  const [key, bytes] = [...objects].find(([one]) => one.includes('/tails/'))!
   await stage.createTopic('u', tiered)
   await stage.pass(500)
   await teller.transact('after', [{ topic: 't' }, { topic: 'u' }])
   await write(stage, ['lost'], 0)
   await stage.pass(1000)
-  const { objects } = stage.cluster.bucket
-  const [key, bytes] = [...objects].find(([one]) => one.includes('/tails/'))!
-  const { tails } = JSON.parse(String(bytes)) as { tails: { topicId: string }[] }
-  const ofT = tails.filter(({ topicId }) => topicId === stage.log('t').identity.topicId)
-  objects.set(key, Buffer.from(JSON.stringify({ tails: ofT, untiered: [] })))
+  // The only note of another broker is from before the topic was created.
+  objects.set(key.replace('1.json', '2.json'), Buffer.from(JSON.stringify({ ...noteIn(bytes), tails: [] })))
+  forgetReports(stage, 'u')
   expect(await both(await restoreElsewhere(stage))).toEqual([['before'], []])
 })
 
@@ -167,12 +194,99 @@ test.each(['commit', 'abort'] as const)(
   }
 )
 
-test('a bucket without reports on tails, as 0.3.0 left it, is restored as far as its footers agree', async () => {
+test('an exactly-once loop keeps its transactions, although its input and its offsets are not tiered', async () => {
+  const stage = await startTiered()
+  await stage.createTopic('input')
+  await stage.createTopic('t', tiered)
+  const first = await newProducer(stage, 'loop')
+  const node = await coordinatorOf(stage, 'group', 0)
+  for (let round = 0; round < 3; round++) {
+    const producer = { ...first, transactionalId: 'loop', producerEpoch: first.producerEpoch + round }
+    await stage.produce('input')
+    await send(stage, producer)
+    const topics = [
+      {
+        name: 'input',
+        topicId: ZERO_TOPIC_ID,
+        partitions: [{ partitionIndex: 0, committedOffset: round + 1, committedMetadata: null }]
+      }
+    ]
+    await untilDone(stage, async () => {
+      const request = { ...producer, groupId: 'group', topics }
+      return (await stage.ask(TxnOffsetCommitApi, request, { node, version: 5 }))?.topics[0]!.partitions[0]
+    })
+    await endTransaction(stage, producer, true)
+  }
+  await write(stage, ['lost'], 0)
+  await stage.pass(1000)
+  expect(await committedKeys(await restoreElsewhere(stage))).toHaveLength(3)
+})
+
+test.each([-4000, 4000])('a clock that is off by %i ms does not split a transaction', async (aheadMs) => {
+  const stage = await startTiered({}, 3)
+  const teller = await Teller.start(stage, 'bank')
+  const coordinator = await coordinatorOf(stage, 'bank', 1)
+  const other = (coordinator % 3) + 1
+  const configs = Object.entries(tiered).map(([name, value]) => ({ name, value }))
+  const topics = Object.entries({ t: coordinator, u: other }).map(([name, id]) => {
+    const assignments = [{ partitionIndex: 0, brokerIds: [id] }]
+    return { name, numPartitions: -1, replicationFactor: -1, assignments, configs }
+  })
+  await stage.ask(CreateTopicsApi, { topics, timeoutMs: 10_000 })
+  await teller.transact('early', [{ topic: 't' }])
+  await stage.pass(13_000)
+  stage.cluster.node(aheadMs < 0 ? coordinator : other).setClock(aheadMs)
+  await stage.pass(2000)
+  const { objects } = stage.cluster.bucket
+  const [key, bytes] = [...objects].find(([one]) => one.endsWith(`/${other}.json`))!
+  await teller.transact('split', [{ topic: 't' }, { topic: 'u' }])
+  await write(stage, ['lost'], 0)
+  await stage.pass(1000)
+  // The cluster is lost before the leader of `u` reports again.
+  objects.set(key, bytes)
+  const next = await startElsewhere(stage)
+  const { topics: restored } = await restore(next)
+  expect(await both(next)).toEqual([['early'], []])
+  expect(restored[0]!.remarks[1]).toMatch(/clocks differed by up to [37]\d{3} ms/)
+})
+
+test('a leader without an earlier report finds the commits of a producer that has expired', async () => {
   const stage = await withTransfers()
+  await stage.configure('', { 'producer.id.expiration.ms': '1000' })
+  await stage.until(() => stage.log('u').activeProducers().length === 0)
+  for (const node of stage.cluster.nodes) node.kill()
   const { objects } = stage.cluster.bucket
   for (const key of objects.keys()) if (key.includes('/tails/')) objects.delete(key)
+  await startAll(stage)
+  await stage.pass(1000)
+  expect(await both(await restoreElsewhere(stage))).toEqual([named('k', 4), named('k', 4)])
+})
+
+test.each([[['u']], [['t', 'u']]])(
+  'topics without reports (%p) are restored one by one as far as both reach',
+  async (names) => {
+    const stage = await withTransfers()
+    for (const name of names) forgetReports(stage, name)
+    const next = await startElsewhere(stage)
+    const { topics } = await restore(next, { topics: ['u'] })
+    await next.pass(60_000)
+    for (const key of named('new', 3)) await next.produce('u', { key, bytes: 3000 })
+    await next.createTopic('added', tiered)
+    await next.pass(1000)
+    await restore(next)
+    expect(await committedKeys(next)).toEqual(named('k', 4))
+    expect(await committedKeys(next, 'u')).toEqual([...named('k', 4), ...named('new', 3)])
+    expect(topics[0]!.remarks.at(-1)).toMatch('judged by their timestamps')
+  }
+)
+
+test('an unreported partition that has uploaded nothing may have a part of any transaction', async () => {
+  const stage = await withTransfers()
+  await write(stage, ['plain', 'lost'], 0)
+  await stage.pass(1000)
+  forgetReports(stage, 'idle')
   const next = await startElsewhere(stage)
   const { topics } = await restore(next)
-  expect(await both(next)).toEqual([named('k', 4), named('k', 4)])
-  expect(topics.find(({ name }) => name === 't')!.remarks.at(-1)).toMatch('may be only partly restored')
+  expect(await both(next)).toEqual([['plain'], []])
+  expect(topics.find(({ name }) => name === 't')!.remarks[1]).toMatch('which transactions idle-0 had not uploaded')
 })

@@ -44,9 +44,10 @@ function missingOf({ topics, otherTopics }: RestoreReport): string[] {
 }
 
 function otherTopicsText(others: RestoreReport['otherTopics']): string[] {
-  if (others === null) return ['topics that were not tiered']
+  const what = 'topics that were not tiered, with any parts of restored transactions in them'
+  if (others === null) return [what]
   const more = others.count > others.names.length ? ` and ${others.count - others.names.length} more` : ''
-  return others.count === 0 ? [] : [`topics that were not tiered: ${others.names.join(', ')}${more}`]
+  return others.count === 0 ? [] : [`${what}: ${others.names.join(', ')}${more}`]
 }
 
 function restoreText(
