@@ -527,6 +527,7 @@ function createServices(
     cacheBudget: new CacheBudget({ bytesMax: settings.cacheBytesMax, bytesMaxPerLog: settings.cacheBytesMaxPerLog }),
     openCompactionPass: settings.openCompactionPass,
     unpackedBytesMax: settings.unpackedBytesMax,
+    verifiesReads: settings['log.scrub.bytes.per.second'] > 0,
     isInternalTopic: settings.isInternalTopic,
     unwrittenBytesMax: settings.unwrittenBytesMax / settings.directories.length
   }

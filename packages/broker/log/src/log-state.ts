@@ -57,6 +57,8 @@ export interface LogServices {
   /** Leaders reject appends when the unwritten bytes of a log dir exceed this limit. */
   readonly unwrittenBytesMax: number
   readonly unpackedBytesMax: number
+  /** False while the scrubber is off, so that an operator can read the intact records of a damaged log. */
+  readonly verifiesReads: boolean
   readonly isInternalTopic: (topic: string) => boolean
   /** The distance in bytes between two recovery marks of a log. */
   readonly markBytes: number

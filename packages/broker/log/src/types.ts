@@ -239,9 +239,9 @@ export interface PartitionLog {
    * With `minOneBatch`, at least one batch is returned regardless of its size. Resolves with no records if `from`
    * equals `upTo`. Rejects with OffsetOutOfRangeError if `from` is not between localStartOffset and logEndOffset.
    *
-   * `checkCrc` verifies the data that is read from files, and fails the log if the data is damaged. `withAborted` adds
-   * the aborted transactions. If the first batch is in a file and exceeds `batchBytesMax`, nothing is read, so that the
-   * caller can reserve memory first.
+   * Data from files is verified, and the log fails if it is damaged. `checkCrc` does this even if the scrubber is off,
+   * and also checks offset gaps. `withAborted` adds the aborted transactions. If the first batch is in a file and
+   * exceeds `batchBytesMax`, nothing is read, so that the caller can reserve memory first.
    */
   read(from: Offset, options: ReadOptions): Promise<LogRead>
 

@@ -46,8 +46,16 @@ export async function findSlice(
     if (!(await file.isSendable!(position, length + next.length))) return false
     return (await file.readSendable!(next, end.position)) === next.length
   })
+  const hasUnverified = segment.unverifiedFrom < segment.unverifiedTo
+  if (!isSendable) {
+    // Readahead will load more of the file than the next read verifies.
+    segment.unverifiedFrom = hasUnverified ? Math.min(segment.unverifiedFrom, position) : position
+    segment.unverifiedTo = writtenBytes
+    return undefined
+  }
+  if (hasUnverified && position < segment.unverifiedTo && end.position > segment.unverifiedFrom) return undefined
   // The index may be damaged, so check that the expected batch starts at the end of the slice.
-  if (!isSendable || magicOf(next) !== MAGIC_V2 || lastOffsetOf(next, 0) !== end.lastOffset) return undefined
+  if (magicOf(next) !== MAGIC_V2 || lastOffsetOf(next, 0) !== end.lastOffset) return undefined
   return { slice: { position, length, use }, nextOffset: Offset(readBatchHeader(next, 0).baseOffset) }
 }
 

@@ -67,7 +67,10 @@ async function copyRecords(
     return { records: NOTHING, nextOffset: from, ...(options.minOneBatch && { neededBytes: read }) }
   }
   const { records, lease } = withoutExcess(read)
-  if (options.checkCrc === true) checkCrcs(records, { path, position })
+  // librdkafka does not verify checksums by default, so it would hand damaged records to the application.
+  if (options.checkCrc === true || services.verifiesReads) checkCrcs(records, { path, position })
+  if (position <= segment.unverifiedFrom)
+    segment.unverifiedFrom = Math.max(segment.unverifiedFrom, position + records.length)
   return { records, nextOffset: finishRead(state, start, from, records), lease }
 }
 

@@ -12,6 +12,7 @@ export function emptiedSegment(segment: Segment): Segment {
   const { directory, baseOffset, createdMs } = segment
   const emptied = new Segment({ directory, baseOffset, createdMs })
   emptied.nameDurable = segment.nameDurable
+  emptied.unverifiedTo = segment.sizeBytes
   return emptied
 }
 

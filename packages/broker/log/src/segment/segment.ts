@@ -95,6 +95,12 @@ export class Segment {
    * V8 would discard the optimized code of the write path.
    */
   firstPassPosition = -Infinity
+  /**
+   * The range of the file that may have come from the disk since its checksums were last verified. It is not sent with
+   * `sendfile`. The range is empty if it ends at or before its start.
+   */
+  unverifiedFrom = 0
+  unverifiedTo: number
   #directory: string
 
   constructor(files: SegmentFiles) {
@@ -105,7 +111,7 @@ export class Segment {
     this.offsetIndex = new IndexFile(files, OFFSET_INDEX, files.offsetEntries)
     this.timeIndex = new IndexFile(files, TIME_INDEX, files.timeEntries)
     this.transactionIndex = new IndexFile(files, TRANSACTION_INDEX, files.transactionEntries)
-    this.sizeBytes = this.writtenBytes = this.durableBytes = sizeBytes
+    this.sizeBytes = this.writtenBytes = this.durableBytes = this.unverifiedTo = sizeBytes
     this.nextOffset = files.baseOffset
     this.nameDurable = sizeBytes > 0
     this.maxTimestamp = sizeBytes === 0 ? NO_MAX_TIMESTAMP : undefined

@@ -65,6 +65,10 @@ describe.each<[string, number, Reader]>([
     expect(await undetected([0, 1, 60, 61, 80], (file, position) => file.truncate(position))).toEqual([])
   })
 
+  test('detects a wrong byte in a timestamp or a value', async () => {
+    expect(await undetected([30, 75], (file, position) => file.write([Buffer.of(255)], position))).toEqual([])
+  })
+
   test('detects a base offset beyond the end of the log', async () => {
     expect(await undetected([0, 3, 7], (file, position) => file.write([Buffer.of(64)], position))).toEqual([])
   })

@@ -10,6 +10,7 @@ import {
 } from '@gregor/base'
 import { defaultTopicConfig } from '@gregor/config'
 import {
+  CorruptLogError,
   type LogConfig,
   LogUnusableError,
   memoryFileSystem,
@@ -30,12 +31,13 @@ interface Setup {
   readonly methods?: Partial<FileHandle>
   readonly config?: Partial<LogConfig>
   readonly indexBytesMax?: number
+  readonly disk?: ReturnType<typeof memoryFileSystem>
 }
 
 const filledLog = async (setup: Setup): Promise<PartitionLog> => (await filledLogs(setup)).log
 
-async function filledLogs({ batchSizes, cachedBytes = Infinity, methods, config, ...settings }: Setup) {
-  const disk = memoryFileSystem()
+async function filledLogs(setup: Setup) {
+  const { batchSizes, cachedBytes = Infinity, methods, config, disk = memoryFileSystem(), ...settings } = setup
   const open: FileSystem['open'] = async (path, mode) => {
     const file = await disk.open(path, mode)
     return {
@@ -133,7 +135,7 @@ describe('a file slice', () => {
     expect(await firstSlice(await filledLog({ batchSizes: largeBatches, methods: { isSendable } }))).toBeUndefined()
   })
 
-  test('is attempted only now and then while a reader finds no cached pages, and used again once they are cached', async () => {
+  test('is attempted only now and then while a reader finds no cached pages, and used once they are verified', async () => {
     let [offset, isCached] = [0, false]
     const attempts = new Set<number>()
     const isSendable = async (): Promise<boolean> => {
@@ -150,9 +152,25 @@ describe('a file slice', () => {
       if (sliceOf(records) !== undefined) slices.push(offset)
     }
     const firstReads = Array.from({ length: CONSECUTIVE_ATTEMPTS }, (_, index) => index)
-    const lastReads = [0, 1, 2, 3].map((index) => 2 * READS_PER_LATER_ATTEMPT + index)
-    expect([...attempts]).toEqual([...firstReads, READS_PER_LATER_ATTEMPT, ...lastReads])
-    expect(slices).toEqual(lastReads)
+    expect([...attempts]).toEqual([...firstReads, READS_PER_LATER_ATTEMPT, 2 * READS_PER_LATER_ATTEMPT])
+    expect(slices).toEqual([])
+    expect(await firstSlice(log)).toBeDefined()
+  })
+
+  test.each(['a restart', 'an eviction'])('never contains a batch that the disk damaged before %s', async (event) => {
+    let isCached = true
+    const setup = { batchSizes: largeBatches, methods: { isSendable: async () => isCached } }
+    const { disk, logs, log: written } = await filledLogs(setup)
+    const restarts = event === 'a restart'
+    if (restarts) await logs.close()
+    const file = await disk.open('/data/orders-0/00000000000000000000.log', 'write')
+    await file.write([Buffer.from('!')], 1_500_000)
+    const log = restarts ? await filledLog({ ...setup, batchSizes: [], disk }) : written
+    isCached = restarts
+    const { nextOffset } = await log.read(Offset(0), optionsOf(log))
+    isCached = true
+    await expect(log.read(nextOffset, optionsOf(log))).rejects.toThrow('wrong checksum')
+    expect(log.failure).toBeInstanceOf(CorruptLogError)
   })
 
   test('is not used unless the reader allows it', async () => {

@@ -255,7 +255,7 @@ export const logKeys = configKeys({
     defaultValue: 1_048_576,
     min: 0,
     own: true,
-    doc: 'The maximum rate at which the scrubber reads each log dir. The scrubber verifies the checksums of all records, pauses for a day, and starts again. This allows damage to be repaired while another replica is still intact. 0 = no scrubbing.'
+    doc: 'The maximum rate at which the scrubber reads each log dir. The scrubber verifies the checksums of all records, pauses for a day, and starts again. This allows damage to be repaired while another replica is still intact. 0 = no scrubbing, and the records that consumers read are not verified either.'
   }),
   'log.segment.bytes': intKey({
     defaultValue: 1_073_741_824,
