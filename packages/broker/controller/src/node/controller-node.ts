@@ -552,7 +552,8 @@ class Node implements ControllerNode {
       rpcPort,
       listeners: endpoints,
       rack: config.values['broker.rack'] ?? '',
-      previousBrokerEpoch,
+      // Once this process has had an epoch, the one from its start would make its logs look like an older copy.
+      previousBrokerEpoch: this.lifecycle.brokerEpoch < 0 ? previousBrokerEpoch : -1,
       storageId,
       features: withBucketSupport(supportedFeatures, config.values['remote.log.storage.system.enable']),
       kafkaIncarnationId: takenOver?.run?.incarnationId ?? '',
