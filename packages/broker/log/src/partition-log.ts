@@ -6,8 +6,7 @@ import {
   Offset,
   type ProducerEpoch,
   type ProducerId,
-  type Result,
-  transientErrorCode
+  type Result
 } from '@gregor/base'
 import { BATCH_HEADER_BYTES, ErrorCode, MAGIC_V2, magicOf, readBatchHeader } from '@gregor/protocol'
 import { appendAsFollower, appendAsLeader, appendUnchanged } from './append/append-batches.ts'
@@ -15,6 +14,7 @@ import type { EpochStart } from './checkpoint.ts'
 import { type CompactedLog, LogCompaction } from './compact/log-compaction.ts'
 import {
   CorruptLogError,
+  errorCode,
   type LogDirOfflineError,
   LogUnusableError,
   mayBeDamage,
@@ -78,7 +78,7 @@ import type {
   SavedTail,
   TimestampedOffset
 } from './types.ts'
-import { checkNextPending, checkPending } from './unchecked/check-pending.ts'
+import { checkNextPending, checkPending, firstPending } from './unchecked/check-pending.ts'
 import { findRealMaxTimestamp, findRealTimestamp } from './unchecked/find-hidden.ts'
 import { noteSuspect } from './unchecked/note-suspects.ts'
 import {
@@ -253,7 +253,8 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     state.suspects = withSuspect(state.suspects, suspect('pending', from, state.logEndOffset))
   }
 
-  checkUnchecked(): Promise<number | undefined> {
+  async checkUnchecked(upTo: Offset): Promise<number | undefined> {
+    if ((firstPending(this.#state)?.from ?? Infinity) >= upTo) return undefined
     // The scrubber has just read the same files, and has reported any that it could not read.
     return checkNextPending(this.#state, this.#services).catch(() => undefined)
   }
@@ -650,8 +651,8 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     try {
       return await checkPending(state, this.#services, endOffset)
     } catch (error) {
-      if (state.failure !== undefined || transientErrorCode(error) !== undefined) return false
-      // Otherwise an unreadable segment would keep all later ones, and the disk would fill up.
+      if (state.failure !== undefined || (!mayBeDamage(error) && errorCode(error) !== 'EIO')) return false
+      // An unreadable segment would keep all later ones, and the disk would fill up.
       const fields = { log: logName(state), endOffset, error }
       this.#services.logger.warn(fields, 'cannot check the records of an expired segment, so it is deleted unchecked')
       state.suspects = withoutPending(state.suspects, 0, endOffset)

@@ -21,6 +21,7 @@ interface MaintainedDir {
   readonly diskSpace: DiskSpace
   readonly logs: readonly FilePartitionLog[]
   removeDeletedNow(): void
+  runInBackground(work: () => Promise<void>): void
 }
 
 export interface MaintenanceContext {
@@ -36,6 +37,7 @@ export class LogDirMaintenance {
   #scrubber: Scrubber | undefined
   /** The last time that retention was triggered by low disk space. */
   #retainedMs = -Infinity
+  #isRetaining = false
   #notifiedSpace: DiskSpaceState = 'enough'
 
   constructor(dir: MaintainedDir, context: MaintenanceContext) {
@@ -77,9 +79,11 @@ export class LogDirMaintenance {
     if (diskSpace.isShort) this.#dir.removeDeletedNow()
     const nowMs = this.#context.services.clock.monotonicMs()
     if (!diskSpace.isShort) this.#retainedMs = -Infinity
-    else if (nowMs - this.#retainedMs >= LOW_SPACE_RETENTION_MS) {
+    else if (!this.#isRetaining && nowMs - this.#retainedMs >= LOW_SPACE_RETENTION_MS) {
       this.#retainedMs = nowMs
-      await this.#applyRetention()
+      this.#isRetaining = true
+      // A run that checks stored batches can take long, and writes must resume as soon as it has freed enough space.
+      this.#dir.runInBackground(() => this.#applyRetention().finally(() => (this.#isRetaining = false)))
     }
   }
 

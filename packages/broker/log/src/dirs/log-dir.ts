@@ -190,6 +190,10 @@ export class LogDir implements LogHost {
     this.#background.run(() => this.#handleLeftovers())
   }
 
+  runInBackground(work: () => Promise<void>): void {
+    this.#background.run(work)
+  }
+
   /** The reason why the dir is offline, or undefined if it is online. */
   get failure(): LogDirOfflineError | undefined {
     return this.#context.watch.failureOf(this.path)

@@ -81,9 +81,7 @@ export async function deleteOldSegments(
   if (!isOverdue && !mayDelete(state)) return 0
   const ages = await agesOf(state, services)
   const planned = plan(state, ages, nowMs)
-  // An unchecked batch may have newer records than its header says.
-  const pending = firstPending(state)
-  const count = Math.min(planned.count, pending ? segmentIndexOf(state, Offset(pending.from)) : Infinity)
+  const count = Math.min(planned.count, countWithoutCheck(state, ages, nowMs))
   if (count < planned.count) options.onUnchecked(ages[count]!.endOffset)
   const rolls = (planned.rolls && count === planned.count) || (isOverdue && activeSegment(state).sizeBytes > 0)
   if (count === 0 && !rolls) return 0
@@ -122,6 +120,18 @@ async function awaitsCompaction(state: LogState, services: LogServices, nowMs: T
   if (!isCompacted(state.config) || !Number.isSafeInteger(lagMs) || active.writtenBytes === 0) return false
   const firstMs = await loadFirstTimestamp(services, active)
   return nowMs - (firstMs < 0 ? active.createdMs : firstMs) > lagMs
+}
+
+/**
+ * An unchecked batch may have newer records than its header says. That does not matter for a segment that is deleted
+ * because of the log's size, unless the bucket keeps it.
+ */
+function countWithoutCheck(state: LogState, ages: readonly SegmentAge[], nowMs: TimestampMs): number {
+  const pending = firstPending(state)
+  if (pending === undefined) return Infinity
+  const { highWatermark, logStartOffset, config } = state
+  const bySize = { highWatermark, logStartOffset, nowMs, config: { ...config, 'retention.ms': -1 } }
+  return Math.max(segmentIndexOf(state, Offset(pending.from)), isTiered(config) ? 0 : countDeletable(ages, bySize))
 }
 
 /** Returns how many segments to delete, and whether to roll the active segment first. */

@@ -7,7 +7,7 @@ export interface ScrubbedLog {
   /** Returns a check of the records below `upTo`. */
   scrub(upTo: Offset): LogScrub
   /** Checks the records of a few batches that were stored unchecked. Resolves with their size, or undefined if done. */
-  checkUnchecked(): Promise<number | undefined>
+  checkUnchecked(upTo: Offset): Promise<number | undefined>
   /** Marks the log as failed. */
   reportDamage(damage: CorruptLogError): Promise<void>
 }
@@ -28,6 +28,12 @@ export interface ScrubberOptions {
   readonly scrubbedBytes: Counter
 }
 
+interface Visit {
+  readonly log: ScrubbedLog
+  readonly upTo: Offset
+  readonly scrub: LogScrub
+}
+
 /** The maximum size of one read. It is small enough that other disk I/O is not delayed. */
 const PIECE_BYTES_MAX = 256 * 1024
 
@@ -37,7 +43,7 @@ export class Scrubber {
   #timer: Timer | undefined
   /** The logs that remain to be checked in this round, with their end offsets at the start of the round. */
   #rest: Iterator<{ readonly log: ScrubbedLog; readonly upTo: Offset }> = [].values()
-  #current: { readonly log: ScrubbedLog; readonly scrub: LogScrub } | undefined
+  #current: Visit | undefined
   #working: Promise<void> | undefined
   #closed = false
 
@@ -78,18 +84,15 @@ export class Scrubber {
     this.#after(((bytes ?? 0) / bytesPerSecond) * 1000, () => this.#goOn())
   }
 
-  #nextLog(): { readonly log: ScrubbedLog; readonly scrub: LogScrub } | undefined {
+  #nextLog(): Visit | undefined {
     const next = this.#rest.next()
-    return next.done === true ? undefined : { log: next.value.log, scrub: next.value.log.scrub(next.value.upTo) }
+    return next.done === true ? undefined : { ...next.value, scrub: next.value.log.scrub(next.value.upTo) }
   }
 
   /** Checks one chunk of a log. Returns undefined if the whole log has been checked or if the log is damaged. */
-  async #check(
-    { log, scrub }: { readonly log: ScrubbedLog; readonly scrub: LogScrub },
-    piece: number
-  ): Promise<number | undefined> {
+  async #check({ log, upTo, scrub }: Visit, piece: number): Promise<number | undefined> {
     try {
-      return (await scrub.next(piece)) ?? (await log.checkUnchecked())
+      return (await scrub.next(piece)) ?? (await log.checkUnchecked(upTo))
     } catch (error) {
       if (!(error instanceof CorruptLogError)) throw error
       await log.reportDamage(error)

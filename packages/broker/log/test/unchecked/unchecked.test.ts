@@ -95,6 +95,20 @@ describe('batches that were stored unchecked', () => {
     expect(log.logStartOffset).toBe(8)
   })
 
+  test.each([
+    ['time keeps a segment', { 'retention.ms': 1000 }, 0],
+    ['size deletes a segment', { 'retention.bytes': 0 }, 4]
+  ])('retention by %s if the worker that checks it fails', async (_, retention, startOffset) => {
+    const { log, logs } = await upgraded((old) => {
+      old.setConfig({ ...config, 'segment.bytes': 2000 })
+      for (const ms of [10, 20]) appendUnchecked(old, [1, ms], { valueBytes: 600_000, compression: GZIP })
+    })
+    logs.prepareBatchesWith(() => Promise.reject(new Error('the worker has exited')))
+    log.setConfig({ ...config, 'retention.ms': -1, ...retention })
+    await log.applyRetention()
+    expect(log.logStartOffset).toBe(startOffset)
+  })
+
   test('a large batch is checked off the event loop, and only once', async () => {
     const world = await upgraded((old) => {
       old.setConfig({ ...config, 'segment.bytes': 2000 })
