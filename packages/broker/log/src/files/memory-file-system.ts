@@ -111,7 +111,8 @@ class SimulatedDisk implements MemoryFileSystem {
   #survivor(path: string, options: CrashOptions, fates: Map<object | string, boolean>): Node | undefined {
     const [before, after] = [this.#durable.get(path), this.#names.get(path)]
     if (before === after || options.random === undefined) return before
-    const key = this.#renamed.get(path) ?? path
+    // The files of a renamed directory move with it.
+    const key = this.#renamed.get(path) ?? this.#renamed.get(dirname(path)) ?? path
     const happened = fates.get(key) ?? options.random.int(2) === 1
     fates.set(key, happened)
     return happened ? after : before

@@ -78,6 +78,20 @@ describe('a power cut', () => {
     expect(seen).toEqual(new Set(['new old', 'undefined new']))
   })
 
+  test('leaves a renamed directory whole under one of its names', async () => {
+    const seen = new Set<string>()
+    for (let seed = 0; seed < 50; seed++) {
+      const disk = memoryFileSystem()
+      await disk.makeDirectory('/old')
+      for (const name of ['a', 'b']) await disk.replaceFile(`/old/${name}`, name)
+      await disk.rename('/old', '/new')
+      const survivor = disk.crash({ random: seededRandom(seed) })
+      const names = await survivor.list('/')
+      seen.add(`${names.join()}: ${(await survivor.list(`/${names[0]}`)).join()}`)
+    }
+    expect(seen).toEqual(new Set(['old: a,b', 'new: a,b']))
+  })
+
   test('may keep any prefix of the unsynced data', async () => {
     const seen = new Set<string | undefined>()
     for (let seed = 0; seed < 200; seed++) {
