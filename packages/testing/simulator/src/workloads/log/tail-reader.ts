@@ -113,8 +113,10 @@ export class TailReader {
     return true
   }
 
-  #followerOf({ replica }: ReadPosition): number | undefined {
-    return replica.follower(this.#world.clock.monotonicMs())
+  /** The preferred replica may have become the leader since it was chosen, and then answers as one. */
+  #followerOf({ replica, history }: ReadPosition): number | undefined {
+    const follower = replica.follower(this.#world.clock.monotonicMs())
+    return follower === this.client.view.leadership(history.topic, history.index)?.leaderId ? undefined : follower
   }
 
   #maybeGoBack(wanted: readonly ReadPosition[]): void {
