@@ -15,7 +15,14 @@ import type { Draw } from './drawn.ts'
 import { reportOf, type RunOptions, type RunReport } from './report.ts'
 
 /** How long each phase may take, in simulated time. */
-const limitsMs = { boot: 60_000, topics: 30_000, heal: 90_000, idle: 30_000, check: 120_000 }
+const limitsMs = {
+  boot: 60_000,
+  topics: 30_000,
+  heal: 90_000,
+  idle: 30_000,
+  // With a distant coordinator, a queue that is ordered by key completes only a few jobs a second. Q10 detects a stall.
+  check: 300_000
+}
 
 /** The scrubber starts ten seconds after startup. It finishes quickly, because the logs in a run are small. */
 const SCRUB_MS = 15_000
