@@ -13,6 +13,8 @@ export function keptEndOf(replicas: Pick<Replicas, 'ledLog'>, seen: SeenLog): nu
   if (!log.ok) return -1
   const lostOffset = firstLostOffset(seen, log.value)
   if (lostOffset === undefined) return seen.seenEndOffset
-  // A reset past the end of the log looks the same as a loss, so it stands until a worker fetches.
-  return seen.leaderEpoch < 0 && seen.seenEndOffset > log.value.logEndOffset ? -1 : lostOffset
+  // A reset past the end of the log looks the same as a loss, so it stands until a worker fetches. Kafka's states have
+  // no epochs, and do not show whether they come from a reset.
+  const mayBeReset = seen.leaderEpoch < 0 || seen.logEpochs.length === 0
+  return mayBeReset && seen.seenEndOffset > log.value.logEndOffset ? -1 : lostOffset
 }
