@@ -36,8 +36,8 @@ await merge({
   cli: compiled('apps/server/dist/cli.js'),
   ...libraries('.js'),
   // Entry points of worker threads and child processes.
-  'batch-worker': compiled('apps/server/dist/io/batch-worker.js'),
-  'compaction-worker': compiled('apps/server/dist/io/compaction-worker.js'),
+  'batch-worker': compiled('apps/server/dist/io/threads/batch-worker.js'),
+  'compaction-worker': compiled('apps/server/dist/io/threads/compaction-worker.js'),
   'connector-process': compiled('services/connect/dist/io/connector-process.js'),
   'engine-worker': compiled('services/sql/dist/io/engine-worker.js'),
   'follow-process': compiled('services/sql/dist/io/follow-process.js'),
@@ -45,7 +45,7 @@ await merge({
   'query-process': compiled('services/sql/dist/io/query-process.js'),
   'record-worker': compiled('services/console-api/dist/io/record-worker.js'),
   'schema-worker': compiled('shared/schemas/dist/io/schema-worker.js'),
-  'survey-worker': compiled('apps/server/dist/io/survey-worker.js'),
+  'survey-worker': compiled('apps/server/dist/io/threads/survey-worker.js'),
   'validation-process': compiled('services/connect/dist/io/validation-process.js')
 })
 copyBinaries()

@@ -146,7 +146,7 @@ function run(command, ...args) {
 
 /**
  * Jest loads every module again for each test file. This is more than twice as fast for CommonJS modules, whose compiled
- * code can be shared (test/support/compiled-modules.mjs). Unit tests are therefore compiled to CommonJS if possible.
+ * code can be shared (test/support/jest/compiled-modules.mjs). Unit tests are therefore compiled to CommonJS if possible.
  */
 function unitProjects() {
   return [

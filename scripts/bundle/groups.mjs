@@ -10,8 +10,9 @@ const core = compiled(
   'migrate/(?:marker|io/(?:start|markers|gregor-directory|scan-file))',
   'kafka-api/network/log-limiter',
   'server/config',
-  'server/io/(?:avoid-node-abort|collect-garbage|node-ports)',
-  'server/node/(?:collection-pacer|listen-problem|log-dir-settings|plan-descriptors)'
+  'server/tuning/(?:collection-pacer|io/(?:avoid-node-abort|collect-garbage))',
+  'server/io/node-ports',
+  'server/node/(?:listen-problem|storage/log-dir-settings|plan-descriptors)'
 )
 
 /**

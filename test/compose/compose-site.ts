@@ -1,6 +1,6 @@
 import { brokerReady } from '@gregor/server'
 import type { Site } from '../consistency/run/site.ts'
-import { directoryIdIn } from '../support/cluster.ts'
+import { directoryIdIn } from '../support/brokers/cluster.ts'
 import { type ComposeCluster, startComposeCluster } from './compose-cluster.ts'
 import { containerFaults } from './container-faults.ts'
 

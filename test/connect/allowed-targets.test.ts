@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { replicationSettings } from '../../packages/apps/server/src/dev/layout.ts'
-import { startTestCluster, type TestCluster } from '../support/cluster.ts'
-import { urlOf } from '../support/http.ts'
-import { freePorts } from '../support/ports.ts'
+import { startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
+import { urlOf } from '../support/clients/http.ts'
+import { freePorts } from '../support/brokers/ports.ts'
 import { ConnectClient } from './support/connect.ts'
 
 let directory: string

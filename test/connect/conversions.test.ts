@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url'
 import { beforeAll, expect, test } from '@jest/globals'
-import { parseJson, printJson, sortKeys } from '@gregor/schemas'
+import { parseJson, printJson, sortKeys } from '@gregor/data'
 import { RecordError } from '../../packages/services/connect/src/kit/index.ts'
 import { openTransforms } from '../../packages/services/connect/src/transforms/open.ts'
 import type { TypedValue } from '../../packages/services/connect/src/values/index.ts'

@@ -2,7 +2,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/gl
 import { logicalTypes, RecordError, type Schema, type Value } from '../../packages/services/connect/src/kit/index.ts'
 import { decimalBytes } from '../../packages/services/connect/src/values/index.ts'
 import { until } from '../sql/support/patience.ts'
-import { CertificateAuthority } from '../support/certificates.ts'
+import { CertificateAuthority } from '../support/brokers/certificates.ts'
 import { seededRandom } from '../support/seeded-random.ts'
 import {
   automatic,

@@ -6,8 +6,8 @@ import { expect, test } from '@jest/globals'
 import { parquetReadObjects } from 'hyparquet'
 import { startExample } from '../examples/example.ts'
 import { until } from '../sql/support/patience.ts'
-import { startTestCluster } from '../support/cluster.ts'
-import { urlOf } from '../support/http.ts'
+import { startTestCluster } from '../support/brokers/cluster.ts'
+import { urlOf } from '../support/clients/http.ts'
 import { startTestPostgres } from './support/postgres.ts'
 
 test('database-to-lake: changes flow through a view into a second table and into Parquet files', async () => {

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
-import { parseJson } from '@gregor/schemas'
+import { parseJson } from '@gregor/data'
 
 import { afterAll, describe, expect, test } from '@jest/globals'
 import { logicalTypes, type Schema, type Value } from '../../packages/services/connect/src/kit/index.ts'

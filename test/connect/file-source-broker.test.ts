@@ -2,7 +2,7 @@ import { readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { until } from '../sql/support/patience.ts'
-import { startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
 import { ConnectClient } from './support/connect.ts'
 import { type FileServer, startFileServer } from './support/file-servers.ts'
 

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { until } from '../sql/support/patience.ts'
-import { startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
 import { followTopics, type RawRecord } from './support/committed-records.ts'
 import { ConnectClient } from './support/connect.ts'
 import { type KafkaConnect, startKafkaConnect } from './support/kafka-connect.ts'

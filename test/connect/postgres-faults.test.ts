@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { admin, signalTask, taskProcesses } from '../sql/support/continuous.ts'
 import { TEST_MS, until } from '../sql/support/patience.ts'
-import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { killBroker, startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
 import { seededRandom } from '../support/seeded-random.ts'
 import { followTopics } from './support/committed-records.ts'
 import { ConnectClient } from './support/connect.ts'

@@ -4,7 +4,7 @@ import { postgresSource } from '../../packages/services/connect/src/connectors/p
 import { DataLossError, type StructSchema } from '../../packages/services/connect/src/kit/index.ts'
 import { fieldOf } from '../../packages/services/connect/src/values/index.ts'
 import { until } from '../sql/support/patience.ts'
-import { CertificateAuthority } from '../support/certificates.ts'
+import { CertificateAuthority } from '../support/brokers/certificates.ts'
 import {
   debeziumClass,
   loginOf,

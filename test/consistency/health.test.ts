@@ -1,7 +1,7 @@
 // Injects each kind of fault once under load, and keeps the fault in place until the health engine has reported it.
 import { expect, test } from '@jest/globals'
-import { HealthWatch } from '../support/health-watch.ts'
-import { securedByRequest } from '../support/secured-cluster.ts'
+import { HealthWatch } from '../support/brokers/health-watch.ts'
+import { securedByRequest } from '../support/brokers/secured-cluster.ts'
 import { startProcessSite } from './faults/process-site.ts'
 import { runConsistency, smallSettings } from './run/run.ts'
 

@@ -6,9 +6,9 @@ import type {
 } from '@gregor/console-api/responses'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { Curl } from '../cluster/rest/client.ts'
-import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
-import { http, type HttpOptions, type HttpReply, urlOf } from '../support/http.ts'
-import { kafkaClient, sendByPartition, withAdmin } from '../support/kafka.ts'
+import { killBroker, startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
+import { http, type HttpOptions, type HttpReply, urlOf } from '../support/clients/http.ts'
+import { kafkaClient, sendByPartition, withAdmin } from '../support/clients/kafka.ts'
 import { until } from '../support/until.ts'
 import { Orders } from './support/orders.ts'
 

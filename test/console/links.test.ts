@@ -1,7 +1,7 @@
 // Follows one link from its creation to a failover. The tests run in order.
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { callOperation } from '../support/admin-api.ts'
-import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { callOperation } from '../support/clients/admin-api.ts'
+import { killBroker, startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
 import { consoleUrl, goTo, useBrowser } from './support/browser.ts'
 import { checkPage } from './support/check-page.ts'
 import { button, follow, sees } from './support/find.ts'

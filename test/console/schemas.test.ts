@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { startTestCluster, type TestCluster } from '../support/cluster.ts'
-import { http, type HttpOptions, urlOf } from '../support/http.ts'
+import { startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
+import { http, type HttpOptions, urlOf } from '../support/clients/http.ts'
 import { consoleUrl, useBrowser } from './support/browser.ts'
 import { checkPage } from './support/check-page.ts'
 import { button, cellsOf, chooseNext, enter, follow, press, sees } from './support/find.ts'

@@ -1,8 +1,8 @@
 // Tests how the console shows a tiered topic when the broker cannot access the bucket.
 import { afterAll, beforeAll, test } from '@jest/globals'
-import { startTestCluster, type TestCluster } from '../support/cluster.ts'
-import { type ForbiddenBucket, startForbiddenBucket } from '../support/forbidden-bucket.ts'
-import { kafkaClient, withAdmin } from '../support/kafka.ts'
+import { startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
+import { type ForbiddenBucket, startForbiddenBucket } from '../support/servers/forbidden-bucket.ts'
+import { kafkaClient, withAdmin } from '../support/clients/kafka.ts'
 import { consoleUrl, goTo, useBrowser } from './support/browser.ts'
 import { checkPage } from './support/check-page.ts'
 import { follow, sees } from './support/find.ts'

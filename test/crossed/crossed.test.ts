@@ -6,8 +6,8 @@
 // concurrently.
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { gregorCommand, Site } from '../procedures/support/site.ts'
-import { releaseCommand } from '../support/releases.ts'
-import { startTestStore, type TestStore } from '../support/seaweed.ts'
+import { releaseCommand } from '../support/brokers/releases.ts'
+import { startTestStore, type TestStore } from '../support/servers/seaweed.ts'
 import { events, type Subject, topics, voters } from './events.ts'
 import { fillKafka, type KafkaDirectories } from './kafka-directories.ts'
 import { Compacted, Migrated, Queue, Tiered, Transactional } from './states.ts'

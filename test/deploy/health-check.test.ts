@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
-import { freePorts } from '../support/ports.ts'
+import { freePorts } from '../support/brokers/ports.ts'
 import { run } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
 

@@ -19,7 +19,7 @@ const elsewhere: Readonly<Record<string, { readonly why: string; readonly by: st
   systemd: { why: 'changes a host that systemd runs', by: 'test/deploy/systemd.test.ts' },
   kubernetes: { why: 'needs a Kubernetes cluster', by: 'test/kubernetes/procedures.test.ts' },
   monitoring: { why: 'needs Docker', by: 'test/observability' },
-  acls: { why: 'needs brokers with an authorizer', by: 'test/cluster/acls.test.ts' },
+  acls: { why: 'needs brokers with an authorizer', by: 'test/cluster/security/acls.test.ts' },
   logins: { why: 'needs a cluster at which clients log in', by: 'test/interop/sasl.test.ts' },
   bucket: { why: 'needs a bucket', by: 'test/tier/commands.test.ts' },
   'kafka-host': { why: 'needs Apache Kafka data directories', by: 'test/interop/migrate.test.ts' },

@@ -1,4 +1,4 @@
-import { freePortRange } from '../support/ports.ts'
+import { freePortRange } from '../support/brokers/ports.ts'
 import type { Session } from './session.ts'
 
 const ready = 'Ctrl-C stops all brokers cleanly'

@@ -1,7 +1,7 @@
 // Runs the unmodified kafka-acls tool against brokers with an authorizer. Apache Kafka 4.3.1 gives the same results.
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { type TestCluster, startTestCluster } from '../support/cluster.ts'
-import { runKafkaTools, type ToolResponse } from '../support/kafka-tools.ts'
+import { type TestCluster, startTestCluster } from '../support/brokers/cluster.ts'
+import { runKafkaTools, type ToolResponse } from '../support/java/kafka-tools.ts'
 
 const acls = 'org.apache.kafka.tools.AclCommand @'
 const topics = 'org.apache.kafka.tools.TopicCommand @'

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { blocksOf } from '../docs/blocks.ts'
-import { startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
 import { runOk } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
 

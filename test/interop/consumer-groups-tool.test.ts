@@ -1,9 +1,9 @@
 // Tests Apache Kafka's kafka-consumer-groups tool.
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
-import { type TestCluster, startTestCluster } from '../support/cluster.ts'
-import { compileJava, startJava } from '../support/java.ts'
-import { fetchOffsets, kafkaClient, sendByPartition, withAdmin } from '../support/kafka.ts'
-import { runKafkaTool } from '../support/kafka-tools.ts'
+import { type TestCluster, startTestCluster } from '../support/brokers/cluster.ts'
+import { compileJava, startJava } from '../support/java/java.ts'
+import { fetchOffsets, kafkaClient, sendByPartition, withAdmin } from '../support/clients/kafka.ts'
+import { runKafkaTool } from '../support/java/kafka-tools.ts'
 import type { Program } from '../support/program.ts'
 import { until } from '../support/until.ts'
 

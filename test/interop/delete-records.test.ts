@@ -3,9 +3,9 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { type TestCluster, startTestCluster } from '../support/cluster.ts'
-import { kafkaClient, sendByPartition, withAdmin } from '../support/kafka.ts'
-import { runKafkaTool } from '../support/kafka-tools.ts'
+import { type TestCluster, startTestCluster } from '../support/brokers/cluster.ts'
+import { kafkaClient, sendByPartition, withAdmin } from '../support/clients/kafka.ts'
+import { runKafkaTool } from '../support/java/kafka-tools.ts'
 
 let cluster: TestCluster
 let directory: string

@@ -1,9 +1,9 @@
 // Uses the read-process-write loop of the Java clients (KIP-447) to copy a topic with exactly-once semantics. During
 // the copy, the test kills brokers and the copying processes.
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
-import { killBroker, type TestCluster, startTestCluster } from '../support/cluster.ts'
-import { compileJava, startJava } from '../support/java.ts'
-import { kafkaClient, withAdmin } from '../support/kafka.ts'
+import { killBroker, type TestCluster, startTestCluster } from '../support/brokers/cluster.ts'
+import { compileJava, startJava } from '../support/java/java.ts'
+import { kafkaClient, withAdmin } from '../support/clients/kafka.ts'
 import type { Program } from '../support/program.ts'
 import { until } from '../support/until.ts'
 

@@ -2,9 +2,9 @@
 import { existsSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
-import { startTestCluster, type TestCluster } from '../support/cluster.ts'
-import { fetchOffsets, kafkaClient } from '../support/kafka.ts'
-import { quickShareSettings } from '../support/queues.ts'
+import { startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
+import { fetchOffsets, kafkaClient } from '../support/clients/kafka.ts'
+import { quickShareSettings } from '../support/clients/queues.ts'
 import { runOk } from '../support/run.ts'
 
 const tests = fileURLToPath(new URL('../../.tmp/franz-go/kgo.test', import.meta.url))

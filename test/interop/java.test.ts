@@ -1,7 +1,7 @@
 // Tests the Java clients through Apache Kafka's command-line tools.
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
-import { type TestCluster, startTestCluster } from '../support/cluster.ts'
-import { runKafkaTool } from '../support/kafka-tools.ts'
+import { type TestCluster, startTestCluster } from '../support/brokers/cluster.ts'
+import { runKafkaTool } from '../support/java/kafka-tools.ts'
 
 let cluster: TestCluster
 beforeAll(async () => {

@@ -1,8 +1,8 @@
 // Runs Apache Kafka's command-line tools in one JVM (java/Tools.java). Apache Kafka 4.3.1 gives the same results,
 // except where noted.
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { type TestCluster, startTestCluster } from '../support/cluster.ts'
-import { runKafkaTools, type ToolResponse } from '../support/kafka-tools.ts'
+import { type TestCluster, startTestCluster } from '../support/brokers/cluster.ts'
+import { runKafkaTools, type ToolResponse } from '../support/java/kafka-tools.ts'
 
 const tools = 'org.apache.kafka.tools'
 const configs = 'kafka.admin.ConfigCommand @'

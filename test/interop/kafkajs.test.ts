@@ -1,8 +1,8 @@
 // Tests kafkajs, the most widely used Node client.
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import kafkajs, { type Consumer, type Kafka, type KafkaMessage } from 'kafkajs'
-import { type TestCluster, startTestCluster } from '../support/cluster.ts'
-import { fetchOffsets, listGroups } from '../support/kafka.ts'
+import { type TestCluster, startTestCluster } from '../support/brokers/cluster.ts'
+import { fetchOffsets, listGroups } from '../support/clients/kafka.ts'
 import { until } from '../support/until.ts'
 
 let cluster: TestCluster

@@ -1,6 +1,6 @@
 // Tests Debian's kcat, a command-line client built on librdkafka.
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
-import { type TestCluster, startTestCluster } from '../support/cluster.ts'
+import { type TestCluster, startTestCluster } from '../support/brokers/cluster.ts'
 import { runOk } from '../support/run.ts'
 
 let cluster: TestCluster

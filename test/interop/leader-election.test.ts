@@ -1,9 +1,9 @@
 // Tests Apache Kafka's kafka-leader-election tool.
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import type { Kafka } from 'kafkajs'
-import { type TestCluster, startTestCluster } from '../support/cluster.ts'
-import { kafkaClient, withAdmin } from '../support/kafka.ts'
-import { runKafkaTool } from '../support/kafka-tools.ts'
+import { type TestCluster, startTestCluster } from '../support/brokers/cluster.ts'
+import { kafkaClient, withAdmin } from '../support/clients/kafka.ts'
+import { runKafkaTool } from '../support/java/kafka-tools.ts'
 import { until } from '../support/until.ts'
 
 const topic = 'elected'

@@ -1,7 +1,7 @@
 // Tests librdkafka through PyPI's confluent-kafka wheel. Many Python, .NET, Go and C++ clients are built on librdkafka.
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
-import { killBroker, type TestCluster, startTestCluster } from '../support/cluster.ts'
+import { killBroker, type TestCluster, startTestCluster } from '../support/brokers/cluster.ts'
 import { runOk } from '../support/run.ts'
 
 let cluster: TestCluster

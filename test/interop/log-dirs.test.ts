@@ -3,9 +3,9 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { startTestCluster, type TestCluster } from '../support/cluster.ts'
-import { kafkaClient } from '../support/kafka.ts'
-import { runKafkaTools } from '../support/kafka-tools.ts'
+import { startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
+import { kafkaClient } from '../support/clients/kafka.ts'
+import { runKafkaTools } from '../support/java/kafka-tools.ts'
 import { until } from '../support/until.ts'
 
 const tools = 'org.apache.kafka.tools'

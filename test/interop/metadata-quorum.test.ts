@@ -3,9 +3,9 @@ import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type LocalBrokerLayout, type LocalCluster, startLocalCluster } from '@gregor/server'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { directoryId, type TestCluster, startTestCluster } from '../support/cluster.ts'
-import { runKafkaTool } from '../support/kafka-tools.ts'
-import { freePorts } from '../support/ports.ts'
+import { directoryId, type TestCluster, startTestCluster } from '../support/brokers/cluster.ts'
+import { runKafkaTool } from '../support/java/kafka-tools.ts'
+import { freePorts } from '../support/brokers/ports.ts'
 import { until } from '../support/until.ts'
 
 let cluster: TestCluster

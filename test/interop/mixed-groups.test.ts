@@ -3,9 +3,9 @@
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import kafkajs, { type Assigner, type Kafka, type PartitionAssigner } from 'kafkajs'
-import { type TestCluster, startTestCluster } from '../support/cluster.ts'
-import { compileJava, startJava } from '../support/java.ts'
-import { kafkaClient, sendByPartition, withAdmin } from '../support/kafka.ts'
+import { type TestCluster, startTestCluster } from '../support/brokers/cluster.ts'
+import { compileJava, startJava } from '../support/java/java.ts'
+import { kafkaClient, sendByPartition, withAdmin } from '../support/clients/kafka.ts'
 import { type Program, startProgram } from '../support/program.ts'
 import { until } from '../support/until.ts'
 

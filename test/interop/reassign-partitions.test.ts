@@ -3,9 +3,9 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
-import { kafkaClient, sendByPartition } from '../support/kafka.ts'
-import { runKafkaTools } from '../support/kafka-tools.ts'
+import { killBroker, startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
+import { kafkaClient, sendByPartition } from '../support/clients/kafka.ts'
+import { runKafkaTools } from '../support/java/kafka-tools.ts'
 import { until } from '../support/until.ts'
 
 const tools = 'org.apache.kafka.tools'

@@ -10,9 +10,9 @@ import { type Case, casesOf, waysOf } from '../../packages/broker/kafka-api/test
 import { Harness } from '../../packages/broker/kafka-api/test/support/harness.ts'
 import { type Message, sampleMessage } from '../../packages/broker/kafka-api/test/support/sample-message.ts'
 import { apiSchemas } from '../../packages/shared/protocol/src/generator/schemas.ts'
-import { type TestCluster, startTestCluster } from '../support/cluster.ts'
-import { type KafkaBroker, startKafkaBroker } from '../support/kafka-broker.ts'
-import { ServerWithUsers, settingsFor, type TestUser } from '../support/server-with-users.ts'
+import { type TestCluster, startTestCluster } from '../support/brokers/cluster.ts'
+import { type KafkaBroker, startKafkaBroker } from '../support/java/kafka-broker.ts'
+import { ServerWithUsers, settingsFor, type TestUser } from '../support/brokers/server-with-users.ts'
 
 const topic = 'flights'
 const served = [...new Harness().registry].map(({ api }) => api)

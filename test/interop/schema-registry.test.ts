@@ -2,8 +2,8 @@
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import registryClient from '@kafkajs/confluent-schema-registry'
-import { startTestCluster, type TestCluster } from '../support/cluster.ts'
-import { urlOf } from '../support/http.ts'
+import { startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
+import { urlOf } from '../support/clients/http.ts'
 import { runOk } from '../support/run.ts'
 
 const { SchemaRegistry, SchemaType } = registryClient

@@ -2,11 +2,11 @@
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import type { Message } from 'kafkajs'
-import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
-import { compileJava, type KafkaVersion, kafkaVersions } from '../support/java.ts'
-import { Queues, quickShareSettings } from '../support/queues.ts'
+import { killBroker, startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
+import { compileJava, type KafkaVersion, kafkaVersions } from '../support/java/java.ts'
+import { Queues, quickShareSettings } from '../support/clients/queues.ts'
 import { run, runOk } from '../support/run.ts'
-import { type Delivery, type ShareMember, ShareMembers, tries } from '../support/share-members.ts'
+import { type Delivery, type ShareMember, ShareMembers, tries } from '../support/clients/share-members.ts'
 import { until } from '../support/until.ts'
 
 let cluster: TestCluster

@@ -2,9 +2,9 @@
 // compression.type.
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { type TestCluster, startTestCluster } from '../support/cluster.ts'
-import { kafkaClient } from '../support/kafka.ts'
-import { runKafkaTool } from '../support/kafka-tools.ts'
+import { type TestCluster, startTestCluster } from '../support/brokers/cluster.ts'
+import { kafkaClient } from '../support/clients/kafka.ts'
+import { runKafkaTool } from '../support/java/kafka-tools.ts'
 import { run, runOk } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
 

@@ -11,8 +11,8 @@ import {
 } from '../../packages/broker/log/src/producers/producer-snapshot.ts'
 import { entryKeyOf } from '../../packages/apps/migrate/src/check/kafka-keys.ts'
 import { MetadataReplay } from '../../packages/apps/migrate/src/kafka/replay.ts'
-import { kafkaVersions } from '../support/java.ts'
-import { type Fields, KafkaFormats, randomFields, type Schema, versionsOf } from '../support/kafka-formats.ts'
+import { kafkaVersions } from '../support/java/java.ts'
+import { type Fields, KafkaFormats, randomFields, type Schema, versionsOf } from '../support/java/kafka-formats.ts'
 import { seededRandom } from '../support/seeded-random.ts'
 
 const SAMPLES = 12

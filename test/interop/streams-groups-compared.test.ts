@@ -12,15 +12,15 @@ import { DeleteRecordsApi } from '@gregor/protocol/messages/delete-records'
 import { FindCoordinatorApi } from '@gregor/protocol/messages/find-coordinator'
 import { IncrementalAlterConfigsApi } from '@gregor/protocol/messages/incremental-alter-configs'
 import type { Subtopology } from '@gregor/protocol/messages/streams-group-heartbeat'
-import { startTestCluster, type TestCluster } from '../support/cluster.ts'
-import { compileJava } from '../support/java.ts'
-import { type KafkaBroker, startKafkaBroker } from '../support/kafka-broker.ts'
-import { tryKafkaTool } from '../support/kafka-tools.ts'
-import { ADMIN_TIMEOUT_MS, fetchOffsets, kafkaClient, withAdmin } from '../support/kafka.ts'
-import { commitsAfterRebalance } from '../support/member-commits.ts'
-import { freePorts } from '../support/ports.ts'
+import { startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
+import { compileJava } from '../support/java/java.ts'
+import { type KafkaBroker, startKafkaBroker } from '../support/java/kafka-broker.ts'
+import { tryKafkaTool } from '../support/java/kafka-tools.ts'
+import { ADMIN_TIMEOUT_MS, fetchOffsets, kafkaClient, withAdmin } from '../support/clients/kafka.ts'
+import { commitsAfterRebalance } from '../support/clients/member-commits.ts'
+import { freePorts } from '../support/brokers/ports.ts'
 import { startProgram } from '../support/program.ts'
-import { type RawClient, rawClient } from '../support/raw-client.ts'
+import { type RawClient, rawClient } from '../support/clients/raw-client.ts'
 import { runOk } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
 import {
@@ -28,10 +28,10 @@ import {
   patientTransactions,
   quickStreamsSettings,
   StreamsApplication
-} from '../support/streams-application.ts'
-import { StreamsHost, type StreamsInstance, WAIT_MS } from '../support/streams-host.ts'
-import { StreamsTranscript } from '../support/streams-requests.ts'
-import { type HeartbeatFields, internalTopic, topologyOf } from '../support/streams.ts'
+} from '../support/java/streams-application.ts'
+import { StreamsHost, type StreamsInstance, WAIT_MS } from '../support/java/streams-host.ts'
+import { StreamsTranscript } from '../support/java/streams-requests.ts'
+import { type HeartbeatFields, internalTopic, topologyOf } from '../support/java/streams.ts'
 import { until } from '../support/until.ts'
 
 jest.setTimeout(480_000)

@@ -1,9 +1,9 @@
 // Tests the features of streams groups (KIP-1071) with Kafka Streams 4.4. The tests share a broker and a JVM.
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals'
 import kafkajs from 'kafkajs'
-import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
-import { compileJava } from '../support/java.ts'
-import { kafkaClient, withAdmin } from '../support/kafka.ts'
+import { killBroker, startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
+import { compileJava } from '../support/java/java.ts'
+import { kafkaClient, withAdmin } from '../support/clients/kafka.ts'
 import {
   isLongRun,
   PARTITIONS,
@@ -11,8 +11,8 @@ import {
   quickStreamsSettings,
   StreamsApplication,
   vocabulary
-} from '../support/streams-application.ts'
-import { type Settings, StreamsHost, type StreamsInstance, WAIT_MS } from '../support/streams-host.ts'
+} from '../support/java/streams-application.ts'
+import { type Settings, StreamsHost, type StreamsInstance, WAIT_MS } from '../support/java/streams-host.ts'
 import { until } from '../support/until.ts'
 
 jest.setTimeout(480_000)

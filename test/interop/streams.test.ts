@@ -4,11 +4,11 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
-import { killBroker, type TestCluster, startTestCluster } from '../support/cluster.ts'
-import { compileJava, startJava } from '../support/java.ts'
-import { kafkaClient, withAdmin } from '../support/kafka.ts'
+import { killBroker, type TestCluster, startTestCluster } from '../support/brokers/cluster.ts'
+import { compileJava, startJava } from '../support/java/java.ts'
+import { kafkaClient, withAdmin } from '../support/clients/kafka.ts'
 import type { Program } from '../support/program.ts'
-import { readAll } from '../support/reader.ts'
+import { readAll } from '../support/clients/reader.ts'
 import { until } from '../support/until.ts'
 
 const partitions = 3
@@ -63,7 +63,7 @@ function createWriter() {
   return async () => {
     const producer = kafkaClient(cluster.bootstrap).producer({ idempotent: true, maxInFlightRequests: 1 })
     await producer.connect()
-    // Sends to one partition at a time. See startLoad in test/support/load.ts for the reason.
+    // Sends to one partition at a time. See startLoad in test/support/clients/load.ts for the reason.
     for (let partition = 0; partition < partitions; partition++) {
       const messages = Array.from({ length: linesPerSlice / partitions }, () => ({ partition, value: nextLine() }))
       await producer.send({ topic: 'lines', acks: -1, messages })

@@ -1,9 +1,9 @@
 // Both clusters assign producer ids starting at 0, so their ids already overlap when the link is created
 // (redpanda#31659).
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { callOperation } from '../support/admin-api.ts'
-import { startTestCluster, type TestCluster } from '../support/cluster.ts'
-import { kafkaClient, transactionTimeout, withAdmin } from '../support/kafka.ts'
+import { callOperation } from '../support/clients/admin-api.ts'
+import { startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
+import { kafkaClient, transactionTimeout, withAdmin } from '../support/clients/kafka.ts'
 import { until } from '../support/until.ts'
 
 let east: TestCluster

@@ -13,9 +13,9 @@ import {
 } from '@gregor/client'
 import type { LinkResults } from '@gregor/link'
 import kafkajs, { type Message } from 'kafkajs'
-import { callOperation } from '../support/admin-api.ts'
-import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
-import { ADMIN_TIMEOUT_MS, kafkaClient, withAdmin } from '../support/kafka.ts'
+import { callOperation } from '../support/clients/admin-api.ts'
+import { killBroker, startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
+import { ADMIN_TIMEOUT_MS, kafkaClient, withAdmin } from '../support/clients/kafka.ts'
 import { until } from '../support/until.ts'
 
 const LARGE = 'x'.repeat(3_000_000)

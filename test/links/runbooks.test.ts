@@ -1,10 +1,10 @@
 // Follows the runbooks for links. The health engine must report each fault, and must be silent after the runbook's
 // steps. The tests run in order on the same two clusters.
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { callOperation } from '../support/admin-api.ts'
-import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
-import { HealthWatch } from '../support/health-watch.ts'
-import { kafkaClient, withAdmin } from '../support/kafka.ts'
+import { callOperation } from '../support/clients/admin-api.ts'
+import { killBroker, startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
+import { HealthWatch } from '../support/brokers/health-watch.ts'
+import { kafkaClient, withAdmin } from '../support/clients/kafka.ts'
 import { until } from '../support/until.ts'
 
 let east: TestCluster

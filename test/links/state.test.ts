@@ -5,9 +5,9 @@ import { DescribeShareGroupOffsetsApi } from '@gregor/protocol/messages/describe
 import { OffsetFetchApi } from '@gregor/protocol/messages/offset-fetch'
 import kafkajs, { type Admin, type Kafka } from 'kafkajs'
 import { setTimeout as pause } from 'node:timers/promises'
-import { startTestCluster, type TestCluster } from '../support/cluster.ts'
-import { http, urlOf } from '../support/http.ts'
-import { ADMIN_TIMEOUT_MS as timeout, kafkaClient, transactionTimeout } from '../support/kafka.ts'
+import { startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
+import { http, urlOf } from '../support/clients/http.ts'
+import { ADMIN_TIMEOUT_MS as timeout, kafkaClient, transactionTimeout } from '../support/clients/kafka.ts'
 import { until } from '../support/until.ts'
 
 /** The tests of this file run in order, and share the clusters. */

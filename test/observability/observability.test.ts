@@ -5,19 +5,19 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { join } from 'node:path'
 import type { Kafka } from 'kafkajs'
 import { sql } from '../sql/support/sql.ts'
-import { callOperation } from '../support/admin-api.ts'
-import { activeController, killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
-import { type ForbiddenBucket, startForbiddenBucket } from '../support/forbidden-bucket.ts'
-import { kafkaClient, withAdmin } from '../support/kafka.ts'
-import { startLoad, type Load } from '../support/load.ts'
-import { type RawClient, rawClient } from '../support/raw-client.ts'
+import { callOperation } from '../support/clients/admin-api.ts'
+import { activeController, killBroker, startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
+import { type ForbiddenBucket, startForbiddenBucket } from '../support/servers/forbidden-bucket.ts'
+import { kafkaClient, withAdmin } from '../support/clients/kafka.ts'
+import { startLoad, type Load } from '../support/clients/load.ts'
+import { type RawClient, rawClient } from '../support/clients/raw-client.ts'
 import { runOk } from '../support/run.ts'
 import { until } from '../support/until.ts'
 import { panelQueries } from './dashboards.ts'
 import { type ActiveAlert, deployed, program, startPrometheus, type TestPrometheus } from './prometheus.ts'
 
 const topic = 'watched'
-/** These series exist only in clusters with quotas or authentication (see test/cluster/tls.test.ts). */
+/** These series exist only in clusters with quotas or authentication (see test/cluster/security/tls.test.ts). */
 const onlySecured = /gregor_certificate_days_left|failed_authentication|quota_throttle_time/
 /** See shared-job.test.ts. */
 const onlyOnSharedHosts = /^gregor_host_broker_up$/

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { freePorts } from '../support/ports.ts'
+import { freePorts } from '../support/brokers/ports.ts'
 import { repository } from '../support/sources.ts'
 import { until } from '../support/until.ts'
 

@@ -7,9 +7,9 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
-import { http } from '../support/http.ts'
-import { kafkaClient } from '../support/kafka.ts'
-import { freePortRange, freePortWithPeerPort } from '../support/ports.ts'
+import { http } from '../support/clients/http.ts'
+import { kafkaClient } from '../support/clients/kafka.ts'
+import { freePortRange, freePortWithPeerPort } from '../support/brokers/ports.ts'
 import { runOk } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
 import { until } from '../support/until.ts'
@@ -229,7 +229,7 @@ describe('an embedded broker', () => {
 test.each(versions)(
   'Node %s accepts the compiler flags, and versions 20 and 24 to 26 optimize a function early only during the warm-up',
   async (version) => {
-    const module = pathToFileURL(join(repository, 'packages/apps/server/dist/io/optimize-early.js'))
+    const module = pathToFileURL(join(repository, 'packages/apps/server/dist/tuning/io/optimize-early.js'))
     const major = Number.parseInt(version || process.versions.node, 10)
     // By default, V8 optimizes these functions after more than 5,000 calls on Node 20, and after 500 on Node 24 to 26.
     const calls = major === 20 ? 3500 : 300
@@ -256,7 +256,7 @@ test.each(versions)(
 test.each(versions)(
   "V8's memory reducer is delayed only on version 26 and with few partitions: Node %s",
   async (version) => {
-    const module = pathToFileURL(join(repository, 'packages/apps/server/dist/io/memory-reducer.js'))
+    const module = pathToFileURL(join(repository, 'packages/apps/server/dist/tuning/io/memory-reducer.js'))
     const isDelayed = Number.parseInt(version || process.versions.node, 10) === 26
     // The collection of a grown heap starts the reducer's timer. The flags below make that timer fire quickly.
     const program = `import { cachedDataVersionTag } from 'node:v8'

@@ -1,7 +1,7 @@
 // Tests the procedures for adding brokers, removing brokers and moving replicas. Each test reuses the cluster of the
 // previous test.
 import { expect } from '@jest/globals'
-import { directoryId } from '../support/cluster.ts'
+import { directoryId } from '../support/brokers/cluster.ts'
 import { retry, retryChange } from './support/client.ts'
 import { messages } from './support/ledger.ts'
 import { proceduresOn } from './support/procedure.ts'

@@ -11,9 +11,9 @@ import {
   stopBroker,
   type TestCluster,
   type TestClusterOptions
-} from '../support/cluster.ts'
-import { down, HealthWatch } from '../support/health-watch.ts'
-import { kafkaClient, sendByPartition, withAdmin } from '../support/kafka.ts'
+} from '../support/brokers/cluster.ts'
+import { down, HealthWatch } from '../support/brokers/health-watch.ts'
+import { kafkaClient, sendByPartition, withAdmin } from '../support/clients/kafka.ts'
 import { run, type RunResult } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
 import { until } from '../support/until.ts'

@@ -2,7 +2,7 @@
 import { afterAll, describe, expect } from '@jest/globals'
 import { listAll } from '@gregor/tier'
 import { bodyOf } from '@gregor/tier/bucket'
-import { startTestStore, type TestStore } from '../support/seaweed.ts'
+import { startTestStore, type TestStore } from '../support/servers/seaweed.ts'
 import { FaultyProxy, pass, refuse } from '../tier/faulty-proxy.ts'
 import { retry, retryChange } from './support/client.ts'
 import { type Ledger, messages } from './support/ledger.ts'

@@ -5,8 +5,8 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { type ClientContext, endOffsets, fetchAt } from '@gregor/client'
 import { restore } from '../../packages/services/sql/src/continuous/run/restore.ts'
 import { DuckDatabase } from '../../packages/services/sql/src/io/duckdb.ts'
-import { startTestCluster, type TestCluster } from '../support/cluster.ts'
-import { http, openHttp, urlOf } from '../support/http.ts'
+import { startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
+import { http, openHttp, urlOf } from '../support/clients/http.ts'
 import {
   admin,
   caughtUp,

@@ -5,7 +5,7 @@ import { setTimeout as wait } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import type { ClientContext } from '@gregor/client'
 import { FindCoordinatorApi } from '@gregor/protocol/messages/find-coordinator'
-import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { killBroker, startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
 import { seededRandom } from '../support/seeded-random.ts'
 import {
   admin,

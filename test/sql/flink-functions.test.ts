@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals'
 import { casts, translations } from '../../packages/services/sql/src/flink/functions.ts'
-import { startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
 import { comparable, gregorFlink, isThorough, startTestFlink, type TestFlink, valuesOf } from './support/flink.ts'
 import { until } from './support/patience.ts'
 import { sql } from './support/sql.ts'

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { type AuctionEvent, auctionEvents } from '../../scripts/bench/sql/auction-events.mjs'
-import { startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
 import { flinkColumns, type NexmarkQuery, queries } from './nexmark/queries.ts'
 import { comparable, isThorough, startTestFlink, type TestFlink, valuesOf } from './support/flink.ts'
 import { TEST_MS, until } from './support/patience.ts'

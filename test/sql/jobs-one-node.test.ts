@@ -1,9 +1,9 @@
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import type { TestCluster } from '../support/cluster.ts'
+import type { TestCluster } from '../support/brokers/cluster.ts'
 import { run } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
-import { hasExited } from '../support/zombies.ts'
+import { hasExited } from '../support/clients/zombies.ts'
 import { JobClient, pidOf, startClusterWithCounters } from './support/counter-jobs.ts'
 import { eventually } from './support/patience.ts'
 

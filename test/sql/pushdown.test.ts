@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { setTimeout as pause } from 'node:timers/promises'
 import fc from 'fast-check'
-import { startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
 import { sql } from './support/sql.ts'
 import { fillTopic, jsonValues, produce } from './support/topics.ts'
 

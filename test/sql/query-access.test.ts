@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { startTestCluster, type TestCluster } from '../support/cluster.ts'
-import { http, urlOf } from '../support/http.ts'
-import { settingsFor } from '../support/server-with-users.ts'
+import { startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
+import { http, urlOf } from '../support/clients/http.ts'
+import { settingsFor } from '../support/brokers/server-with-users.ts'
 import { queryProcesses } from './support/query-processes.ts'
 import { sql, trySql } from './support/sql.ts'
 

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import type { ClientContext } from '@gregor/client'
-import { startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
 import { admin, caughtUp, clientContext, eventualRows, sorted, type TestRecord, write } from './support/continuous.ts'
 import { patientQueries } from './support/patience.ts'
 import { sql } from './support/sql.ts'

@@ -53,6 +53,6 @@ test.each([
   ['slowFlushes', 'flush-slow'],
   ['lateTurns', 'event-loop-delayed']
 ] as const)('the %s counter uses the same threshold as the condition %s', (series, id) => {
-  const source = readFileSync(join(repository, 'packages/apps/server/src/io/recorder.ts'), 'utf8')
+  const source = readFileSync(join(repository, 'packages/apps/server/src/io/monitoring/recorder.ts'), 'utf8')
   expect(Number(new RegExp(`${series}: .*countAbove\\(([\\d.]+)\\)`).exec(source)?.[1])).toBe(conditions[id].threshold)
 })

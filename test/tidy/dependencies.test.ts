@@ -8,10 +8,10 @@ import { packageDirectories, repository, sourceFiles } from '../support/sources.
  * it (docs/internals/architecture.md).
  */
 const groups = {
-  shared: ['raft-ts', 'base', 'config', 'tls', 'protocol', 'schemas'],
+  shared: ['raft-ts', 'base', 'config', 'tls', 's3', 'protocol', 'data', 'schemas'],
   broker: ['rpc', 'log', 'metadata', 'controller', 'replication', 'tier', 'coordinator', 'share', 'kafka-api'],
-  clients: ['client', 'link', 'admin'],
-  services: ['http', 'registry', 'rest', 'jobs', 'sql', 'connect', 'console-api', 'console'],
+  clients: ['client', 'admin'],
+  services: ['runtime', 'link', 'http', 'registry', 'rest', 'jobs', 'sql', 'connect', 'console-api', 'console'],
   apps: ['cli', 'migrate', 'server'],
   testing: ['simulator', 'testing']
 }

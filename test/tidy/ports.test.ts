@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals'
 import { portProblem } from '@gregor/server'
 import { portStep } from '../../packages/apps/server/src/host/port-step.ts'
-import { freePortRange, freePorts, freePortsOfHost, freePortWithPeerPort } from '../support/ports.ts'
+import { freePortRange, freePorts, freePortsOfHost, freePortWithPeerPort } from '../support/brokers/ports.ts'
 
 test('a port is never handed out twice and comes from a block that no other test file can take', async () => {
   const [singles, first] = await Promise.all([freePorts(150), freePortRange(3)])

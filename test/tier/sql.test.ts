@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { sql } from '../sql/support/sql.ts'
 import { produce } from '../sql/support/topics.ts'
-import { startTestCluster, type TestCluster } from '../support/cluster.ts'
-import { startTestStore, type TestStore } from '../support/seaweed.ts'
+import { startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
+import { startTestStore, type TestStore } from '../support/servers/seaweed.ts'
 import { until } from '../support/until.ts'
 import { TieredTopic } from './tiered-topics.ts'
 

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
-import { startTestCluster } from '../support/cluster.ts'
-import { HealthWatch } from '../support/health-watch.ts'
-import { startTestStore } from '../support/seaweed.ts'
+import { startTestCluster } from '../support/brokers/cluster.ts'
+import { HealthWatch } from '../support/brokers/health-watch.ts'
+import { startTestStore } from '../support/servers/seaweed.ts'
 import { until } from '../support/until.ts'
 import { FaultyProxy, pass } from './faulty-proxy.ts'
 

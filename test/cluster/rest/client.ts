@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 import { expect } from '@jest/globals'
-import type { TestCluster } from '../../support/cluster.ts'
+import type { TestCluster } from '../../support/brokers/cluster.ts'
 import { runOk } from '../../support/run.ts'
 import { until } from '../../support/until.ts'
 

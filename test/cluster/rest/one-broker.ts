@@ -1,5 +1,5 @@
 import { afterAll, beforeAll } from '@jest/globals'
-import { startTestCluster, type TestCluster } from '../../support/cluster.ts'
+import { startTestCluster, type TestCluster } from '../../support/brokers/cluster.ts'
 import { Curl } from './client.ts'
 
 /** The broker that is shared by all tests in a file. */

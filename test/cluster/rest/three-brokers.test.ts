@@ -1,8 +1,8 @@
 // Tests the HTTP record APIs while brokers are being killed. The cluster uses authentication and ACLs.
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals'
 import { permissions } from '@gregor/kafka-api'
-import { killBroker, startTestCluster, type TestCluster } from '../../support/cluster.ts'
-import { ServerWithUsers, settingsFor } from '../../support/server-with-users.ts'
+import { killBroker, startTestCluster, type TestCluster } from '../../support/brokers/cluster.ts'
+import { ServerWithUsers, settingsFor } from '../../support/brokers/server-with-users.ts'
 import { until } from '../../support/until.ts'
 import { Curl, type Parsed, refused, v2 } from './client.ts'
 import { quickGroups } from './one-broker.ts'

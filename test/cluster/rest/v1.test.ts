@@ -1,8 +1,8 @@
 // Tests the /v1 API of a real broker with curl.
 import { describe, expect, test } from '@jest/globals'
 import kafkajs from 'kafkajs'
-import { http } from '../../support/http.ts'
-import { kafkaClient, withAdmin } from '../../support/kafka.ts'
+import { http } from '../../support/clients/http.ts'
+import { kafkaClient, withAdmin } from '../../support/clients/kafka.ts'
 import { until } from '../../support/until.ts'
 import { lines, type Parsed, refused } from './client.ts'
 import { cluster, curl, withOneBroker } from './one-broker.ts'

@@ -1,6 +1,6 @@
 // Every route of a real broker must either preserve a schema-encoded value exactly or reject it.
 import { describe, expect, test } from '@jest/globals'
-import { http } from '../../support/http.ts'
+import { http } from '../../support/clients/http.ts'
 import { lines, type Parsed, parseLines, refused, v2 } from './client.ts'
 import { curl, withOneBroker } from './one-broker.ts'
 

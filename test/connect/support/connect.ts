@@ -1,7 +1,7 @@
 import type { ConnectorInfo, ConnectorStatus, ConnectState } from '@gregor/admin/connect'
 import { until } from '../../sql/support/patience.ts'
-import type { TestCluster } from '../../support/cluster.ts'
-import { http, type HttpOptions, type HttpReply, urlOf } from '../../support/http.ts'
+import type { TestCluster } from '../../support/brokers/cluster.ts'
+import { http, type HttpOptions, type HttpReply, urlOf } from '../../support/clients/http.ts'
 
 export interface TextRecord {
   readonly partition: number

@@ -1,4 +1,4 @@
-import { parseJson } from '@gregor/schemas'
+import { parseJson } from '@gregor/data'
 import { databasePlugins } from '../../../packages/services/connect/src/connectors/database/plugins.ts'
 import type {
   GroupOffset,

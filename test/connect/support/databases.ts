@@ -1,5 +1,5 @@
 import { until } from '../../sql/support/patience.ts'
-import type { IssuedCertificate } from '../../support/certificates.ts'
+import type { IssuedCertificate } from '../../support/brokers/certificates.ts'
 import { startMariaDb } from './mariadb.ts'
 import { startTestPostgres } from './postgres.ts'
 

@@ -5,8 +5,8 @@ import { connect } from 'node:net'
 import { tmpdir, userInfo } from 'node:os'
 import { join } from 'node:path'
 import { until } from '../../sql/support/patience.ts'
-import { CertificateAuthority } from '../../support/certificates.ts'
-import { freePortRange } from '../../support/ports.ts'
+import { CertificateAuthority } from '../../support/brokers/certificates.ts'
+import { freePortRange } from '../../support/brokers/ports.ts'
 
 export const transports = ['local', 'sftp', 'ftp', 'ftps', 'ftps-implicit'] as const
 export type TransportName = (typeof transports)[number]

@@ -5,7 +5,7 @@ import { promisify } from 'node:util'
 import { fileSinkPlugins } from '../../../packages/services/connect/src/connectors/file-sink/plugins.ts'
 import type { Sink, SinkContext, SinkRecord } from '../../../packages/services/connect/src/kit/index.ts'
 import { writeHalving } from '../../../packages/services/connect/src/runtime/sink/halving.ts'
-import type { TestStore } from '../../support/seaweed.ts'
+import type { TestStore } from '../../support/servers/seaweed.ts'
 import { repository } from '../../support/sources.ts'
 import { type ContextOptions, testContext } from './context.ts'
 

@@ -3,7 +3,7 @@ import {
   type KafkaConnectOptions,
   startKafkaConnect as start
 } from '../../../scripts/tools/kafka-connect.mjs'
-import { freePorts } from '../../support/ports.ts'
+import { freePorts } from '../../support/brokers/ports.ts'
 
 export type { KafkaConnect }
 

@@ -1,6 +1,6 @@
 import pg from 'pg'
 import { type Postgres, type PostgresOptions, startPostgres } from '../../../scripts/tools/postgres.mjs'
-import { freePorts } from '../../support/ports.ts'
+import { freePorts } from '../../support/brokers/ports.ts'
 
 type TextRow = Record<string, string | null>
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { signalTask, taskProcesses } from '../../sql/support/continuous.ts'
 import { until } from '../../sql/support/patience.ts'
-import type { TestCluster } from '../../support/cluster.ts'
+import type { TestCluster } from '../../support/brokers/cluster.ts'
 
 /** Waits until a broker of the test's cluster runs the connector, and returns the id of that process. */
 export function connectorProcess(cluster: TestCluster, name: string, broker = 1): Promise<number> {

@@ -1,6 +1,6 @@
 import type { SeededRandom } from '@gregor/simulator'
 import { setTimeout as pause } from 'node:timers/promises'
-import { type Cause, cutOff, down } from '../../support/health-watch.ts'
+import { type Cause, cutOff, down } from '../../support/brokers/health-watch.ts'
 import type { Fault, Trial } from '../run/site.ts'
 import type { Links } from './links.ts'
 import type { Operator } from './operator.ts'

@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { type Socket, connect, createServer } from 'node:net'
 import { afterEach, describe, expect, test } from '@jest/globals'
-import { freePorts } from '../../support/ports.ts'
+import { freePorts } from '../../support/brokers/ports.ts'
 import { until } from '../../support/until.ts'
 import { Links } from './links.ts'
 

@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { type Server, type Socket, connect, createServer } from 'node:net'
 import type { LocalClusterLayout } from '@gregor/server'
-import { freePorts } from '../../support/ports.ts'
+import { freePorts } from '../../support/brokers/ports.ts'
 import { Pipe, type Way } from './pipe.ts'
 
 /** A proxied connection from one broker to another. */

@@ -1,6 +1,6 @@
 import { rm } from 'node:fs/promises'
 import { setTimeout as pause } from 'node:timers/promises'
-import { type TestCluster, activeController, killBroker } from '../../support/cluster.ts'
+import { type TestCluster, activeController, killBroker } from '../../support/brokers/cluster.ts'
 import { until } from '../../support/until.ts'
 import type { Machine, Machines } from './machine.ts'
 import type { Observer } from './observer.ts'

@@ -1,5 +1,5 @@
-import { directoryId, startTestCluster } from '../../support/cluster.ts'
-import { securedByRequest } from '../../support/secured-cluster.ts'
+import { directoryId, startTestCluster } from '../../support/brokers/cluster.ts'
+import { securedByRequest } from '../../support/brokers/secured-cluster.ts'
 import type { Site } from '../run/site.ts'
 import { faultsFor } from './catalogue.ts'
 import { Links } from './links.ts'

@@ -2,7 +2,7 @@ import { createWriteStream } from 'node:fs'
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { finished } from 'node:stream/promises'
-import type { TestCluster } from '../../support/cluster.ts'
+import type { TestCluster } from '../../support/brokers/cluster.ts'
 import { repository } from '../../support/sources.ts'
 import { type RunReport, reportLines } from './report.ts'
 

@@ -1,7 +1,7 @@
 import type { SeededRandom } from '@gregor/simulator'
 import type { LocalClusterLayout } from '@gregor/server'
-import type { TestCluster } from '../../support/cluster.ts'
-import type { Cause } from '../../support/health-watch.ts'
+import type { TestCluster } from '../../support/brokers/cluster.ts'
+import type { Cause } from '../../support/brokers/health-watch.ts'
 import type { Observer } from '../faults/observer.ts'
 
 export interface Trial {

@@ -2,7 +2,7 @@ import { afterAll, afterEach, beforeAll, expect } from '@jest/globals'
 import type { LocalCluster } from '@gregor/server'
 import type { Browser, BrowserContext, Page } from 'playwright-core'
 import { launchChromium } from '../../../scripts/tools/chromium.mjs'
-import { urlOf } from '../../support/http.ts'
+import { urlOf } from '../../support/clients/http.ts'
 
 /** Returns the URL of a console page on a broker, for example `consoleUrl(cluster, '/topics')`. */
 export function consoleUrl(cluster: Pick<LocalCluster, 'layout'>, path = '/', broker = 1): string {

@@ -4,8 +4,8 @@ import { ConsumerGroupHeartbeatApi } from '@gregor/protocol/messages/consumer-gr
 import { FindCoordinatorApi } from '@gregor/protocol/messages/find-coordinator'
 import { OffsetCommitApi } from '@gregor/protocol/messages/offset-commit'
 import type { LocalCluster } from '@gregor/server'
-import { ADMIN_TIMEOUT_MS, fetchOffsets, kafkaClient, sendByPartition, withAdmin } from '../../support/kafka.ts'
-import { type RawClient, rawClient } from '../../support/raw-client.ts'
+import { ADMIN_TIMEOUT_MS, fetchOffsets, kafkaClient, sendByPartition, withAdmin } from '../../support/clients/kafka.ts'
+import { type RawClient, rawClient } from '../../support/clients/raw-client.ts'
 import { until } from '../../support/until.ts'
 
 /** Contains markup, a right-to-left override, and the characters that are special in URLs and shells. */

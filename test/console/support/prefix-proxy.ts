@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { createServer, request } from 'node:http'
-import { freePorts } from '../../support/ports.ts'
+import { freePorts } from '../../support/brokers/ports.ts'
 
 /** Starts a reverse proxy that serves `target` below `prefix`. Like nginx, it opens a connection for each request. */
 export async function startPrefixProxy(target: string, prefix: string, added: Readonly<Record<string, string>>) {

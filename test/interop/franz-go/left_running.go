@@ -1,5 +1,5 @@
 // Runs a producer, a group member and a consumer that keeps its own offsets, all on one topic with two partitions.
-// test/support/left-running.ts describes the input and output. Arguments: BOOTSTRAP TOPIC.
+// test/support/brokers/left-running.ts describes the input and output. Arguments: BOOTSTRAP TOPIC.
 package main
 
 import (

@@ -12,7 +12,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
  * Runs a producer, a group member and a consumer that keeps its own offsets, all on one topic with two partitions.
- * test/support/left-running.ts describes the input and output. Arguments: BOOTSTRAP TOPIC.
+ * test/support/brokers/left-running.ts describes the input and output. Arguments: BOOTSTRAP TOPIC.
  */
 public class LeftRunning {
     public static void main(String[] args) throws Exception {

@@ -5,7 +5,7 @@ import { CreateTopicsApi } from '@gregor/protocol/messages/create-topics'
 import { FindCoordinatorApi } from '@gregor/protocol/messages/find-coordinator'
 import { ListOffsetsApi } from '@gregor/protocol/messages/list-offsets'
 import { MetadataApi, type MetadataResponseTopic } from '@gregor/protocol/messages/metadata'
-import { type RawClient, rawClient } from '../../support/raw-client.ts'
+import { type RawClient, rawClient } from '../../support/clients/raw-client.ts'
 
 export type Configs = Readonly<Record<string, string | number | boolean>>
 type Exchange<Result> = (connection: RawClient) => Promise<Result>

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, test } from '@jest/globals'
-import { activeController } from '../../support/cluster.ts'
+import { activeController } from '../../support/brokers/cluster.ts'
 import { retry, type TopicSpec } from './client.ts'
 import { commitOffsets, expectOffsets } from './group-offsets.ts'
 import { Ledger, messages } from './ledger.ts'

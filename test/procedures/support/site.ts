@@ -3,9 +3,14 @@ import { dirname, join } from 'node:path'
 import { expect } from '@jest/globals'
 import { MetadataApi } from '@gregor/protocol/messages/metadata'
 import type { LocalBrokerLayout } from '@gregor/server'
-import { killBroker, startTestCluster, type TestCluster, type TestClusterOptions } from '../../support/cluster.ts'
-import { down, HealthWatch } from '../../support/health-watch.ts'
-import { runKafkaTool } from '../../support/kafka-tools.ts'
+import {
+  killBroker,
+  startTestCluster,
+  type TestCluster,
+  type TestClusterOptions
+} from '../../support/brokers/cluster.ts'
+import { down, HealthWatch } from '../../support/brokers/health-watch.ts'
+import { runKafkaTool } from '../../support/java/kafka-tools.ts'
 import { run, runOk, type RunResult } from '../../support/run.ts'
 import { repository } from '../../support/sources.ts'
 import { Client, retry, TIMEOUT_MS } from './client.ts'

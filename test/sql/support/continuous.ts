@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { setTimeout as wait } from 'node:timers/promises'
 import { type ClientContext, Cluster, dialWith, parseBootstrap, Producer, type SaslLogin } from '@gregor/client'
-import type { TestCluster } from '../../support/cluster.ts'
-import { http, type HttpOptions, urlOf } from '../../support/http.ts'
+import type { TestCluster } from '../../support/brokers/cluster.ts'
+import { http, type HttpOptions, urlOf } from '../../support/clients/http.ts'
 import { until } from './patience.ts'
 import { sql, type SqlOptions } from './sql.ts'
 

@@ -1,7 +1,7 @@
 import type { JobStatus } from '@gregor/admin/jobs'
 import { join } from 'node:path'
-import { startTestCluster, type TestCluster, type TestClusterOptions } from '../../support/cluster.ts'
-import { http, type HttpOptions, type HttpReply, urlOf } from '../../support/http.ts'
+import { startTestCluster, type TestCluster, type TestClusterOptions } from '../../support/brokers/cluster.ts'
+import { http, type HttpOptions, type HttpReply, urlOf } from '../../support/clients/http.ts'
 import { repository } from '../../support/sources.ts'
 import { until } from './patience.ts'
 

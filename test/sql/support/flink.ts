@@ -2,7 +2,7 @@ import { fileURLToPath } from 'node:url'
 import type { LocalCluster } from '@gregor/server'
 import { flinkGateway } from '../../../packages/apps/cli/src/io/flink-gateway.ts'
 import { type Flink, startFlink } from '../../../scripts/tools/flink.mjs'
-import { freePorts } from '../../support/ports.ts'
+import { freePorts } from '../../support/brokers/ports.ts'
 import { run, runOk, type RunResult } from '../../support/run.ts'
 import { sql } from './sql.ts'
 

@@ -1,6 +1,6 @@
 import type { LocalCluster } from '@gregor/server'
 import type { QueryFailure, QueryProgress, QuerySummary } from '@gregor/sql'
-import { http, urlOf } from '../../support/http.ts'
+import { http, urlOf } from '../../support/clients/http.ts'
 
 export interface SqlOptions {
   readonly broker?: number

@@ -1,8 +1,8 @@
 import type { LocalCluster } from '@gregor/server'
 import type { Kafka, Message } from 'kafkajs'
 import kafkajs from 'kafkajs'
-import { kafkaClient, sendByPartition, withAdmin } from '../../support/kafka.ts'
-import { http, urlOf } from '../../support/http.ts'
+import { kafkaClient, sendByPartition, withAdmin } from '../../support/clients/kafka.ts'
+import { http, urlOf } from '../../support/clients/http.ts'
 import { until } from './patience.ts'
 
 type Cluster = Pick<LocalCluster, 'layout'>

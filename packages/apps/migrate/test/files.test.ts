@@ -16,7 +16,7 @@ import fsPromises, {
 import { silentLogger } from '@gregor/base'
 import { nodeFileSystem, nodeDirectoryLocks, offsetFileName, parseOffsetCheckpoint } from '@gregor/log'
 import { afterEach, describe, expect, jest, test } from '@jest/globals'
-import { directoryChecksums } from '../../../../test/support/directory-checksums.ts'
+import { directoryChecksums } from '../../../../test/support/disk/directory-checksums.ts'
 import { openMigrated, settingsAfterMigration } from '../src/io/start.ts'
 import { Host } from './support/host.ts'
 import { batchOf, type DirectorySpec, type LogSpec, writeKafkaDirectory } from './support/kafka-directory.ts'

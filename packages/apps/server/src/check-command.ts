@@ -3,7 +3,7 @@ import { brokerKey, isDefaultConfig } from '@gregor/config'
 import { StoreError } from '@gregor/tls'
 import type { NodeConfig } from './config/node-config.ts'
 import type { HostConfig } from './host/host-config.ts'
-import { openTls } from './io/open-tls.ts'
+import { openTls } from './io/network/open-tls.ts'
 import { readConfigOrExplain } from './io/read-config.ts'
 
 /** `gregor server --check FILE`: summarizes a config file. Returns 1 if the file would prevent a node from starting. */

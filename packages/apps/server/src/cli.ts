@@ -2,8 +2,8 @@ import { version } from '@gregor/base/version'
 import { addCommandsFor, addMigrate, addOperatorCommands } from '@gregor/cli'
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander'
 import type { DevOptions } from './dev/command.ts'
-import { ignoreClosedOutput } from './io/closed-output.ts'
-import { commitNativeMemoryOnDemand } from './io/native-allocator.ts'
+import { ignoreClosedOutput } from './io/lifecycle/closed-output.ts'
+import { commitNativeMemoryOnDemand } from './tuning/io/native-allocator.ts'
 import type { RecoverOptions } from './recover/command.ts'
 
 const USAGE_EXIT_CODE = 2

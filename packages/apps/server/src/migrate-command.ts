@@ -7,9 +7,9 @@ import { CommandError } from '@gregor/cli/errors'
 import type { Report } from '@gregor/cli'
 import type { NodeConfig } from './config/node-config.ts'
 import { nodeRandom } from './io/node-ports.ts'
-import { openTls } from './io/open-tls.ts'
+import { openTls } from './io/network/open-tls.ts'
 import { readKafkaConfig } from './io/read-config.ts'
-import { sizeThreadPool } from './io/thread-pool.ts'
+import { sizeThreadPool } from './tuning/io/thread-pool.ts'
 
 export interface MigrateOptions {
   /** Kafka's `server.properties`. */

@@ -1,4 +1,4 @@
-import { followLifeline } from './io/lifeline.ts'
+import { followLifeline } from './io/lifecycle/lifeline.ts'
 import { readConfigOrExplain } from './io/read-config.ts'
 
 export interface ServerOptions {

@@ -3,7 +3,7 @@ import kafkajs, { type Kafka } from 'kafkajs'
 import type { KafkaBroker } from '../src/broker.ts'
 import { Harness } from './support/harness.ts'
 import { realTime } from './support/real-time.ts'
-import { fetchOffsets } from '../../../../test/support/kafka.ts'
+import { fetchOffsets } from '../../../../test/support/clients/kafka.ts'
 
 let broker: KafkaBroker
 let harness: Harness

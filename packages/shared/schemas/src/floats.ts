@@ -1,4 +1,4 @@
-import { type DecimalNumber, isSameDecimal, parseDecimal, scaledInteger } from './json/decimal-number.ts'
+import { type DecimalNumber, isSameDecimal, parseDecimal, scaledInteger } from '@gregor/data'
 
 export type FloatKind = 'float' | 'double'
 

@@ -1,6 +1,5 @@
 import { err, ok } from '@gregor/base'
-import { parseJson, withoutComments } from './json/parse.ts'
-import type { Json } from './json/value.ts'
+import { type Json, parseJson, withoutComments } from '@gregor/data'
 import type { Outcome, SchemaFault } from './types.ts'
 
 /** Messages are truncated because they quote client input. */

@@ -1,7 +1,7 @@
 import { afterAll, describe, expect, test } from '@jest/globals'
 import { readFileSync } from 'node:fs'
 import { parseBrokerConfig } from '@gregor/config'
-import { CertificateAuthority, type IssuedCertificate } from '../../../../test/support/certificates.ts'
+import { CertificateAuthority, type IssuedCertificate } from '../../../../test/support/brokers/certificates.ts'
 import { ListenerTls, StoreError, tryParameters } from '../src/index.ts'
 
 const authority = new CertificateAuthority()

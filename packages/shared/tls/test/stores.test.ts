@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises'
 import { fileURLToPath } from 'node:url'
 import { afterAll, describe, expect, test } from '@jest/globals'
 import { defaultBrokerConfig } from '@gregor/config'
-import { CertificateAuthority } from '../../../../test/support/certificates.ts'
+import { CertificateAuthority } from '../../../../test/support/brokers/certificates.ts'
 import { loadCertificates, subjectName } from '../src/index.ts'
 
 // These stores were created with openssl or keytool (JDK 17 and 25). They are valid for 100 years. The password is

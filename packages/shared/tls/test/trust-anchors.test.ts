@@ -8,7 +8,7 @@ import { connect } from 'node:tls'
 import { afterAll, expect, test } from '@jest/globals'
 import { noMetrics, silentLogger } from '@gregor/base'
 import { defaultBrokerConfig } from '@gregor/config'
-import { CertificateAuthority } from '../../../../test/support/certificates.ts'
+import { CertificateAuthority } from '../../../../test/support/brokers/certificates.ts'
 import { ListenerTls, loadCertificates, TlsAcceptor, tlsParameters, tryParameters } from '../src/index.ts'
 
 const root = new CertificateAuthority()

@@ -5,8 +5,8 @@ import { ConsumerGroupHeartbeatApi } from '@gregor/protocol/messages/consumer-gr
 import { FindCoordinatorApi } from '@gregor/protocol/messages/find-coordinator'
 import { ListGroupsApi } from '@gregor/protocol/messages/list-groups'
 import { ShareGroupHeartbeatApi } from '@gregor/protocol/messages/share-group-heartbeat'
-import { kafkaClient, listGroups, withAdmin } from '../../../../test/support/kafka.ts'
-import { rawClient } from '../../../../test/support/raw-client.ts'
+import { kafkaClient, listGroups, withAdmin } from '../../../../test/support/clients/kafka.ts'
+import { rawClient } from '../../../../test/support/clients/raw-client.ts'
 import { until } from '../../../../test/support/until.ts'
 import { createCluster, type TestCluster } from '../src/index.ts'
 

@@ -6,7 +6,7 @@ import { InitProducerIdApi } from '@gregor/protocol/messages/init-producer-id'
 import { ListGroupsApi } from '@gregor/protocol/messages/list-groups'
 import { ListTransactionsApi } from '@gregor/protocol/messages/list-transactions'
 import { OffsetCommitApi } from '@gregor/protocol/messages/offset-commit'
-import { type RawClient, rawClient } from '../../../../test/support/raw-client.ts'
+import { type RawClient, rawClient } from '../../../../test/support/clients/raw-client.ts'
 import { until } from '../../../../test/support/until.ts'
 import { createCluster, type TestCluster } from '../src/index.ts'
 

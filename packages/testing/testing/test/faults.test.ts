@@ -6,8 +6,8 @@ import { HeartbeatApi } from '@gregor/protocol/messages/heartbeat'
 import { ListOffsetsApi } from '@gregor/protocol/messages/list-offsets'
 import { MetadataApi } from '@gregor/protocol/messages/metadata'
 import { ProduceApi } from '@gregor/protocol/messages/produce'
-import { kafkaClient } from '../../../../test/support/kafka.ts'
-import { type RawClient, rawClient } from '../../../../test/support/raw-client.ts'
+import { kafkaClient } from '../../../../test/support/clients/kafka.ts'
+import { type RawClient, rawClient } from '../../../../test/support/clients/raw-client.ts'
 import { createCluster, type TestCluster } from '../src/index.ts'
 
 let cluster: TestCluster

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, jest, test } from '@jest/globals'
 import { MetadataApi } from '@gregor/protocol/messages/metadata'
-import { rawClient } from '../../../../test/support/raw-client.ts'
+import { rawClient } from '../../../../test/support/clients/raw-client.ts'
 import { run } from '../../../../test/support/run.ts'
 import { createCluster } from '../src/index.ts'
 

@@ -2,7 +2,7 @@ import { hostname, networkInterfaces } from 'node:os'
 import { resolve } from 'node:path'
 import { BrokerId, type HostPort, isAnyHost } from '@gregor/base'
 import { type BrokerConfig, type BrokerConfigValues, cordonedDirsProblem, strayListenerKeys } from '@gregor/config'
-import { absoluteDirs } from '../node/log-dir-settings.ts'
+import { absoluteDirs } from '../node/storage/log-dir-settings.ts'
 import type { Endpoint } from '@gregor/metadata'
 import { authorizerWarnings } from './authorizer-warnings.ts'
 import {

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { isatty } from 'node:tty'
 import { addressText, asError } from '@gregor/base'
 import { count } from '@gregor/base/format'
-import { onHangup } from '../io/hangup.ts'
+import { onHangup } from '../io/lifecycle/hangup.ts'
 import { portProblem } from './io/free-ports.ts'
 import { type LocalCluster, startLocalCluster } from './io/local-cluster.ts'
 import { type LocalBrokerLayout, type LocalClusterLayout, layOutCluster } from './layout.ts'
@@ -44,7 +44,7 @@ export async function runDevCluster(options: DevOptions, print: (line: string) =
   const report = (id: number, line: string): void => print(`${paint(id, `broker ${id} |`)} ${line}`)
   const printLog = async (id: number, line: string): Promise<void> => {
     // Log lines are formatted here, so that the brokers do not have to load the formatter during startup.
-    const { prettyLine } = await import('../io/pretty-line.ts')
+    const { prettyLine } = await import('../io/monitoring/pretty-line.ts')
     for (const part of prettyLine(line).trimEnd().split('\n')) report(id, part)
   }
   const cluster = await startLocalCluster({

@@ -1,5 +1,5 @@
 import { hostMetrics } from '../metrics/host-metrics.ts'
-import { type AdminResponse, adminPaths, onlyAdminPaths } from '../node/admin-responses.ts'
+import { type AdminResponse, adminPaths, onlyAdminPaths } from '../node/admin/admin-responses.ts'
 import type { HostedBroker } from './hosted-broker.ts'
 import { mergeMetrics } from './merge-metrics.ts'
 

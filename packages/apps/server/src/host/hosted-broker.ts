@@ -1,6 +1,6 @@
 import { type Clock, type Logger, type Scheduler, type Timer, within } from '@gregor/base'
 import type { ProcessEnd } from '../dev/io/broker-process.ts'
-import type { AdminResponse } from '../node/admin-responses.ts'
+import type { AdminResponse } from '../node/admin/admin-responses.ts'
 import type { ProcessConfig } from './host-config.ts'
 import type { HostProcess } from './io/start-process.ts'
 import { RestartBackoff } from './restart-backoff.ts'

@@ -1,5 +1,5 @@
 import type { Property } from '@gregor/config'
-import type { AdminResponse } from '../node/admin-responses.ts'
+import type { AdminResponse } from '../node/admin/admin-responses.ts'
 
 /** Messages from `gregor server` to one of its broker processes. */
 export type ToProcess =

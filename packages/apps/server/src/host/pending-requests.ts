@@ -1,5 +1,5 @@
 import { asError } from '@gregor/base'
-import type { AdminResponse } from '../node/admin-responses.ts'
+import type { AdminResponse } from '../node/admin/admin-responses.ts'
 import type { AdminMessage } from './messages.ts'
 
 /** Tracks metrics and health requests between a host and one of its processes. Either side can send requests. */

@@ -1,5 +1,5 @@
 import { content, type Route, unknownPath } from '@gregor/http'
-import { adminRoutes, isMetricsUrl } from '../node/admin-responses.ts'
+import { adminRoutes, isMetricsUrl } from '../node/admin/admin-responses.ts'
 import type { Wiring } from './wiring.ts'
 
 /** The admin server handles these paths itself. The routes exist so that other brokers can read the Date header. */

@@ -2,7 +2,7 @@ import { deletedPath, restorePath, undeletePath } from '@gregor/admin/recovery'
 import { ControllerUnavailableError } from '@gregor/controller'
 import { HttpError, type HttpRequest, json, permissions, type Route } from '@gregor/http'
 import type { RecoveredTopic, RecoveryOptions } from '@gregor/tier'
-import type { NodeTier } from '../node/node-tier.ts'
+import type { NodeTier } from '../node/services/node-tier.ts'
 import { requireCluster } from './require-cluster.ts'
 import type { Wiring } from './wiring.ts'
 

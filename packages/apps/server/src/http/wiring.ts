@@ -1,6 +1,6 @@
 import type { HttpNode } from '@gregor/http'
-import type { Recorder } from '../io/recorder.ts'
-import type { AdminSources } from '../node/admin-responses.ts'
+import type { Recorder } from '../io/monitoring/recorder.ts'
+import type { AdminSources } from '../node/admin/admin-responses.ts'
 import type { RunningNode } from '../node/node.ts'
 
 /**

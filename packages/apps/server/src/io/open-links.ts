@@ -2,8 +2,8 @@ import { dialFromClientFile, getFromRegistry, InvalidInputError, KafkaError } fr
 import { HttpError } from '@gregor/http'
 import type { Links } from '@gregor/link'
 import type { NodeConfig } from '../config/node-config.ts'
-import type { LinkParts } from '../node/node-links.ts'
-import { startLinks } from '../node/start-links.ts'
+import type { LinkParts } from '../node/services/node-links.ts'
+import { startLinks } from '../node/services/start-links.ts'
 
 /** This file is loaded only on brokers that use links. */
 export function openLinks(parts: LinkParts, { linkClients, nodeId }: NodeConfig): Promise<Links> {

@@ -9,7 +9,7 @@ import {
   shortageAdvice
 } from '@gregor/base'
 import { type DestinationStream, pino, stdTimeFunctions } from 'pino'
-import { type LogOutput, openLogOutput } from './log-output.ts'
+import { type LogOutput, openLogOutput } from './monitoring/log-output.ts'
 
 export interface ProcessLog {
   readonly loggers: LoggerTree
@@ -33,7 +33,7 @@ export async function openLog(options: { readonly fields: object; readonly prefi
 
 /** The code for colored text is loaded only if needed. */
 async function prettyStream(output: LogOutput, prefix = ''): Promise<DestinationStream> {
-  const { prettyLine } = await import('./pretty-line.ts')
+  const { prettyLine } = await import('./monitoring/pretty-line.ts')
   return { write: (line) => output.write(prettyLine(line).replaceAll(/^(?=.)/gm, prefix)) }
 }
 

@@ -1,5 +1,5 @@
 import { openS3Bucket } from '@gregor/tier/io/s3-bucket'
-import { NodeTier, type TierParts } from '../node/node-tier.ts'
+import { NodeTier, type TierParts } from '../node/services/node-tier.ts'
 
 /** This file is loaded only on nodes that have a bucket. */
 export function openTier(parts: TierParts): NodeTier {

@@ -6,9 +6,9 @@ import type { Links } from '@gregor/link'
 import type { DirectoryLocks, DirectorySurvey, OpenCompactionPass } from '@gregor/log'
 import type { PrepareBatch } from '@gregor/replication'
 import type { LocalIdentity, Peers, PeerServer } from '@gregor/rpc'
-import type { HttpParts, OpenHttp } from './lazy-http.ts'
-import type { LinkParts } from './node-links.ts'
-import type { NodeTier, TierParts } from './node-tier.ts'
+import type { HttpParts, OpenHttp } from './admin/lazy-http.ts'
+import type { LinkParts } from './services/node-links.ts'
+import type { NodeTier, TierParts } from './services/node-tier.ts'
 
 /** A node's interface to the outside world. The daemon provides real adapters, and the simulator provides fakes. */
 export interface Platform {

@@ -7,36 +7,36 @@ import { prepareZstd } from '@gregor/protocol'
 import { createPeerServer, createPeers, type PeerServerOptions } from '@gregor/rpc'
 import { watchCertificates } from '@gregor/tls'
 import type { NodeConfig } from '../config/node-config.ts'
-import type { AdminHttp } from '../io/admin-http.ts'
-import { warnOfUnreachable } from '../io/advertised-check.ts'
-import { avoidNodeAbort } from '../io/avoid-node-abort.ts'
-import { delayMemoryReducer } from '../io/memory-reducer.ts'
-import { BatchPreparer } from '../io/batch-preparer.ts'
-import { checkPorts } from '../io/check-ports.ts'
-import { collectingAfterReads } from '../io/collect-garbage.ts'
-import { CompactionThread } from '../io/compaction-thread.ts'
+import type { AdminHttp } from '../io/network/admin-http.ts'
+import { warnOfUnreachable } from '../io/network/advertised-check.ts'
+import { avoidNodeAbort } from '../tuning/io/avoid-node-abort.ts'
+import { delayMemoryReducer } from '../tuning/io/memory-reducer.ts'
+import { BatchPreparer } from '../io/threads/batch-preparer.ts'
+import { checkPorts } from '../io/network/check-ports.ts'
+import { collectingAfterReads } from '../tuning/io/collect-garbage.ts'
+import { CompactionThread } from '../io/threads/compaction-thread.ts'
 import { nodeClock, nodeRandom, nodeScheduler } from '../io/node-ports.ts'
-import { socketLimiter } from '../io/limit-sockets.ts'
-import { type NodeTls, openTls } from '../io/open-tls.ts'
+import { socketLimiter } from '../io/network/limit-sockets.ts'
+import { type NodeTls, openTls } from '../io/network/open-tls.ts'
 import { RunningServices } from '../services/service.ts'
 import { consoleService, services } from '../services/table.ts'
-import { followStores } from './follow-stores.ts'
-import { warnOfRefusedClients, warnOfUnexpectedClients } from '../io/unexpected-clients.ts'
-import { type PrometheusMetrics, createPrometheusMetrics } from '../io/prometheus.ts'
+import { followStores } from './services/follow-stores.ts'
+import { warnOfRefusedClients, warnOfUnexpectedClients } from '../io/network/unexpected-clients.ts'
+import { type PrometheusMetrics, createPrometheusMetrics } from '../io/monitoring/prometheus.ts'
 import { openFilesLimit } from '../io/open-files-limit.ts'
-import { registerProcessGauges } from '../io/process-gauges.ts'
-import { startAdmin } from '../io/start-admin.ts'
-import { SurveyThreads } from '../io/survey-threads.ts'
-import { fileOperationsMax } from '../io/thread-pool.ts'
+import { registerProcessGauges } from '../io/monitoring/process-gauges.ts'
+import { startAdmin } from '../io/network/start-admin.ts'
+import { SurveyThreads } from '../io/threads/survey-threads.ts'
+import { fileOperationsMax } from '../tuning/io/thread-pool.ts'
 import { metricTables } from '../metric-tables.ts'
-import { type AdminResponse, type AdminSources, adminResponse } from './admin-responses.ts'
-import { createAdminServer, secureAdminServer } from './admin-server.ts'
-import { CaughtUp } from './caught-up.ts'
-import { inSyncOf } from './in-sync.ts'
+import { type AdminResponse, type AdminSources, adminResponse } from './admin/admin-responses.ts'
+import { createAdminServer, secureAdminServer } from './admin/admin-server.ts'
+import { CaughtUp } from './admin/caught-up.ts'
+import { inSyncOf } from './admin/in-sync.ts'
 import { endpointText } from './listen-problem.ts'
 import { type Readiness, type RunningNode, runNode } from './node.ts'
 import type { Platform } from './platform.ts'
-import { schemaChecks } from './schema-checks.ts'
+import { schemaChecks } from './services/schema-checks.ts'
 
 export interface GregorNode {
   /** Resolves when the node is serving clients or, for a controller-only node, when it has joined the quorum. */
@@ -98,7 +98,8 @@ async function startOnDirectories(
   const logger = loggers.root
   const takenOver = await openMigrated(config, logger)
   const migration =
-    takenOver && (await (await import('./migration-check.ts')).openMigrationCheck(takenOver, { config, logger }))
+    takenOver &&
+    (await (await import('./storage/migration-check.ts')).openMigrationCheck(takenOver, { config, logger }))
   await prepareZstd()
   const metrics = createPrometheusMetrics({ tables: metricTables, clock: nodeClock, ofProcess: ownsProcess })
   let node: RunningNode | undefined

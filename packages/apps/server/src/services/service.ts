@@ -1,7 +1,7 @@
 import type { Logger } from '@gregor/base'
 import type { Route } from '@gregor/http'
 import type { Wiring } from '../http/wiring.ts'
-import type { PrometheusMetrics } from '../io/prometheus.ts'
+import type { PrometheusMetrics } from '../io/monitoring/prometheus.ts'
 import type { RunningNode } from '../node/node.ts'
 
 export interface ServiceContext {

@@ -1,4 +1,4 @@
-import { Recorder } from '../io/recorder.ts'
+import { Recorder } from '../io/monitoring/recorder.ts'
 import { NodeJobs } from './node-jobs.ts'
 import type { Service } from './service.ts'
 

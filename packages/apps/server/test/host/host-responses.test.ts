@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
 import { hostResponse } from '../../src/host/host-responses.ts'
-import type { AdminResponse } from '../../src/node/admin-responses.ts'
+import type { AdminResponse } from '../../src/node/admin/admin-responses.ts'
 
 type BrokerResponses = Readonly<Record<string, AdminResponse>>
 

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals'
 import { metricTables } from '../../src/metric-tables.ts'
 import { mergeMetrics } from '../../src/host/merge-metrics.ts'
 import { nodeClock } from '../../src/io/node-ports.ts'
-import { createPrometheusMetrics } from '../../src/io/prometheus.ts'
+import { createPrometheusMetrics } from '../../src/io/monitoring/prometheus.ts'
 
 test('each metric family appears once and contains the series from all processes', () => {
   const text = (requests: number): string => `# HELP requests_total Requests, as in {api="Fetch"}.

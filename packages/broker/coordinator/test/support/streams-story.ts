@@ -3,7 +3,12 @@ import type {
   StreamsGroupHeartbeatRequest,
   StreamsGroupHeartbeatResponse
 } from '@gregor/protocol/messages/streams-group-heartbeat'
-import { type HeartbeatFields, internalTopic, StreamsThread, topologyOf } from '../../../../../test/support/streams.ts'
+import {
+  type HeartbeatFields,
+  internalTopic,
+  StreamsThread,
+  topologyOf
+} from '../../../../../test/support/java/streams.ts'
 import { groupRecordCodec } from '../../src/group/record-codec.ts'
 import type { GroupRecord } from '../../src/group/records.ts'
 import type { GroupSettings } from '../../src/group/settings.ts'
@@ -11,7 +16,7 @@ import type { StreamsHeartbeatResult } from '../../src/group/streams/inputs.ts'
 import { type Answer, GroupStory } from './group-story.ts'
 import { StoryTopics } from './story-topics.ts'
 
-export * from '../../../../../test/support/streams.ts'
+export * from '../../../../../test/support/java/streams.ts'
 
 /** Reads "in" and keeps its state in "log". */
 export const counting = topologyOf({ sourceTopics: ['in'], stateChangelogTopics: [internalTopic('log')] })

@@ -13,7 +13,7 @@ import {
 import { featureRecord, shareVersion } from '@gregor/metadata'
 import type { Api } from '@gregor/protocol'
 import { neededAccess } from '../../src/handlers/all.ts'
-import { topologyOf } from '../../../../../test/support/streams.ts'
+import { topologyOf } from '../../../../../test/support/java/streams.ts'
 import type { Harness } from '../support/harness.ts'
 import { batchOf } from '../support/records.ts'
 import type { Message } from '../support/sample-message.ts'

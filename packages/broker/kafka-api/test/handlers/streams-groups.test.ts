@@ -5,7 +5,7 @@ import { StreamsGroupDescribeApi } from '@gregor/protocol/messages/streams-group
 import { StreamsGroupHeartbeatApi } from '@gregor/protocol/messages/streams-group-heartbeat'
 import { StreamsGroupTopologyDescriptionUpdateApi } from '@gregor/protocol/messages/streams-group-topology-description-update'
 import { ManualTime } from '../../../../../test/support/manual-time.ts'
-import { internalTopic, StreamsThread, topologyOf } from '../../../../../test/support/streams.ts'
+import { internalTopic, StreamsThread, topologyOf } from '../../../../../test/support/java/streams.ts'
 import { cluster, group, topic } from '../../src/access/permissions.ts'
 import { aclFor, allow, authorizer } from '../support/acls.ts'
 import { Harness } from '../support/harness.ts'

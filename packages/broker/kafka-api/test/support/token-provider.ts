@@ -4,7 +4,7 @@ import { createServer, type IncomingMessage, type RequestListener, type Server }
 import { createServer as createTlsServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
-import type { IssuedCertificate } from '../../../../../test/support/certificates.ts'
+import type { IssuedCertificate } from '../../../../../test/support/brokers/certificates.ts'
 import { exportJWK, generateKeyPair, type GenerateKeyPairResult, SignJWT } from 'jose'
 
 /** A fake identity provider on loopback. It signs tokens, issues them to clients and publishes its keys. */

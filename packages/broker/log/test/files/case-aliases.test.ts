@@ -1,6 +1,6 @@
 import { type FileSystem, PartitionIndex, TopicId } from '@gregor/base'
 import { describe, expect, test } from '@jest/globals'
-import { caselessFiles } from '../../../../../test/support/caseless-files.ts'
+import { caselessFiles } from '../../../../../test/support/disk/caseless-files.ts'
 import { seededRandom } from '../../../../../test/support/seeded-random.ts'
 import { type LogIdentity, type LogManager, memoryFileSystem } from '../../src/index.ts'
 import { append, flushed, openLogs, runPendingWork, smallLog, valuesOf } from '../support/logs.ts'

@@ -4,7 +4,7 @@ import { mkdir, mkdtemp, readdir, rm, utimes } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
-import { killToZombie, onLinux, startWithoutReaper } from '../../../../../test/support/zombies.ts'
+import { killToZombie, onLinux, startWithoutReaper } from '../../../../../test/support/clients/zombies.ts'
 
 let directory = ''
 const stops: (() => Promise<void>)[] = []

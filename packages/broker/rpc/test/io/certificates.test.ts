@@ -8,7 +8,7 @@ import { afterAll, afterEach, describe, expect, test } from '@jest/globals'
 import { type Logger, noMetrics, silentLogger } from '@gregor/base'
 import { parseBrokerConfig } from '@gregor/config'
 import { ListenerTls, tryParameters } from '@gregor/tls'
-import { CertificateAuthority } from '../../../../../test/support/certificates.ts'
+import { CertificateAuthority } from '../../../../../test/support/brokers/certificates.ts'
 import {
   type PeerConnection,
   type PeerHandlers,

@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer'
-import { isJsonObject, type Json, parseJson } from '@gregor/schemas'
+import { isJsonObject, type Json, parseJson } from '@gregor/data'
 import { bufferOf, type TypedValue } from '../values/index.ts'
 import type { Part } from './converter.ts'
 import { isEnvelope, JsonDecoder } from './json/decoder.ts'

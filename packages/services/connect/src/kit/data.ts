@@ -1,4 +1,4 @@
-import type { JsonNumber } from '@gregor/schemas'
+import type { JsonNumber } from '@gregor/data'
 
 export type PrimitiveType =
   | 'int8'

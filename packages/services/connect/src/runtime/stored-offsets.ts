@@ -1,5 +1,5 @@
 import { type ClientContext, Consumer, endOffsets, retry } from '@gregor/client'
-import { isJsonObject, JsonNumber, parseJson } from '@gregor/schemas'
+import { isJsonObject, JsonNumber, parseJson } from '@gregor/data'
 import type { OffsetFields, SourceOffset } from '../kit/index.ts'
 
 /** A record for partition 0 of the connector's state topic, which is compacted. */

@@ -1,4 +1,4 @@
-import { JsonNumber, parseDecimal, scaledInteger } from '@gregor/schemas'
+import { JsonNumber, parseDecimal, scaledInteger } from '@gregor/data'
 import { logicalTypes, RecordError, type Schema, type Value } from '../kit/index.ts'
 import { decimalBytes, isList, isMap, javaFloatText, scaleOf } from '../values/index.ts'
 import { replaceNullKey } from './definition.ts'

@@ -1,4 +1,4 @@
-import { parseDecimal, scaledInteger } from '@gregor/schemas'
+import { parseDecimal, scaledInteger } from '@gregor/data'
 import { RecordError, type Schema } from '../kit/index.ts'
 import { bufferOf } from './access.ts'
 

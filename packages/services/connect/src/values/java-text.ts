@@ -1,4 +1,5 @@
-import { JsonNumber, shortestFloat } from '@gregor/schemas'
+import { JsonNumber } from '@gregor/data'
+import { shortestFloat } from '@gregor/schemas'
 import { logicalTypes, RecordError, type Schema, type Value } from '../kit/index.ts'
 import { isList, isMap } from './access.ts'
 import { decimalText, scaleOf, unscaledOf } from './decimal.ts'

@@ -1,4 +1,5 @@
-import { JsonNumber, shortestFloat } from '@gregor/schemas'
+import { JsonNumber } from '@gregor/data'
+import { shortestFloat } from '@gregor/schemas'
 import type { Schema, Value } from '../kit/index.ts'
 import { bufferOf, isList, isMap, perSchema } from './access.ts'
 import { logicalText, temporalOf } from './logical.ts'

@@ -1,5 +1,5 @@
 import { err, ok, type Result } from '@gregor/base'
-import { isUnicode, parseJson } from '@gregor/schemas'
+import { isUnicode, parseJson } from '@gregor/data'
 import type { DraftEncoding } from './responses.ts'
 
 /** Returns an error for invalid input, whereas `Buffer.from` would silently drop the invalid characters. */

@@ -1,4 +1,4 @@
-import { isJsonArray, isJsonObject, type Json, parseJson, printJson } from '@gregor/schemas'
+import { isJsonArray, isJsonObject, type Json, parseJson, printJson } from '@gregor/data'
 
 const LINE_LENGTH_MAX = 80
 /** A schema above this length is shown exactly as stored, because indenting it would block the broker. */

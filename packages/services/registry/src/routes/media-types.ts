@@ -1,5 +1,5 @@
+import { jsonProblem } from '@gregor/data'
 import { HttpError, type HttpRequest, jsonCost, unmarkedBody } from '@gregor/http'
-import { jsonProblem } from '@gregor/schemas'
 import { errors } from '../core/errors.ts'
 import { type Fields, isFields } from '../core/fields.ts'
 

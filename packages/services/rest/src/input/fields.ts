@@ -2,17 +2,17 @@ import * as s from '@gregor/admin/schema'
 import { expectation, fits } from '@gregor/admin/validate'
 import { isUtf8 } from 'node:buffer'
 import { parseSpan, parseTime, spanWords } from '@gregor/base/format'
-import type { HttpError, HttpRequest } from '@gregor/http'
 import {
   isJsonArray,
   isJsonObject,
   isUnicode,
   type Json,
   JsonNumber,
-  jsonProblem,
   type JsonObject,
+  jsonProblem,
   parseJson
-} from '@gregor/schemas'
+} from '@gregor/data'
+import type { HttpError, HttpRequest } from '@gregor/http'
 import { errors, RestCode, restError } from '../errors.ts'
 
 const DEPTH_MAX = 100

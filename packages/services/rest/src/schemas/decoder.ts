@@ -1,13 +1,11 @@
 import { err, groupBy, LruMap, ok, type Result } from '@gregor/base'
+import { isSameJson, type Json, parseJson } from '@gregor/data'
 import { HttpError, type HttpRequest } from '@gregor/http'
 import { type ReadRules, readRulesOf, registryOf, type ResolvedSchema } from '@gregor/registry'
 import {
   type DecodedPayload,
   framePayload,
-  isSameJson,
-  type Json,
   type Outcome,
-  parseJson,
   type Payload,
   readPayload,
   readSchemaTag,

@@ -1,6 +1,6 @@
 import { groupBy, LruMap } from '@gregor/base'
+import { type Json, printJson } from '@gregor/data'
 import type { HttpRequest } from '@gregor/http'
-import { type Json, printJson } from '@gregor/schemas'
 import type { Fields } from '../input/fields.ts'
 import { type Decoder, decoderFor } from '../schemas/decoder.ts'
 import { Encoder } from '../schemas/encoder.ts'

@@ -1,5 +1,5 @@
+import { printJson } from '@gregor/data'
 import type { HttpRequest } from '@gregor/http'
-import { printJson } from '@gregor/schemas'
 import { errors, RestCode, restError } from '../errors.ts'
 import { Fields, parsedBody } from '../input/fields.ts'
 import { Encoder } from '../schemas/encoder.ts'

@@ -1,4 +1,4 @@
-import { isJsonArray, isJsonObject, type Json, printJson } from '@gregor/schemas'
+import { isJsonArray, isJsonObject, type Json, printJson } from '@gregor/data'
 import { errors, RestCode } from '../errors.ts'
 import { Fields } from '../input/fields.ts'
 import { type SchemaChoice, subjectStrategies } from '../schemas/find-schema.ts'

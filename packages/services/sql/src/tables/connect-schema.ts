@@ -1,5 +1,5 @@
 import { groupBy } from '@gregor/base'
-import { isJsonArray, isJsonObject, type Json, type JsonObject, printJson } from '@gregor/schemas'
+import { isJsonArray, isJsonObject, type Json, type JsonObject, printJson } from '@gregor/data'
 import type { ValueType } from '@gregor/schemas/engine'
 import { DECIMAL_DIGITS_MAX, DEPTH_MAX, type EncodedType } from './columns.ts'
 

@@ -1,13 +1,5 @@
 import { isUtf8 } from 'node:buffer'
-import {
-  integerOf,
-  isJsonArray,
-  isJsonObject,
-  type Json,
-  JsonNumber,
-  type JsonObject,
-  parseJson
-} from '@gregor/schemas'
+import { integerOf, isJsonArray, isJsonObject, type Json, JsonNumber, type JsonObject, parseJson } from '@gregor/data'
 import type { ValueType } from '@gregor/schemas/engine'
 import { groupBy } from '@gregor/base'
 import { columnsOf, DEPTH_MAX, textColumns, type ValueColumns } from './columns.ts'

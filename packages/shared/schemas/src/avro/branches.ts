@@ -1,4 +1,4 @@
-import { integerOf, isJsonObject, type Json, JsonNumber } from '../json/value.ts'
+import { integerOf, isJsonObject, type Json, JsonNumber } from '@gregor/data'
 import { shortName } from '../names.ts'
 import { decimalOf } from './decimal.ts'
 import { type AvroType, nameOf, type UnionType } from './model.ts'

@@ -1,7 +1,13 @@
 import { err, ok, type Result } from '@gregor/base'
-import { type DecimalNumber, parseDecimal, scaledInteger } from '../json/decimal-number.ts'
-import { excerpt } from '../json/print.ts'
-import { integerOf, type Json, JsonNumber } from '../json/value.ts'
+import {
+  type DecimalNumber,
+  excerpt,
+  integerOf,
+  type Json,
+  JsonNumber,
+  parseDecimal,
+  scaledInteger
+} from '@gregor/data'
 import { attempt } from '../refusal.ts'
 import { ByteReader, ByteWriter } from './binary.ts'
 import type { AvroType } from './model.ts'

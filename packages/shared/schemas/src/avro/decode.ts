@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer'
+import { parseJson } from '@gregor/data'
 import { printFloat } from '../floats.ts'
-import { parseJson } from '../json/parse.ts'
 import { JSON_LENGTH_MAX, TOO_MUCH_JSON } from '../language.ts'
 import { shortName } from '../names.ts'
 import { Budget, payloadMismatch } from '../refusal.ts'

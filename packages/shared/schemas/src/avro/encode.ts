@@ -1,6 +1,5 @@
-import { exactFloat, whyNotExact } from '../floats.ts'
-import { excerpt } from '../json/print.ts'
 import {
+  excerpt,
   integerOf,
   isJsonArray,
   isJsonObject,
@@ -8,7 +7,8 @@ import {
   type Json,
   JsonNumber,
   type JsonObject
-} from '../json/value.ts'
+} from '@gregor/data'
+import { exactFloat, whyNotExact } from '../floats.ts'
 import { JSON_LENGTH_MAX } from '../language.ts'
 import { listed } from '../lists.ts'
 import { attempt, Budget, payloadMismatch } from '../refusal.ts'

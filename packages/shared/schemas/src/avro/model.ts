@@ -1,4 +1,4 @@
-import type { Json, JsonObject } from '../json/value.ts'
+import type { Json, JsonObject } from '@gregor/data'
 
 export const primitives = ['null', 'boolean', 'int', 'long', 'float', 'double', 'bytes', 'string'] as const
 

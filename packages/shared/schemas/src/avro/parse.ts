@@ -1,6 +1,13 @@
-import { parseDecimal } from '../json/decimal-number.ts'
-import { excerpt } from '../json/print.ts'
-import { integerOf, isJsonArray, isJsonObject, type Json, JsonNumber, type JsonObject } from '../json/value.ts'
+import {
+  excerpt,
+  integerOf,
+  isJsonArray,
+  isJsonObject,
+  type Json,
+  JsonNumber,
+  type JsonObject,
+  parseDecimal
+} from '@gregor/data'
 import { firstRepeated } from '../lists.ts'
 import { fullName, scopeOf } from '../names.ts'
 import { invalid, refusing, schemaJson } from '../refusal.ts'

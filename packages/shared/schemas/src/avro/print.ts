@@ -1,5 +1,4 @@
-import { printJson } from '../json/print.ts'
-import { type Json, JsonNumber, type JsonObject, sortKeys } from '../json/value.ts'
+import { type Json, JsonNumber, type JsonObject, printJson, sortKeys } from '@gregor/data'
 import { scopeOf, shortName } from '../names.ts'
 import { type AvroSchema, type AvroType, elementKeys, type Field, type NamedType } from './model.ts'
 

@@ -1,4 +1,4 @@
-import { isSameJson, type Json } from '../json/value.ts'
+import { isSameJson, type Json } from '@gregor/data'
 import { type AvroType, nameOf } from './model.ts'
 
 /** Compares two definitions as Java's `Schema.equals` does, which ignores `doc` and `aliases`. */

@@ -1,5 +1,4 @@
-import { excerpt } from '../json/print.ts'
-import { isJsonArray, isJsonObject, type Json, JsonNumber } from '../json/value.ts'
+import { excerpt, isJsonArray, isJsonObject, type Json, JsonNumber } from '@gregor/data'
 import { firstRepeated } from '../lists.ts'
 import { Budget, invalid } from '../refusal.ts'
 import { fitsBits, NOT_FINITE } from './encode.ts'

@@ -1,5 +1,5 @@
 import { unescape } from 'node:querystring'
-import { isJsonArray, isJsonObject, type Json, type JsonObject } from '../json/value.ts'
+import { isJsonArray, isJsonObject, type Json, type JsonObject } from '@gregor/data'
 import { refusing, schemaJson } from '../refusal.ts'
 import type { ResolvedReference } from '../types.ts'
 

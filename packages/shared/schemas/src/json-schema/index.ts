@@ -1,6 +1,5 @@
 import { isUtf8 } from 'node:buffer'
-import { printJson } from '../json/print.ts'
-import { isJsonObject, sortKeys } from '../json/value.ts'
+import { isJsonObject, printJson, sortKeys } from '@gregor/data'
 import type { Language } from '../language.ts'
 import { payloadMismatch, payloadJson } from '../refusal.ts'
 import { canReadJson } from './can-read.ts'

@@ -1,4 +1,4 @@
-import { isJsonArray, isJsonObject, type Json, JsonNumber } from '../json/value.ts'
+import { isJsonArray, isJsonObject, type Json, JsonNumber } from '@gregor/data'
 
 /** Each value has exactly one kind, so `number` excludes integers. */
 export const kinds = ['null', 'boolean', 'integer', 'number', 'string', 'array', 'object'] as const

@@ -1,5 +1,4 @@
-import { excerpt } from '../json/print.ts'
-import { isJsonArray, isJsonObject, type Json, JsonNumber, type JsonObject } from '../json/value.ts'
+import { excerpt, isJsonArray, isJsonObject, type Json, JsonNumber, type JsonObject } from '@gregor/data'
 import { invalid, schemaJson } from '../refusal.ts'
 import type { SchemaSource } from '../types.ts'
 import { Documents, type Located } from './documents.ts'

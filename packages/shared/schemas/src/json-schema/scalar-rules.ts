@@ -1,6 +1,4 @@
-import { compareDecimals, isMultiple } from '../json/decimal-number.ts'
-import { excerpt } from '../json/print.ts'
-import { isJsonArray, isJsonObject, type Json, JsonNumber } from '../json/value.ts'
+import { compareDecimals, excerpt, isJsonArray, isJsonObject, isMultiple, type Json, JsonNumber } from '@gregor/data'
 import type { Finding } from '../language.ts'
 import { listed } from '../lists.ts'
 import { type Kind, kindOf, type LimitKeyword, type Shape, typeNames } from './model.ts'

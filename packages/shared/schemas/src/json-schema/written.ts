@@ -1,4 +1,4 @@
-import type { Json } from '../json/value.ts'
+import type { Json } from '@gregor/data'
 import type { Comparison, Finding } from '../language.ts'
 import { type Kind, kindOf, kinds, type Shape } from './model.ts'
 

@@ -1,9 +1,18 @@
 import protobufjs, { type Enum, type Field, type Type } from 'protobufjs'
 import protojson from 'protobufjs/ext/protojson.js'
+import {
+  excerpt,
+  isJsonArray,
+  isJsonObject,
+  isUnicode,
+  type Json,
+  JsonNumber,
+  type JsonObject,
+  parseDecimal,
+  scaledInteger,
+  toPlain
+} from '@gregor/data'
 import { exactFloat, type FloatKind, whyNotExact } from '../floats.ts'
-import { parseDecimal, scaledInteger } from '../json/decimal-number.ts'
-import { excerpt } from '../json/print.ts'
-import { isJsonArray, isJsonObject, isUnicode, type Json, JsonNumber, type JsonObject, toPlain } from '../json/value.ts'
 import { listed } from '../lists.ts'
 import { payloadMismatch } from '../refusal.ts'
 import { hasOwnForm, keyOf, type Members, UNKNOWN_KEY } from './json-form.ts'

@@ -1,4 +1,4 @@
-import { positionIn } from '../position.ts'
+import { positionIn } from '@gregor/data'
 import { invalid } from '../refusal.ts'
 import { parseInteger, unescapeBytes } from './literals.ts'
 

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test } from '@jest/globals'
 import { until } from '../../../../../test/support/until.ts'
-import { hasExited, killToZombie, onLinux, startWithoutReaper } from '../../../../../test/support/zombies.ts'
+import { hasExited, killToZombie, onLinux, startWithoutReaper } from '../../../../../test/support/clients/zombies.ts'
 import { BoundedWorker, type WorkerLimits } from '../../src/io/bounded-worker.ts'
 import { faultOf, valueOf } from '../support.ts'
 

@@ -1,7 +1,7 @@
 // A streams group that uses every feature.
 import { StreamsGroupHeartbeatApi } from '@gregor/protocol/messages/streams-group-heartbeat'
 import { StreamsGroupTopologyDescriptionUpdateApi } from '@gregor/protocol/messages/streams-group-topology-description-update'
-import { internalTopic, StreamsThread, topologyOf } from '../../../../../test/support/streams.ts'
+import { internalTopic, StreamsThread, topologyOf } from '../../../../../test/support/java/streams.ts'
 import type { Link } from './link.ts'
 
 const groupId = 'streams'

@@ -1,5 +1,5 @@
 import { printable } from '@gregor/base/format'
-import { isJsonObject, type Json, JsonNumber, parseJson } from '@gregor/schemas'
+import { isJsonObject, type Json, JsonNumber, parseJson } from '@gregor/data'
 import { CommandError } from '../../errors.ts'
 
 export interface ConfigInput {

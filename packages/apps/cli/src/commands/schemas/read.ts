@@ -1,7 +1,7 @@
 import type { Session } from '@gregor/admin'
 import { printable } from '@gregor/base/format'
 import { InvalidInputError } from '@gregor/client'
-import { parseJson, printJson } from '@gregor/schemas'
+import { parseJson, printJson } from '@gregor/data'
 import { table } from '../../format/table.ts'
 import type { Report } from '../../report.ts'
 import type { TerminalSession } from '../../terminal-session.ts'

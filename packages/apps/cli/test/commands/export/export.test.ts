@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import type { FileSystem } from '@gregor/base'
 import { memoryFileSystem } from '@gregor/log'
-import { caselessFiles } from '../../../../../../test/support/caseless-files.ts'
+import { caselessFiles } from '../../../../../../test/support/disk/caseless-files.ts'
 import { exportTopic } from '../../../src/commands/export/export.ts'
 import { ExitCode, exitCodeOf } from '../../../src/errors.ts'
 import type { TerminalSession } from '../../../src/terminal-session.ts'

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn, type SpawnOptions } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
-import { LIFELINE_VARIABLE } from '../../io/lifeline.ts'
+import { LIFELINE_VARIABLE } from '../../io/lifecycle/lifeline.ts'
 
 export interface ProcessEnd {
   readonly code: number | null

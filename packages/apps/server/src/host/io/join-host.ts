@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net'
 import type { NodeConfig } from '../../config/node-config.ts'
 import { configSources } from '../../io/read-config.ts'
-import type { AdminResponse } from '../../node/admin-responses.ts'
+import type { AdminResponse } from '../../node/admin/admin-responses.ts'
 import type { GregorNode } from '../../node/start-node.ts'
 import { readProcessConfig } from '../host-config.ts'
 import type { FromProcess, ToProcess } from '../messages.ts'

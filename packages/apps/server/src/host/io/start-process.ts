@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net'
 import { asBrokerProcess, type BrokerProcess, spawnGregor } from '../../dev/io/broker-process.ts'
-import type { AdminResponse } from '../../node/admin-responses.ts'
+import type { AdminResponse } from '../../node/admin/admin-responses.ts'
 import type { ProcessConfig } from '../host-config.ts'
 import type { FromProcess, ToProcess } from '../messages.ts'
 import { PendingRequests } from '../pending-requests.ts'

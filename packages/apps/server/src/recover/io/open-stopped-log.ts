@@ -7,7 +7,7 @@ import { claimDirectories, DirectoryLockedError, nodeFileSystem, nodeDirectoryLo
 import { CommandError } from '@gregor/cli/errors'
 import type { NodeConfig } from '../../config/node-config.ts'
 import { nodeRandom } from '../../io/node-ports.ts'
-import { readDirectoryIdentities } from '../../node/meta-properties.ts'
+import { readDirectoryIdentities } from '../../node/storage/meta-properties.ts'
 
 const ports = { fileSystem: nodeFileSystem, logger: silentLogger }
 

@@ -1,6 +1,6 @@
+import { isJsonArray, isJsonObject, type Json, parseJson, printJson } from '@gregor/data'
 import { content, HttpError, type HttpRequest, type HttpResponse, json } from '@gregor/http'
 import { jobsOf } from '@gregor/jobs'
-import { isJsonArray, isJsonObject, type Json, parseJson, printJson } from '@gregor/schemas'
 import type { OffsetFields, SourceOffset } from '../../kit/index.ts'
 import { fieldsOf, fieldsText } from '../../runtime/stored-offsets.ts'
 import { connectorOf } from '../stored-connectors.ts'

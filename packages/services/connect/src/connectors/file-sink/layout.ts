@@ -1,4 +1,4 @@
-import { JsonNumber } from '@gregor/schemas'
+import { JsonNumber } from '@gregor/data'
 import { type KafkaOffset, RecordError, type SinkRecord } from '../../kit/index.ts'
 import { fieldOf, temporalOf, type TypedValue } from '../../values/index.ts'
 import { localTimeIn, timePattern } from './local-time.ts'

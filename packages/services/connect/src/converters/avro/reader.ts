@@ -1,4 +1,5 @@
-import { isJsonObject, type Json, JsonNumber, type JsonObject, parseJson, type SchemaSource } from '@gregor/schemas'
+import { isJsonObject, type Json, JsonNumber, type JsonObject, parseJson } from '@gregor/data'
+import type { SchemaSource } from '@gregor/schemas'
 import { attempt, AvroReader, type AvroType, decodeNextAvro, encodeAvro, parseAvro } from '@gregor/schemas/engine'
 import { logicalTypes, RecordError, type Schema, type Value } from '../../kit/index.ts'
 import { inUtc } from '../../values/index.ts'

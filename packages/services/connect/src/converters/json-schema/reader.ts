@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer'
-import { parseJson, type SchemaSource } from '@gregor/schemas'
+import { parseJson } from '@gregor/data'
+import type { SchemaSource } from '@gregor/schemas'
 import { RecordError } from '../../kit/index.ts'
 import { bufferOf } from '../../values/index.ts'
 import { parseBytes } from '../json/decoder.ts'

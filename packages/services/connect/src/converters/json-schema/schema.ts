@@ -1,4 +1,4 @@
-import { isJsonArray, isJsonObject, type Json, JsonNumber, type JsonObject } from '@gregor/schemas'
+import { isJsonArray, isJsonObject, type Json, JsonNumber, type JsonObject } from '@gregor/data'
 import { RecordError, type Schema } from '../../kit/index.ts'
 import type { JsonReader } from '../json/read.ts'
 import { withExactNumbers } from '../json/schema-json.ts'

@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer'
 import { LruMap } from '@gregor/base'
-import { isJsonObject, type Json, type JsonObject, parseJson, printJson } from '@gregor/schemas'
+import { isJsonObject, type Json, type JsonObject, parseJson, printJson } from '@gregor/data'
 import { RecordError, type Schema, type Value } from '../../kit/index.ts'
 import type { TypedValue } from '../../values/index.ts'
 import { type JsonReader, jsonReaders, parseWithLongIntegers, RoundedNumber } from './read.ts'

@@ -1,4 +1,4 @@
-import { compareDecimals, integerOf, JsonNumber } from '@gregor/schemas'
+import { compareDecimals, integerOf, JsonNumber } from '@gregor/data'
 import { logicalTypes, type Schema, type StructSchema, type Value } from '../../kit/index.ts'
 import { decimalBytes, perSchema, scaleOf } from '../../values/index.ts'
 import { Mismatch, mismatch, valueForNull } from '../mismatch.ts'

@@ -1,4 +1,4 @@
-import { isJsonArray, isJsonObject, type Json, JsonNumber, toPlain } from '@gregor/schemas'
+import { isJsonArray, isJsonObject, type Json, JsonNumber, toPlain } from '@gregor/data'
 import { RecordError, type Schema } from '../../kit/index.ts'
 import type { JsonReader } from './read.ts'
 import { type JsonWriter, quote } from './write.ts'

@@ -1,4 +1,4 @@
-import { JsonNumber } from '@gregor/schemas'
+import { JsonNumber } from '@gregor/data'
 import { logicalTypes, type Schema, type StructSchema, type Value } from '../../kit/index.ts'
 import { bufferOf, isList, isMap, javaFloatText, perSchema, scaleOf } from '../../values/index.ts'
 import { javaDecimalText } from '../../values/java-text.ts'

@@ -1,4 +1,5 @@
-import { type Outcome, type Payload, parseJson, type SchemaSource, type SchemaType } from '@gregor/schemas'
+import { parseJson } from '@gregor/data'
+import type { Outcome, Payload, SchemaSource, SchemaType } from '@gregor/schemas'
 import { attempt, compileCodec, type PayloadCodec } from '@gregor/schemas/engine'
 import { RecordError } from '../../kit/index.ts'
 import type { TypedValue } from '../../values/index.ts'

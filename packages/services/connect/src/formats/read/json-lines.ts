@@ -1,4 +1,4 @@
-import { isJsonArray, isJsonObject, parseJson } from '@gregor/schemas'
+import { isJsonArray, isJsonObject, parseJson } from '@gregor/data'
 import { type Line, linesOf, type TextOptions } from './lines.ts'
 import { type FileReader, type FileRow, UnreadableFile } from './reader.ts'
 

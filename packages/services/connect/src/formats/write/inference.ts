@@ -1,4 +1,4 @@
-import { compareDecimals, JsonNumber, parseDecimal, scaledInteger } from '@gregor/schemas'
+import { compareDecimals, JsonNumber, parseDecimal, scaledInteger } from '@gregor/data'
 import type { Schema, Value } from '../../kit/index.ts'
 import { unscaledBytes } from '../../values/index.ts'
 import { decimalOf, decimalSchema, PRECISION_MAX, textOf } from './leaves.ts'

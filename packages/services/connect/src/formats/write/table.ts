@@ -1,4 +1,4 @@
-import { JsonNumber } from '@gregor/schemas'
+import { JsonNumber } from '@gregor/data'
 import { RecordError, type Schema, type StructSchema, type Value } from '../../kit/index.ts'
 import { perSchema } from '../../values/index.ts'
 import type { Row, Rows } from './format.ts'

@@ -7,7 +7,7 @@ import {
   JsonNumber,
   parseDecimal,
   printJson
-} from '@gregor/schemas'
+} from '@gregor/data'
 import type { Operand, Operator } from './condition.ts'
 import { containsText, fold, spellingsOf } from './text.ts'
 import { periodTest, sinceTime } from './times.ts'

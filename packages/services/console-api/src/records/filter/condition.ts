@@ -1,4 +1,4 @@
-import type { Json } from '@gregor/schemas'
+import type { Json } from '@gregor/data'
 
 export const filterScopes = ['all', 'key', 'value', 'headers'] as const
 

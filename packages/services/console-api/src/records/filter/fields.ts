@@ -1,4 +1,4 @@
-import { isJsonArray, isJsonObject, type Json, parseJson } from '@gregor/schemas'
+import { isJsonArray, isJsonObject, type Json, parseJson } from '@gregor/data'
 import type { FieldPath } from './condition.ts'
 import { fold, unescapeJson } from './text.ts'
 

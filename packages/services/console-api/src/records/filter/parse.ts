@@ -1,4 +1,4 @@
-import { parseDecimal, parseJson } from '@gregor/schemas'
+import { parseDecimal, parseJson } from '@gregor/data'
 import { timeOf } from './times.ts'
 import { type Comparison, comparisonsIn, type Condition, type Operand } from './condition.ts'
 import { operatorOf, pathOf, quotedOperand, tokens, unquote } from './syntax.ts'

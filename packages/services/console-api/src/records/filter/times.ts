@@ -1,5 +1,5 @@
 import { parseTime } from '@gregor/base/format'
-import { type Json, JsonNumber } from '@gregor/schemas'
+import { type Json, JsonNumber } from '@gregor/data'
 import type { Comparison } from './condition.ts'
 
 const DAY_MS = 86_400_000

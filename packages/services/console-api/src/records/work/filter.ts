@@ -1,6 +1,6 @@
 import { compilePattern, err, ok, type Result } from '@gregor/base'
+import { type Json, parseDecimal } from '@gregor/data'
 import type { KafkaRecord } from '@gregor/protocol'
-import { type Json, parseDecimal } from '@gregor/schemas'
 import { valueTest } from '../filter/compare.ts'
 import {
   type Comparison,

@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer'
+import { parseJson } from '@gregor/data'
 import type { KafkaRecord } from '@gregor/protocol'
-import { parseJson } from '@gregor/schemas'
 import { csvLine } from '../formats/csv.ts'
 import { isJavaFormat } from '../formats/java.ts'
 import { numberJson } from '../formats/json-text.ts'

@@ -1,5 +1,5 @@
+import { type Json, JsonNumber } from '@gregor/data'
 import type { KafkaRecord } from '@gregor/protocol'
-import { type Json, JsonNumber } from '@gregor/schemas'
 import type { FieldPath, Filter } from '../filter/condition.ts'
 import { documentOf, pairsOf, valuesAt } from '../filter/fields.ts'
 import { fold } from '../filter/text.ts'

@@ -1,4 +1,4 @@
-import { parseDecimal, scaledInteger } from '@gregor/schemas'
+import { parseDecimal, scaledInteger } from '@gregor/data'
 import { type ColumnPlace, ColumnReader } from './column-reader.ts'
 import { type JsonCursor, literals, QUOTE, startsNumber } from './json-cursor.ts'
 import { countOf, infinityOf, parseDate, parseTimeOfDay, parseTimestamp } from './times.ts'

@@ -1,7 +1,7 @@
 import { createContext, Script } from 'node:vm'
 import { LruMap } from '@gregor/base'
 import { RE2JS, RE2JSException } from 're2js'
-import { excerpt } from '../../json/print.ts'
+import { excerpt } from '@gregor/data'
 import { limitExceeded } from '../../refusal.ts'
 import { nativePattern } from './classes.ts'
 import { translate } from './translate.ts'

@@ -1,6 +1,5 @@
 import type { ErrorObject } from 'ajv'
-import { excerpt } from '../../json/print.ts'
-import { isJsonObject, type Json } from '../../json/value.ts'
+import { excerpt, isJsonObject, type Json } from '@gregor/data'
 import { listed } from '../../lists.ts'
 import { type Kind, kinds, type Shape, typeNames } from '../model.ts'
 import { flatten } from '../written.ts'

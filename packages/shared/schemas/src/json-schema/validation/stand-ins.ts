@@ -1,4 +1,4 @@
-import { isJsonArray, type Json, JsonNumber } from '../../json/value.ts'
+import { isJsonArray, type Json, JsonNumber } from '@gregor/data'
 import { kindOf } from '../model.ts'
 
 /**

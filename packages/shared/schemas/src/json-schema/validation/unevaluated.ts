@@ -1,4 +1,4 @@
-import { isJsonArray, isJsonObject, type Json } from '../../json/value.ts'
+import { isJsonArray, isJsonObject, type Json } from '@gregor/data'
 import type { Shape } from '../model.ts'
 import { matcherOf } from '../patterns/pattern.ts'
 

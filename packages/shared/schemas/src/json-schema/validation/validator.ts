@@ -1,6 +1,5 @@
 import { Ajv2020, type ErrorObject, type ValidateFunction } from 'ajv/dist/2020.js'
-import { excerpt } from '../../json/print.ts'
-import { isJsonArray, isJsonObject, type Json } from '../../json/value.ts'
+import { excerpt, isJsonArray, isJsonObject, type Json } from '@gregor/data'
 import { invalid, payloadMismatch } from '../../refusal.ts'
 import { countKeywords, kindOf, type Shape, typeNames } from '../model.ts'
 import { matcherOf } from '../patterns/pattern.ts'

@@ -1,6 +1,4 @@
-import { compareDecimals, isMultiple } from '../../json/decimal-number.ts'
-import { excerpt } from '../../json/print.ts'
-import { isJsonArray, type Json, JsonNumber } from '../../json/value.ts'
+import { compareDecimals, excerpt, isJsonArray, isMultiple, type Json, JsonNumber } from '@gregor/data'
 import { type Shape, valueKey } from '../model.ts'
 import { checkedFormat } from './formats.ts'
 import { mismatch, type Problem, wrongValue } from './problems.ts'

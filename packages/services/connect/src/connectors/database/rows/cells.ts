@@ -1,4 +1,5 @@
-import { JsonNumber, parseDecimal, scaledInteger, shortestFloat } from '@gregor/schemas'
+import { JsonNumber, parseDecimal, scaledInteger } from '@gregor/data'
+import { shortestFloat } from '@gregor/schemas'
 import { RecordError, type Schema, type Value } from '../../../kit/index.ts'
 import { bufferOf, fieldOf, isList, isMap, logicalText, plainJson, temporalOf } from '../../../values/index.ts'
 import type { Engine } from '../config/jdbc-url.ts'

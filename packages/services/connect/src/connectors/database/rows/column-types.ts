@@ -1,4 +1,4 @@
-import { JsonNumber } from '@gregor/schemas'
+import { JsonNumber } from '@gregor/data'
 import { logicalTypes, type Schema, type Value } from '../../../kit/index.ts'
 import {
   isInstant,

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { JsonNumber } from '@gregor/schemas'
+import { JsonNumber } from '@gregor/data'
 import type { Value } from '../../../kit/index.ts'
 import { isList, isMap } from '../../../values/index.ts'
 

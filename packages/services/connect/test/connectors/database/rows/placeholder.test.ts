@@ -1,4 +1,4 @@
-import { JsonNumber } from '@gregor/schemas'
+import { JsonNumber } from '@gregor/data'
 import { expect, test } from '@jest/globals'
 import { placeholderTest } from '../../../../src/connectors/database/rows/placeholder.ts'
 import type { Value } from '../../../../src/kit/index.ts'

@@ -1,7 +1,7 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { JsonNumber } from '@gregor/schemas'
+import { JsonNumber } from '@gregor/data'
 import { afterAll, expect, test } from '@jest/globals'
 import { openDiskSpool } from '../../../../src/connectors/file-sink/io/disk-spool.ts'
 import type { Chunk } from '../../../../src/connectors/file-sink/ports.ts'
