@@ -1,5 +1,5 @@
 import type { QueryFailure } from '../response-lines.ts'
-import { type Token, tokensOf } from './tokens.ts'
+import { endOf, type Token, tokensOf } from './tokens.ts'
 
 export interface Statement {
   /** The text without the semicolon, and without the comments before and after the statement. */
@@ -21,7 +21,7 @@ export function splitStatements(script: string): Statement[] {
     .filter((tokens) => tokens.length > 0)
     .map((tokens) => {
       const [first, last] = [tokens[0]!, tokens.at(-1)!]
-      const text = script.slice(first.start, last.start + last.text.length)
+      const text = script.slice(first.start, endOf(last))
       return { text, start: first.start, verb: first.text.toUpperCase() }
     })
 }
@@ -38,7 +38,7 @@ export function onOneLine(script: string): string {
   return significantTokens(script)
     .map(({ text, start }, index, tokens) => {
       const before = tokens[index - 1]
-      return before === undefined || before.start + before.text.length === start ? text : ` ${text}`
+      return before === undefined || endOf(before) === start ? text : ` ${text}`
     })
     .join('')
 }

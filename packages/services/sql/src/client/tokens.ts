@@ -7,18 +7,26 @@ export interface Token {
   readonly isOpen: boolean
 }
 
+const OPENING = /--|\/\*|[eE]?'|"|\$(?:[\p{L}_][\p{L}\d_]*)?\$|([\p{L}\d_][\p{L}\p{M}\d_$]*)|\S/gu
+
 /** Tokenizes SQL as DuckDB does, but only in enough detail to find statements and names. Whitespace is skipped. */
 export function tokensOf(sql: string): Token[] {
   const tokens: Token[] = []
-  const opening = /--|\/\*|[eE]?'|"|\$(?:[\p{L}_][\p{L}\d_]*)?\$|([\p{L}\d_][\p{L}\p{M}\d_$]*)|\S/gu
-  for (let match = opening.exec(sql); match !== null; match = opening.exec(sql)) {
-    const [kind, end] =
-      match[1] === undefined ? restOf(match[0], sql, opening.lastIndex) : (['word', opening.lastIndex] as const)
-    opening.lastIndex = end ?? sql.length
-    tokens.push({ kind, text: sql.slice(match.index, end), start: match.index, isOpen: end === undefined })
-  }
+  for (let token = tokenAt(sql, 0); token !== undefined; token = tokenAt(sql, endOf(token))) tokens.push(token)
   return tokens
 }
+
+/** Returns the first token that starts at `from` or later. */
+export function tokenAt(sql: string, from: number): Token | undefined {
+  OPENING.lastIndex = from
+  const match = OPENING.exec(sql)
+  if (match === null) return undefined
+  const [kind, end] =
+    match[1] === undefined ? restOf(match[0], sql, OPENING.lastIndex) : (['word', OPENING.lastIndex] as const)
+  return { kind, text: sql.slice(match.index, end), start: match.index, isOpen: end === undefined }
+}
+
+export const endOf = ({ start, text }: Token): number => start + text.length
 
 /**
  * Returns the kind of the token that begins with `opening`, and its end index (undefined if the token is unterminated).

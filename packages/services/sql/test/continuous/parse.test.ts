@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import { createText, isContinuousStatement, parseStatement } from '../../src/continuous/statements/parse.ts'
+import { isChange } from '../../src/continuous/statements/scanner.ts'
 
 describe('statement heads', () => {
   test('CREATE has a name, options and the position of its SELECT', () => {
@@ -20,6 +21,12 @@ describe('statement heads', () => {
     ['DROP STREAM IF EXISTS "a-b";', { type: 'drop', kind: 'stream', mayBeMissing: true, name: 'a-b' }],
     ['drop materialized view if', { type: 'drop', kind: 'view', mayBeMissing: false, name: 'if' }],
     ['show queries -- all', { type: 'show-queries' }],
+    ['/* a /* b */ SELECT */ DROP /* /* */ */ STREAM a/* /* */ b */', { type: 'drop', name: 'a' }],
+    [
+      "CREATE STREAM a WITH (/* /* */ ) */ idle = '1s') AS /* /* */ */ FROM b",
+      { options: { idleMs: 1000 }, select: 'FROM b' }
+    ],
+    ['-- a\rDROP STREAM a', { type: 'drop', name: 'a' }],
     ['SHOW CREATE a--b', { type: 'show-create', name: 'a' }],
     ['CREATE STREAM IF NOT EXISTS a AS FROM b', { ifExists: 'keep', options: {}, select: 'FROM b' }]
   ])('%s is parsed', (text, statement) => {
@@ -27,9 +34,12 @@ describe('statement heads', () => {
     expect(parseStatement(text)).toMatchObject(statement)
   })
 
-  test.each(['SELECT 1', 'SHOW TABLES', '/* CREATE */ FROM a', '"CREATE"', ''])('%j is left to DuckDB', (text) => {
-    expect(isContinuousStatement(text)).toBe(false)
-  })
+  test.each(['SELECT 1', 'SHOW TABLES', '/* CREATE */ FROM a', '/* /* */ DROP */ FROM a', '"CREATE"', ''])(
+    '%j is left to DuckDB',
+    (text) => {
+      expect([isContinuousStatement(text), isChange(text)]).toEqual([false, false])
+    }
+  )
 
   test.each([
     ['CREATE ^TABLE a AS SELECT 1', 'Expected STREAM or MATERIALIZED VIEW, but found "TABLE"'],
@@ -43,7 +53,8 @@ describe('statement heads', () => {
     ["CREATE STREAM a WITH (idle = ^'0s') AS FROM b", 'a positive duration'],
     ['CREATE STREAM a WITH (tasks = ^0) AS FROM b', 'from 1 to 64'],
     ['CREATE STREAM a AS ^', 'the statement ends'],
-    ['DROP STREAM ^"a', 'never closed'],
+    ['DROP STREAM ^"a', 'quote is never closed'],
+    ['DROP STREAM a ^/* /* */', 'comment is never closed'],
     ['DROP STREAM a; ^DROP STREAM b', 'the end of the statement']
   ])('%s is rejected, with the error at the position marked by ^', (marked, message) => {
     const failure = { position: marked.indexOf('^'), message: expect.stringContaining(message) }

@@ -1,28 +1,28 @@
+import { endOf, type Token, tokenAt } from '../../client/tokens.ts'
 import { SqlError } from '../../sql-error.ts'
 
-export interface Token {
-  readonly kind: 'word' | 'name' | 'text' | 'symbol' | 'end'
-  /** The token's text, without the surrounding quotes if it is a name or a string. */
+interface Term {
+  readonly kind: Token['kind'] | 'unclosed' | 'end'
+  /** The text, without the surrounding quotes if it is a name or a plain string. */
   readonly value: string
   readonly position: number
 }
 
-const SPACE = /(?:\s|--[^\n]*|\/\*[^]*?\*\/)*/y
-/** A word may contain dots and single dashes, as topic names do. */
-const TOKEN = /(\w(?:[\w.]|-(?!-))*)|"((?:[^"]|"")*)"|'((?:[^']|'')*)'|([^])/uy
+/** A word may continue with dots and single dashes, as topic names do. */
+const REST_OF_WORD = /(?:[\w.]|-(?!-))*/y
 
-/** Tokenizes the part of a statement that precedes its SELECT. The SELECT itself is parsed by DuckDB. */
+/** Reads the part of a statement that precedes its SELECT. The SELECT itself is parsed by DuckDB. */
 export class Scanner {
   readonly #text: string
   #end = 0
-  next: Token
+  next: Term
 
   constructor(text: string) {
     this.#text = text
     this.next = this.#read()
   }
 
-  take(): Token {
+  take(): Term {
     const token = this.next
     this.next = this.#read()
     return token
@@ -47,21 +47,28 @@ export class Scanner {
 
   unexpected(expected: string): SqlError {
     const { kind, value, position } = this.next
-    if (kind === 'symbol' && (value === '"' || value === "'"))
-      return new SqlError('syntax', 'This quote is never closed.', position)
+    if (kind === 'unclosed')
+      return new SqlError('syntax', `This ${value.startsWith('/*') ? 'comment' : 'quote'} is never closed.`, position)
     const found = kind === 'end' ? 'the statement ends' : `found "${value.slice(0, 40)}"`
     return new SqlError('syntax', `Expected ${expected}, but ${found}.`, position)
   }
 
-  #read(): Token {
-    SPACE.lastIndex = this.#end
-    SPACE.test(this.#text)
-    const position = (TOKEN.lastIndex = SPACE.lastIndex)
-    const [all = '', word, name, text, symbol] = TOKEN.exec(this.#text) ?? []
-    this.#end = position + all.length
-    if (word !== undefined) return { kind: 'word', value: word, position }
-    if (name !== undefined) return { kind: 'name', value: name.replaceAll('""', '"'), position }
-    if (text !== undefined) return { kind: 'text', value: text.replaceAll("''", "'"), position }
-    return { kind: symbol === undefined ? 'end' : 'symbol', value: symbol ?? '', position }
+  #read(): Term {
+    let token = tokenAt(this.#text, this.#end)
+    while (token?.kind === 'comment' && !token.isOpen) token = tokenAt(this.#text, endOf(token))
+    if (token === undefined) return { kind: 'end', value: '', position: this.#text.length }
+    const { kind, text, start: position } = token
+    REST_OF_WORD.lastIndex = endOf(token)
+    const value = kind === 'word' ? text + REST_OF_WORD.exec(this.#text)![0] : text
+    this.#end = position + value.length
+    if (token.isOpen) return { kind: 'unclosed', value, position }
+    const quote = /^["']/.exec(value)?.[0]
+    return { kind, value: quote ? value.slice(1, -1).replaceAll(quote + quote, quote) : value, position }
   }
+}
+
+/** Whether the statement changes the cluster. */
+export function isChange(text: string): boolean {
+  const scanner = new Scanner(text)
+  return scanner.accept('CREATE') || scanner.accept('DROP')
 }
