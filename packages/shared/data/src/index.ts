@@ -1,0 +1,5 @@
+export { compareDecimals, type DecimalNumber, isMultiple, isSameDecimal, parseDecimal, scaledInteger } from './json/decimal-number.ts'
+export { jsonProblem, parseJson, withoutComments } from './json/parse.ts'
+export { positionIn } from './json/position.ts'
+export { excerpt, printJson } from './json/print.ts'
+export { integerOf, isJsonArray, isJsonObject, isSameJson, isUnicode, type Json, JsonNumber, type JsonObject, sortKeys, toPlain } from './json/value.ts'
