@@ -47,7 +47,7 @@ function decoded<Message>(address: Address, decode: () => { readonly message: Me
   } catch (cause) {
     throw new KafkaError(
       `${addressText(address)} did not respond with the Kafka protocol (is that a port for Kafka clients?)`,
-      { cause }
+      { cause, reason: 'wrong-protocol' }
     )
   }
 }

@@ -1,5 +1,26 @@
 import { errorInfo } from '@gregor/protocol'
 
+/** Why an operation failed, for code that acts on a failure without an error code. No code reads a message. */
+type FailureReason = 'refused' | 'wrong-protocol' | 'no-client-file'
+
+/** How a front end refers to the inputs of an operation. */
+export interface InputNames {
+  field(name: string): string
+  empty(name: string): string
+}
+
+/** A message that mentions inputs, which are fields in the admin API and flags on the command line. */
+export type Wording = string | ((names: InputNames) => string)
+
+const jsonNames: InputNames = { field: (name) => `"${name}"`, empty: (name) => `an empty "${name}"` }
+
+interface FailureOptions {
+  readonly code?: number | undefined
+  readonly reason?: FailureReason | undefined
+  readonly retriable?: boolean
+  readonly cause?: unknown
+}
+
 /** An expected failure of a request or an operation. Its message is shown to the user without a stack trace. */
 export class KafkaError extends Error {
   override readonly name: string = 'KafkaError'
@@ -7,22 +28,27 @@ export class KafkaError extends Error {
   readonly code: number | undefined
   /** Whether another attempt may succeed. Defaults to true if the Kafka error code is retriable or absent. */
   readonly retriable: boolean
+  readonly reason: FailureReason | undefined
+  readonly #wording: Wording
 
-  constructor(
-    message: string,
-    options: { readonly code?: number | undefined; readonly retriable?: boolean; readonly cause?: unknown } = {}
-  ) {
-    super(message, { cause: options.cause })
+  constructor(wording: Wording, options: FailureOptions = {}) {
+    super(typeof wording === 'string' ? wording : wording(jsonNames), { cause: options.cause })
+    this.#wording = wording
     this.code = options.code
+    this.reason = options.reason
     this.retriable = options.retriable ?? (options.code === undefined || errorInfo(options.code).retriable)
+  }
+
+  messageWith(names: InputNames): string {
+    return typeof this.#wording === 'string' ? this.message : this.#wording(names)
   }
 }
 
 export class InvalidInputError extends KafkaError {
   override readonly name = 'InvalidInputError'
 
-  constructor(message: string) {
-    super(message, { retriable: false })
+  constructor(wording: Wording, reason?: FailureReason) {
+    super(wording, { retriable: false, reason })
   }
 }
 

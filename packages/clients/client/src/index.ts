@@ -25,7 +25,15 @@ export {
 } from './consumer/group-offsets.ts'
 export type { Subscription } from './consumer/subscription.ts'
 export type { ClientContext } from './context.ts'
-export { BrokerTooOldError, ClusterUnreachableError, InvalidInputError, KafkaError, LoginError } from './errors.ts'
+export {
+  BrokerTooOldError,
+  ClusterUnreachableError,
+  type InputNames,
+  InvalidInputError,
+  KafkaError,
+  LoginError,
+  type Wording
+} from './errors.ts'
 export { DECOMPRESSED_BYTES_MAX, FETCH_BY_NAME_MAX, FetchedRecords, fetchAt, fetchRecords } from './fetch.ts'
 export { type ClientSecurity, dialFromClientFile, readClientFile } from './io/client-file.ts'
 export { type DialOptions, dialWith, openSocket } from './io/dial.ts'

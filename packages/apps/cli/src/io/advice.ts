@@ -9,6 +9,6 @@ export const dialAdvice = {
 export function bootstrapAdvice(failures: readonly KafkaError[]): string {
   const other = 'use --bootstrap or GREGOR_BOOTSTRAP to connect to other brokers'
   // The server closed the connection or responded in another protocol, so it is clearly running.
-  if (failures.some(({ message }) => message.includes('a port for Kafka clients'))) return other
+  if (failures.some(({ reason }) => reason === 'wrong-protocol')) return other
   return `is the cluster running? Start one on this machine with \`npm start\`, or ${other}`
 }

@@ -6,7 +6,7 @@ import { asError } from '@gregor/base'
 import { adminIn } from '@gregor/admin'
 import { type ClientSecurity, Cluster, dialWith, parseBootstrap, readClientFile } from '@gregor/client'
 import { inputLines } from '../commands/produce/input-lines.ts'
-import { CommandError, ExitCode, exitCodeOf, isExpected } from '../errors.ts'
+import { CommandError, ExitCode, exitCodeOf, isExpected, messageOf } from '../errors.ts'
 import { bootstrapAdvice, dialAdvice } from './advice.ts'
 import { meterFits, ProgressMeter } from './progress-meter.ts'
 import { readSecret } from './read-secret.ts'
@@ -94,7 +94,7 @@ export async function run(options: { json?: boolean }, command: () => Promise<Re
     return report.healthy === false ? ExitCode.failed : ExitCode.ok
   } catch (error) {
     if (isExpected(error)) {
-      console.error(`gregor: ${error.message}`)
+      console.error(`gregor: ${messageOf(error)}`)
       return exitCodeOf(error)
     }
     if (process.env['GREGOR_TRACE'] !== undefined) throw error

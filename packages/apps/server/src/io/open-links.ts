@@ -10,7 +10,8 @@ export function openLinks(parts: LinkParts, { linkClients, nodeId }: NodeConfig)
   function fileOf(client: string | undefined): string | undefined {
     if (client === undefined || linkClients.has(client)) return client && linkClients.get(client)
     throw new InvalidInputError(
-      `broker ${nodeId} has no client file named ${client}; set gregor.link.clients=${client}=PATH on every broker`
+      `broker ${nodeId} has no client file named ${client}; set gregor.link.clients=${client}=PATH on every broker`,
+      'no-client-file'
     )
   }
 

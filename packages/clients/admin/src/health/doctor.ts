@@ -1,4 +1,4 @@
-import { KafkaError, unlessFailed } from '@gregor/client'
+import { ClusterUnreachableError, KafkaError, unlessFailed } from '@gregor/client'
 import { knownBrokers } from '../brokers/known.ts'
 import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
@@ -57,7 +57,8 @@ async function findCluster(prober: Prober, session: Session) {
 
 /** A broker opens its client ports only after it has registered, and it cannot register without a quorum. */
 function explainClosedPort(error: unknown): never {
-  if (!(error instanceof KafkaError) || !error.message.includes('nothing listens')) throw error
+  if (!(error instanceof ClusterUnreachableError) || !error.failures.some(({ reason }) => reason === 'refused'))
+    throw error
   const hint = `If a broker is waiting for the quorum, it says so in its log and at /readyz. ${recoveryHint}`
   throw new KafkaError(`${error.message}. ${hint}`, { cause: error })
 }

@@ -17,9 +17,11 @@ export interface Queue {
 }
 
 export function queueOf(topics: readonly string[], group: string | undefined): Queue {
-  if (group === '') throw new InvalidInputError('"group" must not be empty')
+  if (group === '') throw new InvalidInputError((names) => `${names.field('group')} must not be empty`)
   if (group === undefined && topics.length > 1)
-    throw new InvalidInputError('a queue with several topics needs a group name: set "group"')
+    throw new InvalidInputError(
+      (names) => `a queue with several topics needs a group name: set ${names.field('group')}`
+    )
   return { group: group ?? topics[0]!, topics }
 }
 

@@ -66,10 +66,15 @@ export function changesOf(before: Settings, choices: QueueChoices, deadLetterTop
   }
   const mode = wanted[queueKeys.backoffMode] ?? before.get(queueKeys.backoffMode)?.value
   if (mode === 'none' && (choices.backoffMs ?? choices.backoffMaxMs) !== undefined)
-    throw new InvalidInputError('this queue has no backoff: set "backoffMode" to fixed, linear or exponential')
+    throw new InvalidInputError(
+      (names) => `this queue has no backoff: set ${names.field('backoffMode')} to fixed, linear or exponential`
+    )
   const longestMs = Number(wanted[queueKeys.backoffMaxMs] ?? before.get(queueKeys.backoffMaxMs)?.value)
   if (choices.backoffMs !== undefined && choices.backoffMs > longestMs)
-    throw new InvalidInputError(`"backoffMs" exceeds the maximum of ${duration(longestMs)}; raise "backoffMaxMs"`)
+    throw new InvalidInputError(
+      (names) =>
+        `${names.field('backoffMs')} exceeds the maximum of ${duration(longestMs)}; raise ${names.field('backoffMaxMs')}`
+    )
   const isInForce = ([key, value]: [string, string]): boolean =>
     before.get(key)?.source === 'group' && (before.get(key)!.value ?? '') === value
   return Object.fromEntries(Object.entries(wanted).filter((entry) => !isInForce(entry)))

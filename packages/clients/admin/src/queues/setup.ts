@@ -107,14 +107,17 @@ async function checkStateTopic({ cluster }: Session): Promise<void> {
 async function checkNames({ cluster, pause }: Session, { group, topics }: Queue, options: SetupOptions): Promise<void> {
   const unknown = options.priority?.find((topic) => !topics.includes(topic))
   if (unknown !== undefined)
-    throw new InvalidInputError(`"priority" contains ${unknown}, which is not among the topics ${topics.join()}`)
+    throw new InvalidInputError(
+      (names) => `${names.field('priority')} contains ${unknown}, which is not among the topics ${topics.join()}`
+    )
   const coordinator = await cluster.coordinator(group, pause)
   if (!(await isShareGroup(coordinator, group)) || options.group !== undefined) return
   // If the user passes only a name and that group already exists, do not create a topic with the same name.
   const read = [...new Set((await shareOffsets(coordinator, group)).map(({ topic }) => topic))]
   if (read.length > 0 && !read.includes(group))
     throw new InvalidInputError(
-      `group ${group} reads other topics; specify the topics ${read.join()} and set "group" to ${group}`
+      (names) =>
+        `group ${group} reads other topics; specify the topics ${read.join()} and set ${names.field('group')} to ${group}`
     )
 }
 
@@ -126,12 +129,17 @@ async function checkDeadLetters(
 ): Promise<void> {
   if ((await shareLevelOf(cluster)) < ShareLevel.deadLetters)
     throw new ConflictError(
-      'dead letters are off in this cluster; run `gregor queue enable`, or use an empty "deadLetters"'
+      (names) =>
+        `dead letters are off in this cluster; run \`gregor queue enable\`, or use ${names.empty('deadLetters')}`
     )
   if (topics.includes(deadLetters))
-    throw new InvalidInputError(`${deadLetters} cannot be its own dead-letter topic; change "deadLetters"`)
+    throw new InvalidInputError(
+      (names) => `${deadLetters} cannot be its own dead-letter topic; change ${names.field('deadLetters')}`
+    )
   if (!deadLetters.startsWith(prefix))
-    throw new InvalidInputError(`"deadLetters" must start with ${prefix}, as in ${prefix}${deadLetters}`)
+    throw new InvalidInputError(
+      (names) => `${names.field('deadLetters')} must start with ${prefix}, as in ${prefix}${deadLetters}`
+    )
 }
 
 async function topicStep(session: Session, topic: string, options: SetupOptions): Promise<Step | undefined> {
@@ -141,7 +149,8 @@ async function topicStep(session: Session, topic: string, options: SetupOptions)
     return (dryRun) => create(session, { topic, partitions: options.partitions, replicationFactor, dryRun })
   if (options.partitions === undefined || options.partitions === partitions) return undefined
   throw new ConflictError(
-    `topic ${topic} already exists with ${count(partitions, 'partition')}; omit "partitions", or add partitions with \`gregor topics alter\``
+    (names) =>
+      `topic ${topic} already exists with ${count(partitions, 'partition')}; omit ${names.field('partitions')}, or add partitions with \`gregor topics alter\``
   )
 }
 

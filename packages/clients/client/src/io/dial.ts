@@ -58,7 +58,8 @@ export async function openSocket(address: Address, timeoutMs: number, signal?: A
     const fail = (cause?: NodeJS.ErrnoException): void => {
       clearTimeout(timer)
       socket.destroy()
-      reject(new KafkaError(connectFailure(address, timeoutMs, cause?.code), { cause }))
+      const reason = cause?.code === 'ECONNREFUSED' ? 'refused' : undefined
+      reject(new KafkaError(connectFailure(address, timeoutMs, cause?.code), { cause, reason }))
     }
     const timer = setTimeout(fail, timeoutMs)
     signal?.addEventListener('abort', () => fail(), { once: true })
@@ -106,7 +107,8 @@ class SocketWire implements Wire {
       try {
         for (const frame of frames.push(chunk)) this.#take(frame)
       } catch {
-        this.#fail(`${this.#place} did not respond with the Kafka protocol (is that a port for Kafka clients?)`)
+        const message = `${this.#place} did not respond with the Kafka protocol (is that a port for Kafka clients?)`
+        this.#fail(new KafkaError(message, { reason: 'wrong-protocol' }))
       }
     })
     socket.on('error', () => {})
@@ -120,11 +122,11 @@ class SocketWire implements Wire {
   exchange(encode: Encode, extraMs = 0): Promise<Buffer> {
     const correlationId = ++this.#correlationId
     return new Promise((resolve, reject) => {
-      if (this.#ended) return reject(new KafkaError(this.#closed()))
+      if (this.#ended) return reject(this.#closed())
       const timeoutMs = this.#options.timeoutMs + extraMs
       const timer = setTimeout(() => {
         const advice = this.#options.advice === undefined ? '' : `; ${this.#options.advice.timeout}`
-        this.#fail(`${this.#place} did not respond within ${timeoutMs} ms${advice}`)
+        this.#fail(new KafkaError(`${this.#place} did not respond within ${timeoutMs} ms${advice}`))
       }, timeoutMs)
       this.#waiting.set(correlationId, { resolve, reject, timer })
       this.#write(encode(correlationId))
@@ -132,29 +134,30 @@ class SocketWire implements Wire {
   }
 
   async send(encode: Encode): Promise<void> {
-    if (this.#ended) throw new KafkaError(this.#closed())
+    if (this.#ended) throw this.#closed()
     await new Promise<void>((resolve, reject) => {
       this.#socket.write(Buffer.concat(encode(++this.#correlationId)), (error) => {
-        if (error) reject(new KafkaError(this.#closed()))
+        if (error) reject(this.#closed())
         else resolve()
       })
     })
   }
 
   close(): void {
-    this.#fail('the client closed the connection')
+    this.#fail(new KafkaError('the client closed the connection'))
   }
 
   /**
    * A listener that uses a different security protocol closes the connection when it receives the first request. So
    * does a TLS listener that rejects the client certificate.
    */
-  #closed(): string {
-    if (this.#hasResponded) return `${this.#place} closed the connection; see its log`
+  #closed(): KafkaError {
+    if (this.#hasResponded) return new KafkaError(`${this.#place} closed the connection; see its log`)
     const why = this.#options.tls
       ? 'does it accept the certificate in ssl.keystore.location?'
       : `is that a port for Kafka clients, without TLS and SASL? ${this.#options.advice?.tls ?? ''}`.trimEnd()
-    return `${this.#place} closed the connection without a response (${why}); see its log`
+    const reason = this.#options.tls ? undefined : 'wrong-protocol'
+    return new KafkaError(`${this.#place} closed the connection without a response (${why}); see its log`, { reason })
   }
 
   #write(chunks: readonly Buffer[]): void {
@@ -173,12 +176,12 @@ class SocketWire implements Wire {
     waiting.resolve(frame)
   }
 
-  #fail(message: string): void {
+  #fail(error: KafkaError): void {
     this.#ended = true
     this.#socket.destroy()
     for (const { reject, timer } of this.#waiting.values()) {
       clearTimeout(timer)
-      reject(new KafkaError(message))
+      reject(error)
     }
     this.#waiting.clear()
   }

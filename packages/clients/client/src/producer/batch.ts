@@ -54,7 +54,9 @@ export function splitRejected(batch: Batch, error: RecordRejectedError): Batch[]
   for (const { batchIndex, batchIndexErrorMessage: message } of error.recordErrors) {
     const invalid = tracked[batchIndex]
     if (invalid !== undefined)
-      invalid.result = { error: new RecordRejectedError(message ?? error.message, ErrorCode.INVALID_RECORD) }
+      invalid.result = {
+        error: new RecordRejectedError(message ?? error.message, { topic: error.topic, code: ErrorCode.INVALID_RECORD })
+      }
   }
   if (tracked.length === 1) tracked[0]!.result ??= { error }
   const rest = tracked.filter(({ result }) => result === undefined)

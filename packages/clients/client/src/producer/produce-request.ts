@@ -21,13 +21,21 @@ const contentErrors: ReadonlySet<number> = new Set([
 /** Each field is -1 if the leader did not report it. */
 export type Acknowledgement = Pick<PartitionProduceResponse, 'baseOffset' | 'logAppendTimeMs'>
 
+interface Rejection {
+  readonly topic: string
+  readonly code: number
+  readonly recordErrors?: PartitionProduceResponse['recordErrors']
+}
+
 /** The leader rejected records because of their size or content. The partition may still accept other records. */
 export class RecordRejectedError extends KafkaError {
+  readonly topic: string
   /** The invalid records of the batch, if the leader identified them (KIP-467). */
   readonly recordErrors: PartitionProduceResponse['recordErrors']
 
-  constructor(message: string, code: number, recordErrors: PartitionProduceResponse['recordErrors'] = []) {
+  constructor(message: string, { topic, code, recordErrors = [] }: Rejection) {
     super(message, { code, retriable: false })
+    this.topic = topic
     this.recordErrors = recordErrors
   }
 }
@@ -45,17 +53,18 @@ export async function produceBatch(
       return { baseOffset: -1, logAppendTimeMs: -1 }
     }
     const { responses } = await leader.request(ProduceApi, message, { ...versions, extraMs: REPLICATION_TIMEOUT_MS })
-    return acknowledgementOf(partitionText({ topic, partition }), responses[0]?.partitionResponses[0])
+    return acknowledgementOf({ topic, partition }, responses[0]?.partitionResponses[0])
   })
 }
 
-function acknowledgementOf(name: string, response: PartitionProduceResponse | undefined): Acknowledgement {
+function acknowledgementOf(place: TopicPartition, response: PartitionProduceResponse | undefined): Acknowledgement {
   if (response === undefined) throw new KafkaError('the response has no result for the partition')
   const { errorCode: code, errorMessage, recordErrors } = response
   if (code === ErrorCode.NONE || code === ErrorCode.DUPLICATE_SEQUENCE_NUMBER) return response
   const reason = responseText(code, errorMessage)
   if (errorInfo(code).retriable && code !== ErrorCode.CORRUPT_MESSAGE) throw new KafkaError(reason, { code })
-  const message = `the leader of ${name} rejected the records: ${reason}`
-  if (contentErrors.has(code) || recordErrors.length > 0) throw new RecordRejectedError(message, code, recordErrors)
+  const message = `the leader of ${partitionText(place)} rejected the records: ${reason}`
+  if (contentErrors.has(code) || recordErrors.length > 0)
+    throw new RecordRejectedError(message, { topic: place.topic, code, recordErrors })
   throw new KafkaError(message, { code, retriable: false })
 }

@@ -22,7 +22,7 @@ export async function checkSource(ports: LinkPorts, link: SourceSettings): Promi
     }
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error
-    return { problem: sourceProblem(error, link) }
+    return { problem: sourceProblem(error, link), namesBroker: error.reason === 'no-client-file' }
   }
 }
 
@@ -36,14 +36,14 @@ export async function checkFromAllBrokers(
   const checks = await Promise.all(
     live.map(async ({ id }) => {
       const check = await unlessFailed(checkSourceOn(id, link, CHECK_TIMEOUT_MS))
-      return { id, ...(check ?? { problem: silent }) }
+      return { id, ...(check ?? { problem: silent, namesBroker: false }) }
     })
   )
   const failed = checks.filter((check) => 'problem' in check)
   refuseIfAny(
     Array.from(groupBy(failed, (check) => check.problem.message).values(), (same) => {
-      const found = same[0]!.problem
-      const isPlaceClear = same.length === live.length || found.message.startsWith(`broker ${same[0]!.id} `)
+      const { problem: found, namesBroker } = same[0]!
+      const isPlaceClear = same.length === live.length || namesBroker
       const place = isPlaceClear ? '' : `on broker ${same.map(({ id }) => id).join(', ')}: `
       return { ...found, message: `${place}${found.message}` }
     })

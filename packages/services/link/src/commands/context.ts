@@ -5,7 +5,9 @@ import type { LinkContext, StateCopier } from '../parts.ts'
 import { openSource, type Source, type SourceSettings, sourceProblem } from '../source.ts'
 import type { Refusal } from './types.ts'
 
-export type SourceCheck = { readonly clusterId: string } | { readonly problem: LinkProblem }
+export type SourceCheck =
+  | { readonly clusterId: string }
+  | { readonly problem: LinkProblem; readonly namesBroker: boolean }
 
 export interface CommandContext extends LinkContext {
   readonly state: Pick<StateCopier, 'report' | 'copyNow'>

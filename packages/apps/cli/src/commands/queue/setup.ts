@@ -2,7 +2,6 @@ import type { InputOf, Session } from '@gregor/admin'
 import { copyKey, isolationKey, type Queue, queueKeys as keys, setUpQueue } from '@gregor/admin/queues'
 import { duration } from '@gregor/base/format'
 import type { Report } from '../../report.ts'
-import { withFlags } from './with-flags.ts'
 
 type Input = InputOf<typeof setUpQueue>
 type Values = Readonly<Record<string, string>>
@@ -26,7 +25,7 @@ export async function setup(session: Session, topics: readonly string[], options
     priority: priority === false ? [] : priority,
     deadLetters: deadLetters === false ? '' : deadLetters
   }
-  const json = await setUpQueue.run(session, input).catch(withFlags)
+  const json = await setUpQueue.run(session, input)
   const { steps, settings, executed, warnings } = json
   for (const warning of warnings) session.remark(warning)
   const note = executed ? [] : ['', 'Nothing was changed. Run the command without --dry-run to apply these settings.']

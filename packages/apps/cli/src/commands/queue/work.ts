@@ -18,7 +18,6 @@ import { count } from '@gregor/base/format'
 import { keepsEveryLock } from '@gregor/config'
 import { ifAllowed, retry, ShareConsumer, unlessFailed } from '@gregor/client'
 import type { Program } from './program.ts'
-import { withFlags } from './with-flags.ts'
 import { type Tally, Worker, type WorkerOptions } from './worker.ts'
 import type { Report } from '../../report.ts'
 
@@ -33,7 +32,7 @@ export async function work(
   { topics, program }: { readonly topics: readonly string[]; readonly program: Program },
   options: WorkOptions
 ): Promise<Report | void> {
-  const queue = queueFromFlags(topics, options)
+  const queue = queueOf(topics, options.group)
   for (const topic of topics) await partitionsOfQueue(session.cluster, topic)
   await retry(session, () => beginAtEarliest(session, queue))
   const settings = await ifAllowed(settingsOf(session.cluster, { kind: 'group', name: queue.group }))
@@ -97,12 +96,4 @@ async function isEmpty({ cluster, pause }: Session, { group, topics }: Queue): P
 function tallyText({ accepted, released, rejected, unconfirmed }: Tally): string {
   const tries = count(accepted + released + rejected + unconfirmed, 'try', 'tries')
   return `${tries}: ${accepted} accepted, ${released} released, ${rejected} rejected${unconfirmed > 0 ? `, ${unconfirmed} not confirmed` : ''}`
-}
-
-function queueFromFlags(topics: readonly string[], { group }: WorkOptions): Queue {
-  try {
-    return queueOf(topics, group)
-  } catch (error) {
-    return withFlags(error)
-  }
 }

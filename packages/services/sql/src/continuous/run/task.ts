@@ -39,7 +39,7 @@ export async function runQueryTask(
       throw new Error('The query exceeded its memory limit. Raise gregor.jobs.memory.max.bytes.', {
         cause: error
       })
-    if (error instanceof RecordRejectedError && error.message.includes(context.stateTopic))
+    if (error instanceof RecordRejectedError && error.topic === context.stateTopic)
       throw new Error(
         "A row of the query's state is too large to be saved. Store less data per key, for example by using shorter lists.",
         { cause: error }
