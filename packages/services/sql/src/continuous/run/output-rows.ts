@@ -1,6 +1,6 @@
 import type { Column } from '../../engine/database.ts'
 import { quoteName } from '../../engine/quote.ts'
-import { jsonArrayOf, jsonObjectOf } from '../../engine/row-json.ts'
+import { jsonArrayOf, jsonObjectOf, keyArrayOf } from '../../engine/row-json.ts'
 import type { Plan } from '../plan/plan.ts'
 import type { QueryKind } from '../query-config.ts'
 import { keyText } from './state-format.ts'
@@ -37,9 +37,9 @@ function viewKey({ output }: Plan): string {
 
 function keyArray(columns: readonly Column[]): string {
   const zeros = columns.filter(({ name, type }) => canonical(name, type) !== name)
-  if (zeros.length === 0) return jsonArrayOf(columns)
+  if (zeros.length === 0) return keyArrayOf(columns)
   const items = columns.map((column) => {
-    const item = `${jsonArrayOf([column])}::JSON -> 0`
+    const item = `${keyArrayOf([column])}::JSON -> 0`
     return zeros.includes(column) ? `if(${quoteName(column.name)} = 0, '0.0'::JSON, ${item})` : item
   })
   return `json_array(${items.join(', ')})::VARCHAR`

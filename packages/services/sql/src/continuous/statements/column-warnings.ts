@@ -1,4 +1,4 @@
-import { parseType, type SqlType } from '../../engine/types.ts'
+import { contains, parseType } from '../../engine/types.ts'
 import { declaredColumns } from '../../tables/declared.ts'
 import { metadataColumns } from '../../tables/table.ts'
 import type { PlanOutput } from '../plan/plan.ts'
@@ -21,15 +21,9 @@ export function renamedColumns(topic: string, { columns, key }: Pick<PlanOutput,
 /** Returns a warning for each key column in which different values can produce the same record key. */
 export function ambiguousKeys(output: PlanOutput): string[] {
   return keyColumnsOf(output)
-    .filter(({ type }) => containsJson(parseType(type)))
+    .filter(({ type }) => contains(parseType(type), /^JSON$/))
     .map(
       ({ name, type }) =>
         `The key column ${name} has the type ${type}. Different JSON values, such as 1 and "1" or null and a missing field, can get the same record key, and their rows then overwrite each other. Extract text with ->>, or cast the value to VARCHAR.`
     )
-}
-
-function containsJson(type: SqlType): boolean {
-  if (type.kind === 'scalar') return type.name === 'JSON'
-  if (type.kind === 'struct') return type.members.some((member) => containsJson(member.type))
-  return containsJson(type.kind === 'list' ? type.element : type.value)
 }

@@ -1,0 +1,29 @@
+import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { jsonArrayOf, jsonObjectOf, keyArrayOf } from '../../src/engine/row-json.ts'
+import { DuckDatabase } from '../../src/io/duckdb.ts'
+
+let db: DuckDatabase
+beforeAll(async () => void (db = await DuckDatabase.open()))
+afterAll(() => db.close())
+
+test.each([
+  ['1.5::DECIMAL(4,2)', '1.50', '1.5'],
+  ['100::DECIMAL(10,0)', '100', '100.0'],
+  ['0.00000001::DECIMAL(9,8)', '0.00000001', '1e-8'],
+  ['-0.5::DECIMAL(2,2)', '-0.50', '-0.5'],
+  ['[1.50, NULL]', '[1.50,null]', '[1.5,null]'],
+  ['[]::DECIMAL(4,2)[]', '[]', '[]'],
+  ['NULL::STRUCT(a JSON)', 'null', 'null'],
+  [`map {'a"': [1.50]}`, '{"a\\"":[1.50]}', '{"a\\"":[1.5]}'],
+  ["row(1.50, 'x', NULL)", '[1.50,"x",null]', '[1.5,"x",null]'],
+  ["{a: 1.50, b: [{c: 'nan'::FLOAT}]}", '{"a":1.50,"b":[{"c":"NaN"}]}', '{"a":1.5,"b":[{"c":"NaN"}]}'],
+  ["{a: '123456789012345678.91'::JSON}", '{"a":123456789012345678.91}', '{"a":123456789012345680.0}'],
+  [`'{ "a":\n[1.50, ], "b": " ,] \\" " }'::JSON`, '{"a":[1.50],"b":" ,] \\" "}', '{"a":[1.5],"b":" ,] \\" "}']
+])('%s is printed as %s, and as %s in the key of a view', async (expression, json, key) => {
+  const select = `SELECT ${expression} AS "a""'"`
+  const columns = await db.columnsOf(select)
+  const printed = [jsonArrayOf, jsonObjectOf, keyArrayOf].map((print) => print(columns))
+  expect(await db.rows(`SELECT ${printed.join()} FROM (${select})`)).toEqual([
+    [`[${json}]`, `{"a\\"'":${json}}`, `[${key}]`]
+  ])
+})
