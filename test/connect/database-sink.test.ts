@@ -1,6 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals'
-import { logicalTypes, RecordError, type Schema, type Value } from '../../packages/services/connect/src/kit/index.ts'
-import { decimalBytes } from '../../packages/services/connect/src/values/index.ts'
+import { decimalBytes, logicalTypes, RecordError, type Schema, type Value } from '@gregor/data'
 import { until } from '../sql/support/patience.ts'
 import { CertificateAuthority } from '../support/brokers/certificates.ts'
 import { seededRandom } from '../support/seeded-random.ts'

@@ -2,11 +2,9 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
-import { parseJson } from '@gregor/data'
 
 import { afterAll, describe, expect, test } from '@jest/globals'
-import { logicalTypes, type Schema, type Value } from '../../packages/services/connect/src/kit/index.ts'
-import { decimalBytes, inUtc, textDecimalSchema } from '../../packages/services/connect/src/values/index.ts'
+import { decimalBytes, inUtc, logicalTypes, parseJson, type Schema, textDecimalSchema, type Value } from '@gregor/data'
 import { seededRandom } from '../support/seeded-random.ts'
 import { type Content, filesBelow, loadSink, readInPython, runSink } from './support/file-sink.ts'
 

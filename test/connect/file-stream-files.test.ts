@@ -2,15 +2,11 @@ import { appendFileSync, mkdtempSync, readFileSync, renameSync, rmSync, symlinkS
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from '@jest/globals'
+import { RecordError, type Value } from '@gregor/data'
 import { fileStreamSink } from '../../packages/services/connect/src/connectors/file-stream/io/sink.ts'
 import { fileStreamSource } from '../../packages/services/connect/src/connectors/file-stream/io/source.ts'
 import { fileStreamPlugins } from '../../packages/services/connect/src/connectors/file-stream/plugins.ts'
-import {
-  DataLossError,
-  RecordError,
-  type SourceBatch,
-  type Value
-} from '../../packages/services/connect/src/kit/index.ts'
+import { DataLossError, type SourceBatch } from '../../packages/services/connect/src/kit/index.ts'
 import { testContext } from './support/context.ts'
 
 const parent = mkdtempSync(join(tmpdir(), 'gregor-file-stream-'))

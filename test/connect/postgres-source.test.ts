@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
+import { fieldOf, type StructSchema } from '@gregor/data'
 import { postgresSource } from '../../packages/services/connect/src/connectors/postgres/source.ts'
-import { DataLossError, type StructSchema } from '../../packages/services/connect/src/kit/index.ts'
-import { fieldOf } from '../../packages/services/connect/src/values/index.ts'
+import { DataLossError } from '../../packages/services/connect/src/kit/index.ts'
 import { until } from '../sql/support/patience.ts'
 import { CertificateAuthority } from '../support/brokers/certificates.ts'
 import {

@@ -1,6 +1,6 @@
+import { logicalTypes, type Schema } from '@gregor/data'
 import { bodyOf, listAll } from '@gregor/tier/bucket'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals'
-import { logicalTypes, type Schema } from '../../packages/services/connect/src/kit/index.ts'
 import { startTestStore, type TestStore } from '../support/servers/seaweed.ts'
 import { bucketKeys, type Content, loadSink, runSink } from './support/file-sink.ts'
 import { type Intercept, startStoreProxy } from './support/store-proxy.ts'

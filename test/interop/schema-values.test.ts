@@ -1,7 +1,7 @@
 // Compares Gregor's codecs with fastavro and Google's protobuf on random schemas and values.
 import { fileURLToPath } from 'node:url'
 import { expect, test } from '@jest/globals'
-import type { SchemaType } from '@gregor/schemas'
+import type { SchemaType } from '@gregor/data'
 import { compileCodec } from '@gregor/schemas/engine'
 import { runOk } from '../support/run.ts'
 

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
-import { framePayload } from '@gregor/schemas'
+import { framePayload } from '@gregor/data'
 import { startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
 import { http, urlOf } from '../support/clients/http.ts'
 import { patientQueries } from './support/patience.ts'

@@ -1,11 +1,11 @@
 // Tests the schema registry on real processes. Each test builds on the state that the previous test leaves.
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import kafkajs, { type Admin, type Producer } from 'kafkajs'
+import { framePayload } from '@gregor/data'
 import { permissions } from '@gregor/kafka-api'
 import { FindCoordinatorApi } from '@gregor/protocol/messages/find-coordinator'
 import { JoinGroupApi } from '@gregor/protocol/messages/join-group'
 import { LeaveGroupApi } from '@gregor/protocol/messages/leave-group'
-import { framePayload } from '@gregor/schemas'
 import { avro } from '../../../packages/services/registry/test/support/schemas.ts'
 import { killBroker, startTestCluster, type TestCluster } from '../../support/brokers/cluster.ts'
 import { http, type HttpOptions, urlOf } from '../../support/clients/http.ts'

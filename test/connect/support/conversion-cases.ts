@@ -1,4 +1,4 @@
-import type { Schema, StructSchema, Value } from '../../../packages/services/connect/src/kit/index.ts'
+import type { Schema, StructSchema, Value } from '@gregor/data'
 import { converterOf, type Given } from '../../../packages/services/connect/test/support/conversion.ts'
 import { DataGenerator } from '../../../packages/services/connect/test/support/generated-data.ts'
 import { seededRandom } from '../../support/seeded-random.ts'

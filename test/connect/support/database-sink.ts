@@ -1,14 +1,6 @@
-import { parseJson } from '@gregor/data'
+import { parseJson, type Schema, type Value } from '@gregor/data'
 import { databasePlugins } from '../../../packages/services/connect/src/connectors/database/plugins.ts'
-import type {
-  GroupOffset,
-  Guard,
-  Problem,
-  Schema,
-  Sink,
-  SinkRecord,
-  Value
-} from '../../../packages/services/connect/src/kit/index.ts'
+import type { GroupOffset, Guard, Problem, Sink, SinkRecord } from '../../../packages/services/connect/src/kit/index.ts'
 import { type ContextOptions, testContext } from './context.ts'
 import { databasePassword, type TestDatabase } from './databases.ts'
 

@@ -1,5 +1,6 @@
+import type { SchemaTag, SchemaType } from '@gregor/data'
 import type { Caller } from '@gregor/http'
-import type { CompatibilityLevel, SchemaService, SchemaSource, SchemaTag, SchemaType, Verdict } from '@gregor/schemas'
+import type { CompatibilityLevel, SchemaService, SchemaSource, Verdict } from '@gregor/schemas'
 import { mayRead, mayReadVersion, requirePermission, requireVersion } from './access.ts'
 import { Comparer } from './comparer.ts'
 import { errors } from './core/errors.ts'

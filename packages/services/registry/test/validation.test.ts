@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals'
+import { framePayload } from '@gregor/data'
 import { buildRecordBatch, CompressionCodec, ErrorCode, type NewRecord, prepareBatch } from '@gregor/protocol'
-import { framePayload, schemaGuid } from '@gregor/schemas'
+import { schemaGuid } from '@gregor/schemas'
 import { RecordChecker } from '../src/validation/record-checker.ts'
 import { Registries } from './support/registries.ts'
 import { avro } from './support/schemas.ts'

@@ -1,5 +1,33 @@
-export { compareDecimals, type DecimalNumber, isMultiple, isSameDecimal, parseDecimal, scaledInteger } from './json/decimal-number.ts'
+export { CodecCache, type Found, type Opened } from './decoder/codec-cache.ts'
+export * from './decoder/wire.ts'
+export * from './json/floats.ts'
+export { jsonOf, jsonPrinter, physicalJson } from './json/form.ts'
+export {
+  compareDecimals,
+  type DecimalNumber,
+  isMultiple,
+  isSameDecimal,
+  parseDecimal,
+  scaledInteger
+} from './json/decimal-number.ts'
 export { jsonProblem, parseJson, withoutComments } from './json/parse.ts'
 export { positionIn } from './json/position.ts'
 export { excerpt, printJson } from './json/print.ts'
-export { integerOf, isJsonArray, isJsonObject, isSameJson, isUnicode, type Json, JsonNumber, type JsonObject, sortKeys, toPlain } from './json/value.ts'
+export {
+  integerOf,
+  isJsonArray,
+  isJsonObject,
+  isSameJson,
+  isUnicode,
+  type Json,
+  JsonNumber,
+  type JsonObject,
+  sortKeys,
+  toPlain
+} from './json/value.ts'
+export * from './types/access.ts'
+export * from './types/decimal.ts'
+export * from './types/logical.ts'
+export { resolver } from './types/resolve.ts'
+export * from './types/schema.ts'
+export * from './types/times.ts'

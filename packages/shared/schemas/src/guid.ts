@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto'
+import { guidOfBytes } from '@gregor/data'
 
 const MARK = '\x01'
 /** The metadata and rule fields that are hashed, in hashing order. */
@@ -50,8 +51,3 @@ function joined(value: unknown, depth = 0): string {
     .map((key) => key + joined(value[key], depth + 1))
     .join('')
 }
-
-export const guidOfBytes = (bytes: Uint8Array): string =>
-  Buffer.from(bytes)
-    .toString('hex')
-    .replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')

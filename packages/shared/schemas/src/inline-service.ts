@@ -1,8 +1,9 @@
 import { err } from '@gregor/base'
+import type { Payload } from '@gregor/data'
 import { checkCompatibility } from './compatibility.ts'
 import { formatSchema, inspectSchema } from './inspect.ts'
 import { compileCodec, type PayloadCodec } from './payload-codec.ts'
-import type { DecodedPayload, Outcome, Payload, SchemaService, SchemaSource } from './types.ts'
+import type { DecodedPayload, Outcome, SchemaService, SchemaSource } from './types.ts'
 
 const RESULT_SIZE_MAX = 64 << 20
 const TOO_LARGE = err({

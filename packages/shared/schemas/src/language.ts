@@ -1,3 +1,4 @@
+import type { Payload } from '@gregor/data'
 import type { Budget } from './refusal.ts'
 import type {
   CompatibilityPolicy,
@@ -5,7 +6,6 @@ import type {
   DecodeOptions,
   EncodeOptions,
   InspectOptions,
-  Payload,
   SchemaFormat,
   SchemaSource
 } from './types.ts'

@@ -1,7 +1,8 @@
+import type { Payload } from '@gregor/data'
 import type { Codec } from './language.ts'
 import { languages } from './languages.ts'
 import { attempt } from './refusal.ts'
-import type { DecodedPayload, DecodeOptions, EncodeOptions, Outcome, Payload, SchemaSource } from './types.ts'
+import type { DecodedPayload, DecodeOptions, EncodeOptions, Outcome, SchemaSource } from './types.ts'
 
 export interface PayloadCodec {
   decode(payload: Payload, options?: DecodeOptions): Outcome<string>

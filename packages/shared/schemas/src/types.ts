@@ -1,7 +1,5 @@
 import type { Result } from '@gregor/base'
-
-export const schemaTypes = ['JSON', 'PROTOBUF', 'AVRO'] as const
-export type SchemaType = (typeof schemaTypes)[number]
+import type { Payload, SchemaType } from '@gregor/data'
 
 export const compatibilityLevels = [
   'NONE',
@@ -102,13 +100,6 @@ export interface Verdict {
 
 /** The formats are Protobuf source (`text`), base64 Protobuf (`serialized`) and inlined Avro (`resolved`). */
 export type SchemaFormat = 'text' | 'serialized' | 'resolved'
-
-export interface Payload {
-  /** The encoded data, without the schema id prefix and message indexes. */
-  readonly bytes: Uint8Array
-  /** Protobuf only: the message indexes. Defaults to the first message. */
-  readonly indexes?: readonly number[] | undefined
-}
 
 export interface DecodeOptions {
   /** By default, union values are wrapped as in Avro's JSON encoding (`{"string":"a"}`). `plain` gives `"a"`. */

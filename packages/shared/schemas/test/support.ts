@@ -1,3 +1,4 @@
+import type { SchemaType } from '@gregor/data'
 import { checkCompatibility, compileCodec, inspectSchema } from '../src/engine.ts'
 import type {
   CompatibilityLevel,
@@ -5,8 +6,7 @@ import type {
   InspectOptions,
   Outcome,
   SchemaFault,
-  SchemaSource,
-  SchemaType
+  SchemaSource
 } from '../src/index.ts'
 
 const textOf = (schema: unknown): string => (typeof schema === 'string' ? schema : JSON.stringify(schema))

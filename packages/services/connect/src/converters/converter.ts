@@ -1,5 +1,5 @@
-import type { Header, Schema, Value } from '../kit/index.ts'
-import type { TypedValue } from '../values/index.ts'
+import type { Schema, TypedValue, Value } from '@gregor/data'
+import type { Header } from '../kit/index.ts'
 
 export type Part = 'key' | 'value'
 

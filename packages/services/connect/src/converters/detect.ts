@@ -1,6 +1,5 @@
 import { isUtf8 } from 'node:buffer'
-import { isJsonObject, type Json, parseJson } from '@gregor/data'
-import { bufferOf, type TypedValue } from '../values/index.ts'
+import { bufferOf, isJsonObject, type Json, parseJson, type TypedValue } from '@gregor/data'
 import type { Part } from './converter.ts'
 import { isEnvelope, JsonDecoder } from './json/decoder.ts'
 import { optionalBytes, optionalString } from './simple.ts'

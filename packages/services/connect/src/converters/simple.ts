@@ -1,5 +1,5 @@
-import { RecordError, type Schema } from '../kit/index.ts'
-import { bufferOf, javaText } from '../values/index.ts'
+import { bufferOf, RecordError, type Schema } from '@gregor/data'
+import { javaText } from '../values/index.ts'
 import type { Converter } from './converter.ts'
 
 export const optionalString: Schema = { type: 'string', optional: true }

@@ -1,7 +1,8 @@
 import type { ConsumerRecord } from '@gregor/client'
+import { RecordError } from '@gregor/data'
 import type { ChildContext } from '@gregor/jobs'
 import type { NewRecord } from '@gregor/protocol'
-import { type Header, RecordError, type TaskContext } from '../kit/index.ts'
+import type { Header, TaskContext } from '../kit/index.ts'
 import { type OutputTopic, OutputTopics, type PlacedRecord, sizeOf } from './output-topics.ts'
 
 const MESSAGE_CHARACTERS_MAX = 2000

@@ -1,16 +1,10 @@
 import { asError } from '@gregor/base'
 import { Producer } from '@gregor/client'
+import { RecordError } from '@gregor/data'
 import type { TaskContext as JobContext, RunTask } from '@gregor/jobs'
 import { configOf, maskText } from '../config/index.ts'
 import { openConverter } from '../converters/open.ts'
-import {
-  DataLossError,
-  type Guard,
-  type QueueSinkContext,
-  RecordError,
-  type SinkRecord,
-  type TaskContext
-} from '../kit/index.ts'
+import { DataLossError, type Guard, type QueueSinkContext, type SinkRecord, type TaskContext } from '../kit/index.ts'
 import type { SafetySettings } from '../safety/settings.ts'
 import { openTransforms } from '../transforms/open.ts'
 import { BadRecords } from './bad-records.ts'

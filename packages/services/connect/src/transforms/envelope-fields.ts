@@ -1,5 +1,4 @@
-import { type Field, RecordError, type StructSchema, type Value } from '../kit/index.ts'
-import { fieldIndexes } from '../values/access.ts'
+import { type Field, fieldIndexes, RecordError, type StructSchema, type Value } from '@gregor/data'
 import { basicsOf, type Row } from './structs.ts'
 
 /** An entry of `add.fields` or `add.headers`, such as `op` or `source.ts_ms:changed_at`. */

@@ -1,6 +1,5 @@
-import { type Config, RecordError, type StructSchema } from '../kit/index.ts'
-import { fieldIndexes } from '../values/access.ts'
-import { isMap, perSchema, type TypedValue } from '../values/index.ts'
+import { fieldIndexes, isMap, perSchema, RecordError, type StructSchema, type TypedValue } from '@gregor/data'
+import type { Config } from '../kit/index.ts'
 import { type Definition, replaceNullKey, type Transform } from './definition.ts'
 import type { PartTransform } from './key-or-value.ts'
 import { notAnObject, onFields, type Row, structOf, valueAt } from './structs.ts'

@@ -1,11 +1,5 @@
-import {
-  type Config,
-  type ConnectRecord,
-  logicalTypes,
-  type Problem,
-  type SinkRecord,
-  type Value
-} from '../kit/index.ts'
+import { logicalTypes, type Value } from '@gregor/data'
+import type { Config, ConnectRecord, Problem, SinkRecord } from '../kit/index.ts'
 import { replaceNullKey } from './definition.ts'
 import type { PartTransform } from './key-or-value.ts'
 import { onFields, structOf, withDefaults } from './structs.ts'

@@ -1,5 +1,5 @@
+import type { TypedValue } from '@gregor/data'
 import type { ConnectRecord } from '../kit/index.ts'
-import type { TypedValue } from '../values/index.ts'
 import type { Definition, Transform } from './definition.ts'
 
 export type PartTransform = Definition<(data: TypedValue, record: ConnectRecord) => TypedValue>

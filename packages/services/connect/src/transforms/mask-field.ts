@@ -1,6 +1,17 @@
-import { JsonNumber, parseDecimal, scaledInteger } from '@gregor/data'
-import { logicalTypes, RecordError, type Schema, type Value } from '../kit/index.ts'
-import { decimalBytes, isList, isMap, javaFloatText, scaleOf } from '../values/index.ts'
+import {
+  decimalBytes,
+  isList,
+  isMap,
+  JsonNumber,
+  logicalTypes,
+  parseDecimal,
+  RecordError,
+  scaledInteger,
+  scaleOf,
+  type Schema,
+  type Value
+} from '@gregor/data'
+import { javaFloatText } from '../values/index.ts'
 import { replaceNullKey } from './definition.ts'
 import type { PartTransform } from './key-or-value.ts'
 import { onFields, withDefaults } from './structs.ts'

@@ -1,5 +1,6 @@
-import { type Config, type ConnectRecord, type Header, RecordError, type StructSchema } from '../kit/index.ts'
-import { bufferOf, fieldOf, javaText, perSchema } from '../values/index.ts'
+import { bufferOf, fieldOf, perSchema, RecordError, type StructSchema } from '@gregor/data'
+import type { Config, ConnectRecord, Header } from '../kit/index.ts'
+import { javaText } from '../values/index.ts'
 import { type Definition, replaceNullKey, type Transform } from './definition.ts'
 import { FIELD_REFERENCE, parseReference, resolveReference } from './envelope-fields.ts'
 import { extract } from './extract.ts'

@@ -1,4 +1,5 @@
-import { type Config, type ConnectRecord, RecordError } from '../kit/index.ts'
+import { RecordError } from '@gregor/data'
+import type { Config, ConnectRecord } from '../kit/index.ts'
 import { membersOf, predicateFamily, transformFamily } from './catalog.ts'
 
 /** Returns the transform chain for a validated config. The chain returns null if a transform drops the record. */

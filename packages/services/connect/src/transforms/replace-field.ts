@@ -1,4 +1,4 @@
-import type { Value } from '../kit/index.ts'
+import type { Value } from '@gregor/data'
 import { replaceNullKey } from './definition.ts'
 import type { PartTransform } from './key-or-value.ts'
 import { onFields, structOf, valueAt } from './structs.ts'

@@ -1,5 +1,14 @@
-import { type Field, RecordError, type Schema, type StructSchema, type Value } from '../kit/index.ts'
-import { isList, isMap, perSchema, type TypedValue } from '../values/index.ts'
+import {
+  type Field,
+  isList,
+  isMap,
+  perSchema,
+  RecordError,
+  type Schema,
+  type StructSchema,
+  type TypedValue,
+  type Value
+} from '@gregor/data'
 
 export type Row = readonly Value[]
 

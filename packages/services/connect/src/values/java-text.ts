@@ -1,8 +1,16 @@
-import { JsonNumber } from '@gregor/data'
-import { shortestFloat } from '@gregor/schemas'
-import { logicalTypes, RecordError, type Schema, type Value } from '../kit/index.ts'
-import { isList, isMap } from './access.ts'
-import { decimalText, scaleOf, unscaledOf } from './decimal.ts'
+import {
+  decimalText,
+  isList,
+  isMap,
+  JsonNumber,
+  logicalTypes,
+  RecordError,
+  scaleOf,
+  type Schema,
+  shortestFloat,
+  unscaledOf,
+  type Value
+} from '@gregor/data'
 
 /** Prints a number as `Float.toString` and `Double.toString` do since Java 19, such as `1.0` and `1.0E10`. */
 export function javaFloatText(value: number, bits: 32 | 64): string {

@@ -1,12 +1,23 @@
 import { describe, expect, test } from '@jest/globals'
 import avsc from 'avsc'
-import { framePayload, readPayload, type SchemaType } from '@gregor/schemas'
+import {
+  decimalBytes,
+  framePayload,
+  inUtc,
+  logicalTypes,
+  readPayload,
+  RecordError,
+  type Schema,
+  type SchemaType,
+  type StructSchema,
+  textDecimalSchema,
+  type Value
+} from '@gregor/data'
 import { checkCompatibility, compileCodec } from '@gregor/schemas/engine'
 import { seededRandom } from '../../../../../test/support/seeded-random.ts'
 import { columnType } from '../../src/connectors/database/rows/column-types.ts'
-import { logicalTypes, RecordError, type Schema, type StructSchema, type Value } from '../../src/kit/index.ts'
 import { openTransforms } from '../../src/transforms/open.ts'
-import { decimalBytes, inUtc, plainJson, textDecimalSchema } from '../../src/values/index.ts'
+import { plainJson } from '../../src/values/index.ts'
 import { configWith, converterOf, FakeRegistry } from '../support/conversion.ts'
 import { DataGenerator } from '../support/generated-data.ts'
 

@@ -1,5 +1,6 @@
 import { ok } from '@gregor/base'
-import type { SchemaSource, SchemaType } from '@gregor/schemas'
+import type { SchemaType } from '@gregor/data'
+import type { SchemaSource } from '@gregor/schemas'
 import { inspectSchema } from '@gregor/schemas/engine'
 import { converterKeys } from '../../src/converters/keys.ts'
 import { type Converter, openConverter } from '../../src/converters/open.ts'

@@ -1,6 +1,5 @@
 import type { Random } from '@gregor/base'
-import { logicalTypes, type Schema, type StructSchema, type Value } from '../../src/kit/index.ts'
-import { unscaledBytes } from '../../src/values/index.ts'
+import { logicalTypes, type Schema, type StructSchema, unscaledBytes, type Value } from '@gregor/data'
 
 const texts = ['', 'a', 'Zoë', '"\\/', '\n\t\u0000\u001f\u007f', '😀', '\u2028', ',"payload":']
 /** Java 17 prints some other numbers with more digits than later versions do. */

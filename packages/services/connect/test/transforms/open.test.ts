@@ -1,7 +1,8 @@
 import { expect, test } from '@jest/globals'
-import { type ConnectRecord, logicalTypes, type Schema, type Value } from '../../src/kit/index.ts'
+import { decimalBytes, logicalTypes, type Schema, type Value } from '@gregor/data'
+import type { ConnectRecord } from '../../src/kit/index.ts'
 import { openTransforms } from '../../src/transforms/open.ts'
-import { decimalBytes, plainJson } from '../../src/values/index.ts'
+import { plainJson } from '../../src/values/index.ts'
 import { configWith } from '../support/conversion.ts'
 
 const recordOf = (valueSchema: Schema | null, value: Value): ConnectRecord => ({

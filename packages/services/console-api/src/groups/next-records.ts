@@ -1,9 +1,9 @@
 import { firstRecord, recordsAt } from '@gregor/admin/groups'
 import { atLeaders, type FetchPosition, partitionText } from '@gregor/client'
+import { readPayload, readSchemaTag, schemaHeaders } from '@gregor/data'
 import { type HttpRequest, permissions } from '@gregor/http'
 import type { KafkaRecord } from '@gregor/protocol'
 import { readRulesOf, registryOf } from '@gregor/registry'
-import { readPayload, readSchemaTag, schemaHeaders } from '@gregor/schemas'
 import type { NextRecord } from './responses.ts'
 
 const PARTITIONS_MAX = 50

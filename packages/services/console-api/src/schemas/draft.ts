@@ -1,7 +1,7 @@
 import * as s from '@gregor/admin/schema'
+import { schemaTypes } from '@gregor/data'
 import { HttpError, type HttpRequest } from '@gregor/http'
 import { missingPermission, registryOf } from '@gregor/registry'
-import { schemaTypes } from '@gregor/schemas'
 import { bodyOf, longText } from '../input.ts'
 import type { SchemaText, SchemaTrial, SubjectVersion } from './responses.ts'
 import { RegistryClient, url } from './registry-client.ts'

@@ -1,4 +1,5 @@
-import type { CompatibilityLevel, SchemaTag } from '@gregor/schemas'
+import type { SchemaTag } from '@gregor/data'
+import type { CompatibilityLevel } from '@gregor/schemas'
 import type { Config, Mode } from './config.ts'
 import { errors } from './errors.ts'
 import { isLive, type Version, type VersionName } from './schema.ts'

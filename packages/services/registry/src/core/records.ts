@@ -1,4 +1,4 @@
-import { guidOfBytes } from '@gregor/schemas'
+import { guidOfBytes } from '@gregor/data'
 import { type Config, type Mode, readConfig, readMode } from './config.ts'
 import { type Fields, flagIn, integerIn, isFields, required, textIn } from './fields.ts'
 import { contentFields, guidOf, readContent, type Version } from './schema.ts'

@@ -1,4 +1,5 @@
-import { schemaGuid, type SchemaType, schemaTypes } from '@gregor/schemas'
+import { type SchemaType, schemaTypes } from '@gregor/data'
+import { schemaGuid } from '@gregor/schemas'
 import { type Contract, metadataIn, requireKnownRuleKeys, requireSmall, ruleSetIn } from './contract.ts'
 import { errors } from './errors.ts'
 import { type Fields, integerIn, objectsIn, required, textIn } from './fields.ts'

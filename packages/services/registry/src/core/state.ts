@@ -1,5 +1,5 @@
 import { asError } from '@gregor/base'
-import type { SchemaTag } from '@gregor/schemas'
+import type { SchemaTag } from '@gregor/data'
 import type { Config, Mode } from './config.ts'
 import { type Entry, keyOf, parseRecord, recordOf, salvageId, type StoreRecord } from './records.ts'
 import type { Version } from './schema.ts'

@@ -1,6 +1,6 @@
 import { yieldToEventLoop } from '@gregor/base'
+import { type SchemaTag, schemaTypes } from '@gregor/data'
 import { HttpError, type Stream } from '@gregor/http'
-import { type SchemaTag, schemaTypes } from '@gregor/schemas'
 import { errors } from '../core/errors.ts'
 import type { Fields } from '../core/fields.ts'
 import type { Version } from '../core/schema.ts'

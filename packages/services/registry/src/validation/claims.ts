@@ -1,3 +1,4 @@
+import { readPayload, readSchemaTag, schemaHeaders, type SchemaTag } from '@gregor/data'
 import {
   BATCH_HEADER_BYTES,
   ErrorCode,
@@ -8,7 +9,6 @@ import {
   type SkimmedRecord,
   skimRecord
 } from '@gregor/protocol'
-import { readPayload, readSchemaTag, schemaHeaders, type SchemaTag } from '@gregor/schemas'
 
 export type Field = 'key' | 'value'
 

@@ -1,4 +1,4 @@
-import type { SchemaTag } from '@gregor/schemas'
+import type { SchemaTag } from '@gregor/data'
 import { unaliased } from '../core/queries.ts'
 import type { Version } from '../core/schema.ts'
 import { contextOf, defaultContext } from '../core/subject.ts'

@@ -1,18 +1,17 @@
 import { err, groupBy, LruMap, ok, type Result } from '@gregor/base'
-import { isSameJson, type Json, parseJson } from '@gregor/data'
-import { HttpError, type HttpRequest } from '@gregor/http'
-import { type ReadRules, readRulesOf, registryOf, type ResolvedSchema } from '@gregor/registry'
 import {
-  type DecodedPayload,
   framePayload,
-  type Outcome,
+  isSameJson,
+  type Json,
+  parseJson,
   type Payload,
   readPayload,
   readSchemaTag,
-  type SchemaService,
-  type SchemaSource,
   type SchemaTag
-} from '@gregor/schemas'
+} from '@gregor/data'
+import { HttpError, type HttpRequest } from '@gregor/http'
+import { type ReadRules, readRulesOf, registryOf, type ResolvedSchema } from '@gregor/registry'
+import type { DecodedPayload, Outcome, SchemaService, SchemaSource } from '@gregor/schemas'
 import { errors } from '../errors.ts'
 import { oneLine } from '../reading/json-text.ts'
 import type { OutgoingRecord } from '../writing/topic-writer.ts'

@@ -1,13 +1,7 @@
+import { framePayload, type Payload, readPayload, readSchemaTag } from '@gregor/data'
 import { HttpError, type HttpRequest } from '@gregor/http'
 import { registryOf, type ResolvedSchema } from '@gregor/registry'
-import {
-  type EncodeOptions,
-  framePayload,
-  type Payload,
-  readPayload,
-  readSchemaTag,
-  type SchemaService
-} from '@gregor/schemas'
+import type { EncodeOptions, SchemaService } from '@gregor/schemas'
 import { faultCodes, restError, RestCode } from '../errors.ts'
 import { findSchema, type SchemaChoice } from './find-schema.ts'
 

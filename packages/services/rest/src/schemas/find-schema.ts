@@ -1,6 +1,7 @@
+import type { SchemaType } from '@gregor/data'
 import { HttpError, type HttpRequest } from '@gregor/http'
 import { registryOf, type ResolvedSchema } from '@gregor/registry'
-import type { SchemaSource, SchemaType } from '@gregor/schemas'
+import type { SchemaSource } from '@gregor/schemas'
 import { errors, faultCodes, RestCode, restError } from '../errors.ts'
 
 export const subjectStrategies = ['TOPIC_NAME', 'RECORD_NAME', 'TOPIC_RECORD_NAME'] as const

@@ -1,4 +1,4 @@
-import { schemaHeaders } from '@gregor/schemas'
+import { schemaHeaders } from '@gregor/data'
 import type { OutgoingRecord } from '../writing/topic-writer.ts'
 
 export type Field = 'key' | 'value'

@@ -1,5 +1,6 @@
+import { readPayload } from '@gregor/data'
 import type { ChildContext } from '@gregor/jobs'
-import { readPayload, type SchemaSource } from '@gregor/schemas'
+import type { SchemaSource } from '@gregor/schemas'
 import { SqlError } from '../sql-error.ts'
 import { ask, type TopicFacts } from './calls.ts'
 import { columnsOf, type ValueColumns } from './columns.ts'

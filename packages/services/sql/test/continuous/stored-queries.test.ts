@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { framePayload } from '@gregor/schemas'
+import { framePayload } from '@gregor/data'
 import { planQuery } from '../../src/continuous/plan/plan-query.ts'
 import { storedTablesOf, storedTextOf, versionOf } from '../../src/continuous/query-config.ts'
 import { ambiguousKeys, renamedColumns } from '../../src/continuous/statements/column-warnings.ts'

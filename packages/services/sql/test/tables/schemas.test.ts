@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { err, ok } from '@gregor/base'
-import { framePayload, type SchemaSource, type SchemaType } from '@gregor/schemas'
+import { framePayload, type SchemaType } from '@gregor/data'
+import type { SchemaSource } from '@gregor/schemas'
 import { compileCodec, valueTypeOf } from '@gregor/schemas/engine'
 import { jsonObjectOf } from '../../src/engine/row-json.ts'
 import { DuckDatabase } from '../../src/io/duckdb.ts'

@@ -1,6 +1,5 @@
 import { isUtf8 } from 'node:buffer'
-import { parseJson } from '@gregor/data'
-import { printFloat } from '../floats.ts'
+import { parseJson, printFloat } from '@gregor/data'
 import { JSON_LENGTH_MAX, TOO_MUCH_JSON } from '../language.ts'
 import { shortName } from '../names.ts'
 import { Budget, payloadMismatch } from '../refusal.ts'

@@ -1,4 +1,5 @@
 import {
+  exactFloat,
   excerpt,
   integerOf,
   isJsonArray,
@@ -6,9 +7,9 @@ import {
   isUnicode,
   type Json,
   JsonNumber,
-  type JsonObject
+  type JsonObject,
+  whyNotExact
 } from '@gregor/data'
-import { exactFloat, whyNotExact } from '../floats.ts'
 import { JSON_LENGTH_MAX } from '../language.ts'
 import { listed } from '../lists.ts'
 import { attempt, Budget, payloadMismatch } from '../refusal.ts'

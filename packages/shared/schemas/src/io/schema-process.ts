@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto'
+import type { Payload } from '@gregor/data'
 import type {
   CompatibilityQuestion,
   DecodedPayload,
@@ -6,7 +7,6 @@ import type {
   EncodeOptions,
   InspectOptions,
   Outcome,
-  Payload,
   SchemaFacts,
   SchemaFormat,
   SchemaService,

@@ -1,7 +1,9 @@
 import protobufjs, { type Enum, type Field, type Type } from 'protobufjs'
 import protojson from 'protobufjs/ext/protojson.js'
 import {
+  exactFloat,
   excerpt,
+  type FloatKind,
   isJsonArray,
   isJsonObject,
   isUnicode,
@@ -10,9 +12,9 @@ import {
   type JsonObject,
   parseDecimal,
   scaledInteger,
-  toPlain
+  toPlain,
+  whyNotExact
 } from '@gregor/data'
-import { exactFloat, type FloatKind, whyNotExact } from '../floats.ts'
 import { listed } from '../lists.ts'
 import { payloadMismatch } from '../refusal.ts'
 import { hasOwnForm, keyOf, type Members, UNKNOWN_KEY } from './json-form.ts'

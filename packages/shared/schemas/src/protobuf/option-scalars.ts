@@ -1,5 +1,5 @@
 import protobufjs, { type Reader, type Writer } from 'protobufjs'
-import { shortestFloat } from '../floats.ts'
+import { shortestFloat } from '@gregor/data'
 import { parseFloating, parseInteger } from './literals.ts'
 import type { OptionValue } from './model.ts'
 import type { MessageType, Type } from './symbols.ts'

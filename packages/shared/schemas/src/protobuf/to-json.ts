@@ -1,6 +1,6 @@
 import protobufjs, { type Field, type Message, type Type } from 'protobufjs'
 import protojson from 'protobufjs/ext/protojson.js'
-import { printFloat } from '../floats.ts'
+import { printFloat } from '@gregor/data'
 import { JSON_LENGTH_MAX, TOO_MUCH_JSON } from '../language.ts'
 import { Budget } from '../refusal.ts'
 import { hasOwnForm, isWellKnown, keyOf, type Members, UNKNOWN_KEY } from './json-form.ts'

@@ -2,8 +2,8 @@ import { type AdminRequest, type AdminResponse, type AdminServer, type Session, 
 import { addressText } from '@gregor/base'
 import { printable } from '@gregor/base/format'
 import { KafkaError } from '@gregor/client'
+import type { SchemaType } from '@gregor/data'
 import type { Contract, Reference } from '@gregor/registry'
-import type { SchemaType } from '@gregor/schemas'
 import { CommandError } from '../../errors.ts'
 import { findAdminServer } from '../admin-server.ts'
 

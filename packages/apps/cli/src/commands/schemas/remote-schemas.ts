@@ -1,4 +1,5 @@
 import type { Session } from '@gregor/admin'
+import type { SchemaTag } from '@gregor/data'
 import { HttpError } from '@gregor/http'
 import {
   type Contract,
@@ -9,7 +10,7 @@ import {
   writeRuleNames
 } from '@gregor/registry'
 import { Encoder, type SchemaLookup } from '@gregor/rest/schemas'
-import type { SchemaSource, SchemaTag } from '@gregor/schemas'
+import type { SchemaSource } from '@gregor/schemas'
 import { inlineSchemaService } from '@gregor/schemas/engine'
 import { CommandError } from '../../errors.ts'
 import {

@@ -1,9 +1,8 @@
 import { isUtf8 } from 'node:buffer'
 import { buffer } from 'node:stream/consumers'
 import { InvalidInputError, inUtf8 } from '@gregor/client'
-import { isJsonObject, parseJson, withoutComments } from '@gregor/data'
+import { isJsonObject, parseJson, type SchemaType, withoutComments } from '@gregor/data'
 import type { Reference } from '@gregor/registry'
-import type { SchemaType } from '@gregor/schemas'
 import { CommandError } from '../../errors.ts'
 import type { TerminalSession } from '../../terminal-session.ts'
 

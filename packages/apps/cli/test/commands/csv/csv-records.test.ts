@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import type { SchemaType } from '@gregor/schemas'
+import type { SchemaType } from '@gregor/data'
 import { outlineOf } from '@gregor/schemas/engine'
 import fc from 'fast-check'
 import { csvRecords } from '../../../src/commands/csv/csv-records.ts'

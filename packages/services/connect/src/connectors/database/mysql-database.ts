@@ -1,4 +1,4 @@
-import { RecordError } from '../../kit/index.ts'
+import { RecordError } from '@gregor/data'
 import type { Cell, Column, ColumnKind, Database, Permission, Row, RowSet, Table, TableName } from './database.ts'
 import { tableText } from './database.ts'
 

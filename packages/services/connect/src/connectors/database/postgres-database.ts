@@ -1,4 +1,4 @@
-import { RecordError } from '../../kit/index.ts'
+import { RecordError } from '@gregor/data'
 import {
   type Cell,
   type Column,

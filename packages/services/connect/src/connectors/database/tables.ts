@@ -1,5 +1,5 @@
 import { groupBy } from '@gregor/base'
-import { RecordError } from '../../kit/index.ts'
+import { RecordError } from '@gregor/data'
 import type { Settings } from './config/settings.ts'
 import { type Database, type Table, type TableName, tableText } from './database.ts'
 import { encoderOf } from './rows/cells.ts'

@@ -1,12 +1,12 @@
 import { createHash } from 'node:crypto'
-import {
-  type AssignedPartition,
-  type GroupOffset,
-  type KafkaOffset,
-  RecordError,
-  type SinkBatch,
-  type SinkContext,
-  type SinkWriter
+import { RecordError } from '@gregor/data'
+import type {
+  AssignedPartition,
+  GroupOffset,
+  KafkaOffset,
+  SinkBatch,
+  SinkContext,
+  SinkWriter
 } from '../../kit/index.ts'
 import type { Settings } from './config/settings.ts'
 import type { Database } from './database.ts'

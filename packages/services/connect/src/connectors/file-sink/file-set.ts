@@ -1,6 +1,6 @@
+import { perSchema, type Schema } from '@gregor/data'
 import { type FileFormat, type FormatSettings, openFormat, type Row } from '../../formats/write/index.ts'
-import type { Schema, SinkRecord } from '../../kit/index.ts'
-import { perSchema } from '../../values/index.ts'
+import type { SinkRecord } from '../../kit/index.ts'
 import type { Layout } from './layout.ts'
 import { OpenFile, signatureOf } from './open-file.ts'
 import type { Spool } from './ports.ts'

@@ -1,13 +1,6 @@
+import { RecordError } from '@gregor/data'
 import { openFormat } from '../../formats/write/index.ts'
-import {
-  type AssignedPartition,
-  type KafkaOffset,
-  RecordError,
-  type SinkBatch,
-  type SinkContext,
-  type SinkRecord,
-  type SinkWriter
-} from '../../kit/index.ts'
+import type { AssignedPartition, KafkaOffset, SinkBatch, SinkContext, SinkRecord, SinkWriter } from '../../kit/index.ts'
 import { type FileSet, type FileSetParts, GrowingSet, PlannedSet } from './file-set.ts'
 import { Layout } from './layout.ts'
 import { PartitionFiles } from './partition-files.ts'

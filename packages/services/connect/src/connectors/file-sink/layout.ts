@@ -1,6 +1,5 @@
-import { JsonNumber } from '@gregor/data'
-import { type KafkaOffset, RecordError, type SinkRecord } from '../../kit/index.ts'
-import { fieldOf, temporalOf, type TypedValue } from '../../values/index.ts'
+import { fieldOf, JsonNumber, RecordError, temporalOf, type TypedValue } from '@gregor/data'
+import type { KafkaOffset, SinkRecord } from '../../kit/index.ts'
 import { localTimeIn, timePattern } from './local-time.ts'
 import type { SinkSettings } from './settings.ts'
 

@@ -1,6 +1,5 @@
+import { perSchema, type Schema } from '@gregor/data'
 import { type FileFormat, type Row, sizeOf } from '../../formats/write/index.ts'
-import type { Schema } from '../../kit/index.ts'
-import { perSchema } from '../../values/index.ts'
 import type { Chunk, EncodedFile, Spool, SpoolFile } from './ports.ts'
 
 /** A chunk is read back into memory as a whole. */

@@ -1,4 +1,4 @@
-import type { Value } from '../../kit/index.ts'
+import type { Value } from '@gregor/data'
 
 /** A file that has been encoded on the local disk. */
 export interface EncodedFile {

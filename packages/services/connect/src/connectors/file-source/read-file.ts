@@ -1,11 +1,6 @@
+import { RecordError } from '@gregor/data'
 import { type FileReader, type FileRow, fileStart, type Position, UnreadableFile } from '../../formats/read/reader.ts'
-import {
-  type ConnectRecord,
-  DataLossError,
-  RecordError,
-  type RejectedRecord,
-  type TaskContext
-} from '../../kit/index.ts'
+import { type ConnectRecord, DataLossError, type RejectedRecord, type TaskContext } from '../../kit/index.ts'
 import type { FileEntry, Transport } from '../../transports/index.ts'
 import { isSameVersion, type Progress } from './progress.ts'
 import { headersOf, recordMaker } from './records.ts'

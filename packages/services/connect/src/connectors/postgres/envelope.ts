@@ -1,4 +1,4 @@
-import type { Schema, StructSchema, Value } from '../../kit/index.ts'
+import type { Schema, StructSchema, Value } from '@gregor/data'
 import { enumSchema, fieldsOf, optional, plain } from './types/column-type.ts'
 
 const snapshotMarks = [

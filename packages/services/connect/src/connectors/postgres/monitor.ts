@@ -1,4 +1,5 @@
-import { RecordError, type TaskContext } from '../../kit/index.ts'
+import { RecordError } from '@gregor/data'
+import type { TaskContext } from '../../kit/index.ts'
 import type { Database } from './catalog.ts'
 import { abridged } from './publication.ts'
 import { readSlot } from './slot.ts'

@@ -1,4 +1,5 @@
-import { type Config, type ConnectRecord, type Header, RecordError, type Schema, type Value } from '../../kit/index.ts'
+import { RecordError, type Schema, type Value } from '@gregor/data'
+import type { Config, ConnectRecord, Header } from '../../kit/index.ts'
 import { plainJson } from '../../values/index.ts'
 import { envelopeSchema, FORMAT_VERSION, type RowEvent } from './envelope.ts'
 import type { RowChange, Tuple } from './pgoutput.ts'

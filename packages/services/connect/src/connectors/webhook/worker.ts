@@ -1,7 +1,8 @@
 import { detachedCopy } from '@gregor/base'
 import { Alarm, type Delivery, KafkaError, recordSize, type ShareConsumer } from '@gregor/client'
+import { RecordError } from '@gregor/data'
 import { ErrorCode } from '@gregor/protocol'
-import { DataLossError, type QueueSinkContext, RecordError } from '../../kit/index.ts'
+import { DataLossError, type QueueSinkContext } from '../../kit/index.ts'
 import { requestOf, type WebhookRequest } from './request.ts'
 import type { Sender } from './sender.ts'
 

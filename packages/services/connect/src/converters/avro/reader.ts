@@ -1,10 +1,20 @@
-import { isJsonObject, type Json, JsonNumber, type JsonObject, parseJson } from '@gregor/data'
+import {
+  inUtc,
+  isJsonObject,
+  type Json,
+  JsonNumber,
+  type JsonObject,
+  logicalTypes,
+  parseJson,
+  PRECISION,
+  RecordError,
+  type Schema,
+  type Value
+} from '@gregor/data'
 import type { SchemaSource } from '@gregor/schemas'
 import { attempt, AvroReader, type AvroType, decodeNextAvro, encodeAvro, parseAvro } from '@gregor/schemas/engine'
-import { logicalTypes, RecordError, type Schema, type Value } from '../../kit/index.ts'
-import { inUtc } from '../../values/index.ts'
 import { expansionLimit, type FormatOptions, type FormatReader, NoConnectSchema } from '../registry/format.ts'
-import { NAMESPACE, PRECISION, PRECISION_DEFAULT } from './schema.ts'
+import { NAMESPACE, PRECISION_DEFAULT } from './schema.ts'
 
 type Read = (input: AvroReader) => Value
 type Union = Extract<AvroType, { kind: 'union' }>

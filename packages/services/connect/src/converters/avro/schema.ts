@@ -1,9 +1,17 @@
-import { logicalTypes, RecordError, type Schema, type Value } from '../../kit/index.ts'
-import { bufferOf, isInstant, scaleOf, temporalOf } from '../../values/index.ts'
+import {
+  bufferOf,
+  isInstant,
+  logicalTypes,
+  PRECISION,
+  RecordError,
+  scaleOf,
+  type Schema,
+  temporalOf,
+  type Value
+} from '@gregor/data'
 import { type FormatOptions, validName } from '../registry/format.ts'
 
 export const NAMESPACE = 'io.confluent.connect.avro'
-export const PRECISION = 'connect.decimal.precision'
 export const PRECISION_DEFAULT = 64
 
 const primitives = {

@@ -1,5 +1,12 @@
-import { isJsonArray, isJsonObject, type Json, JsonNumber, type JsonObject } from '@gregor/data'
-import { RecordError, type Schema } from '../../kit/index.ts'
+import {
+  isJsonArray,
+  isJsonObject,
+  type Json,
+  JsonNumber,
+  type JsonObject,
+  RecordError,
+  type Schema
+} from '@gregor/data'
 import type { JsonReader } from '../json/read.ts'
 import { withExactNumbers } from '../json/schema-json.ts'
 import { expansionLimit, NoConnectSchema } from '../registry/format.ts'

@@ -1,4 +1,4 @@
-import { logicalTypes, type Schema } from '../../kit/index.ts'
+import { logicalTypes, type Schema } from '@gregor/data'
 import { hasStringKeys } from '../avro/schema.ts'
 import { type JsonWriter, jsonWriters } from '../json/write.ts'
 import type { FormatOptions, FormatWriter } from '../registry/format.ts'

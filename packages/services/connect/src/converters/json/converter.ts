@@ -1,5 +1,4 @@
-import { RecordError } from '../../kit/index.ts'
-import { bufferOf, perSchema } from '../../values/index.ts'
+import { bufferOf, perSchema, RecordError } from '@gregor/data'
 import { type Converter, tombstone } from '../converter.ts'
 import { isEnvelope, JsonDecoder, parseBytes } from './decoder.ts'
 import { withExactNumbers, printSchema } from './schema-json.ts'

@@ -1,8 +1,16 @@
 import { isUtf8 } from 'node:buffer'
 import { LruMap } from '@gregor/base'
-import { isJsonObject, type Json, type JsonObject, parseJson, printJson } from '@gregor/data'
-import { RecordError, type Schema, type Value } from '../../kit/index.ts'
-import type { TypedValue } from '../../values/index.ts'
+import {
+  isJsonObject,
+  type Json,
+  type JsonObject,
+  parseJson,
+  printJson,
+  RecordError,
+  type Schema,
+  type TypedValue,
+  type Value
+} from '@gregor/data'
 import { type JsonReader, jsonReaders, parseWithLongIntegers, RoundedNumber } from './read.ts'
 import { parseSchema, withExactNumbers } from './schema-json.ts'
 

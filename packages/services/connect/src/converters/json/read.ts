@@ -1,6 +1,15 @@
-import { compareDecimals, integerOf, JsonNumber } from '@gregor/data'
-import { logicalTypes, type Schema, type StructSchema, type Value } from '../../kit/index.ts'
-import { decimalBytes, perSchema, scaleOf } from '../../values/index.ts'
+import {
+  compareDecimals,
+  decimalBytes,
+  integerOf,
+  JsonNumber,
+  logicalTypes,
+  perSchema,
+  scaleOf,
+  type Schema,
+  type StructSchema,
+  type Value
+} from '@gregor/data'
 import { Mismatch, mismatch, valueForNull } from '../mismatch.ts'
 
 /** The input is the result of `JSON.parse`, or the same form with a JsonNumber in place of each number. */

@@ -1,5 +1,4 @@
-import { isJsonArray, isJsonObject, type Json, JsonNumber, toPlain } from '@gregor/data'
-import { RecordError, type Schema } from '../../kit/index.ts'
+import { isJsonArray, isJsonObject, type Json, JsonNumber, RecordError, type Schema, toPlain } from '@gregor/data'
 import type { JsonReader } from './read.ts'
 import { type JsonWriter, quote } from './write.ts'
 

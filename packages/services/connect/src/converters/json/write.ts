@@ -1,6 +1,16 @@
-import { JsonNumber } from '@gregor/data'
-import { logicalTypes, type Schema, type StructSchema, type Value } from '../../kit/index.ts'
-import { bufferOf, isList, isMap, javaFloatText, perSchema, scaleOf } from '../../values/index.ts'
+import {
+  bufferOf,
+  isList,
+  isMap,
+  JsonNumber,
+  logicalTypes,
+  perSchema,
+  scaleOf,
+  type Schema,
+  type StructSchema,
+  type Value
+} from '@gregor/data'
+import { javaFloatText } from '../../values/index.ts'
 import { javaDecimalText } from '../../values/java-text.ts'
 import { Mismatch, mismatch, valueForNull, wrongType } from '../mismatch.ts'
 

@@ -1,7 +1,6 @@
+import { logicalTypes, type PrimitiveType, RecordError, unscaledBytes, type Value } from '@gregor/data'
 import type { SchemaSource } from '@gregor/schemas'
 import { protoKeyText, type ProtoMessageField, type ProtoMessageType, protoTypesOf } from '@gregor/schemas/engine'
-import { logicalTypes, type PrimitiveType, RecordError, type Value } from '../../kit/index.ts'
-import { unscaledBytes } from '../../values/index.ts'
 import { expansionLimit, type FormatOptions, type FormatReader, NoConnectSchema } from '../registry/format.ts'
 import { bigintOf, type Mapped, wellKnown } from './well-known.ts'
 import { PARAMETER } from './schema.ts'

@@ -1,5 +1,4 @@
-import { type Field, logicalTypes, RecordError, type Schema } from '../../kit/index.ts'
-import { PRECISION } from '../avro/schema.ts'
+import { type Field, logicalTypes, PRECISION, RecordError, type Schema } from '@gregor/data'
 import { type FormatOptions, validName } from '../registry/format.ts'
 
 /** The prefix of the field options that hold a schema's parameters. */

@@ -1,6 +1,14 @@
-import { logicalTypes, RecordError, type Schema, type Value } from '../../kit/index.ts'
-import { decimalBytes, decimalText, temporalText, variableScaleDecimal } from '../../values/index.ts'
-import { PRECISION } from '../avro/schema.ts'
+import {
+  decimalBytes,
+  decimalText,
+  logicalTypes,
+  PRECISION,
+  RecordError,
+  type Schema,
+  temporalText,
+  type Value,
+  variableScaleDecimal
+} from '@gregor/data'
 
 /** Converts a value that the Protobuf library has decoded. */
 export interface Mapped {

@@ -1,6 +1,5 @@
+import { type Field, logicalTypes, scaleOf, type Schema, unscaledOf, type Value } from '@gregor/data'
 import { protoWriter, type ProtoWriter } from '@gregor/schemas/engine'
-import { type Field, logicalTypes, type Schema, type Value } from '../../kit/index.ts'
-import { scaleOf, unscaledOf } from '../../values/index.ts'
 import { fits, Mismatch, mismatch, valueForNull, wrongType } from '../mismatch.ts'
 import type { FormatOptions, FormatWriter } from '../registry/format.ts'
 import { entryFields, isMessage, messageSchemaOf, ProtoPrinter } from './schema.ts'

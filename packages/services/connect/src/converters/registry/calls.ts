@@ -1,5 +1,6 @@
 import type { Result } from '@gregor/base'
-import type { SchemaSource, SchemaTag, SchemaType } from '@gregor/schemas'
+import type { SchemaTag, SchemaType } from '@gregor/data'
+import type { SchemaSource } from '@gregor/schemas'
 
 export interface Registration {
   readonly subject: string

@@ -1,7 +1,13 @@
 import { LruMap } from '@gregor/base'
-import { readPayload, readSchemaTag, schemaHeaders, type SchemaTag, type SchemaType } from '@gregor/schemas'
-import { RecordError } from '../../kit/index.ts'
-import type { TypedValue } from '../../values/index.ts'
+import {
+  readPayload,
+  readSchemaTag,
+  RecordError,
+  schemaHeaders,
+  type SchemaTag,
+  type SchemaType,
+  type TypedValue
+} from '@gregor/data'
 import { type Converter, type Part, tombstone } from '../converter.ts'
 import { ask, type Call } from './calls.ts'
 import type { FormatOptions, FormatReader } from './format.ts'

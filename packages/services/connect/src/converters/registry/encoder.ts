@@ -1,5 +1,4 @@
-import { framePayload, type SchemaType } from '@gregor/schemas'
-import { RecordError, type Schema } from '../../kit/index.ts'
+import { framePayload, RecordError, type Schema, type SchemaType } from '@gregor/data'
 import type { Converter, Part } from '../converter.ts'
 import { ask, type Call } from './calls.ts'
 import type { FormatOptions, FormatWriter } from './format.ts'

@@ -1,6 +1,5 @@
-import type { Payload, SchemaSource } from '@gregor/schemas'
-import { RecordError, type Schema, type Value } from '../../kit/index.ts'
-import type { TypedValue } from '../../values/index.ts'
+import { type Payload, RecordError, type Schema, type TypedValue, type Value } from '@gregor/data'
+import type { SchemaSource } from '@gregor/schemas'
 
 export interface FormatOptions {
   /**

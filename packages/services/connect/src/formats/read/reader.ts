@@ -1,4 +1,4 @@
-import type { Schema, Value } from '../../kit/index.ts'
+import type { Schema, Value } from '@gregor/data'
 
 export interface InputFile {
   readonly size: number

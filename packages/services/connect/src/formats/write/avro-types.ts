@@ -1,6 +1,5 @@
+import { type Schema, type StructSchema, unscaledBytes, type Value } from '@gregor/data'
 import type { AvroWriter } from '@gregor/schemas'
-import type { Schema, StructSchema, Value } from '../../kit/index.ts'
-import { unscaledBytes } from '../../values/index.ts'
 import { type Leaf, leafOf } from './leaves.ts'
 import { isGroup } from './merge-schemas.ts'
 

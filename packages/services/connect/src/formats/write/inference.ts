@@ -1,6 +1,12 @@
-import { compareDecimals, JsonNumber, parseDecimal, scaledInteger } from '@gregor/data'
-import type { Schema, Value } from '../../kit/index.ts'
-import { unscaledBytes } from '../../values/index.ts'
+import {
+  compareDecimals,
+  JsonNumber,
+  parseDecimal,
+  scaledInteger,
+  type Schema,
+  unscaledBytes,
+  type Value
+} from '@gregor/data'
 import { decimalOf, decimalSchema, PRECISION_MAX, textOf } from './leaves.ts'
 import { isGroup, orNull } from './merge-schemas.ts'
 

@@ -1,14 +1,18 @@
-import { logicalTypes, type PrimitiveType, RecordError, type Schema, type Value } from '../../kit/index.ts'
 import {
   decimalBytes,
   type DecimalType,
   isInstant,
-  logicalText,
-  plainJson,
+  logicalTypes,
+  PRECISION,
+  type PrimitiveType,
+  RecordError,
+  type Schema,
   temporalOf,
   textDecimalOf,
-  unscaledOf
-} from '../../values/index.ts'
+  unscaledOf,
+  type Value
+} from '@gregor/data'
+import { logicalText, plainJson } from '../../values/index.ts'
 
 type TimeUnit = 'millis' | 'micros' | 'nanos'
 
@@ -26,7 +30,6 @@ export type Leaf = LeafType & {
 
 /** Most Parquet readers support at most this many digits. */
 export const PRECISION_MAX = 38
-const PRECISION = 'connect.decimal.precision'
 const INT64_MAX = 2n ** 63n - 1n
 
 /** Returns undefined for a schema that is stored as nested columns. */

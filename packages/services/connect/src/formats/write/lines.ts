@@ -1,5 +1,5 @@
-import { logicalTypes, RecordError, type Schema } from '../../kit/index.ts'
-import { perSchema, plainJson } from '../../values/index.ts'
+import { logicalTypes, perSchema, RecordError, type Schema } from '@gregor/data'
+import { plainJson } from '../../values/index.ts'
 import type { FileFormat } from './format.ts'
 
 export function jsonFormat(readable: 'all' | 'decimals' | 'none'): FileFormat {

@@ -1,13 +1,16 @@
-import type { Field, Schema, StructSchema, Value } from '../../kit/index.ts'
 import {
   type DecimalType,
+  type Field,
   isInstant,
   isTextDecimal,
+  type Schema,
+  type StructSchema,
   textDecimalOf,
   textDecimalSchema,
   unscaledBytes,
-  unscaledOf
-} from '../../values/index.ts'
+  unscaledOf,
+  type Value
+} from '@gregor/data'
 import { decimalOf, decimalSchema, leafOf, textOf } from './leaves.ts'
 
 const integers = ['int8', 'int16', 'int32', 'int64']

@@ -1,6 +1,6 @@
 import { gzipSync } from 'node:zlib'
 import { ByteWriter, ParquetWriter, type SchemaElement } from 'hyparquet-writer'
-import type { Schema, Value } from '../../kit/index.ts'
+import type { Schema, Value } from '@gregor/data'
 import type { Compression, FileFormat } from './format.ts'
 import { type Leaf, leafOf } from './leaves.ts'
 import { isGroup } from './merge-schemas.ts'

@@ -1,6 +1,4 @@
-import { JsonNumber } from '@gregor/data'
-import { RecordError, type Schema, type StructSchema, type Value } from '../../kit/index.ts'
-import { perSchema } from '../../values/index.ts'
+import { JsonNumber, perSchema, RecordError, type Schema, type StructSchema, type Value } from '@gregor/data'
 import type { Row, Rows } from './format.ts'
 import { fromSchemaless, Inference } from './inference.ts'
 import { leafOf } from './leaves.ts'

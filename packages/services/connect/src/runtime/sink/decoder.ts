@@ -1,6 +1,7 @@
 import type { ConsumerRecord } from '@gregor/client'
+import { RecordError } from '@gregor/data'
 import type { KafkaRecord } from '@gregor/protocol'
-import { type KafkaOffset, RecordError, type SinkRecord } from '../../kit/index.ts'
+import type { KafkaOffset, SinkRecord } from '../../kit/index.ts'
 import type { BadRecord, Stage } from '../bad-records.ts'
 import type { Codec } from '../task-parts.ts'
 

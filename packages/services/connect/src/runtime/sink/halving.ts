@@ -1,5 +1,6 @@
 import { partitionText } from '@gregor/client'
-import { type KafkaOffset, RecordError, type SinkBatch, type SinkRecord } from '../../kit/index.ts'
+import { RecordError } from '@gregor/data'
+import type { KafkaOffset, SinkBatch, SinkRecord } from '../../kit/index.ts'
 
 export interface HalvingPorts {
   readonly write: (batch: SinkBatch) => Promise<void>

@@ -1,8 +1,8 @@
 import { Consumer, type FetchPosition, logPlace, offsetsAt, retry, without } from '@gregor/client'
+import { RecordError } from '@gregor/data'
 import {
   type AssignedPartition,
   DataLossError,
-  RecordError,
   type Sink,
   type SinkBatch,
   type SinkContext,

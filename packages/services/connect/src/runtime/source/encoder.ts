@@ -1,4 +1,5 @@
-import { type ConnectRecord, RecordError } from '../../kit/index.ts'
+import { RecordError } from '@gregor/data'
+import type { ConnectRecord } from '../../kit/index.ts'
 import { plainJson } from '../../values/index.ts'
 import type { BadRecord, Stage } from '../bad-records.ts'
 import type { OutputTopics, PlacedRecord } from '../output-topics.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import type { Schema, Value } from '../../../src/kit/index.ts'
+import type { Schema, Value } from '@gregor/data'
 import { NOON, recordOf, recordsOf, World } from './support/tasks.ts'
 
 const MINUTE = 60_000

@@ -1,12 +1,13 @@
 import { pause } from '@gregor/base'
 import type { Delivery, Outcome } from '@gregor/client'
 import { describe, expect, jest, test } from '@jest/globals'
+import { logicalTypes } from '@gregor/data'
 import { ManualTime } from '../../../../../../test/support/manual-time.ts'
 import { webhookPlugins } from '../../../src/connectors/webhook/plugins.ts'
 import { resultOf, Unreachable, type WebhookResponse } from '../../../src/connectors/webhook/response.ts'
 import { Sender } from '../../../src/connectors/webhook/sender.ts'
 import { type Queue, Worker, type WorkerContext } from '../../../src/connectors/webhook/worker.ts'
-import { Config, logicalTypes } from '../../../src/kit/index.ts'
+import { Config } from '../../../src/kit/index.ts'
 
 const lockMs = 15_000
 const batch = Buffer.alloc(1 << 20, 'kvvhhh')

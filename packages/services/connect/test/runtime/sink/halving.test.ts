@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { RecordError, type SinkRecord } from '../../../src/kit/index.ts'
+import { RecordError } from '@gregor/data'
+import type { SinkRecord } from '../../../src/kit/index.ts'
 import { endsOf, writeHalving } from '../../../src/runtime/sink/halving.ts'
 
 const recordAt = (partition: number, offset: number, isBad: boolean): SinkRecord => ({

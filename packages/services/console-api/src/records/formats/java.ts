@@ -1,4 +1,4 @@
-import { shortestFloat } from '@gregor/schemas'
+import { shortestFloat } from '@gregor/data'
 import type { JavaFormat } from '../responses.ts'
 
 interface JavaCodec {

@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer'
 import type { Result } from '@gregor/base'
+import { schemaHeaders } from '@gregor/data'
 import type { KafkaRecord } from '@gregor/protocol'
-import { schemaHeaders } from '@gregor/schemas'
 import { guessBinary, readBinary } from '../formats/binary.ts'
 import { isJavaFormat } from '../formats/java.ts'
 import { hasControls } from '../formats/json-text.ts'

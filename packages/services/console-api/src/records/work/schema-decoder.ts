@@ -1,12 +1,6 @@
 import { err, ok, type Result } from '@gregor/base'
-import {
-  framePayload,
-  type Outcome,
-  readPayload,
-  readSchemaTag,
-  type SchemaSource,
-  type SchemaTag
-} from '@gregor/schemas'
+import { framePayload, readPayload, readSchemaTag, type SchemaTag } from '@gregor/data'
+import type { Outcome, SchemaSource } from '@gregor/schemas'
 import type * as SchemaEngine from '@gregor/schemas/engine'
 import type { Decoded } from './decode.ts'
 

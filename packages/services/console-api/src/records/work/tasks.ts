@@ -1,6 +1,6 @@
 import { err, ok, type Result } from '@gregor/base'
+import type { SchemaTag } from '@gregor/data'
 import { type KafkaRecord, prepareZstd, ProtocolError } from '@gregor/protocol'
-import type { SchemaTag } from '@gregor/schemas'
 import type { Filter } from '../filter/condition.ts'
 import type { OpenedRecord, ReadAs, SaveFormat, ScanOrder } from '../responses.ts'
 import type { Sifted } from '../read/scan.ts'

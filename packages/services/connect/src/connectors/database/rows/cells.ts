@@ -1,7 +1,18 @@
-import { JsonNumber, parseDecimal, scaledInteger } from '@gregor/data'
-import { shortestFloat } from '@gregor/schemas'
-import { RecordError, type Schema, type Value } from '../../../kit/index.ts'
-import { bufferOf, fieldOf, isList, isMap, logicalText, plainJson, temporalOf } from '../../../values/index.ts'
+import {
+  bufferOf,
+  fieldOf,
+  isList,
+  isMap,
+  JsonNumber,
+  parseDecimal,
+  RecordError,
+  scaledInteger,
+  type Schema,
+  shortestFloat,
+  temporalOf,
+  type Value
+} from '@gregor/data'
+import { logicalText, plainJson } from '../../../values/index.ts'
 import type { Engine } from '../config/jdbc-url.ts'
 import type { Column } from '../database.ts'
 import { fitTemporal, intervalText, untypedTemporal } from './times.ts'

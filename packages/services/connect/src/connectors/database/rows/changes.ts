@@ -1,6 +1,6 @@
 import { LruMap } from '@gregor/base'
-import { RecordError, type Schema, type SinkRecord, type Value } from '../../../kit/index.ts'
-import { fieldOf } from '../../../values/index.ts'
+import { fieldOf, RecordError, type Schema, type Value } from '@gregor/data'
+import type { SinkRecord } from '../../../kit/index.ts'
 import type { Settings } from '../config/settings.ts'
 import type { TableName } from '../database.ts'
 import { cached, FieldLists, type Fields, noFields, type Shape, shapeOf } from './shapes.ts'

@@ -1,13 +1,15 @@
-import { JsonNumber } from '@gregor/data'
-import { logicalTypes, type Schema, type Value } from '../../../kit/index.ts'
 import {
   isInstant,
   isTextDecimal,
+  JsonNumber,
+  logicalTypes,
   scaleOf,
+  type Schema,
   temporalOf,
   textDecimalOf,
+  type Value,
   variableScaleDecimal
-} from '../../../values/index.ts'
+} from '@gregor/data'
 import type { Engine } from '../config/jdbc-url.ts'
 
 /** The type in Postgres and in MySQL. */

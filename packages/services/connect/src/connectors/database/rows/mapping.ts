@@ -1,4 +1,4 @@
-import { RecordError, type Value } from '../../../kit/index.ts'
+import { RecordError, type Value } from '@gregor/data'
 import type { Settings } from '../config/settings.ts'
 import { type Column, type Row, type Table, tableText } from '../database.ts'
 import { encoderOf } from './cells.ts'

@@ -1,4 +1,4 @@
-import { RecordError, type Value } from '../../../kit/index.ts'
+import { RecordError, type Value } from '@gregor/data'
 import type { Settings } from '../config/settings.ts'
 import { type Table, tableText } from '../database.ts'
 import type { Change } from './changes.ts'

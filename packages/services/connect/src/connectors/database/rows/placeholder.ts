@@ -1,7 +1,5 @@
 import { createHash } from 'node:crypto'
-import { JsonNumber } from '@gregor/data'
-import type { Value } from '../../../kit/index.ts'
-import { isList, isMap } from '../../../values/index.ts'
+import { isList, isMap, JsonNumber, type Value } from '@gregor/data'
 
 /** Recognizes the forms in which Debezium marks a large value that Postgres left out of an update (TOAST). */
 export function placeholderTest(placeholder: string): (value: Value) => boolean {

@@ -1,5 +1,5 @@
 import { LruMap } from '@gregor/base'
-import { RecordError, type Schema, type Value } from '../../../kit/index.ts'
+import { RecordError, type Schema, type Value } from '@gregor/data'
 import type { Settings } from '../config/settings.ts'
 
 export interface RowField {

@@ -1,4 +1,4 @@
-import { RecordError } from '../../../kit/index.ts'
+import { RecordError } from '@gregor/data'
 import type { Engine } from '../config/jdbc-url.ts'
 import type { Settings } from '../config/settings.ts'
 import type { TableName } from '../database.ts'

@@ -1,5 +1,4 @@
-import { RecordError } from '../../../kit/index.ts'
-import { temporalText } from '../../../values/index.ts'
+import { RecordError, temporalText } from '@gregor/data'
 import type { Engine } from '../config/jdbc-url.ts'
 import type { Column } from '../database.ts'
 

@@ -2,9 +2,8 @@ import { createReadStream } from 'node:fs'
 import { appendFile, mkdir, mkdtemp, open, readdir, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { deserialize, serialize } from 'node:v8'
-import { JsonNumber } from '@gregor/data'
+import { JsonNumber, type Value } from '@gregor/data'
 import { crc32c } from '@gregor/protocol'
-import type { Value } from '../../../kit/index.ts'
 import type { Chunk, EncodedFile, Spool, SpoolFile } from '../ports.ts'
 
 const MEMORY_BYTES_MAX = 4 * 1024 * 1024

@@ -1,10 +1,9 @@
 import { isUtf8 } from 'node:buffer'
 import { constants } from 'node:fs'
+import { RecordError, type Schema } from '@gregor/data'
 import {
   type ConnectRecord,
   DataLossError,
-  RecordError,
-  type Schema,
   type Source,
   type SourceBatch,
   type SourceOffset,

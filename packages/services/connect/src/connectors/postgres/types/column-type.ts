@@ -1,4 +1,4 @@
-import type { PrimitiveType, Schema, Value } from '../../../kit/index.ts'
+import type { PrimitiveType, Schema, Value } from '@gregor/data'
 
 /** How the values of one PostgreSQL type appear in records. */
 export interface ColumnType {

@@ -1,4 +1,5 @@
-import type { Config, Schema } from '../../../kit/index.ts'
+import type { Schema } from '@gregor/data'
+import type { Config } from '../../../kit/index.ts'
 import { hasDebeziumSchemas } from '../settings.ts'
 import { type ColumnType, enumSchema, named, plain } from './column-type.ts'
 import { bitsType, moneyType, numericType, parseInt64 } from './numbers.ts'

@@ -1,5 +1,12 @@
-import { type Config, logicalTypes, RecordError, type Value } from '../../../kit/index.ts'
-import { textDecimalSchema, unscaledBytes, variableScaleDecimal } from '../../../values/index.ts'
+import {
+  logicalTypes,
+  RecordError,
+  textDecimalSchema,
+  unscaledBytes,
+  type Value,
+  variableScaleDecimal
+} from '@gregor/data'
+import type { Config } from '../../../kit/index.ts'
 import { hasDebeziumSchemas } from '../settings.ts'
 import { type ColumnType, fieldsOf, named, plain } from './column-type.ts'
 

@@ -1,4 +1,4 @@
-import { RecordError } from '../../../kit/index.ts'
+import { RecordError } from '@gregor/data'
 import { type ColumnType, fieldsOf, named, optional, plain } from './column-type.ts'
 
 const unescaped = (text: string): string => text.replaceAll(/\\(.)/gs, '$1')

@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto'
-import { logicalTypes, RecordError, type Schema, type Value } from '../../../kit/index.ts'
-import { decimalBytes, scaleOf } from '../../../values/index.ts'
+import { decimalBytes, logicalTypes, RecordError, scaleOf, type Schema, type Value } from '@gregor/data'
 import type { ColumnType } from './column-type.ts'
 import { NIL_UUID, type PostgresType } from './lookup.ts'
 

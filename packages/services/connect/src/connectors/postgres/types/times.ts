@@ -1,5 +1,4 @@
-import { logicalTypes, RecordError, type Value } from '../../../kit/index.ts'
-import { infiniteDays } from '../../../values/index.ts'
+import { infiniteDays, logicalTypes, RecordError, type Value } from '@gregor/data'
 import { type ColumnType, named } from './column-type.ts'
 
 // The parsers expect the session settings DateStyle=ISO, IntervalStyle=iso_8601 and TimeZone=UTC.

@@ -1,7 +1,6 @@
 import { err, ok, type Result } from '@gregor/base'
+import { decimalBytes, logicalTypes, type Schema, type Value } from '@gregor/data'
 import type { ValueKind } from '@gregor/schemas/engine'
-import { logicalTypes, type Schema, type Value } from '../../../kit/index.ts'
-import { decimalBytes } from '../../../values/index.ts'
 
 export interface ColumnType {
   readonly kind: ValueKind

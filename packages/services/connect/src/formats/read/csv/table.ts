@@ -1,4 +1,5 @@
 import { ok } from '@gregor/base'
+import type { StructSchema, Value } from '@gregor/data'
 import {
   cellJson,
   cellProblem,
@@ -19,7 +20,6 @@ import {
   splitRows
 } from '@gregor/schemas/csv'
 import type { ValueOutline } from '@gregor/schemas/engine'
-import type { StructSchema, Value } from '../../../kit/index.ts'
 import type { Line, TextOptions } from '../lines.ts'
 import { type FileRow, UnreadableFile } from '../reader.ts'
 import { type ColumnType, hasDate, stringType } from './column-types.ts'

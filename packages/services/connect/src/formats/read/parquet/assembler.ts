@@ -1,5 +1,5 @@
 import type { SchemaTree } from 'hyparquet'
-import type { Schema, Value } from '../../../kit/index.ts'
+import type { Schema, Value } from '@gregor/data'
 import { UnreadableFile } from '../reader.ts'
 import { Column } from './column.ts'
 import { leafTypeOf } from './leaf-types.ts'

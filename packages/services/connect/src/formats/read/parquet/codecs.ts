@@ -1,7 +1,7 @@
 import { brotliDecompressSync } from 'node:zlib'
+import { bufferOf } from '@gregor/data'
 import { CompressionCodec, decompress } from '@gregor/protocol'
 import type { Compressors } from 'hyparquet'
-import { bufferOf } from '../../../values/index.ts'
 
 /** The header of an LZ4 frame with independent blocks of up to 4 MiB and no checksums. */
 const lz4FrameHeader = Buffer.from('04224d18607073', 'hex')

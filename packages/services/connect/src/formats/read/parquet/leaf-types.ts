@@ -1,8 +1,7 @@
 import { isUtf8 } from 'node:buffer'
 import type { SchemaElement } from 'hyparquet'
 import { DEFAULT_PARSERS, parseFloat16 } from 'hyparquet/src/convert.js'
-import { logicalTypes, type PrimitiveType, type Schema, type Value } from '../../../kit/index.ts'
-import { bufferOf, inUtc, unscaledBytes } from '../../../values/index.ts'
+import { bufferOf, inUtc, logicalTypes, type PrimitiveType, type Schema, unscaledBytes, type Value } from '@gregor/data'
 import { UnreadableFile } from '../reader.ts'
 
 export interface LeafType {

@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals'
+import { RecordError } from '@gregor/data'
 import { configOf } from '../../../../src/config/index.ts'
 import { settingsOf } from '../../../../src/connectors/database/config/settings.ts'
 import { newColumns } from '../../../../src/connectors/database/rows/new-columns.ts'
-import { RecordError } from '../../../../src/kit/index.ts'
 
 function columnsFor(engine: string, field: string): string[] {
   const { config } = configOf({

@@ -1,7 +1,6 @@
-import { JsonNumber } from '@gregor/data'
 import { expect, test } from '@jest/globals'
+import { JsonNumber, type Value } from '@gregor/data'
 import { placeholderTest } from '../../../../src/connectors/database/rows/placeholder.ts'
-import type { Value } from '../../../../src/kit/index.ts'
 
 const text = '__debezium_unavailable_value'
 const bytes = Buffer.from(text)

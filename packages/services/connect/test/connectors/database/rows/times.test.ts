@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
+import { RecordError } from '@gregor/data'
 import type { Column } from '../../../../src/connectors/database/database.ts'
 import { fitTemporal, untypedTemporal } from '../../../../src/connectors/database/rows/times.ts'
-import { RecordError } from '../../../../src/kit/index.ts'
 
 const [millis, micros] = ['1767323045000', '1767323045000000']
 const read = (text: string, scale: number) => untypedTemporal(text, { kind: 'timestamp', scale } as Column, true)

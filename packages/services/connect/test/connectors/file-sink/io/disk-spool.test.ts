@@ -1,11 +1,10 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { JsonNumber } from '@gregor/data'
 import { afterAll, expect, test } from '@jest/globals'
+import { JsonNumber, type Value } from '@gregor/data'
 import { openDiskSpool } from '../../../../src/connectors/file-sink/io/disk-spool.ts'
 import type { Chunk } from '../../../../src/connectors/file-sink/ports.ts'
-import type { Value } from '../../../../src/kit/index.ts'
 import { plainJson } from '../../../../src/values/index.ts'
 
 const parent = mkdtempSync(join(tmpdir(), 'gregor-spool-'))

@@ -1,10 +1,11 @@
+import type { Value } from '@gregor/data'
 import { crc32c } from '@gregor/protocol'
 import { FileWriter } from '../../../../src/connectors/file-sink/file-writer.ts'
 import { confluentKeys } from '../../../../src/connectors/file-sink/confluent-keys.ts'
 import { confluentSettings } from '../../../../src/connectors/file-sink/confluent-settings.ts'
 import { fileKeys, fileSettings } from '../../../../src/connectors/file-sink/keys.ts'
 import type { Chunk, Spool, Target } from '../../../../src/connectors/file-sink/ports.ts'
-import { Config, type SinkContext, type SinkRecord, type Value } from '../../../../src/kit/index.ts'
+import { Config, type SinkContext, type SinkRecord } from '../../../../src/kit/index.ts'
 
 import { writeHalving } from '../../../../src/runtime/sink/halving.ts'
 

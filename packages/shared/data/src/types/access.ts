@@ -1,9 +1,4 @@
-import type { Schema, StructSchema, Value } from '../kit/index.ts'
-
-export interface TypedValue {
-  readonly schema: Schema | null
-  readonly value: Value
-}
+import type { Schema, StructSchema, TypedValue, Value } from './schema.ts'
 
 export const isList = (value: Value): value is readonly Value[] => Array.isArray(value)
 export const isMap = (value: Value): value is ReadonlyMap<Value, Value> => value instanceof Map

@@ -1,5 +1,12 @@
-import { guidOfBytes } from './guid.ts'
-import type { Payload, SchemaType } from './types.ts'
+export const schemaTypes = ['JSON', 'PROTOBUF', 'AVRO'] as const
+export type SchemaType = (typeof schemaTypes)[number]
+
+export interface Payload {
+  /** The encoded data, without the schema id prefix and message indexes. */
+  readonly bytes: Uint8Array
+  /** Protobuf only: the message indexes. Defaults to the first message. */
+  readonly indexes?: readonly number[] | undefined
+}
 
 const ID_MAGIC = 0
 const ID_END = 5
@@ -14,6 +21,14 @@ const VARINT_BYTES_MAX = 4
 export const schemaHeaders = { key: '__key_schema_id', value: '__value_schema_id' } as const
 
 export type SchemaTag = { readonly id: number } | { readonly guid: string }
+
+export const tagName = (tag: SchemaTag): number | string => ('id' in tag ? tag.id : tag.guid)
+
+/** Returns the value of the header that identifies the schema of a record's key or value. */
+export const schemaHeaderOf = <Bytes>(
+  { headers }: { readonly headers?: readonly { readonly key: string; readonly value: Bytes | null }[] | undefined },
+  part: keyof typeof schemaHeaders
+): Bytes | undefined => headers?.findLast(({ key }) => key === schemaHeaders[part])?.value ?? undefined
 
 /**
  * Returns the schema that a key or value refers to. `header` is the value of the matching header in `schemaHeaders`.
@@ -72,3 +87,8 @@ function indexBytes(indexes: readonly number[]): number[] {
 }
 
 const varint = (value: number): number[] => (value < 0x80 ? [value] : [(value & 0x7f) | 0x80, ...varint(value >>> 7)])
+
+export const guidOfBytes = (bytes: Uint8Array): string =>
+  Buffer.from(bytes)
+    .toString('hex')
+    .replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')

@@ -1,4 +1,4 @@
-import { type DecimalNumber, isSameDecimal, parseDecimal, scaledInteger } from '@gregor/data'
+import { type DecimalNumber, isSameDecimal, parseDecimal, scaledInteger } from './decimal-number.ts'
 
 export type FloatKind = 'float' | 'double'
 

@@ -1,6 +1,6 @@
-import { parseDecimal, scaledInteger } from '@gregor/data'
-import { RecordError, type Schema } from '../kit/index.ts'
+import { parseDecimal, scaledInteger } from '../json/decimal-number.ts'
 import { bufferOf } from './access.ts'
+import { type Decimal, RecordError, type Schema } from './schema.ts'
 
 /**
  * PostgreSQL's longest numbers have this many digits. The limit prevents a short input such as `1e999999999` from
@@ -9,6 +9,9 @@ import { bufferOf } from './access.ts'
 const DIGITS_MAX = 147_455
 /** Buffer reads integers of up to this many bytes without a BigInt. */
 const SMALL_BYTES_MAX = 6
+
+/** The schema parameter that holds the precision of a decimal. */
+export const PRECISION = 'connect.decimal.precision'
 
 export const scaleOf = (schema: Schema): number => Number(schema.parameters?.['scale'] ?? 0)
 
@@ -59,14 +62,50 @@ export function unscaledBytes(unscaled: bigint): Buffer {
   return Buffer.from(hex.padStart(2 * length, '0'), 'hex')
 }
 
-/** Returns the number without an exponent, and with exactly `scale` decimal places. */
-export function decimalText(bytes: Uint8Array, scale: number): string {
-  if (!(Math.abs(scale) <= DIGITS_MAX)) throw new RecordError(`The scale ${scale} of a decimal is out of range.`)
-  const unscaled = unscaledOf(bytes)
-  if (scale <= 0) return unscaled === 0n ? '0' : `${unscaled}${'0'.repeat(-scale)}`
+/** Returns undefined if the bytes are empty, or if the number would be too long to print. */
+export const decimalIn = (bytes: Uint8Array, scale: number): Decimal | undefined =>
+  bytes.length > 0 && bytes.length <= DIGITS_MAX / 2 && Number.isInteger(scale) && Math.abs(scale) <= DIGITS_MAX
+    ? { unscaled: unscaledOf(bytes), scale }
+    : undefined
+
+/** Prints a JSON number that shows the scale, such as `1.50` or `15e2`. */
+export function printDecimal({ unscaled, scale }: Decimal): string {
+  if (scale <= 0) return scale === 0 ? String(unscaled) : `${unscaled}e${-scale}`
   const digits = String(unscaled < 0n ? -unscaled : unscaled).padStart(scale + 1, '0')
   return `${unscaled < 0n ? '-' : ''}${digits.slice(0, -scale)}.${digits.slice(-scale)}`
 }
+
+/** Returns the number without an exponent, and with exactly `scale` decimal places. */
+export function decimalText(bytes: Uint8Array, scale: number): string {
+  if (!(Math.abs(scale) <= DIGITS_MAX)) throw new RecordError(`The scale ${scale} of a decimal is out of range.`)
+  const decimal = { unscaled: unscaledOf(bytes), scale }
+  return printDecimal(scale < 0 ? rescaled(decimal, 0)! : decimal)
+}
+
+/** Returns the decimal with the scale in which it is written, or undefined if the text is not a number. */
+export function decimalOfText(text: string): Decimal | undefined {
+  const number = parseDecimal(text)
+  if (number === undefined || Math.abs(number.scale) > DIGITS_MAX) return undefined
+  const unscaled = scaledInteger(number, number.scale, DIGITS_MAX)
+  return unscaled === undefined ? undefined : { unscaled, scale: number.scale }
+}
+
+/** Returns undefined if a digit would be lost, or if the result has more than `precision` digits. */
+export function rescaled(decimal: Decimal, scale = decimal.scale, precision?: number): Decimal | undefined {
+  let { unscaled } = decimal
+  if (scale > decimal.scale) unscaled *= powerOfTen(scale - decimal.scale)
+  else if (scale < decimal.scale) {
+    const divisor = powerOfTen(decimal.scale - scale)
+    if (unscaled % divisor !== 0n) return undefined
+    unscaled /= divisor
+  }
+  const fits = precision === undefined || (unscaled < 0n ? -unscaled : unscaled) < powerOfTen(precision)
+  return fits ? { unscaled, scale } : undefined
+}
+
+const smallPowers = Array.from({ length: 39 }, (_, exponent) => 10n ** BigInt(exponent))
+const powerOfTen = (exponent: number): bigint =>
+  smallPowers[exponent] ?? 10n ** BigInt(Math.min(exponent, 3 * DIGITS_MAX))
 
 /** Returns undefined if the text is not a number, or if it has significant digits beyond `scale`. */
 export function decimalBytes(text: string, scale: number): Buffer | undefined {

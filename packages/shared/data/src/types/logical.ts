@@ -1,0 +1,74 @@
+import { fieldIndexes } from './access.ts'
+import {
+  decimalIn,
+  decimalOfText,
+  isTextDecimal,
+  PRECISION,
+  printDecimal,
+  scaleOf,
+  textDecimalOf,
+  unscaledBytes
+} from './decimal.ts'
+import { type Logical, logicalTypes, type Schema, type Temporal, type TimeLogical, type Value } from './schema.ts'
+import { isInstant, isoText, parseTemporal, temporalOf } from './times.ts'
+
+/** The name of Debezium's struct for decimals in which each value has its own scale. */
+export const variableScaleDecimal = 'io.debezium.data.VariableScaleDecimal'
+/** The name of Debezium's type for instants, which it writes as ISO 8601 text. */
+export const zonedTimestamp = 'io.debezium.time.ZonedTimestamp'
+
+/** An int64 is a bigint only if a number cannot hold it. */
+export const int64Value = (integer: bigint): number | bigint =>
+  Number.isSafeInteger(Number(integer)) ? Number(integer) : integer
+
+/** Describes a time that is stored as its count of units. */
+export const countedTime = (temporal: Temporal, isInstant: boolean): TimeLogical => ({
+  ...temporal,
+  isInstant,
+  read: (value) => value as number | bigint,
+  write: int64Value
+})
+
+const nanoTimestamp: Temporal = { kind: 'timestamp', nanos: 1n }
+const zoned: TimeLogical = {
+  ...nanoTimestamp,
+  isInstant: true,
+  read: (value) => parseTemporal(nanoTimestamp, value as string),
+  write: (count) => `${isoText(nanoTimestamp, count)}Z`
+}
+
+/** Ask this before you look at `schema.type`, because a decimal can be stored as bytes, a string or a struct. */
+export function logicalOf(schema: Schema): Logical | undefined {
+  if (schema.logical !== undefined) return schema.logical
+  const temporal = temporalOf(schema)
+  if (temporal !== undefined) return countedTime(temporal, isInstant(schema))
+  if (schema.name === zonedTimestamp && schema.type === 'string') return zoned
+  const kind = 'decimal'
+  if (isTextDecimal(schema))
+    return { kind, ...textDecimalOf(schema), read: (value) => decimalOfText(value as string), write: printDecimal }
+  if (schema.name === logicalTypes.decimal && schema.type === 'bytes') {
+    const [scale, precision] = [scaleOf(schema), Number(schema.parameters?.[PRECISION])]
+    if (!Number.isInteger(scale)) return undefined
+    return {
+      kind,
+      scale,
+      precision: Number.isInteger(precision) && precision > 0 ? Math.max(precision, scale) : undefined,
+      read: (value) => decimalIn(value as Uint8Array, scale),
+      write: ({ unscaled }) => unscaledBytes(unscaled)
+    }
+  }
+  if (schema.name !== variableScaleDecimal || schema.type !== 'struct' || schema.fields.length !== 2) return undefined
+  const [scaleAt, bytesAt] = ['scale', 'value'].map((name) => fieldIndexes(schema).get(name))
+  if (scaleAt === undefined || bytesAt === undefined) return undefined
+  return {
+    kind,
+    read(value) {
+      const [scale, bytes] = [(value as Value[])[scaleAt], (value as Value[])[bytesAt]]
+      return bytes instanceof Uint8Array && typeof scale === 'number' ? decimalIn(bytes, scale) : undefined
+    },
+    write: ({ unscaled, scale }) => schema.fields.map((_, at) => (at === scaleAt ? scale : unscaledBytes(unscaled)))
+  }
+}
+
+export const isTime = (logical: Logical | undefined): logical is TimeLogical =>
+  logical !== undefined && 'nanos' in logical

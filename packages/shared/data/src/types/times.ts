@@ -1,0 +1,136 @@
+import { logicalTypes, type Schema, type Temporal } from './schema.ts'
+
+const [MICRO, MILLI, SECOND] = [1000n, 1_000_000n, 1_000_000_000n]
+const DAY = 86_400n * SECOND
+/** The Gregorian calendar repeats after 400 years. */
+const CYCLE_DAYS = 146_097
+
+const temporals = new Map<string | undefined, Temporal>([
+  [logicalTypes.date, { kind: 'date', nanos: DAY }],
+  [logicalTypes.time, { kind: 'time', nanos: MILLI }],
+  [logicalTypes.timestamp, { kind: 'timestamp', nanos: MILLI }],
+  ['io.debezium.time.Date', { kind: 'date', nanos: DAY }],
+  ['io.debezium.time.Time', { kind: 'time', nanos: MILLI }],
+  ['io.debezium.time.MicroTime', { kind: 'time', nanos: MICRO }],
+  ['io.debezium.time.NanoTime', { kind: 'time', nanos: 1n }],
+  ['io.debezium.time.Timestamp', { kind: 'timestamp', nanos: MILLI }],
+  ['io.debezium.time.MicroTimestamp', { kind: 'timestamp', nanos: MICRO }],
+  ['io.debezium.time.NanoTimestamp', { kind: 'timestamp', nanos: 1n }]
+])
+
+/** Returns undefined for other types, including Debezium's zoned types, whose values are ISO 8601 strings already. */
+export const temporalOf = (schema: Schema): Temporal | undefined =>
+  schema.type === 'int32' || schema.type === 'int64' ? temporals.get(schema.name) : undefined
+
+/**
+ * The schema parameters that mark one of Debezium's timestamp types as an instant. Kafka Connect's own timestamp type
+ * has only millisecond precision.
+ */
+export const inUtc = { 'gregor.time.zone': 'UTC' } as const
+
+/** Debezium uses its own timestamp types for columns without a time zone. */
+export const isInstant = ({ name, parameters }: Schema): boolean =>
+  name === logicalTypes.timestamp || parameters?.['gregor.time.zone'] === 'UTC'
+
+const padded = (number: number, length = 2): string => String(number).padStart(length, '0')
+const twoDigits = Array.from({ length: 60 }, (_, number) => padded(number))
+
+/** Consecutive values usually have the same date. */
+let lastDate = { days: 0, text: '1970-01-01' }
+
+/** Unlike `Date`, this function covers all years that a database can store. */
+function dateText(days: number): string {
+  if (days === lastDate.days) return lastDate.text
+  const cycles = Math.floor(days / CYCLE_DAYS)
+  const date = new Date((days - cycles * CYCLE_DAYS) * 86_400_000)
+  const year = date.getUTCFullYear() + 400 * cycles
+  const sign = year < 0 ? '-' : year > 9999 ? '+' : ''
+  const text = `${sign}${padded(Math.abs(year), 4)}-${twoDigits[date.getUTCMonth() + 1]}-${twoDigits[date.getUTCDate()]}`
+  lastDate = { days, text }
+  return text
+}
+
+/** Returns undefined if the date does not exist. */
+export function daysOf(year: number, month: number, day: number): number | undefined {
+  const cycles = Math.floor(year / 400)
+  const date = new Date(Date.UTC(2000 + year - 400 * cycles, month - 1, day))
+  const exists = date.getUTCMonth() === month - 1 && date.getUTCDate() === day
+  return exists ? date.getTime() / 86_400_000 + (cycles - 5) * CYCLE_DAYS : undefined
+}
+
+/** Returns ISO 8601 text without a zone and without trailing zeros. MySQL's times can be negative or exceed a day. */
+export function isoText(temporal: Temporal, count: number | bigint): string {
+  const { kind } = temporal
+  if (kind === 'date') return dateText(Number(count))
+  if (kind === 'time' && count < 0) return `-${isoText(temporal, -count)}`
+  const unit = Number(temporal.nanos)
+  const perDay = 86_400e9 / unit
+  const rest = typeof count === 'number' ? count % perDay : Number(count % BigInt(perDay))
+  const wholeDays = typeof count === 'number' ? (count - rest) / perDay : Number(count / BigInt(perDay))
+  const days = rest < 0 ? wholeDays - 1 : wholeDays
+  const nanos = (rest < 0 ? rest + perDay : rest) * unit
+  const seconds = Math.floor(nanos / 1e9)
+  let [fraction, digits] = [nanos - seconds * 1e9, 9]
+  for (; digits > 0 && fraction % 10 === 0; digits--) fraction /= 10
+  const hours = Math.floor(seconds / 3600)
+  const start = kind === 'time' ? padded(24 * days + hours) : `${dateText(days)}T${twoDigits[hours]}`
+  const clock = `${start}:${twoDigits[Math.floor(seconds / 60) % 60]}:${twoDigits[seconds % 60]}`
+  return digits === 0 ? clock : `${clock}.${padded(fraction, digits)}`
+}
+
+/** The day numbers that Debezium writes for PostgreSQL's infinite dates. */
+export const infiniteDays = { infinity: 2_146_033_979, '-infinity': -2_147_472_691 } as const
+/** Debezium writes infinite timestamps as integers close to the limits of an int64. */
+const infiniteUnits = { infinity: 9_223_372_036_825_200_000n, '-infinity': -9_223_372_036_832_400_000n } as const
+
+type Infinite = keyof typeof infiniteDays
+
+/** Returns the count that stands for infinity. In nanoseconds, that count is an ordinary time in the year 2262. */
+export const infiniteCount = ({ kind, nanos }: Temporal, name: Infinite): number | bigint | undefined =>
+  kind === 'date' ? infiniteDays[name] : kind === 'timestamp' && nanos !== 1n ? infiniteUnits[name] : undefined
+
+/** Other programs write other numbers near the limits of the integer type for infinity. */
+export function infinityOf(temporal: Temporal, count: number | bigint): Infinite | undefined {
+  const limit = typeof count === 'number' && temporal.kind !== 'date' ? undefined : infiniteCount(temporal, 'infinity')
+  if (limit === undefined) return undefined
+  return count >= limit ? 'infinity' : -count >= limit ? '-infinity' : undefined
+}
+
+/**
+ * Returns the text for files and databases, such as `2024-05-01T12:00:00.120` or `infinity`. A timestamp is in UTC, and
+ * ends with `zone`.
+ */
+export function temporalText(temporal: Temporal, count: number | bigint, zone = ''): string {
+  const infinite = infinityOf(temporal, count)
+  if (infinite !== undefined) return infinite
+  const text = isoText(temporal, count)
+  const digits = text.length - 1 - (text.includes('.') ? text.indexOf('.') : text.length - 1)
+  return `${text}${'0'.repeat((9 - digits) % 3)}${temporal.kind === 'timestamp' ? zone : ''}`
+}
+
+const DATE = String.raw`(?<year>[+-]\d{4,9}|\d{4})-(?<month>\d\d)-(?<day>\d\d)`
+const AFTER_HOURS = String.raw`:(?<minutes>[0-5]\d)(?::(?<seconds>[0-5]\d)(?:\.(?<fraction>\d{1,9})0*)?)?`
+const ZONE = String.raw`(?:Z|(?<zoneSign>[+-])(?<zoneHours>[01]\d|2[0-3])(?::?(?<zoneMinutes>[0-5]\d))?)?`
+const forms = {
+  date: new RegExp(`^${DATE}$`),
+  time: new RegExp(String.raw`^(?<sign>-?)(?<hours>\d{2,13})${AFTER_HOURS}$`),
+  timestamp: new RegExp(String.raw`^${DATE}[T ](?<hours>[01]\d|2[0-3])${AFTER_HOURS}${ZONE}$`, 'i')
+}
+
+/**
+ * Reads ISO 8601 text or `infinity` as a count of units. Returns undefined for other text, and if the unit is too coarse
+ * for it. A timestamp without an offset is in UTC.
+ */
+export function parseTemporal(temporal: Temporal, text: string): bigint | undefined {
+  const infinite = text === 'infinity' || text === '-infinity' ? infiniteCount(temporal, text) : undefined
+  if (infinite !== undefined) return BigInt(infinite)
+  const parts = forms[temporal.kind].exec(text)?.groups
+  if (parts === undefined) return undefined
+  const part = (name: string): number => Number(parts[name] ?? 0)
+  const days = temporal.kind === 'time' ? 0 : daysOf(part('year'), part('month'), part('day'))
+  if (days === undefined) return undefined
+  const offset = (parts['zoneSign'] === '-' ? -1 : 1) * (60 * part('zoneHours') + part('zoneMinutes'))
+  const seconds = BigInt(24 * days + part('hours')) * 3600n + BigInt(60 * (part('minutes') - offset) + part('seconds'))
+  const nanos = seconds * SECOND + BigInt((parts['fraction'] ?? '').padEnd(9, '0'))
+  return nanos % temporal.nanos === 0n ? (parts['sign'] ? -nanos : nanos) / temporal.nanos : undefined
+}
