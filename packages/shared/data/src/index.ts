@@ -1,5 +1,8 @@
 export { CodecCache, type Found, type Opened } from './decoder/codec-cache.ts'
 export * from './decoder/wire.ts'
+export { type JsonReader, jsonReaders, RoundedNumber, withExactNumbers } from './envelope/payload.ts'
+export { EnvelopeReader, parseBytes } from './envelope/reader.ts'
+export { envelopeTypeName } from './envelope/schema.ts'
 export * from './json/floats.ts'
 export { jsonOf, jsonPrinter, physicalJson } from './json/form.ts'
 export {
@@ -28,6 +31,7 @@ export {
 export * from './types/access.ts'
 export * from './types/decimal.ts'
 export * from './types/logical.ts'
+export * from './types/mismatch.ts'
 export { resolver } from './types/resolve.ts'
 export * from './types/schema.ts'
 export * from './types/times.ts'

@@ -1,7 +1,6 @@
 import { isUtf8 } from 'node:buffer'
-import { bufferOf, isJsonObject, type Json, parseJson, type TypedValue } from '@gregor/data'
+import { bufferOf, EnvelopeReader, parseJson, type TypedValue } from '@gregor/data'
 import type { Part } from './converter.ts'
-import { isEnvelope, JsonDecoder } from './json/decoder.ts'
 import { optionalBytes, optionalString } from './simple.ts'
 
 /**
@@ -10,29 +9,16 @@ import { optionalBytes, optionalString } from './simple.ts'
  */
 const jsonStarts = { key: /^\s*[[{"]/, value: /^\s*[[{"\-\dtfn]/ }
 
-/**
- * An application's own object may also have the members `schema` and `payload`, but its `schema` is unlikely to look
- * like a Kafka Connect schema.
- */
-const looksLikeSchema = (json: Json | undefined): boolean =>
-  json === null ||
-  (isJsonObject(json) &&
-    typeof json.get('type') === 'string' &&
-    (json.has('optional') || json.get('type') === 'struct'))
-
 /** Returns a function that reads data as JSON with a schema, plain JSON, text or bytes, whichever fits first. */
-export function formatDetector(part: Part): (topic: string, data: Uint8Array) => TypedValue {
-  // A column that was set to NULL must not be decoded as its default value.
-  const decoder = new JsonDecoder(false)
-  return (topic, data) => {
+export function formatDetector(part: Part): (data: Uint8Array) => TypedValue {
+  const envelopes = new EnvelopeReader()
+  return (data) => {
     const bytes = bufferOf(data)
-    const repeated = decoder.readRepeated(topic, bytes)
-    if (repeated !== undefined) return repeated
+    const enveloped = envelopes.read(bytes)
+    if (enveloped !== undefined) return enveloped
     if (bytes.includes(0) || !isUtf8(bytes)) return { schema: optionalBytes, value: bytes }
     const text = bytes.toString()
     const json = jsonStarts[part].test(text) ? parseJson(text.replace(/^\uFEFF/, '')) : undefined
-    if (!json?.ok) return { schema: optionalString, value: text }
-    if (isEnvelope(json.value) && looksLikeSchema(json.value.get('schema'))) return decoder.readEnvelope(json.value)
-    return { schema: null, value: json.value }
+    return json?.ok ? { schema: null, value: json.value } : { schema: optionalString, value: text }
   }
 }

@@ -1,6 +1,5 @@
-import type { Schema, Value } from '@gregor/data'
+import { fits, Mismatch, type Schema, type Value, valueForNull, wrongType } from '@gregor/data'
 import { AvroWriter } from '@gregor/schemas'
-import { fits, Mismatch, valueForNull, wrongType } from '../mismatch.ts'
 import type { FormatOptions, FormatWriter } from '../registry/format.ts'
 import { AvroSchemaPrinter, isNullFirst } from './schema.ts'
 

@@ -1,9 +1,14 @@
 import { isUtf8 } from 'node:buffer'
-import { bufferOf, parseJson, RecordError } from '@gregor/data'
+import {
+  bufferOf,
+  jsonReaders,
+  parseBytes,
+  parseJson,
+  RecordError,
+  RoundedNumber,
+  withExactNumbers
+} from '@gregor/data'
 import type { SchemaSource } from '@gregor/schemas'
-import { parseBytes } from '../json/decoder.ts'
-import { jsonReaders, RoundedNumber } from '../json/read.ts'
-import { withExactNumbers } from '../json/schema-json.ts'
 import { type FormatOptions, type FormatReader, NoConnectSchema } from '../registry/format.ts'
 import { JsonSchemaMapper } from './schema.ts'
 

@@ -4,11 +4,11 @@ import {
   type Json,
   JsonNumber,
   type JsonObject,
+  type JsonReader,
   RecordError,
-  type Schema
+  type Schema,
+  withExactNumbers
 } from '@gregor/data'
-import type { JsonReader } from '../json/read.ts'
-import { withExactNumbers } from '../json/schema-json.ts'
 import { expansionLimit, NoConnectSchema } from '../registry/format.ts'
 
 const numberTypes = ['int8', 'int16', 'int32', 'int64', 'float32', 'float64', 'bytes'] as const

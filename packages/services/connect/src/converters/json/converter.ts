@@ -1,8 +1,6 @@
-import { bufferOf, perSchema, RecordError } from '@gregor/data'
+import { bufferOf, EnvelopeReader, parseBytes, perSchema, RecordError, withExactNumbers } from '@gregor/data'
 import { type Converter, tombstone } from '../converter.ts'
-import { isEnvelope, JsonDecoder, parseBytes } from './decoder.ts'
-import { withExactNumbers, printSchema } from './schema-json.ts'
-import { jsonWriters, type WriteOptions, writeUntyped } from './write.ts'
+import { jsonWriters, printSchema, type WriteOptions, writeUntyped } from './write.ts'
 
 export interface JsonOptions extends WriteOptions {
   readonly hasSchemas: boolean
@@ -21,8 +19,8 @@ const NOT_AN_ENVELOPE =
 export function jsonConverter(options: JsonOptions): Converter {
   const writerOf = jsonWriters(options)
   const prefixOf = perSchema((schema) => Buffer.from(`{"schema":${printSchema(schema, writerOf)},"payload":`))
-  const decoder = new JsonDecoder(options.replacesNull)
-  const fixed = options.schemaContent ? decoder.compile(parseBytes(Buffer.from(options.schemaContent))) : undefined
+  const envelopes = new EnvelopeReader({ replacesNull: options.replacesNull })
+  const fixed = options.schemaContent ? envelopes.compile(parseBytes(Buffer.from(options.schemaContent))) : undefined
   return {
     encode(_topic, schema, value) {
       if (value === null && (schema === null || options.isNullTombstone)) return null
@@ -36,16 +34,14 @@ export function jsonConverter(options: JsonOptions): Converter {
       bytes[bytes.length - 1] = 0x7d
       return bytes
     },
-    decode(topic, data) {
+    decode(_topic, data) {
       if (data === null) return tombstone
       const bytes = bufferOf(data)
       if (!options.hasSchemas) return bytes.length === 0 ? tombstone : { schema: null, value: parseBytes(bytes) }
       if (fixed !== undefined) return { schema: fixed.schema, value: fixed.read(withExactNumbers(parseBytes(bytes))) }
-      const repeated = decoder.readRepeated(topic, bytes)
-      if (repeated !== undefined) return repeated
-      const json = parseBytes(bytes)
-      if (!isEnvelope(json)) throw new RecordError(NOT_AN_ENVELOPE)
-      return decoder.readEnvelope(json)
+      const read = envelopes.read(bytes) ?? envelopes.readParsed(parseBytes(bytes))
+      if (read === undefined) throw new RecordError(NOT_AN_ENVELOPE)
+      return read
     }
   }
 }

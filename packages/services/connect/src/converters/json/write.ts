@@ -1,18 +1,22 @@
 import {
   bufferOf,
+  envelopeTypeName,
   isList,
   isMap,
   JsonNumber,
   logicalTypes,
+  mismatch,
+  Mismatch,
   perSchema,
   scaleOf,
   type Schema,
   type StructSchema,
-  type Value
+  type Value,
+  valueForNull,
+  wrongType
 } from '@gregor/data'
 import { javaFloatText } from '../../values/index.ts'
 import { javaDecimalText } from '../../values/java-text.ts'
-import { Mismatch, mismatch, valueForNull, wrongType } from '../mismatch.ts'
 
 export type JsonWriter = (value: Value) => string
 
@@ -36,7 +40,7 @@ function escape(character: string): string {
 }
 
 /** Unlike `JSON.stringify`, Jackson escapes surrogate pairs and uses uppercase hexadecimal digits. */
-export function quote(text: string): string {
+function quote(text: string): string {
   if (!NEEDS_ESCAPE.test(text)) return `"${text}"`
   return NEEDS_HEX_ESCAPE.test(text) ? `"${text.replace(ALL_ESCAPED, escape)}"` : JSON.stringify(text)
 }
@@ -146,4 +150,22 @@ function structWriter({ fields }: StructSchema, writerOf: (schema: Schema) => Js
     }
     return `${json}}`
   }
+}
+
+/** Prints a schema as Kafka's JsonConverter does, with the members in the same order. */
+export function printSchema(schema: Schema, writerOf: (schema: Schema) => JsonWriter, field?: string): string {
+  const print = (inner: Schema, name?: string): string => printSchema(inner, writerOf, name)
+  let json = `{"type":"${envelopeTypeName(schema.type)}"`
+  if (schema.type === 'array') json += `,"items":${print(schema.items)}`
+  if (schema.type === 'map') json += `,"keys":${print(schema.keys)},"values":${print(schema.values)}`
+  if (schema.type === 'struct')
+    json += `,"fields":[${schema.fields.map((one) => print(one.schema, one.name)).join(',')}]`
+  json += `,"optional":${schema.optional}`
+  if (schema.name !== undefined) json += `,"name":${quote(schema.name)}`
+  if (schema.version !== undefined) json += `,"version":${schema.version}`
+  if (schema.doc !== undefined) json += `,"doc":${quote(schema.doc)}`
+  const parameters = Object.entries(schema.parameters ?? {}).map(([name, value]) => `${quote(name)}:${quote(value)}`)
+  if (parameters.length > 0) json += `,"parameters":{${parameters.join(',')}}`
+  if (schema.default !== undefined && schema.default !== null) json += `,"default":${writerOf(schema)(schema.default)}`
+  return field === undefined ? `${json}}` : `${json},"field":${quote(field)}}`
 }

@@ -1,6 +1,17 @@
-import { type Field, logicalTypes, scaleOf, type Schema, unscaledOf, type Value } from '@gregor/data'
+import {
+  type Field,
+  fits,
+  logicalTypes,
+  mismatch,
+  Mismatch,
+  scaleOf,
+  type Schema,
+  unscaledOf,
+  type Value,
+  valueForNull,
+  wrongType
+} from '@gregor/data'
 import { protoWriter, type ProtoWriter } from '@gregor/schemas/engine'
-import { fits, Mismatch, mismatch, valueForNull, wrongType } from '../mismatch.ts'
 import type { FormatOptions, FormatWriter } from '../registry/format.ts'
 import { entryFields, isMessage, messageSchemaOf, ProtoPrinter } from './schema.ts'
 

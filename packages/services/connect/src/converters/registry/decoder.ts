@@ -19,7 +19,7 @@ type Lookup = { readonly type: SchemaType; readonly read: FormatReader } | 'unkn
 export interface DecoderOptions extends FormatOptions {
   readonly part: Part
   /** Either the only format that is accepted, or a reader for data that does not refer to a registered schema. */
-  readonly accepts: SchemaType | ((topic: string, bytes: Uint8Array) => TypedValue)
+  readonly accepts: SchemaType | ((bytes: Uint8Array) => TypedValue)
 }
 
 export function registryDecoder(options: DecoderOptions, call: Call): Converter['decode'] {
@@ -43,7 +43,7 @@ export function registryDecoder(options: DecoderOptions, call: Call): Converter[
     const tag = readSchemaTag(bytes, header)
     // Binary data, such as a small 64-bit integer, can start with bytes that happen to look like a schema id.
     const detect = typeof accepts === 'function' && !header ? accepts : undefined
-    if (detect && (tag === undefined || ('id' in tag && tag.id <= 0))) return detect(topic, bytes)
+    if (detect && (tag === undefined || ('id' in tag && tag.id <= 0))) return detect(bytes)
     if (tag === undefined)
       throw new RecordError(
         `The ${part} does not refer to a schema in the registry. Choose the converter that matches its format.`
@@ -52,7 +52,7 @@ export function registryDecoder(options: DecoderOptions, call: Call): Converter[
     const read = (lookup: Lookup): TypedValue => {
       if (lookup instanceof RecordError) throw lookup
       if (lookup === 'unknown') {
-        if (detect) return detect(topic, bytes)
+        if (detect) return detect(bytes)
         throw new RecordError(`The ${part} refers to schema ${name}, which is not in the registry.`)
       }
       const payload = readPayload(lookup.type, bytes, header)

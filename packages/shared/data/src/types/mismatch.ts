@@ -1,4 +1,4 @@
-import { RecordError, type Schema, type Value } from '@gregor/data'
+import { RecordError, type Schema, type Value } from './schema.ts'
 
 /** A value does not fit its schema. Each enclosing struct adds its field to the message. */
 export class Mismatch extends RecordError {

@@ -1,16 +1,9 @@
-import {
-  compareDecimals,
-  decimalBytes,
-  integerOf,
-  JsonNumber,
-  logicalTypes,
-  perSchema,
-  scaleOf,
-  type Schema,
-  type StructSchema,
-  type Value
-} from '@gregor/data'
-import { Mismatch, mismatch, valueForNull } from '../mismatch.ts'
+import { compareDecimals } from '../json/decimal-number.ts'
+import { integerOf, type Json, JsonNumber, toPlain } from '../json/value.ts'
+import { perSchema } from '../types/access.ts'
+import { decimalBytes, scaleOf } from '../types/decimal.ts'
+import { Mismatch, mismatch, valueForNull } from '../types/mismatch.ts'
+import { logicalTypes, type Schema, type StructSchema, type Value } from '../types/schema.ts'
 
 /** The input is the result of `JSON.parse`, or the same form with a JsonNumber in place of each number. */
 export type JsonReader = (json: unknown) => Value
@@ -37,6 +30,8 @@ const LONG_INTEGER = /([:,[])(-?[1-9]\d{16,})(?=[,}\]])/g
  */
 export const parseWithLongIntegers = (text: string): unknown =>
   JSON.parse(text.replace(LONG_INTEGER, `$1{${JSON.stringify(DIGITS)}:"$2"}`))
+
+export const withExactNumbers = (json: Json): unknown => toPlain(json, (number) => number)
 
 const isObject = (json: unknown): json is Readonly<Record<string, unknown>> =>
   typeof json === 'object' &&

@@ -1,0 +1,122 @@
+import { isUtf8 } from 'node:buffer'
+import { LruMap } from '@gregor/base'
+import { parseJson } from '../json/parse.ts'
+import { printJson } from '../json/print.ts'
+import { isJsonObject, type Json, type JsonObject } from '../json/value.ts'
+import { RecordError, type Schema, type TypedValue, type Value } from '../types/schema.ts'
+import { type JsonReader, jsonReaders, parseWithLongIntegers, RoundedNumber, withExactNumbers } from './payload.ts'
+import { parseSchema } from './schema.ts'
+
+const ENVELOPE_START = Buffer.from('{"schema":')
+const PAYLOAD_START = Buffer.from(',"payload":')
+const PAYLOAD_NAME = Buffer.from('"payload"')
+const CLOSING_BRACE = 0x7d
+const CACHED_MAX = 1000
+
+interface KnownSchema {
+  readonly schema: Schema
+  readonly read: JsonReader
+  /** The bytes that come before the payload if the envelope was written by a JsonConverter. */
+  readonly prefix: Buffer
+  /** Set after the first number that `JSON.parse` could not read exactly. */
+  hasLongNumbers: boolean
+}
+
+const startsWith = (bytes: Buffer, prefix: Buffer): boolean =>
+  bytes.length > prefix.length && prefix.compare(bytes, 0, prefix.length) === 0
+
+const isEnvelope = (json: Json): json is JsonObject =>
+  isJsonObject(json) && json.size === 2 && json.has('schema') && json.has('payload')
+
+/**
+ * An application's own object may also have the members `schema` and `payload`, but its `schema` is unlikely to look
+ * like a Kafka Connect schema.
+ */
+const looksLikeSchema = (json: Json | undefined): boolean =>
+  json === null ||
+  (isJsonObject(json) &&
+    typeof json.get('type') === 'string' &&
+    (json.has('optional') || json.get('type') === 'struct'))
+
+const parsed = (bytes: Buffer) => (isUtf8(bytes) ? parseJson(bytes.toString().replace(/^\uFEFF/, '')) : undefined)
+
+export function parseBytes(bytes: Buffer): Json {
+  const json = parsed(bytes)
+  if (json?.ok) return json.value
+  const advice =
+    bytes[0] === 0 ? ' It seems to use the schema registry. Choose the converter that matches its format.' : ''
+  throw new RecordError(`The data is not JSON: ${json?.error ?? 'it is not valid UTF-8'}.${advice}`)
+}
+
+/** Reads the JSON of Kafka Connect's converter, an object with `schema` and `payload`. Each schema is parsed once. */
+export class EnvelopeReader {
+  readonly #readerOf: (schema: Schema) => JsonReader
+  readonly #byText = new LruMap<KnownSchema>(CACHED_MAX)
+  #latest: KnownSchema | undefined
+
+  /** By default, a column that was set to NULL is not read as its default value. */
+  constructor({ replacesNull = false } = {}) {
+    this.#readerOf = jsonReaders({ replacesNull })
+  }
+
+  /** Returns undefined for any other data. Throws a RecordError if the schema is invalid or the payload does not fit. */
+  read(bytes: Buffer): TypedValue | undefined {
+    const repeated = this.#readRepeated(bytes)
+    if (repeated !== undefined || !bytes.includes(PAYLOAD_NAME)) return repeated
+    const json = parsed(bytes)
+    const isConnect = json?.ok && isEnvelope(json.value) && looksLikeSchema(json.value.get('schema'))
+    return isConnect ? this.readParsed(json.value) : undefined
+  }
+
+  /** Unlike `read`, this takes every object with the two members for an envelope. */
+  readParsed(json: Json): TypedValue | undefined {
+    if (!isEnvelope(json)) return undefined
+    const [schemaJson, payload] = [json.get('schema')!, json.get('payload')!]
+    if (schemaJson === null) return { schema: null, value: payload }
+    const { schema, read } = this.compile(schemaJson)
+    return { schema, value: read(withExactNumbers(payload)) }
+  }
+
+  compile(schemaJson: Json): KnownSchema {
+    // The strings in `schemaJson` are slices of the record's text. Copy them, so that the cache does not retain the
+    // whole record.
+    const schemaBytes = Buffer.from(printJson(schemaJson))
+    const text = schemaBytes.toString()
+    let known = this.#byText.get(text)
+    if (known === undefined) {
+      const schema = parseSchema(parseBytes(schemaBytes), this.#readerOf)
+      const prefix = Buffer.concat([ENVELOPE_START, schemaBytes, PAYLOAD_START])
+      known = { schema, read: this.#readerOf(schema), prefix, hasLongNumbers: false }
+    }
+    this.#byText.set(text, known)
+    return known
+  }
+
+  /** Reads an envelope without parsing its schema. Returns undefined if the bytes do not begin with a known schema. */
+  #readRepeated(bytes: Buffer): TypedValue | undefined {
+    let known = this.#latest
+    if (known === undefined || !startsWith(bytes, known.prefix)) {
+      const end = startsWith(bytes, ENVELOPE_START) ? bytes.indexOf(PAYLOAD_START) : -1
+      known = end < 0 ? undefined : this.#byText.get(bytes.toString('utf8', ENVELOPE_START.length, end))
+      if (known === undefined) return undefined
+      this.#latest = known
+    }
+    if (bytes.at(-1) !== CLOSING_BRACE) return undefined
+    const text = bytes.toString('utf8', known.prefix.length, bytes.length - 1)
+    const value = text.includes('\uFFFD') ? undefined : readText(known, text)
+    return value === undefined ? undefined : { schema: known.schema, value }
+  }
+}
+
+/** Returns undefined if the text is not a single JSON value. */
+function readText(known: KnownSchema, text: string): Value | undefined {
+  if (!known.hasLongNumbers)
+    try {
+      return known.read(parseWithLongIntegers(text))
+    } catch (error) {
+      if (error instanceof RoundedNumber) known.hasLongNumbers = true
+      else if (!(error instanceof SyntaxError)) throw error
+    }
+  const json = parseJson(text)
+  return json.ok ? known.read(withExactNumbers(json.value)) : undefined
+}
