@@ -44,7 +44,7 @@ await merge({
   'query-task': compiled('services/sql/dist/io/query-task.js'),
   'query-process': compiled('services/sql/dist/io/query-process.js'),
   'record-worker': compiled('services/console-api/dist/io/record-worker.js'),
-  'schema-worker': compiled('shared/schemas/dist/io/schema-worker.js'),
+  'schema-worker': compiled('services/registry/dist/io/schema-worker.js'),
   'survey-worker': compiled('apps/server/dist/io/threads/survey-worker.js'),
   'validation-process': compiled('services/connect/dist/io/validation-process.js')
 })

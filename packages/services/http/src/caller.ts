@@ -1,7 +1,7 @@
 import type { Session } from '@gregor/admin'
 import type { HostPort } from '@gregor/base'
 import type { Permission } from '@gregor/kafka-api'
-import type { Link, LinkHandlers } from './acting/link.ts'
+import type { Link, LinkHandlers } from '@gregor/runtime/link-wire'
 import type { WholeResponse } from './response.ts'
 import type { Headers, Method } from './message.ts'
 

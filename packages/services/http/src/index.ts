@@ -1,5 +1,4 @@
 export { forwardedOf, isProxied } from './access/forwarded.ts'
-export type { Link, LinkHandlers } from './acting/link.ts'
 export { RETRY_TIMEOUT_MS } from './acting/sessions.ts'
 export * from './response.ts'
 export * from './caller.ts'

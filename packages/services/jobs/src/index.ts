@@ -1,8 +1,5 @@
 export type { JobStatus } from '@gregor/admin/jobs'
-export type { CallHandlers, RemoteError } from './bridge/channel.ts'
-export { type Child, ChildExitError, type ChildOptions } from './child-process.ts'
 export { groupIdOf, stateTopicOf } from './core/names.ts'
-export { startChild } from './io/start-child.ts'
 export { startRunner } from './io/start-runner.ts'
 export type * from './job.ts'
 export type * from './job-kind.ts'

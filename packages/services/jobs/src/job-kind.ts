@@ -1,5 +1,5 @@
 import type { Caller, HttpNode } from '@gregor/http'
-import type { CallHandlers } from './bridge/channel.ts'
+import type { CallHandlers, ChildProgram } from '@gregor/runtime/children'
 import type { JobDefinition } from './job.ts'
 
 /** One run of a job on this broker. */
@@ -11,12 +11,8 @@ export interface JobRun {
   readonly maskWith: (mask: (text: string) => string) => void
 }
 
-/** The program that runs the jobs of one kind. */
-export interface JobKind {
-  /** The file that the job's process runs. It calls `serveJob`. */
-  readonly entry: URL
-  /** The environment variables of the process. */
-  readonly environment?: Readonly<Record<string, string>>
+/** The program that runs the jobs of one kind. Its entry file calls `serveJob`. */
+export interface JobKind extends Pick<ChildProgram, 'entry' | 'environment'> {
   /** The broker's handlers for `context.call`. They must check the permissions of `owner`. */
   readonly handlers?: (run: JobRun) => CallHandlers
 }

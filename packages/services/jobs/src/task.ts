@@ -1,14 +1,5 @@
-import type { ClientContext } from '@gregor/client'
+import type { ChildContext } from '@gregor/runtime/child'
 import type { JobDefinition } from './job.ts'
-
-/**
- * The requests that a child process can make to its broker. Kafka requests are made on behalf of the job's owner or the
- * HTTP caller.
- */
-export interface ChildContext extends ClientContext {
-  /** Calls a handler that the broker registered for this process. Input and result are bytes, strings or JSON. */
-  readonly call: (method: string, input?: unknown) => Promise<unknown>
-}
 
 export interface TaskReport {
   readonly phase: 'restoring' | 'running'

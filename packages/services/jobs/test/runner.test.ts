@@ -1,26 +1,24 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
+import type { Child, ChildAccess } from '@gregor/runtime/children'
 import { expect, test } from '@jest/globals'
 import { noMetrics } from '@gregor/base'
 import type { HttpNode } from '@gregor/http'
 import { ManualTime } from '../../../../test/support/manual-time.ts'
-import type { Child, ChildOptions } from '../src/child-process.ts'
 import { Definitions } from '../src/core/definitions.ts'
 import { Runner, type RunnerStore } from '../src/runner/runner.ts'
 import { storedJob } from './support/jobs.ts'
 
 /** A process that runs until it is killed. It responds to pings unless it is frozen. */
 class FakeChild implements Child {
-  readonly pid = 1
   readonly residentBytes = 1
-  readonly exited = new Promise<never>(() => {})
   isAlive = true
   isFrozen = false
   fail: (error: Error) => void = () => {}
   #finish: () => void = () => {}
-  readonly report: () => unknown
+  report: () => unknown = () => {}
 
-  constructor({ handlers }: ChildOptions) {
-    this.report = () => handlers['report']!({ task: 0, phase: 'running', details: {} } as never)
+  grant({ handlers }: ChildAccess): void {
+    this.report = () => handlers!['report']!({ task: 0, phase: 'running', details: {} } as never)
   }
 
   call(method: string): Promise<void> {
@@ -29,8 +27,6 @@ class FakeChild implements Child {
       else if (!this.isFrozen) resolve(method === 'stop' ? this.#finish() : undefined)
     })
   }
-
-  actFor(): void {}
 
   async kill(): Promise<void> {
     this.isAlive = false
@@ -74,7 +70,7 @@ async function broker() {
       lagOf: async () => null
     },
     directories: { create: async () => '', list: async () => [], remove: async () => {} },
-    startChild: (options) => world.children[world.children.push(new FakeChild(options)) - 1]!
+    startChild: () => world.children[world.children.push(new FakeChild()) - 1]!
   })
   const pass = async (durationMs: number): Promise<void> => {
     for (let leftMs = durationMs; leftMs > 0; leftMs -= 250) {

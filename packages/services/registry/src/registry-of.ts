@@ -1,6 +1,6 @@
 import type { HttpNode, Part } from '@gregor/http'
-import { SchemaProcess } from '@gregor/schemas'
 import type { ChangeName } from './changes.ts'
+import { SchemaProcess } from './io/schema-process.ts'
 import { Registry } from './registry.ts'
 import { BrokerLog } from './store/broker-log.ts'
 import { whyLinkForbids } from './store/link-guard.ts'
@@ -15,7 +15,7 @@ const registryPart: Part<Registry> = {
     const whyForbidden = (change: ChangeName) => whyLinkForbids(node.metadata.image, change)
     return new Registry(
       { nodeId, clock, scheduler, stopping, logger, bytesMax, whyForbidden, log: new BrokerLog(node) },
-      new SchemaProcess()
+      new SchemaProcess(node)
     )
   },
   close: ({ formats }) => formats.close()

@@ -1,5 +1,5 @@
 // These functions compile client-supplied schemas and run the regular expressions in them. A broker must call these
-// functions only in a `BoundedWorker`.
+// functions only in a child process.
 export { ByteReader as AvroReader } from './avro/binary.ts'
 export { decodeNextAvro } from './avro/decode.ts'
 export { encodeAvro } from './avro/encode.ts'

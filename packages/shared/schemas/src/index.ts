@@ -1,6 +1,3 @@
 export { ByteWriter as AvroWriter } from './avro/binary.ts'
 export { schemaGuid } from './guid.ts'
-export { BoundedWorker } from './io/bounded-worker.ts'
-export { SchemaProcess } from './io/schema-process.ts'
-export { serveTasks } from './io/serve-tasks.ts'
 export * from './types.ts'

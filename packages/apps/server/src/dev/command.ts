@@ -51,8 +51,12 @@ export async function runDevCluster(options: DevOptions, print: (line: string) =
     layout,
     settings: options.fileRoots ? { 'connect.file.roots': absolutePaths(options.fileRoots) } : {},
     onLine: (id, line) => void printLog(id, line),
-    // Node 20 spends 0.2 s reading the extra CA certificates on every start, and these brokers do not use TLS.
-    environment: { GREGOR_LOG_FORMAT: 'json', NODE_EXTRA_CA_CERTS: undefined }
+    // Node 20 spends 0.2 s reading the extra CA certificates on every start, and only connectors need them here.
+    environment: {
+      GREGOR_LOG_FORMAT: 'json',
+      GREGOR_CHILD_CA_CERTS: process.env['NODE_EXTRA_CA_CERTS'],
+      NODE_EXTRA_CA_CERTS: undefined
+    }
   }).catch((error: unknown) => print(`The cluster did not start: ${asError(error).message}.`))
   if (cluster === undefined) return 1
   for (const { id } of layout.brokers) {

@@ -1,13 +1,13 @@
+import { entryFile } from '@gregor/base'
 import type { JobKind, JobRun } from '@gregor/jobs'
 import { checkConfig, type ConnectorJob, maskText } from '../config/index.ts'
 import { registryHandlers } from '../converters/registry-handlers.ts'
-import { entryFile } from '../io/entry-files.ts'
 import { runtimeHandlers } from '../runtime/broker-handlers.ts'
 import type { ChildSettings } from '../runtime/calls.ts'
 import { childSettings, resolveOn } from './child-settings.ts'
 
 export const connectorJobKind: JobKind = {
-  entry: entryFile('connector-process'),
+  entry: entryFile(import.meta.url, '../io/connector-process'),
   // Using a single arena saves memory, because glibc's allocator retains freed buffers separately in each arena.
   environment: { MALLOC_ARENA_MAX: '1' },
   handlers: (run) => ({

@@ -1,7 +1,7 @@
 import type { ConsumerRecord } from '@gregor/client'
 import { RecordError } from '@gregor/data'
-import type { ChildContext } from '@gregor/jobs'
 import type { NewRecord } from '@gregor/protocol'
+import type { ChildContext } from '@gregor/runtime/child'
 import type { Header, TaskContext } from '../kit/index.ts'
 import { type OutputTopic, OutputTopics, type PlacedRecord, sizeOf } from './output-topics.ts'
 

@@ -1,5 +1,6 @@
 import { type Caller, type HttpNode, permissions, topicConfigOf } from '@gregor/http'
-import type { CallHandlers, JobDefinition } from '@gregor/jobs'
+import type { JobDefinition } from '@gregor/jobs'
+import type { CallHandlers } from '@gregor/runtime/children'
 import type { TopicLimits } from './calls.ts'
 
 /**

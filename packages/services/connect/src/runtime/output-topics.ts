@@ -1,8 +1,8 @@
 import { checked, partitionOfKey, retry, unlessCode } from '@gregor/client'
 import { RecordError } from '@gregor/data'
-import type { ChildContext } from '@gregor/jobs'
 import { ErrorCode, type NewRecord } from '@gregor/protocol'
 import { CreateTopicsApi } from '@gregor/protocol/messages/create-topics'
+import type { ChildContext } from '@gregor/runtime/child'
 import type { TopicLimits } from './calls.ts'
 
 /** New partitions and changed limits are noticed after this time. */

@@ -1,8 +1,9 @@
 import type { Timer } from '@gregor/base'
 import { type BrokerInside, ConnectionMemory, RequestPipeline } from '@gregor/kafka-api'
 import { brokerPrincipal } from '@gregor/metadata'
+import { frameOf, type Link, type LinkHandlers } from '@gregor/runtime/link-wire'
 import type { HttpNode } from '../http-node.ts'
-import { type Client, frameOf, type Link, type LinkHandlers } from './link.ts'
+import type { Client } from './link.ts'
 
 export interface LocalLinkPorts {
   readonly node: Pick<HttpNode, 'clock' | 'scheduler' | 'config'>

@@ -1,13 +1,14 @@
 import { Readable } from 'node:stream'
 import { onAbort, within } from '@gregor/base'
 import type { PeerConnection, PeerHandlers, RelayedHeader, RelayedQuestion } from '@gregor/rpc'
+import type { Link, LinkHandlers } from '@gregor/runtime/link-wire'
 import { bytesOf, type WholeResponse } from '../response.ts'
 import type { BrokerRequest } from '../caller.ts'
 import { HttpError } from '../http-error.ts'
 import type { HttpNode } from '../http-node.ts'
 import type { Headers } from '../message.ts'
 import type { Incoming } from '../serving/exchange.ts'
-import type { Client, Link, LinkHandlers } from './link.ts'
+import type { Client } from './link.ts'
 import { LocalLink, type LocalLinkPorts } from './local-link.ts'
 
 /** Returns undefined if the node does not exist. */

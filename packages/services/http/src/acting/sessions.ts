@@ -4,10 +4,10 @@ import type { AdminRequest, AdminResponse } from '@gregor/admin'
 import { BrokerConnection, Cluster, type Connection, handshake, KafkaError } from '@gregor/client'
 import { storedBatchBytesMax } from '@gregor/config'
 import type { ApiVersionsResponse } from '@gregor/protocol/messages/api-versions'
+import { type Link, type LinkHandlers, LinkWire } from '@gregor/runtime/link-wire'
 import type { OpenSession } from '../caller.ts'
 import type { HttpNode } from '../http-node.ts'
-import type { Client, Link, LinkHandlers } from './link.ts'
-import { LinkWire } from './link-wire.ts'
+import type { Client } from './link.ts'
 import type { Relay } from './relay.ts'
 
 export interface SessionPorts {

@@ -1,7 +1,7 @@
+import { connectToBroker } from '@gregor/runtime/child'
 import type { JobStart } from '../runner/job-calls.ts'
 import { runTasks } from '../runner/run-tasks.ts'
 import type { RunTask } from '../task.ts'
-import { connectToBroker } from './connect-to-broker.ts'
 
 /** The entry file of a job kind calls this function. */
 export function serveJob<Config>(run: RunTask<Config>): void {

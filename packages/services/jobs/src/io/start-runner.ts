@@ -1,12 +1,12 @@
 import { mkdir, readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { HttpNode } from '@gregor/http'
+import { startChild } from '@gregor/runtime/children'
 import { runnerSlot } from '../peers.ts'
 import type { Directories, RunnerPorts } from '../runner/ports.ts'
 import { Runner } from '../runner/runner.ts'
 import { storeOf } from '../store/job-store.ts'
 import { JobResources } from '../store/resources.ts'
-import { startChild } from './start-child.ts'
 
 export function startRunner(node: HttpNode, options: Pick<RunnerPorts, 'kinds' | 'isIsolated'>): Runner {
   const directories = directoriesIn(join(node.cacheDirectory, 'jobs'))

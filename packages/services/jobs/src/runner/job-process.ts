@@ -1,5 +1,5 @@
 import { asError, onAbort, pause, sizeText, within } from '@gregor/base'
-import { type Child, ChildExitError } from '../child-process.ts'
+import { type Child, ChildError } from '@gregor/runtime/children'
 import { groupIdOf, stateTopicOf, transactionalIdsOf } from '../core/names.ts'
 import type { StoredJob } from '../job.ts'
 import type { TaskFailure, TaskReport } from '../task.ts'
@@ -56,7 +56,7 @@ export class JobProcess {
       await Promise.race([running, stopped, this.#watch(child, ended.signal)])
       await within(scheduler, STOP_GRACE_MS, Promise.all([child.call('stop'), running]))
     } catch (error) {
-      if (!(error instanceof ChildExitError) || error.reason !== 'memory') throw this.#masked(error)
+      if (!(error instanceof ChildError) || error.reason !== 'memory') throw this.#masked(error)
       const message = `The job needed more than ${sizeText(memoryBytes)} of memory. Raise gregor.jobs.memory.max.bytes, or reduce the job's state.`
       throw new Error(message, { cause: error })
     } finally {
@@ -97,7 +97,9 @@ export class JobProcess {
       }
     }
     const all = { ...handlers?.({ node, owner, job, maskWith: (mask) => (this.#mask = mask) }), ...own }
-    return startChild({ ...program, caller: owner, clientId: `job-${job.name}`, handlers: all, memoryBytes })
+    const child = startChild({ ...program, clientId: `job-${job.name}`, memoryBytes })
+    child.grant({ caller: owner, handlers: all })
+    return child
   }
 
   #masked(error: unknown): TaskFailure {

@@ -1,5 +1,5 @@
 import type { HttpNode } from '@gregor/http'
-import type { Child, ChildOptions } from '../child-process.ts'
+import type { Child, ChildProgram } from '@gregor/runtime/children'
 import type { JobKinds } from '../job-kind.ts'
 import type { JobResources } from '../store/resources.ts'
 
@@ -18,5 +18,5 @@ export interface RunnerPorts {
   readonly isIsolated: () => boolean
   readonly resources: Pick<JobResources, 'createStateTopic' | 'deleteTopic' | 'fence' | 'lagOf'>
   readonly directories: Directories
-  readonly startChild: (options: ChildOptions) => Child
+  readonly startChild: (program: ChildProgram) => Child
 }

@@ -1,4 +1,5 @@
-import type { ChildContext, RunTask } from '../task.ts'
+import type { ChildContext } from '@gregor/runtime/child'
+import type { RunTask } from '../task.ts'
 import type { JobStart, ReportCall } from './job-calls.ts'
 
 interface TaskPorts {

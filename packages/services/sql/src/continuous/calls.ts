@@ -1,4 +1,5 @@
-import type { ChildContext, StoredJob } from '@gregor/jobs'
+import type { StoredJob } from '@gregor/jobs'
+import type { ChildContext } from '@gregor/runtime/child'
 import { SqlError } from '../sql-error.ts'
 import type { CallOutcome } from '../tables/calls.ts'
 import type { QueryConfig } from './query-config.ts'

@@ -1,4 +1,4 @@
-import type { ChildContext } from '@gregor/jobs'
+import type { ChildContext } from '@gregor/runtime/child'
 import type { Database } from '../engine/database.ts'
 import { describeTable } from '../tables/describe.ts'
 import type { TableDefinition } from '../tables/table.ts'

@@ -1,5 +1,5 @@
 import { type ClientContext, Consumer, fetchAt, offsetsAt, retry } from '@gregor/client'
-import type { ChildContext } from '@gregor/jobs'
+import type { ChildContext } from '@gregor/runtime/child'
 import type { InputStart } from '../continuous/query-config.ts'
 import type { AppendableDatabase } from '../engine/database.ts'
 import { quoteName } from '../engine/quote.ts'

@@ -1,6 +1,6 @@
 import { addressText } from '@gregor/base'
 import { retry } from '@gregor/client'
-import type { ChildContext } from '@gregor/jobs'
+import type { ChildContext } from '@gregor/runtime/child'
 import { askBroker } from '../continuous/calls.ts'
 import { DEFAULT_LATENESS_MS, ignoresUtcOffsets, type QueryConfig } from '../continuous/query-config.ts'
 import { committedProgress } from '../continuous/run/committed-progress.ts'

@@ -4,9 +4,8 @@ import { requireEngine } from '../io/engine-module.ts'
 import { sqlMetrics } from '../metrics.ts'
 import { lineOf } from '../query/result-writer.ts'
 import type { QueryFailure } from '../response-lines.ts'
-import { followedQueriesOf } from './continuous/followed-queries.ts'
 import { sqlErrorOf, statuses } from './failures.ts'
-import { queryProcessesOf, type QueryRun } from './query-processes.ts'
+import { queryProcesses, type QueryRun } from './query-processes.ts'
 
 const CONTENT_TYPE = 'application/x-ndjson'
 const NEWLINE = 0x0a
@@ -72,6 +71,6 @@ async function run(
   const { sql, follow = false, usesPushdown = true } = statement
   // Callers that may describe the broker's configs can already see host paths in those configs.
   requireEngine({ showsPath: caller.may(permissions.cluster.describeConfigs) })
-  if (follow && !isContinuousStatement(sql)) return followedQueriesOf(node).run({ caller, signal, sql, write })
-  return queryProcessesOf(node).run({ caller, signal, sql, usesPushdown, write })
+  const [processes, query] = [node.part(queryProcesses), { caller, signal, sql, write }]
+  return follow && !isContinuousStatement(sql) ? processes.follow(query) : processes.run(query, usesPushdown)
 }

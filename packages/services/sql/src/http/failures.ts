@@ -1,6 +1,4 @@
-import { type HttpNode, httpErrorOf } from '@gregor/http'
-import type { ChildExitError } from '@gregor/jobs'
-import { limitErrors, type QueryLimits } from '../query/limits.ts'
+import { httpErrorOf } from '@gregor/http'
 import { SqlError, type SqlErrorKind } from '../sql-error.ts'
 
 export const statuses: Record<SqlErrorKind, number> = {
@@ -19,17 +17,4 @@ export function sqlErrorOf(error: unknown): SqlError {
   if (error instanceof SqlError) return error
   const { status, message } = httpErrorOf(error)
   return new SqlError(kinds[status] ?? (status >= 500 || status === 429 ? 'unavailable' : 'invalid'), message)
-}
-
-/**
- * Explains why a query's process has ended. The process's exit message is only logged, because it may contain host
- * paths.
- */
-export function exitFailure(node: HttpNode, exit: ChildExitError, limits: Pick<QueryLimits, 'memoryBytes'>): SqlError {
-  if (exit.reason === 'memory') return limitErrors.memory(limits)
-  if (exit.reason === 'crashed') node.logger.warn({ reason: exit.message }, 'The process of an SQL query crashed')
-  return new SqlError(
-    'unavailable',
-    `The query's process ended unexpectedly. Check broker ${node.nodeId}'s logs for the cause.`
-  )
 }

@@ -1,6 +1,6 @@
 // The entry point of the process that serves one `follow=true` request. The broker stops the process when the client
 // disconnects.
-import { connectToBroker } from '@gregor/jobs/child'
+import { connectToBroker } from '@gregor/runtime/child'
 import type { FollowRequest } from '../continuous/calls.ts'
 import { followQuery } from '../continuous/run/follow.ts'
 import { isOutOfMemory } from '../continuous/run/stepper.ts'

@@ -1,13 +1,13 @@
 // The entry point of the process that runs one-off queries, one at a time.
-import { connectToBroker } from '@gregor/jobs/child'
+import { entryFile } from '@gregor/base'
+import { connectToBroker } from '@gregor/runtime/child'
 import { answerStatement } from '../continuous/statements/answer.ts'
 import { isContinuousStatement } from '../continuous/statements/parse.ts'
 import { runStatement, type StatementRequest } from '../query/statement.ts'
 import { DuckDatabase } from './duckdb.ts'
 import { EngineThread } from './engine-thread.ts'
-import { entryFile } from './entry-files.ts'
 
-const engine = new EngineThread(entryFile('engine-worker'))
+const engine = new EngineThread(entryFile(import.meta.url, 'engine-worker'))
 
 const bridge = connectToBroker({
   async run(request: StatementRequest) {

@@ -48,5 +48,10 @@ export const limitErrors = {
     new SqlError(
       'limit',
       `This broker is already running as many queries as sql.max.concurrent.queries allows (${count}). Try again, use another broker, or raise that setting.`
+    ),
+  followed: (count: number) =>
+    new SqlError(
+      'limit',
+      `This broker is already following as many queries as sql.max.followed.queries allows (${count}). Stop one of those queries, use another broker, or raise that setting.`
     )
 }

@@ -1,5 +1,5 @@
 import { asError } from '@gregor/base'
-import type { ChildContext } from '@gregor/jobs'
+import type { ChildContext } from '@gregor/runtime/child'
 import type { Column } from '../engine/database.ts'
 import { asTyped, quoteText } from '../engine/quote.ts'
 import { jsonArrayOf } from '../engine/row-json.ts'

@@ -1,7 +1,7 @@
 import { asError } from '@gregor/base'
 import { KafkaError } from '@gregor/client'
-import type { ChildContext } from '@gregor/jobs'
 import { ErrorCode } from '@gregor/protocol'
+import type { ChildContext } from '@gregor/runtime/child'
 import type { QueryFailure } from '../response-lines.ts'
 import { SqlError, type SqlErrorKind } from '../sql-error.ts'
 import { engineFailureOf } from '../syntax/engine-errors.ts'

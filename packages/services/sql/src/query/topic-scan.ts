@@ -7,8 +7,8 @@ import {
   requireOffsets,
   retry
 } from '@gregor/client'
-import type { ChildContext } from '@gregor/jobs'
 import { hasLogAppendTime } from '@gregor/protocol'
+import type { ChildContext } from '@gregor/runtime/child'
 import type { Chunk, VectorData } from '../engine/chunk.ts'
 import { hullOf, type ScanBounds } from '../syntax/scan-bounds.ts'
 import { RecordDecoder } from '../tables/decode/record-decoder.ts'

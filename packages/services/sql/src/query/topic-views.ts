@@ -1,4 +1,4 @@
-import type { ChildContext } from '@gregor/jobs'
+import type { ChildContext } from '@gregor/runtime/child'
 import type { Column } from '../engine/database.ts'
 import { quoteName } from '../engine/quote.ts'
 import { SqlError } from '../sql-error.ts'

@@ -1,6 +1,6 @@
 import type { Result } from '@gregor/base'
 import type { SchemaTag } from '@gregor/data'
-import type { ChildContext } from '@gregor/jobs'
+import type { ChildContext } from '@gregor/runtime/child'
 import type { SchemaSource } from '@gregor/schemas'
 import type { Column } from '../engine/database.ts'
 import { SqlError, type SqlErrorKind } from '../sql-error.ts'

@@ -1,5 +1,5 @@
 import { readPayload } from '@gregor/data'
-import type { ChildContext } from '@gregor/jobs'
+import type { ChildContext } from '@gregor/runtime/child'
 import type { SchemaSource } from '@gregor/schemas'
 import { SqlError } from '../sql-error.ts'
 import { ask, type TopicFacts } from './calls.ts'

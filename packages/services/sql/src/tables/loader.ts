@@ -1,4 +1,4 @@
-import type { ChildContext } from '@gregor/jobs'
+import type { ChildContext } from '@gregor/runtime/child'
 import type { Chunk } from '../engine/chunk.ts'
 import type { AppendableDatabase, Column } from '../engine/database.ts'
 import { type PartitionRecords, RecordDecoder } from './decode/record-decoder.ts'

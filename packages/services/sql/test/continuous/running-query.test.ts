@@ -1,6 +1,6 @@
+import type { ChildContext } from '@gregor/runtime/child'
 import { expect, test } from '@jest/globals'
 import { FetchedRecords } from '@gregor/client'
-import type { ChildContext } from '@gregor/jobs'
 import { batchesOf, buildRecordBatch } from '@gregor/protocol'
 import fc from 'fast-check'
 import type { Plan, PlanInput } from '../../src/continuous/plan/plan.ts'

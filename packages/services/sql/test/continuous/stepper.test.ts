@@ -1,6 +1,6 @@
+import type { ChildContext } from '@gregor/runtime/child'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import type { Producer } from '@gregor/client'
-import type { ChildContext } from '@gregor/jobs'
 import { batchesOf, buildRecordBatch, type NewRecord } from '@gregor/protocol'
 import { planQuery } from '../../src/continuous/plan/plan-query.ts'
 import type { QueryConfig } from '../../src/continuous/query-config.ts'

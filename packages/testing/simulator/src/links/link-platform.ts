@@ -1,5 +1,6 @@
 import { BrokerConnection, type Dial, handshake } from '@gregor/client'
-import { HttpService, LinkWire, serveRequest } from '@gregor/http/server'
+import { HttpService, serveRequest } from '@gregor/http/server'
+import { LinkWire } from '@gregor/runtime/link-wire'
 import { startLinks } from '@gregor/server/links'
 import type { Platform } from '@gregor/server/node'
 import type { ClientConnections } from '../world/client-connections.ts'

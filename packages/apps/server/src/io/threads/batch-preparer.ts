@@ -1,7 +1,7 @@
-import { asError, ok, type Result, ShortageRetry, silentLogger } from '@gregor/base'
+import { asError, entryFile, ok, type Result, ShortageRetry, silentLogger } from '@gregor/base'
 import type { BatchRules, RecordsFault } from '@gregor/protocol'
 import { nodeClock, nodeScheduler } from '../node-ports.ts'
-import { workerFile, WorkerThread } from './worker-thread.ts'
+import { WorkerThread } from './worker-thread.ts'
 
 export interface PreparationTask {
   readonly batch: Uint8Array<ArrayBuffer>
@@ -32,7 +32,7 @@ export class BatchPreparer {
   readonly #queue: Job[] = []
   #startedBytes = 0
 
-  constructor(entry = workerFile(import.meta.url, 'batch-worker')) {
+  constructor(entry = entryFile(import.meta.url, 'batch-worker')) {
     this.#thread = new WorkerThread(entry, IDLE_MS)
     this.#retry.waitUpTo(Infinity)
   }

@@ -1,6 +1,6 @@
-import type { Offset, Result } from '@gregor/base'
+import { entryFile, type Offset, type Result } from '@gregor/base'
 import type { CleanedBatches, DamagedAt, OpenCompactionPass, PassOptions } from '@gregor/log'
-import { workerFile, WorkerThread } from './worker-thread.ts'
+import { WorkerThread } from './worker-thread.ts'
 
 /** `pass` identifies the compaction pass that a message belongs to. */
 export type CompactionTask = { readonly pass: number } & (
@@ -19,7 +19,7 @@ export class CompactionThread {
   readonly #thread: WorkerThread<CompactionTask, CompactionReply>
   #passes = 0
 
-  constructor(entry = workerFile(import.meta.url, 'compaction-worker')) {
+  constructor(entry = entryFile(import.meta.url, 'compaction-worker')) {
     this.#thread = new WorkerThread(entry, IDLE_MS)
   }
 

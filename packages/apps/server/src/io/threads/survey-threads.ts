@@ -1,6 +1,7 @@
 import { dirname } from 'node:path'
+import { entryFile } from '@gregor/base'
 import type { DirectorySurvey, SurveyedDirectory } from '@gregor/log'
-import { workerFile, WorkerThread } from './worker-thread.ts'
+import { WorkerThread } from './worker-thread.ts'
 
 /** For each file: its name, size and modification time, and the number of leading bytes that were read. */
 export type SurveyedNames = readonly (readonly [string, number, number, number])[]
@@ -19,7 +20,7 @@ export class SurveyThreads implements DirectorySurvey {
   readonly #entry: URL
   readonly #threads = new Map<string, WorkerThread<readonly string[], SurveyReply>>()
 
-  constructor(entry = workerFile(import.meta.url, 'survey-worker')) {
+  constructor(entry = entryFile(import.meta.url, 'survey-worker')) {
     this.#entry = entry
   }
 

@@ -69,7 +69,3 @@ export class WorkerThread<Task, Reply> {
     for (const { reject } of lost) reject(cause)
   }
 }
-
-/** A worker's file is always next to the file that imports it, both in the compiled output and in the bundle. */
-export const workerFile = (importer: string, name: string): URL =>
-  new URL(importer.endsWith('.cjs') ? `./${name}.cjs` : `./${name}.js`, importer)

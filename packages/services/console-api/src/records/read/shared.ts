@@ -1,17 +1,21 @@
 import { KeyedSemaphore } from '@gregor/base'
-import type { HttpRequest, Part } from '@gregor/http'
+import type { HttpNode, HttpRequest, Part } from '@gregor/http'
 import { RecordProcess } from '../../io/record-process.ts'
 import { Throttle, ScanSlots } from './limits.ts'
 
 export class Shared {
-  readonly worker = new RecordProcess()
+  readonly worker: RecordProcess
   readonly throttle = new Throttle()
   readonly slots = new ScanSlots()
   /** Limits how many slices each principal holds in memory, so that a throttled user cannot block other users. */
   readonly slices = new KeyedSemaphore<string>(4)
+
+  constructor({ scheduler }: HttpNode) {
+    this.worker = new RecordProcess(scheduler)
+  }
 }
 
-export const shared: Part<Shared> = { open: () => new Shared(), close: ({ worker }) => worker.close() }
+export const shared: Part<Shared> = { open: (node) => new Shared(node), close: ({ worker }) => worker.close() }
 
 /** A scan needs a slot only after it has read this many bytes, so browsing never waits for other users' searches. */
 export const SLOTLESS_BYTES = 8 << 20

@@ -1,6 +1,6 @@
 import { sizeText } from '@gregor/base/format'
 import { partitionText } from '@gregor/client'
-import type { ChildContext } from '@gregor/jobs'
+import type { ChildContext } from '@gregor/runtime/child'
 import type { AppendableDatabase } from '../../engine/database.ts'
 import { lineOf } from '../../query/result-writer.ts'
 import { SqlError } from '../../sql-error.ts'

@@ -1,5 +1,5 @@
 import { retry } from '@gregor/client'
-import type { ChildContext } from '@gregor/jobs'
+import type { ChildContext } from '@gregor/runtime/child'
 import type { AppendableDatabase } from '../../engine/database.ts'
 import { quoteName } from '../../engine/quote.ts'
 import { SqlError } from '../../sql-error.ts'

@@ -1,5 +1,5 @@
 import { Alarm, FetchedRecords } from '@gregor/client'
-import type { ChildContext } from '@gregor/jobs'
+import type { ChildContext } from '@gregor/runtime/child'
 import { SqlError } from '../../sql-error.ts'
 import type { Plan } from '../plan/plan.ts'
 import type { InputPartition, Portion } from './input-partition.ts'

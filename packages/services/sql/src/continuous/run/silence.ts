@@ -1,4 +1,4 @@
-import type { ChildContext } from '@gregor/jobs'
+import type { ChildContext } from '@gregor/runtime/child'
 import { askBroker, type UpstreamProgress } from '../calls.ts'
 import type { InputPartition } from './input-partition.ts'
 import type { Watermark } from './watermark.ts'

@@ -1,7 +1,7 @@
 import { asError } from '@gregor/base'
 import { sizeText } from '@gregor/base/format'
 import { KafkaError } from '@gregor/client'
-import type { ChildContext } from '@gregor/jobs'
+import type { ChildContext } from '@gregor/runtime/child'
 import type { AppendableDatabase } from '../../engine/database.ts'
 import { SqlError } from '../../sql-error.ts'
 import { type Plan, STEP_TIMES } from '../plan/plan.ts'

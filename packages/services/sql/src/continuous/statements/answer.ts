@@ -1,4 +1,4 @@
-import type { ChildContext } from '@gregor/jobs'
+import type { ChildContext } from '@gregor/runtime/child'
 import type { AppendableDatabase } from '../../engine/database.ts'
 import { lineOf, ResultWriter } from '../../query/result-writer.ts'
 import { failureOf } from '../../query/statement.ts'

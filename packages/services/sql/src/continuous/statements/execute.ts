@@ -1,4 +1,4 @@
-import type { ChildContext } from '@gregor/jobs'
+import type { ChildContext } from '@gregor/runtime/child'
 import type { AppendableDatabase, Column } from '../../engine/database.ts'
 import { isFlinkStatement, showFlinkJob } from '../../flink/statement.ts'
 import { SqlError } from '../../sql-error.ts'

@@ -1,4 +1,4 @@
-import type { ChildContext } from '@gregor/jobs'
+import type { ChildContext } from '@gregor/runtime/child'
 import type { Column } from '../../engine/database.ts'
 import { declaredColumns } from '../../tables/declared.ts'
 import { askBroker } from '../calls.ts'

@@ -1,10 +1,10 @@
+import { entryFile } from '@gregor/base'
 import type { JobKind } from '@gregor/jobs'
-import { entryFile } from '../../io/entry-files.ts'
 import { tableHandlers } from '../table-handlers.ts'
 import { runHandlers } from './run-handlers.ts'
 
 export const sqlJobKind: JobKind = {
-  entry: entryFile('query-task'),
+  entry: entryFile(import.meta.url, '../../io/query-task'),
   // Steps can run on any thread in Node's pool. With one malloc arena per thread, every arena would retain a step's
   // worth of memory.
   environment: { MALLOC_ARENA_MAX: '1', DUCKDB_JE_MALLOC_CONF: 'narenas:1,dirty_decay_ms:500,muzzy_decay_ms:0' },

@@ -2,7 +2,6 @@ import { isUtf8 } from 'node:buffer'
 import type { Result } from '@gregor/base'
 import { type FetchedRecords, KafkaError, partitionText, type TopicPartition } from '@gregor/client'
 import type { SchemaTag } from '@gregor/data'
-import type { ChildContext } from '@gregor/jobs'
 import {
   type BatchHeader,
   hasLogAppendTime,
@@ -12,6 +11,7 @@ import {
   type SkimmedRecords,
   skimRecords
 } from '@gregor/protocol'
+import type { ChildContext } from '@gregor/runtime/child'
 import { type Chunk, CHUNK_ROWS_MAX } from '../../engine/chunk.ts'
 import { escapedKeyColumn, type TableDefinition } from '../table.ts'
 import { HeadersVector } from './headers-vector.ts'

@@ -1,6 +1,6 @@
 import { err, ok, type Result } from '@gregor/base'
 import { readPayload, readSchemaTag, schemaHeaders, type SchemaTag, type SchemaType } from '@gregor/data'
-import type { ChildContext } from '@gregor/jobs'
+import type { ChildContext } from '@gregor/runtime/child'
 import type { PayloadCodec } from '@gregor/schemas/engine'
 import { ask } from '../calls.ts'
 

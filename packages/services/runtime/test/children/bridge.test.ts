@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals'
-import type { LinkHandlers } from '@gregor/http'
-import { BrokerEnd } from '../src/bridge/broker-end.ts'
-import { type CallHandlers, Channel, Kind } from '../src/bridge/channel.ts'
-import { residentBytes } from '../src/io/process-limits.ts'
+import { BrokerEnd } from '../../src/children/bridge/broker-end.ts'
+import { type CallHandlers, Channel, Kind } from '../../src/children/bridge/channel.ts'
+import { residentBytes } from '../../src/children/io/process-limits.ts'
+import type { LinkHandlers } from '../../src/link-wire.ts'
 
 /** Delivers one byte at a time, as a socket may. */
 const into = (channel: () => Channel) => (chunks: readonly Uint8Array[]) => {
@@ -11,9 +11,9 @@ const into = (channel: () => Channel) => (chunks: readonly Uint8Array[]) => {
 
 function connect(handlers: CallHandlers) {
   const received: string[] = []
-  const broker: BrokerEnd = new BrokerEnd({ handlers, clientId: 'job-a', write: into(() => child) })
+  const broker: BrokerEnd = new BrokerEnd({ clientId: 'job-a', write: into(() => child) })
+  broker.grant({ handlers })
   const child = new Channel({
-    handlers: {},
     write: into(() => broker.channel),
     onLinkMessage: (kind, id, body) =>
       received.push(`${kind === Kind.close ? 'close' : 'frame'} ${id} ${body.toString()}`)
@@ -39,21 +39,28 @@ test("a call rejects with the handler's error, or when there is no handler or th
 })
 
 test("connections belong to the broker's current caller, and are closed when the caller changes", async () => {
-  const { broker, child, received } = connect({ sync: () => {} })
+  const handlers = { sync: () => {} }
+  const { broker, child, received } = connect(handlers)
   const opened: unknown[] = []
   const openLink = (address: unknown, clientId: string, { onFrame }: LinkHandlers) => {
     opened.push([address, clientId])
     return { send: onFrame, close: () => void opened.push('closed') }
   }
-  broker.actFor({ openLink })
+  broker.grant({ caller: { openLink }, handlers })
   child.send(Kind.open, 1, Buffer.from('{}'))
   child.send(Kind.frame, 1, Buffer.from('request'))
   await child.call('sync')
-  broker.actFor(undefined)
+  broker.grant({ handlers })
   child.send(Kind.open, 2, Buffer.from('{}'))
   await child.call('sync')
   expect(opened).toEqual([[undefined, 'job-a'], 'closed'])
   expect(received).toEqual(['frame 1 request', 'close 1 the request has ended', 'close 2 the request has ended'])
+})
+
+test('a handler can no longer be called once the access has been withdrawn', async () => {
+  const { broker, child } = connect({ sync: () => {} })
+  broker.grant({})
+  await expect(child.call('sync')).rejects.toThrow('No handler is registered')
 })
 
 test.each([process.platform, 'darwin'] as const)(

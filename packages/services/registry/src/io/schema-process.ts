@@ -1,5 +1,7 @@
 import { createHash } from 'node:crypto'
+import { type Clock, entryFile, err, ok, type Scheduler } from '@gregor/base'
 import type { Payload } from '@gregor/data'
+import { ChildError, ChildPool, sendTask } from '@gregor/runtime/children'
 import type {
   CompatibilityQuestion,
   DecodedPayload,
@@ -8,23 +10,34 @@ import type {
   InspectOptions,
   Outcome,
   SchemaFacts,
+  SchemaFault,
   SchemaFormat,
   SchemaService,
   SchemaSource,
   Verdict
-} from '../types.ts'
-import { type PoolLimits, WorkerPool } from './worker-pool.ts'
+} from '@gregor/schemas'
+import { Lanes, TASKS_MAX } from '../lanes.ts'
 
 export interface SchemaTask {
   readonly method: Exclude<keyof SchemaService, 'close'>
   readonly args: readonly unknown[]
 }
 
-const LIMITS: PoolLimits = { slowMs: 250, deadlineMs: 10_000, waitMs: 20_000, idleMs: 30_000, heapMb: 256 }
+const HEAP_MIB = 256
+const limits = { slowMs: 250, timeoutMs: 10_000, waitMs: 20_000, idleMs: 30_000 }
 
-/** The worker file is next to this file, both in the compiled output and in the bundle. */
-const workerFile = (): URL =>
-  new URL(`./schema-worker.${import.meta.url.endsWith('.cjs') ? 'cjs' : 'js'}`, import.meta.url)
+const tooCostly = (amount: string): SchemaFault => ({
+  kind: 'limit',
+  message: `The request needs more than ${amount}. Use a simpler schema or pattern, or send less data at a time.`
+})
+
+const faults = {
+  busy: { kind: 'busy', message: 'The broker is busy with other requests. Try again.' },
+  stopped: { kind: 'busy', message: 'The broker is shutting down. Try another broker.' },
+  time: tooCostly(`${limits.timeoutMs / 1000} s`),
+  memory: tooCostly(`${HEAP_MIB} MiB`),
+  crashed: tooCostly(`${HEAP_MIB} MiB`)
+} as const
 
 /** Tasks share a lane, and so wait for each other, only if they apply the same operation to the same schema. */
 const laneOf = ({ text, references }: SchemaSource, { method }: SchemaTask): string =>
@@ -34,10 +47,16 @@ const laneOf = ({ text, references }: SchemaSource, { method }: SchemaTask): str
 
 /** Runs schema operations in lazily started child processes, so that no schema can stall or crash the broker. */
 export class SchemaProcess implements SchemaService {
-  readonly #pool: WorkerPool<SchemaTask>
+  readonly #pool: ChildPool
+  readonly #lanes: Lanes
 
-  constructor(entry = workerFile(), limits: Partial<PoolLimits> = {}) {
-    this.#pool = new WorkerPool(entry, { ...LIMITS, ...limits })
+  constructor(
+    ports: { readonly clock: Clock; readonly scheduler: Scheduler },
+    entry = entryFile(import.meta.url, 'schema-worker')
+  ) {
+    const program = { entry, memoryBytes: HEAP_MIB * 1024 ** 2, limitsOnlyHeap: true, keepsPriority: true }
+    this.#pool = new ChildPool(ports.scheduler, { ...program, ...limits, processesMax: TASKS_MAX })
+    this.#lanes = new Lanes(ports, limits)
   }
 
   inspect(source: SchemaSource, options?: InspectOptions): Promise<Outcome<SchemaFacts>> {
@@ -70,12 +89,29 @@ export class SchemaProcess implements SchemaService {
   }
 
   async #one<Value>(source: SchemaSource, task: SchemaTask): Promise<Outcome<Value>> {
-    const response = await this.#pool.ask<Outcome<Value>>(laneOf(source, task), task)
+    const response = await this.#ask<Outcome<Value>>(source, task)
     return response.ok ? response.value : response
   }
 
   async #each<Value>(source: SchemaSource, items: readonly unknown[], task: SchemaTask): Promise<Outcome<Value>[]> {
-    const response = await this.#pool.ask<Outcome<Value>[]>(laneOf(source, task), task)
+    const response = await this.#ask<Outcome<Value>[]>(source, task)
     return response.ok ? response.value : items.map(() => response)
+  }
+
+  /** Rejects only if the process itself fails. An exceeded limit is returned in the outcome. */
+  async #ask<Result>(source: SchemaSource, task: SchemaTask): Promise<Outcome<Result>> {
+    const run = (signal: AbortSignal, onStart: () => void): Promise<Result> =>
+      this.#pool.run({ signal }, async (child, isNew) => {
+        // The start of a process must not make its first task look slow.
+        if (isNew) await child.call('ping')
+        onStart()
+        return sendTask<Result>(child, task)
+      })
+    try {
+      return ok(await this.#lanes.run(laneOf(source, task), run))
+    } catch (error) {
+      if (!(error instanceof ChildError) || error.reason === 'failed') throw error
+      return err(faults[error.reason])
+    }
   }
 }

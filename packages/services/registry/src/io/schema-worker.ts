@@ -1,5 +1,5 @@
-import { inlineSchemaService } from '../inline-service.ts'
-import { serveTasks } from './serve-tasks.ts'
+import { serveTasks } from '@gregor/runtime/worker'
+import { inlineSchemaService } from '@gregor/schemas/engine'
 import type { SchemaTask } from './schema-process.ts'
 
 const service = inlineSchemaService()

@@ -1,10 +1,9 @@
 import { randomBytes, randomInt } from 'node:crypto'
-import { Socket } from 'node:net'
-import { isMainThread } from 'node:worker_threads'
 import type { CallHandlers } from '../bridge/channel.ts'
-import { ChildEnd } from '../bridge/child-end.ts'
-import type { ChildContext } from '../task.ts'
-import { descriptors, writeChunks } from './sockets.ts'
+import { type ChildContext, ChildEnd } from '../bridge/child-end.ts'
+import { socketToBroker, writeChunks } from './sockets.ts'
+
+export type { ChildContext }
 
 export interface BrokerBridge extends ChildContext {
   /** Returns a context with its own connections and signal, for one query or task. End it with `cluster.close()`. */
@@ -16,8 +15,8 @@ export interface BrokerBridge extends ChildContext {
  * lives as long as the process. The broker can call the main thread's `handlers`.
  */
 export function connectToBroker(handlers: CallHandlers = {}): BrokerBridge {
-  const socket = new Socket({ fd: isMainThread ? descriptors.main : descriptors.worker })
-  const end = new ChildEnd({
+  const socket = socketToBroker((chunk) => end.channel.receive(chunk))
+  const end: ChildEnd = new ChildEnd({
     write: (chunks) => writeChunks(socket, chunks),
     handlers,
     clientId: process.env['GREGOR_CLIENT_ID'] ?? 'gregor',
@@ -31,9 +30,5 @@ export function connectToBroker(handlers: CallHandlers = {}): BrokerBridge {
       defer: (task) => void setImmediate(task)
     }
   })
-  socket.on('data', (chunk: Buffer) => end.channel.receive(chunk))
-  socket.on('error', () => {})
-  // The socket closes when the broker exits. `process.exit` would wait for native threads, or end only the worker.
-  socket.on('close', () => process.kill(process.pid, 'SIGKILL'))
   return { ...end.openContext(new AbortController().signal), openContext: (stopping) => end.openContext(stopping) }
 }

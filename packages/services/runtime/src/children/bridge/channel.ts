@@ -15,18 +15,15 @@ const Encoding = { json: 0, bytes: 1, text: 2, nothing: 3 } as const
 /** The input and the result of a handler are bytes, a string, a JSON value or undefined. */
 export type CallHandlers = Readonly<Record<string, (input: never) => unknown>>
 
-/** An error that a handler in the other process threw. It has the original's name, message and enumerable fields. */
-export type RemoteError = Error & Readonly<Record<string, unknown>>
-
 interface ChannelOptions {
   readonly write: (chunks: readonly Uint8Array[]) => void
-  readonly handlers: CallHandlers
   /** Receives the messages that belong to relayed Kafka connections. */
-  readonly onLinkMessage: (kind: Kind, id: number, body: Buffer) => void
+  readonly onLinkMessage?: (kind: Kind, id: number, body: Buffer) => void
 }
 
 /** One end of the socket. Either end can call the other end's handlers. */
 export class Channel {
+  handlers: CallHandlers = {}
   readonly #options: ChannelOptions
   readonly #frames = new FrameSplitter()
   readonly #calls = new Map<number, { resolve: (result: unknown) => void; reject: (error: Error) => void }>()
@@ -45,7 +42,7 @@ export class Channel {
       const body = message.subarray(HEADER_BYTES)
       if (kind === Kind.call) void this.#serve(id, body)
       else if (kind === Kind.result || kind === Kind.failure) this.#settle(kind, id, decode(body))
-      else this.#options.onLinkMessage(kind, id, body)
+      else this.#options.onLinkMessage?.(kind, id, body)
     }
   }
 
@@ -58,6 +55,7 @@ export class Channel {
     this.#options.write([header, ...body])
   }
 
+  /** If the handler throws, the call rejects with that error's name, message, stack and enumerable fields. */
   call(method: string, input?: unknown): Promise<unknown> {
     return new Promise((resolve, reject) => {
       if (this.#whyClosed !== undefined) return reject(this.#whyClosed)
@@ -75,7 +73,7 @@ export class Channel {
   }
 
   async #serve(id: number, body: Buffer): Promise<void> {
-    const { handlers } = this.#options
+    const { handlers } = this
     try {
       const end = body.indexOf('\n')
       const method = body.toString('utf8', 0, end)
@@ -84,11 +82,8 @@ export class Channel {
     } catch (cause) {
       const error = asError(cause)
       const fields = Object.entries(error).filter(([, value]) => typeof value !== 'bigint')
-      this.send(
-        Kind.failure,
-        id,
-        ...encode({ ...Object.fromEntries(fields), name: error.name, message: error.message })
-      )
+      const { name, message, stack } = error
+      this.send(Kind.failure, id, ...encode({ ...Object.fromEntries(fields), name, message, stack }))
     }
   }
 

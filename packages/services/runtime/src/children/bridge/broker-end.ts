@@ -1,5 +1,5 @@
 import { asError, type HostPort } from '@gregor/base'
-import type { Caller, Link } from '@gregor/http'
+import type { Link, LinkHandlers } from '../../link-wire.ts'
 import { type CallHandlers, Channel, Kind } from './channel.ts'
 
 /** The body of an `open` message. Without an address, the connection goes to the child's own broker. */
@@ -7,9 +7,16 @@ export interface OpenLink {
   readonly address?: HostPort
 }
 
+/** What a child process may do. */
+export interface ChildAccess {
+  /** Kafka requests are made on behalf of this caller. Without one, they fail. */
+  readonly caller?: { openLink(address: HostPort | undefined, clientId: string, handlers: LinkHandlers): Link }
+  /** Either thread of the process can call these handlers. */
+  readonly handlers?: CallHandlers
+}
+
 interface BrokerEndOptions {
   readonly write: (chunks: readonly Uint8Array[]) => void
-  readonly handlers: CallHandlers
   readonly clientId: string
 }
 
@@ -18,13 +25,12 @@ export class BrokerEnd {
   readonly channel: Channel
   readonly #clientId: string
   readonly #links = new Map<number, Link>()
-  #caller: Pick<Caller, 'openLink'> | undefined
+  #caller: ChildAccess['caller']
 
-  constructor({ write, handlers, clientId }: BrokerEndOptions) {
+  constructor({ write, clientId }: BrokerEndOptions) {
     this.#clientId = clientId
     this.channel = new Channel({
       write,
-      handlers,
       onLinkMessage: (kind, id, body) => {
         if (kind === Kind.frame) this.#links.get(id)?.send(body)
         else if (kind === Kind.open) this.#open(id, JSON.parse(body.toString()) as OpenLink)
@@ -33,8 +39,9 @@ export class BrokerEnd {
     })
   }
 
-  /** Closes the connections of the previous caller. If `caller` is undefined, new connections are refused. */
-  actFor(caller: Pick<Caller, 'openLink'> | undefined): void {
+  /** Closes the connections of the previous caller. */
+  grant({ caller, handlers = {} }: ChildAccess): void {
+    this.channel.handlers = handlers
     this.#caller = caller
     for (const id of this.#links.keys()) this.#end(id, 'the request has ended')
   }

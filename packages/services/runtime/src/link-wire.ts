@@ -1,6 +1,24 @@
 import { type Scheduler, within } from '@gregor/base'
 import { type Encode, KafkaError, type Wire } from '@gregor/client'
-import { frameOf, type Link, type LinkHandlers } from './link.ts'
+
+/** A Kafka protocol connection without a socket. Its frames have no size prefix. */
+export interface Link {
+  send(frame: Buffer): void
+  close(): void
+}
+
+/** These handlers are never called synchronously while the link is being opened. */
+export interface LinkHandlers {
+  readonly onFrame: (frame: Buffer) => void
+  readonly onEnd: (why: string) => void
+}
+
+const SIZE_BYTES = 4
+
+/** Copies an encoded request or response into a new buffer, without the size prefix. */
+export function frameOf(chunks: readonly Buffer[]): Buffer {
+  return Buffer.concat(chunks).subarray(SIZE_BYTES)
+}
 
 interface LinkWireOptions {
   /** The id or the address of the broker, for error messages. */

@@ -1,11 +1,18 @@
 import { setMaxListeners } from 'node:events'
 import { addressText, type Clock, type HostPort, pause, type Random, randomUuid, type Scheduler } from '@gregor/base'
-import { BrokerConnection, Cluster, type Connection, handshake } from '@gregor/client'
-import type { Link, LinkHandlers } from '@gregor/http'
-import { LinkWire } from '@gregor/http/link-wire'
-import type { ChildContext } from '../task.ts'
+import { BrokerConnection, type ClientContext, Cluster, type Connection, handshake } from '@gregor/client'
+import { type Link, type LinkHandlers, LinkWire } from '../../link-wire.ts'
 import type { OpenLink } from './broker-end.ts'
 import { type CallHandlers, Channel, Kind } from './channel.ts'
+
+/**
+ * The requests that a child process can make to its broker. Kafka requests are made on behalf of the job's owner or the
+ * HTTP caller.
+ */
+export interface ChildContext extends ClientContext {
+  /** Calls a handler that the broker registered for this process. Input and result are bytes, strings or JSON. */
+  readonly call: (method: string, input?: unknown) => Promise<unknown>
+}
 
 interface ChildEndOptions {
   readonly write: (chunks: readonly Uint8Array[]) => void
@@ -29,12 +36,13 @@ export class ChildEnd {
   constructor(options: ChildEndOptions) {
     this.#options = options
     this.channel = new Channel({
-      ...options,
+      write: options.write,
       onLinkMessage: (kind, id, body) => {
         if (kind === Kind.frame) this.#links.get(id)?.onFrame(body)
         else this.#links.get(id)?.onEnd(body.toString())
       }
     })
+    this.channel.handlers = options.handlers
   }
 
   /** Each context has its own connections and cached metadata. Release them with `cluster.close()`. */

@@ -1,5 +1,0 @@
-export type { CallHandlers, RemoteError } from './bridge/channel.ts'
-export { type BrokerBridge, connectToBroker } from './io/connect-to-broker.ts'
-export { serveJob } from './io/serve-job.ts'
-export type { JobDefinition } from './job.ts'
-export type * from './task.ts'

@@ -1,0 +1,6 @@
+export type { ChildAccess } from './bridge/broker-end.ts'
+export type { CallHandlers } from './bridge/channel.ts'
+export { type Child, ChildError, type ChildProgram } from './child.ts'
+export { startChild } from './io/start-child.ts'
+export { sendTask } from './io/tasks.ts'
+export { ChildPool } from './pool.ts'
