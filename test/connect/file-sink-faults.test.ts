@@ -3,7 +3,7 @@
 import type { ServerResponse } from 'node:http'
 import { setTimeout as wait } from 'node:timers/promises'
 import { type ClientContext, Producer } from '@gregor/client'
-import { listAll } from '@gregor/tier/bucket'
+import { listAll } from '@gregor/s3'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { clientContext, signalTask, taskProcesses } from '../sql/support/continuous.ts'
 import { TEST_MS, until } from '../sql/support/patience.ts'

@@ -1,5 +1,5 @@
 import { logicalTypes, type Schema } from '@gregor/data'
-import { bodyOf, listAll } from '@gregor/tier/bucket'
+import { bodyOf, listAll } from '@gregor/s3'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals'
 import { startTestStore, type TestStore } from '../support/servers/seaweed.ts'
 import { bucketKeys, type Content, loadSink, runSink } from './support/file-sink.ts'
@@ -164,7 +164,7 @@ describe('validation', () => {
         Boolean(response.writeHead(307, { location: elsewhere['store.url'] + url! }).end())
       )
     )
-    expect(await sink.validate(context)).toEqual([expect.objectContaining({ message: expect.stringContaining('307') })])
+    expect(await sink.validate(context)).toEqual([{ key: 'store.url', message: expect.stringContaining('307') }])
     expect(requests).toBe(0)
   })
 })

@@ -1,7 +1,6 @@
 // Tests the runbooks in which the fix is a change to a topic, a transaction, a queue or the bucket.
+import { listAll, bodyOf } from '@gregor/s3'
 import { afterAll, describe, expect } from '@jest/globals'
-import { listAll } from '@gregor/tier'
-import { bodyOf } from '@gregor/tier/bucket'
 import { startTestStore, type TestStore } from '../support/servers/seaweed.ts'
 import { FaultyProxy, pass, refuse } from '../tier/faulty-proxy.ts'
 import { retry, retryChange } from './support/client.ts'

@@ -8,7 +8,7 @@ import { packageDirectories, repository, sourceFiles } from '../support/sources.
  * it (docs/internals/architecture.md).
  */
 const groups = {
-  shared: ['raft-ts', 'base', 'config', 'tls', 's3', 'protocol', 'data', 'schemas'],
+  shared: ['raft-ts', 'base', 'config', 'tls', 'protocol', 's3', 'data', 'schemas'],
   broker: ['rpc', 'log', 'metadata', 'controller', 'replication', 'tier', 'coordinator', 'share', 'kafka-api'],
   clients: ['client', 'admin'],
   services: ['runtime', 'link', 'http', 'registry', 'rest', 'jobs', 'sql', 'connect', 'console-api', 'console'],

@@ -3,11 +3,11 @@
 import { randomBytes } from 'node:crypto'
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
+import { bodyOf, listAll } from '@gregor/s3'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import { batchesOf, lastOffsetOf } from '@gregor/protocol'
 import { FetchApi } from '@gregor/protocol/messages/fetch'
-import { bodyOf, listAll } from '@gregor/tier'
 import { startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
 import { kafkaClient, withAdmin } from '../support/clients/kafka.ts'
 import { runKafkaTool } from '../support/java/kafka-tools.ts'
@@ -260,14 +260,14 @@ describe('the S3 adapter against a real store', () => {
     const range = await bucket.get('other/large', { position: 4_000_000, length: 5_000_000 })
     expect(range.equals(bytes.subarray(4_000_000, 9_000_000))).toBe(true)
     await expect(bucket.put('other/large', bodyOf(bytes), { ifAbsent: true })).rejects.toMatchObject({
-      fault: 'exists'
+      reason: 'exists'
     })
     await expect(bucket.put('other/damaged', { ...bodyOf(bytes), crc32c: 1 })).rejects.toThrow('400')
     expect(await listAll(bucket, 'other/')).toEqual([{ key: 'other/large', sizeBytes: bytes.length }])
     expect((await bucket.list('other/', 'other/large')).objects).toEqual([])
     await bucket.delete('other/large')
     await bucket.delete('other/large')
-    await expect(bucket.get('other/large')).rejects.toMatchObject({ fault: 'missing' })
+    await expect(bucket.get('other/large')).rejects.toMatchObject({ reason: 'missing' })
   })
 
   test.each([

@@ -1,5 +1,6 @@
 import { parseBrokerConfig } from '@gregor/config'
-import { openS3Bucket, type S3Bucket } from '@gregor/tier/io/s3-bucket'
+import type { S3Bucket } from '@gregor/s3/client'
+import { openTierBucket } from '@gregor/tier/open-bucket'
 import { type Seaweed, startSeaweed } from '../../../scripts/tools/seaweedfs.mjs'
 import { freePorts } from '../brokers/ports.ts'
 
@@ -13,7 +14,7 @@ export interface TestStore extends Seaweed {
 
 /** Opens the bucket that a broker's settings refer to. */
 export const bucketOf = (settings: Readonly<Record<string, string>>): S3Bucket =>
-  openS3Bucket(parseBrokerConfig(new Map(Object.entries(settings))).config.values, { environment: {} })
+  openTierBucket(parseBrokerConfig(new Map(Object.entries(settings))).config.values, {})
 
 /** Starts an object store. The returned `settings` also make brokers upload and delete objects almost immediately. */
 export async function startTestStore(): Promise<TestStore> {

@@ -1,5 +1,5 @@
 import type { PartitionLog } from '@gregor/log'
-import { listAll } from './bucket.ts'
+import { listAll } from '@gregor/s3'
 import { agreesUpTo, endOfChain, type Link, linkIndexFor } from './core/chain.ts'
 import { type Lineage, lineageOf, type Shared, trustedChain } from './core/lineage.ts'
 import { parseObject, partitionPrefix, type TierObject } from './core/object-keys.ts'

@@ -1,5 +1,5 @@
 import type { Clock } from '@gregor/base'
-import { type Bucket, BucketError } from './bucket.ts'
+import { type Bucket, BucketError } from '@gregor/s3'
 import { type BucketLocation, claimPrefix, directoryOf, type Marker, readMarker, writeMarker } from './marker.ts'
 import { rootedBucket } from './rooted-bucket.ts'
 

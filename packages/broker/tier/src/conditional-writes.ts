@@ -1,4 +1,4 @@
-import { bodyOf, type Bucket, BucketError, ConditionRefusedError } from './bucket.ts'
+import { bodyOf, type Bucket, BucketError } from '@gregor/s3'
 
 /** How an object store handles `If-None-Match: *` when the object already exists. */
 export type ConditionalWrites = 'supported' | 'refused' | 'ignored'
@@ -10,8 +10,8 @@ export async function probeConditionalWrites(bucket: Bucket, key: string): Promi
   const found = await bucket.put(key, body, { ifAbsent: true }).then(
     (): ConditionalWrites => 'ignored',
     (error: unknown) => {
-      if (error instanceof ConditionRefusedError) return 'refused'
-      if (error instanceof BucketError && error.fault === 'exists') return 'supported'
+      if (error instanceof BucketError && error.reason === 'condition-refused') return 'refused'
+      if (error instanceof BucketError && error.reason === 'exists') return 'supported'
       throw error
     }
   )

@@ -1,7 +1,7 @@
 import { Offset } from '@gregor/base'
 import type { PartitionLog } from '@gregor/log'
 import { ErrorCode } from '@gregor/protocol'
-import { BucketError } from './bucket.ts'
+import { BucketError } from '@gregor/s3'
 import type { Catalog } from './catalog.ts'
 import type { TierObject } from './core/object-keys.ts'
 import type { TierServices } from './services.ts'
@@ -94,7 +94,7 @@ export async function correctStartNote({ log, starts, signal }: Expiring): Promi
 }
 
 function falseIfFull(error: unknown): false {
-  if (error instanceof BucketError && error.fault === 'full') return false
+  if (error instanceof BucketError && error.reason === 'full') return false
   throw error
 }
 

@@ -1,4 +1,3 @@
-export * from './bucket.ts'
 export type { TierPorts, TierSettings } from './ports.ts'
 export { RemoteLogManager } from './remote-log-manager.ts'
 export type { Activity, TierCause, TierProblem, TierReport, UploadHold } from './reports.ts'

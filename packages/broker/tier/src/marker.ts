@@ -1,4 +1,4 @@
-import { bodyOf, type Bucket, BucketError, ConditionRefusedError, getIfExists } from './bucket.ts'
+import { bodyOf, type Bucket, BucketError, getIfExists } from '@gregor/s3'
 
 /** Identifies the cluster that owns a prefix. Two clusters sharing a prefix would delete each other's objects. */
 export interface Marker {
@@ -39,8 +39,8 @@ export async function claimPrefix(place: BucketLocation, wanted: Marker): Promis
   try {
     await writeMarker(place, wanted, { ifAbsent: true })
   } catch (error) {
-    if (error instanceof ConditionRefusedError) await writeMarker(place, wanted)
-    else if (!(error instanceof BucketError) || error.fault !== 'exists') throw error
+    if (error instanceof BucketError && error.reason === 'condition-refused') await writeMarker(place, wanted)
+    else if (!(error instanceof BucketError) || error.reason !== 'exists') throw error
   }
   // Read the marker back even if the write succeeded, because some stores ignore the condition and overwrite objects.
   const winner = await readMarker(place)

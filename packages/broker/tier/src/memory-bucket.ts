@@ -1,5 +1,5 @@
 import { crc32c } from '@gregor/protocol'
-import { type Bucket, BucketError, type ObjectBody, type ObjectRange } from './bucket.ts'
+import { type Bucket, BucketError, type ObjectBody, type ObjectRange } from '@gregor/s3'
 
 export interface BucketCall {
   readonly kind: 'put' | 'get' | 'list' | 'delete'

@@ -2,7 +2,7 @@ import type { BrokerId, Clock, FileSystem, Logger, Metrics, Random, Scheduler } 
 import type { BrokerConfigValues } from '@gregor/config'
 import type { MetadataImage } from '@gregor/metadata'
 import type { Replicas } from '@gregor/replication'
-import type { Bucket } from './bucket.ts'
+import type { Bucket } from '@gregor/s3'
 
 export type TierSettings = Pick<
   BrokerConfigValues,

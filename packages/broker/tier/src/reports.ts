@@ -1,10 +1,10 @@
 import type { LogIdentity } from '@gregor/log'
-import { BucketError, type BucketFault } from './bucket.ts'
+import { BucketError, type BucketReason } from '@gregor/s3'
 
 export type Activity = 'list' | 'upload' | 'delete' | 'read'
 
 /** `other` covers failures that the bucket did not report, such as a damaged object or local segment. */
-export type TierCause = Exclude<BucketFault, 'exists'> | 'other'
+export type TierCause = Exclude<BucketReason, 'exists' | 'condition-refused'> | 'other'
 
 /** Why the next closed segment is not in the bucket yet. `due` means that it is only waiting to be uploaded. */
 export type UploadHold = 'due' | 'uncommitted' | 'copy-lag' | 'copy-disabled'
@@ -19,7 +19,8 @@ export interface TierProblem {
 }
 
 export function problemOf(activity: Activity, error: Error, sinceMs: number): TierProblem {
-  const cause = error instanceof BucketError && error.fault !== 'exists' ? error.fault : 'other'
+  const reason = error instanceof BucketError ? error.reason : 'other'
+  const cause = reason === 'exists' || reason === 'condition-refused' ? 'other' : reason
   return { activity, cause, message: error.message, sinceMs }
 }
 

@@ -1,4 +1,4 @@
-import type { Bucket } from './bucket.ts'
+import type { Bucket } from '@gregor/s3'
 
 /** Exposes the keys under a prefix as a bucket. Each operation calls `rootOf`, which must return a path ending in /. */
 export function rootedBucket(bucket: Bucket, rootOf: () => string | Promise<string>): Bucket {

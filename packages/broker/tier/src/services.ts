@@ -1,5 +1,5 @@
 import { Semaphore } from '@gregor/base'
-import type { Bucket } from './bucket.ts'
+import type { Bucket } from '@gregor/s3'
 import { Histories } from './histories.ts'
 import { TierMeters } from './metrics.ts'
 import type { TierPorts, TierSettings } from './ports.ts'

@@ -1,7 +1,7 @@
 import { Semaphore } from '@gregor/base'
 import type { PartitionLog } from '@gregor/log'
 import type { TopicHistory } from '@gregor/metadata'
-import { bodyOf, type Bucket, getIfExists, listAll } from './bucket.ts'
+import { bodyOf, type Bucket, getIfExists, listAll } from '@gregor/s3'
 import { lineageOf } from './core/lineage.ts'
 import { parseStartNote, startKey, type StartNote, startNoteKey, startNotePrefix } from './core/object-keys.ts'
 import type { TierServices } from './services.ts'

@@ -1,6 +1,6 @@
+import { bodyOf, type Bucket, BucketError, listAll } from '@gregor/s3'
 import { describe, expect, test } from '@jest/globals'
 import { ManualTime } from '../../../../test/support/manual-time.ts'
-import { bodyOf, type Bucket, BucketError, ConditionRefusedError, listAll } from '../src/bucket.ts'
 import { ClusterPrefix } from '../src/cluster-prefix.ts'
 import { probeConditionalWrites } from '../src/conditional-writes.ts'
 import { MemoryBucket } from '../src/memory-bucket.ts'
@@ -40,7 +40,10 @@ describe('ClusterPrefix', () => {
     expect(claims).toMatchObject([
       { value: 'A' },
       {
-        reason: { fault: 'forbidden', message: expect.stringContaining('the bucket prefix team/ belongs to cluster A') }
+        reason: {
+          reason: 'forbidden',
+          message: expect.stringContaining('the bucket prefix team/ belongs to cluster A')
+        }
       },
       { value: 'A' }
     ])
@@ -90,7 +93,7 @@ describe.each(['supported', 'refused', 'ignored'])('a store in which conditional
     const put: Bucket['put'] = made.bucket.put.bind(made.bucket)
     made.bucket.put = (key, content, options) =>
       options?.ifAbsent === true && behavior === 'refused'
-        ? Promise.reject(new ConditionRefusedError('not implemented'))
+        ? Promise.reject(new BucketError('condition-refused', 'not implemented'))
         : put(key, content, { ifAbsent: options?.ifAbsent === true && behavior === 'supported' })
     return made
   }

@@ -1,9 +1,9 @@
 // Draws transactions, what the bucket has of them and which release wrote it. The checker knows each record's transaction.
 import { TopicId } from '@gregor/base'
 import { defaultBrokerConfig } from '@gregor/config'
+import { bodyOf } from '@gregor/s3'
 import { expect, test } from '@jest/globals'
 import { seededRandom } from '../../../../test/support/seeded-random.ts'
-import { bodyOf } from '../src/bucket.ts'
 import type { Commits, TailNote } from '../src/core/tails.ts'
 import { MemoryBucket } from '../src/memory-bucket.ts'
 import type { TopicNote } from '../src/topics/notes.ts'

@@ -1,3 +1,4 @@
+import { BucketError } from '@gregor/s3'
 import { describe, expect, test } from '@jest/globals'
 import { TimestampMs } from '@gregor/base'
 import { defaultBrokerConfig } from '@gregor/config'
@@ -5,7 +6,6 @@ import { memoryFileSystem, wrapFileSystem } from '@gregor/log'
 import { batchesOf, buildEndTransactionBatch, buildRecordBatch } from '@gregor/protocol'
 import { seededRandom } from '../../../../test/support/seeded-random.ts'
 import { at, epoch } from '../../log/test/support/logs.ts'
-import { BucketError } from '../src/index.ts'
 import { type LeaderOptions, TieredLeader } from './support/tiered-leader.ts'
 
 const MIB = 1024 * 1024

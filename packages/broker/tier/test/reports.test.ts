@@ -1,5 +1,5 @@
+import { BucketError } from '@gregor/s3'
 import { expect, test } from '@jest/globals'
-import { BucketError } from '../src/index.ts'
 import { TieredLeader } from './support/tiered-leader.ts'
 
 const behind = 'gregor_tier_uploads_behind_seconds orders'

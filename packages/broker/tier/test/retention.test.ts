@@ -1,8 +1,8 @@
+import { BucketError } from '@gregor/s3'
 import { describe, expect, test } from '@jest/globals'
 import { ErrorCode } from '@gregor/protocol'
 import { at } from '../../log/test/support/logs.ts'
 import { startKey } from '../src/core/object-keys.ts'
-import { BucketError } from '../src/index.ts'
 import { TieredLeader } from './support/tiered-leader.ts'
 
 /** The size of one batch produced by `write`. */

@@ -1,12 +1,12 @@
+import { BucketError } from '@gregor/s3'
 import { describe, expect, test } from '@jest/globals'
 import { buildEndTransactionBatch, crc32c } from '@gregor/protocol'
 import { at, batchOf, epoch } from '../../log/test/support/logs.ts'
 import { DamagedBatchError, SegmentSurvey } from '../src/core/segment-survey.ts'
-import { BucketError } from '../src/index.ts'
 import { TieredLeader } from './support/tiered-leader.ts'
 
 const refuse =
-  (kind: string, fault: BucketError['fault'] = 'unavailable') =>
+  (kind: string, fault: BucketError['reason'] = 'unavailable') =>
   (call: { kind: string }) => {
     if (call.kind === kind) throw new BucketError(fault, `the bucket is ${fault}`)
   }

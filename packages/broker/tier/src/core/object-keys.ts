@@ -1,4 +1,4 @@
-import type { ListedObject } from '../bucket.ts'
+import type { ListedObject } from '@gregor/s3'
 
 interface PartitionLocation {
   readonly topicId: string

@@ -3,6 +3,12 @@ import { countDeletable, type LocalSegment, localRetention, type LogConfig } fro
 import type { UploadHold } from '../reports.ts'
 import type { Link } from './chain.ts'
 
+/**
+ * The longest time that an upload can still take to reach the bucket, measured from when the upload appears to have
+ * failed or from when the partition's leader changes.
+ */
+export const LATE_UPLOAD_MS = 15 * 60_000
+
 /** A log that is stored partly on local disk and partly in the bucket. */
 export interface TwoTiers {
   readonly config: LogConfig

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { Semaphore, type Timer } from '@gregor/base'
 import { FilePool } from '@gregor/log'
-import type { Bucket } from '../bucket.ts'
+import type { Bucket } from '@gregor/s3'
 import type { TierObject } from '../core/object-keys.ts'
 import type { TierPorts } from '../ports.ts'
 import { SpareBuffers } from './spare-buffers.ts'

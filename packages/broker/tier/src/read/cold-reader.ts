@@ -2,7 +2,7 @@ import { asError, Offset, type TimestampMs } from '@gregor/base'
 import { type LogRead, OffsetOutOfRangeError, type PartitionLog, type TimestampedOffset } from '@gregor/log'
 import { originOf } from '@gregor/metadata'
 import type { ColdRecords } from '@gregor/replication'
-import { BucketError, type ObjectRange } from '../bucket.ts'
+import { BucketError, type ObjectRange } from '@gregor/s3'
 import type { Catalog } from '../catalog.ts'
 import { abortedIn } from '../core/aborted.ts'
 import { type Link, withRealTimestamps } from '../core/chain.ts'
@@ -149,7 +149,7 @@ export class ColdReader implements ColdRecords {
     this.#damagedOffset = error instanceof DamagedObjectError ? from : undefined
     services.meters.of(log.identity.topic).fetchErrors.inc()
     onProblem(error)
-    this.#pause ??= this.#backOff(error instanceof BucketError && error.fault === 'missing')
+    this.#pause ??= this.#backOff(error instanceof BucketError && error.reason === 'missing')
     return this.#pause
   }
 

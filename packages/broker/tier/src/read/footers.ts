@@ -1,5 +1,5 @@
 import { Semaphore } from '@gregor/base'
-import type { Bucket } from '../bucket.ts'
+import type { Bucket } from '@gregor/s3'
 import { decodeFooter, type Footer } from '../core/footer.ts'
 import type { TierObject } from '../core/object-keys.ts'
 

@@ -1,6 +1,6 @@
 import type { TopicId } from '@gregor/base'
 import type { TopicHistory } from '@gregor/metadata'
-import { type Bucket, listAll } from '../bucket.ts'
+import { type Bucket, listAll } from '@gregor/s3'
 import { topicNotesPrefix } from '../core/object-keys.ts'
 import { readJson, writeJson } from './notes.ts'
 

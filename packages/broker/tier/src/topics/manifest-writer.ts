@@ -1,7 +1,7 @@
 import type { TopicId } from '@gregor/base'
 import { brokerConfigSources } from '@gregor/config'
 import { isInternalTopic, isTieredTopic, leftovers, manifestOf } from '@gregor/metadata'
-import { listAll } from '../bucket.ts'
+import { listAll } from '@gregor/s3'
 import { tailNotesPrefix } from '../transactions/tail-notes.ts'
 import { noteKey, heartbeatKey, type TopicNote, writeJson } from './notes.ts'
 import type { TopicPorts } from './ports.ts'

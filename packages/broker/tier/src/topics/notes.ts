@@ -1,6 +1,6 @@
 import { TopicId } from '@gregor/base'
 import type { TopicHistory, TopicManifest } from '@gregor/metadata'
-import { bodyOf, type Bucket, getIfExists, listAll } from '../bucket.ts'
+import { bodyOf, type Bucket, getIfExists, listAll } from '@gregor/s3'
 import { DamagedObjectError } from '../core/footer.ts'
 import { topicNotesPrefix } from '../core/object-keys.ts'
 

@@ -1,8 +1,8 @@
 import { Semaphore, type TopicId } from '@gregor/base'
 import { brokerValues } from '@gregor/config'
 import { type Leftover, leftovers } from '@gregor/metadata'
-import { LATE_UPLOAD_MS } from '../bucket.ts'
 import { topicNotesPrefix, topicPrefix } from '../core/object-keys.ts'
+import { LATE_UPLOAD_MS } from '../core/tier-rules.ts'
 import { noteKey } from './notes.ts'
 import type { TopicPorts } from './ports.ts'
 

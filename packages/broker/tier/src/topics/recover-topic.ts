@@ -1,7 +1,7 @@
 import type { TopicId } from '@gregor/base'
 import { brokerConfigSources } from '@gregor/config'
 import { inheritedRetention, type KeptTopic, type TopicManifest, withOwnTerms } from '@gregor/metadata'
-import type { Bucket } from '../bucket.ts'
+import type { Bucket } from '@gregor/s3'
 import { configsToRestore } from '../core/recovery.ts'
 import { leaveOut } from '../transactions/leave-out.ts'
 import type { TailReports } from '../transactions/tail-reports.ts'

@@ -1,6 +1,6 @@
 import type { TopicId } from '@gregor/base'
 import { leftoverOf } from '@gregor/metadata'
-import type { Bucket } from '../bucket.ts'
+import type { Bucket } from '@gregor/s3'
 import { DamagedObjectError } from '../core/footer.ts'
 import { directoryOf } from '../marker.ts'
 import { TailReports } from '../transactions/tail-reports.ts'

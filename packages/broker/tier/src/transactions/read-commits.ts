@@ -1,6 +1,6 @@
 import { decodeProducerSnapshot } from '@gregor/log'
 import { isTransactional } from '@gregor/protocol'
-import type { Bucket } from '../bucket.ts'
+import type { Bucket } from '@gregor/s3'
 import type { Commit } from '../core/boundary.ts'
 import type { Link } from '../core/chain.ts'
 import type { Producers } from '../core/cut-transactions.ts'

@@ -1,5 +1,5 @@
 import { groupBy } from '@gregor/base'
-import { type Bucket, listAll } from '../bucket.ts'
+import { type Bucket, listAll } from '@gregor/s3'
 import type { TailNote } from '../core/tails.ts'
 import { readJson } from '../topics/notes.ts'
 

@@ -1,6 +1,6 @@
 import { asError, TopicId } from '@gregor/base'
 import { isInternalTopic, isTieredTopic, leftoverOf, originOf } from '@gregor/metadata'
-import { bodyOf } from '../bucket.ts'
+import { bodyOf } from '@gregor/s3'
 import { latestTails, placeOf, type Tail, type TailNote, type UntieredWriter } from '../core/tails.ts'
 import type { TierServices } from '../services.ts'
 import type { Leadership, TieredPartition } from '../tiered-partition.ts'

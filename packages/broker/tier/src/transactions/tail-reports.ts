@@ -1,6 +1,6 @@
 import { TopicId } from '@gregor/base'
 import { originOf } from '@gregor/metadata'
-import type { Bucket } from '../bucket.ts'
+import type { Bucket } from '@gregor/s3'
 import type { Link } from '../core/chain.ts'
 import { unlessDamaged } from '../core/footer.ts'
 import { Horizon, latestTails, placeOf, skewOf, type TailNote, type UntieredWriter } from '../core/tails.ts'

@@ -1,7 +1,7 @@
 import { Offset, type Timer } from '@gregor/base'
 import type { LocalSegment, PartitionLog, SegmentContent } from '@gregor/log'
 import { crc32c } from '@gregor/protocol'
-import { BucketError } from '../bucket.ts'
+import { BucketError } from '@gregor/s3'
 import { encodeFooter } from '../core/footer.ts'
 import { objectKey, type Stamp, type TierObject } from '../core/object-keys.ts'
 import { DamagedBatchError, SegmentSurvey } from '../core/segment-survey.ts'

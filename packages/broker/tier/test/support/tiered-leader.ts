@@ -5,13 +5,14 @@ import { type LogConfig, type LogRead, memoryFileSystem, type PartitionLog } fro
 import { MetadataStore, termRecords } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import type { ColdRecords } from '@gregor/replication'
+import type { Bucket } from '@gregor/s3'
 import { ManualTime } from '../../../../../test/support/manual-time.ts'
 import { seededRandom } from '../../../../../test/support/seeded-random.ts'
 import { RecordingLogger } from '../../../kafka-api/test/support/recording-logger.ts'
 import { append, flushed, openLogs, orders, smallLog } from '../../../log/test/support/logs.ts'
 import { recordingMetrics } from '../../../replication/test/support/recording-metrics.ts'
 import { parseObject } from '../../src/core/object-keys.ts'
-import { type Bucket, RemoteLogManager, type TierReport, type TierSettings } from '../../src/index.ts'
+import { RemoteLogManager, type TierReport, type TierSettings } from '../../src/index.ts'
 import { type BucketCall, MemoryBucket } from '../../src/memory-bucket.ts'
 
 export interface LeaderOptions {

@@ -1,9 +1,9 @@
+import { type Bucket, bodyOf } from '@gregor/s3'
 import { ProducerStateManager } from '../../../log/src/producers/producer-state-manager.ts'
 import { trackProducer } from '../../../log/src/producers/track-producer.ts'
 import { LeaderEpoch, Offset, type TopicId } from '@gregor/base'
 import { type AbortedTransaction, encodeProducerSnapshot } from '@gregor/log'
 import { buildEndTransactionBatch, buildRecordBatch, readBatchHeader, setBaseOffset } from '@gregor/protocol'
-import { type Bucket, bodyOf } from '../../src/bucket.ts'
 import { encodeFooter } from '../../src/core/footer.ts'
 import { objectKey } from '../../src/core/object-keys.ts'
 

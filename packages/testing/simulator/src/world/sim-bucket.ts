@@ -1,5 +1,5 @@
 import { asError } from '@gregor/base'
-import { type Bucket, BucketError } from '@gregor/tier'
+import { type Bucket, BucketError } from '@gregor/s3'
 import { type BucketCall, MemoryBucket } from '@gregor/tier/memory-bucket'
 import type { BucketChange } from '../types.ts'
 import type { SeededRandom } from './random.ts'

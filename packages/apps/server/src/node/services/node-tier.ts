@@ -14,8 +14,8 @@ import type { ControllerNode } from '@gregor/controller'
 import type { LogManager, PartitionLog } from '@gregor/log'
 import type { MetadataDelta, MetadataImage } from '@gregor/metadata'
 import type { ColdRecordsOf, LeadershipEvent, Replicas, SaveTierStart, TierRemainsOf } from '@gregor/replication'
+import type { Bucket } from '@gregor/s3'
 import {
-  type Bucket,
   ClusterPrefix,
   HeartbeatWatch,
   probeConditionalWrites,

@@ -5,16 +5,16 @@ import { createServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { setTimeout as pause } from 'node:timers/promises'
 import { describe, expect, test } from '@jest/globals'
-import { CertificateAuthority } from '../../../../../test/support/brokers/certificates.ts'
-import { bodyOf, ConditionRefusedError, listAll, type ObjectBody } from '../../src/bucket.ts'
-import { addressOf, urlOf } from '../../src/s3/address.ts'
-import { connectionError } from '../../src/s3/refusals.ts'
-import { type Answer, answer, bucketAt, mockServer, refusal, settingsWith } from '../support/mock-server.ts'
+import { CertificateAuthority } from '../../../../test/support/brokers/certificates.ts'
+import { bodyOf, listAll, type ObjectBody } from '../src/bucket.ts'
+import { addressOf, urlOf } from '../src/address.ts'
+import { connectionError } from '../src/refusals.ts'
+import { type Answer, answer, bucketAt, mockServer, refusal } from './support/mock-server.ts'
 
 const ok = answer(200)
 const silence: Answer = () => {}
 const digits = bodyOf(Buffer.from('123456789'))
-const hasty = { 'gregor.tier.timeout.ms': 100 }
+const hasty = { timeoutMs: 100 }
 
 /** A body that reuses one buffer for all its chunks, as a segment upload does. */
 function inOneChunk(bytes: Buffer, chunkBytes: number, before = (): Promise<void> => Promise.resolve()): ObjectBody {
@@ -32,18 +32,15 @@ describe('addresses', () => {
   test.each([
     ['https://s3.eu-west-1.amazonaws.com', {}, 'https://cold.s3.eu-west-1.amazonaws.com/', 'eu-west-1'],
     ['https://s3-us-gov-west-1.amazonaws.com/', {}, 'https://cold.s3-us-gov-west-1.amazonaws.com/', 'us-gov-west-1'],
-    ['https://s3.amazonaws.com', { 'gregor.tier.bucket': 'a.b' }, 'https://s3.amazonaws.com/a.b/', 'us-east-1'],
-    ['http://[::1]:8333', { 'gregor.tier.region': 'auto' }, 'http://[::1]:8333/cold/', 'auto'],
-    ['https://store.example', { 'gregor.tier.path.style': false }, 'https://cold.store.example/', 'us-east-1']
-  ])(
-    'gregor.tier.endpoint, gregor.tier.bucket, gregor.tier.region, gregor.tier.path.style: the URL and region are derived from %s and %j',
-    (endpoint, more, url, region) => {
-      expect(addressOf(settingsWith({ 'gregor.tier.endpoint': endpoint, ...more }))).toMatchObject({ url, region })
-    }
-  )
+    ['https://s3.amazonaws.com', { bucket: 'a.b' }, 'https://s3.amazonaws.com/a.b/', 'us-east-1'],
+    ['http://[::1]:8333', { region: 'auto' }, 'http://[::1]:8333/cold/', 'auto'],
+    ['https://store.example', { pathStyle: false }, 'https://cold.store.example/', 'us-east-1']
+  ])('the URL and region are derived from %s and %j', (endpoint, more, url, region) => {
+    expect(addressOf({ bucket: 'cold', endpoint, ...more })).toMatchObject({ url, region })
+  })
 
   test('keys and queries are encoded in the form that request signatures require', () => {
-    const address = addressOf(settingsWith({ 'gregor.tier.endpoint': 'http://store.example' }))
+    const address = addressOf({ bucket: 'cold', endpoint: 'http://store.example' })
     expect(urlOf(address, 'a b/c+(d)?#', { prefix: 'a b/', after: undefined }).href).toBe(
       'http://store.example/cold/a%20b/c%2B%28d%29%3F%23?prefix=a%20b%2F'
     )
@@ -55,14 +52,14 @@ describe('put', () => {
     'reports status %i as an unsupported condition only if the request was conditional',
     async (status) => {
       const bucket = bucketAt(await mockServer(refusal(status, 'NotImplemented')))
-      await expect(bucket.put('k', digits, { ifAbsent: true })).rejects.toBeInstanceOf(ConditionRefusedError)
-      await expect(bucket.put('k', digits)).rejects.not.toBeInstanceOf(ConditionRefusedError)
+      await expect(bucket.put('k', digits, { ifAbsent: true })).rejects.toMatchObject({ reason: 'condition-refused' })
+      await expect(bucket.put('k', digits)).rejects.not.toMatchObject({ reason: 'condition-refused' })
     }
   )
 
-  test('lists the required KMS permissions if the object store cannot use its KMS key', async () => {
+  test('blames the encryption key if the object store cannot use its KMS key', async () => {
     const bucket = bucketAt(await mockServer(refusal(403, 'KMS.AccessDeniedException')))
-    await expect(bucket.put('k', digits)).rejects.toThrow('Grant kms:GenerateDataKey and kms:Decrypt')
+    await expect(bucket.put('k', digits)).rejects.toMatchObject({ culprit: 'encryptionKey' })
   })
 
   test('sends the length, a signed checksum and a signed condition', async () => {
@@ -128,7 +125,7 @@ describe('put', () => {
 
   test('does not treat a web server as a bucket just because it returns 200', async () => {
     const bucket = bucketAt(await mockServer(answer(200, '<html>', {})))
-    await expect(bucket.put('k', digits)).rejects.toThrow('Check gregor.tier.endpoint')
+    await expect(bucket.put('k', digits)).rejects.toMatchObject({ culprit: 'endpoint' })
   })
 
   test('is aborted if its signal fires or the bucket is closed', async () => {
@@ -161,7 +158,7 @@ describe('get', () => {
     const bucket = bucketAt(
       await mockServer(refusal(404, 'NoSuchKey'), refusal(503, 'SlowDown'), partial('345', '2-4'))
     )
-    await expect(bucket.get('k', { ...range, into })).rejects.toMatchObject({ fault: 'missing' })
+    await expect(bucket.get('k', { ...range, into })).rejects.toMatchObject({ reason: 'missing' })
     expect(String(into)).toBe('...')
     expect([await bucket.get('k', { ...range, into }), into].map(String)).toEqual(['345', '345'])
   })
@@ -206,7 +203,7 @@ describe('list', () => {
     ['keys with another prefix', page(['q/a'], last)],
     ['an empty page without a continuation token', page([], more)]
   ])('rejects %s', async (_, wrong) => {
-    await expect(bucketAt(await mockServer(wrong)).list('p/')).rejects.toMatchObject({ fault: 'no-bucket' })
+    await expect(bucketAt(await mockServer(wrong)).list('p/')).rejects.toMatchObject({ reason: 'no-bucket' })
   })
 })
 
@@ -224,32 +221,34 @@ describe('failures', () => {
     ]
   ])('%s is retried a bounded number of times', async (_, failure) => {
     const store = await mockServer(failure, failure, failure, failure, ok)
-    await expect(bucketAt(store).put('k', digits)).rejects.toMatchObject({ fault: 'unavailable' })
+    await expect(bucketAt(store).put('k', digits)).rejects.toMatchObject({ reason: 'unavailable' })
     expect(store.seen).toHaveLength(3)
     await bucketAt(store).put('k', digits)
   })
 
   test.each([
-    ['missing', 'has no object k', refusal(404, 'NoSuchKey')],
-    ['exists', 'already', refusal(412, 'PreconditionFailed')],
-    ['no-bucket', 'Create it, or correct gregor.tier.bucket', refusal(404, 'NoSuchBucket')],
-    ['no-bucket', 'Check gregor.tier.endpoint', answer(404, 'Not Found')],
-    ['no-bucket', 'Check gregor.tier.endpoint', answer(307, '', { location: 'http://127.0.0.1:1' })],
-    ['no-bucket', 'Set gregor.tier.region=eu-west-1', answer(301, '', { 'x-amz-bucket-region': 'eu-west-1' })],
+    ['missing', undefined, 'has no object k', refusal(404, 'NoSuchKey')],
+    ['exists', undefined, 'already', refusal(412, 'PreconditionFailed')],
+    ['no-bucket', 'bucket', 'does not exist', refusal(404, 'NoSuchBucket')],
+    ['no-bucket', 'endpoint', '(404)', answer(404, 'Not Found')],
+    ['no-bucket', 'endpoint', '(307)', answer(307, '', { location: '/elsewhere' })],
+    ['no-bucket', 'region', 'region eu-west-1', answer(301, '', { 'x-amz-bucket-region': 'eu-west-1' })],
+    ['no-bucket', 'region', 'region auto', refusal(400, 'AuthorizationHeaderMalformed', '<Region>auto</Region>')],
+    ['forbidden', undefined, 'Synchronize the clock', refusal(403, 'RequestTimeTooSkewed')],
     [
-      'no-bucket',
-      'Set gregor.tier.region=eu-west-1',
-      refusal(400, 'AuthorizationHeaderMalformed', '<Region>eu-west-1</Region>')
+      'forbidden',
+      'permissions',
+      'denies s3:GetObject (403 AccessDenied: No)',
+      refusal(403, 'AccessDenied', '<Message>No.</Message>')
     ],
-    ['forbidden', 'Synchronize the clock', refusal(403, 'RequestTimeTooSkewed')],
-    ['forbidden', 'denies s3:GetObject (403 AccessDenied: No)', refusal(403, 'AccessDenied', '<Message>No.</Message>')],
-    ['forbidden', '(400 InvalidToken). Check', refusal(400, 'InvalidToken', '<Token-0>a token</Token-0>')],
-    ['full', 'Raise its quota', refusal(403, 'QuotaExceeded')],
-    ['full', 'Raise its quota', refusal(507, 'XMinioStorageFull')],
-    ['unavailable', 'rejects s3:GetObject for k (501 NotImplemented)', refusal(501, 'NotImplemented')]
-  ])('%s is not retried: "%s"', async (fault, message, failure) => {
+    ['forbidden', 'credentials', '(400 InvalidToken)', refusal(400, 'InvalidToken', '<Token-0>a token</Token-0>')],
+    ['full', 'quota', 'is full', refusal(403, 'QuotaExceeded')],
+    ['full', 'quota', 'is full', refusal(507, 'XMinioStorageFull')],
+    ['unavailable', undefined, 'rejects s3:GetObject for k (501 NotImplemented)', refusal(501, 'NotImplemented')]
+  ])('%s with the culprit %s is not retried: "%s"', async (reason, culprit, text, failure) => {
     const store = await mockServer(failure)
-    await expect(bucketAt(store).get('k')).rejects.toMatchObject({ fault, message: expect.stringContaining(message) })
+    const message = expect.stringContaining(text)
+    await expect(bucketAt(store).get('k')).rejects.toMatchObject({ reason, culprit, message })
     expect(store.seen).toHaveLength(1)
   })
 
@@ -262,17 +261,17 @@ describe('failures', () => {
         response.on('close', () => clearInterval(timer))
       }
     ]
-  ])('gregor.tier.timeout.ms: %s makes the request time out', async (_, slow) => {
+  ])('%s makes the request time out', async (_, slow) => {
     await expect(bucketAt(await mockServer(slow), hasty).get('k')).rejects.toThrow('did not respond within 100 ms')
   })
 
-  test('gregor.tier.timeout.ms: a request times out if the store stops reading the body', async () => {
+  test('a request times out if the store stops reading the body', async () => {
     const store = await mockServer()
     store.server.removeAllListeners('request').on('request', () => {})
     await expect(bucketAt(store, hasty).put('k', bodyOf(Buffer.alloc(32 << 20)))).rejects.toThrow('did not respond')
   })
 
-  test('gregor.tier.timeout.ms: a request does not time out while the store slowly reads a large chunk', async () => {
+  test('a request does not time out while the store slowly reads a large chunk', async () => {
     const store = await mockServer()
     store.server.removeAllListeners('request').on('request', (request, response) => {
       let bytes = 0
@@ -285,13 +284,13 @@ describe('failures', () => {
         setTimeout(() => request.resume(), 20)
       })
     })
-    const put = bucketAt(store, { 'gregor.tier.timeout.ms': 1000 }).put('k', bodyOf(Buffer.alloc(80 << 20)))
+    const put = bucketAt(store, { timeoutMs: 1000 }).put('k', bodyOf(Buffer.alloc(80 << 20)))
     await expect(put).resolves.toBeUndefined()
   })
 
-  test('gregor.tier.timeout.ms: time spent waiting for a chunk does not count toward the timeout', async () => {
+  test('time spent waiting for a chunk does not count toward the timeout', async () => {
     const store = await mockServer(ok)
-    await bucketAt(store, { 'gregor.tier.timeout.ms': 1000 }).put(
+    await bucketAt(store, { timeoutMs: 1000 }).put(
       'k',
       inOneChunk(Buffer.alloc(1), 1, () => pause(1300))
     )
@@ -308,10 +307,10 @@ describe('failures', () => {
   })
 
   test.each([
-    ['ERR_TLS_CERT_ALTNAME_INVALID', 'gregor.tier.path.style'],
-    ['CERT_HAS_EXPIRED', 'Renew it']
-  ])('the message for certificate error %s suggests a specific fix', (code, remedy) => {
-    expect(connectionError('https://store', Object.assign(new Error(code), { code })).message).toContain(remedy)
+    ['ERR_TLS_CERT_ALTNAME_INVALID', { culprit: 'pathStyle' }],
+    ['CERT_HAS_EXPIRED', { message: expect.stringContaining('Renew it') }]
+  ])('the certificate error %s points to a specific fix', (code, fix) => {
+    expect(connectionError('https://store', Object.assign(new Error(code), { code }))).toMatchObject(fix)
   })
 
   test('an untrusted certificate is rejected', async () => {

@@ -3,34 +3,56 @@ import { crc32c } from '@gregor/protocol'
 /**
  * - missing: the object does not exist
  * - exists: a put with `ifAbsent` found an existing object
+ * - condition-refused: the store does not support `ifAbsent`, and nothing was written
  * - forbidden, no-bucket, full: an operator must fix the problem
  * - unavailable: the store timed out or is overloaded
  */
-export type BucketFault = 'missing' | 'exists' | 'forbidden' | 'no-bucket' | 'full' | 'unavailable'
+export type BucketReason =
+  | 'missing'
+  | 'exists'
+  | 'condition-refused'
+  | 'forbidden'
+  | 'no-bucket'
+  | 'full'
+  | 'unavailable'
 
-/** The error message includes the cause and how to fix it. */
+/** What the user must correct. Only the caller knows how its users set these, so it adds the advice. */
+export type Culprit =
+  | 'bucket'
+  | 'endpoint'
+  | 'region'
+  | 'pathStyle'
+  | 'timeoutMs'
+  /** The store rejects the credentials. */
+  | 'credentials'
+  /** The source gave no usable credentials. The error's cause says why. */
+  | 'credentialSource'
+  /** The environment has no access key. */
+  | 'environment'
+  | 'permissions'
+  | 'encryptionKey'
+  | 'quota'
+
+type Details = ErrorOptions & Partial<Pick<BucketError, 'culprit' | 'region' | 'isTransient'>>
+
+/** The message describes the cause. If there is no `culprit`, it also says what to do. */
 export class BucketError extends Error {
   override readonly name = 'BucketError'
-  readonly fault: BucketFault
+  readonly reason: BucketReason
+  readonly culprit: Culprit | undefined
+  /** The bucket's actual region, if the configured one is the culprit. */
+  readonly region: string | undefined
+  /** Whether the failure is probably temporary. The client retries such a request before it gives up. */
+  readonly isTransient: boolean
 
-  constructor(fault: BucketFault, message: string, options?: ErrorOptions) {
-    super(message, options)
-    this.fault = fault
+  constructor(reason: BucketReason, message: string, details: Details = {}) {
+    super(message, details)
+    this.reason = reason
+    this.culprit = details.culprit
+    this.region = details.region
+    this.isTransient = details.isTransient ?? false
   }
 }
-
-/** The store does not support conditional puts (`ifAbsent`). Nothing was written. */
-export class ConditionRefusedError extends BucketError {
-  constructor(message: string) {
-    super('unavailable', message)
-  }
-}
-
-/**
- * The longest time that an upload can still take to reach the bucket, measured from when the upload appears to have
- * failed or from when the partition's leader changes.
- */
-export const LATE_UPLOAD_MS = 15 * 60_000
 
 export interface ObjectBody {
   readonly sizeBytes: number
@@ -90,7 +112,7 @@ export async function getIfExists(bucket: Pick<Bucket, 'get'>, key: string): Pro
   try {
     return await bucket.get(key)
   } catch (error) {
-    if (error instanceof BucketError && error.fault === 'missing') return undefined
+    if (error instanceof BucketError && error.reason === 'missing') return undefined
     throw error
   }
 }

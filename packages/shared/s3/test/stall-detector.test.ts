@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { StallDetector } from '../../src/s3/stall-detector.ts'
+import { StallDetector } from '../src/stall-detector.ts'
 
 const request = (progressMs: number | undefined) => ({ origin: 'http://store', progressMs })
 

@@ -1,9 +1,12 @@
-import type { BrokerConfigValues } from '@gregor/config'
-
-type S3Key = 'bucket' | 'endpoint' | 'region' | 'path.style' | 'timeout.ms'
-type CredentialKey = 'credentials' | 'access.key.id' | 'secret.access.key'
-
-export type S3Settings = Pick<BrokerConfigValues, `gregor.tier.${S3Key | CredentialKey}`>
+export interface S3Place {
+  readonly bucket: string
+  /** The store's URL, without a path. */
+  readonly endpoint: string
+  /** Defaults to the region in an AWS endpoint, or to us-east-1. */
+  readonly region?: string | undefined
+  /** Whether the bucket is part of the path instead of the host name. Defaults to true, except on AWS. */
+  readonly pathStyle?: boolean | undefined
+}
 
 export interface S3Address {
   readonly bucket: string
@@ -12,17 +15,15 @@ export interface S3Address {
   readonly url: string
 }
 
-/** Assumes that the settings were already validated as part of the node's config. */
-export function addressOf(settings: S3Settings): S3Address {
-  const bucket = settings['gregor.tier.bucket']!
-  const { protocol, host, hostname } = new URL(settings['gregor.tier.endpoint']!)
+export function addressOf({ bucket, endpoint, region, pathStyle }: S3Place): S3Address {
+  const { protocol, host, hostname } = new URL(endpoint)
   const isAws = /\.amazonaws\.com(?:\.cn)?$/.test(hostname)
   // AWS certificates do not cover host names built from a bucket name that contains dots.
-  const isPathStyle = settings['gregor.tier.path.style'] ?? (!isAws || bucket.includes('.'))
+  const isPathStyle = pathStyle ?? (!isAws || bucket.includes('.'))
   const named = isAws ? /[.-]([a-z]{2}(?:-gov)?-[a-z]+-\d+)\./.exec(hostname)?.[1] : undefined
   return {
     bucket,
-    region: settings['gregor.tier.region'] ?? named ?? 'us-east-1',
+    region: region ?? named ?? 'us-east-1',
     url: isPathStyle ? `${protocol}//${host}/${bucket}/` : `${protocol}//${bucket}.${host}/`
   }
 }

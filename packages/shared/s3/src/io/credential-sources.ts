@@ -1,38 +1,43 @@
 import { readFile } from 'node:fs/promises'
 import { asError } from '@gregor/base'
 import { bodyOf, BucketError } from '../bucket.ts'
-import type { S3Settings } from '../s3/address.ts'
-import type { Credentials } from '../s3/credentials.ts'
-import { TransientError, errorSummary } from '../s3/refusals.ts'
-import { textOf } from '../s3/xml.ts'
+import type { Credentials } from '../credentials.ts'
+import { errorSummary } from '../refusals.ts'
+import { textOf } from '../xml.ts'
 import type { HttpResponse, HttpRequest } from './http-client.ts'
 
-export interface CredentialSources {
-  readonly settings: S3Settings
-  readonly region: string
+export type AccessKey = Pick<Credentials, 'accessKeyId' | 'secretAccessKey'>
+
+/** Credentials of the host. `keys` takes them from the environment, and the other sources assume an AWS role. */
+export interface CredentialSource {
+  readonly source: keyof typeof sourcesByName
   /** Environment variables, with the standard AWS names. */
   readonly environment: Readonly<Record<string, string | undefined>>
+}
+
+interface SourceContext extends Pick<CredentialSource, 'environment'> {
+  readonly region: string
   readonly send: (request: Omit<HttpRequest, 'signal'>) => Promise<HttpResponse>
 }
 
 /** Looks up a field by its AWS name in the data that a credential source returned. */
 type Fields = (name: 'AccessKeyId' | 'SecretAccessKey' | 'Token' | 'Expiration') => unknown
 
-const sourcesByName: Readonly<Record<string, (sources: CredentialSources) => Fields | Promise<Fields>>> = {
-  keys: ofKeys,
-  'web-identity': ofWebIdentity,
-  container: ofContainer,
-  instance: ofInstance
-}
+const sourcesByName = { keys: ofKeys, 'web-identity': ofWebIdentity, container: ofContainer, instance: ofInstance }
 
-/** Queries only the configured source. Trying every source would send requests that the operator did not intend. */
-export async function fetchCredentials(sources: CredentialSources): Promise<Credentials> {
-  const name = sources.settings['gregor.tier.credentials']
+/** Queries only the given source. Trying every source would send requests that the operator did not intend. */
+export async function fetchCredentials(
+  given: AccessKey | CredentialSource,
+  context: Omit<SourceContext, 'environment'>
+): Promise<Credentials> {
   try {
-    return credentialsOf(await sourcesByName[name]!(sources))
+    if ('source' in given) return credentialsOf(await sourcesByName[given.source]({ ...context, ...given }))
+    return credentialsOf(fieldsOf({ AccessKeyId: given.accessKeyId, SecretAccessKey: given.secretAccessKey }))
   } catch (cause) {
-    const message = `there are no credentials for the bucket (gregor.tier.credentials=${name}): ${asError(cause).message}`
-    throw cause instanceof TransientError ? new TransientError(message) : new BucketError('forbidden', message)
+    const message = `there are no credentials for the bucket: ${asError(cause).message}`
+    const isTransient = cause instanceof BucketError && cause.isTransient
+    const details = { culprit: 'credentialSource', isTransient, cause } as const
+    throw new BucketError(isTransient ? 'unavailable' : 'forbidden', message, details)
   }
 }
 
@@ -50,24 +55,13 @@ function credentialsOf(fields: Fields): Credentials {
   return { accessKeyId: word('AccessKeyId'), secretAccessKey: word('SecretAccessKey'), ...token, expiresMs }
 }
 
-function ofKeys({ settings, environment }: CredentialSources): Fields {
-  const id = settings['gregor.tier.access.key.id']
-  const fields: Readonly<Record<string, string | undefined>> =
-    id === undefined
-      ? {
-          AccessKeyId: environment['AWS_ACCESS_KEY_ID'],
-          SecretAccessKey: environment['AWS_SECRET_ACCESS_KEY'],
-          Token: environment['AWS_SESSION_TOKEN']
-        }
-      : { AccessKeyId: id, SecretAccessKey: settings['gregor.tier.secret.access.key'] }
-  if (fields['AccessKeyId'] !== undefined) return (name) => fields[name]
-  throw new Error(
-    'set gregor.tier.access.key.id and gregor.tier.secret.access.key, or AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the environment. ' +
-      'To use an AWS role, set gregor.tier.credentials to web-identity, container or instance'
-  )
+function ofKeys({ environment }: SourceContext): Fields {
+  const { AWS_ACCESS_KEY_ID: AccessKeyId, AWS_SECRET_ACCESS_KEY: SecretAccessKey, AWS_SESSION_TOKEN } = environment
+  if (AccessKeyId !== undefined) return fieldsOf({ AccessKeyId, SecretAccessKey, Token: AWS_SESSION_TOKEN })
+  throw new BucketError('forbidden', 'AWS_ACCESS_KEY_ID is not set', { culprit: 'environment' })
 }
 
-async function ofWebIdentity(sources: CredentialSources): Promise<Fields> {
+async function ofWebIdentity(sources: SourceContext): Promise<Fields> {
   const { environment, region } = sources
   const form = new URLSearchParams({
     Action: 'AssumeRoleWithWebIdentity',
@@ -87,7 +81,7 @@ async function ofWebIdentity(sources: CredentialSources): Promise<Fields> {
   return (name) => textOf(xml, name === 'Token' ? 'SessionToken' : name)
 }
 
-async function ofContainer(sources: CredentialSources): Promise<Fields> {
+async function ofContainer(sources: SourceContext): Promise<Fields> {
   const { environment } = sources
   const path = environment['AWS_CONTAINER_CREDENTIALS_RELATIVE_URI']
   const url =
@@ -100,7 +94,7 @@ async function ofContainer(sources: CredentialSources): Promise<Fields> {
 }
 
 /** Uses version 2 of the EC2 instance metadata service. */
-async function ofInstance(sources: CredentialSources): Promise<Fields> {
+async function ofInstance(sources: SourceContext): Promise<Fields> {
   const service = sources.environment['AWS_EC2_METADATA_SERVICE_ENDPOINT'] ?? 'http://169.254.169.254'
   const token = await fetchText(sources, {
     method: 'PUT',
@@ -116,15 +110,15 @@ async function ofInstance(sources: CredentialSources): Promise<Fields> {
   return jsonFields(await get(await get('')))
 }
 
-async function fetchText({ send }: CredentialSources, request: Omit<HttpRequest, 'signal'>): Promise<string> {
+async function fetchText({ send }: SourceContext, request: Omit<HttpRequest, 'signal'>): Promise<string> {
   const { status, body } = await send(request)
   const text = body.toString().trim()
   if (status === 200) return text
   const message = `${request.url.origin} responded with ${errorSummary(status, text)}. Check that the role is correct and that this host is allowed to assume it`
-  throw status >= 500 || status === 429 ? new TransientError(message) : new Error(message)
+  throw new BucketError('unavailable', message, { isTransient: status >= 500 || status === 429 })
 }
 
-function required({ environment }: CredentialSources, name: string): string {
+function required({ environment }: SourceContext, name: string): string {
   const value = environment[name]
   if (value === undefined) throw new Error(`the environment variable ${name} is not set`)
   return value
@@ -132,10 +126,13 @@ function required({ environment }: CredentialSources, name: string): string {
 
 const readToken = async (path: string): Promise<string> => (await readFile(path, 'utf8')).trim()
 
+function fieldsOf(fields: Readonly<Record<string, unknown>> | null): Fields {
+  return (name) => fields?.[name]
+}
+
 function jsonFields(text: string): Fields {
   try {
-    const fields = JSON.parse(text) as Readonly<Record<string, unknown>> | null
-    return (name) => fields?.[name]
+    return fieldsOf(JSON.parse(text) as Record<string, unknown> | null)
   } catch {
     // Do not rethrow the parser's error. It quotes the response text, which may contain secrets.
     throw new Error('the response is not valid JSON')

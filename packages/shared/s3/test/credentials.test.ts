@@ -3,21 +3,21 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, test } from '@jest/globals'
-import { type Credentials, RenewedCredentials } from '../../src/s3/credentials.ts'
-import { answer, bucketAt, mockServer, refusal } from '../support/mock-server.ts'
+import { type Credentials, RenewedCredentials } from '../src/credentials.ts'
+import type { CredentialSource } from '../src/io/s3-bucket.ts'
+import { answer, bucketAt, mockServer, refusal } from './support/mock-server.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'gregor-credentials-'))
 const tokenFile = join(directory, 'token')
 writeFileSync(tokenFile, 'from-the-file\n')
 afterAll(() => rmSync(directory, { recursive: true }))
 
-const withoutKeys = { 'gregor.tier.access.key.id': undefined, 'gregor.tier.secret.access.key': undefined }
 const role = { AccessKeyId: 'ROLE', SecretAccessKey: 'hidden', Token: 'session', Expiration: '2999-01-01T00:00:00Z' }
 
 /** Sends two requests to the object store, and returns the access key and token of each request. */
-async function signedWith(source: string, environment: Record<string, string>): Promise<unknown[]> {
+async function signedWith(source: CredentialSource['source'], environment: Record<string, string>): Promise<unknown[]> {
   const store = await mockServer(answer(204))
-  const bucket = bucketAt(store, { ...withoutKeys, 'gregor.tier.credentials': source }, environment)
+  const bucket = bucketAt(store, { credentials: { source, environment } })
   await Promise.all([bucket.delete('a'), bucket.delete('b')])
   const { authorization, 'x-amz-security-token': token } = store.seen[1]!.headers
   return [/Credential=(\w+)/.exec(authorization!)![1], token]
@@ -26,15 +26,11 @@ async function signedWith(source: string, environment: Record<string, string>): 
 describe('credential sources', () => {
   const keys = { AWS_ACCESS_KEY_ID: 'ENV', AWS_SECRET_ACCESS_KEY: 'hidden', AWS_SESSION_TOKEN: 'session' }
 
-  test('gregor.tier.access.key.id, gregor.tier.secret.access.key: configured keys take precedence over the environment', async () => {
-    const store = await mockServer(answer(204))
-    await bucketAt(store, {}, keys).delete('k')
-    expect(store.seen[0]!.headers.authorization).toContain('Credential=KEY/')
-    expect(JSON.stringify(store.seen)).not.toMatch(/the-secret|session/)
+  test('the keys source reads the environment', async () => {
     expect(await signedWith('keys', keys)).toEqual(['ENV', 'session'])
   })
 
-  test('gregor.tier.credentials: no credential service is contacted unless it is configured', async () => {
+  test('no credential service is contacted unless it is configured', async () => {
     const service = await mockServer(answer(200, JSON.stringify(role)))
     const environment = {
       AWS_EC2_METADATA_SERVICE_ENDPOINT: service.url,
@@ -43,11 +39,11 @@ describe('credential sources', () => {
       AWS_WEB_IDENTITY_TOKEN_FILE: tokenFile,
       AWS_ROLE_ARN: 'arn'
     }
-    await expect(signedWith('keys', environment)).rejects.toThrow('set gregor.tier.credentials to web-identity')
+    await expect(signedWith('keys', environment)).rejects.toMatchObject({ cause: { culprit: 'environment' } })
     expect(service.seen).toEqual([])
   })
 
-  test('gregor.tier.credentials: the web-identity source exchanges a token file for credentials', async () => {
+  test('the web-identity source exchanges a token file for credentials', async () => {
     const fields = Object.entries(role).map(([name, value]) => [name.replace(/^Token/, 'SessionToken'), value])
     const xml = `<Credentials>${fields.map(([name, value]) => `<${name}>${value}</${name}>`).join('')}</Credentials>`
     const sts = await mockServer(answer(503), answer(200, xml), refusal(403, 'AccessDenied'))
@@ -61,7 +57,7 @@ describe('credential sources', () => {
     )
   })
 
-  test('gregor.tier.credentials: the container source queries the agent that the environment specifies', async () => {
+  test('the container source queries the agent that the environment specifies', async () => {
     const agent = await mockServer(answer(200, JSON.stringify(role)))
     const environment = {
       AWS_CONTAINER_CREDENTIALS_FULL_URI: `${agent.url}/v1/credentials`,
@@ -71,7 +67,7 @@ describe('credential sources', () => {
     expect(agent.seen).toMatchObject([{ url: '/v1/credentials', headers: { authorization: 'from-the-file' } }])
   })
 
-  test('gregor.tier.credentials: the instance source uses a session token to query the metadata service', async () => {
+  test('the instance source uses a session token to query the metadata service', async () => {
     const service = await mockServer(answer(200, 'pass'), answer(200, 'broker\n'), answer(200, JSON.stringify(role)))
     expect(await signedWith('instance', { AWS_EC2_METADATA_SERVICE_ENDPOINT: service.url })).toEqual([
       'ROLE',
@@ -91,7 +87,7 @@ describe('credential sources', () => {
   ])('a malformed response is not quoted in the error: %j', async (text, cause) => {
     const agent = await mockServer(answer(200, text))
     await expect(signedWith('container', { AWS_CONTAINER_CREDENTIALS_FULL_URI: agent.url })).rejects.toMatchObject({
-      message: `there are no credentials for the bucket (gregor.tier.credentials=container): ${cause}`
+      message: `there are no credentials for the bucket: ${cause}`
     })
   })
 })

@@ -1,23 +1,9 @@
-import { BucketError, type BucketFault, ConditionRefusedError } from '../bucket.ts'
+import { BucketError } from './bucket.ts'
 import type { S3Address } from './address.ts'
 import { textOf } from './xml.ts'
 
 /** Action names as used in AWS policies. */
 export type S3Action = 's3:PutObject' | 's3:GetObject' | 's3:ListBucket' | 's3:DeleteObject'
-
-/** A failure that is probably temporary, so the request is retried. */
-export class TransientError extends BucketError {
-  constructor(message: string, options?: ErrorOptions) {
-    super('unavailable', message, options)
-  }
-}
-
-/** Thrown if the object store rejects the credentials. The request may succeed with renewed credentials. */
-export class CredentialsError extends BucketError {
-  constructor(message: string) {
-    super('forbidden', message)
-  }
-}
 
 export interface Refusal {
   readonly action: S3Action
@@ -38,55 +24,45 @@ export function refusalError(address: S3Address, refusal: Refusal): BucketError 
   const code = textOf(body, 'Code') ?? ''
   const bucket = `the bucket ${address.bucket}`
   const detail = `(${errorSummary(status, body)})`
-  const error = (fault: BucketFault, message: string): BucketError => new BucketError(fault, message)
   const region = refusal.region ?? textOf(body, 'Region') ?? address.region
 
-  if (code === 'NoSuchKey') return error('missing', `${bucket} has no object ${key}`)
-  if (status === 412) return error('exists', `${bucket} already has an object ${key}`)
-  if (code === 'NoSuchBucket') {
-    return error('no-bucket', `${bucket} does not exist at ${address.url}. Create it, or correct gregor.tier.bucket`)
-  }
-  if (status === 507 || full.test(code)) {
-    return error('full', `${bucket} is full ${detail}. Raise its quota, or shorten the retention of tiered topics`)
-  }
+  if (code === 'NoSuchKey') return new BucketError('missing', `${bucket} has no object ${key}`)
+  if (status === 412) return new BucketError('exists', `${bucket} already has an object ${key}`)
+  if (code === 'NoSuchBucket')
+    return new BucketError('no-bucket', `${bucket} does not exist at ${address.url}`, { culprit: 'bucket' })
+  if (status === 507 || full.test(code))
+    return new BucketError('full', `${bucket} is full ${detail}`, { culprit: 'quota' })
   if ((status >= 500 && status !== 501) || status === 429 || status === 408 || transient.test(code)) {
-    return new TransientError(`${bucket} is overloaded or unavailable ${detail}. Check the health of the object store`)
+    const message = `${bucket} is overloaded or unavailable ${detail}. Check the health of the object store`
+    return new BucketError('unavailable', message, { isTransient: true })
   }
   if (region !== address.region && status <= 400) {
-    const remedy = `Set gregor.tier.region=${region}, and set gregor.tier.endpoint to the URL of that region`
-    return error('no-bucket', `${bucket} is in the region ${region}, not in ${address.region}. ${remedy}`)
+    const message = `${bucket} is in the region ${region}, not in ${address.region}`
+    return new BucketError('no-bucket', message, { culprit: 'region', region })
   }
   if (code === 'RequestTimeTooSkewed') {
     const remedy = 'Synchronize the clock, for example with NTP'
-    return error('forbidden', `the clocks of this host and of ${bucket} differ too much ${detail}. ${remedy}`)
+    return new BucketError('forbidden', `the clocks of this host and of ${bucket} differ too much ${detail}. ${remedy}`)
   }
-  if (badCredentials.test(code)) {
-    const remedy = 'Check gregor.tier.access.key.id and its secret, or the role selected by gregor.tier.credentials'
-    return new CredentialsError(`${bucket} rejects the credentials ${detail}. ${remedy}`)
-  }
-  if (refusal.headers?.['if-none-match'] !== undefined && [400, 405, 501].includes(status)) {
-    return new ConditionRefusedError(`${bucket} rejects a conditional write ${detail}`)
-  }
+  if (badCredentials.test(code))
+    return new BucketError('forbidden', `${bucket} rejects the credentials ${detail}`, { culprit: 'credentials' })
+  if (refusal.headers?.['if-none-match'] !== undefined && [400, 405, 501].includes(status))
+    return new BucketError('condition-refused', `${bucket} rejects a conditional write ${detail}`)
   if (/kms/i.test(errorSummary(status, body))) {
-    const remedy =
-      "Grant kms:GenerateDataKey and kms:Decrypt on the bucket's key to the brokers' credentials, and check that the key is enabled"
-    return error('forbidden', `${bucket} cannot use its encryption key for ${action} ${detail}. ${remedy}`)
+    const message = `${bucket} cannot use its encryption key for ${action} ${detail}`
+    return new BucketError('forbidden', message, { culprit: 'encryptionKey' })
   }
-  if (status === 401 || status === 403) {
-    const remedy = "Grant s3:PutObject, s3:GetObject, s3:DeleteObject and s3:ListBucket to the brokers' credentials"
-    return error('forbidden', `${bucket} denies ${action} ${detail}. ${remedy}`)
-  }
+  if (status === 401 || status === 403)
+    return new BucketError('forbidden', `${bucket} denies ${action} ${detail}`, { culprit: 'permissions' })
   if (status < 400 || code === '' || code === 'AuthorizationHeaderMalformed')
     return unexpectedResponse(address, action, errorSummary(status, body))
-  return error('unavailable', `${bucket} rejects ${action} for ${key} ${detail}`)
+  return new BucketError('unavailable', `${bucket} rejects ${action} for ${key} ${detail}`)
 }
 
 /** Builds the error for a response that a correctly addressed S3 store would never send. */
 export function unexpectedResponse({ url }: S3Address, action: S3Action, what: string): BucketError {
-  return new BucketError(
-    'no-bucket',
-    `${url} did not return a valid S3 response to ${action} (${what}). Check gregor.tier.endpoint, gregor.tier.region and gregor.tier.path.style`
-  )
+  const message = `${url} did not return a valid S3 response to ${action} (${what})`
+  return new BucketError('no-bucket', message, { culprit: 'endpoint' })
 }
 
 /** Uses only the code and the message. The other XML elements echo parts of the request, including the token. */
@@ -96,7 +72,7 @@ export function errorSummary(status: number, body: string): string {
 }
 
 const certificateRemedies: Readonly<Record<string, string>> = {
-  ERR_TLS_CERT_ALTNAME_INVALID: 'It was issued for other hosts: check gregor.tier.endpoint and gregor.tier.path.style',
+  ERR_TLS_CERT_ALTNAME_INVALID: 'It was issued for other hosts',
   CERT_HAS_EXPIRED: 'Renew it, or correct the clock of this host',
   CERT_NOT_YET_VALID: 'Correct the clock of this host'
 }
@@ -107,7 +83,9 @@ export function connectionError(origin: string, cause: Error & { readonly code?:
     const remedy =
       certificateRemedies[code] ??
       'Set the environment variable NODE_EXTRA_CA_CERTS to the file that contains its CA certificate'
-    return new BucketError('forbidden', `the certificate of ${origin} is not trusted (${code}). ${remedy}`, { cause })
+    const message = `the certificate of ${origin} is not trusted (${code}). ${remedy}`
+    const culprit = code === 'ERR_TLS_CERT_ALTNAME_INVALID' ? 'pathStyle' : undefined
+    return new BucketError('forbidden', message, { cause, culprit })
   }
   if (code === 'EPROTO' || code.startsWith('HPE_')) {
     const message = `${origin} uses a different protocol (${code}). Check the URL scheme (http or https) and the port`
@@ -115,5 +93,5 @@ export function connectionError(origin: string, cause: Error & { readonly code?:
   }
   const what = code === 'ECONNRESET' || code === 'EPIPE' ? 'closed the connection' : 'cannot be reached'
   const message = `${origin} ${what} (${code}). Check the network, and make sure that the service is running at this address`
-  return new TransientError(message, { cause })
+  return new BucketError('unavailable', message, { cause, isTransient: true })
 }

@@ -3,9 +3,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo } from 'node:net'
 import { buffer } from 'node:stream/consumers'
 import { afterEach } from '@jest/globals'
-import { defaultBrokerConfig } from '@gregor/config'
 import { openS3Bucket, type S3Bucket, type S3Options } from '../../src/io/s3-bucket.ts'
-import type { S3Settings } from '../../src/s3/address.ts'
 
 interface Seen extends Pick<IncomingMessage, 'method' | 'url' | 'headers'> {
   readonly body: Buffer
@@ -50,24 +48,11 @@ export async function mockServer(...responses: Answer[]): Promise<MockServer> {
   return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, seen, server }
 }
 
-export const settingsWith = (settings: Partial<S3Settings>): S3Settings => ({
-  ...defaultBrokerConfig,
-  'gregor.tier.bucket': 'cold',
-  'gregor.tier.access.key.id': 'KEY',
-  'gregor.tier.secret.access.key': 'the-secret',
-  ...settings
-})
-
-/**
- * Opens a bucket client that ignores environment variables. The client tries each request three times, without backoff.
- */
-export function bucketAt(
-  { url }: Pick<MockServer, 'url'>,
-  settings: Partial<S3Settings> = {},
-  environment: S3Options['environment'] = {}
-): S3Bucket {
-  const options = { environment, retryPausesMs: [0, 0] }
-  const bucket = openS3Bucket(settingsWith({ 'gregor.tier.endpoint': url, ...settings }), options)
+/** Opens a bucket client that tries each request three times, without backoff. */
+export function bucketAt({ url }: Pick<MockServer, 'url'>, options: Partial<S3Options> = {}): S3Bucket {
+  const credentials = { accessKeyId: 'KEY', secretAccessKey: 'the-secret' }
+  const defaults = { bucket: 'cold', credentials, timeoutMs: 30_000, retryPausesMs: [0, 0] }
+  const bucket = openS3Bucket({ ...defaults, endpoint: url, ...options })
   cleanUps.push(() => bucket.close())
   return bucket
 }

@@ -1,8 +1,8 @@
 import http, { type ClientRequest, type IncomingHttpHeaders, type IncomingMessage } from 'node:http'
 import https from 'node:https'
-import type { ObjectBody } from '../bucket.ts'
-import { connectionError, TransientError } from '../s3/refusals.ts'
-import { type PendingRequest, StallDetector } from '../s3/stall-detector.ts'
+import { BucketError, type ObjectBody } from '../bucket.ts'
+import { connectionError } from '../refusals.ts'
+import { type PendingRequest, StallDetector } from '../stall-detector.ts'
 
 export interface HttpRequest {
   readonly method: 'GET' | 'PUT' | 'POST' | 'DELETE'
@@ -113,11 +113,11 @@ class Exchange implements PendingRequest {
       this.#resolve = resolve
       this.#reject = reject
     })
-    const late = `${request.url.origin} did not respond within ${timeoutMs} ms. Check its health and the network, or raise gregor.tier.timeout.ms`
+    const late = `${request.url.origin} did not respond within ${timeoutMs} ms`
     this.#deadline = setTimeout(() => {
       if (this.#waitsForChunk) return this.#progress()
       this.hasTimedOut = true
-      this.#reject(new TransientError(late))
+      this.#reject(new BucketError('unavailable', late, { culprit: 'timeoutMs', isTransient: true }))
     }, timeoutMs)
     outgoing.on('error', this.#broken).on('response', (incoming) => this.#receive(incoming))
   }

@@ -2,14 +2,20 @@ import { setMaxListeners } from 'node:events'
 import { setTimeout as pause } from 'node:timers/promises'
 import { AwsV4Signer } from 'aws4fetch'
 import { type Bucket, BucketError, type ObjectBody, type ObjectRange } from '../bucket.ts'
-import { addressOf, type S3Address, type S3Settings, urlOf } from '../s3/address.ts'
-import { RenewedCredentials } from '../s3/credentials.ts'
-import { CredentialsError, TransientError, refusalError, type S3Action, unexpectedResponse } from '../s3/refusals.ts'
-import { parseList } from '../s3/xml.ts'
-import { type CredentialSources, fetchCredentials } from './credential-sources.ts'
+import { addressOf, type S3Address, type S3Place, urlOf } from '../address.ts'
+import { RenewedCredentials } from '../credentials.ts'
+import { refusalError, type S3Action, unexpectedResponse } from '../refusals.ts'
+import { parseList } from '../xml.ts'
+import { type AccessKey, type CredentialSource, fetchCredentials } from './credential-sources.ts'
 import { type HttpResponse, HttpClient, type HttpRequest, type Resolve } from './http-client.ts'
 
-export interface S3Options extends Pick<CredentialSources, 'environment'> {
+export type { CredentialSource }
+
+export interface S3Options extends S3Place {
+  /** With an access key, the client never uses the credentials of its host. */
+  readonly credentials: AccessKey | CredentialSource
+  /** How long a request may go without progress. */
+  readonly timeoutMs: number
   /** The maximum backoff for each retry. */
   readonly retryPausesMs?: readonly number[]
   /** Replaces the system's name resolution for every request, even if the host is an IP address. */
@@ -36,7 +42,7 @@ const RESPONSE_BYTES_MAX = 64 * 1024 * 1024
 const EMPTY_PAGES_MAX = 1000
 
 /** Opens a bucket in S3 or an S3-compatible store. No request is sent until the first call. */
-export const openS3Bucket = (settings: S3Settings, options: S3Options): S3Bucket => new S3Client(settings, options)
+export const openS3Bucket = (options: S3Options): S3Bucket => new S3Client(options)
 
 class S3Client implements S3Bucket {
   readonly #address: S3Address
@@ -47,15 +53,15 @@ class S3Client implements S3Bucket {
   /** The signer derives one signing key for each combination of secret and day. */
   readonly #signingKeys = new Map<string, ArrayBuffer>()
 
-  constructor(settings: S3Settings, { environment, retryPausesMs = RETRY_PAUSES_MS, resolve }: S3Options) {
-    this.#address = addressOf(settings)
-    this.#http = new HttpClient(settings['gregor.tier.timeout.ms'], resolve)
+  constructor({ credentials, timeoutMs, retryPausesMs = RETRY_PAUSES_MS, resolve, ...place }: S3Options) {
+    this.#address = addressOf(place)
+    this.#http = new HttpClient(timeoutMs, resolve)
     this.#retryPausesMs = retryPausesMs
     const { signal } = this.#closed
     setMaxListeners(Infinity, signal)
-    const send: CredentialSources['send'] = (request) => this.#http.send({ ...request, signal })
-    const sources = { settings, environment, region: this.#address.region, send }
-    this.#credentials = new RenewedCredentials(() => fetchCredentials(sources), Date.now)
+    const send = (request: Omit<HttpRequest, 'signal'>) => this.#http.send({ ...request, signal })
+    const { region } = this.#address
+    this.#credentials = new RenewedCredentials(() => fetchCredentials(credentials, { region, send }), Date.now)
   }
 
   async put(key: string, body: ObjectBody, { ifAbsent, signal }: Parameters<Bucket['put']>[2] = {}): Promise<void> {
@@ -114,7 +120,7 @@ class S3Client implements S3Bucket {
 
   async delete(key: string): Promise<void> {
     await this.#call({ action: 's3:DeleteObject', method: 'DELETE', key }).catch((error: unknown) => {
-      if (!(error instanceof BucketError && error.fault === 'missing')) throw error
+      if (!(error instanceof BucketError && error.reason === 'missing')) throw error
     })
   }
 
@@ -135,7 +141,7 @@ class S3Client implements S3Bucket {
         try {
           return await this.#attempt(call, signal)
         } catch (error) {
-          if (!(error instanceof TransientError)) throw error
+          if (!(error instanceof BucketError && error.isTransient)) throw error
         }
         await pause(Math.random() * pauseMs, undefined, { signal }).catch(() => signal.throwIfAborted())
       }
@@ -152,7 +158,7 @@ class S3Client implements S3Bucket {
     if (status < 300) return response
     const region = headers['x-amz-bucket-region']?.toString()
     const error = refusalError(this.#address, { ...call, status, region, body: body.toString() })
-    if (error instanceof CredentialsError) this.#credentials.renewSoon()
+    if (error.culprit === 'credentials') this.#credentials.renewSoon()
     throw error
   }
 

@@ -1,4 +1,4 @@
-import type { ListedObject } from '../bucket.ts'
+import type { ListedObject } from './bucket.ts'
 
 /* The few S3 responses parsed here contain no CDATA and no nested elements with the same name. */
 
