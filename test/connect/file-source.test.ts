@@ -15,7 +15,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { fileSourcePlugins } from '../../packages/services/connect/src/connectors/file-source/plugins.ts'
 import { fileSource } from '../../packages/services/connect/src/connectors/file-source/source.ts'
 import type { ConnectRecord, SourceOffset } from '../../packages/services/connect/src/kit/index.ts'
-import { plainJson } from '../../packages/services/connect/src/values/index.ts'
+import { plainJson } from '../../packages/services/connect/src/values/plain-json.ts'
 import { testContext } from './support/context.ts'
 import { type FileServer, startFileServer, type TransportName } from './support/file-servers.ts'
 

@@ -1,7 +1,7 @@
 import { postgresPlugins } from '../../../packages/services/connect/src/connectors/postgres/plugins.ts'
 import { postgresSource } from '../../../packages/services/connect/src/connectors/postgres/source.ts'
 import type { ConnectRecord, SourceBatch, SourceOffset } from '../../../packages/services/connect/src/kit/index.ts'
-import { plainJson } from '../../../packages/services/connect/src/values/index.ts'
+import { plainJson } from '../../../packages/services/connect/src/values/plain-json.ts'
 import { until } from '../../sql/support/patience.ts'
 import { type ContextOptions, type TestContext, testContext } from './context.ts'
 import type { TestPostgres } from './postgres.ts'

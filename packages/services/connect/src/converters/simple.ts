@@ -1,5 +1,5 @@
 import { bufferOf, RecordError, type Schema } from '@gregor/data'
-import { javaText } from '../values/index.ts'
+import { javaText } from '../values/java-text.ts'
 import type { Converter } from './converter.ts'
 
 export const optionalString: Schema = { type: 'string', optional: true }

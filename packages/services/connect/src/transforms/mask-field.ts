@@ -11,7 +11,7 @@ import {
   type Schema,
   type Value
 } from '@gregor/data'
-import { javaFloatText } from '../values/index.ts'
+import { javaFloatText } from '../values/java-text.ts'
 import { replaceNullKey } from './definition.ts'
 import type { PartTransform } from './key-or-value.ts'
 import { onFields, withDefaults } from './structs.ts'

@@ -1,6 +1,6 @@
 import { bufferOf, fieldOf, perSchema, RecordError, type StructSchema } from '@gregor/data'
 import type { Config, ConnectRecord, Header } from '../kit/index.ts'
-import { javaText } from '../values/index.ts'
+import { javaText } from '../values/java-text.ts'
 import { type Definition, replaceNullKey, type Transform } from './definition.ts'
 import { FIELD_REFERENCE, parseReference, resolveReference } from './envelope-fields.ts'
 import { extract } from './extract.ts'

@@ -1,32 +1,25 @@
 import {
-  decimalText,
-  fieldOf,
-  isInstant,
+  isTime,
   jsonPrinter,
-  logicalTypes,
+  logicalOf,
+  printDecimal,
   RecordError,
-  scaleOf,
+  rescaled,
   type Schema,
-  temporalOf,
   temporalText,
-  type Value,
-  variableScaleDecimal
+  type Value
 } from '@gregor/data'
 
 /** Returns a function that prints a non-null decimal, date, time or timestamp, or undefined for any other type. */
 export function logicalText(schema: Schema): ((value: Value) => string) | undefined {
-  const temporal = temporalOf(schema)
-  const zone = isInstant(schema) ? 'Z' : ''
-  if (temporal !== undefined) return (value) => temporalText(temporal, value as number | bigint, zone)
-  if (schema.name === logicalTypes.decimal && schema.type === 'bytes') {
-    const scale = scaleOf(schema)
-    return (value) => decimalText(value as Uint8Array, scale)
-  }
-  if (schema.name !== variableScaleDecimal || schema.type !== 'struct') return undefined
+  const logical = schema.type === 'string' ? undefined : logicalOf(schema)
+  if (isTime(logical)) return (value) => temporalText(logical, value as number | bigint, logical.isInstant ? 'Z' : '')
+  if (logical?.kind !== 'decimal') return undefined
   return (value) => {
-    const bytes = fieldOf(schema, value, 'value')?.value
-    if (!(bytes instanceof Uint8Array)) throw new RecordError(`A ${variableScaleDecimal} has no value.`)
-    return decimalText(bytes, Number(fieldOf(schema, value, 'scale')?.value))
+    const decimal = logical.read(value)
+    if (decimal === undefined)
+      throw new RecordError('A decimal has no digits or too many, or its scale is out of range.')
+    return printDecimal(decimal.scale < 0 ? rescaled(decimal, 0)! : decimal)
   }
 }
 
@@ -37,6 +30,17 @@ export function logicalText(schema: Schema): ((value: Value) => string) | undefi
 export const plainJson = jsonPrinter({
   logical(schema) {
     const text = logicalText(schema)
-    return text === undefined || temporalOf(schema) === undefined ? text : (value) => `"${text(value)}"`
+    return text !== undefined && isTime(logicalOf(schema)) ? (value) => `"${text(value)}"` : text
   }
 })
+
+/** Returns a function that formats a value other than null. Nested values become JSON, and bytes become Base64. */
+export function textOf(schema: Schema | null): (value: Value) => string {
+  const logical = schema === null ? undefined : logicalText(schema)
+  if (logical !== undefined) return logical
+  return (value) => {
+    if (typeof value === 'string') return value
+    if (value instanceof Uint8Array) return Buffer.from(value).toString('base64')
+    return typeof value === 'number' && !Number.isFinite(value) ? String(value) : plainJson(schema, value)
+  }
+}

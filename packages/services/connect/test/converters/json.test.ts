@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import type { Schema, TypedValue } from '@gregor/data'
 import { openConverter } from '../../src/converters/open.ts'
-import { plainJson } from '../../src/values/index.ts'
+import { plainJson } from '../../src/values/plain-json.ts'
 import { configWith, converterOf, FakeRegistry } from '../support/conversion.ts'
 
 const JSON_CONVERTER = 'org.apache.kafka.connect.json.JsonConverter'

@@ -17,7 +17,7 @@ import { checkCompatibility, compileCodec } from '@gregor/schemas/engine'
 import { seededRandom } from '../../../../../test/support/seeded-random.ts'
 import { columnType } from '../../src/connectors/database/rows/column-types.ts'
 import { openTransforms } from '../../src/transforms/open.ts'
-import { plainJson } from '../../src/values/index.ts'
+import { plainJson } from '../../src/values/plain-json.ts'
 import { configWith, converterOf, FakeRegistry } from '../support/conversion.ts'
 import { DataGenerator } from '../support/generated-data.ts'
 

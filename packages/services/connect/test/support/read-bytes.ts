@@ -2,7 +2,7 @@ import { openReader } from '../../src/connectors/file-source/open-reader.ts'
 import { fileSourcePlugins } from '../../src/connectors/file-source/plugins.ts'
 import { type FileRow, fileStart, UnreadableFile } from '../../src/formats/read/reader.ts'
 import { Config } from '../../src/kit/index.ts'
-import { plainJson } from '../../src/values/index.ts'
+import { plainJson } from '../../src/values/plain-json.ts'
 
 /**
  * Reads a file from memory. `texts` contains each row's JSON or error message, followed by any error for the file as a

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals'
 import { decimalBytes, logicalTypes, type Schema, type Value } from '@gregor/data'
 import type { ConnectRecord } from '../../src/kit/index.ts'
 import { openTransforms } from '../../src/transforms/open.ts'
-import { plainJson } from '../../src/values/index.ts'
+import { plainJson } from '../../src/values/plain-json.ts'
 import { configWith } from '../support/conversion.ts'
 
 const recordOf = (valueSchema: Schema | null, value: Value): ConnectRecord => ({

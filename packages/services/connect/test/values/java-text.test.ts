@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { javaFloatText } from '../../src/values/index.ts'
+import { javaFloatText } from '../../src/values/java-text.ts'
 
 test.each([
   [-0, 64, '-0.0'],

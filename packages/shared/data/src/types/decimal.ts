@@ -1,6 +1,6 @@
 import { parseDecimal, scaledInteger } from '../json/decimal-number.ts'
 import { bufferOf } from './access.ts'
-import { type Decimal, RecordError, type Schema } from './schema.ts'
+import { type Decimal, logicalTypes, RecordError, type Schema } from './schema.ts'
 
 /**
  * PostgreSQL's longest numbers have this many digits. The limit prevents a short input such as `1e999999999` from
@@ -19,6 +19,16 @@ export interface DecimalType {
   readonly precision: number
   readonly scale: number
 }
+
+/** Most readers of Parquet and most databases support this many digits. */
+export const PRECISION_MAX = 38
+
+export const decimalSchema = ({ precision, scale }: DecimalType, optional: boolean): Schema => ({
+  type: 'bytes',
+  optional,
+  name: logicalTypes.decimal,
+  parameters: { scale: String(scale), [PRECISION]: String(precision) }
+})
 
 /** The prefix of the parameters that Debezium adds with `datatype.propagate.source.type`. */
 const SOURCE_COLUMN = '__debezium.source.column.'

@@ -2,14 +2,24 @@ import { fieldIndexes } from './access.ts'
 import {
   decimalIn,
   decimalOfText,
+  type DecimalType,
   isTextDecimal,
   PRECISION,
+  PRECISION_MAX,
   printDecimal,
   scaleOf,
   textDecimalOf,
   unscaledBytes
 } from './decimal.ts'
-import { type Logical, logicalTypes, type Schema, type Temporal, type TimeLogical, type Value } from './schema.ts'
+import {
+  type Logical,
+  logicalTypes,
+  type Schema,
+  type StructSchema,
+  type Temporal,
+  type TimeLogical,
+  type Value
+} from './schema.ts'
 import { isInstant, isoText, parseTemporal, temporalOf } from './times.ts'
 
 /** The name of Debezium's struct for decimals in which each value has its own scale. */
@@ -72,3 +82,13 @@ export function logicalOf(schema: Schema): Logical | undefined {
 
 export const isTime = (logical: Logical | undefined): logical is TimeLogical =>
   logical !== undefined && 'nanos' in logical
+
+/** Returns the digits that a column needs for a decimal with a fixed scale, or undefined for any other type. */
+export function decimalTypeOf(logical: Logical | undefined): DecimalType | undefined {
+  if (logical?.kind !== 'decimal' || logical.scale === undefined) return undefined
+  return { precision: Math.max(logical.precision ?? PRECISION_MAX, logical.scale), scale: logical.scale }
+}
+
+/** Whether the schema is a struct whose fields can be columns. */
+export const isGroup = (schema: Schema): schema is StructSchema =>
+  schema.type === 'struct' && schema.fields.length > 0 && logicalOf(schema) === undefined

@@ -1,4 +1,4 @@
-import { logicalTypes, type Schema, type Temporal } from './schema.ts'
+import { logicalTypes, type Schema, type Temporal, type TimeLogical } from './schema.ts'
 
 const [MICRO, MILLI, SECOND] = [1000n, 1_000_000n, 1_000_000_000n]
 const DAY = 86_400n * SECOND
@@ -31,6 +31,15 @@ export const inUtc = { 'gregor.time.zone': 'UTC' } as const
 /** Debezium uses its own timestamp types for columns without a time zone. */
 export const isInstant = ({ name, parameters }: Schema): boolean =>
   name === logicalTypes.timestamp || parameters?.['gregor.time.zone'] === 'UTC'
+
+export const unitOf = ({ nanos }: Temporal): 'millis' | 'micros' | 'nanos' =>
+  nanos === 1n ? 'nanos' : nanos === MICRO ? 'micros' : 'millis'
+
+/** Returns the name of Avro's logical type. `time-nanos` is not in the specification, so most readers ignore it. */
+export const avroTimeName = (time: TimeLogical): string =>
+  time.kind === 'date'
+    ? 'date'
+    : `${time.kind === 'timestamp' && !time.isInstant ? 'local-' : ''}${time.kind}-${unitOf(time)}`
 
 const padded = (number: number, length = 2): string => String(number).padStart(length, '0')
 const twoDigits = Array.from({ length: 60 }, (_, number) => padded(number))

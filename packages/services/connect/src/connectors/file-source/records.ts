@@ -1,7 +1,7 @@
 import { fieldOf } from '@gregor/data'
 import type { BadRow, GoodRow } from '../../formats/read/reader.ts'
 import type { Config, ConnectRecord, Header } from '../../kit/index.ts'
-import { plainJson } from '../../values/index.ts'
+import { plainJson } from '../../values/plain-json.ts'
 
 export const headersOf = (file: string, line?: number): Header[] => [
   { key: 'file.name', value: Buffer.from(file) },

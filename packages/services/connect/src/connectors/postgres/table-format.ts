@@ -1,6 +1,6 @@
 import { RecordError, type Schema, type Value } from '@gregor/data'
 import type { Config, ConnectRecord, Header } from '../../kit/index.ts'
-import { plainJson } from '../../values/index.ts'
+import { plainJson } from '../../values/plain-json.ts'
 import { envelopeSchema, FORMAT_VERSION, type RowEvent } from './envelope.ts'
 import type { RowChange, Tuple } from './pgoutput.ts'
 import { filterOf, fullName, hasDebeziumSchemas, type TableName, topicOf } from './settings.ts'

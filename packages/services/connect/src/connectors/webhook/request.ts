@@ -1,6 +1,6 @@
 import { createHmac } from 'node:crypto'
 import type { Config, KafkaOffset, SinkRecord } from '../../kit/index.ts'
-import { plainJson } from '../../values/index.ts'
+import { plainJson } from '../../values/plain-json.ts'
 
 /** Many servers reject a request whose headers exceed 8 KiB, and would also reject every retry. */
 const KEY_HEADER_CHARACTERS_MAX = 2048

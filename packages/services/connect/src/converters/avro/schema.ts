@@ -1,12 +1,13 @@
 import {
+  avroTimeName,
   bufferOf,
-  isInstant,
+  isTime,
+  logicalOf,
   logicalTypes,
   PRECISION,
   RecordError,
   scaleOf,
   type Schema,
-  temporalOf,
   type Value
 } from '@gregor/data'
 import { type FormatOptions, validName } from '../registry/format.ts'
@@ -26,23 +27,17 @@ const primitives = {
   bytes: 'bytes'
 } as const
 
-const logicalNames = new Map<string | undefined, string>([
-  [logicalTypes.date, 'date'],
-  [logicalTypes.time, 'time-millis'],
-  [logicalTypes.timestamp, 'timestamp-millis']
-])
+const connectTimes = new Set<string | undefined>([logicalTypes.date, logicalTypes.time, logicalTypes.timestamp])
 
 /**
  * Confluent's converter assigns Avro logical types only to Kafka Connect's own types, so other readers see Debezium's
  * time types as plain integers.
  */
-function nativeLogicalName(schema: Schema): string | undefined {
-  const temporal = temporalOf(schema)
-  if (temporal === undefined || temporal.kind === 'date') return temporal?.kind
-  const unit = temporal.nanos === 1n ? 'nanos' : temporal.nanos === 1000n ? 'micros' : 'millis'
-  if (temporal.kind === 'timestamp') return `${isInstant(schema) ? '' : 'local-'}timestamp-${unit}`
+function timeNameOf(schema: Schema, { isNative }: FormatOptions): string | undefined {
+  const logical =
+    schema.type !== 'string' && (isNative || connectTimes.has(schema.name)) ? logicalOf(schema) : undefined
   // Avro has no time-of-day type with nanosecond precision.
-  return unit === 'nanos' ? undefined : `time-${unit}`
+  return isTime(logical) && !(logical.kind === 'time' && logical.nanos === 1n) ? avroTimeName(logical) : undefined
 }
 
 /** An Avro map needs string keys, so a map with other keys becomes an array of entries. */
@@ -91,7 +86,7 @@ export class AvroSchemaPrinter {
       'connect.default': hasDefault(schema) ? this.#value(schema, schema.default!) : undefined,
       'connect.name': json(schema.name),
       'connect.type': schema.type === 'int8' || schema.type === 'int16' ? json(schema.type) : undefined,
-      logicalType: json(this.#options.isNative ? nativeLogicalName(schema) : logicalNames.get(schema.name))
+      logicalType: json(timeNameOf(schema, this.#options))
     }
     if (schema.type === 'struct') return this.#record(this.fullName(schema.name), schema.fields, metadata)
     if (schema.type === 'array') return object({ type: '"array"', items: this.print(schema.items), ...metadata })

@@ -15,8 +15,7 @@ import {
   valueForNull,
   wrongType
 } from '@gregor/data'
-import { javaFloatText } from '../../values/index.ts'
-import { javaDecimalText } from '../../values/java-text.ts'
+import { javaDecimalText, javaFloatText } from '../../values/java-text.ts'
 
 export type JsonWriter = (value: Value) => string
 

@@ -1,7 +1,16 @@
-import { type Schema, type StructSchema, unscaledBytes, type Value } from '@gregor/data'
+import {
+  avroTimeName,
+  isGroup,
+  isTime,
+  logicalOf,
+  type Schema,
+  type StructSchema,
+  unitOf,
+  unscaledBytes,
+  type Value
+} from '@gregor/data'
 import type { AvroWriter } from '@gregor/schemas'
-import { type Leaf, leafOf } from './leaves.ts'
-import { isGroup } from './merge-schemas.ts'
+import { storageOf } from './columns.ts'
 
 interface AvroType {
   /** The type as it appears in a schema. */
@@ -33,14 +42,14 @@ function presentTypeOf(schema: Schema, taken: Set<string>): AvroType {
     const item = avroTypeOf(schema.items, taken)
     return { json: { type: 'array', items: item.json }, write: (output, it) => writeAll(output, item, it as Value[]) }
   }
-  if (schema.type !== 'map') return leafTypeOf(leafOf(schema)!)
+  if (schema.type !== 'map') return scalarTypeOf(schema)
   const fields = [
     { name: 'key', schema: { ...schema.keys, optional: false } },
     { name: 'value', schema: schema.values }
   ]
   const entry = recordOf({ type: 'struct', optional: false, name: 'MapEntry', fields }, taken)
   // Avro maps only allow string keys. For other key types, use an array of entries, which has the same encoding.
-  const isMap = leafOf(schema.keys)?.type === 'string'
+  const isMap = entry.json.fields[0]!.type === 'string'
   return {
     json: isMap ? { type: 'map', values: entry.json.fields[1]!.type } : { type: 'array', items: entry.json },
     write: (output, value) => writeAll(output, entry, [...(value as Map<Value, Value>)])
@@ -78,10 +87,20 @@ function unique(wanted: string, taken: Set<string>): string {
   return name
 }
 
-function leafTypeOf(leaf: Leaf): AvroType {
-  const { convert = (value) => value } = leaf
+function scalarTypeOf(schema: Schema): AvroType {
+  const { stored, convert } = storageOf(schema)
+  const logical = logicalOf(stored)
   const integer: AvroType['write'] = (output, value) => output.long(convert(value) as number)
-  switch (leaf.type) {
+  if (logical?.kind === 'decimal')
+    return {
+      json: { type: 'bytes', logicalType: 'decimal', precision: logical.precision, scale: logical.scale },
+      write: (output, value) => output.bytes(unscaledBytes(convert(value) as bigint))
+    }
+  if (isTime(logical)) {
+    const type = logical.kind !== 'timestamp' && unitOf(logical) === 'millis' ? 'int' : 'long'
+    return { json: { type, logicalType: avroTimeName(logical) }, write: integer }
+  }
+  switch (stored.type) {
     case 'boolean':
       return { json: 'boolean', write: (output, value) => output.fixed(Uint8Array.of(Number(value))) }
     case 'int8':
@@ -96,24 +115,7 @@ function leafTypeOf(leaf: Leaf): AvroType {
       return { json: 'double', write: (output, value) => output.double(value as number) }
     case 'string':
       return { json: 'string', write: (output, value) => output.bytes(Buffer.from(convert(value) as string)) }
-    case 'bytes':
+    default:
       return { json: 'bytes', write: (output, value) => output.bytes(value as Uint8Array) }
-    case 'decimal':
-      return {
-        json: { type: 'bytes', logicalType: 'decimal', precision: leaf.precision, scale: leaf.scale },
-        write: (output, value) => output.bytes(unscaledBytes(convert(value) as bigint))
-      }
-    case 'date':
-      return { json: { type: 'int', logicalType: 'date' }, write: integer }
-    case 'time':
-      return {
-        json: { type: leaf.unit === 'millis' ? 'int' : 'long', logicalType: `time-${leaf.unit}` },
-        write: integer
-      }
-    case 'timestamp':
-      return {
-        json: { type: 'long', logicalType: `${leaf.isUtc ? '' : 'local-'}timestamp-${leaf.unit}` },
-        write: integer
-      }
   }
 }

@@ -1,9 +1,8 @@
 import { spreadsheetText } from '@gregor/base/format'
 import { stringify } from 'csv-stringify/sync'
 import { isTextDecimal, type Schema, type Value } from '@gregor/data'
-import { logicalText, plainJson } from '../../values/index.ts'
+import { logicalText, plainJson, textOf } from '../../values/plain-json.ts'
 import type { FileFormat } from './format.ts'
-import { textOf } from './leaves.ts'
 import { tableOf, tableRow } from './table.ts'
 
 interface CsvSettings {

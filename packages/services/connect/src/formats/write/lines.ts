@@ -1,5 +1,5 @@
 import { logicalTypes, perSchema, RecordError, type Schema } from '@gregor/data'
-import { plainJson } from '../../values/index.ts'
+import { plainJson } from '../../values/plain-json.ts'
 import type { FileFormat } from './format.ts'
 
 export function jsonFormat(readable: 'all' | 'decimals' | 'none'): FileFormat {

@@ -1,9 +1,8 @@
 import { gzipSync } from 'node:zlib'
 import { ByteWriter, ParquetWriter, type SchemaElement } from 'hyparquet-writer'
-import type { Schema, Value } from '@gregor/data'
+import { decimalTypeOf, isGroup, isTime, logicalOf, type Schema, unitOf, type Value } from '@gregor/data'
+import { storageOf } from './columns.ts'
 import type { Compression, FileFormat } from './format.ts'
-import { type Leaf, leafOf } from './leaves.ts'
-import { isGroup } from './merge-schemas.ts'
 import { sizeOf, tableOf, typedRow } from './table.ts'
 
 /** A row group is built in memory, where it takes many times its encoded size. */
@@ -13,6 +12,14 @@ const CELL_BYTES = 8
 
 const codecs = { none: 'UNCOMPRESSED', gzip: 'GZIP', snappy: 'SNAPPY' } as const
 const units = { millis: 'MILLIS', micros: 'MICROS', nanos: 'NANOS' } as const
+/** The other integers are stored as INT32. */
+const physicalTypes: Partial<Record<Schema['type'], SchemaElement['type']>> = {
+  boolean: 'BOOLEAN',
+  int64: 'INT64',
+  float32: 'FLOAT',
+  float64: 'DOUBLE',
+  bytes: 'BYTE_ARRAY'
+}
 
 export const parquetFormat = (compression: Compression): FileFormat => ({
   prepare: typedRow,
@@ -90,45 +97,25 @@ function presentColumnOf(head: SchemaElement, schema: Schema): Column {
         [...(value as Map<Value, Value>)].map(([k, v]) => ({ key: key.convert(k), value: item.convert(v) }))
     }
   }
-  const leaf = leafOf(schema)!
-  const element = { ...head, ...typeOf(leaf) }
-  const plain = element.type === 'INT64' ? (value: Value) => BigInt(value as number) : (value: Value) => value
-  return {
-    elements: [element],
-    convert: leaf.convert ?? (leaf.type === 'float32' ? (it) => Math.fround(it as number) : plain)
-  }
+  const { stored, convert } = storageOf(schema)
+  const element = { ...head, ...typeOf(stored) }
+  if (element.type === 'INT64') return { elements: [element], convert: (value) => BigInt(convert(value) as number) }
+  return { elements: [element], convert: element.type === 'FLOAT' ? (value) => Math.fround(value as number) : convert }
 }
 
-function typeOf(leaf: Leaf): Omit<SchemaElement, 'name'> {
-  switch (leaf.type) {
-    case 'boolean':
-      return { type: 'BOOLEAN' }
-    case 'int8':
-    case 'int16':
-    case 'int32':
-      return { type: 'INT32' }
-    case 'int64':
-      return { type: 'INT64' }
-    case 'float32':
-      return { type: 'FLOAT' }
-    case 'float64':
-      return { type: 'DOUBLE' }
-    case 'string':
-      return { type: 'BYTE_ARRAY', converted_type: 'UTF8' }
-    case 'bytes':
-      return { type: 'BYTE_ARRAY' }
-    case 'date':
-      return { type: 'INT32', converted_type: 'DATE' }
-    case 'decimal': {
-      const storage =
-        leaf.precision <= 18 ? { type: 'INT64' as const } : { type: 'FIXED_LEN_BYTE_ARRAY' as const, type_length: 16 }
-      return { ...storage, converted_type: 'DECIMAL', precision: leaf.precision, scale: leaf.scale }
-    }
-    case 'time': {
-      const logical = { type: 'TIME', isAdjustedToUTC: false, unit: units[leaf.unit] } as const
-      return { type: leaf.unit === 'millis' ? 'INT32' : 'INT64', logical_type: logical }
-    }
-    case 'timestamp':
-      return { type: 'INT64', logical_type: { type: 'TIMESTAMP', isAdjustedToUTC: leaf.isUtc, unit: units[leaf.unit] } }
+function typeOf(stored: Schema): Omit<SchemaElement, 'name'> {
+  const logical = logicalOf(stored)
+  if (logical?.kind === 'decimal') {
+    const { precision, scale } = decimalTypeOf(logical)!
+    const storage =
+      precision <= 18 ? { type: 'INT64' as const } : { type: 'FIXED_LEN_BYTE_ARRAY' as const, type_length: 16 }
+    return { ...storage, converted_type: 'DECIMAL', precision, scale }
   }
+  if (stored.type === 'string') return { type: 'BYTE_ARRAY', converted_type: 'UTF8' }
+  if (!isTime(logical)) return { type: physicalTypes[stored.type] ?? 'INT32' }
+  if (logical.kind === 'date') return { type: 'INT32', converted_type: 'DATE' }
+  const unit = units[unitOf(logical)]
+  if (logical.kind === 'timestamp')
+    return { type: 'INT64', logical_type: { type: 'TIMESTAMP', isAdjustedToUTC: logical.isInstant, unit } }
+  return { type: unit === 'MILLIS' ? 'INT32' : 'INT64', logical_type: { type: 'TIME', isAdjustedToUTC: false, unit } }
 }

@@ -1,8 +1,16 @@
-import { JsonNumber, perSchema, RecordError, type Schema, type StructSchema, type Value } from '@gregor/data'
+import {
+  Inference,
+  isGroup,
+  JsonNumber,
+  mergeSchemas,
+  perSchema,
+  RecordError,
+  type Schema,
+  type StructSchema,
+  type Value
+} from '@gregor/data'
+import { fromSchemaless, projection, storageOf } from './columns.ts'
 import type { Row, Rows } from './format.ts'
-import { fromSchemaless, Inference } from './inference.ts'
-import { leafOf } from './leaves.ts'
-import { isGroup, mergeSchemas, projection } from './merge-schemas.ts'
 
 /** Rows that have been converted to one schema. */
 export interface Table {
@@ -20,6 +28,8 @@ const CHUNK_CELLS = 50_000
  * entries.
  */
 const SPARSE_COST_MAX = 1e10
+
+const text: Schema = { type: 'string', optional: true }
 
 const wrapped = perSchema((schema): Schema =>
   isGroup(schema) ? schema : { type: 'struct', optional: false, fields: [{ name: VALUE, schema }] }
@@ -43,12 +53,12 @@ const checkOf = perSchema((schema) => compileCheck(schema, VALUE, schema.optiona
 function compileCheck(schema: Schema, name: string, optional = schema.optional): (value: Value) => void {
   const check = compilePresentCheck(schema, name)
   return (value) => {
-    if (value !== null) check?.(value)
+    if (value !== null) check(value)
     else if (!optional) throw new RecordError(`The field ${name} contains a null, which its column does not allow.`)
   }
 }
 
-function compilePresentCheck(schema: Schema, name: string): ((value: Value) => unknown) | undefined {
+function compilePresentCheck(schema: Schema, name: string): (value: Value) => unknown {
   if (isGroup(schema)) {
     const fields = schema.fields.map((field) => compileCheck(field.schema, field.name))
     return (value) => fields.forEach((check, index) => check((value as Value[])[index] ?? null))
@@ -57,7 +67,7 @@ function compilePresentCheck(schema: Schema, name: string): ((value: Value) => u
     const check = compileCheck(schema.items, name)
     return (value) => (value as Value[]).forEach((item) => check(item))
   }
-  if (schema.type !== 'map') return leafOf(schema)!.convert
+  if (schema.type !== 'map') return storageOf(schema).convert
   const [checkKey, checkItem] = [compileCheck(schema.keys, name, false), compileCheck(schema.values, name)]
   return (value) => {
     for (const [key, item] of value as Map<Value, Value>) {
@@ -79,7 +89,7 @@ export async function tableOf(rows: Rows): Promise<Table> {
     hasColumns = inferred.type === 'struct'
     schemas.unshift(wrapped(inferred))
   }
-  const schema = schemas.reduce(mergeSchemas) as StructSchema
+  const schema = schemas.reduce((older, newer) => mergeSchemas(older, newer, text)) as StructSchema
   const schemaless = fromSchemaless(schema)
   const projectionOf = perSchema((from) => projection(from, schema))
   const convert = (row: Row): Value => {
@@ -114,7 +124,7 @@ async function inferredSchema(rows: Rows): Promise<Schema> {
   const { schema } = inference
   const columns = columnCount(schema)
   const isTooSparse = count * columns > bytes && count * columns ** 2 > SPARSE_COST_MAX
-  return isTooSparse ? { type: 'string', optional: true } : schema
+  return isTooSparse ? text : schema
 }
 
 /** Estimates the number of bytes that a value takes without compression. */

@@ -1,6 +1,6 @@
 import { RecordError } from '@gregor/data'
 import type { ConnectRecord } from '../../kit/index.ts'
-import { plainJson } from '../../values/index.ts'
+import { plainJson } from '../../values/plain-json.ts'
 import type { BadRecord, Stage } from '../bad-records.ts'
 import type { OutputTopics, PlacedRecord } from '../output-topics.ts'
 import type { Codec } from '../task-parts.ts'

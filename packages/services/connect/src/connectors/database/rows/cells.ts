@@ -12,7 +12,7 @@ import {
   temporalOf,
   type Value
 } from '@gregor/data'
-import { logicalText, plainJson } from '../../../values/index.ts'
+import { logicalText, plainJson } from '../../../values/plain-json.ts'
 import type { Engine } from '../config/jdbc-url.ts'
 import type { Column } from '../database.ts'
 import { fitTemporal, intervalText, untypedTemporal } from './times.ts'

@@ -1,7 +1,7 @@
 import { constants } from 'node:fs'
 import { Semaphore } from '@gregor/base'
 import type { Sink, SinkContext } from '../../../kit/index.ts'
-import { javaText } from '../../../values/index.ts'
+import { javaText } from '../../../values/java-text.ts'
 import { validateFile, withFile } from './file.ts'
 
 const APPEND = constants.O_WRONLY | constants.O_CREAT | constants.O_APPEND

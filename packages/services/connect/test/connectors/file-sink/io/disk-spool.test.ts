@@ -5,7 +5,7 @@ import { afterAll, expect, test } from '@jest/globals'
 import { JsonNumber, type Value } from '@gregor/data'
 import { openDiskSpool } from '../../../../src/connectors/file-sink/io/disk-spool.ts'
 import type { Chunk } from '../../../../src/connectors/file-sink/ports.ts'
-import { plainJson } from '../../../../src/values/index.ts'
+import { plainJson } from '../../../../src/values/plain-json.ts'
 
 const parent = mkdtempSync(join(tmpdir(), 'gregor-spool-'))
 afterAll(() => rmSync(parent, { recursive: true }))

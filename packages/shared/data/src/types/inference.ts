@@ -1,14 +1,7 @@
-import {
-  compareDecimals,
-  JsonNumber,
-  parseDecimal,
-  scaledInteger,
-  type Schema,
-  unscaledBytes,
-  type Value
-} from '@gregor/data'
-import { decimalOf, decimalSchema, PRECISION_MAX, textOf } from './leaves.ts'
-import { isGroup, orNull } from './merge-schemas.ts'
+import { compareDecimals, parseDecimal } from '../json/decimal-number.ts'
+import { JsonNumber } from '../json/value.ts'
+import { decimalSchema, PRECISION_MAX } from './decimal.ts'
+import type { Schema, Value } from './schema.ts'
 
 /** An object that exceeds one of these limits probably uses data as its keys. It is stored as JSON text. */
 const ROOT_FIELDS_MAX = 1000
@@ -44,7 +37,7 @@ export class Inference {
     const isTooDeep = this.#depth >= DEPTH_MAX && (kind === 'array' || kind === 'object')
     if (isTooDeep || (this.#kind !== 'null' && this.#kind !== kind)) return this.#useText()
     this.#kind = kind
-    if (kind === 'number') this.#addNumber(numberText(value))
+    if (kind === 'number') this.#addNumber(value instanceof JsonNumber ? value.text : `${value as number}`)
     else if (kind === 'object') this.#addObject(value as ReadonlyMap<Value, Value>)
     else if (kind === 'array') {
       this.#items ??= new Inference(this.#depth + 1, this.#budget)
@@ -109,29 +102,4 @@ function kindOf(value: NonNullable<Value>): Kind {
   if (typeof value !== 'object' || value instanceof JsonNumber) return 'number'
   if (value instanceof Uint8Array) return 'bytes'
   return Array.isArray(value) ? 'array' : 'object'
-}
-
-const numberText = (value: Value): string => (value instanceof JsonNumber ? value.text : (value as number).toString())
-
-/**
- * Returns a function that converts schemaless values to the schema `to`. That schema was inferred from the values, and
- * may have been merged with other schemas.
- */
-export function fromSchemaless(to: Schema): (value: Value) => Value {
-  if (isGroup(to)) {
-    const fields = to.fields.map(({ name, schema }) => ({ name, convert: fromSchemaless(schema) }))
-    return orNull((value) => fields.map(({ name, convert }) => convert((value as Map<Value, Value>).get(name) ?? null)))
-  }
-  if (to.type === 'array') {
-    const item = fromSchemaless(to.items)
-    return orNull((value) => (value as Value[]).map(item))
-  }
-  const decimal = decimalOf(to)
-  if (decimal !== undefined) {
-    const { precision, scale } = decimal
-    return orNull((value) => unscaledBytes(scaledInteger(parseDecimal(numberText(value))!, scale, precision)!))
-  }
-  if (to.type === 'int64') return orNull((value) => BigInt(numberText(value)))
-  if (to.type === 'float64') return orNull((value) => Number(numberText(value)))
-  return to.type === 'string' ? orNull(textOf(null)) : (value) => value
 }

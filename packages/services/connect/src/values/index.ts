@@ -1,2 +1,0 @@
-export { javaFloatText, javaText } from './java-text.ts'
-export { logicalText, plainJson } from './plain-json.ts'
