@@ -1,22 +1,13 @@
 // These functions compile client-supplied schemas and run the regular expressions in them. A broker must call these
 // functions only in a child process.
 export { ByteReader as AvroReader } from './avro/binary.ts'
-export { decodeNextAvro } from './avro/decode.ts'
-export { encodeAvro } from './avro/encode.ts'
-export type { AvroType } from './avro/model.ts'
+export { avroReader } from './avro/read.ts'
 export { parseAvro } from './avro/parse.ts'
 export { checkCompatibility } from './compatibility.ts'
 export { inlineSchemaService } from './inline-service.ts'
 export { formatSchema, inspectSchema } from './inspect.ts'
 export { compileCodec, type PayloadCodec } from './payload-codec.ts'
-export {
-  protoKeyText,
-  type ProtoMessageField,
-  type ProtoMessageType,
-  protoTypesOf,
-  protoWriter,
-  type ProtoWriter
-} from './protobuf/reflection.ts'
+export { protoWriter, type ProtoWriter } from './protobuf/codec.ts'
 export { attempt } from './refusal.ts'
 export { type FieldOutline, outlineOf, type TimeKind, type ValueKind, type ValueOutline } from './value-outline.ts'
 export { type ValueType, valueTypeOf } from './value-type.ts'

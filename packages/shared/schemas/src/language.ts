@@ -1,9 +1,9 @@
-import type { Payload } from '@gregor/data'
+import type { Payload, Schema, TypedValue } from '@gregor/data'
 import type { Budget } from './refusal.ts'
 import type {
   CompatibilityPolicy,
   CompiledForm,
-  DecodeOptions,
+  Dialect,
   EncodeOptions,
   InspectOptions,
   SchemaFormat,
@@ -53,10 +53,22 @@ export interface Finding {
   readonly isWarning?: true
 }
 
+/** `exact` is the full model, but loses nothing of the payload. `standard` describes the standard JSON of Avro. */
+export type ReaderDialect = Dialect | 'exact' | 'standard'
+
+export const isConnect = (dialect: ReaderDialect): boolean => dialect === 'connect' || dialect === 'confluent'
+
+export interface Reader {
+  /** `message` selects a Protobuf message by its indexes or its name. */
+  schemaOf(message?: readonly number[] | string): Schema
+  read(payload: Payload): TypedValue
+}
+
 export interface Codec {
-  decode(payload: Payload, options: DecodeOptions): string
+  reader(dialect: ReaderDialect): Reader
+  standardJson(payload: Payload): string
   encode(text: string, options: EncodeOptions): Payload
-  /** A faster equivalent of `encode` for text that `decode` produced. */
+  /** A faster equivalent of `encode` for text that was decoded. */
   reencode?(text: string): Payload
   /** Returns the message name to pass to `encode` for this payload, or undefined for the default message. */
   messageOf?(payload: Payload): string | undefined

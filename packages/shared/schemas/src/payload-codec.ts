@@ -1,30 +1,49 @@
-import type { Payload } from '@gregor/data'
-import type { Codec } from './language.ts'
+import { jsonPrinter, type Payload, type Schema, type SchemaType, type TypedValue } from '@gregor/data'
+import { JSON_LENGTH_MAX, type Reader } from './language.ts'
 import { languages } from './languages.ts'
 import { attempt } from './refusal.ts'
-import type { DecodedPayload, DecodeOptions, EncodeOptions, Outcome, SchemaSource } from './types.ts'
+import type { DecodedPayload, DecodeOptions, Dialect, EncodeOptions, Outcome, SchemaSource } from './types.ts'
 
 export interface PayloadCodec {
+  readonly type: SchemaType
+  /** `message` selects a Protobuf message by its indexes or its name. The default is the first message. */
+  schemaOf(message?: readonly number[] | string): Outcome<Schema>
+  /** Throws a RecordError if the payload does not match. A JSON Schema's payload is returned without a schema. */
+  readonly read: (payload: Payload) => TypedValue
+  /** Returns JSON that `encode` accepts. The dialect has no effect on it. */
   decode(payload: Payload, options?: DecodeOptions): Outcome<string>
-  decodeAndCheck(payload: Payload, unions?: DecodeOptions['unions']): Outcome<DecodedPayload>
+  decodeAndCheck(payload: Payload): Outcome<DecodedPayload>
   encode(text: string, options?: EncodeOptions): Outcome<Payload>
 }
 
-export function compileCodec(source: SchemaSource): Outcome<PayloadCodec> {
+const limitedJsonOf = jsonPrinter({ lengthMax: JSON_LENGTH_MAX })
+
+export function compileCodec(
+  source: SchemaSource,
+  { dialect = 'full' }: { readonly dialect?: Dialect | undefined } = {}
+): Outcome<PayloadCodec> {
   const language = languages[source.type]
   return attempt<PayloadCodec>(() => {
     const codec = language.codec(language.parse(source, false))
+    let [reader, exact]: (Reader | undefined)[] = []
+    function print(payload: Payload): string {
+      const { schema, value } = (exact ??= codec.reader('exact')).read(payload)
+      return limitedJsonOf(schema, value)
+    }
+    function decodeAndCheck(payload: Payload): DecodedPayload {
+      const text = print(payload)
+      const message = codec.messageOf?.(payload)
+      const again = attempt(() => codec.reencode?.(text) ?? codec.encode(text, { message }))
+      return { text, message, isReversible: again.ok && Buffer.compare(again.value.bytes, payload.bytes) === 0 }
+    }
     return {
-      decode: (payload, options = {}) => attempt(() => codec.decode(payload, options)),
-      decodeAndCheck: (payload, unions = 'plain') => attempt(() => decodeAndCheck(codec, payload, unions)),
+      type: source.type,
+      schemaOf: (message) => attempt(() => (reader ??= codec.reader(dialect)).schemaOf(message)),
+      read: (payload) => (reader ??= codec.reader(dialect)).read(payload),
+      decode: (payload, options) =>
+        attempt(() => (options?.isStandardJson ? codec.standardJson(payload) : print(payload))),
+      decodeAndCheck: (payload) => attempt(() => decodeAndCheck(payload)),
       encode: (text, options = {}) => attempt(() => codec.encode(text, options))
     }
   })
-}
-
-function decodeAndCheck(codec: Codec, payload: Payload, unions: 'wrapped' | 'plain'): DecodedPayload {
-  const text = codec.decode(payload, { unions, exact: true })
-  const message = codec.messageOf?.(payload)
-  const again = attempt(() => codec.reencode?.(text) ?? codec.encode(text, { message }))
-  return { text, message, isReversible: again.ok && Buffer.compare(again.value.bytes, payload.bytes) === 0 }
 }

@@ -1,12 +1,12 @@
 import { err, ok } from '@gregor/base'
-import { type Json, parseJson, withoutComments } from '@gregor/data'
+import { type Json, parseJson, RecordError, withoutComments } from '@gregor/data'
 import type { Outcome, SchemaFault } from './types.ts'
 
 /** Messages are truncated because they quote client input. */
 const MESSAGE_LENGTH_MAX = 1000
 
 /** Thrown to abort the traversal of a schema or payload at any depth. `attempt` converts it to an outcome. */
-class Refusal extends Error {
+class Refusal extends RecordError {
   readonly kind: SchemaFault['kind']
 
   constructor(kind: SchemaFault['kind'], message: string) {
@@ -35,6 +35,7 @@ export function attempt<Value>(work: () => Value): Outcome<Value> {
     return ok(work())
   } catch (error) {
     if (error instanceof Refusal) return err({ kind: error.kind, message: error.message })
+    if (error instanceof RecordError) return err({ kind: 'payload', message: shorten(error.message) })
     // Syntactic nesting is limited, but named types and references can form a chain of any length.
     if (String(error).includes('Maximum call stack size')) {
       return err({ kind: 'limit', message: 'The types of the schema are nested too deeply.' })

@@ -102,21 +102,20 @@ export interface Verdict {
 export type SchemaFormat = 'text' | 'serialized' | 'resolved'
 
 export interface DecodeOptions {
-  /** By default, union values are wrapped as in Avro's JSON encoding (`{"string":"a"}`). `plain` gives `"a"`. */
-  readonly unions?: 'wrapped' | 'plain'
-  /**
-   * Deviates from the standard JSON forms to make the text unambiguous. Avro decimals are printed as numbers, union
-   * values name their branch where necessary, and Protobuf messages include unknown fields. Avro strings must be valid
-   * UTF-8.
-   */
-  readonly exact?: boolean
-  /**
-   * Prints each data type the same way for Avro, Protobuf and JSON Schema. This is for readers that convert the JSON to
-   * typed columns. Times are ISO 8601 strings, bytes are base64, decimals and 64-bit integers are numbers, unions are
-   * not wrapped, and fields have their declared names.
-   */
-  readonly typed?: boolean
+  /** Selects the standard JSON of Avro and Protobuf, which Confluent's clients expect, instead of Gregor's form. */
+  readonly isStandardJson?: boolean | undefined
 }
+
+/** Selects how the types of a schema appear in the model. */
+export type Dialect =
+  /** With all that the schema says. */
+  | 'full'
+  /** Without Kafka Connect's annotations, branch names and unset fields, as in the state of queries from 0.3.0. */
+  | 'bare'
+  /** Only as the types that Kafka Connect has. */
+  | 'connect'
+  /** As in Confluent's converters, which also truncate times to milliseconds. */
+  | 'confluent'
 
 export interface DecodedPayload {
   readonly text: string
@@ -126,13 +125,9 @@ export interface DecodedPayload {
   readonly isReversible: boolean
 }
 
-export interface EncodeOptions {
+export interface EncodeOptions extends DecodeOptions {
   /** Protobuf only: the message name. Defaults to the first message. */
   readonly message?: string | undefined
-  /**
-   * True if the API uses Avro's JSON encoding, in which a string of one or two digits represents a decimal's raw bytes.
-   */
-  readonly isStandardJson?: boolean | undefined
 }
 
 /** Processes client-supplied schemas without blocking the event loop. */
@@ -142,10 +137,7 @@ export interface SchemaService {
   /** Returns the text unchanged if the schema type does not support the format. */
   format(source: SchemaSource, format: SchemaFormat): Promise<Outcome<string>>
   decode(source: SchemaSource, payloads: readonly Payload[], options?: DecodeOptions): Promise<Outcome<string>[]>
-  /**
-   * Decodes the payloads with unwrapped unions and with the `exact` option set. Then checks whether re-encoding each
-   * result produces the original bytes.
-   */
+  /** Also checks whether encoding each result produces the original bytes. */
   decodeAndCheck(source: SchemaSource, payloads: readonly Payload[]): Promise<Outcome<DecodedPayload>[]>
   /** Returns a payload for each JSON text. Avro unions may be wrapped or unwrapped. */
   encode(source: SchemaSource, texts: readonly string[], options?: EncodeOptions): Promise<Outcome<Payload>[]>

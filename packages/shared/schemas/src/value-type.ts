@@ -1,9 +1,11 @@
 import { decimalOf } from './avro/decimal.ts'
-import { decodeAvro } from './avro/decode.ts'
+import { isTime, jsonOf, logicalOf } from '@gregor/data'
+import { scalarSchemaOf } from './avro/annotations.ts'
+import { ByteReader } from './avro/binary.ts'
+import { avroReader } from './avro/read.ts'
 import { encodeAvro } from './avro/encode.ts'
 import type { AvroType, Field as AvroField } from './avro/model.ts'
 import { parseAvro } from './avro/parse.ts'
-import { timeUnitOf } from './avro/times.ts'
 import { kindOf, type Shape } from './json-schema/model.ts'
 import { parseJsonSchema } from './json-schema/parse.ts'
 import { linkProto } from './protobuf/link.ts'
@@ -79,8 +81,10 @@ function avroType(tree: Tree, type: AvroType): ValueType {
     case 'map':
       return { kind: type.kind === 'map' ? 'map' : 'list', element: avroType(tree, type.element) }
     case 'int':
-    case 'long':
-      return { kind: timeUnitOf(type)?.kind ?? (type.kind === 'int' ? 'int32' : 'int64') }
+    case 'long': {
+      const logical = logicalOf(scalarSchemaOf(type, 'bare'))
+      return { kind: isTime(logical) ? logical.kind : type.kind === 'int' ? 'int32' : 'int64' }
+    }
     case 'enum':
       return { kind: 'string' }
     case 'fixed':
@@ -96,7 +100,10 @@ function avroField(tree: Tree, { name, aliases, type, default: json }: AvroField
   const fallback =
     json === undefined
       ? undefined
-      : attempt(() => decodeAvro(type, encodeAvro(type, json, { isStandardJson: true }), { typed: true }))
+      : attempt(() => {
+          const { schema, read } = avroReader(type, 'bare')
+          return jsonOf(schema, read(new ByteReader(encodeAvro(type, json, { isStandardJson: true }))))
+        })
   return { name, aliases, type: avroType(tree, type), default: fallback?.ok ? fallback.value : undefined }
 }
 

@@ -54,3 +54,5 @@ export const directions = (old: SchemaSource, candidate: SchemaSource, policy?: 
 
 /** Uses a fixed seed, so that failures are reproducible. */
 export const runs = (numRuns: number) => ({ numRuns, seed: 1 })
+
+export const standard = { isStandardJson: true } as const

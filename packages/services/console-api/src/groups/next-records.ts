@@ -54,7 +54,7 @@ async function decoded(
   const schema = tag && (await registryOf(node).schemaInTopic(caller, tag, record.topic))
   const payload = schema && readPayload(schema.source.type, bytes, header)
   if (!payload || readRulesOf(schema).transformPayload) return undefined
-  const [json] = await registryOf(node).formats.decode(schema.source, [payload], { unions: 'plain', exact: true })
+  const [json] = await registryOf(node).formats.decode(schema.source, [payload])
   return json?.ok === true ? Buffer.from(json.value) : undefined
 }
 

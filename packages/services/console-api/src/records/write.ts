@@ -131,7 +131,7 @@ async function unchanged(
 ): Promise<Payload | undefined> {
   if (draft.original === undefined) return undefined
   const original = { ...payload, bytes: Buffer.from(draft.original, 'base64') }
-  const [text] = await registryOf(node).formats.decode(source, [original], { exact: true })
+  const [text] = await registryOf(node).formats.decode(source, [original])
   return text?.ok === true && text.value === (draft.text ?? '') ? original : undefined
 }
 

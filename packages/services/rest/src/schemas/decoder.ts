@@ -80,7 +80,7 @@ export class Decoder {
   /** Decodes the records to JSON, using the standard JSON mapping of each schema type. */
   async decode(records: readonly Encoded[], field: Field): Promise<Decoded[]> {
     const results = await this.#each(records, field, (source, payloads) =>
-      this.#registry().formats.decode(source, payloads, { unions: 'wrapped' })
+      this.#registry().formats.decode(source, payloads, { isStandardJson: true })
     )
     return results.map((result, index) => {
       if (result.ok) return ok(oneLine(result.value.decoded))

@@ -184,7 +184,7 @@ test('the Avro time 24:00:00 is accepted in both milliseconds and microseconds, 
   const { rows } = await read([schema, '{"ms":86400000,"us":86400000000}'], [schema, '{"ms":86400001,"us":0}'])
   expect(parsed(rows)).toEqual([
     { ms: '24:00:00', us: '24:00:00', _error: null },
-    { ms: null, us: '00:00:00', _error: expect.stringContaining('86400001') }
+    { ms: null, us: '00:00:00', _error: expect.stringContaining('24:00:00.001') }
   ])
 })
 

@@ -24,7 +24,13 @@ export function jsonPrinter({ logical = logicalJson, lengthMax = Infinity }: Pri
 
   const printerOf = perSchema((schema): Printer => {
     const [special, print] = [logical(schema), physical(schema)]
-    return (value) => (value === null ? 'null' : (special?.(value) ?? print(value)))
+    const { branchName } = schema
+    return (value) => {
+      if (value === null) return 'null'
+      const json = special?.(value) ?? print(value)
+      const name = branchName?.(json)
+      return name === undefined ? json : `{${JSON.stringify(name)}:${json}}`
+    }
   })
 
   function physical(schema: Schema): Printer {
@@ -69,10 +75,7 @@ export function jsonPrinter({ logical = logicalJson, lengthMax = Infinity }: Pri
     const printers = branches.map(({ schema }) => printerOf(schema))
     return (value) => {
       const index = (value as Value[]).findIndex((item) => item !== null)
-      if (index < 0) return 'null'
-      const { name, isAmbiguous } = branches[index]!
-      const json = printers[index]!((value as Value[])[index]!)
-      return isAmbiguous?.(json) ? `{${JSON.stringify(name)}:${json}}` : json
+      return index < 0 ? 'null' : printers[index]!((value as Value[])[index]!)
     }
   }
 
@@ -150,6 +153,7 @@ export function physicalJson(schema: Schema, json: Json): Json | undefined {
     const count = parseTemporal(logical, json)
     value = count === undefined ? undefined : logical.write(count)
   }
+  if (typeof value === 'number' || typeof value === 'bigint') return new JsonNumber(String(value))
   const parsed = value === undefined ? undefined : parseJson(physicalJsonOf(schema, value))
   return parsed?.ok ? parsed.value : undefined
 }

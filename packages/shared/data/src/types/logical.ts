@@ -1,4 +1,4 @@
-import { fieldIndexes } from './access.ts'
+import { fieldIndexes, perSchema } from './access.ts'
 import {
   decimalIn,
   decimalOfText,
@@ -39,17 +39,20 @@ export const countedTime = (temporal: Temporal, isInstant: boolean): TimeLogical
   write: int64Value
 })
 
-const nanoTimestamp: Temporal = { kind: 'timestamp', nanos: 1n }
-const zoned: TimeLogical = {
-  ...nanoTimestamp,
-  isInstant: true,
-  read: (value) => parseTemporal(nanoTimestamp, value as string),
-  write: (count) => `${isoText(nanoTimestamp, count)}Z`
-}
+/** Describes a time that is stored as ISO 8601 text. */
+export const textTime = (temporal: Temporal): TimeLogical => ({
+  ...temporal,
+  isInstant: temporal.kind === 'timestamp',
+  read: (value) => parseTemporal(temporal, value as string),
+  write: (count) => `${isoText(temporal, count)}${temporal.kind === 'timestamp' ? 'Z' : ''}`
+})
+
+const zoned = textTime({ kind: 'timestamp', nanos: 1n })
 
 /** Ask this before you look at `schema.type`, because a decimal can be stored as bytes, a string or a struct. */
-export function logicalOf(schema: Schema): Logical | undefined {
-  if (schema.logical !== undefined) return schema.logical
+export const logicalOf = (schema: Schema): Logical | undefined => schema.logical ?? namedLogical(schema) ?? undefined
+
+const namedLogical = perSchema((schema): Logical | null => {
   const temporal = temporalOf(schema)
   if (temporal !== undefined) return countedTime(temporal, isInstant(schema))
   if (schema.name === zonedTimestamp && schema.type === 'string') return zoned
@@ -58,7 +61,7 @@ export function logicalOf(schema: Schema): Logical | undefined {
     return { kind, ...textDecimalOf(schema), read: (value) => decimalOfText(value as string), write: printDecimal }
   if (schema.name === logicalTypes.decimal && schema.type === 'bytes') {
     const [scale, precision] = [scaleOf(schema), Number(schema.parameters?.[PRECISION])]
-    if (!Number.isInteger(scale)) return undefined
+    if (!Number.isInteger(scale)) return null
     return {
       kind,
       scale,
@@ -67,9 +70,9 @@ export function logicalOf(schema: Schema): Logical | undefined {
       write: ({ unscaled }) => unscaledBytes(unscaled)
     }
   }
-  if (schema.name !== variableScaleDecimal || schema.type !== 'struct' || schema.fields.length !== 2) return undefined
+  if (schema.name !== variableScaleDecimal || schema.type !== 'struct' || schema.fields.length !== 2) return null
   const [scaleAt, bytesAt] = ['scale', 'value'].map((name) => fieldIndexes(schema).get(name))
-  if (scaleAt === undefined || bytesAt === undefined) return undefined
+  if (scaleAt === undefined || bytesAt === undefined) return null
   return {
     kind,
     read(value) {
@@ -78,7 +81,7 @@ export function logicalOf(schema: Schema): Logical | undefined {
     },
     write: ({ unscaled, scale }) => schema.fields.map((_, at) => (at === scaleAt ? scale : unscaledBytes(unscaled)))
   }
-}
+})
 
 export const isTime = (logical: Logical | undefined): logical is TimeLogical =>
   logical !== undefined && 'nanos' in logical

@@ -3,7 +3,7 @@ import { exactFloat, shortestFloat } from '../json/floats.ts'
 import { jsonOf } from '../json/form.ts'
 import { bufferOf } from './access.ts'
 import { decimalOfText, printDecimal, rescaled } from './decimal.ts'
-import { int64Value, isTime, logicalOf } from './logical.ts'
+import { int64Value, isTime, logicalOf, textTime } from './logical.ts'
 import type { Decimal, Field, Logical, Schema, StructSchema, TimeLogical, Value } from './schema.ts'
 import { infiniteCount, infinityOf, parseTemporal } from './times.ts'
 
@@ -177,18 +177,16 @@ function floatConverter(writer: Schema, type: 'float32' | 'float64'): Convert {
 }
 
 function timeConverter(writer: Schema, to: TimeLogical, truncates = false): Convert {
-  const from = logicalOf(writer)
+  const text = textTime({ kind: to.kind, nanos: to.kind === 'date' ? to.nanos : 1n })
+  const from = logicalOf(writer) ?? (writer.type === 'string' ? text : undefined)
   const write = (count: number | bigint | undefined) => (count === undefined ? undefined : to.write(BigInt(count)))
-  if (!isTime(from)) {
-    // As in Avro, a plain integer is taken to be in the reader's unit.
-    if (isInteger(writer)) return (value) => write(value as number | bigint)
-    return writer.type === 'string' ? (value) => write(parseTemporal(to, value as string)) : never
-  }
+  // As in Avro, a plain integer is taken to be in the reader's unit.
+  if (!isTime(from)) return isInteger(writer) ? (value) => write(value as number | bigint) : never
   if ((from.kind === 'time') !== (to.kind === 'time')) return never
   const isCut = truncates && to.kind !== 'date'
   return (value) => {
     const count = from.read(value)
-    // Debezium's zoned timestamps can be the text `infinity`.
+    // In nanoseconds, the text `infinity` has no count.
     if (count === undefined) return typeof value === 'string' ? write(parseTemporal(to, value)) : undefined
     const infinite = infinityOf(from, count)
     if (infinite !== undefined) return write(infiniteCount(to, infinite))

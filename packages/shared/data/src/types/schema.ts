@@ -21,6 +21,8 @@ interface SchemaBase {
   readonly default?: Value
   /** A logical type that Kafka Connect has no name for. Use `logicalOf`, which also knows the names. */
   readonly logical?: Logical
+  /** For a branch of an Avro union: returns its name if a value with this JSON could be mistaken for another branch. */
+  readonly branchName?: (json: string) => string | undefined
   /** For an Avro enum: its symbols, and the symbol that replaces any other. */
   readonly symbols?: { readonly known: readonly string[]; readonly fallback: string | undefined }
 }
@@ -35,8 +37,6 @@ export interface Field {
   readonly default?: Value | undefined
   /** Whether JSON leaves the field out if it is null. */
   readonly omitsNull?: boolean
-  /** For a branch of a union: whether a value with this JSON could be mistaken for another branch. */
-  readonly isAmbiguous?: (json: string) => boolean
 }
 
 export interface StructSchema extends SchemaBase {

@@ -1,7 +1,7 @@
 import { logicalTypes, type Schema, type Temporal, type TimeLogical } from './schema.ts'
 
-const [MICRO, MILLI, SECOND] = [1000n, 1_000_000n, 1_000_000_000n]
-const DAY = 86_400n * SECOND
+const [MICRO, MILLI, HOUR] = [1000n, 1_000_000n, 3_600_000_000_000n]
+const DAY = 24n * HOUR
 /** The Gregorian calendar repeats after 400 years. */
 const CYCLE_DAYS = 146_097
 
@@ -62,9 +62,10 @@ function dateText(days: number): string {
 /** Returns undefined if the date does not exist. */
 export function daysOf(year: number, month: number, day: number): number | undefined {
   const cycles = Math.floor(year / 400)
-  const date = new Date(Date.UTC(2000 + year - 400 * cycles, month - 1, day))
-  const exists = date.getUTCMonth() === month - 1 && date.getUTCDate() === day
-  return exists ? date.getTime() / 86_400_000 + (cycles - 5) * CYCLE_DAYS : undefined
+  const startOf = (index: number): number => Date.UTC(2000 + year - 400 * cycles, index) / 86_400_000
+  const days = startOf(month - 1) + day - 1
+  const exists = month >= 1 && month <= 12 && day >= 1 && (day <= 28 || days < startOf(month))
+  return exists ? days + (cycles - 5) * CYCLE_DAYS : undefined
 }
 
 /** Returns ISO 8601 text without a zone and without trailing zeros. MySQL's times can be negative or exceed a day. */
@@ -117,13 +118,13 @@ export function temporalText(temporal: Temporal, count: number | bigint, zone = 
   return `${text}${'0'.repeat((9 - digits) % 3)}${temporal.kind === 'timestamp' ? zone : ''}`
 }
 
-const DATE = String.raw`(?<year>[+-]\d{4,9}|\d{4})-(?<month>\d\d)-(?<day>\d\d)`
-const AFTER_HOURS = String.raw`:(?<minutes>[0-5]\d)(?::(?<seconds>[0-5]\d)(?:\.(?<fraction>\d{1,9})0*)?)?`
-const ZONE = String.raw`(?:Z|(?<zoneSign>[+-])(?<zoneHours>[01]\d|2[0-3])(?::?(?<zoneMinutes>[0-5]\d))?)?`
+const DATE = String.raw`([+-]\d{4,9}|\d{4})-(\d\d)-(\d\d)`
+const AFTER_HOURS = String.raw`:([0-5]\d)(?::([0-5]\d)(?:\.(\d{1,9})0*)?)?`
+const ZONE = String.raw`(?:Z|([+-])([01]\d|2[0-3])(?::?([0-5]\d))?)?`
 const forms = {
   date: new RegExp(`^${DATE}$`),
-  time: new RegExp(String.raw`^(?<sign>-?)(?<hours>\d{2,13})${AFTER_HOURS}$`),
-  timestamp: new RegExp(String.raw`^${DATE}[T ](?<hours>[01]\d|2[0-3])${AFTER_HOURS}${ZONE}$`, 'i')
+  time: new RegExp(String.raw`^(-?)(\d{2,13})${AFTER_HOURS}$`),
+  timestamp: new RegExp(String.raw`^${DATE}[T ]([01]\d|2[0-3])${AFTER_HOURS}${ZONE}$`, 'i')
 }
 
 /**
@@ -131,15 +132,19 @@ const forms = {
  * for it. A timestamp without an offset is in UTC.
  */
 export function parseTemporal(temporal: Temporal, text: string): bigint | undefined {
+  const { kind, nanos: unit } = temporal
   const infinite = text === 'infinity' || text === '-infinity' ? infiniteCount(temporal, text) : undefined
   if (infinite !== undefined) return BigInt(infinite)
-  const parts = forms[temporal.kind].exec(text)?.groups
-  if (parts === undefined) return undefined
-  const part = (name: string): number => Number(parts[name] ?? 0)
-  const days = temporal.kind === 'time' ? 0 : daysOf(part('year'), part('month'), part('day'))
-  if (days === undefined) return undefined
-  const offset = (parts['zoneSign'] === '-' ? -1 : 1) * (60 * part('zoneHours') + part('zoneMinutes'))
-  const seconds = BigInt(24 * days + part('hours')) * 3600n + BigInt(60 * (part('minutes') - offset) + part('seconds'))
-  const nanos = seconds * SECOND + BigInt((parts['fraction'] ?? '').padEnd(9, '0'))
-  return nanos % temporal.nanos === 0n ? (parts['sign'] ? -nanos : nanos) / temporal.nanos : undefined
+  const parts = forms[kind].exec(text)
+  const days = parts && (kind === 'time' ? 0 : daysOf(Number(parts[1]), Number(parts[2]), Number(parts[3])))
+  if (parts === null || typeof days !== 'number') return undefined
+  if (kind === 'date') return BigInt(days)
+  const [hours, minutes, seconds = 0, fraction = '', sign, zoneHours = 0, zoneMinutes = 0] = parts.slice(
+    kind === 'time' ? 2 : 4
+  )
+  const offset = (sign === '-' ? -1 : 1) * (60 * Number(zoneHours) + Number(zoneMinutes))
+  const rest =
+    (60 * (Number(minutes) - offset) + Number(seconds)) * 1e9 + Number(fraction) * 10 ** (9 - fraction.length)
+  const nanos = BigInt(24 * days + Number(hours)) * HOUR + BigInt(rest)
+  return nanos % unit === 0n ? (parts[1] === '-' ? -nanos : nanos) / unit : undefined
 }

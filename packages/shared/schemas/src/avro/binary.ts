@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer'
 import { payloadMismatch } from '../refusal.ts'
 
 const LONG_BITS = 64n
@@ -43,6 +44,15 @@ export class ByteReader {
     this.#at = start
     const long = this.long()
     return Number.isSafeInteger(Number(long)) ? Number(long) : long
+  }
+
+  /** Invalid UTF-8 is replaced with U+FFFD, unless `isExact` is set. */
+  string(isExact = false): string {
+    const length = this.count()
+    if (length < 0 || length > this.left) endsEarly()
+    const text = this.#bytes.toString('utf8', this.#at, (this.#at += length))
+    const isInvalid = isExact && text.includes('\uFFFD') && !isUtf8(this.#bytes.subarray(this.#at - length, this.#at))
+    return isInvalid ? payloadMismatch('The data contains a string that is not valid UTF-8.') : text
   }
 
   bytes(length = this.count()): Buffer {

@@ -15,11 +15,11 @@ export function namedBranch({ branches }: UnionType, json: Json): { index: numbe
 
 /** Returns the order in which to try branches for an unwrapped value. Lossless branches come first. */
 export function branchOrder({ branches }: UnionType, json: Json): number[] {
-  // For a string, try the `bytes` and `fixed` branches last. They can hold only some strings, so trying them first
+  // For a string, try times, `bytes` and `fixed` last. They can hold only some strings, so trying them first
   // would make the choice of branch depend on the string's characters.
   const isText = typeof json === 'string' && branches.some(({ kind }) => kind === 'string')
   const ranks = branches.map((branch) =>
-    isText && (branch.kind === 'bytes' || branch.kind === 'fixed') ? 3 : rankOf(branch, json)
+    isText && ['int', 'long', 'bytes', 'fixed'].includes(branch.kind) ? 3 : rankOf(branch, json)
   )
   return [...ranks.keys()].toSorted((a, b) => ranks[a]! - ranks[b]!)
 }

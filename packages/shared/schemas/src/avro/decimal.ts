@@ -1,12 +1,18 @@
 import { err, ok, type Result } from '@gregor/base'
 import {
+  type Decimal,
+  decimalIn,
+  type DecimalLogical,
   type DecimalNumber,
   excerpt,
   integerOf,
   type Json,
   JsonNumber,
   parseDecimal,
-  scaledInteger
+  printDecimal,
+  rescaled,
+  scaledInteger,
+  unscaledBytes
 } from '@gregor/data'
 import { attempt } from '../refusal.ts'
 import { ByteReader, ByteWriter } from './binary.ts'
@@ -19,11 +25,6 @@ export interface DecimalType {
   readonly scale: number | undefined
   /** The length in bytes if the type is a `fixed`. */
   readonly size: number | undefined
-}
-
-interface Amount {
-  readonly unscaled: bigint
-  readonly scale: number
 }
 
 /** Limits how much work it takes to process a single number. PostgreSQL has the same maximum precision. */
@@ -46,34 +47,40 @@ export function decimalOf(type: AvroType): DecimalType | undefined {
   return isValid ? { precision: Math.min(precision, DIGITS_MAX), scale, size } : undefined
 }
 
-/**
- * Prints the decimal as a JSON number, or as a string if parsers might round the number. Returns undefined if the bytes
- * are not a valid decimal.
- */
-export function printDecimal(type: DecimalType, bytes: Buffer): string | undefined {
-  const amount = amountOf(type, bytes)
-  if (amount === undefined) return undefined
-  const text = amountText(amount)
-  return parseDecimal(text)!.digits.length <= DOUBLE_DIGITS ? text : `"${text}"`
+/** A `big-decimal` is the bytes of the unscaled number, followed by the scale. */
+export const bigDecimal: DecimalLogical = {
+  kind: 'decimal',
+  read(value) {
+    const input = new ByteReader(value as Uint8Array)
+    const parts = attempt(() => ({ unscaled: input.bytes(), scale: input.count() }))
+    if (!parts.ok || input.left > 0 || Math.abs(parts.value.scale) > DIGITS_MAX) return undefined
+    return decimalIn(parts.value.unscaled, parts.value.scale)
+  },
+  write({ unscaled, scale }) {
+    const output = new ByteWriter()
+    output.bytes(unscaledBytes(unscaled))
+    output.long(scale)
+    return output.finish()
+  }
 }
 
 /**
  * Encodes a JSON value. On failure, returns a sentence fragment that explains what to send instead. Avro's JSON
  * encoding represents the bytes as a string, so a short string such as "1.5" is rejected as ambiguous.
  */
-export function decimalBytes(type: DecimalType, json: Json, isStandardJson: boolean): Result<Buffer, string> {
+export function decimalBytes(type: DecimalType, json: Json, isStandardJson: boolean): Result<Uint8Array, string> {
   const text = json instanceof JsonNumber ? json.text : typeof json === 'string' ? json : ''
   // Parse a long string as a number, because raw bytes are very unlikely to form that many digits by chance.
   const number = json instanceof JsonNumber || text.length > DOUBLE_DIGITS ? parseDecimal(text) : undefined
   const given = number === undefined && !/[\u0100-\uffff]/.test(text) ? Buffer.from(text, 'latin1') : undefined
   const amount = given && amountOf(type, given)
-  const isValid = amount !== undefined && digitsOf(amount).length <= type.precision
+  const isValid = amount !== undefined && rescaled(amount, amount.scale, type.precision) !== undefined
   if (isValid && !looksTyped(text, isStandardJson)) return ok(given!)
   const bytes = number && bytesOf(type, number)
   if (bytes !== undefined) return ok(bytes)
   if (isValid)
     return err(
-      `is ${excerpt(json)}, which would be read as the bytes of the decimal ${amountText(amount)}. Send the amount as a JSON number, without quotes`
+      `is ${excerpt(json)}, which would be read as the bytes of the decimal ${printDecimal(amount)}. Send the amount as a JSON number, without quotes`
     )
   return err(`must be ${described(type)}${number ? '' : ', without quotes'}, but is ${excerpt(json)}`)
 }
@@ -100,39 +107,17 @@ function described({ precision, scale, size }: DecimalType): string {
   return `a number with at most ${precision - scale} digits before the point and ${scale} after it${space}`
 }
 
-const digitsOf = ({ unscaled }: Amount): string => String(unscaled < 0n ? -unscaled : unscaled)
-
-function amountText(amount: Amount): string {
-  const { unscaled, scale } = amount
-  if (scale <= 0) return scale === 0 ? String(unscaled) : `${unscaled}e${-scale}`
-  const digits = digitsOf(amount).padStart(scale + 1, '0')
-  return `${unscaled < 0n ? '-' : ''}${digits.slice(0, -scale)}.${digits.slice(-scale)}`
+function amountOf({ scale, size }: DecimalType, bytes: Buffer): Decimal | undefined {
+  if (bytes.length > BYTES_MAX || bytes.length !== (size ?? bytes.length)) return undefined
+  return scale === undefined ? bigDecimal.read(bytes) : decimalIn(bytes, scale)
 }
 
-function amountOf({ scale, size }: DecimalType, bytes: Buffer): Amount | undefined {
-  if (bytes.length === 0 || bytes.length > BYTES_MAX || bytes.length !== (size ?? bytes.length)) return undefined
-  if (scale !== undefined)
-    return { unscaled: BigInt.asIntN(8 * bytes.length, BigInt(`0x${bytes.toString('hex')}`)), scale }
-  const input = new ByteReader(bytes)
-  const parts = attempt(() => ({ unscaled: input.bytes(), scale: input.count() }))
-  if (!parts.ok || input.left > 0 || Math.abs(parts.value.scale) > DIGITS_MAX) return undefined
-  return amountOf({ precision: DIGITS_MAX, scale: parts.value.scale, size }, parts.value.unscaled)
-}
-
-function bytesOf({ precision, scale, size }: DecimalType, number: DecimalNumber): Buffer | undefined {
+function bytesOf({ precision, scale, size }: DecimalType, number: DecimalNumber): Uint8Array | undefined {
   const unscaled = scaledInteger(number, scale ?? number.scale, precision)
-  if (unscaled === undefined) return undefined
-  // Use two's complement with as few bytes as possible, as Java does.
-  const magnitude = unscaled < 0n ? -unscaled - 1n : unscaled
-  const needed = Math.floor(magnitude.toString(2).length / 8) + 1
-  const length = size ?? needed
-  if (needed > length) return undefined
-  const hex = BigInt.asUintN(8 * length, unscaled).toString(16)
-  const bytes = Buffer.from(hex.padStart(2 * length, '0'), 'hex')
-  if (scale !== undefined) return bytes
-  if (Math.abs(number.scale) > DIGITS_MAX) return undefined
-  const output = new ByteWriter()
-  output.bytes(bytes)
-  output.long(number.scale)
-  return Buffer.from(output.finish())
+  if (unscaled === undefined || Math.abs(scale ?? number.scale) > DIGITS_MAX) return undefined
+  if (scale === undefined) return bigDecimal.write({ unscaled, scale: number.scale }) as Uint8Array
+  const bytes = unscaledBytes(unscaled)
+  if (size === undefined) return bytes
+  if (bytes.length > size) return undefined
+  return Buffer.concat([Buffer.alloc(size - bytes.length, unscaled < 0n ? 0xff : 0), bytes])
 }

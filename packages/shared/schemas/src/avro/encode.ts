@@ -4,22 +4,27 @@ import {
   integerOf,
   isJsonArray,
   isJsonObject,
+  isTime,
   isUnicode,
   type Json,
   JsonNumber,
   type JsonObject,
+  logicalOf,
+  physicalJson,
   whyNotExact
 } from '@gregor/data'
 import { JSON_LENGTH_MAX } from '../language.ts'
 import { listed } from '../lists.ts'
 import { attempt, Budget, payloadMismatch } from '../refusal.ts'
 import type { EncodeOptions } from '../types.ts'
+import { type Branch, logicalSchemaOf } from './annotations.ts'
 import { ByteWriter } from './binary.ts'
 import { branchOrder, isAmbiguousWith, namedBranch } from './branches.ts'
 import { decimalBytes, decimalOf } from './decimal.ts'
 import { type AvroType, DEPTH_MAX, nameOf, type RecordType, type UnionType } from './model.ts'
 
 export const NOT_FINITE: readonly Json[] = ['NaN', 'Infinity', '-Infinity']
+const DECIMAL_KINDS = new Set(['string', 'bytes', 'record'])
 const TOO_MANY_STEPS = 'The data is too large once defaults are filled in, or matches too many union branches.'
 
 /** Unions cause many mismatches, so a mismatch is not thrown and its message is formatted lazily. */
@@ -31,8 +36,8 @@ interface Mismatch {
 }
 
 /**
- * Accepts Avro's JSON encoding. Also accepts unwrapped unions, decimals written as numbers, and records that omit
- * fields that have defaults. Rejects any value that cannot be stored exactly.
+ * Accepts Avro's JSON encoding. Also accepts the form that `jsonOf` prints, and records that omit fields that have
+ * defaults. Rejects any value that cannot be stored exactly.
  */
 export function encodeAvro(type: AvroType, json: Json, options: EncodeOptions): Uint8Array {
   const encoder = new Encoder(options)
@@ -61,17 +66,26 @@ class Encoder {
     this.#isStandardJson = isStandardJson
   }
 
-  value(type: AvroType, json: Json, depth: number): Mismatch | undefined {
+  value(type: AvroType, given: Json, depth: number): Mismatch | undefined {
     if (depth > DEPTH_MAX) return { path: [], reason: () => 'is nested too deeply' }
-    this.#budget.spend(4 + (typeof json === 'string' ? json.length : 0))
+    this.#budget.spend(4 + (typeof given === 'string' ? given.length : 0))
     if (type.kind === 'union') {
-      const branch = this.union(type, json, depth)
+      const branch = this.union(type, given, depth)
       return 'kind' in branch ? undefined : branch
     }
+    const json = this.#inDefault ? given : this.#physical(type, given)
     if (type.kind === 'record' && isJsonObject(json)) return this.#record(type, json, depth + 1)
     if (type.kind === 'array' && isJsonArray(json)) return this.#block(type.element, [...json.entries()], depth + 1)
     if (type.kind === 'map' && isJsonObject(json)) return this.#block(type.element, [...json], depth + 1)
     return this.#simple(type, json)
+  }
+
+  /** Converts a time, or a decimal that only Kafka Connect's annotations declare, to the JSON of its Avro type. */
+  #physical(type: Branch, json: Json): Json {
+    const isText = typeof json === 'string' && (type.kind === 'int' || type.kind === 'long')
+    const isNumber = json instanceof JsonNumber && !this.#isStandardJson && DECIMAL_KINDS.has(type.kind)
+    const schema = isText || isNumber ? logicalSchemaOf(type) : undefined
+    return (schema && decimalOf(type) === undefined && physicalJson(schema, json)) || json
   }
 
   default(type: AvroType, json: Json, depth: number): Mismatch | undefined {
@@ -175,6 +189,8 @@ class Encoder {
       this.output[kind](type.kind === 'fixed' ? Buffer.concat([bytes], type.size) : bytes)
       return undefined
     }
+    const bytes = this.#isStandardJson ? undefined : base64In(type, json)
+    if (bytes !== undefined) return void this.output[kind === 'fixed' ? 'fixed' : 'bytes'](bytes)
     return writeSimple(this.output, type, json) ? undefined : wrongType(type, json)
   }
 }
@@ -192,6 +208,9 @@ const weightOf = ({ path, isSpecific }: Mismatch): number => 2 * path.length + (
 function writeSimple(output: ByteWriter, type: AvroType, json: Json): boolean {
   const { kind } = type
   if (kind === 'boolean' && typeof json === 'boolean') output.fixed(Uint8Array.of(Number(json)))
+  // Most integers are short enough to be written without BigInt.
+  else if ((kind === 'int' || kind === 'long') && json instanceof JsonNumber && /^-?\d{1,9}$/.test(json.text))
+    output.long(json.value)
   else if (kind === 'int' && fitsBits(32, json)) output.long(integerOf(json)!)
   else if (kind === 'long' && fitsBits(64, json)) output.long(integerOf(json)!)
   else if ((kind === 'float' || kind === 'double') && json instanceof JsonNumber) output[kind](json.value)
@@ -210,6 +229,14 @@ export function fitsBits(bits: number, json: Json): boolean {
   return integer !== undefined && BigInt.asIntN(bits, integer) === integer
 }
 
+/** Any string that is not exactly what an encoder of base64 would write is left to Avro's JSON encoding. */
+function base64In(type: AvroType, json: Json): Buffer | undefined {
+  if (typeof json !== 'string' || (type.kind !== 'bytes' && type.kind !== 'fixed')) return undefined
+  const bytes = Buffer.from(json, 'base64')
+  const fits = type.kind === 'fixed' ? bytes.length === type.size : true
+  return fits && bytes.toString('base64') === json ? bytes : undefined
+}
+
 const isLatin1 = (json: Json): json is string => typeof json === 'string' && !/[\u0100-\uffff]/.test(json)
 
 const below = (key: string | number, mismatch: Mismatch): Mismatch => ({ ...mismatch, path: [key, ...mismatch.path] })
@@ -223,7 +250,11 @@ function expected(type: AvroType): string {
   if (type.kind === 'union') return `of type ${type.branches.map(nameOf).join(' or ')}`
   if (type.kind === 'enum') return `one of ${listed(type.symbols)}`
   if (decimalOf(type) !== undefined) return 'a number'
-  if (type.kind === 'bytes') return 'a string in which each character (at most \\u00ff) represents one byte'
-  if (type.kind === 'fixed') return `a string of ${type.size} characters (each at most \\u00ff)`
+  if (type.kind === 'bytes') return 'base64, or a string in which each character (at most \\u00ff) represents one byte'
+  if (type.kind === 'fixed')
+    return `${type.size} bytes in base64, or a string of ${type.size} characters (each at most \\u00ff)`
+  const schema = logicalSchemaOf(type)
+  const logical = schema && logicalOf(schema)
+  if (isTime(logical)) return `a ${logical.kind} in ISO 8601 format that its unit can hold, or of type ${type.kind}`
   return `of type ${nameOf(type)}`
 }

@@ -1,11 +1,13 @@
-import type { Language } from '../language.ts'
-import { payloadJson } from '../refusal.ts'
+import { bufferOf, jsonPrinter } from '@gregor/data'
+import { JSON_LENGTH_MAX, type Language, type Reader, type ReaderDialect } from '../language.ts'
+import { payloadJson, payloadMismatch } from '../refusal.ts'
+import { ByteReader } from './binary.ts'
 import { canReadAvro } from './can-read.ts'
-import { decodeAvro } from './decode.ts'
 import { encodeAvro } from './encode.ts'
-import type { AvroSchema } from './model.ts'
+import type { AvroSchema, AvroType } from './model.ts'
 import { parseAvro } from './parse.ts'
 import { printAvro } from './print.ts'
+import { avroReader } from './read.ts'
 
 export const avro: Language<AvroSchema> = {
   parse: parseAvro,
@@ -17,8 +19,34 @@ export const avro: Language<AvroSchema> = {
   }),
   format: (schema, format) => (format === 'resolved' ? printAvro(schema, { resolve: true }) : undefined),
   canRead: canReadAvro,
-  codec: ({ root }) => ({
-    decode: ({ bytes }, options) => decodeAvro(root, bytes, options),
-    encode: (text, options) => ({ bytes: encodeAvro(root, payloadJson(text), options) })
-  })
+  codec({ root }) {
+    let standard: Reader | undefined
+    return {
+      reader: (dialect) => payloadReader(root, dialect),
+      standardJson(payload) {
+        const { schema, value } = (standard ??= payloadReader(root, 'standard')).read(payload)
+        return standardJsonOf(schema, value)
+      },
+      encode: (text, options) => ({ bytes: encodeAvro(root, payloadJson(text), options) })
+    }
+  }
+}
+
+/** Avro's JSON encoding has one character for each byte. */
+const standardJsonOf = jsonPrinter({
+  lengthMax: JSON_LENGTH_MAX,
+  logical: ({ type }) =>
+    type === 'bytes' ? (value) => JSON.stringify(bufferOf(value as Uint8Array).toString('latin1')) : undefined
+})
+
+function payloadReader(root: AvroType, dialect: ReaderDialect): Reader {
+  const { schema, read } = avroReader(root, dialect)
+  return {
+    schemaOf: () => schema,
+    read({ bytes }) {
+      const input = new ByteReader(bytes)
+      const value = read(input)
+      return input.left === 0 ? { schema, value } : payloadMismatch('The data is longer than its schema describes.')
+    }
+  }
 }

@@ -1,8 +1,9 @@
 import { isUtf8 } from 'node:buffer'
-import { isJsonObject, printJson, sortKeys } from '@gregor/data'
+import { bufferOf, isJsonObject, type Json, type Payload, printJson, type Schema, sortKeys } from '@gregor/data'
 import type { Language } from '../language.ts'
 import { payloadMismatch, payloadJson } from '../refusal.ts'
 import { canReadJson } from './can-read.ts'
+import { describeShape } from './describe.ts'
 import type { JsonSchema } from './model.ts'
 import { parseJsonSchema } from './parse.ts'
 import { Validator } from './validation/validator.ts'
@@ -22,11 +23,14 @@ export const jsonSchema: Language<JsonSchema> = {
   codec({ root }) {
     let validator: Validator | undefined
     return {
-      // Stored data is returned without validation. Deserializers do the same by default.
-      decode: ({ bytes }) =>
-        isUtf8(bytes)
-          ? printJson(payloadJson(Buffer.from(bytes).toString()))
-          : payloadMismatch('The data is not UTF-8.'),
+      reader() {
+        let schema: Schema | undefined
+        return {
+          schemaOf: () => (schema ??= describeShape(root)),
+          read: (payload) => ({ schema: null, value: jsonIn(payload) })
+        }
+      },
+      standardJson: (payload) => printJson(jsonIn(payload)),
       reencode: (text) => ({ bytes: Buffer.from(text) }),
       encode(text) {
         const json = payloadJson(text)
@@ -37,3 +41,7 @@ export const jsonSchema: Language<JsonSchema> = {
     }
   }
 }
+
+/** Stored data is returned without validation. Deserializers do the same by default. */
+const jsonIn = ({ bytes }: Payload): Json =>
+  isUtf8(bytes) ? payloadJson(bufferOf(bytes).toString()) : payloadMismatch('The data is not UTF-8.')

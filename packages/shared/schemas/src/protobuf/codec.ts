@@ -1,4 +1,4 @@
-import protobufjs, { type Root } from 'protobufjs'
+import protobufjs, { type Message, type Root, type Type, type Writer } from 'protobufjs'
 import descriptors from 'protobufjs/ext/descriptor.js'
 import type { Codec } from '../language.ts'
 import { listed } from '../lists.ts'
@@ -9,39 +9,67 @@ import { messageFromJson } from './from-json.ts'
 import type { ProtoSchema } from './link.ts'
 import { messageNamesOf } from './maps.ts'
 import { allMessages, type Declaration, isMapEntry, type PlacedMessage } from './model.ts'
+import { ProtoMapper } from './read.ts'
 import { toDescriptor } from './to-descriptor.ts'
 import { messageToJson } from './to-json.ts'
 
-/** Uses Protobuf's standard JSON mapping, in which 64-bit numbers are strings. */
+export type ProtoWriter = Writer
+export const protoWriter = (): Writer => protobufjs.Writer.create()
+
 export function protoCodec(schema: ProtoSchema): Codec {
   const root = refusing('schema', 'The schema cannot be compiled', () => compile(schema))
   const messages = allMessages(schema.file).filter(({ message }) => !isMapEntry(message))
   const byIndexes = messageNamesOf(schema.file)
+  const types = new Map<string, Type>()
+  const full = new ProtoMapper(schema.symbols, 'full')
+
+  function typeAt(indexes: readonly number[] = [0]): Type {
+    const path = indexes.join('.')
+    if (!types.has(path)) {
+      const name = byIndexes.get(path) ?? payloadMismatch(`The schema has no message with the index ${path}.`)
+      types.set(path, root.lookupType(`.${name}`))
+    }
+    return types.get(path)!
+  }
+
   return {
-    decode({ bytes, indexes = [0] }, { exact = false, typed = false }) {
-      const name =
-        byIndexes.get(indexes.join('.')) ??
-        payloadMismatch(`The schema has no message with the index ${indexes.join('.')}.`)
-      return refusing('payload', `The data does not match ${name}`, () => {
-        const type = root.lookupType(`.${name}`)
-        const reader = protobufjs.Reader.create(bytes)
-        reader.discardUnknown = !exact
-        return messageToJson(type, type.decode(reader), typed)
-      })
+    reader(dialect) {
+      const mapper = new ProtoMapper(schema.symbols, dialect)
+      return {
+        schemaOf: (message) =>
+          mapper.root(typeAt(typeof message === 'object' ? message : findMessage(messages, message).indexes)).schema,
+        read({ bytes, indexes }) {
+          const type = typeAt(indexes)
+          const mapped = mapper.root(type)
+          return { schema: mapped.schema, value: mapped.convert(decode(type, bytes, dialect === 'exact')) }
+        }
+      }
     },
+    standardJson: ({ bytes, indexes }) => messageToJson(typeAt(indexes), decode(typeAt(indexes), bytes, false)),
     messageOf: ({ indexes = [0] }) => (indexes.join('.') === '0' ? undefined : byIndexes.get(indexes.join('.'))),
     encode(text, options) {
       const { name, indexes } = findMessage(messages, options.message)
       const json = payloadJson(text)
       return refusing('payload', `The value does not match ${name}`, () => {
         const type = root.lookupType(`.${name}`)
-        return { bytes: new Uint8Array(type.encode(messageFromJson(type, json)).finish()), indexes }
+        const message = messageFromJson(type, json, (field) => full.logicalSchemaOf(field))
+        return { bytes: new Uint8Array(type.encode(message).finish()), indexes }
       })
     }
   }
 }
 
-export function compile({ file, imported, symbols }: ProtoSchema): Root {
+function decode(type: Type, bytes: Uint8Array, keepsUnknown: boolean): Message {
+  const reader = protobufjs.Reader.create(bytes)
+  reader.discardUnknown = !keepsUnknown
+  try {
+    return type.decode(reader)
+  } catch (error) {
+    return payloadMismatch(`The data does not match ${type.fullName.slice(1)}: ${(error as Error).message}`)
+  }
+}
+
+function compile({ file, imported, symbols }: ProtoSchema): Root {
   const seen = new Set<string>()
   const files = [...imported.values(), file].toReversed().map((one) => {
     // Keep only the first definition. Two files may define the same type, and protobufjs rejects duplicates.

@@ -11,13 +11,15 @@ import {
   JsonNumber,
   type JsonObject,
   parseDecimal,
+  physicalJson,
   scaledInteger,
+  type Schema,
   toPlain,
   whyNotExact
 } from '@gregor/data'
 import { listed } from '../lists.ts'
-import { payloadMismatch } from '../refusal.ts'
-import { hasOwnForm, keyOf, type Members, UNKNOWN_KEY } from './json-form.ts'
+import { attempt, payloadMismatch } from '../refusal.ts'
+import { hasOwnForm, keyOf, type Members, takesNull, UNKNOWN_KEY } from './json-form.ts'
 
 const NOT_FINITE: readonly Json[] = ['NaN', 'Infinity', '-Infinity']
 
@@ -27,25 +29,36 @@ const NOT_FINITE: readonly Json[] = ['NaN', 'Infinity', '-Infinity']
  */
 class ShowsFields extends Error {}
 
+/** Returns the schema of a field's values if they are decimals, dates or times. */
+type LogicalSchemaOf = (field: Field) => Schema | undefined
+
 /** Builds the object to encode. The protobufjs converter would round numbers and would drop -0 and unknown fields. */
-export function messageFromJson(type: Type, json: Json): object {
+export function messageFromJson(type: Type, json: Json, logicalSchemaOf: LogicalSchemaOf): object {
   try {
-    return new Converter(false).message(type, json)
+    return new Converter(false, logicalSchemaOf).message(type, json)
   } catch (error) {
     if (!(error instanceof ShowsFields)) throw error
-    return new Converter(true).message(type, json)
+    return new Converter(true, logicalSchemaOf).message(type, json)
   }
 }
 
 class Converter {
   readonly #showsFields: boolean
+  readonly #logicalSchemaOf: LogicalSchemaOf
 
-  constructor(showsFields: boolean) {
+  constructor(showsFields: boolean, logicalSchemaOf: LogicalSchemaOf) {
+    this.#logicalSchemaOf = logicalSchemaOf
     this.#showsFields = showsFields
   }
 
   message(type: Type, json: Json): object {
-    if (!this.#showsFields && hasOwnForm(type)) return this.#ownForm(type, json)
+    if (!hasOwnForm(type)) return this.#fields(type, json)
+    // The standard JSON shows the fields of all well-known types or of none, but Gregor's form decides for each value.
+    const fields = this.#showsFields ? attempt(() => this.#fields(type, json)) : undefined
+    return fields?.ok ? fields.value : this.#ownForm(type, json)
+  }
+
+  #fields(type: Type, json: Json): object {
     const message: Members = Object.create(null)
     const given = new Set<Field | protobufjs.OneOf>()
     for (const [key, value] of isJsonObject(json) ? json : wrong(type, 'an object', json)) {
@@ -79,8 +92,11 @@ class Converter {
     return map
   }
 
-  #value(field: Field, json: Json): unknown {
+  #value(field: Field, given: Json): unknown {
     const { type, resolvedType } = field
+    const schema =
+      resolvedType instanceof protobufjs.Type && hasOwnForm(resolvedType) ? undefined : this.#logicalSchemaOf(field)
+    const json = (schema && physicalJson(schema, given)) ?? given
     if (resolvedType instanceof protobufjs.Type) return this.message(resolvedType, json)
     if (resolvedType) return enumNumber(field, resolvedType, json)
     if (type === 'float' || type === 'double') return floatOf(field, type, json)
@@ -97,7 +113,10 @@ class Converter {
     const holdsJson = ['Struct', 'Value', 'ListValue'].includes(type.name)
     if (type.name === 'Any' && isJsonObject(json) && json.has('@type')) return this.#any(type, json)
     if (type.name === 'Any' && isJsonObject(json) && json.size === 0) return {}
-    if (isJsonObject(json) && !holdsJson) throw new ShowsFields()
+    if (isJsonObject(json) && !holdsJson) {
+      if (this.#showsFields) return this.#fields(type, json)
+      throw new ShowsFields()
+    }
     if (type.name.endsWith('Value') && !holdsJson) return { value: this.#value(type.fields['value']!, json) }
     return protojson.fromJson(
       type,
@@ -130,9 +149,6 @@ function fieldsOf(type: Type): ReadonlyMap<string, Field> {
   return fieldIndexes.get(type)!
 }
 
-const takesNull = ({ resolvedType, repeated, map }: Field): boolean =>
-  !repeated && !map && ['.google.protobuf.Value', '.google.protobuf.NullValue'].includes(resolvedType?.fullName ?? '')
-
 type NamedElement = Pick<Field, 'fullName'>
 
 const nameOf = ({ fullName }: NamedElement): string => fullName.slice(1)
@@ -164,7 +180,7 @@ function floatOf(place: NamedElement, kind: FloatKind, json: Json): number {
 function enumNumber(field: Field, type: Enum, json: Json): number {
   if (json === null && type.fullName === '.google.protobuf.NullValue') return 0
   if (typeof json === 'string' && Object.hasOwn(type.values, json)) return type.values[json]!
-  const number = json instanceof JsonNumber ? Number(integerOf(field, 'int32', json)) : undefined
+  const number = parseDecimal(numberText(json)) ? Number(integerOf(field, 'int32', json)) : undefined
   // oxlint-disable-next-line no-underscore-dangle -- protobufjs has no public way to ask this
   const isOpen = (type as unknown as { _features: Members })._features['enum_type'] !== 'CLOSED'
   if (number !== undefined && (isOpen || number in type.valuesById)) return number

@@ -20,3 +20,7 @@ export function keyOf({ declaringField, jsonName }: Field): string {
   if (!declaringField) return jsonName
   return `[${declaringField.fullName.slice(1).replace(/[^.]+$/, declaringField.protoName)}]`
 }
+
+/** Whether null is a value of the field, rather than the sign that it is unset. */
+export const takesNull = ({ resolvedType, repeated, map }: Field): boolean =>
+  !repeated && !map && ['.google.protobuf.Value', '.google.protobuf.NullValue'].includes(resolvedType?.fullName ?? '')

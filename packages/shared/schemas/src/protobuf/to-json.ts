@@ -3,7 +3,7 @@ import protojson from 'protobufjs/ext/protojson.js'
 import { printFloat } from '@gregor/data'
 import { JSON_LENGTH_MAX, TOO_MUCH_JSON } from '../language.ts'
 import { Budget } from '../refusal.ts'
-import { hasOwnForm, isWellKnown, keyOf, type Members, UNKNOWN_KEY } from './json-form.ts'
+import { hasOwnForm, isWellKnown, keyOf, type Members } from './json-form.ts'
 
 /** Thrown for a value without a JSON form, such as an `Any` of unknown type or an out-of-range timestamp. */
 class NoJsonForm extends Error {}
@@ -12,37 +12,29 @@ class NoJsonForm extends Error {}
  * Prints a message as Protobuf JSON. If any well-known type in the message cannot be represented in its JSON form, all
  * well-known types are printed as plain messages.
  */
-export function messageToJson(type: Type, message: Message, isTyped = false): string {
+export function messageToJson(type: Type, message: Message): string {
   try {
-    return new Printer(false, isTyped).message(type, message)
+    return new Printer(false).message(type, message)
   } catch (error) {
     if (!(error instanceof NoJsonForm)) throw error
-    return new Printer(true, isTyped).message(type, message)
+    return new Printer(true).message(type, message)
   }
 }
 
 class Printer {
   readonly #showsFields: boolean
-  readonly #isTyped: boolean
   readonly #characters = new Budget(JSON_LENGTH_MAX, TOO_MUCH_JSON)
 
-  constructor(showsFields: boolean, isTyped: boolean) {
-    this.#isTyped = isTyped
+  constructor(showsFields: boolean) {
     this.#showsFields = showsFields
   }
 
   message(type: Type, message: object): string {
-    if (this.#isTyped && /^\.google\.protobuf\.U?Int64Value$/.test(type.fullName))
-      return this.#counted(String((message as { value: bigint }).value))
     if (!this.#showsFields && hasOwnForm(type)) return this.#plain(ownForm(type, message))
     const members = type.fieldsArray.flatMap((field) => {
       const value = this.#field(field, message as Members)
-      return value === undefined
-        ? []
-        : this.#member(this.#isTyped && !field.declaringField ? field.protoName : keyOf(field), value)
+      return value === undefined ? [] : this.#member(keyOf(field), value)
     })
-    const { $unknowns: unknown } = message as { $unknowns?: Uint8Array[] }
-    if (unknown) members.push(this.#member(UNKNOWN_KEY, this.#plain(Buffer.concat(unknown).toString('base64'))))
     return `{${members.join()}}`
   }
 
@@ -75,9 +67,7 @@ class Printer {
   #value({ type, resolvedType }: Field, value: unknown): string {
     if (resolvedType instanceof protobufjs.Type) return this.message(resolvedType, value as object)
     if (resolvedType?.fullName === '.google.protobuf.NullValue' && !this.#showsFields) return this.#plain(null)
-    if (resolvedType)
-      return this.#plain(resolvedType.valuesById[value as number] ?? (this.#isTyped ? String(value) : value))
-    if (this.#isTyped && type.endsWith('64')) return this.#counted(String(value))
+    if (resolvedType) return this.#plain(resolvedType.valuesById[value as number] ?? value)
     if (type === 'float' || type === 'double') return this.#counted(printFloat(type, value as number))
     if (type === 'bytes') return this.#plain(Buffer.from(value as Uint8Array).toString('base64'))
     return this.#plain(type.endsWith('64') ? String(value) : value)

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { avro, codecOf, faultOf, record, runs, valueOf } from '../support.ts'
+import { avro, codecOf, faultOf, record, runs, standard, valueOf } from '../support.ts'
 import { avscType, samples } from './arbitrary.ts'
 
 const order = codecOf(
@@ -19,8 +19,8 @@ describe('Avro payloads', () => {
       fc.property(samples(), ({ schema, value }) => {
         const [codec, type, text] = [codecOf(avro(JSON.stringify(schema))), avscType(schema), JSON.stringify(value)]
         const bytes = type.toBuffer(type.fromString(text))
-        expect(Buffer.from(valueOf(codec.encode(text)).bytes)).toEqual(bytes)
-        expect(valueOf(codec.decode({ bytes }))).toBe(text)
+        expect(Buffer.from(valueOf(codec.encode(text, standard)).bytes)).toEqual(bytes)
+        expect(valueOf(codec.decode({ bytes }, standard))).toBe(text)
       }),
       runs(100)
     )
@@ -39,8 +39,8 @@ describe('Avro payloads', () => {
 
   test('may contain unwrapped unions and may omit fields that have defaults', () => {
     const payload = valueOf(order.encode('{"tags":["a"],"id":1}'))
-    expect(valueOf(order.decode(payload))).toBe('{"id":1,"tags":{"array":["a"]}}')
-    expect(valueOf(order.decode(payload, { unions: 'plain' }))).toBe('{"id":1,"tags":["a"]}')
+    expect(valueOf(order.decode(payload, standard))).toBe('{"id":1,"tags":{"array":["a"]}}')
+    expect(valueOf(order.decode(payload))).toBe('{"id":1,"tags":["a"]}')
     expect(valueOf(order.decode(valueOf(order.encode('{"id":1}'))))).toBe('{"id":1,"tags":null}')
   })
 

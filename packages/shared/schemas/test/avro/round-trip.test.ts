@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { avro, codecOf, faultOf, runs, valueOf } from '../support.ts'
+import { avro, codecOf, faultOf, runs, standard, valueOf } from '../support.ts'
 
 /** A schema and a matching binary value. This file has its own encoder, which is independent of the code under test. */
 interface Sample {
@@ -31,6 +31,8 @@ const texts = fc.constantFrom(
   '',
   'A',
   'ab',
+  'YWI=',
+  '1970-01-01',
   'NaN',
   '12.34',
   '7',
@@ -65,6 +67,10 @@ function simple(name: string): fc.Arbitrary<Sample> {
     of('int', integers(32), long),
     of('long', integers(64), long),
     of({ type: 'int', logicalType: 'date' }, integers(32), long),
+    of({ type: 'int', logicalType: 'time-millis' }, integers(32), long),
+    of({ type: 'long', logicalType: 'time-micros' }, integers(64), long),
+    of({ type: 'long', logicalType: 'timestamp-millis' }, integers(64), long),
+    of({ type: 'long', 'connect.name': 'io.debezium.time.MicroTimestamp' }, integers(64), long),
     of({ type: 'long', logicalType: 'timestamp-nanos' }, integers(64), long),
     of('float', fc.oneof(fc.float(), fc.nat(3)), (value) => ieee(Float32Array.of(value))),
     of('double', fc.oneof(fc.double({ noNaN: true }), fc.nat(3)), (value) => ieee(Float64Array.of(value))),
@@ -126,25 +132,21 @@ function samples(name: string, depth: number): fc.Arbitrary<Sample> {
 }
 
 const codecFor = (schema: unknown) => codecOf(avro(JSON.stringify(schema)))
-const exact = { unions: 'plain', exact: true } as const
 
 /** Encodes the text, decodes it again and returns the result. */
 function stored(schema: unknown, text: string, isStandardJson = false): string {
   const codec = codecFor(schema)
-  return valueOf(codec.decode(valueOf(codec.encode(text, { isStandardJson })), { exact: true }))
+  return valueOf(codec.decode(valueOf(codec.encode(text, { isStandardJson }))))
 }
 
 test('random values of random schemas encode to the same bytes after a round trip through JSON', () => {
   fc.assert(
     fc.property(samples('T', 2), ({ schema, bytes }) => {
       const codec = codecFor(schema)
-      for (const options of [exact, { exact: true }]) {
-        const text = valueOf(codec.decode({ bytes }, options))
-        expect(Buffer.from(valueOf(codec.encode(text)).bytes)).toEqual(bytes)
-      }
-      const standard = codec.encode(valueOf(codec.decode({ bytes })), { isStandardJson: true })
-      if (standard.ok) expect(Buffer.from(standard.value.bytes)).toEqual(bytes)
-      else expect(standard.error.message).toContain('Send the amount as a JSON number')
+      expect(Buffer.from(valueOf(codec.encode(valueOf(codec.decode({ bytes })))).bytes)).toEqual(bytes)
+      const again = codec.encode(valueOf(codec.decode({ bytes }, standard)), standard)
+      if (again.ok) expect(Buffer.from(again.value.bytes)).toEqual(bytes)
+      else expect(again.error.message).toContain('Send the amount as a JSON number')
     }),
     runs(Number(process.env['VALUE_RUNS'] ?? 400))
   )
@@ -158,9 +160,11 @@ describe('a decimal', () => {
     [decimal(10, 2), '12.3400', '12.34'],
     [decimal(10, 2), '"\\u0004Ò"', '12.34'],
     [decimal(10, 2), '"09"', '123.45'],
-    [decimal(38, 2), '12345678901234567.89', '"12345678901234567.89"'],
+    [decimal(38, 2), '12345678901234567.89', '12345678901234567.89'],
+    [decimal(38, 2), '"12345678901234567.89"', '12345678901234567.89'],
     [{ ...decimal(4, 0), type: 'fixed', name: 'D', size: 8 }, '-7', '-7'],
-    [['null', decimal(10, 2)], '12.34', '{"bytes":12.34}']
+    [['null', decimal(10, 2)], '12.34', '12.34'],
+    [['null', decimal(10, 2)], '{"bytes":12.34}', '12.34']
   ])('with type %j, %s is stored as %s', (schema, text, amount) => {
     expect(stored(schema, text)).toBe(amount)
     expect(stored(schema, text, true)).toBe(amount)
@@ -188,7 +192,7 @@ describe('a decimal', () => {
   )
 
   test("is printed as a byte string in Avro's JSON encoding", () => {
-    expect(valueOf(codecFor(decimal(10, 2)).decode({ bytes: Buffer.from('043039', 'hex') }))).toBe('"09"')
+    expect(valueOf(codecFor(decimal(10, 2)).decode({ bytes: Buffer.from('043039', 'hex') }, standard))).toBe('"09"')
   })
 })
 
@@ -208,7 +212,8 @@ describe('an unwrapped value', () => {
     ['float', '2097152.2', '2097152.3'],
     ['double', '0.10000000000000001', '0.1']
   ])('with schema %j, %s is stored as %s', (schema, text, expected) => {
-    expect(stored(schema, text)).toBe(expected)
+    const codec = codecFor(schema)
+    expect(valueOf(codec.decode(valueOf(codec.encode(text)), standard))).toBe(expected)
   })
 
   test.each([
@@ -239,7 +244,7 @@ describe('an unwrapped value', () => {
     [['null', 'string', 'long'], '{"long":5}', '5']
   ])('with schema %j, the branch is named only if needed: %s is read as %s', (schema, text, read) => {
     const codec = codecFor(schema)
-    expect(valueOf(codec.decode(valueOf(codec.encode(text)), exact))).toBe(read)
+    expect(valueOf(codec.decode(valueOf(codec.encode(text))))).toBe(read)
   })
 })
 
@@ -255,7 +260,5 @@ test.each([
 })
 
 test('invalid UTF-8 is not silently decoded as a different string', () => {
-  expect(faultOf(codecFor('string').decode({ bytes: Buffer.from('02ff', 'hex') }, exact)).message).toContain(
-    'not valid UTF-8'
-  )
+  expect(faultOf(codecFor('string').decode({ bytes: Buffer.from('02ff', 'hex') })).message).toContain('not valid UTF-8')
 })

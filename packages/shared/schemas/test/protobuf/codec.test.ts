@@ -1,12 +1,13 @@
 import { describe, expect, test } from '@jest/globals'
-import { codecOf, faultOf, proto, proto3, valueOf } from '../support.ts'
+import { codecOf, faultOf, proto, proto3, standard, valueOf } from '../support.ts'
 
 const codec = codecOf(
   proto3(`package shop; import "google/protobuf/timestamp.proto"; import "google/protobuf/struct.proto";
   message Order { uint64 order_id = 1; float share = 2; optional int32 count = 3; map<int64, Box.Item> items = 4; }
   message Box { message Item { string name = 1; } google.protobuf.Timestamp at = 1; google.protobuf.Struct more = 2; }`)
 )
-const roundTrip = (text: string, message?: string) => valueOf(codec.decode(valueOf(codec.encode(text, { message }))))
+const roundTrip = (text: string, message?: string) =>
+  valueOf(codec.decode(valueOf(codec.encode(text, { message })), standard))
 
 describe('Protobuf payloads', () => {
   test('64-bit numbers keep their precision, and fields are printed even if they are zero', () => {
@@ -46,7 +47,7 @@ describe('Protobuf payloads', () => {
     const text = '{"a":0,"b":0,"c":[1,2],"d":[1,2],"e":{"x":1},"f":{"1":{"x":2}}}'
     const payload = valueOf(edition.encode(text))
     expect(Buffer.from(payload.bytes).toString('hex')).toBe('08001a020102200120022b08012c3206080112020802')
-    expect(valueOf(edition.decode(payload))).toBe(text)
+    expect(valueOf(edition.decode(payload, standard))).toBe(text)
   })
 
   test('the error says which part of a payload does not match the schema', () => {

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import fc from 'fast-check'
 import protobufjs, { type Writer } from 'protobufjs'
-import { codecOf, faultOf, proto, proto3, runs, valueOf } from '../support.ts'
+import { codecOf, faultOf, proto, proto3, runs, standard, valueOf } from '../support.ts'
 
 const imports = ['any', 'struct', 'timestamp', 'wrappers']
   .map((name) => `import "google/protobuf/${name}.proto";`)
@@ -74,7 +74,7 @@ test('random messages with random schemas encode to the same bytes after a round
       const writer = protobufjs.Writer.create()
       const codec = codecFor(all.map((field, index) => field(writer, index + 1)).join(' '))
       const bytes = writer.finish()
-      expect(hexOf(valueOf(codec.encode(valueOf(codec.decode({ bytes }, { exact: true })))).bytes)).toBe(hexOf(bytes))
+      expect(hexOf(valueOf(codec.encode(valueOf(codec.decode({ bytes })))).bytes)).toBe(hexOf(bytes))
     }),
     runs(Number(process.env['VALUE_RUNS'] ?? 60))
   )
@@ -92,7 +92,7 @@ test.each([
   ['google.protobuf.Timestamp', '{"seconds":"999999999999"}']
 ])('a field of type %s round-trips %s', (type, value) => {
   const codec = codecFor(`${type} a = 1;`)
-  expect(valueOf(codec.decode(valueOf(codec.encode(`{"a":${value}}`))))).toBe(`{"a":${value}}`)
+  expect(valueOf(codec.decode(valueOf(codec.encode(`{"a":${value}}`)), standard))).toBe(`{"a":${value}}`)
 })
 
 test.each([
@@ -101,7 +101,7 @@ test.each([
   ['E', '1', '"B"']
 ])('a field of type %s stores %s as %s', (type, value, read) => {
   const codec = codecFor(`${type} a = 1;`)
-  expect(valueOf(codec.decode(valueOf(codec.encode(`{"a":${value}}`))))).toBe(`{"a":${read}}`)
+  expect(valueOf(codec.decode(valueOf(codec.encode(`{"a":${value}}`)), standard))).toBe(`{"a":${read}}`)
 })
 
 test.each([
@@ -134,9 +134,9 @@ test('proto2 preserves extensions as well as the unknown values of a closed enum
   )
   const payload = { bytes: Buffer.from('0801a006021009', 'hex') }
   expect(valueOf(codec.decodeAndCheck(payload))).toEqual({
-    text: '{"id":1,"[p.my_mark]":2,"@unknown":"EAk="}',
+    text: '{"id":1,"e":null,"[p.my_mark]":2,"@unknown":"EAk="}',
     isReversible: true
   })
-  expect(valueOf(codec.decode(payload))).toBe('{"id":1,"[p.my_mark]":2}')
+  expect(valueOf(codec.decode(payload, standard))).toBe('{"id":1,"[p.my_mark]":2}')
   expect(faultOf(codec.encode('{"id":1,"e":9}')).message).toContain('one of A')
 })

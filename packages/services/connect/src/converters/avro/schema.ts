@@ -10,10 +10,8 @@ import {
   type Schema,
   type Value
 } from '@gregor/data'
+import { AVRO_NAMESPACE, AVRO_PRECISION } from '@gregor/schemas'
 import { type FormatOptions, validName } from '../registry/format.ts'
-
-export const NAMESPACE = 'io.confluent.connect.avro'
-export const PRECISION_DEFAULT = 64
 
 const primitives = {
   int8: 'int',
@@ -74,7 +72,8 @@ export class AvroSchemaPrinter {
   }
 
   fullName(name: string | undefined): string {
-    if (name === undefined) return `${NAMESPACE}.ConnectDefault${++this.#unnamedCount > 1 ? this.#unnamedCount : ''}`
+    if (name === undefined)
+      return `${AVRO_NAMESPACE}.ConnectDefault${++this.#unnamedCount > 1 ? this.#unnamedCount : ''}`
     return name.replaceAll(/[^.]+/g, (part) => validName(part, this.#options))
   }
 
@@ -97,14 +96,14 @@ export class AvroSchemaPrinter {
         { name: 'value', schema: schema.values }
       ]
       // Confluent gives all unnamed entries the same name, which fails if a record has two different maps.
-      const taken = [...this.#records.keys()].filter((name) => name.startsWith(`${NAMESPACE}.MapEntry`)).length
-      const name = this.fullName(schema.name ?? `${NAMESPACE}.MapEntry${taken === 0 ? '' : taken + 1}`)
-      const marker = name === `${NAMESPACE}.MapEntry` ? {} : { 'connect.internal.type': '"MapEntry"' }
+      const taken = [...this.#records.keys()].filter((name) => name.startsWith(`${AVRO_NAMESPACE}.MapEntry`)).length
+      const name = this.fullName(schema.name ?? `${AVRO_NAMESPACE}.MapEntry${taken === 0 ? '' : taken + 1}`)
+      const marker = name === `${AVRO_NAMESPACE}.MapEntry` ? {} : { 'connect.internal.type': '"MapEntry"' }
       return object({ type: '"array"', items: this.#record(name, fields, marker), ...metadata })
     }
     const type = json(primitives[schema.type])!
     if (schema.name === logicalTypes.decimal) {
-      const precision = json(Number(schema.parameters?.[PRECISION] ?? PRECISION_DEFAULT))
+      const precision = json(Number(schema.parameters?.[PRECISION] ?? AVRO_PRECISION))
       return object({ type, scale: json(scaleOf(schema)), precision, ...metadata, logicalType: '"decimal"' })
     }
     return Object.values(metadata).every((value) => value === undefined) ? type : object({ type, ...metadata })

@@ -1,8 +1,6 @@
 import { type Field, logicalTypes, PRECISION, RecordError, type Schema } from '@gregor/data'
+import { PROTOBUF_PARAMETER } from '@gregor/schemas'
 import { type FormatOptions, validName } from '../registry/format.ts'
-
-/** The prefix of the field options that hold a schema's parameters. */
-export const PARAMETER = 'connect.parameters.'
 
 const scalars = {
   int8: 'int32',
@@ -102,7 +100,7 @@ export class ProtoPrinter {
     const typeName = this.#options.isNative && name?.startsWith('io.debezium.') ? name : undefined
     // Confluent's converter also drops schema parameters, such as the scale of a decimal string.
     const own = Object.entries((this.#options.isNative && parameters) || {}).map(
-      ([key, value]) => [PARAMETER + key, value] as const
+      ([key, value]) => [PROTOBUF_PARAMETER + key, value] as const
     )
     const params: Record<string, string | undefined> =
       name === logicalTypes.decimal

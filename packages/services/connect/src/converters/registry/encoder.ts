@@ -27,9 +27,9 @@ export function registryEncoder(schemaType: SchemaType, options: EncoderOptions,
   const registered = new WeakMap<Schema, Registered>()
   async function register(topic: string, schema: Schema): Promise<void> {
     // Only connectors that use the registry load its libraries.
-    const { formats } = await import('./formats.ts')
+    const { writers } = await import('./formats.ts')
     const entry = registered.get(schema) ?? {
-      writer: formats[schemaType].writer(schema, options),
+      writer: writers[schemaType](schema, options),
       idOfTopic: new Map()
     }
     registered.set(schema, entry)

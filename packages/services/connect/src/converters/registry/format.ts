@@ -1,5 +1,4 @@
-import { type Payload, RecordError, type Schema, type TypedValue, type Value } from '@gregor/data'
-import type { SchemaSource } from '@gregor/schemas'
+import { type Payload, RecordError, type TypedValue, type Value } from '@gregor/data'
 
 export interface FormatOptions {
   /**
@@ -7,6 +6,8 @@ export interface FormatOptions {
    * converters would truncate or wrap.
    */
   readonly isNative: boolean
+  /** Whether values are read with types that Kafka Connect does not have, for a sink that only prints them. */
+  readonly readsFullModel?: boolean
   readonly replacesNull: boolean
   readonly scrubsNames: boolean
   readonly hasNumericDecimals: boolean
@@ -23,12 +24,6 @@ export interface FormatWriter {
 }
 
 export type FormatReader = (payload: Payload) => TypedValue
-
-/** Maps between Kafka Connect's schemas and those of one format in the way that Confluent's converters do. */
-export interface Format {
-  writer(schema: Schema, options: FormatOptions): FormatWriter
-  reader(source: SchemaSource, options: FormatOptions): FormatReader
-}
 
 /**
  * Thrown if a schema cannot be expressed as a Kafka Connect schema. Its records are then read as JSON without a schema.

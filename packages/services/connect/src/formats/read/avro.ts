@@ -1,7 +1,7 @@
 import { crc32, inflateRawSync } from 'node:zlib'
 import { CompressionCodec, decompress, prepareZstd } from '@gregor/protocol'
 import { AvroReader } from '@gregor/schemas/engine'
-import { avroFileValues } from '../../converters/avro/reader.ts'
+import { avroFileValues } from '../../converters/registry/formats.ts'
 import { ByteStream, decoding, tooLarge } from './byte-stream.ts'
 import { type FileReader, type FileRow, GROUP_BYTES, GROUP_ROWS, type InputFile, UnreadableFile } from './reader.ts'
 

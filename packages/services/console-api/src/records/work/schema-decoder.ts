@@ -97,8 +97,8 @@ export class SchemaDecoder {
     const { codec, messageNames } = this.#codecs!.of(source)
     if (!codec.ok) return misfit(codec.error.message)
     if (use === 'form' && note !== undefined) return err(note)
-    const checked = use === 'form' ? codec.value.decodeAndCheck(payload, 'wrapped') : undefined
-    const text = checked?.ok ? ok(checked.value.text) : codec.value.decode(payload, { unions: 'plain', exact: true })
+    const checked = use === 'form' ? codec.value.decodeAndCheck(payload) : undefined
+    const text = checked?.ok ? ok(checked.value.text) : codec.value.decode(payload)
     if (!text.ok) return misfit(text.error.message)
     const hasOwnPrefix = use === 'form' && (header != null || !framePayload(id, payload).equals(data))
     return ok({

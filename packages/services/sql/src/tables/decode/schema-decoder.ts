@@ -1,5 +1,14 @@
 import { err, ok, type Result } from '@gregor/base'
-import { readPayload, readSchemaTag, schemaHeaders, type SchemaTag, type SchemaType } from '@gregor/data'
+import {
+  jsonOf,
+  type Payload,
+  RecordError,
+  readPayload,
+  readSchemaTag,
+  schemaHeaders,
+  type SchemaTag,
+  type SchemaType
+} from '@gregor/data'
 import type { ChildContext } from '@gregor/runtime/child'
 import type { PayloadCodec } from '@gregor/schemas/engine'
 import { ask } from '../calls.ts'
@@ -44,8 +53,18 @@ export class SchemaDecoder {
     const payload = readPayload(type, data, header)
     if (payload === undefined) return err(`it does not identify a message type of schema ${nameOf(tag)}`)
     if (type === 'JSON') return ok(payload.bytes as Buffer)
-    const text = codec.decode(payload, { typed: true })
+    const text = this.#print(codec, payload)
     return text.ok ? ok(Buffer.from(text.value)) : err(`it does not match schema ${nameOf(tag)}: ${text.error.message}`)
+  }
+
+  #print(codec: PayloadCodec, payload: Payload): Result<string, Error> {
+    try {
+      const { schema, value } = codec.read(payload)
+      return ok(jsonOf(schema, value))
+    } catch (error) {
+      if (error instanceof RecordError) return err(error)
+      throw error
+    }
   }
 
   async load(tag: SchemaTag): Promise<void> {
@@ -54,7 +73,7 @@ export class SchemaDecoder {
       this.#failedLookups.add(nameOf(tag))
       return void this.#codecs.set(nameOf(tag), source)
     }
-    const codec = (await import('@gregor/schemas/engine')).compileCodec(source.value)
+    const codec = (await import('@gregor/schemas/engine')).compileCodec(source.value, { dialect: 'bare' })
     this.#codecs.set(
       nameOf(tag),
       codec.ok ? ok({ type: source.value.type, codec: codec.value }) : err(codec.error.message)
