@@ -1,7 +1,6 @@
-import type { Scheduler, Timer } from '@gregor/base'
+import { backoffMs, type Scheduler, type Timer } from '@gregor/base'
 
-const FIRST_MS = 50
-const LONGEST_MS = 2000
+const range = { minMs: 50, maxMs: 2000 }
 
 export class Backoff {
   readonly #scheduler: Scheduler
@@ -16,7 +15,7 @@ export class Backoff {
   async after(failures: number): Promise<boolean> {
     if (this.#isClosed) return false
     await new Promise<void>((resolve) => {
-      const timer = this.#scheduler.after(Math.min(LONGEST_MS, FIRST_MS * 2 ** (failures - 1)), () => {
+      const timer = this.#scheduler.after(backoffMs(failures - 1, range), () => {
         this.#ends.delete(timer)
         resolve()
       })

@@ -1,5 +1,6 @@
 import type { Clock, Logger, Scheduler } from './ports.ts'
 import { type TransientErrorCode, transientErrorCode, shortageAdvice } from './shortage.ts'
+import { backoffMs } from './waiting.ts'
 
 export interface Shortage {
   readonly code: TransientErrorCode
@@ -13,9 +14,7 @@ export interface ShortageRetryOptions {
   readonly logger: Logger
 }
 
-/** The backoff between attempts doubles from the minimum up to the maximum. */
-const PAUSE_MS_MIN = 10
-const PAUSE_MS_MAX = 1000
+const backoff = { minMs: 10, maxMs: 1000 }
 /** The shortest interval between two log lines about the same shortage. */
 const QUIET_MS = 60_000
 
@@ -72,7 +71,7 @@ export class ShortageRetry {
     let error = first
     let waiting: Waiting | undefined
     try {
-      for (let pauseMs = PAUSE_MS_MIN; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX)) {
+      for (let retry = 0; ; retry++) {
         const code = transientErrorCode(error)
         if (code === undefined || !mayRepeat(code) || this.#isOver) throw error
         if (waiting?.code !== code) {
@@ -80,7 +79,7 @@ export class ShortageRetry {
           waiting = this.#enter(code, where)
         }
         await new Promise<void>((resolve) => {
-          this.#options.scheduler.after(pauseMs, resolve)
+          this.#options.scheduler.after(backoffMs(retry, backoff), resolve)
         })
         try {
           return await work()

@@ -19,3 +19,8 @@ export function pause(scheduler: Scheduler, delayMs: number, until?: AbortSignal
     })
   })
 }
+
+/** Returns the delay before a retry: `minMs` for retry 0, and twice as much for each further retry, up to `maxMs`. */
+export function backoffMs(retry: number, { minMs, maxMs }: { readonly minMs: number; readonly maxMs: number }): number {
+  return Math.min(minMs * 2 ** retry, maxMs)
+}

@@ -1,9 +1,8 @@
-import { type Clock, type Logger, type Scheduler, type Timer, within } from '@gregor/base'
+import { backoffMs, type Clock, type Logger, type Scheduler, type Timer, within } from '@gregor/base'
 import type { ProcessEnd } from '../dev/io/broker-process.ts'
 import type { AdminResponse } from '../node/admin/admin-responses.ts'
 import type { ProcessConfig } from './host-config.ts'
 import type { HostProcess } from './io/start-process.ts'
-import { RestartBackoff } from './restart-backoff.ts'
 
 export interface HostedBrokerPorts {
   readonly startProcess: (config: ProcessConfig) => HostProcess
@@ -14,16 +13,21 @@ export interface HostedBrokerPorts {
 
 /** Prometheus times out after 10 s. Stop waiting for a frozen process before that, or the whole scrape would fail. */
 const RESPONSE_TIMEOUT_MS = 8_000
+/** A process that has run this long is not considered to be crash-looping. */
+const STEADY_MS = 60_000
+const backoff = { minMs: 1_000, maxMs: 30_000 }
+/** These restarts take about three minutes in total. */
+const RESTARTS_MAX = 10
 
 /** One broker on this host. Its process is restarted whenever it exits. */
 export class HostedBroker {
   readonly id: number
   readonly #onGiveUp: (broker: HostedBroker) => void
   readonly #ports: HostedBrokerPorts
-  readonly #backoff = new RestartBackoff()
   #config: ProcessConfig
   #process: HostProcess | undefined
   #timer: Timer | undefined
+  #restarts = 0
   #hasServed = false
   #closed = false
   /** Resolves when every process that was asked to stop has exited. */
@@ -94,14 +98,15 @@ export class HostedBroker {
     const { scheduler, logger } = this.#ports
     this.#process = undefined
     const how = end.signal === null ? `with code ${end.code}` : `on signal ${end.signal}`
-    const backoffMs = this.#hasServed ? this.#backoff.next(ranMs) : undefined
-    if (backoffMs === undefined) {
+    if (ranMs >= STEADY_MS) this.#restarts = 0
+    if (!this.#hasServed || this.#restarts >= RESTARTS_MAX) {
       const when = this.#hasServed ? 'repeatedly' : 'before it served clients'
       logger.error({ broker: this.id }, `broker ${this.id} exited ${how}, ${when}: see its log for the cause`)
       this.#onGiveUp(this)
       return
     }
-    logger.warn({ broker: this.id }, `broker ${this.id} exited ${how}: restarting in ${backoffMs / 1000} s`)
-    this.#timer = scheduler.after(backoffMs, () => void this.start())
+    const delayMs = backoffMs(this.#restarts++, backoff)
+    logger.warn({ broker: this.id }, `broker ${this.id} exited ${how}: restarting in ${delayMs / 1000} s`)
+    this.#timer = scheduler.after(delayMs, () => void this.start())
   }
 }

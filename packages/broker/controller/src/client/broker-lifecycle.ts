@@ -1,4 +1,5 @@
 import {
+  backoffMs,
   BrokerEpoch,
   NO_BROKER,
   type BrokerId,
@@ -46,15 +47,15 @@ export interface BrokerLifecycleOptions {
 
 type Session = PeerStream<BrokerMessageInput, ControllerMessage>
 
-/** The backoff between connection attempts while no controller is known. It doubles up to the maximum. */
-const retryMs = { least: 20, most: 500 }
+/** The backoff between connection attempts while no controller is known. */
+const connectBackoff = { minMs: 20, maxMs: 500 }
 /** Errors that are unlikely to clear soon, and the backoff to use after such an error. */
 const permanentRejections: ReadonlySet<number> = new Set([
   ErrorCode.DUPLICATE_BROKER_REGISTRATION,
   ErrorCode.INVALID_REGISTRATION,
   ErrorCode.UNSUPPORTED_VERSION
 ])
-const REFUSED_RETRY_MS = 2_000
+const refusedBackoff = { minMs: 2_000, maxMs: 2_000 }
 /** The heartbeat interval while the broker is waiting to be unfenced or to be allowed to shut down. */
 const EAGER_INTERVAL_MS = 50
 /** How long voters that are shutting down have to respond before they are considered stopped. */
@@ -78,7 +79,7 @@ export class BrokerSession implements BrokerLifecycle {
   #controller: BrokerId = NO_BROKER
   #timer: Timer | undefined
   #shutdown: ((letGo: boolean) => void) | undefined
-  #retryMs: number = retryMs.least
+  #retries = { count: 0, backoff: connectBackoff }
   /** The session on which the log end offsets were already sent. */
   #reportedOn: Session | undefined
   #isHeartbeatScheduled = false
@@ -137,7 +138,7 @@ export class BrokerSession implements BrokerLifecycle {
   leaderChanged(): void {
     const { leader } = this.#options.leader
     if (!this.#started || this.#stopped || leader === NO_BROKER || leader === this.#controller) return
-    this.#retryMs = retryMs.least
+    this.#retries = { count: 0, backoff: connectBackoff }
     this.#session?.close()
     this.#session = undefined
     this.#connect()
@@ -205,8 +206,7 @@ export class BrokerSession implements BrokerLifecycle {
   }
 
   #retry(): void {
-    this.#later(this.#retryMs, () => this.#connect())
-    this.#retryMs = Math.max(Math.min(this.#retryMs * 2, retryMs.most), this.#retryMs)
+    this.#later(backoffMs(this.#retries.count++, this.#retries.backoff), () => this.#connect())
   }
 
   #ended(session: Session, reason: string): void {
@@ -226,7 +226,7 @@ export class BrokerSession implements BrokerLifecycle {
 
   #registered(epoch: BrokerEpoch): void {
     const { logger } = this.#options
-    this.#retryMs = retryMs.least
+    this.#retries = { count: 0, backoff: connectBackoff }
     if (epoch !== this.#epoch) {
       this.#epoch = epoch
       logger.info({ epoch, controller: this.#controller }, 'registered with the active controller')
@@ -271,7 +271,7 @@ export class BrokerSession implements BrokerLifecycle {
     if (permanentRejections.has(errorCode)) {
       this.#options.logger.error({ errorCode }, `the controller rejected this broker: ${errorMessage}`)
       this.#refuse(new Error(errorMessage))
-      this.#retryMs = REFUSED_RETRY_MS
+      this.#retries.backoff = refusedBackoff
       return
     }
     this.#options.logger.warn({ errorCode }, `the controller rejected the request: ${errorMessage}`)

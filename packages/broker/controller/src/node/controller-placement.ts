@@ -1,4 +1,4 @@
-import { BrokerId, type Clock, type Logger, rankOfRack, type Scheduler, type Timer } from '@gregor/base'
+import { backoffMs, BrokerId, type Clock, type Logger, rankOfRack, type Scheduler, type Timer } from '@gregor/base'
 import { type BrokerConfig, brokerValues } from '@gregor/config'
 import type { MetadataImage } from '@gregor/metadata'
 import type { FailureDetector } from '@gregor/rpc'
@@ -11,10 +11,10 @@ import type { RaftDriver } from '../raft/raft-driver.ts'
  */
 const CHECK_INTERVAL_MS = 5_000
 /**
- * The pause between controller transfers doubles up to this limit. Nodes with different config files may disagree about
- * the preferred site.
+ * The pause between controller transfers grows, because nodes with different config files may disagree about the
+ * preferred site.
  */
-const PAUSE_MS_MAX = 600_000
+const backoff = { minMs: CHECK_INTERVAL_MS, maxMs: 600_000 }
 
 export interface ControllerPlacementOptions {
   readonly nodeId: BrokerId
@@ -41,7 +41,7 @@ export class ControllerPlacement {
   #isActive = false
   #timer: Timer | undefined
   #candidates: readonly number[] = []
-  #transfer = { atMs: -Infinity, pauseMs: 0 }
+  #transfer = { atMs: -Infinity, repeats: 0 }
   readonly #warnedOf = new Set<string>()
 
   constructor(options: ControllerPlacementOptions) {
@@ -114,9 +114,9 @@ export class ControllerPlacement {
     this.#candidates = better
     const [successor] = steady.sort((left, right) => this.rank(left) - this.rank(right))
     const sinceMs = clock.monotonicMs() - this.#transfer.atMs
-    if (successor === undefined || sinceMs < this.#transfer.pauseMs) return
-    const pauseMs = sinceMs > 2 * PAUSE_MS_MAX ? CHECK_INTERVAL_MS : Math.min(2 * this.#transfer.pauseMs, PAUSE_MS_MAX)
-    this.#transfer = { atMs: clock.monotonicMs(), pauseMs }
+    if (successor === undefined || sinceMs < backoffMs(this.#transfer.repeats, backoff)) return
+    const repeats = sinceMs > 2 * backoff.maxMs ? 0 : this.#transfer.repeats + 1
+    this.#transfer = { atMs: clock.monotonicMs(), repeats }
     logger.info(
       { controller: successor },
       'moving the active controller to a more preferred site in gregor.leader.racks'

@@ -1,4 +1,4 @@
-import { asError, BrokerId, type Logger, type Scheduler, type Timer } from '@gregor/base'
+import { asError, backoffMs, BrokerId, type Logger, type Scheduler, type Timer } from '@gregor/base'
 import type { MetadataImage, QuorumMember } from '@gregor/metadata'
 import { noNode } from 'raft-ts'
 import { isDraining } from '../core/draining.ts'
@@ -6,9 +6,11 @@ import type { QuorumState } from '../core/quorum/bootstrap.ts'
 import { recoveryAdvice, whyQuorumIsLost } from '../core/quorum/lost-quorum.ts'
 import { vacancies } from '../core/quorum/vacancies.ts'
 import type { RaftDriver } from '../raft/raft-driver.ts'
-import { backOffMs } from './back-off.ts'
 import type { QuorumClient } from './quorum-client.ts'
 import type { WakeableSleep } from './wakeable-sleep.ts'
+
+/** The backoff between two rounds of requests to the other nodes. */
+export const roundBackoff = { minMs: 20, maxMs: 500 }
 
 export interface MembershipMonitorOptions {
   readonly nodeId: BrokerId
@@ -147,7 +149,7 @@ export class MembershipMonitor {
     for (let round = 0; !this.#stopped && this.#wantsVote(); round++) {
       const request = { caughtUp: true, fillsVacancy: this.#fillsVacancy(), autoJoin: this.#joinsAutomatically() }
       if (raft.leaderId !== noNode) await quorumClient.requestJoin(BrokerId(raft.leaderId), request)
-      await pause.wait(backOffMs(round))
+      await pause.wait(backoffMs(round, roundBackoff))
     }
     this.#askingToVote = false
   }

@@ -1,6 +1,7 @@
 import {
   addressText,
   asError,
+  backoffMs,
   BrokerId,
   type Counter,
   unreachable,
@@ -30,11 +31,13 @@ import { controllerMetrics } from '../metrics.ts'
 import type { RaftDriver } from '../raft/raft-driver.ts'
 import type { LostRaftLog, QuorumOrigin, RaftStorage } from '../raft/raft-storage.ts'
 import type { AddressBook } from './address-book.ts'
-import { backOffMs, isTimeToLog } from './back-off.ts'
 import { fetchFirstMetadata, type TakenOver } from './kafka-metadata.ts'
-import { MembershipMonitor } from './membership-monitor.ts'
+import { MembershipMonitor, roundBackoff } from './membership-monitor.ts'
 import { QuorumClient } from './quorum-client.ts'
 import { WakeableSleep } from './wakeable-sleep.ts'
+
+/** A node logs what it is waiting for in every tenth round. */
+const isTimeToLog = (round: number): boolean => round % 10 === 9
 
 export interface QuorumMembershipOptions {
   readonly nodeId: BrokerId
@@ -206,7 +209,7 @@ export class QuorumMembership {
           break
         case 'wait':
           if (isTimeToLog(round)) this.#logMissingVoters(found.missing)
-          await this.#pause.wait(backOffMs(round))
+          await this.#pause.wait(backoffMs(round, roundBackoff))
           break
         default:
           return unreachable(found)
@@ -224,7 +227,7 @@ export class QuorumMembership {
       // Halve the round number, because every second round only confirms the result of the previous one.
       if (isTimeToLog(round >> 1))
         logger.warn({}, `waiting for the Apache Kafka metadata from all voters: ${first.why}`)
-      await this.#pause.wait(backOffMs(round))
+      await this.#pause.wait(backoffMs(round, roundBackoff))
       return false
     }
     if (first.type === 'none') {
@@ -341,7 +344,7 @@ export class QuorumMembership {
         const remedy = this.#remedy || `. If most voters have lost their disks, ${recoveryAdvice}`
         logger.warn({ asked: book.contacts, last }, `waiting to be admitted to the quorum${remedy}`)
       }
-      await this.#pause.wait(backOffMs(round))
+      await this.#pause.wait(backoffMs(round, roundBackoff))
       await this.#quorumClient.queryAll()
     }
     return undefined

@@ -1,4 +1,4 @@
-import type { Logger, Scheduler } from '@gregor/base'
+import { backoffMs, type Logger, type Scheduler } from '@gregor/base'
 import type { PeerConnection, PeerIdentity, PeerServer, PeerStream, RaftBatch } from '@gregor/rpc'
 import type { NodeId, RaftMessage, SnapshotMessage } from 'raft-ts'
 import { RaftReceiver } from './raft-receiver.ts'
@@ -12,8 +12,8 @@ export interface PeerRaftTransportOptions {
   readonly logger: Logger
 }
 
-/** The delay before reconnecting to an unreachable member. The delay doubles until it reaches the maximum. */
-const redialMs = { least: 50, most: 500 }
+/** The delay before reconnecting to an unreachable member. */
+const redialBackoff = { minMs: 50, maxMs: 500 }
 
 type RaftStream = PeerStream<RaftBatch, RaftBatch>
 
@@ -112,7 +112,7 @@ class OutgoingLink {
   #stream: RaftStream | undefined
   #snapshot: SnapshotSender | undefined
   #backoffTimer = false
-  #backoffMs = redialMs.least
+  #redials = 0
   #stopped = false
 
   constructor(options: LinkOptions) {
@@ -173,15 +173,14 @@ class OutgoingLink {
 
   #backOff(): void {
     this.#backoffTimer = true
-    this.#options.scheduler.after(this.#backoffMs, () => {
+    this.#options.scheduler.after(backoffMs(this.#redials++, redialBackoff), () => {
       this.#backoffTimer = false
     })
-    this.#backoffMs = Math.min(this.#backoffMs * 2, redialMs.most)
   }
 
   /** Ends the backoff, because a message has arrived from the member. */
   alive(): void {
-    this.#backoffMs = redialMs.least
+    this.#redials = 0
     this.#backoffTimer = false
   }
 }

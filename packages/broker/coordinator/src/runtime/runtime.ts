@@ -1,11 +1,10 @@
-import type { Timer } from '@gregor/base'
+import { backoffMs, type Timer } from '@gregor/base'
 import { ErrorCode, errorInfo } from '@gregor/protocol'
 import type { RecordCodec, ShardCore } from './core.ts'
 import type { RuntimeObserver, RuntimePorts } from './ports.ts'
 import { CoordinatorShard, type ShardRequest } from './shard.ts'
 
-const LOAD_RETRY_MS_MIN = 100
-const LOAD_RETRY_MS_MAX = 30_000
+const loadBackoff = { minMs: 100, maxMs: 30_000 }
 /**
  * How long `mayBeDeposed` returns true after an append forces a reload. This is long enough for clients to refresh
  * their metadata and find the new leader.
@@ -144,7 +143,7 @@ export class CoordinatorRuntime<Record, Input, Event> {
   private loadLater(partition: number, leadership: Leadership<Record, Input, Event>): void {
     if (this.leaderships.get(partition) !== leadership) return
     leadership.shard = undefined
-    const delayMs = Math.min(LOAD_RETRY_MS_MAX, LOAD_RETRY_MS_MIN * 2 ** leadership.failureCount++)
+    const delayMs = backoffMs(leadership.failureCount++, loadBackoff)
     leadership.retry = this.options.scheduler.after(delayMs, () => {
       leadership.retry = undefined
       this.load(partition, leadership)

@@ -1,4 +1,4 @@
-import { asError, type Clock, type Logger, type Scheduler, type Timer } from '@gregor/base'
+import { asError, backoffMs, type Clock, type Logger, type Scheduler, type Timer } from '@gregor/base'
 import type { TokenSettings } from '@gregor/config'
 import { createLocalJWKSet, errors, type JWTVerifyGetKey, type LocalJWKSet } from 'jose'
 import type { ReadUrl } from './sasl-mechanism.ts'
@@ -25,13 +25,12 @@ export class ProviderKeys {
   #problem: string | undefined
   #reading: Promise<void> | undefined
   #next: Timer | undefined
-  #retryMs: number
+  #failures = 0
   /** The time at which each unknown key id last triggered a reload. */
   readonly #reloadedAtMs = new Map<string, number>()
 
   constructor(options: ProviderKeysOptions) {
     this.#options = options
-    this.#retryMs = options.settings.retryMs
   }
 
   start(): void {
@@ -87,10 +86,9 @@ export class ProviderKeys {
       this.#keys = createLocalJWKSet(JSON.parse(await readUrl(keysUrl, { signal: this.#stopped.signal, tls })))
       if (this.#problem !== undefined) logger.info({}, "the identity provider's keys can be read again")
       this.#problem = undefined
-      this.#retryMs = retryMs
+      this.#failures = 0
     } catch (error) {
-      againMs = this.#retryMs
-      this.#retryMs = Math.min(2 * againMs, retryMsMax)
+      againMs = backoffMs(this.#failures++, { minMs: retryMs, maxMs: retryMsMax })
       this.#fail(asError(error).message)
     }
     if (!this.#stopped.signal.aborted) this.#next = scheduler.after(againMs, () => this.start())

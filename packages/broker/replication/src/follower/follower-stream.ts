@@ -1,4 +1,4 @@
-import { LeaderEpoch, Offset, type BrokerId, type Timer } from '@gregor/base'
+import { backoffMs, LeaderEpoch, Offset, type BrokerId, type Timer } from '@gregor/base'
 import { isTiered } from '@gregor/log'
 import { errorInfo } from '@gregor/protocol'
 import type { LeaderMessage, PeerAddress, Push, StreamEnd } from '@gregor/rpc'
@@ -374,7 +374,7 @@ export class FollowerStream {
   #reconnectLater(): void {
     const { scheduler, limits } = this.#host.context
     if (this.#closed || this.isIdle) return
-    const pauseMs = Math.min(limits.reconnectMsMax, limits.reconnectMsMin * 2 ** Math.min(this.#attempts++, 10))
+    const pauseMs = backoffMs(this.#attempts++, { minMs: limits.reconnectMsMin, maxMs: limits.reconnectMsMax })
     this.#reconnectTimer = scheduler.after(pauseMs, () => {
       this.#reconnectTimer = undefined
       this.connect()

@@ -1,4 +1,4 @@
-import type { PartitionIndex, TopicId } from '@gregor/base'
+import { backoffMs, type PartitionIndex, type TopicId } from '@gregor/base'
 import type { IsrChange, IsrChangeOutcome } from '@gregor/controller'
 import type { PartitionLog } from '@gregor/log'
 import { ErrorCode, errorInfo } from '@gregor/protocol'
@@ -61,6 +61,6 @@ export class HandOver implements AlterPartitionItem {
     const fields = { partition, error: errorInfo(errorCode).name }
     if (this.#refusals === 0)
       logger.info(fields, 'The local disk is full, but no other broker can take over leadership')
-    return Math.min(RETRY_MS_MAX, limits.isrRetryMs * 2 ** Math.min(this.#refusals++, 10))
+    return backoffMs(this.#refusals++, { minMs: limits.isrRetryMs, maxMs: RETRY_MS_MAX })
   }
 }

@@ -1,4 +1,4 @@
-import type { BrokerId } from '@gregor/base'
+import { backoffMs, type BrokerId } from '@gregor/base'
 import type { IsrChange } from '@gregor/controller'
 import { ErrorCode } from '@gregor/protocol'
 import type { ReplicationContext } from '../context.ts'
@@ -48,7 +48,7 @@ export class Withdrawal {
   /** Returns the delay before the next attempt. The delay doubles with each refusal. */
   refused(errorCode: number): number {
     if (errorCode === ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE) this.#isLastCandidate = true
-    return Math.min(BACKOFF_MS_MAX, this.#context.limits.isrRetryMs * 2 ** Math.min(this.#refusals++, 10))
+    return backoffMs(this.#refusals++, { minMs: this.#context.limits.isrRetryMs, maxMs: BACKOFF_MS_MAX })
   }
 
   /**

@@ -6,7 +6,7 @@ const JITTER = 0.2
 const GOLDEN_RATIO = 0.618_033_988_749_895
 
 /** The jitter depends on the offset, so that records that failed together are retried at different times. */
-export function backoffMs({ firstOffset, deliveryCount }: RecordRange, config: ShareGroupConfig): number {
+export function redeliveryDelayMs({ firstOffset, deliveryCount }: RecordRange, config: ShareGroupConfig): number {
   const factor = { none: 0, fixed: 1, linear: deliveryCount, exponential: 2 ** (deliveryCount - 1) }[
     config['share.release.backoff.mode']
   ]

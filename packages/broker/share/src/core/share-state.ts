@@ -11,7 +11,7 @@ import { type Lock, type OffsetRange, RecordRange, sizeOf } from './record-range
 import type { Unreadable } from './record-traits.ts'
 import { RecordWindow } from './record-window.ts'
 import { RetentionWatch } from './retention-watch.ts'
-import { backoffMs, recordsPerAttempt } from './retry-rules.ts'
+import { recordsPerAttempt, redeliveryDelayMs } from './retry-rules.ts'
 import { type GroupRules, ordersByKey, savesDeliveries } from './rules.ts'
 import { UnsavedChanges } from './unsaved-changes.ts'
 
@@ -458,7 +458,7 @@ export class ShareState {
       if (next === 'end-turn' || next === 'dead-letter') window.endTurn(range)
       if (range.state !== 'saving') continue
       const pauseMs =
-        next === 'backoff' ? backoffMs(range, this.rules.config) : next === 'pause' ? UNREADABLE_PAUSE_MS : 0
+        next === 'backoff' ? redeliveryDelayMs(range, this.rules.config) : next === 'pause' ? UNREADABLE_PAUSE_MS : 0
       if (next === 'dead-letter') window.move(range, 'archiving')
       else if (pauseMs === 0) window.offer(range)
       else {

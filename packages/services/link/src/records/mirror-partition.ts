@@ -1,4 +1,4 @@
-import { Offset, type PartitionIndex, type TopicId } from '@gregor/base'
+import { backoffMs, Offset, type PartitionIndex, type TopicId } from '@gregor/base'
 import { partitionText } from '@gregor/client'
 import {
   isRepartitionTopic,
@@ -39,7 +39,7 @@ export interface Route {
   readonly topicId: string
 }
 
-const BACKOFF_MS = { min: 50, max: 1000 }
+const backoff = { minMs: 50, maxMs: 1000 }
 /** Errors caused by a leader change are reported only if they last this long. */
 const TRANSIENT_MS = 2000
 /** A bottleneck is reported only while the recovery point is older than this. */
@@ -84,7 +84,7 @@ export class MirrorPartition implements LogWatcher {
   readonly schedule: () => void
   #log: MirrorLog | undefined
   #attempt = 0
-  #backoffMs = 0
+  #failures = 0
   #failure: { readonly problem: LinkProblem; readonly fromMs: number } | undefined
   /** The log start offset that the mirror should move to, following the source. */
   #wantedStartOffset = 0
@@ -205,14 +205,14 @@ export class MirrorPartition implements LogWatcher {
     const nowMs = this.#context.ports.clock.monotonicMs()
     const fromMs = Math.min(this.#failure?.fromMs ?? Infinity, nowMs + (isTransient ? TRANSIENT_MS : 0))
     this.#failure = { problem, fromMs }
-    this.retryAtMs = nowMs + Math.max(delayMs, this.#backoffMs)
-    this.#backoffMs = Math.min(Math.max(this.#backoffMs * 2, BACKOFF_MS.min), BACKOFF_MS.max)
+    const earlier = this.#failures++
+    this.retryAtMs = nowMs + Math.max(delayMs, earlier === 0 ? 0 : backoffMs(earlier - 1, backoff))
     this.restart()
   }
 
   clearFailure(): void {
     this.#failure = undefined
-    this.#backoffMs = this.retryAtMs = 0
+    this.#failures = this.retryAtMs = 0
     this.isBlocked = false
   }
 

@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import {
   asError,
+  backoffMs,
   type Clock,
   type FileSystem,
   type Logger,
@@ -48,8 +49,7 @@ type WholeBucket = Bucket & { readonly stall?: string | undefined; close?(): voi
 
 /** Kafka uses the same name for this directory. */
 const CACHE_DIRECTORY = 'remote-log-index-cache'
-const CLAIM_BACKOFF_MS_MIN = 1000
-const CLAIM_BACKOFF_MS_MAX = 60_000
+const claimBackoff = { minMs: 1000, maxMs: 60_000 }
 
 /** Manages tiered storage on a node that has a bucket configured. Other nodes do not load this file. */
 export class NodeTier {
@@ -122,7 +122,7 @@ export class NodeTier {
     this.#keeper.apply(delta)
     const { config, image } = this.#parts
     if (configs.length > 0) this.#manager?.configure(brokerValues(image, config.nodeId, config.broker))
-    if (clusterIdSet) void this.#claim(CLAIM_BACKOFF_MS_MIN)
+    if (clusterIdSet) void this.#claim()
   }
 
   close(): void {
@@ -146,7 +146,7 @@ export class NodeTier {
   }
 
   /** Runs in the background, so that a misconfiguration is reported at startup rather than at the first upload. */
-  async #claim(backoffMs: number): Promise<void> {
+  async #claim(retry = 0): Promise<void> {
     const { logger, scheduler } = this.#parts.platform
     try {
       const root = await this.prefix.claim()
@@ -165,10 +165,7 @@ export class NodeTier {
       if (message !== this.#claimProblem) logger.warn({}, `tiered storage cannot use the bucket: ${message}`)
       this.#claimProblem = message
       this.#claimTimer?.cancel()
-      this.#claimTimer = scheduler.after(
-        backoffMs,
-        () => void this.#claim(Math.min(2 * backoffMs, CLAIM_BACKOFF_MS_MAX))
-      )
+      this.#claimTimer = scheduler.after(backoffMs(retry, claimBackoff), () => void this.#claim(retry + 1))
     }
   }
 }

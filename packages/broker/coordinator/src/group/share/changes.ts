@@ -1,3 +1,4 @@
+import { backoffMs } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import { groupAppendError } from '../responses.ts'
 import type { GroupCompletion, GroupContext } from '../context.ts'
@@ -8,8 +9,7 @@ import type { ShareGroup } from './share-group.ts'
 
 /** The maximum number of assigned partitions per append. An assignment of this size easily fits in one record batch. */
 const PARTITIONS_PER_APPEND_MAX = 50_000
-const RETRY_MS_MIN = 250
-const RETRY_MS_MAX = 10_000
+const upkeepBackoff = { minMs: 250, maxMs: 10_000 }
 const REJECTION_BACKOFF_MS = 1000
 
 /**
@@ -75,8 +75,8 @@ export function watchShareMembers(context: GroupContext, { groupId, members }: S
 /** Schedules `runUpkeep` to run after this input's records are applied. Backs off after failures. */
 export function planUpkeep(context: GroupContext, groupId: string, leastMs = 0): void {
   const soft = context.shareSoftStateOf(groupId)
-  const backoffMs = soft.failure ? Math.min(RETRY_MS_MIN * 2 ** (soft.failure.count - 1), RETRY_MS_MAX) : 0
-  soft.upkeepTimer ??= context.setTimer(Math.max(backoffMs, leastMs), { type: 'share-upkeep-timer', groupId })
+  const delayMs = soft.failure ? backoffMs(soft.failure.count - 1, upkeepBackoff) : 0
+  soft.upkeepTimer ??= context.setTimer(Math.max(delayMs, leastMs), { type: 'share-upkeep-timer', groupId })
 }
 
 /** Drops the soft state of a group that was deleted or whose creation failed. */

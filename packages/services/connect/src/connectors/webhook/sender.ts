@@ -1,11 +1,10 @@
-import { asError, Semaphore } from '@gregor/base'
+import { asError, backoffMs, Semaphore } from '@gregor/base'
 import { Alarm } from '@gregor/client'
 import type { TaskContext } from '../../kit/index.ts'
 import { signer, type WebhookRequest } from './request.ts'
 import { type Result, resultOf, Unreachable, type WebhookResponse } from './response.ts'
 
-const FIRST_BACKOFF_MS = 250
-const BACKOFF_MS_MAX = 10_000
+const backoff = { minMs: 250, maxMs: 10_000 }
 
 export type Post = (request: WebhookRequest) => Promise<WebhookResponse>
 /** A failure such as status 500 sets the state to `unknown`, because the failure may be specific to one record. */
@@ -68,13 +67,13 @@ export class Sender {
         this.#failure.abort()
         // The first failure is not reported unless it has a long Retry-After. Single failures are common, for example
         // when the receiver has just closed an idle connection.
-        if (failures > 0 || this.#pausedUntilMs - clock.monotonicMs() > BACKOFF_MS_MAX) {
+        if (failures > 0 || this.#pausedUntilMs - clock.monotonicMs() > backoff.maxMs) {
           this.#failing.set(
             request,
             `Webhook ${request.headers['webhook-id']} has not been delivered yet, and will be retried. ${result.why}`
           )
         }
-        await this.#sleep(Math.min(FIRST_BACKOFF_MS * 2 ** failures, BACKOFF_MS_MAX))
+        await this.#sleep(backoffMs(failures, backoff))
       }
     } finally {
       this.#failing.delete(request)
