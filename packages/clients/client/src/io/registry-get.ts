@@ -1,5 +1,4 @@
-import { once } from 'node:events'
-import type { IncomingMessage } from 'node:http'
+import { httpRequest } from '@gregor/base/http'
 import { readClientSettings, tlsOf } from './client-file.ts'
 
 const TIMEOUT_MS = 10_000
@@ -26,25 +25,12 @@ export async function getFromRegistry(
     'confluent-accept-unknown-properties': 'true',
     ...(token !== undefined && { authorization: `Bearer ${token}` })
   }
-  const options = { headers, auth: setting('basic.auth.user.info'), signal: AbortSignal.timeout(TIMEOUT_MS) }
-  // Load these modules lazily, so that they do not slow down CLI commands, which also use this package.
-  const request = url.startsWith('https:')
-    ? process
-        .getBuiltinModule('node:https')
-        .get(url, { ...options, ...(own.size > 0 && (await tlsOf(file!, own)).options) })
-    : process.getBuiltinModule('node:http').get(url, options)
-  try {
-    const [response] = (await once(request, 'response')) as [IncomingMessage]
-    // Later errors can be ignored here, because the response stream also reports them.
-    request.on('error', () => {})
-    const chunks: Buffer[] = []
-    let bytes = 0
-    for await (const chunk of response as AsyncIterable<Buffer>) {
-      if ((bytes += chunk.length) > BODY_BYTES_MAX) throw new Error('its response is larger than 128 MiB')
-      chunks.push(chunk)
-    }
-    return { status: response.statusCode!, body: Buffer.concat(chunks).toString() }
-  } catch (error) {
-    throw options.signal.aborted ? new Error(`no response within ${TIMEOUT_MS} ms`) : error
-  }
+  const reply = await httpRequest({
+    url: new URL(url),
+    headers,
+    auth: setting('basic.auth.user.info'),
+    tls: async () => (own.size > 0 ? (await tlsOf(file!, own)).options : {}),
+    timeoutMs: TIMEOUT_MS
+  })
+  return { status: reply.status, body: await reply.text(BODY_BYTES_MAX) }
 }

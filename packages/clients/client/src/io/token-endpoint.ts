@@ -1,7 +1,5 @@
-import { once } from 'node:events'
-import type { IncomingMessage } from 'node:http'
-import type { RequestOptions } from 'node:https'
-import { text } from 'node:stream/consumers'
+import type { ConnectionOptions } from 'node:tls'
+import { httpRequest } from '@gregor/base/http'
 import { LoginError } from '../errors.ts'
 import type { TokenEndpoint } from '../sasl/login-settings.ts'
 
@@ -21,7 +19,7 @@ interface Token {
  * Returns a function that provides a valid token. All connections share the same token, and concurrent calls share one
  * token request.
  */
-export function tokensFrom(endpoint: TokenEndpoint, tls: RequestOptions): () => Promise<string> {
+export function tokensFrom(endpoint: TokenEndpoint, tls: ConnectionOptions): () => Promise<string> {
   let held: Token | undefined
   let pending: Promise<Token> | undefined
   return async () => {
@@ -31,12 +29,11 @@ export function tokensFrom(endpoint: TokenEndpoint, tls: RequestOptions): () => 
   }
 }
 
-async function requestToken(endpoint: TokenEndpoint, tls: RequestOptions): Promise<Token> {
+async function requestToken(endpoint: TokenEndpoint, tls: ConnectionOptions): Promise<Token> {
   const provider = `the identity provider at ${endpoint.url.host}`
   const askedMs = Date.now()
-  const { status, body } = await post(endpoint, tls).catch((cause: NodeJS.ErrnoException) => {
-    const reason = cause.name === 'AbortError' ? `no response within ${TIMEOUT_MS} ms` : cause.message || cause.code
-    throw new LoginError(`${provider} cannot be reached: ${reason}`, { cause })
+  const { status, body } = await post(endpoint, tls).catch((cause: Error) => {
+    throw new LoginError(`${provider} cannot be reached: ${cause.message}`, { cause })
   })
   const { access_token: token, expires_in: seconds, error, error_description: description } = fieldsOf(body)
   if (status !== 200) {
@@ -52,29 +49,20 @@ async function requestToken(endpoint: TokenEndpoint, tls: RequestOptions): Promi
   return { text: token, renewalDueMs: askedMs + lifetimeMs * RENEWAL_RATIO }
 }
 
-async function post(endpoint: TokenEndpoint, tls: RequestOptions): Promise<{ status: number; body: string }> {
+async function post(endpoint: TokenEndpoint, tls: ConnectionOptions): Promise<{ status: number; body: string }> {
   const { url, clientId, clientSecret, scope, encodesCredentials } = endpoint
   const credentials = [clientId, clientSecret].map((part) => (encodesCredentials ? encodeURIComponent(part) : part))
-  // These modules are loaded lazily. import() fails for them when the bundle is loaded from the compile cache.
-  const http =
-    url.protocol === 'https:' ? process.getBuiltinModule('node:https') : process.getBuiltinModule('node:http')
-  const request = http.request(url, {
-    ...tls,
+  const reply = await httpRequest({
+    url,
     method: 'POST',
     agent: false,
     auth: credentials.join(':'),
-    headers: {
-      'user-agent': 'gregor',
-      accept: 'application/json',
-      'content-type': 'application/x-www-form-urlencoded'
-    },
-    signal: AbortSignal.timeout(TIMEOUT_MS)
+    headers: { accept: 'application/json', 'content-type': 'application/x-www-form-urlencoded' },
+    body: new URLSearchParams({ grant_type: 'client_credentials', ...(scope && { scope }) }).toString(),
+    tls: () => tls,
+    timeoutMs: TIMEOUT_MS
   })
-  request.end(new URLSearchParams({ grant_type: 'client_credentials', ...(scope && { scope }) }).toString())
-  // Once the response has started, errors are reported by the response stream.
-  request.on('error', () => {})
-  const [response] = (await once(request, 'response')) as [IncomingMessage]
-  return { status: response.statusCode ?? 0, body: await text(response) }
+  return { status: reply.status, body: await reply.text() }
 }
 
 function fieldsOf(json: string): Readonly<Record<string, unknown>> {

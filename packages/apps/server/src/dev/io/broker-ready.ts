@@ -1,7 +1,6 @@
-import { get, type IncomingMessage } from 'node:http'
-import { text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { addressText } from '@gregor/base'
+import { httpRequest } from '@gregor/base/http'
 import type { LocalBrokerLayout } from '../layout.ts'
 
 /** Each request needs a timeout, because a frozen broker accepts connections but does not respond. */
@@ -15,25 +14,19 @@ export async function brokerReady(
   options: { readonly host: string; readonly timeoutMs: number; readonly isRunning: () => boolean }
 ): Promise<void> {
   const { host, timeoutMs, isRunning } = options
+  const url = new URL(`http://${addressText({ host, port: adminPort })}/readyz`)
   const deadline = performance.now() + timeoutMs
   let detail = 'no response yet'
   while (performance.now() < deadline) {
     if (!isRunning()) throw new Error(`broker ${id} exited during startup`)
-    const response = await probe(`http://${addressText({ host, port: adminPort })}/readyz`)
-    if (response?.ok === true) return
-    if (response !== undefined) detail = response.text
+    try {
+      const reply = await httpRequest({ url, agent: false, timeoutMs: RESPONSE_TIMEOUT_MS })
+      detail = (await reply.text()).trim()
+      if (reply.status === 200) return
+    } catch {
+      // The broker is not listening yet, or is too busy to respond.
+    }
     await sleep(POLL_INTERVAL_MS)
   }
   throw new Error(`broker ${id} is not ready after ${timeoutMs} ms: ${detail}`)
-}
-
-/** Returns undefined if there is no response. Avoids `fetch`, which costs 0.1 s of CPU time during startup. */
-function probe(url: string): Promise<{ readonly ok: boolean; readonly text: string } | undefined> {
-  return new Promise((resolve) => {
-    const none = (): void => resolve(undefined)
-    const onResponse = (response: IncomingMessage): void => {
-      text(response).then((output) => resolve({ ok: response.statusCode === 200, text: output.trim() }), none)
-    }
-    get(url, { agent: false, signal: AbortSignal.timeout(RESPONSE_TIMEOUT_MS) }, onResponse).on('error', none)
-  })
 }

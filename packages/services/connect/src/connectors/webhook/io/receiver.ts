@@ -1,7 +1,8 @@
-import { Agent as HttpAgent, type ClientRequestArgs, type IncomingMessage, request as httpRequest } from 'node:http'
+import { Agent as HttpAgent, type ClientRequestArgs, type IncomingMessage } from 'node:http'
 import { connect as connectTcp, isIP, type Socket } from 'node:net'
 import { checkServerIdentity, connect as connectTls, createSecureContext } from 'node:tls'
 import type { Duplex } from 'node:stream'
+import { type HttpCallError, httpRequest } from '@gregor/base/http'
 import type { ConnectorContext } from '../../../kit/index.ts'
 import type { WebhookRequest } from '../request.ts'
 import { Unreachable, type WebhookResponse } from '../response.ts'
@@ -56,22 +57,14 @@ export class Receiver {
     }).finally(() => clearTimeout(timer))
   }
 
-  readonly post = ({ headers, body }: WebhookRequest): Promise<WebhookResponse> =>
-    new Promise((resolve, reject) => {
-      const { host, pathname, search } = this.#url
-      const options = { agent: this.#agent, method: 'POST', path: pathname + search, headers: { host, ...headers } }
-      const request = httpRequest(options, (response) => {
-        // The status has arrived, so a later failure of the connection does not change the result.
-        request.off('error', reject)
-        readResponse(response, resolve)
-      })
-      const timer = setTimeout(() => request.destroy(this.#timedOut()), this.#timeoutMs)
-      request
-        .on('error', reject)
-        .on('error', () => {})
-        .on('close', () => clearTimeout(timer))
-      request.end(body)
-    })
+  readonly post = async ({ headers, body }: WebhookRequest): Promise<WebhookResponse> => {
+    const { host, pathname, search } = this.#url
+    const call = { method: 'POST', path: pathname + search, headers: { host, ...headers }, body }
+    const { stream } = await httpRequest({ ...call, agent: this.#agent, timeoutMs: this.#timeoutMs }).catch(
+      ({ reason, cause }: HttpCallError) => Promise.reject(reason === 'timeout' ? this.#timedOut() : cause)
+    )
+    return new Promise((resolve) => readResponse(stream, resolve))
+  }
 
   close(): void {
     this.#agent.destroy()
@@ -82,6 +75,7 @@ export class Receiver {
   }
 }
 
+/** The status has arrived, so a later failure of the connection does not change the result. */
 function readResponse(response: IncomingMessage, done: (response: WebhookResponse) => void): void {
   let text = ''
   let bytes = 0
