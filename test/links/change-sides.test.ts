@@ -2,7 +2,8 @@
 // continues from the state that the previous one left.
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import type { LinkResults, LinkStatus, Refusal } from '@gregor/link'
+import type { LinkStatus, Refusal } from '@gregor/admin/links'
+import type { LinkResults } from '@gregor/link'
 import { callOperation } from '../support/clients/admin-api.ts'
 import { killBroker, startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
 import { fetchOffsets, kafkaClient, transactionTimeout, withAdmin } from '../support/clients/kafka.ts'

@@ -94,7 +94,7 @@ test('another user can neither see nor change the job', async () => {
   await until('bob sees the job', async () => (await bob.send('GET /admin/v1/jobs/count')).status === 200)
   expect((await bob.send('DELETE /admin/v1/jobs/count')).status).toBe(403)
   expect((await bob.send('POST /counters/count', { output: 'others', replaces: true })).status).toBe(403)
-  expect((await bob.send('POST /jobs/peer/commit')).status).toBe(404)
+  expect((await bob.send('POST /calls/jobs.commit')).status).toBe(404)
 })
 
 test('gregor.jobs.memory.max.bytes: a process that needs more is killed, and the error names the key', async () => {

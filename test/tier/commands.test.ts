@@ -148,19 +148,25 @@ async function giveToBob(...resource: readonly string[]): Promise<void> {
   expect(await gregor('acls', 'add', 'bob', 'describe', ...resource)).toMatchObject({ code: 0 })
 }
 
-const ask = (rest: string, method = 'GET'): Promise<Response> =>
-  fetch(`http://127.0.0.1:${cluster.layout.brokers[0]!.adminPort}/tier${rest}`, { method })
+const ask = (path: string, body?: object): Promise<Response> =>
+  fetch(
+    `http://127.0.0.1:${cluster.layout.brokers[0]!.adminPort}/admin/v1${path}`,
+    body && { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) }
+  )
 
 test('the reports require the Describe permission on both the topic and the cluster', async () => {
   await giveToBob('--topic', 'orders')
-  await until('the topic is closed', async () => (await ask('?topic=orders')).status === 403)
-  expect(await (await ask('')).json()).toEqual({ partitions: [], withoutBucket: [], missing: [] })
+  await until('the topic is closed', async () => (await ask('/tier?topic=orders')).status === 403)
+  expect(await (await ask('/tier')).json()).toEqual({ partitions: [], withoutBucket: [], missing: [] })
   await giveToBob('--cluster')
-  await until('the cluster is closed', async () => (await ask('')).status === 403)
+  await until('the cluster is closed', async () => (await ask('/tier')).status === 403)
 })
 
 test('restore requires permission on the cluster, whereas permission on the topic is enough for undelete', async () => {
-  const posts = ['/restore?from=s3://cold/other', '/undelete?topic=orders', '/undelete?topic=open-to-all']
-  const responses = await Promise.all(posts.map((rest) => ask(rest, 'POST')))
+  const responses = await Promise.all([
+    ask('/tier/restore', { from: 's3://cold/other' }),
+    ask('/deleted-topics/orders/undelete', {}),
+    ask('/deleted-topics/open-to-all/undelete', {})
+  ])
   expect(responses.map(({ status }) => status)).toEqual([403, 403, 404])
 })

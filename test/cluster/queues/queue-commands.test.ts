@@ -249,7 +249,7 @@ test("a worker needs only the Read permission, but `why` shows the leader's deta
   const admin = `127.0.0.1:${cluster.layout.brokers[0]!.adminPort}`
   const ask = async (query: string): Promise<number> =>
     (
-      await fetch(`http://${admin}/groups/deliveries?${query}`, {
+      await fetch(`http://${admin}/admin/v1/private/deliveries?${query}`, {
         headers: { authorization: `Basic ${btoa('alice:secret')}` }
       })
     ).status
@@ -268,9 +268,11 @@ test("a worker needs only the Read permission, but `why` shows the leader's deta
   const { stdout } = await attempt(`why plain-0@0 --group alices --admin ${admin} --json`, { user: 'alice' })
   expect(JSON.parse(stdout)).toMatchObject({ report: { record: { state: 'done' } }, missing: [] })
   expect(
-    await Promise.all(['group=alices', 'group=ordered', 'group=alices&topic=ordered', 'group=alices&offset=1'].map(ask))
+    await Promise.all(
+      ['group=alices', 'group=ordered', 'group=alices&topic=ordered', 'group=alices&partition=1'].map(ask)
+    )
   ).toEqual([200, 403, 403, 400])
-  expect((await fetch(`http://${admin}/groups/deliveries?group=alices`)).status).toBe(401)
+  expect((await fetch(`http://${admin}/admin/v1/private/deliveries?group=alices`)).status).toBe(401)
 })
 
 test.each(['queue setup a,b', 'queue work a,b'])(

@@ -399,6 +399,17 @@ describe('with console.read.only', () => {
     expect((await callOperation(readOnly, 'topics list')).status).toBe(200)
   })
 
+  test('the command still makes the changes for which it needs the admin API', async () => {
+    const pause = runOk(join(repository, 'node_modules/.bin/gregor'), [
+      'jobs',
+      'pause',
+      'none',
+      '-b',
+      readOnly.bootstrap
+    ])
+    await expect(pause).rejects.toThrow('Job none does not exist')
+  })
+
   test('a generated command runs from the bundle', async () => {
     const gregor = async (...args: string[]) => (await runOk(join(repository, 'node_modules/.bin/gregor'), args)).stdout
     expect(JSON.parse(await gregor('tier', 'describe', '--json', '-b', readOnly.bootstrap))).toEqual({

@@ -142,28 +142,27 @@ test('any broker serves the state of the coordinator and the controller, as far 
   const consumer = kafka.consumer({ groupId: 'payroll', maxWaitTimeInMs: 100 })
   const asAdmin = { user: 'admin:secret' }
   const ask = (path: string, options: HttpOptions, id = 3) => http(urlOf(cluster, id) + path, options)
-  const history = '/groups/history?group=payroll'
-  const starts = '/groups/starts?group=payroll'
+  const history = '/admin/v1/groups/payroll/history'
+  const starts = '/admin/v1/private/member-starts?group=payroll'
   const erin = await byToken({ sub: 'erin' })
   try {
     await consumer.subscribe({ topic: 'orders' })
     await consumer.run({ autoCommit: false, eachMessage: async () => {} })
     await until('the member has started', async () => (await ask(starts, asAdmin)).text.includes('orders'))
-    for (const path of [history, starts, '/balance']) expect((await ask(path, erin)).status).toBe(403)
+    for (const path of [history, starts, '/admin/v1/balance']) expect((await ask(path, erin)).status).toBe(403)
     await addAcl('erin', group.describe, '*', AclPermission.allow, 'payroll')
     expect((await ask(starts, erin)).json).toEqual({ groups: [{ group: 'payroll', starts: [] }] })
-    expect((await ask(`${starts}&group=other`, erin)).status).toBe(403)
+    expect((await ask(`${starts}&others=other`, erin)).status).toBe(403)
   } finally {
     await consumer.disconnect()
   }
   await until('the member has left', async () => (await ask(history, asAdmin)).text.includes('"topic":"orders"'))
-  for (const path of [history, '/admin/v1/groups/payroll/history']) {
-    const { text } = await ask(path, erin)
-    expect([text.includes('"left"'), text.includes('orders')]).toEqual([true, false])
-  }
-  for (const id of [1, 3]) expect((await ask('/balance', asAdmin, id)).json).toHaveProperty('moves')
-  const tooMany = Array.from({ length: 21 }, (_, index) => `group=g${index}`).join('&')
-  for (const query of ['', tooMany]) expect((await ask(`/groups/starts?${query}`, asAdmin)).status).toBe(400)
+  const { text } = await ask(history, erin)
+  expect([text.includes('"left"'), text.includes('orders')]).toEqual([true, false])
+  for (const id of [1, 3]) expect((await ask('/admin/v1/balance', asAdmin, id)).json).toHaveProperty('moves')
+  const tooMany = Array.from({ length: 20 }, (_, index) => `others=g${index}`).join('&')
+  for (const path of [starts.split('?')[0]!, `${starts}&${tooMany}`])
+    expect((await ask(path, asAdmin)).status).toBe(400)
 })
 
 test('no route shows a topic, a group or another user to a user without ACLs', async () => {

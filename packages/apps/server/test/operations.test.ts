@@ -93,6 +93,7 @@ describe('a new row in the operations table', () => {
     const send = async (body: object) =>
       route.handle({
         caller,
+        headers: {},
         param: (name: string) => params.get(name),
         query: new URLSearchParams(),
         json: async () => body

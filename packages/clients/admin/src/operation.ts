@@ -1,24 +1,6 @@
+import type { Permission, RunsOn } from './call.ts'
 import type { Infer, Schema } from './schema.ts'
 import type { Session } from './session.ts'
-
-/** The required ACL operations, by resource type. If the object is empty, any user may run the operation. */
-export interface Permission {
-  readonly cluster?: OneOrMore<'Describe' | 'DescribeConfigs' | 'Alter' | 'AlterConfigs' | 'Create'>
-  /**
-   * If the input has a field named `topic`, `group` or `transactionalId`, the HTTP route checks the permission on that
-   * resource. Permissions on all other resources are checked by the brokers, because an operation sends its requests on
-   * behalf of the caller.
-   */
-  readonly topic?: OneOrMore<
-    'Describe' | 'DescribeConfigs' | 'Alter' | 'AlterConfigs' | 'Create' | 'Delete' | 'Read' | 'Write'
-  >
-  readonly group?: OneOrMore<'Describe' | 'DescribeConfigs' | 'AlterConfigs' | 'Delete' | 'Read'>
-  readonly transactionalId?: OneOrMore<'Describe' | 'Write'>
-  /** A cluster-level permission that is required only if the input specifies a broker. */
-  readonly broker?: 'DescribeConfigs' | 'AlterConfigs'
-}
-
-type OneOrMore<Item> = Item | readonly Item[]
 
 /** Defines an operation. The command, the `/admin/v1` route and the reference entry are derived from it. */
 export interface Operation<Input = never, Result = unknown> {
@@ -33,8 +15,8 @@ export interface Operation<Input = never, Result = unknown> {
   readonly route: `${'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE'} /${string}`
   /** Set if the operation changes nothing even though it is not a GET. It is then allowed in read-only mode. */
   readonly isReadOnly?: true
-  /** Set this if the operation needs broker-local state that is not available through the Kafka protocol. */
-  readonly runsOn?: 'leaders' | 'coordinator' | 'controller' | 'any broker'
+  /** Set if the operation needs state that is not available through the Kafka protocol (see `nodeOperation`). */
+  readonly runsOn?: Exclude<RunsOn, 'named broker'>
   /** Set this if the result can be large. A broker then builds and sends only this many at a time, and others wait. */
   readonly atOnceMax?: number
   /** An object schema. */

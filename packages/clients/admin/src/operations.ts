@@ -2,7 +2,7 @@ import { addAcls, removeAcls } from './acls/alter.ts'
 import { checkAccess } from './acls/check.ts'
 import { listAcls } from './acls/list.ts'
 import { describeDrain, drainBroker, previewDrain, undrainBroker } from './brokers/drain.ts'
-import { listBrokers } from './brokers/list.ts'
+import { describeRoundTrips, listBrokers } from './brokers/list.ts'
 import { addVoter, describeQuorum, removeVoter } from './brokers/quorum.ts'
 import { acceptLoss, previewRemoval, removeBroker } from './brokers/remove.ts'
 import { alterConfigs } from './configs/alter.ts'
@@ -12,7 +12,9 @@ import { deleteOffsets } from './groups/delete-offsets.ts'
 import { describeGroup } from './groups/describe.ts'
 import { describeHistory } from './groups/history.ts'
 import { listGroups } from './groups/list.ts'
+import { describeStarts } from './groups/positions.ts'
 import { resetOffsets } from './groups/reset-offsets.ts'
+import { describeInternalFacts } from './health/collect.ts'
 import { checkHealth } from './health/doctor.ts'
 import { deleteJob, describeJob, listJobs, pauseJob, restartJob, resumeJob } from './jobs/operations.ts'
 import { failOverLink, promoteLink, reverseLink } from './links/change-sides.ts'
@@ -24,8 +26,7 @@ import type { Operation } from './operation.ts'
 import { listDeadLetters } from './queues/dead.ts'
 import { enableQueues } from './queues/enable.ts'
 import { setUpQueue } from './queues/setup.ts'
-import { restoreCluster } from './recovery/restore.ts'
-import { listDeletedTopics, undeleteTopic } from './recovery/undelete.ts'
+import { listDeletedTopics, restoreCluster, undeleteTopic } from './recovery/operations.ts'
 import { describeTier } from './tier/tier-reports.ts'
 import { alterTopic } from './topics/alter.ts'
 import { createTopic } from './topics/create.ts'
@@ -39,6 +40,7 @@ import { listTransactions } from './transactions/list.ts'
 import { addUser } from './users/add.ts'
 import { listUsers } from './users/list.ts'
 import { removeUser } from './users/remove.ts'
+import { describeDeliveries } from './why/share-reports.ts'
 import { explainQueue } from './why/why-queue.ts'
 import { explainRecord } from './why/why-record.ts'
 import { explainPartition } from './why/why.ts'
@@ -62,3 +64,11 @@ export const operations: readonly Operation[] = [
   [explainPartition, explainQueue, explainRecord],
   [checkHealth]
 ].flat()
+
+/** The parts of operations that the command line cannot do over the Kafka protocol. They have only a route. */
+export const privateOperations: readonly Operation[] = [
+  describeDeliveries,
+  describeStarts,
+  describeRoundTrips,
+  describeInternalFacts
+]

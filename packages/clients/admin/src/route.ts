@@ -1,7 +1,14 @@
-import type { Operation, Permission } from './operation.ts'
+import type { Permission } from './call.ts'
+import type { Operation } from './operation.ts'
 import type { Schema } from './schema.ts'
 
 export const ADMIN_API = '/admin/v1'
+
+/**
+ * The command line sends the cluster id in this header, because the port that it uses may belong to another cluster on
+ * the same host.
+ */
+export const CLUSTER_HEADER = 'x-gregor-cluster'
 
 export interface InputField {
   readonly name: string
@@ -17,7 +24,10 @@ export interface OperationRoute {
   readonly fields: readonly InputField[]
 }
 
-export function routeOf({ route, input: { properties = {}, required = [] } }: Operation): OperationRoute {
+export function routeOf({
+  route,
+  input: { properties = {}, required = [] }
+}: Pick<Operation, 'route' | 'input'>): OperationRoute {
   const [method, path] = route.split(' ') as [OperationRoute['method'], string]
   const inPath = Array.from(path.matchAll(/\{(\w+)\}/g), ([, name]) => name!)
   const elsewhere = method === 'GET' || method === 'DELETE' ? 'query' : 'body'

@@ -99,6 +99,9 @@ export function object<const Of extends Fields>(fields: Of, description?: string
   }
 }
 
+/** A value that is neither checked nor documented. Use it only for what Gregor's own code sends. */
+export const opaque = <Value>(): Schema<Value> => ({})
+
 export const optional = <Value>(schema: Schema<Value>): Optional<Value> => ({ optional: schema })
 
 export function union<const Of extends readonly Schema[]>(anyOf: Of, description?: string): Schema<Infer<Of[number]>> {

@@ -1,4 +1,5 @@
 import type { Address, ClientContext } from '@gregor/client'
+import type { SendCall } from './call.ts'
 
 /** The admin port of a node. The CLI identifies the node by its address, whereas a broker uses the node id. */
 export type AdminServer = Address & { readonly id: number }
@@ -24,6 +25,8 @@ export interface AdminResponse {
 export interface Session extends ClientContext {
   /** Sends one request to the admin port of a node. Rejects with a KafkaError if there is no response. */
   readonly http: (server: AdminServer, request: AdminRequest) => Promise<AdminResponse>
+  /** Makes a call to a node on behalf of the session's user. Undefined on the command line. */
+  readonly call?: SendCall
   /** The admin port that the user chose. By default, operations try the brokers in turn. */
   readonly adminAddress?: Address | undefined
   /** The id of the broker in which the session runs. Undefined on the command line. */

@@ -1,7 +1,7 @@
 import { errorInfo } from '@gregor/protocol'
 
 /** Why an operation failed, for code that acts on a failure without an error code. No code reads a message. */
-type FailureReason = 'refused' | 'wrong-protocol' | 'no-client-file'
+type FailureReason = 'refused' | 'wrong-protocol' | 'no-client-file' | 'too-old' | 'link-refused'
 
 /** How a front end refers to the inputs of an operation. */
 export interface InputNames {
@@ -14,9 +14,11 @@ export type Wording = string | ((names: InputNames) => string)
 
 const jsonNames: InputNames = { field: (name) => `"${name}"`, empty: (name) => `an empty "${name}"` }
 
-interface FailureOptions {
+export interface FailureOptions {
   readonly code?: number | undefined
   readonly reason?: FailureReason | undefined
+  /** The values that belong to the reason, as JSON. */
+  readonly fields?: object | undefined
   readonly retriable?: boolean
   readonly cause?: unknown
 }
@@ -29,6 +31,7 @@ export class KafkaError extends Error {
   /** Whether another attempt may succeed. Defaults to true if the Kafka error code is retriable or absent. */
   readonly retriable: boolean
   readonly reason: FailureReason | undefined
+  readonly fields: object | undefined
   readonly #wording: Wording
 
   constructor(wording: Wording, options: FailureOptions = {}) {
@@ -36,6 +39,7 @@ export class KafkaError extends Error {
     this.#wording = wording
     this.code = options.code
     this.reason = options.reason
+    this.fields = options.fields
     this.retriable = options.retriable ?? (options.code === undefined || errorInfo(options.code).retriable)
   }
 

@@ -29,6 +29,7 @@ export {
   BrokerTooOldError,
   ClusterUnreachableError,
   type InputNames,
+  type FailureOptions,
   InvalidInputError,
   KafkaError,
   LoginError,

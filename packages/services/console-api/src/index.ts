@@ -35,4 +35,5 @@ export const consoleRoutes = (local: LocalNode): readonly Route[] => [
   ...transactionsRoutes,
   ...accessRoutes
 ]
+export { consoleCalls } from './overview/index.ts'
 export { tierVitals } from './vitals/tier-vitals.ts'

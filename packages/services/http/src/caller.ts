@@ -1,4 +1,4 @@
-import type { Session } from '@gregor/admin'
+import type { SendCall, Session } from '@gregor/admin'
 import type { HostPort } from '@gregor/base'
 import type { Permission } from '@gregor/kafka-api'
 import type { Link, LinkHandlers } from '@gregor/runtime/link-wire'
@@ -19,6 +19,7 @@ export interface BrokerRequest {
 }
 
 export interface OpenSession extends Session {
+  readonly call: SendCall
   /** Aborts `stopping` and closes the connections. */
   readonly close: () => void
 }
@@ -46,6 +47,8 @@ export interface Caller {
    * connects to this broker. Throws a KafkaError if no broker has the address.
    */
   openLink(address: HostPort | undefined, clientId: string, handlers: LinkHandlers): Link
+  /** Makes a declared call to a node, which may be this one. */
+  readonly call: SendCall
   /** Calls a route on any broker, including this one. Fails with 503 if that broker does not respond. */
   askBroker(broker: number, question: BrokerRequest): Promise<WholeResponse>
 }

@@ -1,17 +1,21 @@
-import { ConflictError } from '@gregor/admin'
+import { ConflictError, type Failure } from '@gregor/admin'
 import { asError } from '@gregor/base'
 import { InvalidInputError, KafkaError } from '@gregor/client'
 import { ErrorCode, errorInfo } from '@gregor/protocol'
+import { Unavailable } from './replay/partition-log.ts'
 import { type HttpResponse, json } from './response.ts'
 import type { Headers } from './message.ts'
 
 /** A handler throws this error to reject a request. The message says what to do next. */
-export class HttpError extends Error {
+export class HttpError extends Error implements Failure {
   override readonly name = 'HttpError'
   readonly status: number
   /** The `error_code` of Confluent's APIs, such as 40401. Defaults to the status. */
   readonly code: number
   readonly headers: Headers
+  /** Taken from the cause. */
+  readonly reason: Failure['reason']
+  readonly fields: Failure['fields']
 
   constructor(
     status: number,
@@ -21,6 +25,9 @@ export class HttpError extends Error {
     super(message, { cause: options.cause })
     this.status = status
     this.code = options.code ?? status
+    const expected = options.cause instanceof KafkaError ? options.cause : undefined
+    this.reason = expected?.reason
+    this.fields = expected?.fields
     this.headers = { ...(status === 503 || status === 429 ? { 'retry-after': '1' } : {}), ...options.headers }
   }
 }
@@ -53,14 +60,15 @@ export function statusOf(errorCode: number): number {
 
 export function httpErrorOf(cause: unknown): HttpError {
   if (cause instanceof HttpError) return cause
-  if (!(cause instanceof KafkaError)) return new HttpError(500, asError(cause).message, { cause })
+  if (!(cause instanceof KafkaError))
+    return new HttpError(cause instanceof Unavailable ? 503 : 500, asError(cause).message, { cause })
   if (cause instanceof ConflictError) return new HttpError(409, cause.message, { cause })
   if (cause.code !== undefined) return new HttpError(statusOf(cause.code), cause.message, { cause })
   return new HttpError(cause instanceof InvalidInputError ? 400 : 503, cause.message, { cause })
 }
 
-export function errorBody({ code, message }: HttpError): { readonly error_code: number; readonly message: string } {
-  return { error_code: code, message }
+export function errorBody({ code, message, reason, fields }: HttpError) {
+  return { error_code: code, message, ...(reason && { reason, fields }) }
 }
 
 export function errorResponse(error: HttpError): HttpResponse {

@@ -5,6 +5,9 @@ import type { HttpNode } from './http-node.ts'
 import type { Headers, Method } from './message.ts'
 import type { RequestMemory } from './serving/body-memory.ts'
 
+/** What the `run` function of a call gets. */
+export type CallContext = Pick<HttpRequest, 'node' | 'caller'>
+
 export interface HttpRequest {
   readonly method: Method
   /** Path and query as they were sent. */

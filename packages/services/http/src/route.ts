@@ -20,13 +20,14 @@ export interface Route {
   readonly permission: string
   /**
    * Determines who may call the route. `users` (the default) allows clients that could use the Kafka port. `guests`
-   * also allows clients that have not logged in. `brokers` allows only calls through `askBroker`.
+   * also allows clients that have not logged in. `brokers` allows only requests through `askBroker`. It
+   * is for the routes that brokers of 0.3.0 use too; declare a call for anything else.
    */
   readonly access?: 'users' | 'guests' | 'brokers'
-  /** Set if other brokers may call the route on a node that serves no clients, such as a dedicated controller. */
-  readonly isOfEveryNode?: true
   /** Set if the route changes nothing even though its method is not GET. Read-only mode allows such routes. */
   readonly isReadOnly?: true
+  /** Set if the `gregor` command has no other way to make the change. Read-only mode then lets the command through. */
+  readonly servesCommand?: true
   /** Set for a GET route that delivers its data only once. HEAD is rejected, because it would discard the data. */
   readonly consumes?: true
   /** The name of a query parameter that makes a GET request to this route join a group. */

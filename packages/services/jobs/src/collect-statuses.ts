@@ -1,13 +1,11 @@
 import type { JobStatus } from '@gregor/admin/jobs'
 import { asError, groupBy } from '@gregor/base'
 import type { HttpNode } from '@gregor/http'
+import { callBroker, localStatuses } from './calls.ts'
 import { brokerOf, groupIdOf, stateTopicOf } from './core/names.ts'
 import type { LocalStatus } from './core/task-state.ts'
 import type { StoredJob } from './job.ts'
-import { askPeer } from './peers.ts'
 import { storeOf } from './store/job-store.ts'
-
-const TIMEOUT_MS = 3000
 
 /**
  * Requests each job's status from the broker that runs it. The state is `unknown` if that broker reports no status for
@@ -19,9 +17,8 @@ export async function collectStatuses(node: HttpNode, jobs: readonly StoredJob[]
     groupBy(jobs, (job) => brokerOf(job, leaders)),
     async ([broker, own]) => {
       let problem = `broker ${broker} has not taken over the job yet`
-      const local = await askPeer(node, { broker, timeoutMs: TIMEOUT_MS }, 'statuses', {
-        names: own.map(({ name }) => name)
-      }).catch((error: unknown) => {
+      const names = own.map(({ name }) => name)
+      const local = await callBroker(node, localStatuses, { broker, names }).catch((error: unknown) => {
         problem = asError(error).message.replace(/\.$/, '')
         return []
       })

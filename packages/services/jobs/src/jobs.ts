@@ -3,17 +3,16 @@ import { asError, type BrokerId, pause } from '@gregor/base'
 import { retry } from '@gregor/client'
 import { type Caller, HttpError, type HttpNode, permissions, RETRY_TIMEOUT_MS, Unavailable } from '@gregor/http'
 import { hasJobs, jobsTopic } from '@gregor/metadata'
+import { callBroker, commitChange, settleJob } from './calls.ts'
 import { collectStatuses } from './collect-statuses.ts'
 import { type Change, checkRoom } from './core/changes.ts'
 import { coordinatorTopicProblem } from './core/coordinator-topics.ts'
 import { brokerOf, jobNameProblem, stateTopicOf } from './core/names.ts'
 import type { JobDefinition, StoredJob } from './job.ts'
-import { askPeer } from './peers.ts'
 import { type JobStore, storeOf } from './store/job-store.ts'
 import { JobResources } from './store/resources.ts'
 
 const CONFIG_BYTES_MAX = 512 * 1024
-const CALL_TIMEOUT_MS = 8000
 
 const targetOperations = { running: 'ResumeJob', paused: 'PauseJob', stopped: 'StopJob' } as const
 
@@ -173,7 +172,7 @@ export class Jobs {
   }
 
   #commit(change: Change): Promise<StoredJob | null> {
-    return this.#retry(() => askPeer(this.#node, this.#peer(this.#store.leaders[0]), 'commit', change))
+    return this.#retry(() => callBroker(this.#node, commitChange, { broker: this.#store.leaders[0] ?? -1, change }))
   }
 
   async #settle(job: StoredJob): Promise<StoredJob> {
@@ -181,16 +180,17 @@ export class Jobs {
     const confirm = async (): Promise<string | null> => {
       const isBrokerDown =
         job.broker !== undefined && this.#node.metadata.image.brokers.get(job.broker as BrokerId)?.fenced !== false
-      if (!isBrokerDown) return askPeer(this.#node, this.#peer(brokerOf(job, this.#store.leaders)), 'settle', { name })
+      if (!isBrokerDown) return callBroker(this.#node, settleJob, { broker: brokerOf(job, this.#store.leaders), name })
       // A job that is pinned to a broker can be changed while that broker is down. That broker reads the change before
       // it starts the job.
       if (job.target !== 'running') await this.#resources.fence(job)
       return job.revision
     }
-    const revision = await this.#retry(
-      confirm,
-      `The change to job ${name} is stored, but its broker has not confirmed it`
-    )
+    const unconfirmed = `The change to job ${name} is stored, but its broker has not confirmed it`
+    const revision = await this.#retry(confirm, unconfirmed).catch((error: unknown) => {
+      if (!(error instanceof HttpError) || error.reason !== 'too-old') throw error
+      throw new HttpError(503, `${unconfirmed}: ${error.message}.`, { cause: error.cause })
+    })
     if (revision === job.revision) return job
     throw new HttpError(409, `Job ${name} was changed again by another request. See: gregor jobs describe ${name}`)
   }
@@ -207,10 +207,6 @@ export class Jobs {
 
   async #current(): Promise<ReadonlyMap<string, StoredJob>> {
     return (await this.#retry(() => this.#store.current())).jobs
-  }
-
-  #peer(broker: number | undefined) {
-    return { broker, timeoutMs: CALL_TIMEOUT_MS }
   }
 
   #newId(): string {

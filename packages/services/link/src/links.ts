@@ -1,34 +1,23 @@
-import { asError, type BrokerId, NO_BROKER } from '@gregor/base'
-import { KafkaError } from '@gregor/client'
+import * as s from '@gregor/admin/schema'
+import { type BrokerId, NO_BROKER } from '@gregor/base'
+import { KafkaError, unlessFailed } from '@gregor/client'
 import { isReadOnly, linkManagerOf, type MetadataDelta, mirrorsOf } from '@gregor/metadata'
 import type { ForwardWrites } from '@gregor/replication'
+import { nodeCall, type NodeCall } from '@gregor/runtime/calls'
 import { checkSource } from './commands/check-source.ts'
 import { Commands } from './commands/commands.ts'
-import type { SourceCheck } from './commands/context.ts'
+import { interrupted, type SourceCheck } from './commands/context.ts'
 import type { CommandKind, LinkCommand, LinkResult } from './commands/types.ts'
 import { Forwarder } from './forward/forwarder.ts'
 import type { LinkContext, LinkPart, RecordCopier, StateCopier } from './parts.ts'
 import type { LinkPorts } from './ports.ts'
 import { RecordCopiers } from './records/record-copier.ts'
-import type { PartitionReport } from './reports.ts'
+import { type PartitionReport, unlessSilent } from './reports.ts'
 import type { SourceSettings } from './source.ts'
 import { LinkStateCopier } from './state/state-copier.ts'
 
-/** A request from one broker to another. */
-type Request =
-  | { readonly kind: 'report'; readonly link: string }
-  | { readonly kind: 'offsets-age'; readonly link: string }
-  | { readonly kind: 'check-source'; readonly link: SourceSettings }
-  | { readonly kind: 'command'; readonly command: LinkCommand }
-
-interface Reply {
-  readonly result?: unknown
-  readonly error?: Pick<KafkaError, 'message' | 'code' | 'retriable'>
-}
-
-const REPORT_TIMEOUT_MS = 2000
-/** Each command enforces its own time limit. This timeout only matters if a broker has stopped responding. */
-const COMMAND_TIMEOUT_MS = 600_000
+const common = { runsOn: 'named broker', permission: 'brokers', timeoutMs: 2000 } as const
+const ofLink = s.object({ broker: s.integer(), link: s.string() })
 
 /** All links of one broker. */
 export class Links {
@@ -39,6 +28,45 @@ export class Links {
   readonly #commands: Commands
   readonly #parts: LinkPart[]
   readonly #onStop: () => void
+
+  readonly #report = nodeCall({
+    ...common,
+    name: 'links.report',
+    input: ofLink,
+    result: s.array(s.opaque<PartitionReport>()),
+    run: (_, { link }) => this.#forwarder.withWritesInFlight(this.#records.report(link))
+  })
+
+  readonly #offsetsAge = nodeCall({
+    ...common,
+    name: 'links.offsets-age',
+    input: ofLink,
+    result: s.nullable(s.number()),
+    run: (_, { link }) => this.#state.report(link).offsetsAgeMs ?? null
+  })
+
+  readonly #checkSource = nodeCall({
+    ...common,
+    name: 'links.check-source',
+    // Longer than the timeouts of a few connection attempts, so that the broker can report which address failed.
+    timeoutMs: 45_000,
+    input: s.object({ broker: s.integer(), link: s.opaque<SourceSettings>() }),
+    result: s.opaque<SourceCheck>(),
+    run: (_, { link }) => checkSource(this.#context, link)
+  })
+
+  readonly #command = nodeCall({
+    ...common,
+    name: 'links.command',
+    // Each command enforces its own time limit. This one only matters if the broker has stopped responding.
+    timeoutMs: 600_000,
+    input: s.object({ broker: s.integer(), command: s.opaque<LinkCommand>() }),
+    result: s.opaque<LinkResult>(),
+    run: (_, { command }) => this.#commands.run(command)
+  })
+
+  /** The calls that `Links` on other brokers make to this one. */
+  readonly calls: readonly NodeCall[] = [this.#report, this.#offsetsAge, this.#checkSource, this.#command]
 
   constructor(ports: LinkPorts, onStop: () => void = () => {}) {
     this.#context = {
@@ -52,8 +80,7 @@ export class Links {
     this.#commands = new Commands({
       ...this.#context,
       state: this.#state,
-      checkSourceOn: (broker, link, timeoutMs) =>
-        this.#ask(broker, { kind: 'check-source', link }, timeoutMs) as Promise<SourceCheck>
+      checkSourceOn: (broker, link) => ports.call(this.#checkSource, { broker, link })
     })
     this.#parts = [this.#commands, this.#records, this.#state, this.#forwarder]
     this.#onStop = onStop
@@ -65,24 +92,15 @@ export class Links {
 
   readonly forwardWrites: ForwardWrites = (request) => this.#forwarder.forward(request)
 
-  /** Runs a command on the broker that manages links. Rejects with a KafkaError. */
+  /** Runs a command on the broker that manages links. */
   async run<Kind extends CommandKind>(command: LinkCommand<Kind> & { readonly kind: Kind }): Promise<LinkResult<Kind>> {
-    const manager = linkManagerOf(this.#context.image)
-    if (manager === undefined) throw new KafkaError('no broker is available to manage links')
-    const request = { kind: 'command', command } as Request
-    return (await this.#ask(manager, request, COMMAND_TIMEOUT_MS)) as LinkResult<Kind>
-  }
-
-  /** Handles a request from `Links` on another broker. */
-  async serve(json: string): Promise<string> {
-    const reply = await this.#handle(JSON.parse(json) as Request).then(
-      (result): Reply => ({ result }),
-      (error: unknown): Reply => {
-        if (!(error instanceof KafkaError)) throw error
-        return { error: { message: error.message, code: error.code, retriable: error.retriable } }
-      }
-    )
-    return JSON.stringify(reply)
+    const { nodeId, image, call } = this.#context
+    const broker = linkManagerOf(image)
+    if (broker === undefined) return interrupted(new KafkaError('no broker is available to manage links'))
+    const input = { broker, command: command as LinkCommand }
+    const running =
+      broker === nodeId ? this.#commands.run(input.command) : call(this.#command, input).catch(interrupted)
+    return (await running) as LinkResult<Kind>
   }
 
   async stop(): Promise<void> {
@@ -91,41 +109,21 @@ export class Links {
     await stopping
   }
 
-  async #handle(request: Request): Promise<unknown> {
-    if (request.kind === 'report') return this.#forwarder.withWritesInFlight(this.#records.report(request.link))
-    if (request.kind === 'offsets-age') return this.#state.report(request.link).offsetsAgeMs
-    if (request.kind === 'check-source') return checkSource(this.#context, request.link)
-    if (request.kind === 'command') return this.#commands.run(request.command)
-    throw new KafkaError('this broker does not support the command', { retriable: false })
-  }
-
-  async #ask(broker: BrokerId, request: Request, timeoutMs: number): Promise<unknown> {
-    const { nodeId, askBroker } = this.#context
-    if (broker === nodeId) return this.#handle(request)
-    const json = await askBroker(broker, JSON.stringify(request), timeoutMs).catch((cause: unknown) => {
-      throw new KafkaError(`broker ${broker} did not respond: ${asError(cause).message}`, { cause })
-    })
-    const { result, error } = JSON.parse(json) as Reply
-    if (error !== undefined) throw new KafkaError(error.message, error)
-    return result
-  }
-
   async #offsetsAgeMs(link: string): Promise<number | undefined> {
-    const manager = linkManagerOf(this.#context.image)
-    if (manager === undefined) return undefined
-    const asked = this.#ask(manager, { kind: 'offsets-age', link }, REPORT_TIMEOUT_MS)
-    return (await asked.catch(() => undefined)) as number | undefined
+    const broker = linkManagerOf(this.#context.image)
+    if (broker === undefined) return undefined
+    return (await unlessFailed(this.#context.call(this.#offsetsAge, { broker, link }))) ?? undefined
   }
 
   async #partitionReports(link: string): Promise<PartitionReport[]> {
-    const { image } = this.#context
+    const { image, call } = this.#context
     const leaders = new Set<BrokerId>()
     for (const { topicId } of mirrorsOf(image, link).filter(isReadOnly))
       for (const { leader } of image.topics.get(topicId)!.partitions) if (leader !== NO_BROKER) leaders.add(leader)
     const reportsOf = async (broker: BrokerId): Promise<PartitionReport[]> => {
-      const reports = await this.#ask(broker, { kind: 'report', link }, REPORT_TIMEOUT_MS).catch(() => [])
+      const reports = (await unlessSilent(call(this.#report, { broker, link }))) ?? []
       // A former leader keeps reporting the partition until it learns of the leader change.
-      return (reports as PartitionReport[]).filter(
+      return reports.filter(
         ({ topicId, partition }) => image.topics.get(topicId)?.partitions[partition]?.leader === broker
       )
     }

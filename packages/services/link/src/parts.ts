@@ -4,7 +4,10 @@ import type { PartitionReport, SyncReport } from './reports.ts'
 
 /** Extends the ports with the reports that the parts of a link request from each other. */
 export interface LinkContext extends LinkPorts {
-  /** Asks all leaders of the link's read-only mirrors. A partition whose leader does not respond is left out. */
+  /**
+   * Asks all leaders of the link's read-only mirrors. A partition whose leader does not respond is left out. Rejects if
+   * a leader is too old to report.
+   */
   readonly partitionReports: (link: string) => Promise<readonly PartitionReport[]>
   /** Asks the broker that manages links how old the applied group offsets are. Undefined if that is not known. */
   readonly offsetsAgeMs: (link: string) => Promise<number | undefined>

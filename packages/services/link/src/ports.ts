@@ -1,3 +1,4 @@
+import type { SendCall } from '@gregor/admin'
 import type { BrokerId, Clock, Logger, Metrics, Random, Scheduler } from '@gregor/base'
 import type { ClientContext, Dial } from '@gregor/client'
 import type { Link, LinkChange, MetadataImage } from '@gregor/metadata'
@@ -36,8 +37,8 @@ export interface LinkPorts {
   readonly dialSource: (link: Pick<Link, 'name' | 'client'>) => Promise<Dial>
   /** Undefined in the simulator, which has no schema registry. */
   readonly registries?: RegistryPorts
-  /** Passes a request to `Links.serve` on a broker, which may be this one. Rejects if there is no response in time. */
-  readonly askBroker: (broker: BrokerId, json: string, timeoutMs: number) => Promise<string>
+  /** Makes one of `Links.calls` on a broker, which may be this one. */
+  readonly call: SendCall
   /** The memory that all links of this broker may use for fetched records that are not yet committed. */
   readonly memoryBytes: number
   /** The decompressed size up to which the records of a mirror's batch are read. */

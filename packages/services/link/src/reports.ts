@@ -1,5 +1,13 @@
 import type { TopicId } from '@gregor/base'
+import { KafkaError } from '@gregor/client'
 import type { LinkProblem, MirrorState } from '@gregor/metadata'
+
+/** Returns undefined if another broker fails to answer, but rejects if it is too old, because waiting does not help. */
+export const unlessSilent = <Value>(call: Promise<Value>): Promise<Value | undefined> =>
+  call.catch((error: unknown) => {
+    if (!(error instanceof KafkaError) || error.reason === 'too-old') throw error
+    return undefined
+  })
 
 /** The state of one read-only mirror partition, as reported by its leader. */
 export interface PartitionReport {

@@ -10,11 +10,12 @@ import { CommandError } from '../errors.ts'
 export async function findAdminServer(session: Session, service: string): Promise<AdminServer> {
   type Identity = { readonly scope?: { readonly clusters?: Readonly<Record<string, string>> } }
   const { clusterId } = await session.cluster.metadata([])
-  const call = { runsOn: 'any broker', url: '/v1/metadata/id' } as const
-  const { body, server } = await callAdminPort<Identity>(session, call).catch((cause: unknown) => {
-    if (!(cause instanceof KafkaError)) throw cause
-    throw new CommandError(`cannot use ${service}: ${cause.message}`, { cause })
-  })
+  const { body, server } = await callAdminPort<Identity>(session, { url: '/v1/metadata/id' }).catch(
+    (cause: unknown) => {
+      if (!(cause instanceof KafkaError)) throw cause
+      throw new CommandError(`cannot use ${service}: ${cause.message}`, { cause })
+    }
+  )
   if (body.scope?.clusters?.['kafka-cluster'] === clusterId) return server
   throw new CommandError(
     `${service} at ${addressText(server)} belongs to another cluster; specify the admin server of a broker with --admin`

@@ -7,9 +7,9 @@ import { isTieredTopic, lacksBucket } from '@gregor/metadata'
 import { summarizeCheck } from '@gregor/migrate/io/check-files'
 import { replicationMetrics } from '@gregor/replication'
 import { tlsMetrics } from '@gregor/tls'
+import { leaderTiers } from '../calls/reports.ts'
 import { processMetrics } from '../metrics/process-metrics.ts'
 import { pageRoutes } from './page-routes.ts'
-import { leaderTiers } from './tier-routes.ts'
 import type { Wiring } from './wiring.ts'
 
 const STRAY_LOGS_LISTED = 10

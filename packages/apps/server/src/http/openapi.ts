@@ -11,7 +11,7 @@ export const errorStatuses = {
   409: 'The current state of the cluster does not allow the operation.',
   415: 'The Content-Type of the request is not application/json.',
   421: 'The Host header contains a host name that this broker does not accept (see console.hosts).',
-  503: 'A broker is unavailable. The request may succeed later.'
+  503: 'A broker is unavailable, or is too old (reason `too-old`). The request may succeed later.'
 } as const
 
 const jsonOf = (schema: object): object => ({ 'application/json': { schema } })
@@ -27,7 +27,9 @@ export function openApi(operations: readonly Operation[]): object {
   }
   const error = s.object({
     error_code: s.integer('The HTTP status, or a longer code that starts with the HTTP status.'),
-    message: s.string()
+    message: s.string(),
+    reason: s.optional(s.string('A stable name of the cause, such as `too-old`.')),
+    fields: s.optional(s.record({}, 'The values that belong to the reason.'))
   })
   const statuses = Object.entries(errorStatuses).map(([status, meaning]) => `${status}: ${meaning}`)
   return {

@@ -1,23 +1,15 @@
 import {
   ADMIN_API,
+  CLUSTER_HEADER,
   type InputField,
   type Operation,
-  type Permission,
   permissionText,
   routeOf,
   validate
 } from '@gregor/admin'
 import { onAbort, Semaphore } from '@gregor/base'
-import {
-  type Caller,
-  HttpError,
-  type HttpRequest,
-  json,
-  type Part,
-  type Permission as AclPermission,
-  permissions,
-  type Route
-} from '@gregor/http'
+import { HttpError, type HttpRequest, json, type Part, type Route } from '@gregor/http'
+import { requirePermission } from '@gregor/runtime/calls'
 import { objectOf, openApi } from './openapi.ts'
 
 type Input = Readonly<Record<string, unknown>>
@@ -29,8 +21,11 @@ const booleans = new Map([
 ])
 
 /** The routes of `/admin/v1`: one for each operation, and the OpenAPI file. */
-export const operationRoutes = (operations: readonly Operation[]): readonly Route[] => [
-  ...operations.map(operationRoute),
+export const operationRoutes = (
+  operations: readonly Operation[],
+  privateOperations: readonly Operation[] = []
+): readonly Route[] => [
+  ...[...operations, ...privateOperations].map(operationRoute),
   {
     method: 'GET',
     path: `${ADMIN_API}/openapi.json`,
@@ -41,7 +36,7 @@ export const operationRoutes = (operations: readonly Operation[]): readonly Rout
 ]
 
 function operationRoute(operation: Operation): Route {
-  const { summary, permission, isReadOnly, atOnceMax } = operation
+  const { summary, permission, isReadOnly, runsOn, atOnceMax } = operation
   const turns: Part<Semaphore> | undefined =
     atOnceMax === undefined ? undefined : { open: () => new Semaphore(atOnceMax) }
   const { method, path, fields } = routeOf(operation)
@@ -51,7 +46,9 @@ function operationRoute(operation: Operation): Route {
     doc: summary,
     permission: permissionText(permission),
     ...(isReadOnly && { isReadOnly }),
+    ...(runsOn && { servesCommand: true }),
     async handle(request) {
+      requireCluster(request)
       // Cluster-level permissions do not depend on the input, so check them first. A caller without the permission gets
       // 403 even for invalid input.
       requirePermission(request.caller, permission, {})
@@ -61,6 +58,12 @@ function operationRoute(operation: Operation): Route {
       return json(await operation.run(request.session, input as never))
     }
   }
+}
+
+function requireCluster({ headers, node }: HttpRequest): void {
+  const wanted = headers[CLUSTER_HEADER]
+  if (wanted !== undefined && wanted !== node.metadata.image.clusterId)
+    throw new HttpError(421, 'This broker belongs to another cluster.')
 }
 
 /** The turn lasts until the response has been sent. */
@@ -84,22 +87,5 @@ async function inputOf(request: HttpRequest, fields: readonly InputField[]): Pro
     ...validate(schemaOf('path'), Object.fromEntries(inPath), { allowsQuotedNumbers: true }),
     ...validate(schemaOf('query'), Object.fromEntries(inQuery), { allowsQuotedNumbers: true }),
     ...validate(schemaOf('body'), (await request.json()) ?? {})
-  }
-}
-
-/**
- * Checks the caller's permissions for the cluster and for the resources that the input names. Brokers check the
- * remaining permissions when they handle the operation's requests.
- */
-function requirePermission(caller: Caller, permission: Permission, input: Input): void {
-  for (const resource of ['cluster', 'topic', 'group', 'transactionalId'] as const) {
-    const name = input[resource]
-    if (resource !== 'cluster' && typeof name !== 'string') continue
-    for (const operation of [permission[resource] ?? []].flat()) {
-      // As in Kafka, the Create permission on the cluster allows the caller to create any topic.
-      if (resource === 'topic' && operation === 'Create' && caller.may(permissions.cluster.create)) continue
-      const required = Object.values<AclPermission>(permissions[resource]).find((known) => known.name === operation)!
-      caller.require(required, resource === 'cluster' ? undefined : String(name))
-    }
   }
 }

@@ -24,7 +24,6 @@ export interface BrokerRequestsOptions {
   readonly serveMisplacedState: (request: MisplacedStateRequest) => Promise<MisplacedStateResponse>
   readonly serveOffsetLookups: (request: OffsetLookupsRequest) => OffsetLookupsResponse
   readonly serveKeptEnds: (request: KeptEndsRequest) => KeptEndsResponse
-  readonly serveLinks: (json: string) => Promise<string>
 }
 
 const rejection = (broker: BrokerId, { errorCode, errorMessage }: { errorCode: number; errorMessage: string }): Error =>
@@ -105,22 +104,6 @@ export class BrokerRequests {
 
   handleKeptEnds(request: KeptEndsRequest): CallResponseInput {
     return { leaderId: -1, keptEnds: this.#options.serveKeptEnds(request) }
-  }
-
-  /** Sends a cluster link request to a broker. Rejects in the same cases as `ask`. */
-  readonly askLinks = async (broker: BrokerId, json: string, deadlineMs: number): Promise<string> => {
-    if (broker === this.#options.nodeId) return this.#options.serveLinks(json)
-    const response = await this.#connectionTo(broker).call({ linkRequest: { json } }, { deadlineMs })
-    if (response.linkResponse !== undefined) return response.linkResponse.json
-    throw rejection(broker, response)
-  }
-
-  async handleLinks(json: string): Promise<CallResponseInput> {
-    try {
-      return { leaderId: -1, linkResponse: { json: await this.#options.serveLinks(json) } }
-    } catch (error) {
-      return { leaderId: -1, errorCode: ErrorCode.BROKER_NOT_AVAILABLE, errorMessage: asError(error).message }
-    }
   }
 
   async #askSelf(request: BrokerRequest): Promise<Uint8Array> {

@@ -123,7 +123,6 @@ export function composeNode(resources: NodeResources, node: NodeCallbacks): Node
     serveMisplacedState: (request) => brokers.handleMisplacedState(request),
     serveOffsetLookups: (request) => brokers.handleOffsetLookups(request),
     serveKeptEnds: (request) => brokers.handleKeptEnds(request),
-    serveLinks: (json) => brokers.handleLinks(json),
     serveBroker: (request) => brokers.answer(request),
     onFailure
   })
@@ -179,7 +178,6 @@ export function composeNode(resources: NodeResources, node: NodeCallbacks): Node
     peers: brokerPeers,
     serve: () => (node.whyNotServing() === undefined ? broker.serveBrokerRequest : undefined),
     serveMisplacedState: (request) => coordinators.serveMisplacedState(request),
-    serveLinks: (json) => links.serve(json),
     serveKeptEnds: ({ partitions }) => ({ offsets: partitions.map((seen) => keptEndOf(replicas, seen)) }),
     serveOffsetLookups: ({ clients }) => ({
       clients: clients.map((client) => ({ lookups: coordinators.groups.offsetLookups.of(client) }))
@@ -204,6 +202,8 @@ export function composeNode(resources: NodeResources, node: NodeCallbacks): Node
         change: (change, timeoutMs) => client.changeSession(change, timeoutMs),
         catchUp: (timeoutMs) => controller.catchUp(timeoutMs)
       },
+      controllerId: () => controller.leaderId,
+      linkCalls: links.calls,
       openRelay: (id) => {
         const peer = image.brokers.get(id as BrokerId)
         const address = peer
@@ -220,14 +220,7 @@ export function composeNode(resources: NodeResources, node: NodeCallbacks): Node
     logger: platform.logger,
     open: () => {
       const { clock, scheduler, random, logger, metrics } = platformFor(platform, 'link')
-      const own = {
-        nodeId,
-        controller,
-        replicas,
-        prepareBatch,
-        http: http.node,
-        askBroker: brokers.askLinks
-      }
+      const own = { nodeId, controller, replicas, prepareBatch, http: http.node }
       const limits = { memoryBytes: memoryPlan.links, unpackedBytesMax: storedBatchBytesMax(values) }
       return platform.openLinks?.({ ...own, ...limits, clock, scheduler, random, logger, metrics })
     }

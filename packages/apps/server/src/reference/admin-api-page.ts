@@ -15,7 +15,7 @@ curl localhost:9644/admin/v1/topics/orders
 - Set \`Content-Type: application/json\` on every POST and on every request that has a body. Cross-site browser requests are rejected.
 - Unknown fields are rejected. To pass a list in a query string, repeat the parameter.
 - With \`console.read.only=true\`, the broker rejects every request that would change something.
-- A successful response has status 200. Later releases may add fields to it. An error is JSON with \`error_code\` and \`message\`:
+- A successful response has status 200. Later releases may add fields to it. An error is JSON with \`error_code\` and \`message\`. Some errors also have a stable \`reason\`, with its values in \`fields\`:
 
 ${table(['status', 'meaning'], Object.entries(errorStatuses)).trimEnd()}`
 

@@ -4,6 +4,7 @@ import { table } from './table.ts'
 /** Lists the routes that clients can reach, with one section per service. */
 export async function httpReference(): Promise<string> {
   const sections = services.map(async (service) => {
+    if (service.operations === undefined) return []
     const routes = await service.operations({
       http: noNode,
       running: noNode,
@@ -16,7 +17,7 @@ export async function httpReference(): Promise<string> {
       .map(({ method, path, doc, permission }) => [`\`${method} ${path}\``, doc, permission])
     return `## ${service.title}\n\n${service.introduction}\n\n${table(['request', 'what it does', 'permission'], rows)}`
   })
-  return (await Promise.all(sections)).join('\n')
+  return (await Promise.all(sections)).flat().join('\n')
 }
 
 function noNode(): never {

@@ -13,11 +13,11 @@ export interface ServiceContext {
 
 /** A feature that runs on top of a broker, such as the schema registry or the console. */
 export interface Service<State = unknown> {
-  /** The heading of the service's section in the HTTP reference. */
-  readonly title: string
-  readonly introduction: string
+  /** The heading of the service's section in the HTTP reference, if it has routes. */
+  readonly title?: string
+  readonly introduction?: string
   /** This is not called until an HTTP request arrives. Implementations should load their code with `import()`. */
-  operations(wiring: Wiring): Promise<readonly Route[]>
+  operations?(wiring: Wiring): Promise<readonly Route[]>
   /** Starts background work. This runs whenever a node starts, so it should load as little code as possible. */
   start?(context: ServiceContext): State
   /** Called while the node is still serving requests. */

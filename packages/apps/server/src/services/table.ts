@@ -12,9 +12,6 @@ export const consoleService: Service<Recorder> = {
 }
 
 const jobsService: Service<NodeJobs> = {
-  title: 'Jobs',
-  introduction: 'These paths serve `gregor jobs`. Programs should use the [admin API](admin-api.md) instead.',
-  operations: async () => (await import('../http/job-routes.ts')).routes,
   start: (context) => new NodeJobs(context),
   stop: (jobs) => jobs.stop()
 }
@@ -30,7 +27,7 @@ export const services: readonly Service[] = [
   {
     title: 'Records, topics and groups',
     introduction: 'The [HTTP guide](../develop/http.md) has examples.',
-    operations: async (wiring) => (await import('../http/record-routes.ts')).routes(wiring)
+    operations: async () => (await import('@gregor/rest')).restRoutes
   },
   {
     title: 'SQL',
@@ -39,11 +36,12 @@ export const services: readonly Service[] = [
   },
   {
     title: 'Admin API',
-    introduction: 'The [admin API reference](admin-api.md) lists the inputs and results.',
-    operations: async () =>
-      (await import('../http/operation-routes.ts')).operationRoutes(
-        (await import('@gregor/admin/operations')).operations
-      )
+    introduction:
+      'The [admin API reference](admin-api.md) lists the inputs and results. The paths under `/admin/v1/private` serve the `gregor` command and may change in any release.',
+    operations: async () => {
+      const { operations, privateOperations } = await import('@gregor/admin/operations')
+      return (await import('../http/operation-routes.ts')).operationRoutes(operations, privateOperations)
+    }
   },
   {
     title: 'Schema registry',

@@ -140,7 +140,6 @@ export interface ControllerNodeOptions {
   /** Handles requests from other brokers. By default, such requests are rejected. */
   readonly serveBroker?: (request: BrokerRequest) => Promise<CallResponseInput>
   readonly serveMisplacedState?: (request: MisplacedStateRequest) => Promise<CallResponseInput>
-  readonly serveLinks?: (json: string) => Promise<CallResponseInput>
   readonly serveOffsetLookups?: (request: OffsetLookupsRequest) => CallResponseInput
   readonly serveKeptEnds?: (request: KeptEndsRequest) => CallResponseInput
   readonly storage: RaftStorage
@@ -285,8 +284,7 @@ class Node implements ControllerNode {
 
   /** Any node can serve inter-broker requests and quorum state queries. The rest must go to the active controller. */
   async #call(request: CallRequest, peer: PeerIdentity): Promise<CallResponseInput> {
-    const { serveBroker, serveMisplacedState, serveOffsetLookups, serveKeptEnds, serveLinks } = this.#options
-    if (request.linkRequest !== undefined && serveLinks) return serveLinks(request.linkRequest.json)
+    const { serveBroker, serveMisplacedState, serveOffsetLookups, serveKeptEnds } = this.#options
     if (request.offsetLookups !== undefined && serveOffsetLookups) return serveOffsetLookups(request.offsetLookups)
     if (request.keptEnds !== undefined && serveKeptEnds) return serveKeptEnds(request.keptEnds)
     if (request.misplacedState !== undefined && serveMisplacedState) return serveMisplacedState(request.misplacedState)

@@ -677,10 +677,7 @@ export interface CallRequest {
   readonly offsetLookups: OffsetLookupsRequest | undefined
   /** Served by every broker. */
   readonly keptEnds: KeptEndsRequest | undefined
-  /** A LinkChange, for the active controller. */
-  readonly linkChange: LinkMessage | undefined
-  /** A report or a command of a link. Served by every broker. */
-  readonly linkRequest: LinkMessage | undefined
+  readonly linkChange: LinkChangeRequest | undefined
   /** The response contains only the error code. */
   readonly sessionChange: SessionChangeRequest | undefined
 }
@@ -696,8 +693,7 @@ export interface CallRequestInput {
   readonly misplacedState?: MisplacedStateRequestInput | undefined
   readonly offsetLookups?: OffsetLookupsRequestInput | undefined
   readonly keptEnds?: KeptEndsRequestInput | undefined
-  readonly linkChange?: LinkMessageInput | undefined
-  readonly linkRequest?: LinkMessageInput | undefined
+  readonly linkChange?: LinkChangeRequestInput | undefined
   readonly sessionChange?: SessionChangeRequestInput | undefined
 }
 function sizeCallRequest(message: CallRequestInput): number {
@@ -713,8 +709,7 @@ function sizeCallRequest(message: CallRequestInput): number {
   if (message.misplacedState !== undefined) size += 2 + sizeNested(sizeMisplacedStateRequest(message.misplacedState))
   if (message.offsetLookups !== undefined) size += 2 + sizeNested(sizeOffsetLookupsRequest(message.offsetLookups))
   if (message.keptEnds !== undefined) size += 2 + sizeNested(sizeKeptEndsRequest(message.keptEnds))
-  if (message.linkChange !== undefined) size += 2 + sizeNested(sizeLinkMessage(message.linkChange))
-  if (message.linkRequest !== undefined) size += 2 + sizeNested(sizeLinkMessage(message.linkRequest))
+  if (message.linkChange !== undefined) size += 2 + sizeNested(sizeLinkChangeRequest(message.linkChange))
   if (message.sessionChange !== undefined) size += 2 + sizeNested(sizeSessionChangeRequest(message.sessionChange))
   return size
 }
@@ -764,12 +759,8 @@ function writeCallRequest(message: CallRequestInput, writer: WireWriter): void {
     writeKeptEndsRequest(message.keptEnds, writer)
   }
   if (message.linkChange !== undefined) {
-    writer.uint32(242).uint32(sizeLinkMessage(message.linkChange))
-    writeLinkMessage(message.linkChange, writer)
-  }
-  if (message.linkRequest !== undefined) {
-    writer.uint32(250).uint32(sizeLinkMessage(message.linkRequest))
-    writeLinkMessage(message.linkRequest, writer)
+    writer.uint32(242).uint32(sizeLinkChangeRequest(message.linkChange))
+    writeLinkChangeRequest(message.linkChange, writer)
   }
   if (message.sessionChange !== undefined) {
     writer.uint32(362).uint32(sizeSessionChangeRequest(message.sessionChange))
@@ -788,74 +779,69 @@ function readCallRequest(reader: Reader, end: number): CallRequest {
   let misplacedState: MisplacedStateRequest | undefined
   let offsetLookups: OffsetLookupsRequest | undefined
   let keptEnds: KeptEndsRequest | undefined
-  let linkChange: LinkMessage | undefined
-  let linkRequest: LinkMessage | undefined
+  let linkChange: LinkChangeRequest | undefined
   let sessionChange: SessionChangeRequest | undefined
   while (reader.pos < end) {
     const tag = reader.tag()
     switch (tag) {
       case 10:
         alterPartition = readAlterPartitionRequest(reader, readEnd(reader))
-        allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = keptEnds = linkChange = linkRequest = sessionChange = undefined
+        allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = keptEnds = linkChange = sessionChange = undefined
         break
       case 18:
         allocateProducerIds = readAllocateProducerIdsRequest(reader, readEnd(reader))
-        alterPartition = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = keptEnds = linkChange = linkRequest = sessionChange = undefined
+        alterPartition = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = keptEnds = linkChange = sessionChange = undefined
         break
       case 26:
         forward = readForwardRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = keptEnds = linkChange = linkRequest = sessionChange = undefined
+        alterPartition = allocateProducerIds = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = keptEnds = linkChange = sessionChange = undefined
         break
       case 34:
         peerDown = readPeerDownRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = keptEnds = linkChange = linkRequest = sessionChange = undefined
+        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = keptEnds = linkChange = sessionChange = undefined
         break
       case 42:
         quorumState = readQuorumStateRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = peerDown = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = keptEnds = linkChange = linkRequest = sessionChange = undefined
+        alterPartition = allocateProducerIds = forward = peerDown = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = keptEnds = linkChange = sessionChange = undefined
         break
       case 50:
         joinQuorum = readJoinQuorumRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = peerDown = quorumState = brokerRequest = tierChange = misplacedState = offsetLookups = keptEnds = linkChange = linkRequest = sessionChange = undefined
+        alterPartition = allocateProducerIds = forward = peerDown = quorumState = brokerRequest = tierChange = misplacedState = offsetLookups = keptEnds = linkChange = sessionChange = undefined
         break
       case 58:
         brokerRequest = readBrokerRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = tierChange = misplacedState = offsetLookups = keptEnds = linkChange = linkRequest = sessionChange = undefined
+        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = tierChange = misplacedState = offsetLookups = keptEnds = linkChange = sessionChange = undefined
         break
       case 66:
         tierChange = readTierChangeRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = misplacedState = offsetLookups = keptEnds = linkChange = linkRequest = sessionChange = undefined
+        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = misplacedState = offsetLookups = keptEnds = linkChange = sessionChange = undefined
         break
       case 162:
         misplacedState = readMisplacedStateRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = offsetLookups = keptEnds = linkChange = linkRequest = sessionChange = undefined
+        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = offsetLookups = keptEnds = linkChange = sessionChange = undefined
         break
       case 170:
         offsetLookups = readOffsetLookupsRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = keptEnds = linkChange = linkRequest = sessionChange = undefined
+        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = keptEnds = linkChange = sessionChange = undefined
         break
       case 178:
         keptEnds = readKeptEndsRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = linkChange = linkRequest = sessionChange = undefined
+        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = linkChange = sessionChange = undefined
         break
       case 242:
-        linkChange = readLinkMessage(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = keptEnds = linkRequest = sessionChange = undefined
-        break
-      case 250:
-        linkRequest = readLinkMessage(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = keptEnds = linkChange = sessionChange = undefined
+        linkChange = readLinkChangeRequest(reader, readEnd(reader))
+        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = keptEnds = sessionChange = undefined
         break
       case 362:
         sessionChange = readSessionChangeRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = keptEnds = linkChange = linkRequest = undefined
+        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = keptEnds = linkChange = undefined
         break
       default:
         reader.skipType(tag & 7)
     }
   }
   checkEnd(reader, end)
-  return { alterPartition, allocateProducerIds, forward, peerDown, quorumState, joinQuorum, brokerRequest, tierChange, misplacedState, offsetLookups, keptEnds, linkChange, linkRequest, sessionChange }
+  return { alterPartition, allocateProducerIds, forward, peerDown, quorumState, joinQuorum, brokerRequest, tierChange, misplacedState, offsetLookups, keptEnds, linkChange, sessionChange }
 }
 export const CallRequest: Codec<CallRequest, CallRequestInput> = codec({ size: sizeCallRequest, write: writeCallRequest, read: readCallRequest })
 
@@ -875,7 +861,6 @@ export interface CallResponse {
   readonly offsetLookups: OffsetLookupsResponse | undefined
   readonly keptEnds: KeptEndsResponse | undefined
   readonly linkChange: LinkChangeResponse | undefined
-  readonly linkResponse: LinkMessage | undefined
 }
 export interface CallResponseInput {
   readonly errorCode?: number | undefined
@@ -892,7 +877,6 @@ export interface CallResponseInput {
   readonly offsetLookups?: OffsetLookupsResponseInput | undefined
   readonly keptEnds?: KeptEndsResponseInput | undefined
   readonly linkChange?: LinkChangeResponseInput | undefined
-  readonly linkResponse?: LinkMessageInput | undefined
 }
 function sizeCallResponse(message: CallResponseInput): number {
   let size = 0
@@ -910,7 +894,6 @@ function sizeCallResponse(message: CallResponseInput): number {
   if (message.offsetLookups !== undefined) size += 2 + sizeNested(sizeOffsetLookupsResponse(message.offsetLookups))
   if (message.keptEnds !== undefined) size += 2 + sizeNested(sizeKeptEndsResponse(message.keptEnds))
   if (message.linkChange !== undefined) size += 2 + sizeNested(sizeLinkChangeResponse(message.linkChange))
-  if (message.linkResponse !== undefined) size += 2 + sizeNested(sizeLinkMessage(message.linkResponse))
   return size
 }
 function writeCallResponse(message: CallResponseInput, writer: WireWriter): void {
@@ -967,10 +950,6 @@ function writeCallResponse(message: CallResponseInput, writer: WireWriter): void
     writer.uint32(242).uint32(sizeLinkChangeResponse(message.linkChange))
     writeLinkChangeResponse(message.linkChange, writer)
   }
-  if (message.linkResponse !== undefined) {
-    writer.uint32(250).uint32(sizeLinkMessage(message.linkResponse))
-    writeLinkMessage(message.linkResponse, writer)
-  }
 }
 function readCallResponse(reader: Reader, end: number): CallResponse {
   let errorCode = 0
@@ -987,7 +966,6 @@ function readCallResponse(reader: Reader, end: number): CallResponse {
   let offsetLookups: OffsetLookupsResponse | undefined
   let keptEnds: KeptEndsResponse | undefined
   let linkChange: LinkChangeResponse | undefined
-  let linkResponse: LinkMessage | undefined
   while (reader.pos < end) {
     const tag = reader.tag()
     switch (tag) {
@@ -1002,58 +980,54 @@ function readCallResponse(reader: Reader, end: number): CallResponse {
         break
       case 34:
         alterPartition = readAlterPartitionResponse(reader, readEnd(reader))
-        allocateProducerIds = forward = quorumState = joinQuorum = peerDown = brokerResponse = misplacedState = offsetLookups = keptEnds = linkChange = linkResponse = undefined
+        allocateProducerIds = forward = quorumState = joinQuorum = peerDown = brokerResponse = misplacedState = offsetLookups = keptEnds = linkChange = undefined
         break
       case 42:
         allocateProducerIds = readAllocateProducerIdsResponse(reader, readEnd(reader))
-        alterPartition = forward = quorumState = joinQuorum = peerDown = brokerResponse = misplacedState = offsetLookups = keptEnds = linkChange = linkResponse = undefined
+        alterPartition = forward = quorumState = joinQuorum = peerDown = brokerResponse = misplacedState = offsetLookups = keptEnds = linkChange = undefined
         break
       case 50:
         forward = readForwardResponse(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = quorumState = joinQuorum = peerDown = brokerResponse = misplacedState = offsetLookups = keptEnds = linkChange = linkResponse = undefined
+        alterPartition = allocateProducerIds = quorumState = joinQuorum = peerDown = brokerResponse = misplacedState = offsetLookups = keptEnds = linkChange = undefined
         break
       case 58:
         quorumState = readQuorumStateResponse(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = joinQuorum = peerDown = brokerResponse = misplacedState = offsetLookups = keptEnds = linkChange = linkResponse = undefined
+        alterPartition = allocateProducerIds = forward = joinQuorum = peerDown = brokerResponse = misplacedState = offsetLookups = keptEnds = linkChange = undefined
         break
       case 66:
         joinQuorum = readJoinQuorumResponse(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = quorumState = peerDown = brokerResponse = misplacedState = offsetLookups = keptEnds = linkChange = linkResponse = undefined
+        alterPartition = allocateProducerIds = forward = quorumState = peerDown = brokerResponse = misplacedState = offsetLookups = keptEnds = linkChange = undefined
         break
       case 74:
         peerDown = readPeerDownResponse(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = brokerResponse = misplacedState = offsetLookups = keptEnds = linkChange = linkResponse = undefined
+        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = brokerResponse = misplacedState = offsetLookups = keptEnds = linkChange = undefined
         break
       case 82:
         brokerResponse = readBrokerResponse(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = peerDown = misplacedState = offsetLookups = keptEnds = linkChange = linkResponse = undefined
+        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = peerDown = misplacedState = offsetLookups = keptEnds = linkChange = undefined
         break
       case 162:
         misplacedState = readMisplacedStateResponse(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = peerDown = brokerResponse = offsetLookups = keptEnds = linkChange = linkResponse = undefined
+        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = peerDown = brokerResponse = offsetLookups = keptEnds = linkChange = undefined
         break
       case 170:
         offsetLookups = readOffsetLookupsResponse(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = peerDown = brokerResponse = misplacedState = keptEnds = linkChange = linkResponse = undefined
+        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = peerDown = brokerResponse = misplacedState = keptEnds = linkChange = undefined
         break
       case 178:
         keptEnds = readKeptEndsResponse(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = peerDown = brokerResponse = misplacedState = offsetLookups = linkChange = linkResponse = undefined
+        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = peerDown = brokerResponse = misplacedState = offsetLookups = linkChange = undefined
         break
       case 242:
         linkChange = readLinkChangeResponse(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = peerDown = brokerResponse = misplacedState = offsetLookups = keptEnds = linkResponse = undefined
-        break
-      case 250:
-        linkResponse = readLinkMessage(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = peerDown = brokerResponse = misplacedState = offsetLookups = keptEnds = linkChange = undefined
+        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = peerDown = brokerResponse = misplacedState = offsetLookups = keptEnds = undefined
         break
       default:
         reader.skipType(tag & 7)
     }
   }
   checkEnd(reader, end)
-  return { errorCode, errorMessage, leaderId, alterPartition, allocateProducerIds, forward, quorumState, joinQuorum, peerDown, brokerResponse, misplacedState, offsetLookups, keptEnds, linkChange, linkResponse }
+  return { errorCode, errorMessage, leaderId, alterPartition, allocateProducerIds, forward, quorumState, joinQuorum, peerDown, brokerResponse, misplacedState, offsetLookups, keptEnds, linkChange }
 }
 export const CallResponse: Codec<CallResponse, CallResponseInput> = codec({ size: sizeCallResponse, write: writeCallResponse, read: readCallResponse })
 
@@ -1498,24 +1472,25 @@ function readAllocateProducerIdsResponse(reader: Reader, end: number): AllocateP
 }
 export const AllocateProducerIdsResponse: Codec<AllocateProducerIdsResponse, AllocateProducerIdsResponseInput> = codec({ size: sizeAllocateProducerIdsResponse, write: writeAllocateProducerIdsResponse, read: readAllocateProducerIdsResponse })
 
-/** A change to the state of a topic's objects in the bucket. */
-export interface LinkMessage {
+/** Changes a link or its mirrors. */
+export interface LinkChangeRequest {
+  /** A LinkChange. */
   readonly json: string
 }
-export interface LinkMessageInput {
+export interface LinkChangeRequestInput {
   readonly json?: string | undefined
 }
-function sizeLinkMessage(message: LinkMessageInput): number {
+function sizeLinkChangeRequest(message: LinkChangeRequestInput): number {
   let size = 0
   if (message.json !== undefined && message.json !== '') size += 1 + sizeString(message.json)
   return size
 }
-function writeLinkMessage(message: LinkMessageInput, writer: WireWriter): void {
+function writeLinkChangeRequest(message: LinkChangeRequestInput, writer: WireWriter): void {
   if (message.json !== undefined && message.json !== '') {
     writer.uint32(10).string(message.json)
   }
 }
-function readLinkMessage(reader: Reader, end: number): LinkMessage {
+function readLinkChangeRequest(reader: Reader, end: number): LinkChangeRequest {
   let json = ''
   while (reader.pos < end) {
     const tag = reader.tag()
@@ -1530,7 +1505,7 @@ function readLinkMessage(reader: Reader, end: number): LinkMessage {
   checkEnd(reader, end)
   return { json }
 }
-export const LinkMessage: Codec<LinkMessage, LinkMessageInput> = codec({ size: sizeLinkMessage, write: writeLinkMessage, read: readLinkMessage })
+export const LinkChangeRequest: Codec<LinkChangeRequest, LinkChangeRequestInput> = codec({ size: sizeLinkChangeRequest, write: writeLinkChangeRequest, read: readLinkChangeRequest })
 
 export interface LinkChangeResponse {
   /** A node has the change once it has applied the metadata log up to this index. */
@@ -1601,6 +1576,7 @@ function readSessionChangeRequest(reader: Reader, end: number): SessionChangeReq
 }
 export const SessionChangeRequest: Codec<SessionChangeRequest, SessionChangeRequestInput> = codec({ size: sizeSessionChangeRequest, write: writeSessionChangeRequest, read: readSessionChangeRequest })
 
+/** A change to the state of a topic's objects in the bucket. */
 export interface TierChangeRequest {
   /** A TierChange. Its fields are stored in the metadata unchanged. */
   readonly json: string

@@ -379,7 +379,10 @@ export const RelayedHeader: Codec<RelayedHeader, RelayedHeaderInput> = codec({ s
  * permissions itself.
  */
 export const RelayService = {
-  /** Carries either a Kafka protocol connection or one HTTP request. The stream ends when the client disconnects. */
+  /**
+   * Carries either a Kafka protocol connection or one HTTP request. The stream ends when the client disconnects.
+   * A declared call is the request POST /calls/NAME.
+   */
   relay: {
     path: '/gregor.relay.Relay/Relay',
     request: RelayRequest,

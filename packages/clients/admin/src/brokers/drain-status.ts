@@ -1,7 +1,7 @@
 import { type Cluster, partitionText, type TopicPartition, unlessFailed } from '@gregor/client'
 import * as s from '../schema.ts'
 import type { Session } from '../session.ts'
-import { balanceReport } from '../moves/balance-report.ts'
+import { planBalance } from '../moves/balance.ts'
 import { copySizes } from '../moves/copy-sizes.ts'
 import { logSizes } from '../moves/log-sizes.ts'
 import { type Move, movesOf } from '../moves/moves.ts'
@@ -112,7 +112,7 @@ async function bytesLeft(cluster: Cluster, left: readonly LeftPartition[], sourc
 
 /** Returns the replicas that the controller cannot place, or an empty list if its admin server is unreachable. */
 export async function reasonsOfController(session: Session, id: number): Promise<readonly StuckReplica[]> {
-  const stuck = (await unlessFailed(balanceReport(session)))?.stuck ?? []
+  const stuck = (await unlessFailed(planBalance.run(session, {})))?.stuck ?? []
   return stuck
     .filter(({ broker }) => broker === id)
     .map(({ topic, partition, text }) => ({ topic, partition, reason: text }))

@@ -46,7 +46,6 @@ export const describeDrain = operation({
   name: 'brokers drain status',
   summary: "Returns the progress of a broker's drain.",
   route: 'GET /brokers/{id}/drain',
-  runsOn: 'controller',
   permission: { cluster: ['Describe', 'DescribeConfigs'] },
   input: brokerInput,
   result: drainStatusSchema,

@@ -6,7 +6,7 @@ export {
   reasonsOfController,
   type StuckReplica
 } from './drain-status.ts'
-export { listBrokers } from './list.ts'
+export { describeRoundTrips, listBrokers } from './list.ts'
 export { lossText, type LostRecords } from './lost-records.ts'
 export { describeQuorum } from './quorum.ts'
 export { quorumState, type QuorumState } from './quorum-state.ts'

@@ -1,9 +1,8 @@
 import { namesSite } from '@gregor/base'
 import { type Cluster, unlessFailed } from '@gregor/client'
-import { callAdminPort } from '../admin-port.ts'
+import { nodeOperation } from '../node-operation.ts'
 import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
-import type { Session } from '../session.ts'
 import { isDraining } from './draining.ts'
 import { type KnownBroker, knownBrokerFields, knownBrokers } from './known.ts'
 import { quorumState } from './quorum-state.ts'
@@ -46,7 +45,7 @@ export const listBrokers = operation({
     const controller = (await unlessFailed(quorumState(cluster)))?.leader ?? null
     const failed = controller !== null && controller >= 0 ? [] : await silentBrokers(session)
     const roundTrips = brokers.some(({ rack }) => rack !== null && namesSite(rack))
-      ? await roundTripsOf(session)
+      ? (await unlessFailed(describeRoundTrips.run(session, {})))?.brokers
       : undefined
     const listed = await Promise.all(
       brokers.map(async (broker) => ({
@@ -57,31 +56,25 @@ export const listBrokers = operation({
         inSync: partitions.filter(({ isrNodes }) => isrNodes.includes(broker.id)).length,
         ...(await probe(cluster, broker)),
         ...(failed.includes(broker.id) && { leaders: 0, inSync: 0, reachable: false }),
-        roundTripsMs: roundTrips?.get(broker.id) ?? null
+        roundTripsMs: roundTrips?.[broker.id] ?? null
       }))
     )
     return { clusterId, controller, brokers: listed }
   }
 })
 
-interface ReportedBrokers {
-  readonly brokers: readonly {
-    readonly id: number
-    readonly report: { readonly roundTrips: readonly { readonly peer: number; readonly ms: number }[] } | null
-  }[]
-}
-
-/** The Kafka protocol has no field for round trips, so they come from an admin port. */
-async function roundTripsOf(session: Session): Promise<Map<number, Record<string, number> | null>> {
-  const call = { runsOn: 'any broker', url: '/console/api/brokers', timeoutMs: 2000 } as const
-  const { brokers = [] } = (await unlessFailed(callAdminPort<ReportedBrokers>(session, call)))?.body ?? {}
-  return new Map(
-    brokers.map(({ id, report }) => [
-      id,
-      report && Object.fromEntries(report.roundTrips.map(({ peer, ms }) => [peer, ms]))
-    ])
-  )
-}
+/** The Kafka protocol has no field for round trips. */
+export const describeRoundTrips = nodeOperation({
+  name: 'console.round-trips',
+  summary: 'Returns the round-trip times between the nodes, for `gregor brokers list`.',
+  route: 'GET /private/round-trips',
+  isNew: true,
+  runsOn: 'any broker',
+  timeoutMs: 2000,
+  permission: { cluster: 'Describe' },
+  input: s.object({}),
+  result: s.object({ brokers: s.record(s.record(s.number())) })
+})
 
 async function probe(cluster: Cluster, broker: KnownBroker) {
   const features = (await unlessFailed(cluster.at(broker)))?.features ?? null

@@ -1,5 +1,4 @@
-import { callAdminPort, urlWith } from '../admin-port.ts'
-import { operation } from '../operation.ts'
+import { nodeOperation } from '../node-operation.ts'
 import * as s from '../schema.ts'
 
 const groupEvent = s.object({
@@ -33,17 +32,12 @@ const groupHistory = s.object({
 
 export type GroupHistory = s.Infer<typeof groupHistory>
 
-export const describeHistory = operation({
+export const describeHistory = nodeOperation({
   name: 'groups describe history',
   summary: 'Returns the recent events of a group: which members joined and left, and why.',
   route: 'GET /groups/{group}/history',
   runsOn: 'coordinator',
   permission: { group: 'Describe' },
   input: s.object({ group: s.string('The group id.') }),
-  result: groupHistory,
-  async run(session, { group }) {
-    const call = { runsOn: 'coordinator', group, url: urlWith('/groups/history', { group }) } as const
-    const { body } = await callAdminPort<Omit<GroupHistory, 'coordinator'>>(session, call)
-    return { ...body, coordinator: (await session.cluster.coordinatorOf(group, session.pause)).id }
-  }
+  result: groupHistory
 })

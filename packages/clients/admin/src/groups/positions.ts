@@ -3,13 +3,14 @@ import {
   byPlace,
   type Cluster,
   type CommittedOffset,
-  KafkaError,
   partitionText,
   type TopicPartition,
+  unlessFailed,
   without
 } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
-import { callAdminPort } from '../admin-port.ts'
+import { nodeOperation } from '../node-operation.ts'
+import * as s from '../schema.ts'
 import type { Session } from '../session.ts'
 import { offsetsByPartition } from './committed.ts'
 import { type GroupPosition, lagAt, type PartitionLag } from './lag.ts'
@@ -24,9 +25,25 @@ export interface ConsumerGroup extends Subscription {
   readonly committed: readonly CommittedOffset[]
 }
 
-const STARTS_TIMEOUT_MS = 2000
-/** A broker rejects a request that lists more groups than this. */
-const STARTS_GROUPS_MAX = 20
+/** Limits the work for one request, because each group can cause requests to the partition leaders. */
+export const STARTS_GROUPS_MAX = 20
+
+/** Omits the groups that the coordinator of `group` does not have. */
+export const describeStarts = nodeOperation({
+  name: 'member starts',
+  summary: "Returns the offsets at which a group's members started in partitions that have no committed offset.",
+  route: 'GET /private/member-starts',
+  isNew: true,
+  runsOn: 'coordinator',
+  timeoutMs: 2000,
+  permission: { group: 'Describe' },
+  input: s.object({ group: s.string(), others: s.optional(s.array(s.string())) }),
+  result: s.object({
+    groups: s.array(
+      s.object({ group: s.string(), starts: s.array(s.object({ ...s.partitionFields, offset: s.integer() })) })
+    )
+  })
+})
 
 /**
  * Returns each group's lag for every partition where the group has an offset or is expected to consume. `ends` covers
@@ -83,31 +100,15 @@ async function partitionCountsOf(cluster: Cluster, names: readonly string[]): Pr
   return new Map(visible.map(({ name, partitions }) => [name ?? '', partitions.length]))
 }
 
-interface StartsResponse {
-  readonly groups: readonly { readonly group: string; readonly starts: readonly CommittedOffset[] }[]
-}
-
-/**
- * Asks one coordinator where the members of its groups started. Groups are omitted if no admin port can be
- * used.
- */
+/** Asks one coordinator where the members of its groups started. Groups are omitted if no admin port can be used. */
 async function memberStarts(session: Session, groups: readonly ConsumerGroup[]) {
-  const found: StartsResponse['groups'][number][] = []
+  const found = []
   const ids = groups.map(({ id }) => id)
-  try {
-    while (ids.length > 0) {
-      const batch = ids.splice(0, STARTS_GROUPS_MAX)
-      const query = new URLSearchParams(batch.map((id): [string, string] => ['group', id]))
-      const call = { url: `/groups/starts?${query.toString()}`, timeoutMs: STARTS_TIMEOUT_MS }
-      const { body } = await callAdminPort<StartsResponse>(session, {
-        ...call,
-        runsOn: 'coordinator',
-        group: batch[0]!
-      })
-      found.push(...body.groups)
-    }
-  } catch (error) {
-    if (!(error instanceof KafkaError)) throw error
+  while (ids.length > 0) {
+    const [group, ...others] = ids.splice(0, STARTS_GROUPS_MAX)
+    const result = await unlessFailed(describeStarts.run(session, { group: group!, others }))
+    if (result === undefined) break
+    found.push(...result.groups)
   }
   return found.map(({ group, starts }) => [group, offsetsByPartition(starts)] as const)
 }

@@ -1,17 +1,19 @@
 import { count } from '@gregor/base/format'
 import type { JobStatus } from '../jobs/status.ts'
-import { type CheckResult, notChecked, type Observation } from './check.ts'
+import { type CheckResult, notChecked, type Observation, whyUnanswered } from './check.ts'
 import { conditions } from './conditions.ts'
 import type { Facts } from './facts.ts'
 
 /** A job that is far behind is reported through its group, as `group-behind`. */
-export function checkJobs({ jobs }: Facts): CheckResult | undefined {
+export function checkJobs({ jobs, vitals }: Facts): CheckResult | undefined {
   if (jobs?.failure !== undefined) return notChecked(jobs.failure)
   if (jobs === undefined || jobs.value.length === 0) return undefined
-  const observations = jobs.value.filter(({ state }) => state === 'failed' || state === 'unknown').map(observationOf)
+  const unknown = jobs.value.some(({ state }) => state === 'unknown') ? whyUnanswered({ vitals }) : undefined
+  const troubled = jobs.value.filter(({ state }) => state === 'failed' || (state === 'unknown' && !unknown))
+  const observations = troubled.map(observationOf)
   observations.push(...jobs.value.flatMap(slotObservations), ...jobs.value.flatMap(skipObservations))
   const running = jobs.value.filter(({ state }) => state === 'running').length
-  return { summary: `${running} of ${count(jobs.value.length, 'job')} running`, observations }
+  return { summary: `${running} of ${count(jobs.value.length, 'job')} running`, observations, unknown }
 }
 
 function observationOf({ name, kind, state, restarts, error }: JobStatus): Observation {

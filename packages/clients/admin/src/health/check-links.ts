@@ -1,6 +1,6 @@
 import { count, duration } from '@gregor/base/format'
-import type { LinkStatus } from '@gregor/link'
-import { type CheckResult, notChecked, type Observation } from './check.ts'
+import type { LinkStatus } from '../links/status.ts'
+import { type CheckResult, notChecked, type Observation, whyUnanswered } from './check.ts'
 import { type ConditionId, thresholdOf } from './conditions.ts'
 import type { Facts } from './facts.ts'
 import { some } from './finding.ts'
@@ -16,10 +16,17 @@ const conditionOfProblem: Readonly<Record<string, ConditionId>> = {
   'source-send-buffer': 'link-waits'
 }
 
-export function checkLinks({ links }: Facts): CheckResult | undefined {
+export function checkLinks({ links, vitals }: Facts): CheckResult | undefined {
   if (links?.failure !== undefined) return notChecked(links.failure)
   if (links === undefined || links.value.length === 0) return undefined
-  return { summary: links.value.map(summaryOf).join('; '), observations: links.value.flatMap(observationsOf) }
+  const isUnanswered = ({ code }: { readonly code: string }) => code === 'no-leader' || code === 'offsets-delayed'
+  const unknown = links.value.some(({ problems }) => problems.some(isUnanswered))
+    ? whyUnanswered({ vitals })
+    : undefined
+  const observations = links.value.flatMap((link) =>
+    observationsOf({ ...link, problems: link.problems.filter((problem) => !(unknown && isUnanswered(problem))) })
+  )
+  return { summary: links.value.map(summaryOf).join('; '), observations, unknown }
 }
 
 function summaryOf({ name, recoveryPointSeconds }: LinkStatus): string {

@@ -1,5 +1,6 @@
 import type { TopicPartition } from '@gregor/client'
 import type { ConditionId } from './conditions.ts'
+import type { Facts } from './facts.ts'
 import type { Subject } from './result.ts'
 
 /** A condition that is currently true. Its messages start in lower case and have no final period. */
@@ -29,6 +30,15 @@ export interface CheckResult {
 }
 
 export const notChecked = (unknown: string): CheckResult => ({ summary: '', observations: [], unknown })
+
+/**
+ * Brokers of 0.3.0 and 0.4.0 cannot ask each other about jobs and links. While both run, a missing answer is therefore
+ * not a problem, which would block the rolling upgrade, but leaves the check incomplete.
+ */
+export function whyUnanswered({ vitals }: Pick<Facts, 'vitals'>): string | undefined {
+  const isMixed = new Set(vitals.value?.map(({ version }) => version)).size > 1
+  return isMixed ? 'some brokers did not report, which is expected until all of them run the same release' : undefined
+}
 
 export const brokerSubject = (broker: number): Subject => ({ type: 'broker', broker })
 export const partitionSubject = ({ topic, partition }: TopicPartition): Subject => ({

@@ -1,8 +1,10 @@
 import { addressText } from '@gregor/base'
-import { type Address, failedLeaderLogs } from '@gregor/client'
+import { type Address, failedLeaderLogs, KafkaError } from '@gregor/client'
 import { callAdminPort } from '../admin-port.ts'
 import { type KnownBroker, knownBrokers } from '../brokers/known.ts'
 import { quorumState } from '../brokers/quorum-state.ts'
+import { nodeOperation } from '../node-operation.ts'
+import * as s from '../schema.ts'
 import type { Session } from '../session.ts'
 import { type TierReports, tierReports } from '../tier/tier-reports.ts'
 import { tierTroubles } from '../tier/troubles.ts'
@@ -21,7 +23,17 @@ import {
   readStreams
 } from './read-facts.ts'
 
-export const internalFactsPath = '/console/api/health-facts'
+/** The result holds only what the caller may see. */
+export const describeInternalFacts = nodeOperation({
+  name: 'console.health-facts',
+  summary: 'Returns the broker metrics, group lags and open transactions that `gregor doctor` checks.',
+  route: 'GET /private/health-facts',
+  isNew: true,
+  runsOn: 'any broker',
+  permission: {},
+  input: s.object({}),
+  result: s.opaque<InternalFacts>()
+})
 
 /** An HTTP date is truncated to whole seconds, so it is half a second old on average. */
 const DATE_ERROR_MS = 500
@@ -72,7 +84,7 @@ export async function collectFacts(prober: Prober, entry: Address, registered: r
     const partitions = await attempt(readPartitions(session))
     return { partitions, failedLogs: await bounded(failedLeaderLogs(session.cluster, partitions.value ?? [])) }
   }
-  const readInternal = callAdminPort<InternalFacts>(session, { runsOn: 'any broker', url: internalFactsPath })
+  const readInternal = readInternalFacts(session)
   const [logs, internal, moves, queues, streams, links, jobs, tier] = await Promise.all([
     readLogs(),
     isMostlyDown ? bounded(readInternal) : attempt(readInternal),
@@ -85,7 +97,7 @@ export async function collectFacts(prober: Prober, entry: Address, registered: r
   ])
   // Read the quorum state again. If a network link has just broken, the controller should know by now which node is
   // unreachable.
-  if (internal.value?.body.vitals.value?.some(({ silentPeers }) => silentPeers.length > 0)) {
+  if (internal.value?.vitals.value?.some(({ silentPeers }) => silentPeers.length > 0)) {
     const latest = await prober.within(GRACE_MS, readQuorum(entry))
     if (latest?.value !== undefined) quorum = latest
   }
@@ -102,11 +114,19 @@ export async function collectFacts(prober: Prober, entry: Address, registered: r
     links,
     jobs,
     ...(internal.failure === undefined
-      ? internal.value.body
+      ? internal.value
       : { vitals: internal, groups: internal, transactions: internal }),
     checkedBy: session.nodeId,
     nowMs: session.clock.wallMs()
   }
+}
+
+/** A rolling upgrade waits for this check, so it must also work with brokers of 0.3.0. */
+function readInternalFacts(session: Session): Promise<InternalFacts> {
+  return describeInternalFacts.run(session, {}).catch(async (error: unknown) => {
+    if (!(error instanceof KafkaError) || error.reason !== 'too-old') throw error
+    return (await callAdminPort<InternalFacts>(session, { url: '/console/api/health-facts' })).body
+  })
 }
 
 /** Also queries the admin routes that do not require authentication, because the caller may not get the vitals. */

@@ -1,7 +1,7 @@
 import type { SiteRule } from '@gregor/base'
 import type { TopicPartition } from '@gregor/client'
-import type { LinkStatus } from '@gregor/link'
 import type { JobStatus } from '../jobs/status.ts'
+import type { LinkStatus } from '../links/status.ts'
 import type { DrainStatus } from '../brokers/drain-status.ts'
 import type { KnownBroker } from '../brokers/known.ts'
 import type { LogDir } from '../brokers/log-dirs.ts'
@@ -92,6 +92,7 @@ export interface BrokerStatus {
 
 export interface BrokerVitals extends BrokerStatus, RecentHistory {
   readonly id: number
+  readonly version: string
   readonly isController: boolean
   readonly dirs: readonly {
     readonly path: string

@@ -1,7 +1,6 @@
 // These functions read their data through Kafka requests, so they work both in the CLI and inside a broker.
 import { Semaphore } from '@gregor/base'
 import { type Connection, ifAllowed, KafkaError, partitionText } from '@gregor/client'
-import type { LinkStatus } from '@gregor/link'
 import { gregorVersion, JOBS_LEVEL, LINK_LEVEL } from '@gregor/metadata'
 import { isRedriveGroup } from '@gregor/protocol'
 import { DescribeClusterApi } from '@gregor/protocol/messages/describe-cluster'
@@ -15,7 +14,7 @@ import { findStreamsGroup } from '../groups/streams.ts'
 import { logDirsOf } from '../brokers/log-dirs.ts'
 import { listJobs } from '../jobs/operations.ts'
 import type { JobStatus } from '../jobs/status.ts'
-import { callLinks } from '../links/call.ts'
+import { describeLinks, type LinkStatus } from '../links/status.ts'
 import { progressOf } from '../moves/copies.ts'
 import { metadataWithMoves, movingPartitions, requiredReplicas } from '../moves/moves.ts'
 import { siteRules } from '../moves/site-rule.ts'
@@ -136,10 +135,10 @@ export async function readStreams({ cluster }: Session) {
   return { items: read.flatMap(({ value }) => value ?? []), missing: read.flatMap(({ failure }) => failure ?? []) }
 }
 
-/** If the cluster's feature level is too low for links, there are no links, and the brokers may not have the route. */
+/** If the cluster's feature level is too low for links, there are no links, so the admin port is not needed. */
 export async function readLinks(session: Session): Promise<readonly LinkStatus[]> {
   const level = (await session.cluster.any()).features[gregorVersion.name] ?? 0
-  return level < LINK_LEVEL ? [] : (await callLinks(session, 'status', {})).links
+  return level < LINK_LEVEL ? [] : (await describeLinks.run(session, {})).links
 }
 
 /** If the cluster's feature level is too low for jobs, there are no jobs, so the admin port is not needed. */

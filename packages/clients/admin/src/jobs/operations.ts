@@ -1,87 +1,59 @@
-import { callAdminPort, urlWith } from '../admin-port.ts'
-import { operation } from '../operation.ts'
+import { nodeOperation } from '../node-operation.ts'
 import * as s from '../schema.ts'
-import type { Session } from '../session.ts'
-import { type JobStatus, jobStatus } from './status.ts'
+import { jobStatus } from './status.ts'
 
-/** The broker routes that these operations call. */
-export const jobsPath = '/jobs'
-
-/** Longer than the time that a broker waits for the jobs topic and then for the job's process to exit. */
-const CHANGE_TIMEOUT_MS = 60_000
-const STATUS_TIMEOUT_MS = 20_000
-
-/** The routes check the permissions, which depend on the job's owner. */
-const common = { runsOn: 'any broker', permission: {} } as const
+/** The broker checks the permissions itself, because they depend on the job's owner. */
+const common = { runsOn: 'any broker', permission: {}, timeoutMs: 20_000 } as const
 const ofOneJob = { ...common, input: s.object({ job: s.name('The name of the job.') }) }
+/** The timeout is longer than the time that a broker waits for the jobs topic and then for the job's process to exit. */
+const change = { ...ofOneJob, timeoutMs: 60_000 }
 const whoMay = 'The caller must own the job or have Alter on the cluster.'
 
-export const listJobs = operation({
+export const listJobs = nodeOperation({
   ...common,
   name: 'jobs list',
   summary: "Lists the caller's jobs, such as continuous queries. A caller with Describe on the cluster sees all jobs.",
   route: 'GET /jobs',
   input: s.object({}),
-  result: s.object({ jobs: s.array(jobStatus) }),
-  run: (session) => call<{ jobs: JobStatus[] }>(session, 'GET', {})
+  result: s.object({ jobs: s.array(jobStatus) })
 })
 
-export const describeJob = operation({
+export const describeJob = nodeOperation({
   ...ofOneJob,
   name: 'jobs describe',
   summary: "Returns a job's state, last error, lag and definition.",
   route: 'GET /jobs/{job}',
-  result: jobStatus,
-  run: (session, { job }) => call<JobStatus>(session, 'GET', { job })
+  result: jobStatus
 })
 
-export const pauseJob = operation({
-  ...ofOneJob,
+export const pauseJob = nodeOperation({
+  ...change,
   name: 'jobs pause',
   summary: `Stops a job, and returns when it can no longer write. ${whoMay}`,
   route: 'POST /jobs/{job}/pause',
-  result: jobStatus,
-  run: (session, { job }) => call<JobStatus>(session, 'POST', { job, action: 'pause' })
+  result: jobStatus
 })
 
-export const resumeJob = operation({
-  ...ofOneJob,
+export const resumeJob = nodeOperation({
+  ...change,
   name: 'jobs resume',
   summary: `Starts a paused job at the position where it stopped. ${whoMay}`,
   route: 'POST /jobs/{job}/resume',
-  result: jobStatus,
-  run: (session, { job }) => call<JobStatus>(session, 'POST', { job, action: 'resume' })
+  result: jobStatus
 })
 
-export const restartJob = operation({
-  ...ofOneJob,
+export const restartJob = nodeOperation({
+  ...change,
   name: 'jobs restart',
   summary: `Starts a job in a new process now, at the position where it stopped. ${whoMay}`,
   route: 'POST /jobs/{job}/restart',
-  result: jobStatus,
-  run: (session, { job }) => call<JobStatus>(session, 'POST', { job, action: 'restart' })
+  result: jobStatus
 })
 
-export const deleteJob = operation({
-  ...ofOneJob,
+export const deleteJob = nodeOperation({
+  ...change,
   name: 'jobs delete',
   summary: `Deletes a job with its state and offsets, but keeps the topics that it has written. ${whoMay}`,
   route: 'DELETE /jobs/{job}',
-  result: s.object({ deleted: s.string('The name of the job.') }),
-  run: (session, { job }) => call<{ deleted: string }>(session, 'POST', { job, action: 'delete' })
+  result: s.object({ deleted: s.string('The name of the job.') })
 })
-
-async function call<Body>(
-  session: Session,
-  method: 'GET' | 'POST',
-  query: { readonly job?: string; readonly action?: string }
-): Promise<Body> {
-  // The port may belong to another cluster that runs on the same host.
-  const cluster = (await session.cluster.metadata([])).clusterId ?? ''
-  const request =
-    method === 'GET'
-      ? { timeoutMs: STATUS_TIMEOUT_MS }
-      : { timeoutMs: CHANGE_TIMEOUT_MS, headers: { 'content-type': 'application/json' }, body: '{}' }
-  const url = urlWith(jobsPath, { ...query, cluster })
-  return (await callAdminPort<Body>(session, { runsOn: 'any broker', method, url, ...request })).body
-}

@@ -1,19 +1,17 @@
-import { operation } from '../operation.ts'
+import { nodeOperation } from '../node-operation.ts'
 import * as s from '../schema.ts'
-import { callLinks, WAIT_MS_MAX } from './call.ts'
 import {
   bootstrapField,
   changeFields,
+  command,
   connectionFields,
   partitionEnds,
   resultFields,
   selectionFields
 } from './fields.ts'
 
-const common = { runsOn: 'any broker', permission: { cluster: 'Alter' } } as const
-
-export const promoteLink = operation({
-  ...common,
+export const promoteLink = nodeOperation({
+  ...command,
   name: 'link promote',
   summary: 'Makes mirrors writable without losing any records. Fails if the source still receives writes.',
   route: 'POST /links/{name}/promote',
@@ -24,16 +22,15 @@ export const promoteLink = operation({
     waitMs: s.optional(
       s.integer('How long to wait for the mirrors to catch up and for open transactions to end. Default: 30 seconds.', {
         min: 1,
-        max: WAIT_MS_MAX
+        max: 480_000
       })
     )
   }),
-  result: s.object({ ...resultFields, partitions: partitionEnds, fenced: s.boolean() }),
-  run: (session, input) => callLinks(session, 'promote', input)
+  result: s.object({ ...resultFields, partitions: partitionEnds, fenced: s.boolean() })
 })
 
-export const failOverLink = operation({
-  ...common,
+export const failOverLink = nodeOperation({
+  ...command,
   name: 'link failover',
   summary: 'Makes mirrors writable without waiting for the source. Records that were not copied are lost.',
   route: 'POST /links/{name}/failover',
@@ -54,12 +51,11 @@ export const failOverLink = operation({
       }),
       'The open transactions, which are aborted.'
     )
-  }),
-  run: (session, input) => callLinks(session, 'failover', input)
+  })
 })
 
-export const reverseLink = operation({
-  ...common,
+export const reverseLink = nodeOperation({
+  ...command,
   name: 'link reverse',
   summary: 'Turns the topics of this cluster (the old source) into mirrors of the cluster that took them over.',
   route: 'POST /links/{name}/reverse',
@@ -76,6 +72,5 @@ export const reverseLink = operation({
       }),
       'The records that only this cluster has. They are saved to `TOPIC.diverged` before the log is truncated.'
     )
-  }),
-  run: (session, input) => callLinks(session, 'reverse', input)
+  })
 })

@@ -1,5 +1,8 @@
 import * as s from '../schema.ts'
 
+/** A command enforces its own time limit, which is `waitMs` plus the time for a few short steps. */
+export const command = { runsOn: 'any broker', permission: { cluster: 'Alter' }, timeoutMs: 600_000 } as const
+
 export const changeFields = {
   name: s.name('The name of the link.'),
   dryRun: s.optional(s.boolean('Perform the checks and report the result, but change nothing.'))

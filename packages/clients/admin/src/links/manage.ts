@@ -1,11 +1,10 @@
-import { operation } from '../operation.ts'
+import { nodeOperation } from '../node-operation.ts'
 import * as s from '../schema.ts'
-import { callLinks } from './call.ts'
-import { bootstrapField, changeFields, connectionFields, resultFields, selectionFields } from './fields.ts'
+import { bootstrapField, changeFields, command, connectionFields, resultFields, selectionFields } from './fields.ts'
 
-const common = { runsOn: 'any broker', permission: { cluster: 'Alter' }, result: s.object(resultFields) } as const
+const common = { ...command, result: s.object(resultFields) }
 
-export const createLink = operation({
+export const createLink = nodeOperation({
   ...common,
   name: 'link create',
   summary: 'Checks that every broker can access the source cluster, and starts copying the topics of that cluster.',
@@ -28,43 +27,38 @@ export const createLink = operation({
     keepsRecords: s.optional(s.boolean('Keep records that the source has deleted.')),
     forwardsWrites: s.optional(s.boolean('Forward writes to the source instead of rejecting them.'))
   }),
-  result: s.object({ ...resultFields, sourceClusterId: s.string() }),
-  run: (session, input) => callLinks(session, 'create', input)
+  result: s.object({ ...resultFields, sourceClusterId: s.string() })
 })
 
-export const pauseLink = operation({
+export const pauseLink = nodeOperation({
   ...common,
   name: 'link pause',
   summary: 'Pauses a link, or some of its topics.',
   route: 'POST /links/{name}/pause',
-  input: s.object({ ...changeFields, ...selectionFields }),
-  run: (session, input) => callLinks(session, 'pause', input)
+  input: s.object({ ...changeFields, ...selectionFields })
 })
 
-export const resumeLink = operation({
+export const resumeLink = nodeOperation({
   ...common,
   name: 'link resume',
   summary: 'Resumes a link, or some of its paused or stopped topics.',
   route: 'POST /links/{name}/resume',
-  input: s.object({ ...changeFields, ...selectionFields }),
-  run: (session, input) => callLinks(session, 'resume', input)
+  input: s.object({ ...changeFields, ...selectionFields })
 })
 
-export const acknowledgeIncidents = operation({
+export const acknowledgeIncidents = nodeOperation({
   ...common,
   name: 'link acknowledge',
   summary: "Removes a link's incidents from its status.",
   route: 'POST /links/{name}/acknowledge',
   input: s.object(changeFields),
-  result: s.object({ ...resultFields, incidents: s.integer() }),
-  run: (session, input) => callLinks(session, 'acknowledge', input)
+  result: s.object({ ...resultFields, incidents: s.integer() })
 })
 
-export const deleteLink = operation({
+export const deleteLink = nodeOperation({
   ...common,
   name: 'link delete',
   summary: 'Deletes a link that has no read-only mirrors. All topics are kept.',
   route: 'DELETE /links/{name}',
-  input: s.object(changeFields),
-  run: (session, input) => callLinks(session, 'delete', input)
+  input: s.object(changeFields)
 })

@@ -1,6 +1,5 @@
-import { operation } from '../operation.ts'
+import { nodeOperation } from '../node-operation.ts'
 import * as s from '../schema.ts'
-import { callLinks } from './call.ts'
 import { problemFields } from './fields.ts'
 
 const progressFields = {
@@ -47,13 +46,15 @@ const link = s.object({
   )
 })
 
-export const describeLinks = operation({
+export type LinkStatus = s.Infer<typeof link>
+
+export const describeLinks = nodeOperation({
   name: 'link status',
   summary: 'Returns the state, the recovery point and the problems of each link.',
   route: 'GET /links',
   runsOn: 'any broker',
+  timeoutMs: 10_000,
   permission: { cluster: 'Describe' },
   input: s.object({ name: s.optional(s.name('Only this link.')) }),
-  result: s.object({ links: s.array(link) }),
-  run: (session, input) => callLinks(session, 'status', input)
+  result: s.object({ links: s.array(link) })
 })

@@ -1,5 +1,4 @@
-export { describeBalance } from './balance.ts'
-export type { BalanceReport } from './balance-report.ts'
+export { type BalanceReport, describeBalance, planBalance } from './balance.ts'
 export { type Copy, type MoveProgress, progressOf } from './copies.ts'
 export { type LogSizes, logSizes } from './log-sizes.ts'
 export { requiredReplicas, wayText } from './moves.ts'

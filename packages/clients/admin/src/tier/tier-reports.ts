@@ -1,36 +1,11 @@
-import type { TierReport } from '@gregor/tier'
+import { KafkaError } from '@gregor/client'
+import type { TierProblem } from '@gregor/tier'
 import { sum } from '../health/history.ts'
-import { operation } from '../operation.ts'
+import { nodeOperation } from '../node-operation.ts'
+import type { InputOf } from '../operation.ts'
 import * as s from '../schema.ts'
 import type { Session } from '../session.ts'
 import type { ConfigEntry } from '../configs/resources.ts'
-import { callAdminPort, urlWith } from '../admin-port.ts'
-import { queryLeaders, type LeaderReports } from '../leader-reports.ts'
-
-export interface LeaderTier extends TierReport {
-  readonly leader: number
-  /** The leader's current time. Compare the other timestamps with this value. */
-  readonly atMs: number
-}
-
-export interface TierReports extends LeaderReports<LeaderTier> {
-  /** The brokers that have been unable to use the bucket since they started, or that are getting no response from it. */
-  readonly withoutBucket: readonly { readonly broker: number; readonly message: string }[]
-}
-
-/** If a topic is given, only the leaders of its partitions are queried. Otherwise, all brokers are queried. */
-export interface TierQuery {
-  readonly topic?: string | undefined
-  readonly partition?: number | undefined
-}
-
-export const tierPath = '/tier'
-
-const tierUrl = ({ topic, partition }: TierQuery): string => urlWith(tierPath, { topic, partition })
-
-export async function tierReports(session: Session, query: TierQuery): Promise<TierReports> {
-  return { withoutBucket: [], ...(await queryLeaders<TierReports>(session, tierUrl(query))) }
-}
 
 const backlog = { segments: s.integer(), bytes: s.integer() }
 
@@ -76,7 +51,7 @@ export const tierReportsSchema = s.object({
       problems: s.array(
         s.object({
           activity: s.oneOf(['list', 'upload', 'delete', 'read']),
-          cause: s.string(),
+          cause: s.string() as s.Schema<TierProblem['cause']>,
           message: s.string(),
           sinceMs: s.number()
         })
@@ -90,9 +65,10 @@ export const tierReportsSchema = s.object({
   missing: s.array(s.string(), 'The reasons why some partitions may be missing.')
 })
 
-export type TierState = s.Infer<typeof tierReportsSchema>
+export type TierReports = s.Infer<typeof tierReportsSchema>
+export type LeaderTier = TierReports['partitions'][number]
 
-export const describeTier = operation({
+export const describeTier = nodeOperation({
   name: 'tier describe',
   summary: 'For each tiered partition, returns its local size, remote size, upload backlog and failures.',
   route: 'GET /tier',
@@ -102,18 +78,21 @@ export const describeTier = operation({
     topic: s.optional(s.name('Report only this topic.')),
     partition: s.optional(s.id('Report only this partition of the topic.'))
   }),
-  result: tierReportsSchema,
-  async run(session, input) {
-    if (input.topic !== undefined) await session.cluster.topic(input.topic)
-    return (await callAdminPort<TierReports>(session, { runsOn: 'leaders', url: tierUrl(input) })).body
-  }
+  result: tierReportsSchema
 })
+
+/** A failure is listed in `missing` instead of being thrown, because callers can work without the reports. */
+export const tierReports = (session: Session, input: InputOf<typeof describeTier>): Promise<TierReports> =>
+  describeTier.run(session, input).catch((error: unknown) => {
+    if (!(error instanceof KafkaError)) throw error
+    return { partitions: [], withoutBucket: [], missing: [error.message] }
+  })
 
 export const isTieredBy = (configs: readonly ConfigEntry[]): boolean =>
   configs.some(({ name, value }) => name === 'remote.storage.enable' && value === 'true')
 
 /** Counts only one replica per partition. `remoteBytes` is null until all leaders have listed the bucket. */
-export function tierSizes(reports: TierState['partitions']) {
+export function tierSizes(reports: readonly LeaderTier[]) {
   return {
     localBytes: sum(reports.map(({ localBytes }) => localBytes)),
     remoteBytes: reports.every(({ remote }) => remote) ? sum(reports.map(({ remote }) => remote!.bytes)) : null,

@@ -1,4 +1,4 @@
-export { type GroupReports, type LeaderReport, type ReportQuestion, reportsPath, reportsUrl } from './share-reports.ts'
+export { describeDeliveries, type GroupReports, type LeaderReport } from './share-reports.ts'
 export { partitionFindings, recordSentences } from './share-sentences.ts'
 export { explainPartition } from './why.ts'
 export { explainQueue } from './why-queue.ts'

@@ -1,8 +1,9 @@
+import { KafkaError } from '@gregor/client'
 import type { SharePartitionReport } from '@gregor/share'
-import type { Schema } from '../schema.ts'
+import { nodeOperation } from '../node-operation.ts'
+import type { InputOf, ResultOf } from '../operation.ts'
+import * as s from '../schema.ts'
 import type { Session } from '../session.ts'
-import { urlWith } from '../admin-port.ts'
-import { queryLeaders, type LeaderReports } from '../leader-reports.ts'
 
 export interface LeaderReport extends SharePartitionReport {
   readonly topic: string
@@ -11,26 +12,34 @@ export interface LeaderReport extends SharePartitionReport {
   readonly atMs: number
 }
 
-export const leaderReport: Schema<LeaderReport> = {
+export const leaderReport: s.Schema<LeaderReport> = {
   type: 'object',
-  description: "The leader's report on the partition, in the same format as the response of GET /groups/deliveries."
+  description: "The leader's report on the acquired and waiting records of the partition."
 }
 
 /** A leader keeps state for a partition only while group members are fetching from it. */
-export type GroupReports = LeaderReports<LeaderReport>
+export const describeDeliveries = nodeOperation({
+  name: 'deliveries',
+  summary: 'Returns the acquired and waiting records of a share group, for `gregor why`.',
+  route: 'GET /private/deliveries',
+  isNew: true,
+  runsOn: 'leaders',
+  permission: { group: 'Describe', topic: 'Describe' },
+  input: s.object({
+    group: s.string(),
+    topic: s.optional(s.name()),
+    partition: s.optional(s.id()),
+    offset: s.optional(s.integer(undefined, { min: 0 }))
+  }),
+  result: s.object({ partitions: s.array(leaderReport), missing: s.array(s.string()) })
+})
 
-/** The optional fields narrow the query. `partition` requires `topic`, and `offset` requires `partition`. */
-export interface ReportQuestion {
-  readonly group: string
-  readonly topic?: string | undefined
-  readonly partition?: number | undefined
-  readonly offset?: number | undefined
-}
+export type ReportQuestion = InputOf<typeof describeDeliveries>
+export type GroupReports = ResultOf<typeof describeDeliveries>
 
-export const reportsPath = '/groups/deliveries'
-
-export const reportsUrl = ({ group, topic, partition, offset }: ReportQuestion): string =>
-  urlWith(reportsPath, { group, topic, partition, offset })
-
+/** A failure is listed in `missing` instead of being thrown, because callers can work without the reports. */
 export const leaderReports = (session: Session, question: ReportQuestion): Promise<GroupReports> =>
-  queryLeaders<GroupReports>(session, reportsUrl(question))
+  describeDeliveries.run(session, question).catch((error: unknown) => {
+    if (!(error instanceof KafkaError)) throw error
+    return { partitions: [], missing: [error.message] }
+  })

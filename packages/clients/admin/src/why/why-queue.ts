@@ -13,7 +13,6 @@ export const explainQueue = operation({
   name: 'why queue',
   summary: 'Explains which records a share group is delivering, and what is blocking the group.',
   route: 'GET /why/queues/{group}',
-  runsOn: 'leaders',
   permission: { group: 'Describe', topic: 'Describe' },
   input: s.object({
     group: s.name('The share group.'),

@@ -31,7 +31,6 @@ export const explainRecord = operation({
   summary:
     "Explains the delivery state of one record in a share group. To see the record's dead letter, the caller also needs Read on the dead-letter topic.",
   route: 'GET /why/queues/{group}/records/{topic}/{partition}/{offset}',
-  runsOn: 'leaders',
   permission: { group: 'Describe', topic: 'Describe' },
   input: s.object({ group: s.name('The share group.'), ...positionFields }),
   result: s.object({

@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals'
 import { checkJobs } from '../../src/health/check-jobs.ts'
 import { checkOffsets } from '../../src/health/check-lost-data.ts'
 import type { Facts } from '../../src/health/facts.ts'
+import { withVitals } from './support.ts'
 
 test.each([
   ['sql', 'totals', '`gregor jobs describe totals`', { type: 'jobs' }],
@@ -28,4 +29,14 @@ test("suggests the connector offsets command if a connector's offset is beyond t
   expect(checkOffsets({ jobs, groups } as unknown as Facts)?.observations).toMatchObject([
     { todo: expect.stringContaining('gregor connectors offsets set shop') }
   ])
+})
+
+test('a job in an unknown state is a problem, except during an upgrade, when the check is incomplete', () => {
+  const jobs = { value: ['unknown', 'failed'].map((state) => ({ name: state, state, details: {}, error: null })) }
+  const check = (version: string) => checkJobs({ jobs, ...withVitals({ version }) } as unknown as Facts)
+  expect(check('0.4.0')).toMatchObject({
+    observations: [{ condition: 'job-unreachable' }, { condition: 'job-fails' }],
+    unknown: undefined
+  })
+  expect(check('0.1.0')).toMatchObject({ observations: [{ condition: 'job-fails' }], unknown: expect.any(String) })
 })

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { evaluate, type Facts } from '../../src/health/index.ts'
 import { linkProblem, withLink } from './link-facts.ts'
-import { facts } from './support.ts'
+import { facts, withVitals } from './support.ts'
 
 const linksCheck = (change: Partial<Facts>) => evaluate(facts(change)).find(({ name }) => name === 'links')
 
@@ -30,4 +30,11 @@ test("a problem on one link is not treated as the cause of another link's lag", 
     what: 'link dr (orders) has a problem: the source has a fault',
     todo: 'check the source'
   })
+})
+
+test('a leader that does not report is a problem, except during an upgrade, when the check is incomplete', () => {
+  const silent = withLink({ problems: [linkProblem('no-leader'), linkProblem('source-unreachable')] })
+  const conditionsOf = (change: Partial<Facts>) => linksCheck(change)!.findings.map(({ condition }) => condition)
+  expect(conditionsOf(silent)).toEqual(['link-fails', 'link-fails'])
+  expect(conditionsOf({ ...silent, ...withVitals({ version: '0.1.0' }) })).toEqual(['link-fails', 'not-checked'])
 })

@@ -1,4 +1,4 @@
-import type { LinkStatus } from '@gregor/link'
+import type { LinkStatus } from '../../src/links/status.ts'
 import type { Facts } from '../../src/health/index.ts'
 
 export const linkProblem = (code: string, topics: readonly string[] = []) => ({

@@ -34,6 +34,7 @@ export const broker = (id: number, change: Partial<BrokerFacts> = {}): BrokerFac
 
 export const vitals = (id: number, change: Partial<BrokerVitals> = {}): BrokerVitals => ({
   id,
+  version: '0.4.0',
   clockMs: nowMs,
   clock: { aheadMs: 0, uncertainMs: 0 },
   isController: id === 1,

@@ -3,30 +3,23 @@ import type { ShareOffset } from '@gregor/admin/groups'
 import type { Finding } from '@gregor/admin/health'
 import { deadLetterFault, stateFaults } from '@gregor/admin/queues'
 import {
+  describeDeliveries,
   type GroupReports,
   type LeaderReport,
   partitionFindings,
-  recordSentences,
-  type ReportQuestion,
-  reportsUrl
+  recordSentences
 } from '@gregor/admin/why'
 import { ifAllowed } from '@gregor/client'
 import { type HttpRequest, permissions } from '@gregor/http'
 import { shareConfigOf } from '@gregor/rest'
-import { askHere } from '../ask-here.ts'
 import { long, queryOf } from '../input.ts'
 import type { DeliveriesResponse, RecordDescription, ShareGroupFacts } from './responses.ts'
 
-type RequestContext = Pick<HttpRequest, 'node' | 'caller'>
-
 export const noReports: GroupReports = { partitions: [], missing: [] }
-
-export const reportsOf = (request: RequestContext, question: ReportQuestion): Promise<GroupReports> =>
-  askHere(request, { method: 'GET', url: reportsUrl(question) })
 
 export async function lookUpRecord(request: HttpRequest, group: string): Promise<DeliveriesResponse> {
   const place = queryOf(request, s.object({ topic: s.name(), partition: s.id(), offset: s.optional(long) }))
-  return deliveriesIn(await reportsOf(request, { group, ...place }))
+  return deliveriesIn(await request.caller.call(describeDeliveries, { group, ...place }))
 }
 
 function deliveriesIn({ partitions, missing }: GroupReports): DeliveriesResponse {

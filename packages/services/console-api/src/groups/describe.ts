@@ -11,11 +11,12 @@ import {
   withTaskLags
 } from '@gregor/admin/groups'
 import { ShareLevel, shareLevelOf } from '@gregor/admin/queues'
+import { describeDeliveries } from '@gregor/admin/why'
 import type { Connection } from '@gregor/client'
 import { HttpError, type HttpRequest, permissions } from '@gregor/http'
 import { redriveGroupOf } from '@gregor/protocol'
 import type { GroupResponse, GroupPartition } from './responses.ts'
-import { reportsOf, shareFacts } from './deliveries.ts'
+import { shareFacts } from './deliveries.ts'
 import { eventRows, historyOf, hostText } from './history.ts'
 import { withCachedSeconds } from './lag-seconds.ts'
 import { digits, type GroupPartitionLag, groupRow } from './lag-total.ts'
@@ -68,7 +69,10 @@ async function commits(request: HttpRequest, coordinator: Connection, group: Gro
 }
 
 async function startOffsets(request: HttpRequest, coordinator: Connection, { id }: GroupState): Promise<Offsets> {
-  const [offsets, reports] = await Promise.all([shareOffsets(coordinator, id), reportsOf(request, { group: id })])
+  const [offsets, reports] = await Promise.all([
+    shareOffsets(coordinator, id),
+    request.caller.call(describeDeliveries, { group: id })
+  ])
   const partitions = shareLags(offsets, await logEnds(request.session.cluster, offsets))
   const [lags = []] = await timedShareLags(request, [{ group: id, partitions, reports }])
   return {

@@ -7,9 +7,10 @@ import {
   subscribed,
   worstFirst
 } from '@gregor/admin/groups'
+import { describeDeliveries } from '@gregor/admin/why'
 import { groupBy } from '@gregor/base'
 import { type HttpRequest, permissions } from '@gregor/http'
-import { noReports, reportsOf } from './deliveries.ts'
+import { noReports } from './deliveries.ts'
 import { withCachedSeconds } from './lag-seconds.ts'
 import { boundOf, type GroupPartitionLag } from './lag-total.ts'
 import type { LagBound } from './responses.ts'
@@ -41,7 +42,9 @@ export async function groupLags(
     const consumerLags = await withCachedSeconds(request, untimed)
     consumers.forEach(({ id }, index) => timed.set(id, consumerLags[index]!))
     for (const { id: group, partitions } of all.filter(({ type }) => type === 'share')) {
-      const reports = partitions.some(({ lag }) => lag !== 0) ? await reportsOf(request, { group }) : noReports
+      const reports = partitions.some(({ lag }) => lag !== 0)
+        ? await request.caller.call(describeDeliveries, { group })
+        : noReports
       queues.push({ group, partitions, reports })
     }
     const queueLags = await timedShareLags(request, queues)

@@ -13,7 +13,7 @@ import {
   readStreams
 } from '@gregor/admin/health'
 import { failedLeaderLogs } from '@gregor/client'
-import { type HttpNode, type HttpRequest, type Part, permissions } from '@gregor/http'
+import { type CallContext, type HttpNode, type HttpRequest, type Part, permissions } from '@gregor/http'
 import { hasJobs, hasLinks } from '@gregor/metadata'
 import { asBroker } from '../as-broker.ts'
 import { partitionFactsOf } from '../partition-health.ts'
@@ -46,12 +46,12 @@ function cached<Value>(
   return all.get(key) as CachedValue<Value>
 }
 
-function denial({ caller }: HttpRequest) {
+function denial({ caller }: CallContext) {
   const missing = caller.lacks(permissions.cluster.describe)
   return missing === undefined ? undefined : { failure: `missing permission: ${missing}`, isUnknown: true }
 }
 
-export async function internalFacts(request: HttpRequest): Promise<InternalFacts> {
+export async function internalFacts(request: CallContext): Promise<InternalFacts> {
   const { node, caller } = request
   const [vitals, ofClients] = await Promise.all([node.part(clusterVitals).read(), clientFacts(node, caller)])
   const maySee = ({ partition }: { readonly partition: string }): boolean =>

@@ -1,6 +1,9 @@
-import { internalFactsPath } from '@gregor/admin/health'
-import { json, type Route } from '@gregor/http'
+import { describeRoundTrips } from '@gregor/admin/brokers'
+import { describeInternalFacts } from '@gregor/admin/health'
+import type { CallContext, Route } from '@gregor/http'
+import { nodeCall } from '@gregor/runtime/calls'
 import { route } from '../route.ts'
+import { clusterVitals } from '../vitals/index.ts'
 import type { LocalNode } from '../vitals/vitals.ts'
 import { charts } from './charts.ts'
 import { internalFacts } from './facts.ts'
@@ -13,17 +16,22 @@ export const overviewRoutes = (local: LocalNode): readonly Route[] => [
     'Describe on each resource that is returned',
     (request) => overview(request, local)
   ),
-  {
-    method: 'GET',
-    path: internalFactsPath,
-    doc: 'Returns the broker metrics, group lags and open transactions that `gregor doctor` checks.',
-    permission: 'Describe on each resource that is returned',
-    handle: async (request) => json(await internalFacts(request))
-  },
   route.get(
     'charts',
     'Returns the traffic, latency, lag and load of each broker for the last hour.',
     'Describe on the cluster',
     charts
   )
+]
+
+/** The command line shares the readings that the console's pages use. */
+export const consoleCalls = [
+  nodeCall({ ...describeInternalFacts, run: internalFacts }),
+  nodeCall({
+    ...describeRoundTrips,
+    async run({ node }: CallContext) {
+      const vitals = await node.part(clusterVitals).read()
+      return { brokers: Object.fromEntries(vitals.map(({ id, roundTrips }) => [id, Object.fromEntries(roundTrips)])) }
+    }
+  })
 ]

@@ -1,5 +1,4 @@
 import { HttpError, type HttpRequest, type Method } from '@gregor/http'
-import { askHere } from '../ask-here.ts'
 
 const headers = { 'content-type': 'application/json', 'confluent-accept-unknown-properties': 'true' }
 
@@ -17,9 +16,19 @@ export class RegistryClient {
     this.#request = request
   }
 
-  ask<Body>(method: Method, url: string, body?: object): Promise<Body> {
-    const { signal } = this.#request
-    return askHere(this.#request, { method, url, headers, signal, body: JSON.stringify(body) ?? '' })
+  async ask<Body>(method: Method, url: string, body?: object): Promise<Body> {
+    const { node, caller, signal } = this.#request
+    const response = await caller.askBroker(node.nodeId, {
+      method,
+      url,
+      headers,
+      signal,
+      body: JSON.stringify(body) ?? ''
+    })
+    const parsed: unknown = JSON.parse(response.body.toString())
+    if (response.status === 200) return parsed as Body
+    const { error_code: code, message } = parsed as { readonly error_code: number; readonly message: string }
+    throw new HttpError(response.status, message, { code })
   }
 
   /** Returns undefined for a 404 response. */

@@ -5,7 +5,6 @@ import type { TierVitals } from './tier-vitals.ts'
 
 /** State that only the broker itself knows. Brokers of the previous and the next release also read it. */
 export interface Vitals extends Omit<BrokerVitals, 'clock' | 'silentPeers' | 'silentForMs'> {
-  readonly version: string
   readonly startedMs: number
   readonly dirs: readonly BrokerDir[]
   readonly memory: BrokerMemoryUse

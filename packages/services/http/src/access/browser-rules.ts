@@ -1,4 +1,4 @@
-import { ADMIN_API } from '@gregor/admin'
+import { ADMIN_API, CLUSTER_HEADER } from '@gregor/admin'
 import { HttpError } from '../http-error.ts'
 import type { HttpNode } from '../http-node.ts'
 import { contentTypeOf, type Headers, queryOf } from '../message.ts'
@@ -105,7 +105,8 @@ function checkChange(route: Route, headers: Headers, { config }: Settings): void
   if ((hasBody || (route.method === 'POST' && !hasHeader)) && contentTypeOf(headers) !== 'application/json') {
     throw new HttpError(415, 'This request needs the content type application/json.')
   }
-  if (config.values['console.read.only'] && route.isReadOnly !== true) {
+  const isFromCommand = route.servesCommand === true && !hasHeader && headers[CLUSTER_HEADER] !== undefined
+  if (config.values['console.read.only'] && route.isReadOnly !== true && !isFromCommand) {
     throw new HttpError(
       403,
       'The console and the admin API are read-only (console.read.only). Make the change with the gregor command.'

@@ -1,6 +1,8 @@
+import { errorOf } from '@gregor/admin'
 import { actor, type BrokerInside, resourceWords, type Permission } from '@gregor/kafka-api'
 import { brokerPrincipal } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
+import { type CallPorts, sendCall } from '@gregor/runtime/calls'
 import type { Caller } from '../caller.ts'
 import { HttpError } from '../http-error.ts'
 import type { Client } from './link.ts'
@@ -8,6 +10,9 @@ import { type SessionPorts, Sessions } from './sessions.ts'
 
 interface CallerPorts extends SessionPorts {
   readonly broker: Pick<BrokerInside, 'authorizer' | 'audit'>
+  /** The client that represents the broker itself. */
+  readonly self: Client
+  readonly controllerId: () => number
 }
 
 const TIMEOUT_MS_BY_DEFAULT = 10_000
@@ -28,7 +33,9 @@ export class Callers {
     const authorizer = client.principal === brokerPrincipal ? undefined : broker.authorizer
     const may: Caller['may'] = (permission, name) => authorizer?.permissionsOf(connection).has(permission, name) ?? true
     const changed: Caller['changed'] = (change) => broker.audit.changed({ ...actor(client), ...change }, ErrorCode.NONE)
-    return {
+    const call: Caller['call'] = (declared, input) =>
+      sendCall(this.#callPorts(caller, client), declared, input).catch(asKafkaError)
+    const caller: Caller = {
       principal: client.principal,
       address: client.remoteAddress,
       may,
@@ -38,15 +45,38 @@ export class Callers {
         if (failure !== undefined) throw new HttpError(403, `${failure.errorMessage}.`, { code: 40_301 })
       },
       changed,
+      call,
       openSession: ({ clientId = client.clientId, timeoutMs = TIMEOUT_MS_BY_DEFAULT } = {}) => ({
         ...this.#sessions.open({ ...client, clientId }, timeoutMs),
-        audit: changed
+        audit: changed,
+        call
       }),
       openLink: (address, clientId, handlers) =>
         relay.link(this.#sessions.brokerAt(address), { ...client, clientId }, handlers),
       askBroker: (id, question) => relay.ask(id, client, question)
     }
+    return caller
   }
+
+  #callPorts(user: Caller, client: Client): CallPorts {
+    const { node, relay, self, controllerId } = this.#ports
+    return {
+      nodeId: node.nodeId,
+      image: node.metadata.image,
+      user,
+      controllerId,
+      async coordinatorOf(group) {
+        const { cluster, pause, close } = user.openSession()
+        return (await cluster.coordinatorOf(group, pause).finally(close)).id
+      },
+      post: (id, as, request) =>
+        relay.ask(id, as === 'user' ? client : self, { ...request, method: 'POST' }).catch(asKafkaError)
+    }
+  }
+}
+
+function asKafkaError(error: unknown): never {
+  throw error instanceof HttpError ? errorOf(error) : error
 }
 
 function permissionLabel({ name: operation, resource }: Permission, name: string | undefined): string {

@@ -21,7 +21,7 @@ interface RelayOptions {
   readonly whyNotServing: () => string | undefined
   readonly openRelay: OpenRelay
   /** Never rejects. */
-  readonly answer: (incoming: Incoming, client: Client) => Promise<WholeResponse>
+  readonly answer: (incoming: Incoming, client: Client, body: Buffer) => Promise<WholeResponse>
 }
 
 const TIMEOUT_MS_BY_DEFAULT = 30_000
@@ -123,7 +123,7 @@ export class Relay {
 
   #askHere(client: Client, { headers, body, ...rest }: RelayedQuestion, end: AbortController): Promise<WholeResponse> {
     const chunks = (): AsyncIterable<Buffer> => Readable.from([bytesOf(body)])
-    return this.#options.answer({ ...rest, headers: headersOf(headers), chunks, end }, client)
+    return this.#options.answer({ ...rest, headers: headersOf(headers), chunks, end }, client, bytesOf(body))
   }
 
   /** Returns the response, or the reason why there was no response. */

@@ -19,7 +19,6 @@ export interface SessionPorts {
 export const RETRY_TIMEOUT_MS = 15_000
 /** A placeholder address for this broker, which works even before the broker is registered. */
 const here: HostPort = { host: 'this broker', port: 0 }
-/** This must be longer than the 3 s that a broker waits for reports from the partition leaders. */
 const ADMIN_TIMEOUT_MS = 4000
 
 /** Opens sessions for the operations and Kafka clients that run inside the broker. */
@@ -33,7 +32,7 @@ export class Sessions {
     ports.node.metadata.onDelta(() => this.#versions.clear())
   }
 
-  open(client: Client, timeoutMs: number): OpenSession {
+  open(client: Client, timeoutMs: number): Omit<OpenSession, 'call'> {
     const { nodeId, config, clock, scheduler, random } = this.#ports.node
     const stop = new AbortController()
     const stopping = stop.signal

@@ -1,7 +1,8 @@
 import { setMaxListeners } from 'node:events'
-import { onAbort, within } from '@gregor/base'
+import { asError, onAbort, within } from '@gregor/base'
 import { type BrokerInside, LogLimiter } from '@gregor/kafka-api'
 import { brokerPrincipal, SCRAM_RESOURCE_TYPE, SESSION_RESOURCE_TYPE } from '@gregor/metadata'
+import { callNameIn, type NodeCall, replyTo } from '@gregor/runtime/calls'
 import { Admission, type Login } from '../access/admission.ts'
 import { checkBrowserRules, isAdminApi, isFromConsole } from '../access/browser-rules.ts'
 import type { SessionQuorum } from '../access/console-sessions.ts'
@@ -16,7 +17,7 @@ import { errorResponse, HttpError, httpErrorOf } from '../http-error.ts'
 import type { HttpNode } from '../http-node.ts'
 import { pathOf } from '../message.ts'
 import { httpMetrics } from '../metrics.ts'
-import type { HttpRequest } from '../request.ts'
+import type { CallContext, HttpRequest } from '../request.ts'
 import type { Route } from '../route.ts'
 import { Bodies, requirePlainBody } from './bodies.ts'
 import { type Incoming, requestOf } from './exchange.ts'
@@ -31,6 +32,10 @@ export interface HttpServiceOptions {
   readonly whyNotServing: () => string | undefined
   readonly openRelay: OpenRelay
   readonly quorum: SessionQuorum
+  /** Returns -1 if there is no active controller. */
+  readonly controllerId: () => number
+  /** Returns a list that includes the call with this name, if there is one. */
+  readonly loadCalls: (name: string) => Promise<readonly NodeCall<CallContext>[]>
   /** Called when the first request arrives. */
   readonly loadRoutes: () => Promise<readonly Route[]>
   readonly streamsMax: number
@@ -40,6 +45,9 @@ export interface HttpServiceOptions {
 const GRACE_MS = 1000
 /** The interval at which a running request checks whether its login has expired. */
 const LOGIN_CHECK_MS = 1000
+
+const notReady = ({ nodeId }: HttpNode, why: string): HttpError =>
+  new HttpError(503, `Broker ${nodeId} is not ready yet (${why}). Try again, or use another broker.`)
 
 /** Serves a node's routes. For each request, it finds the route, checks the client's access and calls the handler. */
 export class HttpService {
@@ -59,12 +67,12 @@ export class HttpService {
   #streams = 0
 
   constructor(options: HttpServiceOptions) {
-    const { node, broker, listeners } = options
+    const { node, broker, listeners, controllerId } = options
     this.#options = options
-    this.#relay = new Relay({ ...options, answer: (incoming, client) => this.#respondToBroker(incoming, client) })
-    this.#callers = new Callers({ node, broker, relay: this.#relay })
+    this.#relay = new Relay({ ...options, answer: (...question) => this.#respondToBroker(...question) })
     const listener = listeners[0]?.name ?? ''
     const self = { principal: brokerPrincipal, remoteAddress: '', remotePort: 0, listener, clientId: 'gregor' }
+    this.#callers = new Callers({ node, broker, relay: this.#relay, self, controllerId })
     this.node = {
       ...node,
       authorizer: broker.authorizer,
@@ -137,17 +145,35 @@ export class HttpService {
     return response
   }
 
-  #respondToBroker(incoming: Incoming, client: Client): Promise<WholeResponse> {
+  #respondToBroker(incoming: Incoming, client: Client, body: Buffer): Promise<WholeResponse> {
     return this.#track(incoming, async () => {
       if (incoming.url === pingRequest.url) return whole(json({}))
       try {
+        const name = callNameIn(incoming.url)
+        if (name !== undefined) return whole(await this.#respondToCall(name, incoming, client, body))
         const match = await this.#find(incoming)
-        if (match.route.isOfEveryNode !== true) this.#checkServing(match.route, incoming)
+        this.#checkServing(match.route, incoming)
         return whole(await match.route.handle(this.#requestOf(incoming, match, client, { isForwarded: true })))
       } catch (error) {
         return whole(errorResponse(this.#httpError(error, incoming)))
       }
     })
+  }
+
+  /** Calls bypass the routes and the memory for request bodies, so that links need neither. */
+  async #respondToCall(name: string, incoming: Incoming, client: Client, body: Buffer): Promise<HttpResponse> {
+    const { node } = this
+    const calls = await this.#options.loadCalls(name).catch((error: unknown) => {
+      throw notReady(node, asError(error).message)
+    })
+    const call = calls.find((known) => known.name === name)
+    if (call === undefined) throw unknownPath(incoming.url)
+    if (node.stopping.aborted) throw stops(node)
+    // A dedicated controller never serves clients.
+    const why = call.runsOn === 'controller' ? undefined : this.#options.whyNotServing()
+    if (why !== undefined) throw notReady(node, why)
+    const context = { node, caller: this.#callers.of(client) }
+    return json(await replyTo(call, context, body, (error) => this.#httpError(error, incoming)))
   }
 
   async #find({ method, url }: Incoming): Promise<Match> {
@@ -183,7 +209,7 @@ export class HttpService {
     const why = whyNotServing()
     if (why === undefined || (route.access === 'guests' && route.method === 'GET')) return
     if (isFromConsole(route, headers) && broker.authorizer === undefined && broker.scramUsers === undefined) return
-    throw new HttpError(503, `Broker ${this.node.nodeId} is not ready yet (${why}). Try again, or use another broker.`)
+    throw notReady(this.node, why)
   }
 
   #endWithLogin(incoming: Incoming, route: Route, login: Login): void {

@@ -73,6 +73,17 @@ test('console.read.only: rejects changes with a message that names the setting',
   expect((await ask('/console/api/session')).json).toMatchObject({ readOnly: true })
 })
 
+test('console.read.only: lets the command make the changes for which it needs the admin API', async () => {
+  const rows = [{ ...route('POST /admin/v1/failover'), servesCommand: true } as const, route('POST /admin/v1/topics')]
+  const { status } = await serve(rows, { config: { 'console.read.only': 'true' } })
+  const command = { 'x-gregor-cluster': 'home' }
+  const post = (path: string, headers: Record<string, string>) => status(`/admin/v1/${path}`, { json: {}, headers })
+  expect(await post('failover', command)).toBe(200)
+  expect(await post('failover', {})).toBe(403)
+  expect(await post('failover', { ...command, ...change.headers })).toBe(403)
+  expect(await post('topics', command)).toBe(403)
+})
+
 test.each(['/read', '/none'])(
   'the response to %s tells the browser not to run or load content from other origins',
   async (path) => {

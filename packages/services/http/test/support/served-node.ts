@@ -27,7 +27,12 @@ afterEach(() => {
 export async function serve(
   routes: readonly Route[],
   options: HarnessOptions &
-    Partial<Pick<HttpServiceOptions, 'whyNotServing' | 'openRelay' | 'listeners' | 'loadRoutes'>> = {}
+    Partial<
+      Pick<
+        HttpServiceOptions,
+        'whyNotServing' | 'openRelay' | 'listeners' | 'loadRoutes' | 'loadCalls' | 'controllerId'
+      >
+    > = {}
 ) {
   const harness = new Harness(options)
   const quorum = { isReachable: true }
@@ -54,6 +59,8 @@ export async function serve(
       catchUp: async () => quorum.isReachable
     },
     loadRoutes: async () => [...routes, ...sessionRoutes],
+    loadCalls: async () => [],
+    controllerId: () => 1,
     streamsMax: 2,
     ...options
   })

@@ -1,14 +1,10 @@
 import { groupBy } from '@gregor/base'
-import { KafkaError, unlessFailed } from '@gregor/client'
+import { KafkaError } from '@gregor/client'
 import type { LinkProblem } from '@gregor/metadata'
 import type { LinkPorts } from '../ports.ts'
+import { unlessSilent } from '../reports.ts'
 import { openSource, sourceProblem, type SourceSettings } from '../source.ts'
 import { type CommandContext, problem, problemOf, refuseIfAny, type SourceCheck } from './context.ts'
-
-/**
- * Longer than the timeouts of a few connection attempts, so that the broker has time to report which address failed.
- */
-const CHECK_TIMEOUT_MS = 45_000
 
 /** Connects from this broker to every broker of the source, because any of them can lead a partition. */
 export async function checkSource(ports: LinkPorts, link: SourceSettings): Promise<SourceCheck> {
@@ -35,7 +31,7 @@ export async function checkFromAllBrokers(
   const live = brokers.filter(({ fenced }) => !fenced)
   const checks = await Promise.all(
     live.map(async ({ id }) => {
-      const check = await unlessFailed(checkSourceOn(id, link, CHECK_TIMEOUT_MS))
+      const check = await unlessSilent(checkSourceOn(id, link))
       return { id, ...(check ?? { problem: silent, namesBroker: false }) }
     })
   )

@@ -3,7 +3,7 @@ import { KafkaError, unlessFailed } from '@gregor/client'
 import { type Link, linkManagerOf, linkOf, linksOf } from '@gregor/metadata'
 import type { LinkPart } from '../parts.ts'
 import { openSource } from '../source.ts'
-import { type CommandContext, problem, RefusedError, requireLink } from './context.ts'
+import { type CommandContext, interrupted, problem, RefusedError, requireLink } from './context.ts'
 import { create } from './create.ts'
 import { failingOver, failover, finish } from './failover.ts'
 import { fencedInVain, removeFence } from './fence.ts'
@@ -55,11 +55,7 @@ export class Commands implements LinkPart {
     } catch (error) {
       if (error instanceof RefusedError) return { refusal: error.refusal, problems: error.problems }
       if (!(error instanceof KafkaError)) throw error
-      const nextStep = 'Check `gregor link status` and `gregor doctor`. It is safe to run the command again.'
-      return {
-        refusal: error.retriable ? 'unavailable' : 'conflict',
-        problems: [problem('interrupted', error.message, nextStep)]
-      }
+      return interrupted(error)
     }
   }
 

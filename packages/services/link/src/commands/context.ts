@@ -1,9 +1,9 @@
+import type { Refusal } from '@gregor/admin/links'
 import { type BrokerId, pause } from '@gregor/base'
 import { KafkaError } from '@gregor/client'
 import { type Link, linkOf, type LinkProblem, linksOf } from '@gregor/metadata'
 import type { LinkContext, StateCopier } from '../parts.ts'
 import { openSource, type Source, type SourceSettings, sourceProblem } from '../source.ts'
-import type { Refusal } from './types.ts'
 
 export type SourceCheck =
   | { readonly clusterId: string }
@@ -12,7 +12,7 @@ export type SourceCheck =
 export interface CommandContext extends LinkContext {
   readonly state: Pick<StateCopier, 'report' | 'copyNow'>
   /** Runs `checkSource` on a broker. Rejects with a KafkaError if the broker does not respond. */
-  readonly checkSourceOn: (broker: BrokerId, link: SourceSettings, timeoutMs: number) => Promise<SourceCheck>
+  readonly checkSourceOn: (broker: BrokerId, link: SourceSettings) => Promise<SourceCheck>
   /** Aborted when the broker shuts down. */
   readonly stopping: AbortSignal
 }
@@ -30,6 +30,16 @@ export class RefusedError extends Error implements Refusal {
 }
 
 export const problem = (code: string, message: string, nextStep: string): LinkProblem => ({ code, message, nextStep })
+
+/** The refusal for a command that a failure has interrupted. */
+export function interrupted({ message, reason, retriable }: KafkaError): Refusal {
+  if (reason === 'too-old') {
+    const nextStep = 'Run the command again when all brokers have the same release.'
+    return { refusal: 'unavailable', problems: [problem(reason, message, nextStep)] }
+  }
+  const nextStep = 'Check `gregor link status` and `gregor doctor`. It is safe to run the command again.'
+  return { refusal: retriable ? 'unavailable' : 'conflict', problems: [problem('interrupted', message, nextStep)] }
+}
 
 export function refuseIfAny(problems: readonly LinkProblem[]): void {
   if (problems.length > 0) throw new RefusedError('conflict', ...problems)

@@ -16,6 +16,7 @@ import {
   namesOf,
   partitionsOf,
   pointsOf,
+  readReports,
   type Reports,
   seconds,
   selectReadOnly,
@@ -34,6 +35,8 @@ export async function failover(
   const mirrors = selectReadOnly(context, name, command)
   const askedMs = context.clock.wallMs()
   let reports = await awaitReports(context, { link: name, mirrors, timeoutMs: LEADERS_TIMEOUT_MS }, () => true)
+  // If a leader is too old to report, this fails with that reason.
+  if (reports.size === 0 && mirrors.length > 0) reports = await readReports(context, name)
   requireLeaders(context, name, failing(partitionsOf(context, mirrors), reports))
   const lostMs = new Map(mirrors.map((mirror) => [mirror.topicId, recoveryPointOf(context, mirror, reports)]))
   const unknown = mirrors.filter(({ topicId }) => lostMs.get(topicId) === undefined)

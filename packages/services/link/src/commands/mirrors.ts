@@ -1,4 +1,4 @@
-import { partitionText, type TopicPartition } from '@gregor/client'
+import { partitionText, type TopicPartition, unlessFailed } from '@gregor/client'
 import {
   isReadOnly,
   type Link,
@@ -72,7 +72,8 @@ export async function awaitReports(
 ): Promise<Reports> {
   const deadlineMs = context.clock.monotonicMs() + timeoutMs
   for (;;) {
-    const reports = await readReports(context, link)
+    // The caller may be in the middle of a change. It must get to undo that, even if a leader is too old to report.
+    const reports: Reports = (await unlessFailed(readReports(context, link))) ?? new Map()
     const isDone = failing(partitionsOf(context, mirrors), reports, test).length === 0
     if (isDone || context.clock.monotonicMs() >= deadlineMs) return reports
     await wait(context, POLL_MS)

@@ -1,3 +1,4 @@
+import type { LinkStatus } from '@gregor/admin/links'
 import { duration } from '@gregor/base/format'
 import { partitionText } from '@gregor/client'
 import { incidentsOf, isReadOnly, type Link, type LinkProblem, linksOf } from '@gregor/metadata'
@@ -20,7 +21,7 @@ import {
   withoutLeader,
   worst
 } from './mirrors.ts'
-import type { LinkCommand, LinkResults, LinkStatus, MirrorStatus, StatusProblem } from './types.ts'
+import type { LinkCommand, LinkResults, MirrorStatus, StatusProblem } from './types.ts'
 
 /** A link is not healthy if a failover would lose more than this. */
 const BEHIND_MS = 60_000

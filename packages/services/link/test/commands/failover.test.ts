@@ -1,3 +1,4 @@
+import { tooOld } from '@gregor/admin'
 import { expect, test } from '@jest/globals'
 import { CommandWorld, refusedWith } from '../support/command-world.ts'
 
@@ -25,4 +26,17 @@ test('restores the earlier states if a leader is lost, and explains how to fail 
   expect(world.states).toEqual(['copying', 'paused'])
   await world.run({ kind: 'failover', excludedTopics: ['orders'] })
   expect([world.states, world.link.state]).toEqual([['copying', 'failed-over'], 'running'])
+})
+
+test.each([
+  ['before it begins', 'copying', 'too-old'],
+  ['while the mirrors close', 'closing', 'no-leader']
+])('changes nothing if a leader turns out to be too old %s', async (_, state, code) => {
+  const world = new CommandWorld()
+  world.report = (report) => {
+    if (report.state === state) throw tooOld('node 2 is too old')
+    return report
+  }
+  expect(await world.run({ kind: 'failover' })).toMatchObject(refusedWith(code))
+  expect([world.states, world.link.state]).toEqual([['copying', 'copying'], 'running'])
 })

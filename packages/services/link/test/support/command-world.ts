@@ -92,7 +92,7 @@ export class CommandWorld {
       logger: silentLogger,
       dialSource: () => Promise.resolve((address: object) => Promise.resolve(this.#connection(address))),
       checkSourceOn: () => Promise.resolve({ clusterId: 'source' }),
-      partitionReports: () => Promise.resolve(this.#reports()),
+      partitionReports: async () => this.#reports(),
       state: {
         report: () => ({
           contactAgeMs: 0,

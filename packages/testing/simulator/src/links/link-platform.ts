@@ -27,7 +27,7 @@ export function dialFrom(process: SimProcess, connections: ClientConnections, ti
 
 /**
  * Enables cluster links on a node. Links need the HTTP service only because it provides the client that a broker uses
- * to call its own cluster.
+ * to call its own cluster, and carries the calls between brokers.
  */
 export function linkPlatform(process: SimProcess, connections: ClientConnections): Partial<Platform> {
   return {
@@ -41,7 +41,8 @@ export function linkPlatform(process: SimProcess, connections: ClientConnections
         recordsIn: () => 0
       }
       const listeners = [{ name: 'PLAINTEXT', address: process.name, clientAuth: undefined, sasl: undefined }]
-      const service = new HttpService({ ...parts, node, listeners, streamsMax: 0, loadRoutes: async () => [] })
+      const served = { loadRoutes: async () => [], loadCalls: parts.linkCalls }
+      const service = new HttpService({ ...parts, ...served, node, listeners, streamsMax: 0 })
       return { service, serve: (exchange) => serveRequest(service, exchange) }
     },
     openLinks: (parts) =>

@@ -1,5 +1,6 @@
+import type { LinkStatus, Refusal } from '@gregor/admin/links'
 import { addressText } from '@gregor/base'
-import type { CommandKind, LinkCommand, LinkResult, LinkResults, LinkStatus, Refusal } from '@gregor/link'
+import type { CommandKind, LinkCommand, LinkResult, LinkResults } from '@gregor/link'
 import type { MirrorState } from '@gregor/metadata'
 import { Violation } from '../types.ts'
 import type { SimCluster } from '../world/sim-cluster.ts'

@@ -10,7 +10,7 @@ export function explainingRefusals<Args extends readonly unknown[]>(
   return (...args: Args): Promise<Report | void> =>
     command(...args).catch((error: unknown) => {
       const json = refusalOf(error)
-      if (json === undefined || json.refusal === 'invalid') throw error
+      if (json === undefined) throw error
       if ((args.at(-1) as { readonly json?: boolean }).json === true) return { json, text: '', healthy: false }
       throw new CommandError(json.problems.map((problem) => problemText(problem)).join('\ngregor: '))
     })

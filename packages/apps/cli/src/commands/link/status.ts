@@ -1,12 +1,11 @@
-import type { ResultOf, Session } from '@gregor/admin'
-import { describeLinks } from '@gregor/admin/links'
+import type { Session } from '@gregor/admin'
+import { describeLinks, type LinkStatus } from '@gregor/admin/links'
 import { groupBy } from '@gregor/base'
 import { count, duration, time } from '@gregor/base/format'
 import { table } from '../../format/table.ts'
 import type { Report } from '../../report.ts'
 import { namesText, problemText } from './shared.ts'
 
-type LinkStatus = ResultOf<typeof describeLinks>['links'][number]
 type Mirror = LinkStatus['mirrors'][number]
 
 /** Limits only the text output. `--json` lists all problems and incidents. */

@@ -1,5 +1,5 @@
-import type { ResultOf, Session } from '@gregor/admin'
-import { asSentence, createLink, describeLinks, refusalOf } from '@gregor/admin/links'
+import type { Session } from '@gregor/admin'
+import { asSentence, createLink, describeLinks, type LinkStatus, refusalOf } from '@gregor/admin/links'
 import { addressText } from '@gregor/base'
 import { type Cluster, InvalidInputError, KafkaError, unlessFailed } from '@gregor/client'
 import { CommandError } from '../../errors.ts'
@@ -8,8 +8,6 @@ import type { Report } from '../../report.ts'
 import { changeReport, topicsText } from '../link/shared.ts'
 import { linkText } from '../link/status.ts'
 import { type RunningGroup, runningGroups } from './running-groups.ts'
-
-type LinkStatus = ResultOf<typeof describeLinks>['links'][number]
 
 export interface LinkOptions {
   readonly name: string

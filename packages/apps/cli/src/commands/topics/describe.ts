@@ -1,6 +1,6 @@
 import type { ResultOf, Session } from '@gregor/admin'
 import { requiredReplicas } from '@gregor/admin/moves'
-import { type TierState, tierSizes } from '@gregor/admin/tier'
+import { type TierReports, tierSizes } from '@gregor/admin/tier'
 import { type describeTopic, describeTopics } from '@gregor/admin/topics'
 import { count, printable, sizeText } from '@gregor/base/format'
 import { moveText } from '../../format/move-text.ts'
@@ -49,7 +49,7 @@ export function totalText(partitions: readonly { readonly sizeBytes: number | nu
   return missing === 0 ? total : `at least ${total} (unknown for ${count(missing, 'partition')})`
 }
 
-export function sizesText({ partitions, missing }: TierState, partitionCount: number): string {
+export function sizesText({ partitions, missing }: TierReports, partitionCount: number): string {
   const why = missing[0] ?? 'a partition has no leader'
   if (partitions.length === 0) return `sizes are unknown: ${why}`
   const { localBytes, remoteBytes, toUploadBytes } = tierSizes(partitions)

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { isAnyHost } from '@gregor/base'
 import { version } from '@gregor/base/version'
 import { HttpService, type KafkaListener, serveRequest } from '@gregor/http/server'
+import { loadCalls } from '../../calls/table.ts'
 import { localUse } from '../../config/local-use.ts'
 import type { NodeConfig } from '../../config/node-config.ts'
 import { openFilesLimit } from '../../io/open-files-limit.ts'
@@ -28,6 +29,7 @@ export async function openHttp(parts: HttpParts, { config, tls, ...wiring }: Sur
   }))
   const connectionsMax = httpConnectionsMax(openFilesLimit())
   const cacheDirectory = join(config.metadataDir, 'cache')
+  const whole = { ...wiring, http: () => service.node, metadataDir: () => config.metadataDir }
   const service: HttpService = new HttpService({
     ...parts,
     node: {
@@ -42,10 +44,10 @@ export async function openHttp(parts: HttpParts, { config, tls, ...wiring }: Sur
     streamsMax: Math.min(STREAMS_MAX, Math.floor(connectionsMax / 2)),
     // Routes are loaded lazily, because a broker that only handles relayed Kafka requests does not need them.
     loadRoutes: async () => {
-      const whole = { ...wiring, http: () => service.node, metadataDir: () => config.metadataDir }
-      const loading = services.map((each) => each.operations(whole))
+      const loading = services.map(async (each) => each.operations?.(whole) ?? [])
       return (await Promise.all(loading)).flat()
-    }
+    },
+    loadCalls: (name) => loadCalls(name, whole)
   })
   return { service, serve: (exchange) => serveRequest(service, exchange) }
 }

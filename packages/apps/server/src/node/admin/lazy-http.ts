@@ -4,7 +4,11 @@ import type { HttpService, HttpServiceOptions, NodeExchange } from '@gregor/http
 import type { PeerHandlers } from '@gregor/rpc'
 
 /** The components of a node that the HTTP services need. */
-export interface HttpParts extends Pick<HttpServiceOptions, 'broker' | 'whyNotServing' | 'openRelay' | 'quorum'> {
+export interface HttpParts extends Pick<
+  HttpServiceOptions,
+  'broker' | 'whyNotServing' | 'openRelay' | 'quorum' | 'controllerId'
+> {
+  readonly linkCalls: HttpServiceOptions['loadCalls']
   readonly node: Omit<
     HttpServiceOptions['node'],
     'version' | 'recordsIn' | 'connectionsMax' | 'cacheDirectory' | 'local'

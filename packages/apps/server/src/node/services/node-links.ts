@@ -5,7 +5,7 @@ import type { LinkPorts, Links } from '@gregor/link'
 import { hasLinks, type MetadataDelta } from '@gregor/metadata'
 
 /** The node components that cluster links depend on. */
-export interface LinkParts extends Omit<LinkPorts, 'image' | 'local' | 'change' | 'dialSource'> {
+export interface LinkParts extends Omit<LinkPorts, 'image' | 'local' | 'change' | 'dialSource' | 'call'> {
   readonly controller: Pick<ControllerNode, 'image' | 'client'>
   /** The HTTP services provide the client that a broker uses to call its own cluster. */
   readonly http: () => Promise<HttpNode>
@@ -40,7 +40,7 @@ export class NodeLinks {
 
   readonly run: Links['run'] = async (command) => (await this.#load()).run(command)
 
-  readonly serve: Links['serve'] = async (json) => (await this.#load()).serve(json)
+  readonly calls = async (): Promise<Links['calls']> => (await this.#load()).calls
 
   readonly forwardWrites: Links['forwardWrites'] = async (request) => (await this.#load()).forwardWrites(request)
 

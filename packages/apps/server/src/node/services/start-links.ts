@@ -30,5 +30,5 @@ export async function startLinks(
     }
   }
 
-  return new Links({ ...parts, ...outside, image, local, change }, () => local.close())
+  return new Links({ ...parts, ...outside, image, local, change, call: local.call }, () => local.close())
 }
