@@ -106,7 +106,7 @@ const loginPage = [
 
 async function allRoutes(): Promise<Route[]> {
   const routes: Route[] = []
-  for (const service of services) routes.push(...(await service.operations({} as Wiring)))
+  for (const service of services) routes.push(...((await service.operations?.({} as Wiring)) ?? []))
   return routes
 }
 

@@ -14,7 +14,7 @@ curl localhost:9644/admin/v1/topics/orders
 - Callers [log in](../operate/security.md#http) as they do on the Kafka port, and their ACLs apply. Lists contain only the resources that the caller may see. Changes appear in the audit log.
 - Set \`Content-Type: application/json\` on every POST and on every request that has a body. Cross-site browser requests are rejected.
 - Unknown fields are rejected. To pass a list in a query string, repeat the parameter.
-- With \`console.read.only=true\`, the broker rejects every request that would change something.
+- With \`console.read.only=true\`, the broker rejects every request that would change something, except those of the \`gregor\` command.
 - A successful response has status 200. Later releases may add fields to it. An error is JSON with \`error_code\` and \`message\`. Some errors also have a stable \`reason\`, with its values in \`fields\`:
 
 ${table(['status', 'meaning'], Object.entries(errorStatuses)).trimEnd()}`

@@ -126,7 +126,7 @@ export const nodeKeys = configKeys({
   'console.read.only': booleanKey({
     defaultValue: false,
     own: true,
-    doc: 'Whether the console and the admin API (/admin/v1) reject all changes. The other HTTP routes, the schema registry and Kafka clients are not affected.'
+    doc: 'Whether the console and the admin API (/admin/v1) reject all changes. The other HTTP routes, the schema registry, Kafka clients and the gregor command are not affected.'
   }),
   'gregor.tables.max.bytes': longKey({
     defaultValue: 4 * 1024 ** 3,
