@@ -39,7 +39,7 @@ export const groups = [
   {
     name: 'operator',
     test: compiled(
-      '(?:cli|client|admin)/(?!program/|index|commands/(?:export/|csv/|schemas/|sql/|connectors/json-config)|io/sql-)'
+      '(?:cli|client|admin)/(?!program/|index|commands/(?:export/|produce/csv-|schemas/|sql/|connectors/json-config)|io/sql-)'
     )
   },
   // The code of a node, excluding gRPC, LevelDB and Prometheus. In-process test clusters need only this chunk, so they

@@ -14,7 +14,7 @@ import { allMessages, type Field as ProtoField } from './protobuf/model.ts'
 import type { Symbols } from './protobuf/symbols.ts'
 import { attempt, payloadMismatch } from './refusal.ts'
 import type { Outcome, SchemaSource } from './types.ts'
-import { partsOf } from './value-outline.ts'
+import { partsOf } from './json-schema/describe.ts'
 
 type NumberKind = 'int32' | 'int64' | 'uint64' | 'int128' | 'float' | 'double'
 type ScalarKind = NumberKind | 'boolean' | 'string' | 'bytes' | 'date' | 'time' | 'timestamp' | 'any'
@@ -110,7 +110,7 @@ function avroField(tree: Tree, { name, aliases, type, default: json }: AvroField
 const formats: Partial<Record<string, ScalarKind>> = { 'date-time': 'timestamp', date: 'date' }
 
 function jsonType(tree: Tree, shapes: readonly Shape[]): ValueType {
-  const parts = shapes.flatMap((shape) => partsOf(shape))
+  const parts = partsOf(shapes)
   const kinds = new Set(
     parts.flatMap((part) => (part.values ? Array.from(part.values.values(), kindOf) : (part.kinds ?? [])))
   )

@@ -31,10 +31,10 @@ export function addProduce(program: Command): void {
       'CSV: the line that has the column names (detected by default); all rows below it are data',
       wholeNumber({ min: 1 })
     )
-    .addOption(
-      new Option('--columns <name,..>', 'CSV: the column names; a first row with the same names is skipped')
-        .argParser((text) => text.split(',').map((name) => name.trim()))
-        .conflicts('headerLine')
+    .option(
+      '--columns <name,..>',
+      'CSV: the column names; they replace those in --header-line, and otherwise a header with the same names is skipped',
+      (text) => text.split(',').map((name) => name.trim())
     )
     .option('--ignore-column <name>', 'CSV: omit this column; may be given several times', collect)
     .addOption(
@@ -42,6 +42,12 @@ export function addProduce(program: Command): void {
         '--decimal-mark <mark>',
         'CSV with a schema: the decimal separator; by default, it is detected'
       ).choices(['point', 'comma'])
+    )
+    .addOption(
+      new Option(
+        '--date-order <order>',
+        'CSV with a schema: whether the day or the month comes first in 01/02/2026'
+      ).choices(['dmy', 'mdy'])
     )
     .action(clusterAction(async () => (await import('../commands/produce/produce.ts')).produce))
 }

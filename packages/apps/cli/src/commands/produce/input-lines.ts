@@ -1,4 +1,5 @@
-import { containerOf, inUtf8, splitLines, unmarkedUtf16, wordInWindows1252 } from '@gregor/client'
+import { inUtf8, splitLines } from '@gregor/client'
+import { containerProblem, unmarkedUtf16, wordInWindows1252 } from '@gregor/data/text'
 import { CommandError } from '../../errors.ts'
 
 export interface InputForm {
@@ -24,8 +25,8 @@ export function inputLines(input: AsyncIterable<Buffer>, reading: Reading): Asyn
 }
 
 /**
- * In CSV, every carriage return ends a line. In other input, a carriage return may be data, so it ends a line only in
- * text that has no line feeds. Waiting for the first line feed delays nothing, because no line is complete before it.
+ * A carriage return may be data, so it ends a line only in text that has no line feeds. Waiting for the first line feed
+ * delays nothing, because no line is complete before it.
  */
 async function* withLineFeeds(input: AsyncIterable<Buffer>, reading: Reading): AsyncGenerator<Buffer> {
   let head: Buffer[] | undefined = []
@@ -40,7 +41,7 @@ async function* withLineFeeds(input: AsyncIterable<Buffer>, reading: Reading): A
       reading.remark(
         'the input has no line feeds, so each carriage return ends a line; to keep carriage returns in a record, end the record with a line feed'
       )
-    if (isMacText || reading.lines === 'csv') convert = returnReplacer()
+    if (isMacText) convert = returnReplacer()
     return convert(start)
   }
   for await (const chunk of input) {
@@ -71,11 +72,9 @@ function returnReplacer(): (chunk: Buffer) => Buffer {
 /** Plain text input may contain any bytes, so an unexpected format causes a warning rather than an error. */
 function checkFormat(start: Buffer, { lines, remark }: Reading): void {
   const utf16 = unmarkedUtf16(start)
-  const format = containerOf(start)
   const problem =
     utf16 === undefined
-      ? format &&
-        `the input is ${format.name}; ${format.isWorkbook ? 'save the sheet as "CSV UTF-8"' : 'pipe it through gunzip'}`
+      ? containerProblem(start)
       : `the input looks like UTF-16 without a byte-order mark; if it is, add --encoding ${utf16}`
   if (problem === undefined) return
   if (lines !== 'text') throw new CommandError(problem)
@@ -85,6 +84,7 @@ function checkFormat(start: Buffer, { lines, remark }: Reading): void {
 /**
  * Shows how the line looks when decoded as Windows-1252, so that the user can see whether that is the right encoding.
  */
-export function encodingAdvice(line: Buffer): string {
-  return `if "${wordInWindows1252(line)}" looks correct, add --encoding windows-1252; otherwise specify the actual encoding`
+export function encodingAdvice(sample: Buffer | string): string {
+  const word = typeof sample === 'string' ? sample : wordInWindows1252(sample)
+  return `if "${word}" looks correct, add --encoding windows-1252; otherwise specify the actual encoding`
 }

@@ -12,13 +12,13 @@ import {
 } from '@gregor/client'
 import { CompressionCodec } from '@gregor/protocol'
 import { CommandError, isExpected } from '../../errors.ts'
-import type { CsvOptions } from '../csv/csv-records.ts'
 import type { RecordEncoder } from '../schemas/record-encoder.ts'
+import type { CsvFlags } from './csv-records.ts'
 import { type LineForm, LineParser, type LineRecord } from './record-lines.ts'
 import type { TerminalSession } from '../../terminal-session.ts'
 import type { Report } from '../../report.ts'
 
-export interface ProduceOptions extends LineForm, CsvOptions {
+export interface ProduceOptions extends LineForm, CsvFlags {
   readonly message?: string
   readonly partition?: number
   readonly acks: 'all' | '1' | '0'
@@ -102,8 +102,9 @@ const csvFlags = {
   headerLine: '--header-line',
   columns: '--columns',
   ignoreColumn: '--ignore-column',
-  decimalMark: '--decimal-mark'
-} satisfies Record<keyof CsvOptions, string>
+  decimalMark: '--decimal-mark',
+  dateOrder: '--date-order'
+} satisfies Record<keyof CsvFlags, string>
 
 /** Rejects options that would have no effect. */
 function checkOptions(options: ProduceOptions): void {
@@ -112,12 +113,13 @@ function checkOptions(options: ProduceOptions): void {
     if (!isMet) throw new InvalidInputError(message)
   }
   for (const [name, flag] of Object.entries(csvFlags))
-    require(lines === 'csv' || options[name as keyof CsvOptions] === undefined, `${flag} needs --lines csv`)
+    require(lines === 'csv' || options[name as keyof CsvFlags] === undefined, `${flag} needs --lines csv`)
   require(lines !== 'csv' || keySeparator === undefined, 'with --lines csv, choose the key with --key-column')
   require(options.message === undefined || schema !== undefined, '--message needs --schema')
-  require(options.decimalMark === undefined ||
-    (schema ?? keySchema) !==
-      undefined, '--decimal-mark needs --schema; without a schema, every cell is written as text')
+  for (const name of ['decimalMark', 'dateOrder'] as const)
+    require(options[name] === undefined ||
+      (schema ?? keySchema) !==
+        undefined, `${csvFlags[name]} needs --schema; without a schema, every cell is written as text`)
   const hasKeys = lines === 'json' || (keySeparator ?? keyColumn) !== undefined
   require(keySchema === undefined ||
     hasKeys, '--key-schema needs keys: add --key-separator, --key-column or --lines json')
@@ -154,15 +156,15 @@ async function* recordsOf(session: TerminalSession, writing: Writing): AsyncGene
     (await import('../schemas/record-encoder.ts')).RecordEncoder.open(session, topic, options)
   let encoder: RecordEncoder | undefined =
     (options.schema ?? options.keySchema) === undefined ? undefined : await openEncoder()
-  const blocks = session.lines(lineBytesMax(writing), options)
   if (options.lines === 'csv') {
-    const { csvRecords } = await import('../csv/csv-records.ts')
-    for await (const records of csvRecords(session, blocks, { ...options, outlines: encoder?.outlines ?? {} }))
+    const { csvRecords } = await import('./csv-records.ts')
+    const reading = { ...options, lineBytesMax: lineBytesMax(writing), schemas: encoder?.types ?? {} }
+    for await (const records of csvRecords(session, session.input(), reading))
       yield (await encoder?.encode(records)) ?? records
     return
   }
   const parser = new LineParser(options, session.remark)
-  for await (const lines of blocks) {
+  for await (const lines of session.lines(lineBytesMax(writing), options)) {
     const records = parser.recordsOf(lines, session.clock.wallMs())
     if (options.lines === 'json' && records.some(({ keySchema, valueSchema }) => keySchema ?? valueSchema))
       encoder ??= await openEncoder()

@@ -2,9 +2,9 @@ import { isUtf8 } from 'node:buffer'
 import type { Session } from '@gregor/admin'
 import { groupBy } from '@gregor/base'
 import { InvalidInputError } from '@gregor/client'
-import { parseJson } from '@gregor/data'
+import { logicalOf, parseJson, type Schema } from '@gregor/data'
 import { Decoder, type Encoder, schemaHeaderOf } from '@gregor/rest/schemas'
-import { outlineOf, type ValueOutline } from '@gregor/schemas/engine'
+import { compileCodec } from '@gregor/schemas/engine'
 import { CommandError } from '../../errors.ts'
 import { encodingAdvice } from '../produce/input-lines.ts'
 import { type LineForm, type LineRecord, whyNotJson } from '../produce/record-lines.ts'
@@ -13,10 +13,13 @@ import { type LinkedSchema, RemoteSchemas } from './remote-schemas.ts'
 type Field = 'key' | 'value'
 type Options = Pick<LineForm, 'lines' | 'schema' | 'keySchema'> & { readonly message?: string }
 
+const isText = (type: Schema): boolean =>
+  type.type === 'string' || (type.type === 'bytes' && logicalOf(type) === undefined)
+
 /** Replaces the JSON in keys and values with the bytes that a Kafka serializer would write. */
 export class RecordEncoder {
   /** The types described by the schemas that are given in the command-line options. */
-  readonly outlines: Partial<Record<Field, ValueOutline>> = {}
+  readonly types: Partial<Record<Field, Schema>> = {}
   readonly #schemas: RemoteSchemas
   readonly #decoder = new Decoder(() => this.#schemas)
   readonly #topic: string
@@ -32,12 +35,11 @@ export class RecordEncoder {
       const { schema, ruleProblem } = await opened.#encoderOf(name, field)
       if (message !== undefined && schema.schemaType !== 'PROTOBUF')
         throw new InvalidInputError(`--message is for Protobuf, but schema ${schema.id} has type ${schema.schemaType}`)
-      const outline = outlineOf(schema.source, message)
-      if (ruleProblem !== undefined || !outline.ok)
-        throw new CommandError(
-          `schema ${schema.id} cannot be used: ${outline.ok ? ruleProblem : outline.error.message}`
-        )
-      opened.outlines[field] = outline.value
+      const codec = compileCodec(schema.source)
+      const type = codec.ok ? codec.value.schemaOf(message) : codec
+      if (ruleProblem !== undefined || !type.ok)
+        throw new CommandError(`schema ${schema.id} cannot be used: ${type.ok ? ruleProblem : type.error.message}`)
+      opened.types[field] = type.value
     }
     return opened
   }
@@ -113,8 +115,8 @@ export class RecordEncoder {
     const bytes = Buffer.from(record[field]!)
     if (!isUtf8(bytes)) throw new CommandError(`line ${record.line} is not UTF-8; ${encodingAdvice(bytes)}`)
     const text = bytes.toString()
-    const outline = this.#options.lines === 'text' ? this.outlines[field] : undefined
-    const isString = outline !== undefined && outline.fields === undefined && outline.kinds.join() === 'string'
+    const type = this.#options.lines === 'text' ? this.types[field] : undefined
+    const isString = type !== undefined && !type.optional && isText(type)
     return isString && !text.startsWith('"') ? JSON.stringify(text) : text
   }
 

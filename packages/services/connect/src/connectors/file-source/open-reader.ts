@@ -1,4 +1,4 @@
-import { parseColumnTypes } from '../../formats/read/csv/column-types.ts'
+import { parseColumnTypes } from '../../formats/read/csv-types.ts'
 import type { FileReader } from '../../formats/read/reader.ts'
 import type { Config } from '../../kit/index.ts'
 
@@ -15,18 +15,15 @@ export async function openReader(config: Config): Promise<FileReader> {
   if (format === 'jsonl') return (await import('../../formats/read/json-lines.ts')).jsonLinesReader(text)
   const types = parseColumnTypes(config.list('csv.column.types'))
   if (!types.ok) throw new Error(`csv.column.types has the malformed item ${types.error}.`)
-  const [separator, headerLine, columns] = [
-    config.optional('csv.separator'),
-    config.optional('csv.header.line'),
-    config.list('csv.columns')
-  ]
-  return (await import('../../formats/read/csv/reader.ts')).csvReader({
+  const optional = (key: string): string | undefined => config.optional(key) || undefined
+  const columns = config.list('csv.columns')
+  const options = {
     ...text,
-    types: types.value,
-    decimalMark: (config.optional('csv.decimal.mark') || undefined) as 'point' | 'comma' | undefined,
-    dateOrder: (config.optional('csv.date.order') || undefined) as 'dmy' | 'mdy' | undefined,
-    ...(separator && { separator: separator.replace(/^(?:tab|\\t)$/i, '\t') }),
-    ...(headerLine && { headerLine: Number(headerLine) }),
-    ...(columns.length > 0 && { columns })
-  })
+    separator: optional('csv.separator')?.replace(/^(?:tab|\\t)$/i, '\t'),
+    headerLine: Number(optional('csv.header.line')) || undefined,
+    columns: columns.length > 0 ? columns : undefined,
+    decimalMark: optional('csv.decimal.mark') as 'point' | 'comma' | undefined,
+    dateOrder: optional('csv.date.order') as 'dmy' | 'mdy' | undefined
+  }
+  return (await import('../../formats/read/csv.ts')).csvReader(options, types.value)
 }

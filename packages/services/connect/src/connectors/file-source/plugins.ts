@@ -1,5 +1,5 @@
 import { compilePattern } from '@gregor/base'
-import { hasDate, parseColumnTypes, typeNames } from '../../formats/read/csv/column-types.ts'
+import { hasDate, parseColumnTypes, typeNames } from '../../formats/read/csv-types.ts'
 import type { Config, ConfigKey, Plugin, Problem } from '../../kit/index.ts'
 import { brokerOfTransport, checkTransport, isSafePath, transportKeys } from '../../transports/index.ts'
 import { progressOf } from './progress.ts'
@@ -96,7 +96,7 @@ const keys: readonly ConfigKey[] = [
       name: 'csv.decimal.mark',
       type: 'STRING',
       choices: ['point', 'comma'],
-      doc: 'The decimal separator used in numbers. By default, it is detected in each file. With `point`, columns without a type are never changed.'
+      doc: 'The decimal separator in columns that have a numeric type. By default, it is detected in each file.'
     },
     {
       name: 'csv.date.order',

@@ -1,16 +1,17 @@
 import { isJsonArray, isJsonObject, parseJson } from '@gregor/data'
-import { type Line, linesOf, type TextOptions } from './lines.ts'
+import type { Line, TextOptions } from '@gregor/data/text'
 import { type FileReader, type FileRow, UnreadableFile } from './reader.ts'
+import { explained, linesFrom, textReader } from './text.ts'
 
 /** Each line that is not blank is one value without a schema. */
 export const jsonLinesReader = (options: TextOptions): FileReader =>
-  async function* (file, from) {
-    for await (const lines of linesOf(file, from, options))
+  textReader(async function* (file, from) {
+    for await (const lines of linesFrom(file, from, options))
       yield lines.filter(({ text, problem }) => problem !== undefined || text.trim() !== '').map(rowOf)
-  }
+  })
 
 function rowOf({ line, text, bytes, problem, next }: Line): FileRow {
-  if (problem !== undefined) return { line, next, bytes, problem }
+  if (problem !== undefined) return { line, next, bytes, problem: explained(problem) }
   const json = parseJson(text)
   // Many programs save a table as one array of objects, which would become a single record.
   if (

@@ -1,0 +1,175 @@
+import { UnreadableText } from '../text/problem.ts'
+import { filledCount, isComment, isValue, repeatsNames, type Row, widthOf } from './rows.ts'
+
+/** Words that are far more common in a header than in data. */
+const commonName =
+  /^(?:id|sku|(?:first|last)?[ _]?name|e-?mail|city|country|region|product|item|customer|description|amount|price|quantity)$/i
+/** Words that start the details above an exported table. */
+const detailsLabel = /\b(?:export|generat|creat|print|download|report|source|author)|\bby$/i
+const placeholder = /^(?:|#?n\/?a|nan|null|none|unknown|tbd|[-–—?.]+)$/i
+const year = /^(?:19|20)\d\d$/
+const unitLabel = /^(?:|-|units?|[([].*[)\]])$/i
+
+/** Whether the cell is a year, a month or a day. */
+const isPeriod = (cell: string): boolean =>
+  /^(?:19|20)\d\d(?:[-/]\d\d?){0,2}$|^(?:\d\d?[./-]){1,2}(?:19|20)\d\d$|^\d\d?\/\d\d?\/\d\d$/.test(cell)
+const hasCommonName = ({ cells }: Row): boolean => cells.some((cell) => commonName.test(cell))
+
+/** Returns the cells that are text, while the rest of their column has only values. */
+const textAboveValues = ({ cells }: Row, below: readonly Row[]): string[] =>
+  cells.filter(
+    (cell, at) =>
+      cell !== '' &&
+      !isValue(cell) &&
+      below.every(({ cells }) => isValue(cells[at] ?? '') || placeholder.test(cells[at] ?? '')) &&
+      below.some(({ cells }) => isValue(cells[at] ?? ''))
+  )
+
+/** Whether an empty row precedes this row. That means nothing in a double-spaced file. */
+const isSetOff = (row: Row, below: readonly Row[]): boolean => row.followsGap && !below[0]?.followsGap
+
+/** Whether the row can be a header: it has no values, or they are a series, as in `product,2024,2025`. */
+function hasNames(row: Row, below: readonly Row[]): boolean {
+  const values = row.cells.filter(isValue)
+  if (values.length === 0) return true
+  const steps = values.slice(1).map((value, at) => Math.sign(Number(value) - Number(values[at])))
+  const isSeries = values.every((value) => /^\d+$/.test(value))
+    ? steps.every((step) => step !== 0 && step === steps[0])
+    : values.every(isPeriod) && new Set(values).size === values.length
+  if (!isSeries) return false
+  const hasEmptyCorner = row.cells[0] === '' && below.length > 0 && below.every(({ cells }) => cells[0] !== '')
+  if (hasCommonName(row) || hasEmptyCorner) return values.length > 1 || year.test(values[0]!)
+  const figures = below.flatMap(({ cells }) =>
+    cells.filter((cell, at) => isValue(cell) && isValue(row.cells[at] ?? ''))
+  )
+  return values.length > 1 && values.every(isPeriod) && !figures.every(isPeriod)
+}
+
+const twoHeaders = ({ line }: Row, other: Row, note = ''): UnreadableText =>
+  new UnreadableText({
+    reason: 'two-headers',
+    line,
+    otherLine: other.line,
+    message: `the header could be line ${line}${note} or line ${other.line}`
+  })
+
+/**
+ * Finds the header among the first rows, and throws unless it is beyond doubt, because records with the wrong field
+ * names cannot be taken back. `isField` recognizes the names that a schema expects.
+ */
+export function headerOf(rows: readonly Row[], isField: (name: string) => boolean): Row {
+  const hasFields = (row: Row): boolean => row.cells.filter(isField).length > Math.max(1, filledCount(row) / 2)
+  const byFields = rows.find((row) => hasFields(row) && !isComment(row)) ?? rows.find(hasFields)
+  if (byFields !== undefined) return byFields
+  const header = commentedHeader(rows, belowTitles(rows))
+  const below = rows.filter(({ line, problem }) => line > header.line && problem === undefined)
+  if (header.problem !== undefined) return header
+  if (!header.cells.some(isField)) checkRivals(header, below)
+  const odd = header.cells.find((cell) => /:$|^```/.test(cell))
+  const value = odd ?? (hasNames(header, below) ? undefined : header.cells.find(isValue))
+  if (value === undefined) return header
+  const message = `line ${header.line} does not look like a header, because it contains ${JSON.stringify(value)}`
+  throw new UnreadableText({ reason: 'no-header', message })
+}
+
+/** Skips comments, details and titles of one cell. */
+function belowTitles(all: readonly Row[]): Row {
+  const rows = all.filter((row) => !isComment(row))
+  const tableWidth = Math.max(...rows.map(widthOf))
+  // A single name that follows an unnamed index column is not a title.
+  const start = rows.findIndex((row) => filledCount(row) > 1 || (tableWidth > 1 && widthOf(row) === tableWidth))
+  if (start < 0) return all[0]!
+  const belowDetails = rows.find(
+    (row, at) => at > start && followsDetails(row, rows.slice(start, at), rows.slice(at + 1))
+  )
+  const [top, header, below] = [rows[0]!, rows[start]!, rows.slice(start + 1)]
+  if (belowDetails !== undefined || start === 0) return belowDetails ?? header
+  // Without further evidence, this could be one column of text that contains the separator.
+  const isTable = below.length === 0 ? hasCommonName(header) : below.some(({ cells }) => cells.length > 1)
+  const isApart = header.followsGap || top.cells.length > 1 || tableWidth > 2
+  if (isTable && (isApart || hasCommonName(header) || textAboveValues(header, below).length > 0)) return header
+  const message = `the header could be line ${top.line} (a single column) or line ${header.line}`
+  throw new UnreadableText({ reason: 'single-column', message })
+}
+
+/** Whether the rows above are export details: an empty row follows them, and they do not have the table's width. */
+function followsDetails(row: Row, above: readonly Row[], below: readonly Row[]): boolean {
+  if (!row.followsGap || filledCount(row) < 2 || !hasNames(row, below)) return false
+  const [width, aboveWidth] = [widthOf(row), Math.max(...above.map(widthOf))]
+  if (width > aboveWidth)
+    return (
+      hasCommonName(row) ||
+      detailsLabel.test(above[0]!.cells[0]!) ||
+      below.some(({ cells }) => cells.length > aboveWidth)
+    )
+  // A wider line could also be the header of short rows.
+  const isOneTitle = above.filter((other) => filledCount(other) > 1).length === 1 && !hasCommonName(above[0]!)
+  return isOneTitle && width < aboveWidth && width === Math.max(...below.map(widthOf)) && isSetOff(row, below)
+}
+
+/** A header can begin like a comment, as `# of items,price` and NumPy's `# x,y` do. */
+function commentedHeader(rows: readonly Row[], first: Row): Row {
+  const below = rows.filter(({ line }) => line > first.line)
+  if (isComment(first)) {
+    if (
+      !first.text.includes(': ') &&
+      (first.cells.length > 1 || below.slice(0, 1).every(({ cells }) => isValue(cells[0]!)))
+    )
+      return first
+    throw new UnreadableText({ reason: 'header', message: `line ${first.line} looks like a comment` })
+  }
+  const [comment, other] = rows.filter(
+    (row) =>
+      row.line < first.line &&
+      isComment(row) &&
+      !isProse(row, first) &&
+      !row.cells.some(isValue) &&
+      row.cells.length === first.cells.length
+  )
+  if (comment === undefined || other !== undefined) return first
+  if (!hasNames(first, below)) return comment
+  const isRepeated = repeatsNames([comment.cells[0]!.slice(2), ...comment.cells.slice(1)], first)
+  if (isRepeated || first.cells.some(isValue) || hasCommonName(first) || textAboveValues(first, below).length > 0)
+    return first
+  throw twoHeaders(comment, first, ', which begins like a comment,')
+}
+
+/** Whether the row is punctuated like a sentence, unlike a row of the table. */
+const isProse = ({ text }: Row, tableRow: Row): boolean =>
+  [/: /, /[,;] /].some((mark) => mark.test(text) && !mark.test(tableRow.text))
+
+/** Counts the signs that `row` is the real header. Most of them also occur in ordinary data, so it takes two. */
+function signsOfHeader(row: Row, header: Row, rows: readonly Row[]): number {
+  const below = rows.slice(rows.indexOf(row) + 1)
+  const [isNext, isApart, hasName] = [
+    row === rows[0],
+    isSetOff(row, below),
+    hasCommonName(row) && !hasCommonName(header)
+  ]
+  const isShort = below.every(({ cells }) => cells.length > row.cells.length)
+  if (!(isNext || isApart || hasName) || isShort || !hasNames(row, below)) return 0
+  const names = textAboveValues(row, below).filter((cell) => !placeholder.test(cell))
+  const isBelowDetails = detailsLabel.test(header.cells[0]!) || !hasNames(header, rows)
+  const anywhere = [isApart, hasName, isBelowDetails, names.length > 0].filter(Boolean).length
+  if (!isNext) return anywhere
+  // Merged cells above the names leave holes in the upper row.
+  const firstName = header.cells.findIndex((cell) => cell !== '')
+  const fillsHole = row.cells.some((cell, at) => at > firstName && cell !== '' && header.cells[at] === '')
+  if (fillsHole || /^(?:exported|generated) /i.test(header.cells[0]!)) return anywhere + 2
+  const fitsNoRow = rows.every(({ cells }) => cells.length !== header.cells.length)
+  return anywhere + [isApart, names.length > 1, fitsNoRow, isProse(header, row)].filter(Boolean).length
+}
+
+/** Throws if one of the rows below the header may be another header, or a row of units. */
+function checkRivals(header: Row, rows: readonly Row[]): void {
+  const [first, ...below] = rows
+  if (first === undefined) return
+  const texts = textAboveValues(first, below)
+  const isUnit = (cell: string, at: number): boolean => unitLabel.test(cell) || (at > 0 && texts.includes(cell))
+  if (texts.length > 0 && first.cells.every(isUnit)) {
+    const message = `line ${first.line} looks like a row of units`
+    throw new UnreadableText({ reason: 'not-data', headerLine: header.line, message })
+  }
+  const signs = rows.map((row) => signsOfHeader(row, header, rows))
+  if (Math.max(...signs) > 1) throw twoHeaders(header, rows[signs.indexOf(Math.max(...signs))]!)
+}

@@ -1,0 +1,98 @@
+import { count } from '@gregor/base/format'
+import { malformed, type TextProblem } from '../text/problem.ts'
+import type { Layout, LayoutOptions } from './layout.ts'
+import { isComment, isNumeric, isValue, type Row, widthOf } from './rows.ts'
+
+const totalLabel =
+  /^(?:(?:grand |sub)?totals?|totale|totaal|sum|summe|somme|suma|gesamt(?:ergebnis|summe)?|итого|合計|合计):?$/i
+
+/** Recognizes rows below the header that are not data, or whose cells do not line up with the columns. */
+export class RowChecker {
+  readonly #layout: Layout
+  /** If the user has specified the header, every row below it is data. */
+  readonly #trustsRows: boolean
+  readonly #unnamed: readonly number[]
+  /** Some programs end every row with a separator. In a single row, it is more likely to come from an unquoted cell. */
+  readonly #cellsMax: number
+  readonly #hasShortRows: boolean
+  readonly #startsWithValues: boolean
+
+  constructor(layout: Layout, options: LayoutOptions) {
+    const { names, sample } = layout
+    const lengths = sample.map(({ cells }) => cells.length).toSorted((a, b) => a - b)
+    this.#layout = layout
+    this.#trustsRows = options.headerLine !== undefined
+    this.#unnamed = layout.header ? names.flatMap((name, index) => (name === '' ? index : [])) : []
+    this.#cellsMax = lengths[(lengths.length - 1) >> 1] ?? Infinity
+    this.#hasShortRows = sample.some((row) => row.hasBreak && this.#isShort(row))
+    const full = sample.filter(({ cells }) => cells.length > 1)
+    this.#startsWithValues = full.length > 0 && full.every(({ cells }) => isValue(cells[0]!))
+  }
+
+  /**
+   * Returns a problem that applies only if no data follows the row, because "Total" can also be the name of a company.
+   * `isBelowClosing` says whether the previous row has such a problem.
+   */
+  closingProblem(row: Row, isBelowClosing: boolean): TextProblem | undefined {
+    const { line, cells, followsGap, problem } = row
+    if (this.#trustsRows || problem !== undefined) return undefined
+    if (cells.length === 1 && this.#isShort(row)) {
+      const isNote =
+        isBelowClosing || (followsGap && cells[0]!.includes(' ')) || (this.#startsWithValues && !isValue(cells[0]!))
+      return isNote ? this.#notData(`line ${line} looks like a note below the table`) : undefined
+    }
+    const at = cells.findIndex((cell) => cell !== '')
+    if (!this.#layout.header || !totalLabel.test(cells[at]!)) return undefined
+    const amounts = cells.slice(at + 1).filter((cell) => cell !== '')
+    const isTotal = amounts.length > 0 && amounts.every((cell) => isNumeric(cell.replaceAll(/[\p{Sc}%]/gu, '').trim()))
+    return isTotal ? this.#notData(`line ${line} looks like a row of totals`) : undefined
+  }
+
+  problemOf(row: Row): TextProblem | undefined {
+    const { line, cells } = row
+    const { names, headerLine, separator } = this.#layout
+    if (cells.length > names.length && (widthOf(row) > names.length || cells.length > this.#cellsMax)) {
+      const message = `${this.#widths(row)}; a cell that contains ${JSON.stringify(separator)} must be quoted`
+      return { reason: line === this.#layout.sample[0]?.line ? 'row-width' : 'malformed', message }
+    }
+    const unnamed = this.#unnamed.find((index) => (cells[index] ?? '') !== '')
+    if (unnamed !== undefined) {
+      const message = `line ${line} has a value in column ${unnamed + 1}, which has no name in line ${headerLine}`
+      return { reason: 'column-name', message }
+    }
+    if (this.#isShort(row)) return this.#shortRowProblem(row)
+    const isHeader =
+      !this.#trustsRows && names.length > 1 && this.#layout.header?.every((name, at) => name === (cells[at] ?? ''))
+    return isHeader ? this.#notData(`line ${line} repeats the header`) : undefined
+  }
+
+  #isShort({ cells }: Row): boolean {
+    return cells.length < this.#layout.names.length && cells.length < widthOf({ cells: this.#layout.names })
+  }
+
+  /** The missing cells of a short row are empty, unless something else explains the row better. */
+  #shortRowProblem(row: Row): TextProblem | undefined {
+    if (!row.hasBreak && !this.#hasShortRows)
+      return malformed(
+        `${this.#widths(row)}, and no line break follows, so the input may be cut off; if it is complete, end it with a line break`
+      )
+    if (this.#trustsRows) return undefined
+    if (isComment(row)) return this.#notData(`line ${row.line} looks like a comment`)
+    const hasOtherSeparator =
+      row.cells.length === 1 && !row.text.includes('"') && row.text.split(/[,;\t|]/).length >= this.#layout.names.length
+    return hasOtherSeparator
+      ? this.#notData(`line ${row.line} seems to have another separator than the header`)
+      : undefined
+  }
+
+  #widths({ line, cells }: Row): string {
+    const { names, headerLine } = this.#layout
+    const expected = this.#layout.header ? `the header in line ${headerLine} has` : 'the list of columns has'
+    return `line ${line} has ${count(cells.length, 'cell')}, but ${expected} ${names.length}`
+  }
+
+  #notData(message: string): TextProblem {
+    const { header, headerLine } = this.#layout
+    return header ? { reason: 'not-data', headerLine, message } : malformed(`${message}; remove that line`)
+  }
+}
