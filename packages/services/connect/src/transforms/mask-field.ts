@@ -1,5 +1,6 @@
 import {
   decimalBytes,
+  isConnectTime,
   isList,
   isMap,
   JsonNumber,
@@ -15,8 +16,6 @@ import { javaFloatText } from '../values/java-text.ts'
 import { replaceNullKey } from './definition.ts'
 import type { PartTransform } from './key-or-value.ts'
 import { onFields, withDefaults } from './structs.ts'
-
-const timeTypes = new Set<string | undefined>([logicalTypes.date, logicalTypes.time, logicalTypes.timestamp])
 
 /** Returns undefined if a value of this type cannot be masked, or cannot hold the replacement. */
 function maskOf(schema: Schema, replacement: string | undefined): Value | undefined {
@@ -34,7 +33,7 @@ function maskOf(schema: Schema, replacement: string | undefined): Value | undefi
           : undefined
   }
   const number = parseDecimal(replacement)
-  if (kind === undefined || number === undefined || timeTypes.has(schema.name)) return undefined
+  if (kind === undefined || number === undefined || isConnectTime(schema.name)) return undefined
   if (kind === 'float') return bits === '32' ? Math.fround(Number(replacement)) : Number(replacement)
   const integer = scaledInteger(number, 0, 19)
   if (integer === undefined || integer !== BigInt.asIntN(Number(bits), integer)) return undefined

@@ -2,8 +2,10 @@ import { compareDecimals } from '../json/decimal-number.ts'
 import { integerOf, type Json, JsonNumber, toPlain } from '../json/value.ts'
 import { perSchema } from '../types/access.ts'
 import { decimalBytes, scaleOf } from '../types/decimal.ts'
+import { int64Value } from '../types/logical.ts'
 import { Mismatch, mismatch, valueForNull } from '../types/mismatch.ts'
-import { logicalTypes, type Schema, type StructSchema, type Value } from '../types/schema.ts'
+import { logicalTypes } from '../types/names.ts'
+import type { Schema, StructSchema, Value } from '../types/schema.ts'
 
 /** The input is the result of `JSON.parse`, or the same form with a JsonNumber in place of each number. */
 export type JsonReader = (json: unknown) => Value
@@ -135,7 +137,7 @@ function integerReader(bits: number): JsonReader {
     if (Number.isInteger(json)) throw new RoundedNumber()
     const exact = integerOf(exactNumberOf(json))
     if (exact === undefined || exact !== BigInt.asIntN(bits, exact)) return wrong()
-    return Number.isSafeInteger(Number(exact)) ? Number(exact) : exact
+    return int64Value(exact)
   }
 }
 

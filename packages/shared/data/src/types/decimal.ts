@@ -1,6 +1,7 @@
 import { parseDecimal, scaledInteger } from '../json/decimal-number.ts'
 import { bufferOf } from './access.ts'
-import { type Decimal, logicalTypes, RecordError, type Schema } from './schema.ts'
+import { logicalTypes } from './names.ts'
+import { type Decimal, RecordError, type Schema } from './schema.ts'
 
 /**
  * PostgreSQL's longest numbers have this many digits. The limit prevents a short input such as `1e999999999` from

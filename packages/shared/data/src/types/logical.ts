@@ -11,21 +11,9 @@ import {
   textDecimalOf,
   unscaledBytes
 } from './decimal.ts'
-import {
-  type Logical,
-  logicalTypes,
-  type Schema,
-  type StructSchema,
-  type Temporal,
-  type TimeLogical,
-  type Value
-} from './schema.ts'
+import { debeziumTypes, logicalTypes } from './names.ts'
+import type { Logical, Schema, StructSchema, Temporal, TimeLogical, Value } from './schema.ts'
 import { isInstant, isoText, parseTemporal, temporalOf } from './times.ts'
-
-/** The name of Debezium's struct for decimals in which each value has its own scale. */
-export const variableScaleDecimal = 'io.debezium.data.VariableScaleDecimal'
-/** The name of Debezium's type for instants, which it writes as ISO 8601 text. */
-export const zonedTimestamp = 'io.debezium.time.ZonedTimestamp'
 
 /** An int64 is a bigint only if a number cannot hold it. */
 export const int64Value = (integer: bigint): number | bigint =>
@@ -55,7 +43,7 @@ export const logicalOf = (schema: Schema): Logical | undefined => schema.logical
 const namedLogical = perSchema((schema): Logical | null => {
   const temporal = temporalOf(schema)
   if (temporal !== undefined) return countedTime(temporal, isInstant(schema))
-  if (schema.name === zonedTimestamp && schema.type === 'string') return zoned
+  if (schema.name === debeziumTypes.zonedTimestamp && schema.type === 'string') return zoned
   const kind = 'decimal'
   if (isTextDecimal(schema))
     return { kind, ...textDecimalOf(schema), read: (value) => decimalOfText(value as string), write: printDecimal }
@@ -70,7 +58,8 @@ const namedLogical = perSchema((schema): Logical | null => {
       write: ({ unscaled }) => unscaledBytes(unscaled)
     }
   }
-  if (schema.name !== variableScaleDecimal || schema.type !== 'struct' || schema.fields.length !== 2) return null
+  if (schema.name !== debeziumTypes.variableScaleDecimal || schema.type !== 'struct' || schema.fields.length !== 2)
+    return null
   const [scaleAt, bytesAt] = ['scale', 'value'].map((name) => fieldIndexes(schema).get(name))
   if (scaleAt === undefined || bytesAt === undefined) return null
   return {

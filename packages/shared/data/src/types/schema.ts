@@ -75,14 +75,6 @@ export type Value =
   | readonly Value[]
   | ReadonlyMap<Value, Value>
 
-/** The names of Kafka Connect's logical types. */
-export const logicalTypes = {
-  date: 'org.apache.kafka.connect.data.Date',
-  decimal: 'org.apache.kafka.connect.data.Decimal',
-  time: 'org.apache.kafka.connect.data.Time',
-  timestamp: 'org.apache.kafka.connect.data.Timestamp'
-} as const
-
 export interface TypedValue {
   readonly schema: Schema | null
   readonly value: Value

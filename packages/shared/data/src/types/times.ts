@@ -1,4 +1,5 @@
-import { logicalTypes, type Schema, type Temporal, type TimeLogical } from './schema.ts'
+import { debeziumTypes, logicalTypes, TIME_ZONE } from './names.ts'
+import type { Schema, Temporal, TimeLogical } from './schema.ts'
 
 const [MICRO, MILLI, HOUR] = [1000n, 1_000_000n, 3_600_000_000_000n]
 const DAY = 24n * HOUR
@@ -9,28 +10,22 @@ const temporals = new Map<string | undefined, Temporal>([
   [logicalTypes.date, { kind: 'date', nanos: DAY }],
   [logicalTypes.time, { kind: 'time', nanos: MILLI }],
   [logicalTypes.timestamp, { kind: 'timestamp', nanos: MILLI }],
-  ['io.debezium.time.Date', { kind: 'date', nanos: DAY }],
-  ['io.debezium.time.Time', { kind: 'time', nanos: MILLI }],
-  ['io.debezium.time.MicroTime', { kind: 'time', nanos: MICRO }],
-  ['io.debezium.time.NanoTime', { kind: 'time', nanos: 1n }],
-  ['io.debezium.time.Timestamp', { kind: 'timestamp', nanos: MILLI }],
-  ['io.debezium.time.MicroTimestamp', { kind: 'timestamp', nanos: MICRO }],
-  ['io.debezium.time.NanoTimestamp', { kind: 'timestamp', nanos: 1n }]
+  [debeziumTypes.date, { kind: 'date', nanos: DAY }],
+  [debeziumTypes.time, { kind: 'time', nanos: MILLI }],
+  [debeziumTypes.microTime, { kind: 'time', nanos: MICRO }],
+  [debeziumTypes.nanoTime, { kind: 'time', nanos: 1n }],
+  [debeziumTypes.timestamp, { kind: 'timestamp', nanos: MILLI }],
+  [debeziumTypes.microTimestamp, { kind: 'timestamp', nanos: MICRO }],
+  [debeziumTypes.nanoTimestamp, { kind: 'timestamp', nanos: 1n }]
 ])
 
 /** Returns undefined for other types, including Debezium's zoned types, whose values are ISO 8601 strings already. */
 export const temporalOf = (schema: Schema): Temporal | undefined =>
   schema.type === 'int32' || schema.type === 'int64' ? temporals.get(schema.name) : undefined
 
-/**
- * The schema parameters that mark one of Debezium's timestamp types as an instant. Kafka Connect's own timestamp type
- * has only millisecond precision.
- */
-export const inUtc = { 'gregor.time.zone': 'UTC' } as const
-
 /** Debezium uses its own timestamp types for columns without a time zone. */
 export const isInstant = ({ name, parameters }: Schema): boolean =>
-  name === logicalTypes.timestamp || parameters?.['gregor.time.zone'] === 'UTC'
+  name === logicalTypes.timestamp || parameters?.[TIME_ZONE] === 'UTC'
 
 export const unitOf = ({ nanos }: Temporal): 'millis' | 'micros' | 'nanos' =>
   nanos === 1n ? 'nanos' : nanos === MICRO ? 'micros' : 'millis'
@@ -91,7 +86,7 @@ export function isoText(temporal: Temporal, count: number | bigint): string {
 /** The day numbers that Debezium writes for PostgreSQL's infinite dates. */
 export const infiniteDays = { infinity: 2_146_033_979, '-infinity': -2_147_472_691 } as const
 /** Debezium writes infinite timestamps as integers close to the limits of an int64. */
-const infiniteUnits = { infinity: 9_223_372_036_825_200_000n, '-infinity': -9_223_372_036_832_400_000n } as const
+export const infiniteUnits = { infinity: 9_223_372_036_825_200_000n, '-infinity': -9_223_372_036_832_400_000n } as const
 
 type Infinite = keyof typeof infiniteDays
 

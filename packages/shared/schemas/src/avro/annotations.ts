@@ -1,6 +1,8 @@
 import {
   anySchema,
-  inUtc,
+  debeziumTypes,
+  isConnectTime,
+  isDebeziumTime,
   isJsonObject,
   type Json,
   JsonNumber,
@@ -8,7 +10,7 @@ import {
   logicalTypes,
   PRECISION,
   type Schema,
-  variableScaleDecimal
+  timeTypes
 } from '@gregor/data'
 import { isConnect, type ReaderDialect } from '../language.ts'
 import { AVRO_NAMESPACE, AVRO_PRECISION } from '../names.ts'
@@ -16,21 +18,6 @@ import { bigDecimal, decimalOf } from './decimal.ts'
 import type { AvroType, UnionType } from './model.ts'
 
 export type Branch = Exclude<AvroType, UnionType>
-
-const connectNames: Partial<Record<string, string>> = {
-  'int date': logicalTypes.date,
-  'int time-millis': logicalTypes.time,
-  'long timestamp-millis': logicalTypes.timestamp
-}
-const allNames: typeof connectNames = {
-  ...connectNames,
-  'long time-micros': 'io.debezium.time.MicroTime',
-  'long timestamp-micros': 'io.debezium.time.MicroTimestamp',
-  'long timestamp-nanos': 'io.debezium.time.NanoTimestamp',
-  'long local-timestamp-millis': 'io.debezium.time.Timestamp',
-  'long local-timestamp-micros': 'io.debezium.time.MicroTimestamp',
-  'long local-timestamp-nanos': 'io.debezium.time.NanoTimestamp'
-}
 
 const physicalTypes = {
   boolean: 'boolean',
@@ -54,14 +41,13 @@ export function annotationsOf(type: Branch, dialect: ReaderDialect): Annotations
   if (dialect === 'standard') return {}
   const { properties } = type
   const decimal = decimalPartsOf(type, dialect)
-  const logicalType = `${type.kind} ${textOf(properties.get('logicalType'))}`
-  const logicalName = decimal.name ?? (dialect === 'confluent' ? connectNames : allNames)[logicalType]
-  const zone = logicalName !== undefined && /^long timestamp-(?:micros|nanos)$/.test(logicalType) ? inUtc : {}
+  const time = timeTypeOf(type, dialect)
+  const [logicalName, zone] = [decimal.name ?? time?.name, time?.parameters ?? {}]
   if (dialect === 'bare')
     return { ...(logicalName !== undefined && { name: logicalName }), parameters: zone, ...decimal }
   const [connectName, version, doc] = ['name', 'version', 'doc'].map((key) => textOf(properties.get(`connect.${key}`)))
   const ownName = 'name' in type && !type.name.startsWith(`${AVRO_NAMESPACE}.ConnectDefault`) ? type.name : undefined
-  const isDebezium = dialect !== 'confluent' && connectName?.startsWith('io.debezium.time.') === true
+  const isDebezium = dialect !== 'confluent' && isDebeziumTime(connectName)
   const name = decimal.name ?? (isDebezium ? connectName : logicalName) ?? connectName ?? ownName
   const given = properties.get('connect.parameters')
   const entries = isJsonObject(given) ? Array.from(given, ([key, value]) => [key, textOf(value) ?? ''] as const) : []
@@ -73,6 +59,14 @@ export function annotationsOf(type: Branch, dialect: ReaderDialect): Annotations
     ...(doc !== undefined && { doc }),
     ...(Object.keys(parameters).length > 0 && { parameters })
   }
+}
+
+function timeTypeOf({ kind, properties }: Branch, dialect: ReaderDialect): (typeof timeTypes)[string] {
+  const name = textOf(properties.get('logicalType'))
+  // The specification has no time of day in nanoseconds.
+  const time = name === undefined || name === 'time-nanos' ? undefined : timeTypes[name]
+  const fits = time?.type === (kind === 'int' ? 'int32' : kind === 'long' ? 'int64' : kind)
+  return fits && (dialect !== 'confluent' || isConnectTime(time.name)) ? time : undefined
 }
 
 function decimalPartsOf(type: Branch, dialect: ReaderDialect): Annotations {
@@ -104,9 +98,9 @@ const logicalSchemas = new WeakMap<Branch, Schema | undefined>()
 export function logicalSchemaOf(type: Branch): Schema | undefined {
   if (!logicalSchemas.has(type)) {
     let schema = scalarSchemaOf(type, 'full')
-    if (type.kind === 'record' && annotationsOf(type, 'full').name === variableScaleDecimal) {
+    if (type.kind === 'record' && annotationsOf(type, 'full').name === debeziumTypes.variableScaleDecimal) {
       const fields = type.fields.map((field) => ({ name: field.name, schema: scalarSchemaOf(field.type, 'full') }))
-      schema = { type: 'struct', optional: false, name: variableScaleDecimal, fields }
+      schema = { type: 'struct', optional: false, name: debeziumTypes.variableScaleDecimal, fields }
     }
     logicalSchemas.set(type, schema !== anySchema && logicalOf(schema) !== undefined ? schema : undefined)
   }

@@ -1,5 +1,5 @@
 import { groupBy } from '@gregor/base'
-import { anySchema, type Field, type Schema, textTime, zonedTimestamp } from '@gregor/data'
+import { anySchema, debeziumTypes, type Field, type Schema, textTime } from '@gregor/data'
 import { type Kind, kindOf, kinds as allKinds, type Shape, typeNames } from './model.ts'
 import { flatten } from './written.ts'
 
@@ -9,7 +9,7 @@ const TYPES_MAX = 10_000
 
 const scalarTypes = { boolean: 'boolean', integer: 'int64', number: 'float64', string: 'string' } as const
 const formats: Partial<Record<string, Pick<Schema, 'name' | 'logical'>>> = {
-  'date-time': { name: zonedTimestamp },
+  'date-time': { name: debeziumTypes.zonedTimestamp },
   date: { logical: textTime({ kind: 'date', nanos: 86_400_000_000_000n }) }
 }
 

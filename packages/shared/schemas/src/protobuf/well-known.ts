@@ -1,5 +1,6 @@
 import {
   daysOf,
+  debeziumTypes,
   decimalIn,
   type Logical,
   logicalOf,
@@ -11,9 +12,7 @@ import {
   temporalText,
   type TimeLogical,
   unscaledBytes,
-  type Value,
-  variableScaleDecimal,
-  zonedTimestamp
+  type Value
 } from '@gregor/data'
 import type { Type } from 'protobufjs'
 
@@ -110,9 +109,9 @@ const named = (type: 'int32' | 'int64' | 'string' | 'bytes', name: string): Sche
 function connectSchemaOf(logical: Logical, isConfluent: boolean): Schema {
   if (logical.kind === 'date') return named('int32', logicalTypes.date)
   if (logical.kind === 'time')
-    return isConfluent ? named('int32', logicalTypes.time) : named('int64', 'io.debezium.time.NanoTime')
+    return isConfluent ? named('int32', logicalTypes.time) : named('int64', debeziumTypes.nanoTime)
   if (logical.kind !== 'decimal')
-    return isConfluent ? named('int64', logicalTypes.timestamp) : named('string', zonedTimestamp)
+    return isConfluent ? named('int64', logicalTypes.timestamp) : named('string', debeziumTypes.zonedTimestamp)
   const { scale, precision } = logical
   if (scale !== undefined) {
     const parameters = { scale: `${scale}`, ...(precision !== undefined && { [PRECISION]: `${precision}` }) }
@@ -122,7 +121,7 @@ function connectSchemaOf(logical: Logical, isConfluent: boolean): Schema {
     { name: 'scale', schema: { type: 'int32', optional: false } },
     { name: 'value', schema: { type: 'bytes', optional: false } }
   ] as const
-  return { type: 'struct', optional: true, name: variableScaleDecimal, fields }
+  return { type: 'struct', optional: true, name: debeziumTypes.variableScaleDecimal, fields }
 }
 
 /** Converts such a message to Kafka Connect's type for it. Confluent's converter truncates times to milliseconds. */

@@ -1,6 +1,7 @@
 import {
   avroTimeName,
   bufferOf,
+  isConnectTime,
   isTime,
   logicalOf,
   logicalTypes,
@@ -25,15 +26,12 @@ const primitives = {
   bytes: 'bytes'
 } as const
 
-const connectTimes = new Set<string | undefined>([logicalTypes.date, logicalTypes.time, logicalTypes.timestamp])
-
 /**
  * Confluent's converter assigns Avro logical types only to Kafka Connect's own types, so other readers see Debezium's
  * time types as plain integers.
  */
 function timeNameOf(schema: Schema, { isNative }: FormatOptions): string | undefined {
-  const logical =
-    schema.type !== 'string' && (isNative || connectTimes.has(schema.name)) ? logicalOf(schema) : undefined
+  const logical = schema.type !== 'string' && (isNative || isConnectTime(schema.name)) ? logicalOf(schema) : undefined
   // Avro has no time-of-day type with nanosecond precision.
   return isTime(logical) && !(logical.kind === 'time' && logical.nanos === 1n) ? avroTimeName(logical) : undefined
 }

@@ -1,4 +1,5 @@
 import {
+  debeziumTypes,
   isJsonArray,
   isJsonObject,
   type Json,
@@ -68,7 +69,7 @@ export class JsonSchemaMapper {
     if (second !== undefined) inexpressible()
     const [title, version, parameters] = ['title', 'connect.version', 'connect.parameters'].map((key) => json.get(key))
     const isInstant = this.#isNative && type === 'string' && json.get('format') === 'date-time'
-    const name = isInstant ? 'io.debezium.time.ZonedTimestamp' : title
+    const name = isInstant ? debeziumTypes.zonedTimestamp : title
     const schema = {
       ...this.#typeOf(type, json),
       optional: isOptional || types.includes('null'),

@@ -1,6 +1,6 @@
 import { spreadsheetText } from '@gregor/base/format'
 import { stringify } from 'csv-stringify/sync'
-import { isTextDecimal, type Schema, type Value } from '@gregor/data'
+import { isDebeziumTime, isTextDecimal, type Schema, type Value } from '@gregor/data'
 import { logicalText, plainJson, textOf } from '../../values/plain-json.ts'
 import type { FileFormat } from './format.ts'
 import { tableOf, tableRow } from './table.ts'
@@ -21,7 +21,7 @@ export function csvFormat({ delimiter, isForSpreadsheets }: CsvSettings): FileFo
   const cellOf = (schema: Schema): ((value: Value) => string) => {
     const text = textOf(schema)
     // Numbers, booleans and times are not escaped, because a spreadsheet is supposed to convert them.
-    const usual = isTextDecimal(schema) ? DECIMAL : schema.name?.startsWith('io.debezium.time.') ? TIME : undefined
+    const usual = isTextDecimal(schema) ? DECIMAL : isDebeziumTime(schema.name) ? TIME : undefined
     if (schema.type === 'string' && usual !== undefined)
       return (value) => (usual.test(value as string) ? (value as string) : protect(value as string))
     const isText = (schema.type === 'string' || schema.type === 'bytes') && logicalText(schema) === undefined

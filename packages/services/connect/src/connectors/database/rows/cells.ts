@@ -1,5 +1,6 @@
 import {
   bufferOf,
+  debeziumTypes,
   fieldOf,
   isList,
   isMap,
@@ -55,8 +56,8 @@ export function encoderOf(conversion: Conversion): Encoder {
         return fitTemporal(iso, column, engine)
       }
     case 'interval': {
-      const isNanos = schema?.name === 'io.debezium.time.NanoDuration'
-      const isMicros = schema?.name === 'io.debezium.time.MicroDuration' || (schema === null && isEnvelope)
+      const isNanos = schema?.name === debeziumTypes.nanoDuration
+      const isMicros = schema?.name === debeziumTypes.microDuration || (schema === null && isEnvelope)
       if (isNanos) return (value) => intervalText(BigInt(value as number | bigint) / 1000n)
       return (value) => {
         const given = text(value)
@@ -87,7 +88,7 @@ export function encoderOf(conversion: Conversion): Encoder {
 }
 
 function isJsonText(schema: Schema | null, text: string): boolean {
-  if (schema?.name === 'io.debezium.data.Json') return true
+  if (schema?.name === debeziumTypes.json) return true
   try {
     return /^\s*[[{]/.test(text) && JSON.parse(text) !== undefined
   } catch {

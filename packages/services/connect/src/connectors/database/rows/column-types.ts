@@ -1,4 +1,5 @@
 import {
+  debeziumTypes,
   isInstant,
   isTextDecimal,
   JsonNumber,
@@ -7,8 +8,7 @@ import {
   type Schema,
   temporalOf,
   textDecimalOf,
-  type Value,
-  variableScaleDecimal
+  type Value
 } from '@gregor/data'
 import type { Engine } from '../config/jdbc-url.ts'
 
@@ -40,19 +40,19 @@ const physical = {
 } satisfies Record<Schema['type'], Types>
 
 const logical = new Map<string | undefined, Types>([
-  [variableScaleDecimal, anyNumber],
-  ['io.debezium.data.Json', json],
-  ['io.debezium.data.Uuid', ['uuid', 'char(36)']],
-  ['io.debezium.data.Xml', ['xml', 'longtext']],
-  ['io.debezium.data.geometry.Point', ['point', 'json']],
-  ['io.debezium.time.Interval', ['interval', 'varchar(64)']],
-  ['io.debezium.time.IsoDate', temporal.date],
-  ['io.debezium.time.IsoTime', temporal.time],
-  ['io.debezium.time.IsoTimestamp', temporal.timestamp],
-  ['io.debezium.time.MicroDuration', ['interval', 'bigint']],
-  ['io.debezium.time.NanoDuration', ['interval', 'bigint']],
-  ['io.debezium.time.ZonedTime', ['timetz', 'varchar(32)']],
-  ['io.debezium.time.ZonedTimestamp', instant]
+  [debeziumTypes.variableScaleDecimal, anyNumber],
+  [debeziumTypes.json, json],
+  [debeziumTypes.uuid, ['uuid', 'char(36)']],
+  [debeziumTypes.xml, ['xml', 'longtext']],
+  [debeziumTypes.point, ['point', 'json']],
+  [debeziumTypes.interval, ['interval', 'varchar(64)']],
+  [debeziumTypes.isoDate, temporal.date],
+  [debeziumTypes.isoTime, temporal.time],
+  [debeziumTypes.isoTimestamp, temporal.timestamp],
+  [debeziumTypes.microDuration, ['interval', 'bigint']],
+  [debeziumTypes.nanoDuration, ['interval', 'bigint']],
+  [debeziumTypes.zonedTime, ['timetz', 'varchar(32)']],
+  [debeziumTypes.zonedTimestamp, instant]
 ])
 
 /** MySQL can index only columns with a maximum length. Up to three columns of these types fit into one primary key. */
@@ -80,7 +80,7 @@ function typesOfSchema(schema: Schema): Types {
     const scale = textDecimalOf(schema)?.scale ?? -1
     return scale >= 0 && scale <= 30 ? ['numeric', `decimal(65,${scale})`] : anyNumber
   }
-  if (schema.name === 'io.debezium.data.Bits') {
+  if (schema.name === debeziumTypes.bits) {
     const length = Number(schema.parameters?.['length'])
     return length >= 1 && length <= 64 ? [`bit(${length})`, `bit(${length})`] : ['varbit', 'longblob']
   }

@@ -1,4 +1,4 @@
-import type { PrimitiveType, Schema, Value } from '@gregor/data'
+import { debeziumTypes, type PrimitiveType, type Schema, type Value } from '@gregor/data'
 
 /** How the values of one PostgreSQL type appear in records. */
 export interface ColumnType {
@@ -17,6 +17,6 @@ export const fieldsOf = (schemas: Readonly<Record<string, Schema>>) =>
   Object.entries(schemas).map(([name, schema]) => ({ name, schema }))
 
 export const enumSchema = (labels: readonly string[]): Schema => ({
-  ...named('string', 'io.debezium.data.Enum'),
+  ...named('string', debeziumTypes.enum),
   parameters: { allowed: labels.join(',') }
 })

@@ -1,4 +1,4 @@
-import type { Schema } from '@gregor/data'
+import { debeziumTypes, type Schema } from '@gregor/data'
 import type { Config } from '../../../kit/index.ts'
 import { hasDebeziumSchemas } from '../settings.ts'
 import { type ColumnType, enumSchema, named, plain } from './column-type.ts'
@@ -18,7 +18,7 @@ export interface PostgresType {
 export const NIL_UUID = '00000000-0000-0000-0000-000000000000'
 
 const textType = (schema: Schema): ColumnType => ({ schema, parse: (text) => text, zero: '' })
-const debeziumText = (name: string) => textType(named('string', `io.debezium.data.${name}`))
+const namedText = (name: string) => textType(named('string', name))
 const int64: ColumnType = { schema: plain('int64'), parse: parseInt64, zero: 0 }
 const plainTexts =
   'text varchar bpchar char name citext isbn inet cidr macaddr macaddr8 int4range int8range numrange tsrange tstzrange daterange'
@@ -32,12 +32,12 @@ const fixedTypes = new Map<string, ColumnType>([
   ['oid', int64],
   ['float4', { schema: plain('float32'), parse: (text) => Math.fround(Number(text)), zero: 0 }],
   ['float8', { schema: plain('float64'), parse: Number, zero: 0 }],
-  ['json', debeziumText('Json')],
-  ['jsonb', debeziumText('Json')],
-  ['uuid', debeziumText('Uuid')],
-  ['xml', debeziumText('Xml')],
-  ['ltree', debeziumText('Ltree')],
-  ['tsvector', debeziumText('Tsvector')],
+  ['json', namedText(debeziumTypes.json)],
+  ['jsonb', namedText(debeziumTypes.json)],
+  ['uuid', namedText(debeziumTypes.uuid)],
+  ['xml', namedText(debeziumTypes.xml)],
+  ['ltree', namedText(debeziumTypes.ltree)],
+  ['tsvector', namedText(debeziumTypes.tsvector)],
   ['timetz', zonedTimeType],
   ['point', pointType],
   ['geometry', geometryType('Geometry')],

@@ -1,10 +1,11 @@
 import {
+  debeziumTypes,
   logicalTypes,
+  PRECISION,
   RecordError,
   textDecimalSchema,
   unscaledBytes,
-  type Value,
-  variableScaleDecimal
+  type Value
 } from '@gregor/data'
 import type { Config } from '../../../kit/index.ts'
 import { hasDebeziumSchemas } from '../settings.ts'
@@ -31,7 +32,7 @@ const variableScale: ColumnType = {
   schema: {
     type: 'struct',
     optional: false,
-    name: variableScaleDecimal,
+    name: debeziumTypes.variableScaleDecimal,
     version: 1,
     doc: 'Variable scaled decimal',
     fields: fieldsOf({ scale: plain('int32'), value: plain('bytes') })
@@ -71,7 +72,7 @@ export function numericType(config: Config, modifier: number): ColumnType {
     return config.string('decimal.handling.mode') === 'precise' ? variableScale : decimalType(config, 0, undefined)
   const bits = modifier - HEADER_BYTES
   // The scale is a signed number of 11 bits.
-  return decimalType(config, (bits << 21) >> 21, bits >> 16, { 'connect.decimal.precision': String(bits >> 16) })
+  return decimalType(config, (bits << 21) >> 21, bits >> 16, { [PRECISION]: String(bits >> 16) })
 }
 
 /** The symbols and separators depend on the server's `lc_monetary`, so only the digits and the sign are read. */
@@ -89,7 +90,7 @@ export function bitsType(length: number): ColumnType {
   if (length === 1) return { schema: plain('boolean'), parse: (text) => text === '1', zero: false }
   return {
     schema: {
-      ...named('bytes', 'io.debezium.data.Bits'),
+      ...named('bytes', debeziumTypes.bits),
       parameters: { length: String(length < 0 ? 2 ** 31 - 1 : length) }
     },
     // Debezium writes the bits as a little-endian number without leading zeros.

@@ -1,11 +1,11 @@
-import { RecordError } from '@gregor/data'
+import { debeziumTypes, RecordError } from '@gregor/data'
 import { type ColumnType, fieldsOf, named, optional, plain } from './column-type.ts'
 
 const unescaped = (text: string): string => text.replaceAll(/\\(.)/gs, '$1')
 
 export function arrayType(element: ColumnType): ColumnType {
   // Debezium's schema for an array of enums does not allow NULL elements.
-  const schema = element.schema.name === 'io.debezium.data.Enum' ? element.schema : optional(element.schema)
+  const schema = element.schema.name === debeziumTypes.enum ? element.schema : optional(element.schema)
   const absent = () => {
     if (schema.optional) return null
     throw new RecordError('An array of enums cannot have a NULL element. Add the column to column.exclude.list.')
@@ -39,7 +39,7 @@ export function hstoreType(mode: string): ColumnType {
     }
   const member = (entry: readonly (string | null)[]) => entry.map((part) => JSON.stringify(part)).join(':')
   return {
-    schema: named('string', 'io.debezium.data.Json'),
+    schema: named('string', debeziumTypes.json),
     parse: (text) => `{${hstoreEntries(text).map(member).join(',')}}`,
     zero: '{}'
   }
@@ -60,7 +60,7 @@ export const pointType: ColumnType = {
   schema: {
     type: 'struct',
     optional: false,
-    name: 'io.debezium.data.geometry.Point',
+    name: debeziumTypes.point,
     version: 1,
     doc: 'Geometry (POINT)',
     fields: fieldsOf({ x: plain('float64'), y: plain('float64'), wkb: optional(plain('bytes')), srid })
@@ -79,7 +79,7 @@ export const geometryType = (name: 'Geometry' | 'Geography'): ColumnType => ({
   schema: {
     type: 'struct',
     optional: true,
-    name: `io.debezium.data.geometry.${name}`,
+    name: name === 'Geometry' ? debeziumTypes.geometry : debeziumTypes.geography,
     version: 2,
     doc: name,
     fields: fieldsOf({

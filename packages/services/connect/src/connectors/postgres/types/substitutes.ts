@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { decimalBytes, logicalTypes, RecordError, scaleOf, type Schema, type Value } from '@gregor/data'
+import { debeziumTypes, decimalBytes, logicalTypes, RecordError, scaleOf, type Schema, type Value } from '@gregor/data'
 import type { ColumnType } from './column-type.ts'
 import { NIL_UUID, type PostgresType } from './lookup.ts'
 
@@ -59,7 +59,7 @@ export function placeholderOf(schema: Schema, text: string): Value | undefined {
   if (schema.type === 'map') return new Map([[text, text]])
   if (schema.type !== 'array') return undefined
   if (/^(?:int|float)/.test(schema.items.type)) return [...Buffer.from(text)]
-  const item = schema.items.name === 'io.debezium.data.Uuid' ? nameUuid(text) : placeholderOf(schema.items, text)
+  const item = schema.items.name === debeziumTypes.uuid ? nameUuid(text) : placeholderOf(schema.items, text)
   return item === undefined ? undefined : [item]
 }
 

@@ -1,21 +1,22 @@
-import { infiniteDays, logicalTypes, RecordError, type Value } from '@gregor/data'
+import {
+  daysOf,
+  debeziumTypes,
+  infiniteDays,
+  infiniteUnits,
+  int64Value,
+  logicalTypes,
+  RecordError,
+  type Value
+} from '@gregor/data'
 import { type ColumnType, named } from './column-type.ts'
 
 // The parsers expect the session settings DateStyle=ISO, IntervalStyle=iso_8601 and TimeZone=UTC.
 
 const DAY_SECONDS = 86_400
-const DAY_MS = 1000 * DAY_SECONDS
-/** The Gregorian calendar repeats after 400 years, which have this many days. */
-const CYCLE_DAYS = 146_097
 const MONTH_DAYS = 365.25 / 12
-/** The numbers that Debezium writes for infinite timestamps. */
-const infiniteMicros: Readonly<Record<string, bigint>> = { infinity: 2n ** 63n - 1n, '-infinity': -(2n ** 63n) }
-const infiniteMillis: Readonly<Record<string, bigint>> = {
-  infinity: 9_223_372_036_825_200_000n,
-  '-infinity': -9_223_372_036_832_400_000n
-}
+/** The numbers that Debezium writes for infinite timestamps in microseconds. */
+const infiniteMicros = { infinity: 2n ** 63n - 1n, '-infinity': -(2n ** 63n) }
 
-const debezium = (type: 'int32' | 'int64' | 'string', name: string) => named(type, `io.debezium.time.${name}`)
 const twoDigits = (text: string, at: number): number => 10 * text.charCodeAt(at) + text.charCodeAt(at + 1) - 11 * 48
 
 function yearOf(text: string): number {
@@ -24,12 +25,8 @@ function yearOf(text: string): number {
 }
 
 function epochDays(text: string): number {
-  const [year, at] = [yearOf(text), text.indexOf('-')]
-  // Date.UTC does not cover all of PostgreSQL's years, so the date is shifted into the 400-year cycle that starts in 2000.
-  const cycles = Math.floor(year / 400) - 5
-  return (
-    Date.UTC(year - 400 * cycles, twoDigits(text, at + 1) - 1, twoDigits(text, at + 4)) / DAY_MS + cycles * CYCLE_DAYS
-  )
+  const at = text.indexOf('-')
+  return daysOf(yearOf(text), twoDigits(text, at + 1), twoDigits(text, at + 4))!
 }
 
 function microsOfDay(text: string, at: number): number {
@@ -38,7 +35,7 @@ function microsOfDay(text: string, at: number): number {
 }
 
 export const dateType = (mode: string): ColumnType => ({
-  schema: mode === 'connect' ? named('int32', logicalTypes.date) : debezium('int32', 'Date'),
+  schema: named('int32', mode === 'connect' ? logicalTypes.date : debeziumTypes.date),
   parse: (text) => (text.endsWith('y') ? infiniteDays[text as keyof typeof infiniteDays] : epochDays(text)),
   zero: 0
 })
@@ -47,8 +44,8 @@ const hasMillis = (precision: number) => precision >= 0 && precision <= 3
 
 export function timeType(mode: string, precision: number): ColumnType {
   if (mode !== 'connect' && !(mode === 'adaptive' && hasMillis(precision)))
-    return { schema: debezium('int64', 'MicroTime'), parse: (text) => microsOfDay(text, 0), zero: 0 }
-  const schema = mode === 'connect' ? named('int32', logicalTypes.time) : debezium('int32', 'Time')
+    return { schema: named('int64', debeziumTypes.microTime), parse: (text) => microsOfDay(text, 0), zero: 0 }
+  const schema = named('int32', mode === 'connect' ? logicalTypes.time : debeziumTypes.time)
   return { schema, parse: (text) => Math.floor(microsOfDay(text, 0) / 1000), zero: 0 }
 }
 
@@ -57,19 +54,15 @@ export function timestampType(mode: string, precision: number): ColumnType {
   const unitUs = isMillis ? 1000 : 1
   const perDay = (1e6 * DAY_SECONDS) / unitUs
   const parse = (text: string): Value => {
-    if (text.endsWith('y')) return (isMillis ? infiniteMillis : infiniteMicros)[text]!
+    if (text.endsWith('y')) return (isMillis ? infiniteUnits : infiniteMicros)[text as keyof typeof infiniteUnits]
     const [days, time] = [epochDays(text), Math.floor(microsOfDay(text, text.indexOf(' ') + 1) / unitUs)]
     if (Number.isSafeInteger((Math.abs(days) + 1) * perDay)) return days * perDay + time
     const exact = BigInt(days) * BigInt(perDay) + BigInt(time)
     if (exact !== BigInt.asIntN(64, exact)) throw new RecordError(`${text} is out of range for a 64-bit timestamp.`)
     return exact
   }
-  const name = isMillis ? 'Timestamp' : 'MicroTimestamp'
-  return {
-    schema: mode === 'connect' ? named('int64', logicalTypes.timestamp) : debezium('int64', name),
-    parse,
-    zero: 0
-  }
+  const name = isMillis ? debeziumTypes.timestamp : debeziumTypes.microTimestamp
+  return { schema: named('int64', mode === 'connect' ? logicalTypes.timestamp : name), parse, zero: 0 }
 }
 
 export function zonedTimestampType(precision: number): ColumnType {
@@ -81,11 +74,11 @@ export function zonedTimestampType(precision: number): ColumnType {
     const fraction = text.slice(at + 16, text.indexOf('+')).padEnd(precision < 0 ? 6 : precision, '0')
     return `${date}T${text.slice(at + 7, at + 15)}${fraction && '.'}${fraction}Z`
   }
-  return { schema: debezium('string', 'ZonedTimestamp'), parse, zero: '1970-01-01T00:00:00Z' }
+  return { schema: named('string', debeziumTypes.zonedTimestamp), parse, zero: '1970-01-01T00:00:00Z' }
 }
 
 export const zonedTimeType: ColumnType = {
-  schema: debezium('string', 'ZonedTime'),
+  schema: named('string', debeziumTypes.zonedTime),
   parse: (text) => {
     if (text === '24:00:00+00') return '24:00:00Z'
     const [, fraction = '', sign, hours, minutes = 0, seconds = 0] = /(\.\d+)?([+-])(\d+):?(\d+)?:?(\d+)?$/.exec(text)!
@@ -114,8 +107,9 @@ export function intervalType(mode: string, isExact: boolean): ColumnType {
       throw new RecordError(
         `The interval ${text} is too long to represent in microseconds. Set interval.handling.mode to string.`
       )
-    return Number.isSafeInteger(Number(micros)) ? Number(micros) : micros
+    return int64Value(micros)
   }
-  const schema = mode === 'string' ? debezium('string', 'Interval') : debezium('int64', 'MicroDuration')
+  const schema =
+    mode === 'string' ? named('string', debeziumTypes.interval) : named('int64', debeziumTypes.microDuration)
   return { schema, parse, zero: parse('PT0S') }
 }

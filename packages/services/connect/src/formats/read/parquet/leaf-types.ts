@@ -1,7 +1,15 @@
 import { isUtf8 } from 'node:buffer'
 import type { SchemaElement } from 'hyparquet'
 import { DEFAULT_PARSERS, parseFloat16 } from 'hyparquet/src/convert.js'
-import { bufferOf, inUtc, logicalTypes, type PrimitiveType, type Schema, unscaledBytes, type Value } from '@gregor/data'
+import {
+  bufferOf,
+  decimalSchema,
+  type PrimitiveType,
+  type Schema,
+  timeTypes,
+  unscaledBytes,
+  type Value
+} from '@gregor/data'
 import { UnreadableFile } from '../reader.ts'
 
 export interface LeafType {
@@ -12,16 +20,6 @@ export interface LeafType {
 
 const NANOS_PER_DAY = 86_400_000_000_000n
 const JULIAN_DAY_OF_EPOCH = 2_440_588n
-
-const timeNames = {
-  TIME: { MILLIS: logicalTypes.time, MICROS: 'io.debezium.time.MicroTime', NANOS: 'io.debezium.time.NanoTime' },
-  TIMESTAMP: {
-    MILLIS: 'io.debezium.time.Timestamp',
-    MICROS: 'io.debezium.time.MicroTimestamp',
-    NANOS: 'io.debezium.time.NanoTimestamp'
-  }
-}
-type TimeUnit = keyof typeof timeNames.TIME
 
 const physicalTypes = {
   BOOLEAN: 'boolean',
@@ -34,20 +32,17 @@ const physicalTypes = {
 } as const
 
 const same = (value: Value): Value => value
-const leaf = (type: PrimitiveType, convert: LeafType['convert'], name?: string): LeafType => ({
-  schema: { type, optional: false, ...(name !== undefined && { name, version: 1 }) },
+const leaf = (type: PrimitiveType, convert: LeafType['convert']): LeafType => ({
+  schema: { type, optional: false },
   convert
 })
 
-function timestamp(unit: TimeUnit, isUtc: boolean): LeafType {
-  if (isUtc && unit === 'MILLIS') return leaf('int64', same, logicalTypes.timestamp)
-  const local = leaf('int64', same, timeNames.TIMESTAMP[unit])
-  return isUtc ? { ...local, schema: { ...local.schema, parameters: inUtc } } : local
+function time(name: string, convert: LeafType['convert'] = same): LeafType {
+  return { schema: { ...timeTypes[name.toLowerCase()]!, optional: false, version: 1 }, convert }
 }
 
 function decimal(scale: number, precision: number, convert: LeafType['convert']): LeafType {
-  const parameters = { scale: String(scale), 'connect.decimal.precision': String(precision) }
-  return { schema: { ...leaf('bytes', convert, logicalTypes.decimal).schema, parameters }, convert }
+  return { schema: { ...decimalSchema({ precision, scale }, false), version: 1 }, convert }
 }
 
 function text(bytes: Uint8Array): string {
@@ -73,7 +68,7 @@ export function leafTypeOf({
   precision
 }: SchemaElement): LeafType {
   if (type === undefined) throw new UnreadableFile(`its column ${JSON.stringify(name)} has no type`)
-  if (type === 'INT96') return leaf('int64', int96Micros, timeNames.TIMESTAMP.MICROS)
+  if (type === 'INT96') return time('local-timestamp-micros', int96Micros)
   const physical = physicalTypes[type]
   const annotation: string = logical?.type ?? converted ?? ''
   if (annotation === 'DECIMAL') {
@@ -86,11 +81,11 @@ export function leafTypeOf({
   if (annotation === 'UUID')
     return leaf('string', (bytes: Uint8Array) => DEFAULT_PARSERS.uuidFromBytes(bytes) as string)
   if (annotation === 'FLOAT16') return leaf('float32', (bytes: Uint8Array) => parseFloat16(bytes)!)
-  if (annotation === 'DATE') return leaf('int32', same, logicalTypes.date)
+  if (annotation === 'DATE') return time('date')
   const [kind, unit] = logical && 'unit' in logical ? [logical.type, logical.unit] : annotation.split('_')
-  if (kind === 'TIME') return leaf(physical, same, timeNames.TIME[unit as TimeUnit])
   // If a timestamp has only a converted type and no logical type, it is treated as a UTC instant.
-  if (kind === 'TIMESTAMP') return timestamp(unit as TimeUnit, logical?.type !== 'TIMESTAMP' || logical.isAdjustedToUTC)
+  const isLocal = logical?.type === 'TIMESTAMP' && !logical.isAdjustedToUTC
+  if (kind === 'TIME' || kind === 'TIMESTAMP') return time(`${isLocal ? 'local-' : ''}${kind}-${unit}`)
   const isUnsigned = logical?.type === 'INTEGER' ? !logical.isSigned : kind === 'UINT'
   if (!isUnsigned) return leaf(physical, same)
   if (physical === 'int32') return leaf('int64', (value: number) => value >>> 0)
