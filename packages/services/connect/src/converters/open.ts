@@ -13,7 +13,7 @@ export type { Converter }
 const schemaTypes = { avro: 'AVRO', protobuf: 'PROTOBUF', 'json-schema': 'JSON' } as const
 
 /** Opens a converter from a validated config. `call` invokes the handlers in `registry-handlers.ts`. */
-export function openConverter(config: Config, part: Part, call: Call): Converter {
+export function openConverter(config: Config, part: Part, call: Call, printsJson = false): Converter {
   const key = `${part}.converter`
   const isOn = (name: string): boolean => config.boolean(`${key}.${name}`)
   const kind = converterKindOf(config.string(key))!
@@ -33,6 +33,8 @@ export function openConverter(config: Config, part: Part, call: Call): Converter
     part,
     hasNumericDecimals,
     isNative,
+    // Transforms are defined on Kafka Connect's types.
+    readsFullModel: printsJson && config.list('transforms').length === 0,
     replacesNull: kind !== 'auto' && !isOn('ignore.default.for.nullables'),
     scrubsNames: isOn('scrub.invalid.names'),
     closesObjects: !isOn('object.additional.properties'),

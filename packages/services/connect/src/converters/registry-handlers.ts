@@ -10,7 +10,7 @@ export function registryHandlers(node: HttpNode, caller: Caller): Pick<RegistryC
       const schema = await registryOf(node).schemaInTopic(caller, tag, topic)
       if (schema === undefined) return ok(null)
       if (!readRulesOf(schema).transformPayload) return ok(schema.source)
-      return err(`The data was encrypted or transformed by a rule of schema ${schema.id}.`)
+      return err(`it was encrypted or transformed by a rule of schema ${schema.id}`)
     },
     async 'connect.schemaId'({ subject, normalize, mayRegister, ...schema }) {
       const registry = registryOf(node)

@@ -23,6 +23,8 @@ interface PluginBase {
    * schemas.
    */
   readonly needsSchemas?: true
+  /** Set for a sink that only prints values with `jsonOf`, so that it can take types that Kafka Connect lacks. */
+  readonly printsJson?: true
   /** Set if the connector never runs more than one task. */
   readonly isSingleTask?: true
   /** Set for a `QueueSink`, whose offsets are those of a share group. */

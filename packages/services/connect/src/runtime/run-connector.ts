@@ -81,8 +81,8 @@ async function runTask(
     producer,
     stored,
     codec: {
-      key: openConverter(config, 'key', call),
-      value: openConverter(config, 'value', call),
+      key: openConverter(config, 'key', call, plugin.printsJson),
+      value: openConverter(config, 'value', call, plugin.printsJson),
       transform: openTransforms(config)
     },
     badRecords: new BadRecords({ ...context, kafka, mask })

@@ -87,6 +87,7 @@ export const webhookPlugins: readonly Plugin[] = [
     keys,
     isSingleTask: true,
     isQueue: true,
+    printsJson: true,
     check,
     load: async () => (await import('./io/webhook-sink.ts')).webhookSink
   }

@@ -1,6 +1,6 @@
 import { createHmac } from 'node:crypto'
+import { jsonOf, type Schema, type Value } from '@gregor/data'
 import type { Config, KafkaOffset, SinkRecord } from '../../kit/index.ts'
-import { plainJson } from '../../values/plain-json.ts'
 
 /** Many servers reject a request whose headers exceed 8 KiB, and would also reject every retry. */
 const KEY_HEADER_CHARACTERS_MAX = 2048
@@ -28,11 +28,11 @@ export function requestOf(record: SinkRecord): WebhookRequest {
   return { headers, body }
 }
 
-function contentOf(schema: SinkRecord['valueSchema'], value: SinkRecord['value']): { type: string; bytes: Uint8Array } {
+function contentOf(schema: Schema | null, value: Value): { type: string; bytes: Uint8Array } {
   if (typeof value === 'string') return { type: 'text/plain; charset=utf-8', bytes: Buffer.from(value) }
-  if (value instanceof Uint8Array && schema?.name === undefined)
+  if (value instanceof Uint8Array && schema?.name === undefined && schema?.logical === undefined)
     return { type: 'application/octet-stream', bytes: value }
-  return { type: 'application/json', bytes: Buffer.from(plainJson(schema, value)) }
+  return { type: 'application/json', bytes: Buffer.from(jsonOf(schema, value)) }
 }
 
 const percentEncoded = (bytes: Uint8Array): string =>

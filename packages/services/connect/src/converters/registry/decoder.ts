@@ -1,20 +1,21 @@
-import { LruMap } from '@gregor/base'
+import { err, ok } from '@gregor/base'
 import {
-  readPayload,
-  readSchemaTag,
+  CodecCache,
+  type Opened,
   RecordError,
   schemaHeaders,
-  type SchemaTag,
   type SchemaType,
+  tagName,
   type TypedValue
 } from '@gregor/data'
 import { type Converter, type Part, tombstone } from '../converter.ts'
 import { ask, type Call } from './calls.ts'
 import type { FormatOptions, FormatReader } from './format.ts'
 
-const CACHED_MAX = 2000
-
-type Lookup = { readonly type: SchemaType; readonly read: FormatReader } | 'unknown' | RecordError
+interface Codec {
+  readonly type: SchemaType
+  readonly read: FormatReader
+}
 
 export interface DecoderOptions extends FormatOptions {
   readonly part: Part
@@ -24,47 +25,38 @@ export interface DecoderOptions extends FormatOptions {
 
 export function registryDecoder(options: DecoderOptions, call: Call): Converter['decode'] {
   const { part, accepts } = options
-  const cache = new LruMap<Lookup>(CACHED_MAX)
-
-  async function lookUp(tag: SchemaTag, topic: string): Promise<Lookup> {
+  const cache = new CodecCache<Codec>(async (tag, topic) => {
     const found = await ask(call, 'connect.schema', { tag, topic })
-    if (!found.ok) return new RecordError(found.error)
-    if (found.value === null) return 'unknown'
+    if (!found.ok) return found
+    if (found.value === null) {
+      if (typeof accepts === 'function') return undefined
+      // An error is not cached, so later records can be read once the schema has been imported.
+      throw new RecordError(`The ${part} refers to schema ${tagName(tag)}, which is not in the registry.`)
+    }
     const { type } = found.value
     if (typeof accepts === 'string' && type !== accepts)
-      return new RecordError(`The ${part} has a schema of the type ${type}, but the converter expects ${accepts}.`)
+      return err(`it has a schema of the type ${type}, but the converter expects ${accepts}`)
     const { readerOf } = await import('./formats.ts')
-    return { type, read: readerOf(found.value, options) }
+    return ok({ type, read: readerOf(found.value, options) })
+  })
+
+  function read(opened: Opened<Codec> | undefined, bytes: Uint8Array, hasHeader: boolean): TypedValue {
+    if (opened?.kind === 'framed') return opened.codec.read(opened.payload)
+    // Binary data can start with bytes that happen to look like a schema id.
+    if (typeof accepts === 'function' && !hasHeader && (opened?.reason ?? 'unknown') === 'unknown')
+      return accepts(bytes)
+    throw new RecordError(
+      opened === undefined
+        ? `The ${part} does not refer to a schema in the registry. Choose the converter that matches its format.`
+        : `The ${part} cannot be read: ${opened.message}.`
+    )
   }
 
   return (topic, bytes, headers) => {
     if (bytes === null) return tombstone
     const header = headers.findLast(({ key }) => key === schemaHeaders[part])?.value
-    const tag = readSchemaTag(bytes, header)
-    // Binary data, such as a small 64-bit integer, can start with bytes that happen to look like a schema id.
-    const detect = typeof accepts === 'function' && !header ? accepts : undefined
-    if (detect && (tag === undefined || ('id' in tag && tag.id <= 0))) return detect(bytes)
-    if (tag === undefined)
-      throw new RecordError(
-        `The ${part} does not refer to a schema in the registry. Choose the converter that matches its format.`
-      )
-    const name = 'id' in tag ? tag.id : tag.guid
-    const read = (lookup: Lookup): TypedValue => {
-      if (lookup instanceof RecordError) throw lookup
-      if (lookup === 'unknown') {
-        if (detect) return detect(bytes)
-        throw new RecordError(`The ${part} refers to schema ${name}, which is not in the registry.`)
-      }
-      const payload = readPayload(lookup.type, bytes, header)
-      if (payload === undefined) throw new RecordError(`The ${part} has invalid Protobuf message indexes.`)
-      return lookup.read(payload)
-    }
-    const key = `${name} ${topic}`
-    const cached = cache.get(key)
-    if (cached !== undefined) return read(cached)
-    return lookUp(tag, topic).then((lookup) => {
-      if (lookup !== 'unknown' || detect) cache.set(key, lookup)
-      return read(lookup)
-    })
+    const opened = cache.open(bytes, header, topic)
+    if (opened?.kind !== 'unloaded') return read(opened, bytes, Boolean(header))
+    return cache.loadAndOpen(bytes, header, topic).then((loaded) => read(loaded, bytes, Boolean(header)))
   }
 }

@@ -7,7 +7,7 @@ export interface FormatOptions {
    */
   readonly isNative: boolean
   /** Whether values are read with types that Kafka Connect does not have, for a sink that only prints them. */
-  readonly readsFullModel?: boolean
+  readonly readsFullModel: boolean
   readonly replacesNull: boolean
   readonly scrubsNames: boolean
   readonly hasNumericDecimals: boolean

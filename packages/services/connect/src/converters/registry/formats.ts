@@ -66,9 +66,12 @@ function withoutSchema({ schema, value }: TypedValue): Value {
 /** Data whose schema Kafka Connect cannot express is read as JSON without a schema. */
 export function readerOf(source: SchemaSource, options: FormatOptions): FormatReader {
   const compile = (dialect: Dialect): PayloadCodec => required(compileCodec(source, { dialect }))
-  if (source.type === 'JSON')
-    return unlessInexpressible(() => jsonSchemaReader(source, options)) ?? compile('full').read
   const dialect = !options.isNative ? 'confluent' : options.readsFullModel ? 'full' : 'connect'
+  if (source.type === 'JSON') {
+    // JSON needs no conversion to be printed, unless a converter wrote it and encoded its times and decimals.
+    const isMapped = dialect !== 'full' || source.text.includes('"connect.')
+    return (isMapped && unlessInexpressible(() => jsonSchemaReader(source, options))) || compile('full').read
+  }
   const codec = compile(dialect)
   // If an Avro schema is just "bytes", serializers write the value without a length prefix.
   if (source.type === 'AVRO' && parseAvro(source, false).root.kind === 'bytes') {
