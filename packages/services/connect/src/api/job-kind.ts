@@ -1,8 +1,7 @@
 import { entryFile } from '@gregor/base'
 import type { JobKind, JobRun } from '@gregor/jobs'
 import { checkConfig, type ConnectorJob, maskText } from '../config/index.ts'
-import { registryHandlers } from '../converters/registry-handlers.ts'
-import { runtimeHandlers } from '../runtime/broker-handlers.ts'
+import { registryHandlers, runtimeHandlers } from '../runtime/broker-handlers.ts'
 import type { ChildSettings } from '../runtime/calls.ts'
 import { childSettings, resolveOn } from './child-settings.ts'
 

@@ -1,18 +1,17 @@
 import type { Config } from '../kit/index.ts'
 import type { Converter, Part } from './converter.ts'
-import { formatDetector } from './detect.ts'
 import { jsonConverter } from './json/converter.ts'
 import { converterKindOf } from './keys.ts'
 import type { Call } from './registry/calls.ts'
 import { registryDecoder } from './registry/decoder.ts'
 import { registryEncoder } from './registry/encoder.ts'
-import { bytesConverter, stringConverter } from './simple.ts'
+import { bytesConverter, formatDetector, stringConverter } from './simple.ts'
 
 export type { Converter }
 
 const schemaTypes = { avro: 'AVRO', protobuf: 'PROTOBUF', 'json-schema': 'JSON' } as const
 
-/** Opens a converter from a validated config. `call` invokes the handlers in `registry-handlers.ts`. */
+/** Opens a converter from a validated config. `call` invokes the handlers in `runtime/broker-handlers.ts`. */
 export function openConverter(config: Config, part: Part, call: Call, printsJson = false): Converter {
   const key = `${part}.converter`
   const isOn = (name: string): boolean => config.boolean(`${key}.${name}`)

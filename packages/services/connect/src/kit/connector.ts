@@ -23,7 +23,7 @@ interface PluginBase {
    * schemas.
    */
   readonly needsSchemas?: true
-  /** Set for a sink that only prints values with `jsonOf`, so that it can take types that Kafka Connect lacks. */
+  /** Set for a sink that only prints values as JSON, so that it can take types that Kafka Connect lacks. */
   readonly printsJson?: true
   /** Set if the connector never runs more than one task. */
   readonly isSingleTask?: true

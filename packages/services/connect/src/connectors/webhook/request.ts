@@ -1,9 +1,12 @@
 import { createHmac } from 'node:crypto'
-import { jsonOf, type Schema, type Value } from '@gregor/data'
+import { jsonPrinter, type Schema, type Value } from '@gregor/data'
 import type { Config, KafkaOffset, SinkRecord } from '../../kit/index.ts'
 
 /** Many servers reject a request whose headers exceed 8 KiB, and would also reject every retry. */
 const KEY_HEADER_CHARACTERS_MAX = 2048
+
+/** A small Avro record can expand to more JSON than fits in memory. It is then a bad record. */
+const limitedJsonOf = jsonPrinter({ lengthMax: 256 << 20 })
 
 export interface WebhookRequest {
   readonly headers: Readonly<Record<string, string>>
@@ -32,7 +35,7 @@ function contentOf(schema: Schema | null, value: Value): { type: string; bytes: 
   if (typeof value === 'string') return { type: 'text/plain; charset=utf-8', bytes: Buffer.from(value) }
   if (value instanceof Uint8Array && schema?.name === undefined && schema?.logical === undefined)
     return { type: 'application/octet-stream', bytes: value }
-  return { type: 'application/json', bytes: Buffer.from(jsonOf(schema, value)) }
+  return { type: 'application/json', bytes: Buffer.from(limitedJsonOf(schema, value)) }
 }
 
 const percentEncoded = (bytes: Uint8Array): string =>

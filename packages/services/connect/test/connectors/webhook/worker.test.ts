@@ -1,7 +1,6 @@
 import { pause } from '@gregor/base'
 import type { Delivery, Outcome } from '@gregor/client'
 import { describe, expect, jest, test } from '@jest/globals'
-import { logicalTypes } from '@gregor/data'
 import { ManualTime } from '../../../../../../test/support/manual-time.ts'
 import { webhookPlugins } from '../../../src/connectors/webhook/plugins.ts'
 import { resultOf, Unreachable, type WebhookResponse } from '../../../src/connectors/webhook/response.ts'
@@ -128,14 +127,15 @@ describe('the webhook worker', () => {
   test('rejects a record that cannot be printed as JSON, and delivers the others', async () => {
     const { context, state, advance } = start(2, () => responseOf(200))
     const { decode } = context
-    const emptyDecimal = {
-      valueSchema: { type: 'bytes', optional: false, name: logicalTypes.decimal },
-      value: new Uint8Array()
+    const fields = [{ name: 'a'.repeat(1 << 20), schema: { type: 'int8', optional: true } }]
+    const huge = {
+      valueSchema: { type: 'array', optional: false, items: { type: 'struct', optional: false, fields } },
+      value: Array.from({ length: 300 }, () => [null])
     }
     Object.assign(context, {
       decode: async (delivery: Delivery) => ({
         ...(await decode(delivery)),
-        ...(delivery.offset === 0 && emptyDecimal)
+        ...(delivery.offset === 0 && huge)
       })
     })
     await advance(2)
