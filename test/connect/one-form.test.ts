@@ -78,6 +78,14 @@ const membersOf = (lines: string, name: string): Json[] =>
     return member === undefined ? [] : [member]
   })
 
+/** SQL's columns for times hold microseconds. */
+const inMicroseconds = (json: string): string =>
+  json.replaceAll(/(?<=:\d\d:\d\d)(\.\d{6})\d+/g, (_, fraction: string) => fraction.replace(/\.?0*$/, ''))
+
+/** SQL writes the floats `1` and `3.4e+38` as `1.0` and `3.4e38`. No drawn decimal has a scale of 1. */
+const withShortFloats = (json: string): string =>
+  json.replaceAll(/(?<=[:,[]-?\d+)\.0(?=[,\]}])/g, '').replaceAll(/(?<=[:,[]\d\.\d+e)(?=\d)/g, '+')
+
 describe.each(topics)('the values of $name', ({ name, format, hasNanos, expected }) => {
   test('in consume --decode', async () => {
     const options = { environment: { GREGOR_BOOTSTRAP: cluster.bootstrap }, timeoutMs: WAIT_MS }
@@ -95,7 +103,9 @@ describe.each(topics)('the values of $name', ({ name, format, hasNanos, expected
     const shown: string[] = []
     for (const offset of expected.keys()) {
       const { json } = await http(`${urlOf(cluster)}/console/api/topics/${name}/records/0/${offset}`)
-      shown.push((json as { value: { text: string } }).value.text)
+      // The console indents the JSON.
+      const parsed = parseJson((json as { value: { text: string } }).value.text)
+      shown.push(parsed.ok ? printJson(parsed.value) : parsed.error)
     }
     expect(shown).toEqual(expected)
   })
@@ -107,15 +117,8 @@ describe.each(topics)('the values of $name', ({ name, format, hasNanos, expected
     )
     const rows = membersOf(text, 'row').filter((row) => isJsonArray(row))
     const shown = rows.map((row) => objectJson(row.map((cell, at) => [columns[at]!.name, printJson(cell)])))
-    // The columns for times hold microseconds.
-    const cut = (json: string) =>
-      hasNanos
-        ? json.replaceAll(
-            /(:\d\d)(\.\d{1,6})\d*/g,
-            (_, seconds: string, fraction: string) => seconds + fraction.replace(/\.?0*$/, '')
-          )
-        : json
-    expect(shown.map(cut)).toEqual(expected.map(cut))
+    const cut = (json: string) => (hasNanos ? inMicroseconds(json) : json)
+    expect(shown.map(withShortFloats).map(cut)).toEqual(expected.map(cut))
   })
 
   test('in a webhook', async () => {

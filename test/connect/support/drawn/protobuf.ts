@@ -163,12 +163,13 @@ export function drawProtobuf(samples: Samples): DrawnSchema {
         '[(confluent.field_meta) = { params: [{ key: "precision", value: "30" }, { key: "scale", value: "4" }] }]'
     }
   ]
+  // The entries of a Protobuf map have no order, so no key is an array index, which JavaScript would move to the front.
   const keys = [
-    { name: 'string', wireType: LENGTH, values: ['b', '2', 'a b'], encode: (key: string) => Buffer.from(key) },
+    { name: 'string', wireType: LENGTH, values: ['b', 'a', 'a b'], encode: (key: string) => Buffer.from(key) },
     {
       name: 'int64',
       wireType: VARINT,
-      values: ['-9007199254740993', '10', '2'],
+      values: ['-9007199254740993', '-1', '9007199254740993'],
       encode: (key: string) => int(BigInt(key))
     }
   ]
