@@ -14,7 +14,7 @@ export {
   recordSize,
   StorageError
 } from './consumer/consumer.ts'
-export { UndecodableBatchError } from './consumer/cursor.ts'
+export { type Fetched, UndecodableBatchError } from './consumer/cursor.ts'
 export { type MemberOptions } from './consumer/group-member.ts'
 export {
   type CommittedOffset,

@@ -1,6 +1,7 @@
-import type { SendCall, Session } from '@gregor/admin'
+import type { SendCall } from '@gregor/admin'
 import type { HostPort } from '@gregor/base'
 import type { Permission } from '@gregor/kafka-api'
+import type { OpenSession, SessionOptions } from '@gregor/runtime'
 import type { Link, LinkHandlers } from '@gregor/runtime/link-wire'
 import type { WholeResponse } from './response.ts'
 import type { Headers, Method } from './message.ts'
@@ -16,12 +17,6 @@ export interface BrokerRequest {
   /** Default: 30 s. */
   readonly timeoutMs?: number
   readonly signal?: AbortSignal
-}
-
-export interface OpenSession extends Session {
-  readonly call: SendCall
-  /** Aborts `stopping` and closes the connections. */
-  readonly close: () => void
 }
 
 /**
@@ -41,7 +36,7 @@ export interface Caller {
   /** Writes a change to the audit log, optionally with details that the Kafka request omits, such as the old value. */
   changed(change: { readonly operation: string; readonly resource: string; readonly details?: string }): void
   /** The session's Kafka requests use the caller's permissions and quotas. Close the session after use. */
-  openSession(options?: { readonly clientId?: string; readonly timeoutMs?: number }): OpenSession
+  openSession(options?: SessionOptions): OpenSession
   /**
    * Opens a connection for encoded Kafka requests, with the caller's permissions and quotas. Without an address, it
    * connects to this broker. Throws a KafkaError if no broker has the address.

@@ -2,7 +2,7 @@ import { ConflictError, type Failure } from '@gregor/admin'
 import { asError } from '@gregor/base'
 import { InvalidInputError, KafkaError } from '@gregor/client'
 import { ErrorCode, errorInfo } from '@gregor/protocol'
-import { Unavailable } from './replay/partition-log.ts'
+import { Unavailable } from '@gregor/runtime'
 import { type HttpResponse, json } from './response.ts'
 import type { Headers } from './message.ts'
 

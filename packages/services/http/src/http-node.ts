@@ -1,6 +1,6 @@
-import type { BrokerId, Clock, Logger, Metrics, Random, Scheduler } from '@gregor/base'
-import type { Authorizer, BrokerMemory, BrokerPort, MetadataSource } from '@gregor/kafka-api'
-import type { BrokerConfig } from '@gregor/config'
+import type { Metrics, Random } from '@gregor/base'
+import type { Authorizer, BrokerMemory } from '@gregor/kafka-api'
+import type { ServiceNode } from '@gregor/runtime'
 import type { Caller } from './caller.ts'
 
 /** Per-node state that routes share. */
@@ -10,21 +10,12 @@ export interface Part<State> {
   close?(state: State): void | Promise<void>
 }
 
-export interface HttpNode {
-  readonly nodeId: BrokerId
+export interface HttpNode extends ServiceNode {
   readonly version: string
-  readonly config: BrokerConfig
-  /** The metadata is not filtered by permissions. */
-  readonly metadata: MetadataSource
   /** Undefined if no authorizer is configured. */
   readonly authorizer: Authorizer | undefined
-  /** Sends inter-broker requests, which are not subject to permission checks. */
-  readonly brokers: BrokerPort
-  readonly clock: Clock
-  readonly scheduler: Scheduler
   /** A cryptographically secure source of randomness. */
   readonly random: Random
-  readonly logger: Logger
   readonly metrics: Metrics
   /** The number of records that producers have written to this broker since it started. */
   readonly recordsIn: () => number
@@ -45,8 +36,6 @@ export interface HttpNode {
   readonly self: Caller
   /** Returns the caller for a job's requests. It has the owner's permissions, and can use the job's own resources. */
   actForJob(job: { readonly owner: string; readonly ownerAddress: string }, jobResources: readonly string[]): Caller
-  /** Aborts when the node starts to shut down. */
-  readonly stopping: AbortSignal
   /** Returns the state of a `Part`, which is opened on first use. */
   part<State>(part: Part<State>): State
 }

@@ -1,8 +1,8 @@
 import type { JobStatus } from '@gregor/admin/jobs'
-import { asError, type BrokerId, pause } from '@gregor/base'
-import { retry } from '@gregor/client'
-import { type Caller, HttpError, type HttpNode, permissions, RETRY_TIMEOUT_MS, Unavailable } from '@gregor/http'
+import { asError, type BrokerId } from '@gregor/base'
+import { type Caller, HttpError, type HttpNode, permissions } from '@gregor/http'
 import { hasJobs, jobsTopic } from '@gregor/metadata'
+import { retryUnavailable, Unavailable } from '@gregor/runtime'
 import { callBroker, commitChange, settleJob } from './calls.ts'
 import { collectStatuses } from './collect-statuses.ts'
 import { type Change, checkRoom } from './core/changes.ts'
@@ -213,12 +213,9 @@ export class Jobs {
     return Buffer.from(this.#node.random.bytes(6)).toString('hex')
   }
 
-  /** Retries during an election, so that callers do not notice a failover. */
   async #retry<Value>(attempt: () => Promise<Value>, failure = `Topic ${jobsTopic} is not available`): Promise<Value> {
-    const { clock, scheduler, stopping } = this.#node
-    const context = { clock, stopping, retryTimeoutMs: RETRY_TIMEOUT_MS, pause: (ms: number) => pause(scheduler, ms) }
     try {
-      return await retry(context, attempt, { retryIf: (error) => error instanceof Unavailable })
+      return await retryUnavailable(this.#node, attempt)
     } catch (error) {
       if (!(error instanceof Unavailable)) throw error
       throw new HttpError(503, `${failure}: ${error.message.replace(/\.$/, '')}. Try again, or run \`gregor doctor\`.`)

@@ -2,8 +2,8 @@ import type { HttpNode, Part } from '@gregor/http'
 import type { ChangeName } from './changes.ts'
 import { SchemaProcess } from './io/schema-process.ts'
 import { Registry } from './registry.ts'
-import { BrokerLog } from './store/broker-log.ts'
 import { whyLinkForbids } from './store/link-guard.ts'
+import { openSchemasTopic } from './store/schemas-topic.ts'
 
 /** The fraction of `gregor.memory.max.bytes` that the registry may use. */
 const MEMORY_SHARE = 1 / 4
@@ -14,7 +14,7 @@ const registryPart: Part<Registry> = {
     const bytesMax = node.config.values['gregor.memory.max.bytes'] * MEMORY_SHARE
     const whyForbidden = (change: ChangeName) => whyLinkForbids(node.metadata.image, change)
     return new Registry(
-      { nodeId, clock, scheduler, stopping, logger, bytesMax, whyForbidden, log: new BrokerLog(node) },
+      { nodeId, clock, scheduler, stopping, logger, bytesMax, whyForbidden, ...openSchemasTopic(node) },
       new SchemaProcess(node)
     )
   },

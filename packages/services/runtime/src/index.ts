@@ -1,1 +1,6 @@
-export {}
+export { asBroker, type OpenSession, type ServiceNode, type SessionOptions } from './service-node.ts'
+export { BrokerPartitionLog } from './topics/broker-partition-log.ts'
+export { InternalTopic } from './topics/internal-topic.ts'
+export { LogReplica, QUEUED_MS_MAX, type ReplicaPorts } from './topics/log-replica.ts'
+export * from './topics/partition-log.ts'
+export * from './unavailable.ts'

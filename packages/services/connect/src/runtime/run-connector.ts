@@ -2,6 +2,7 @@ import { asError } from '@gregor/base'
 import { Producer } from '@gregor/client'
 import { RecordError } from '@gregor/data'
 import type { TaskContext as JobContext, RunTask } from '@gregor/jobs'
+import { replay } from '@gregor/runtime/replay'
 import { configOf, maskText } from '../config/index.ts'
 import { openConverter } from '../converters/open.ts'
 import { DataLossError, type Guard, type QueueSinkContext, type SinkRecord, type TaskContext } from '../kit/index.ts'
@@ -102,7 +103,10 @@ function sharedRestore(): (kafka: JobContext) => Promise<StoredState> {
   return (kafka) =>
     new Promise((resolve) => {
       if (waiting.push(resolve) < kafka.job.taskCount) return
-      const state = kafka.createStateTopic().then(() => readStoredState(kafka, kafka.stateTopic))
+      const state = readStoredState(async (visit) => {
+        await kafka.createStateTopic()
+        for await (const { records } of replay(kafka, { topic: kafka.stateTopic, partition: 0 })) visit(records)
+      })
       for (const resume of waiting) resume(state)
     })
 }

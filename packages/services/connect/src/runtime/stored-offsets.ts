@@ -1,5 +1,5 @@
-import { type ClientContext, Consumer, endOffsets, retry } from '@gregor/client'
 import { isJsonObject, JsonNumber, parseJson } from '@gregor/data'
+import type { KafkaRecord } from '@gregor/protocol'
 import type { OffsetFields, SourceOffset } from '../kit/index.ts'
 
 /** A record for partition 0 of the connector's state topic, which is compacted. */
@@ -34,25 +34,17 @@ export const topicRecord = (topic: string, isUsed: boolean): StateRecord =>
 
 export const sinkStateRecord = (key: string, value: string | null): StateRecord => stateRecord('state', key, value)
 
-/**
- * Reads the committed records of a state topic, which must exist. It waits for the transactions that are open when it
- * starts, so a task must first fence its predecessor.
- */
-export async function readStoredState(context: ClientContext, topic: string): Promise<StoredState> {
-  const place = { topic, partition: 0 }
-  const [end] = await retry(context, () => endOffsets(context.cluster, [place]))
-  const consumer = new Consumer(context, {
-    readCommitted: true,
-    endOf: () => end!.offset,
-    outOfRange: (_, log) => log.start
-  })
+/** Builds the state from the records that `replay` visits. */
+export async function readStoredState(
+  replay: (visit: (records: Iterable<KafkaRecord>) => void) => Promise<void>
+): Promise<StoredState> {
   const entries = new Map<string, string>()
-  for await (const { records } of consumer.readToEnd([{ ...place, offset: 0 }]))
+  await replay((records) => {
     for (const { key, value } of records) {
       if (value === null) entries.delete(String(key))
       else entries.set(String(key), value.toString())
     }
-  context.stopping.throwIfAborted()
+  })
   const ofKind = (kind: string): [string, string][] =>
     [...entries].flatMap(([key, value]) => (key.startsWith(`${kind}:`) ? [[key.slice(kind.length + 1), value]] : []))
   return {

@@ -29,9 +29,10 @@ export async function keepOffsets({ node, caller }: HttpRequest, { group, ...cha
 }
 
 /** Lists saved offsets, newest first. If `only` is null, includes every group that the caller may describe. */
-export async function listKeptOffsets({ node, caller }: HttpRequest, only: string | null): Promise<KeptOffsetsRow[]> {
+export async function listKeptOffsets(request: HttpRequest, only: string | null): Promise<KeptOffsetsRow[]> {
+  const { caller } = request
   const rows: KeptOffsetsRow[] = []
-  await readUndo(node, (record) => {
+  await readUndo(request, (record) => {
     const group = record.key?.toString() ?? ''
     const kept = group === (only ?? group) && caller.may(permissions.group.describe, group) ? keptIn(record) : undefined
     if (kept === undefined) return
@@ -46,12 +47,13 @@ export async function listKeptOffsets({ node, caller }: HttpRequest, only: strin
 
 /** Returns a saved offset change. Omits partitions that no longer exist or that the caller is not allowed to see. */
 export async function keptChange(
-  { node, caller }: HttpRequest,
+  request: HttpRequest,
   group: string,
   id: number
 ): Promise<Omit<OffsetsChange, 'group'>> {
+  const { node, caller } = request
   let kept: ReturnType<typeof keptIn>
-  await readUndo(node, (record) => {
+  await readUndo(request, (record) => {
     if (record.offset === id && record.key?.toString() === group) kept = keptIn(record)
   })
   if (kept === undefined)

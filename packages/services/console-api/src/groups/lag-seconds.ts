@@ -1,7 +1,7 @@
 import { firstTimestamp, type PartitionLag, withLagSeconds } from '@gregor/admin/groups'
 import type { FetchedRecords } from '@gregor/client'
 import { type HttpRequest, type Part, permissions, topicConfigOf } from '@gregor/http'
-import { asBroker } from '../as-broker.ts'
+import { asBroker } from '@gregor/runtime'
 import { RecordTimes } from './record-times.ts'
 
 /** Each read fetches an entire batch, possibly from disk. Reads that exceed these limits are left for later calls. */

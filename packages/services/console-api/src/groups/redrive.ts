@@ -5,7 +5,7 @@ import { ConfigResourceType } from '@gregor/config'
 import { type HttpNode, type HttpRequest, permissions } from '@gregor/http'
 import { redriveGroupOf } from '@gregor/protocol'
 import { shareConfigOf } from '@gregor/rest'
-import { asBroker } from '../as-broker.ts'
+import { asBroker } from '@gregor/runtime'
 import { bodyOf } from '../input.ts'
 import type { RedriveResponse } from './responses.ts'
 

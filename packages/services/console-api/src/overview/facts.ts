@@ -15,7 +15,7 @@ import {
 import { failedLeaderLogs } from '@gregor/client'
 import { type CallContext, type HttpNode, type HttpRequest, type Part, permissions } from '@gregor/http'
 import { hasJobs, hasLinks } from '@gregor/metadata'
-import { asBroker } from '../as-broker.ts'
+import { asBroker } from '@gregor/runtime'
 import { partitionFactsOf } from '../partition-health.ts'
 import { allPartitions } from '../topics/topic-of.ts'
 import { clusterVitals } from '../vitals/index.ts'

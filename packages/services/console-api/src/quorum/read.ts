@@ -1,6 +1,6 @@
 import { quorumState, type QuorumState } from '@gregor/admin/brokers'
 import type { HttpNode, Part } from '@gregor/http'
-import { asBroker } from '../as-broker.ts'
+import { asBroker } from '@gregor/runtime'
 import { CachedValue } from '../vitals/cached-value.ts'
 import type { LocalNode } from '../vitals/vitals.ts'
 import type { QuorumView } from './responses.ts'

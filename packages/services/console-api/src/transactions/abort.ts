@@ -4,7 +4,7 @@ import { checked, leadersOf, partitionText } from '@gregor/client'
 import { HttpError, type HttpRequest, permissions } from '@gregor/http'
 import { ErrorCode } from '@gregor/protocol'
 import { WriteTxnMarkersApi } from '@gregor/protocol/messages/write-txn-markers'
-import { asBroker } from '../as-broker.ts'
+import { asBroker } from '@gregor/runtime'
 import { bodyOf, long } from '../input.ts'
 
 /**

@@ -1,6 +1,6 @@
 import { type OpenTransaction, orphanOf, surveyTransactions } from '@gregor/admin/transactions'
 import { type HttpRequest, permissions } from '@gregor/http'
-import { asBroker } from '../as-broker.ts'
+import { asBroker } from '@gregor/runtime'
 import { allPartitions } from '../topics/topic-of.ts'
 
 /** Returns the open transactions that are visible to the caller, oldest first. `missing` explains any gaps. */

@@ -4,8 +4,8 @@ import type { AdminRequest, AdminResponse } from '@gregor/admin'
 import { BrokerConnection, Cluster, type Connection, handshake, KafkaError } from '@gregor/client'
 import { storedBatchBytesMax } from '@gregor/config'
 import type { ApiVersionsResponse } from '@gregor/protocol/messages/api-versions'
+import { type OpenSession, RETRY_TIMEOUT_MS } from '@gregor/runtime'
 import { type Link, type LinkHandlers, LinkWire } from '@gregor/runtime/link-wire'
-import type { OpenSession } from '../caller.ts'
 import type { HttpNode } from '../http-node.ts'
 import type { Client } from './link.ts'
 import type { Relay } from './relay.ts'
@@ -15,8 +15,6 @@ export interface SessionPorts {
   readonly relay: Relay
 }
 
-/** How long a request waits for a leader or coordinator before it fails with 503. */
-export const RETRY_TIMEOUT_MS = 15_000
 /** A placeholder address for this broker, which works even before the broker is registered. */
 const here: HostPort = { host: 'this broker', port: 0 }
 const ADMIN_TIMEOUT_MS = 4000

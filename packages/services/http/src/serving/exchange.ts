@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events'
 import { invariant, onAbort } from '@gregor/base'
-import type { OpenSession } from '../caller.ts'
+import type { OpenSession } from '@gregor/runtime'
 import { contentTypeOf, type Headers, queryOf } from '../message.ts'
 import type { HttpRequest } from '../request.ts'
 import { type Bodies, BODY_BYTES_BY_DEFAULT, parseJsonBody } from './bodies.ts'

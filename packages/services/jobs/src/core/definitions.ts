@@ -1,4 +1,4 @@
-import type { LoggedRecord, TextRecord } from '@gregor/http'
+import type { LoggedRecord, TextRecord } from '@gregor/runtime'
 import type { StoredJob } from '../job.ts'
 
 const KEY_PREFIX = 'job:'

@@ -1,5 +1,5 @@
 import { asError, pause, within } from '@gregor/base'
-import { Unavailable } from '@gregor/http'
+import { Unavailable } from '@gregor/runtime'
 import { brokerOf } from '../core/names.ts'
 import type { LocalStatus } from '../core/task-state.ts'
 import type { StoredJob } from '../job.ts'

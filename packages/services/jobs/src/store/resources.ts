@@ -1,17 +1,18 @@
 import { shareOffsets, totalLag, withLagSeconds } from '@gregor/admin/groups'
-import { checked, type ClientContext, type Connection, endOffsets, retry } from '@gregor/client'
+import { checked, type ClientContext, type Connection, endOffsets, KafkaError, retry } from '@gregor/client'
 import { HttpError, type HttpNode } from '@gregor/http'
 import { finalizedLevel, gregorVersion, internalTopics, jobsTopic } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
-import { CreateTopicsApi } from '@gregor/protocol/messages/create-topics'
 import { DeleteGroupsApi } from '@gregor/protocol/messages/delete-groups'
 import { DeleteTopicsApi } from '@gregor/protocol/messages/delete-topics'
 import { InitProducerIdApi } from '@gregor/protocol/messages/init-producer-id'
 import { OffsetFetchApi } from '@gregor/protocol/messages/offset-fetch'
 import { UpdateFeaturesApi } from '@gregor/protocol/messages/update-features'
+import { asBroker, InternalTopic } from '@gregor/runtime'
 import { groupIdOf, stateTopicOf, transactionalIdsOf } from '../core/names.ts'
 import type { JobDefinition } from '../job.ts'
 
+const clientId = 'job-runner'
 const TIMEOUT_MS = 5000
 /** This many partitions can be spread evenly over 1, 2, 3, 4, 6 or 12 brokers. */
 const JOB_PARTITIONS = 12
@@ -19,7 +20,7 @@ const MIB = 1024 * 1024
 /** The last version of OffsetFetch that identifies topics by name. */
 const BY_NAME = { min: 9, max: 9 }
 
-const commonConfigs = {
+const configs = {
   'cleanup.policy': 'compact',
   'gregor.protected': 'true',
   'unclean.leader.election.enable': 'false',
@@ -28,6 +29,12 @@ const commonConfigs = {
   'segment.bytes': String(8 * MIB),
   'max.message.bytes': String(8 * MIB)
 }
+
+export const openJobsTopic = (node: HttpNode): InternalTopic =>
+  new InternalTopic(node, { name: jobsTopic, partitions: JOB_PARTITIONS, configs, clientId })
+
+export const openStateTopic = (node: HttpNode, job: Parameters<typeof stateTopicOf>[0]): InternalTopic =>
+  new InternalTopic(node, { name: stateTopicOf(job), configs, clientId })
 
 /** Manages the topics, groups and transactional ids of jobs, on behalf of the broker. */
 export class JobResources {
@@ -38,17 +45,18 @@ export class JobResources {
   }
 
   createJobsTopic(): Promise<void> {
-    return this.#createTopic(jobsTopic, JOB_PARTITIONS)
+    return create(openJobsTopic(this.#node))
   }
 
-  createStateTopic(job: Pick<JobDefinition, 'name' | 'id' | 'connector'>): Promise<void> {
-    return this.#createTopic(stateTopicOf(job), 1)
+  async createStateTopic(job: Pick<JobDefinition, 'name' | 'id' | 'connector'>): Promise<void> {
+    const topic = openStateTopic(this.#node, job)
+    if (!topic.exists) await create(topic)
   }
 
   raiseLevel(level: number, subject: string): Promise<void> {
     const featureUpdates = [{ feature: gregorVersion.name, maxVersionLevel: level, allowDowngrade: false }]
     const request = { timeoutMs: TIMEOUT_MS, featureUpdates, validateOnly: false }
-    return this.#asBroker(async ({ cluster }) => {
+    return this.#retry(async ({ cluster }) => {
       if (finalizedLevel(this.#node.metadata.image, gregorVersion) >= level) return
       const { errorCode, errorMessage } = await cluster.request(UpdateFeaturesApi, request, { min: 1 })
       if (errorCode === ErrorCode.INVALID_UPDATE_VERSION)
@@ -61,7 +69,7 @@ export class JobResources {
   async fence(job: JobDefinition, firstTask = 0): Promise<void> {
     if (!this.#exists(internalTopics.transactionState)) return
     for (const transactionalId of transactionalIdsOf(job).slice(firstTask)) {
-      await this.#asBroker(async ({ cluster }) => {
+      await this.#retry(async ({ cluster }) => {
         const coordinator = await cluster.transactionCoordinator(transactionalId)
         const request = { transactionalId, transactionTimeoutMs: TIMEOUT_MS, producerId: -1, producerEpoch: -1 }
         const { errorCode } = await coordinator.request(InitProducerIdApi, request)
@@ -78,7 +86,7 @@ export class JobResources {
     if (job.connector?.type !== 'source') await this.deleteTopic(stateTopicOf(job))
     if (job.connector !== undefined || !this.#exists(internalTopics.consumerOffsets)) return
     const group = groupIdOf(job)
-    await this.#asBroker(async ({ cluster, pause }) => {
+    await this.#retry(async ({ cluster, pause }) => {
       const coordinator = await cluster.coordinator(group, pause)
       const { errorCode } = (await coordinator.request(DeleteGroupsApi, { groupsNames: [group] })).results[0]!
       if (errorCode !== ErrorCode.GROUP_ID_NOT_FOUND) checked(errorCode, `group ${group}`)
@@ -86,7 +94,7 @@ export class JobResources {
   }
 
   deleteTopic(name: string): Promise<void> {
-    return this.#asBroker(async ({ cluster }) => {
+    return this.#retry(async ({ cluster }) => {
       const request = { topicNames: [name], timeoutMs: TIMEOUT_MS }
       const { errorCode, errorMessage } = (await cluster.request(DeleteTopicsApi, request, { max: 5 })).responses[0]!
       const kept: number[] = [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, ErrorCode.TOPIC_DELETION_DISABLED]
@@ -116,7 +124,7 @@ export class JobResources {
       // Reading the oldest unread record shows whether only transaction markers remain.
       return totalLag((await withLagSeconds(context, [lags])).flat())
     }
-    return this.#asBroker(measure, { retryTimeoutMs: 0 }).catch(() => null)
+    return this.#retry(measure, { retryTimeoutMs: 0 }).catch(() => null)
   }
 
   hasState(job: JobDefinition): boolean {
@@ -127,31 +135,21 @@ export class JobResources {
     return this.#node.metadata.image.topicByName(topic) !== undefined
   }
 
-  #createTopic(name: string, numPartitions: number): Promise<void> {
-    const { config, metadata } = this.#node
-    const configs = Object.entries(commonConfigs).map(([key, value]) => ({ name: key, value }))
-    const replicationFactor = Math.min(config.values['offsets.topic.replication.factor'], metadata.image.brokers.size)
-    const topics = [{ name, numPartitions, replicationFactor, assignments: [], configs }]
-    return this.#asBroker(async ({ cluster }) => {
-      if (this.#exists(name) && name !== jobsTopic) return
-      const response = await cluster.request(CreateTopicsApi, { topics, timeoutMs: TIMEOUT_MS, validateOnly: false })
-      const { errorCode, errorMessage } = response.topics[0]!
-      if (errorCode === ErrorCode.UNSUPPORTED_VERSION) throw new HttpError(409, `${errorMessage?.replace(/\.$/, '')}.`)
-      if (errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS) checked(errorCode, `topic ${name}`, errorMessage)
-    })
-  }
-
-  async #asBroker<Value>(
+  #retry<Value>(
     attempt: (session: ClientContext) => Promise<Value>,
     retrying: Pick<ClientContext, 'retryTimeoutMs'> = {}
   ): Promise<Value> {
-    const session = this.#node.self.openSession({ clientId: 'job-runner', timeoutMs: 2 * TIMEOUT_MS })
-    try {
-      return await retry({ ...session, ...retrying, stopping: this.#node.stopping }, () => attempt(session))
-    } finally {
-      session.close()
-    }
+    const { stopping } = this.#node
+    const work = (session: ClientContext) => retry({ ...session, ...retrying, stopping }, () => attempt(session))
+    return asBroker(this.#node, work, { clientId })
   }
+}
+
+function create(topic: InternalTopic): Promise<void> {
+  return topic.create().catch((error: unknown) => {
+    const isRefused = error instanceof KafkaError && error.code === ErrorCode.UNSUPPORTED_VERSION
+    throw isRefused ? new HttpError(409, `${error.message.replace(/\.$/, '')}.`) : error
+  })
 }
 
 async function shareLagOf(coordinator: Connection, group: string): Promise<number | null> {

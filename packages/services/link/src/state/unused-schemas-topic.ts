@@ -1,8 +1,9 @@
-import { checked, endOffsets, fetchAt } from '@gregor/client'
+import { checked, endOffsets } from '@gregor/client'
 import { ConfigResourceType } from '@gregor/config'
 import type { TopicImage } from '@gregor/metadata'
 import { DeleteTopicsApi } from '@gregor/protocol/messages/delete-topics'
 import { IncrementalAlterConfigsApi } from '@gregor/protocol/messages/incremental-alter-configs'
+import { replay } from '@gregor/runtime/replay'
 import type { LinkPorts } from '../ports.ts'
 import { locally } from './task.ts'
 
@@ -39,23 +40,19 @@ async function remove(ports: LinkPorts, topic: TopicImage): Promise<boolean> {
   return true
 }
 
-/** Returns the end offset if all records starting at `offset` are settings or no-ops, and undefined otherwise. */
+/** Returns the end offset if all records starting at `from` are settings or no-ops, and undefined otherwise. */
 export async function endWithoutSchemas(
   { local }: LinkPorts,
   topic: string,
-  offset: number
+  from: number
 ): Promise<number | undefined> {
   const place = { topic, partition: 0 }
   const end = (await endOffsets(local.cluster, [place]))[0]!.offset
-  while (offset < end) {
-    const fetched = await fetchAt(local.cluster, { ...place, offset }, { bytesMax: FETCH_BYTES, skipDeleted: true })
-    for (const { key, value } of fetched.records) {
+  for await (const { records } of replay(local, place, { from, end, readCommitted: false, fetchBytesMax: FETCH_BYTES }))
+    for (const { key, value } of records) {
       const type = /"keytype":\s*"(\w+)"/.exec(key?.toString() ?? '')?.[1]
       // If a NOOP record has a value, that value holds the highest id of any deleted schema.
       if (type !== 'CONFIG' && type !== 'MODE' && (type !== 'NOOP' || value !== null)) return undefined
     }
-    if (fetched.nextOffset <= offset) return undefined
-    offset = fetched.nextOffset
-  }
   return end
 }

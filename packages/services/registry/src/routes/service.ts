@@ -1,9 +1,9 @@
 import { HttpError, json, type Route } from '@gregor/http'
+import { Unavailable } from '@gregor/runtime'
 import type { Change } from '../changes.ts'
 import { contextNamed, scopeOfContext } from '../core/subject.ts'
 import { registryOf } from '../registry-of.ts'
 import { changesPath, MISDIRECTED } from '../store/forwarding.ts'
-import { Unavailable } from '../store/schemas-log.ts'
 import { type Endpoint, needs } from './endpoint.ts'
 import { BODY_BYTES_MAX } from './media-types.ts'
 

@@ -1,8 +1,9 @@
 import { asError } from '@gregor/base'
 import { type Caller, HttpError } from '@gregor/http'
+import { Unavailable } from '@gregor/runtime'
 import type { ResultOf, Change, ChangeName } from '../changes.ts'
 import { errors, registryError } from '../core/errors.ts'
-import { schemasTopic, Unavailable } from './schemas-log.ts'
+import { schemasTopic } from './schemas-topic.ts'
 
 /** The HTTP path to which other brokers send changes. The leader of `_schemas` serves it. */
 export const changesPath = '/schemas/changes'

@@ -1,6 +1,6 @@
 import { isReadOnly, linksOf, type MetadataImage, mirrorOf } from '@gregor/metadata'
 import type { ChangeName } from '../changes.ts'
-import { schemasTopic } from './schemas-log.ts'
+import { schemasTopic } from './schemas-topic.ts'
 
 /**
  * Blocks changes while a cluster link copies schemas, because this registry and the source registry could assign the

@@ -1,40 +1,49 @@
-import type { Caller } from '@gregor/http'
+import { type Caller, HttpError } from '@gregor/http'
+import { LogReplica, QUEUED_MS_MAX, type ReplicaPorts, retryUnavailable, Unavailable } from '@gregor/runtime'
 import { admit, type ResultOf, audit, type Change, type ChangeName, changes } from '../changes.ts'
 import type { Comparer } from '../comparer.ts'
 import type { Decision } from '../core/decision.ts'
+import { idsToKeep } from '../core/deleting.ts'
 import { errors } from '../core/errors.ts'
-import type { RegistryState } from '../core/state.ts'
+import { noopRecord } from '../core/records.ts'
+import { RegistryState } from '../core/state.ts'
 import type { Setting } from '../proposals.ts'
 import { forward, isInDoubt } from './forwarding.ts'
-import { retryUnavailable } from './retry-unavailable.ts'
-import { type ReaderPorts, StoreReader } from './reader.ts'
-import { Unavailable } from './schemas-log.ts'
-import { StoreWriter } from './writer.ts'
+import { type SchemasTopic, schemasTopic } from './schemas-topic.ts'
 
-export interface StorePorts extends ReaderPorts {
-  readonly nodeId: number
+export interface StorePorts extends ReplicaPorts, SchemasTopic {
   /** The registry rejects new entries once it uses more memory than this. */
   readonly bytesMax: number
   /** Returns the reason why this change is currently forbidden, or undefined if it is allowed. */
   readonly whyForbidden: (change: ChangeName) => string | undefined
 }
 
+type Decide<Output> = (state: RegistryState) => Promise<Decision<Output>>
+
+const busy = (): Error =>
+  errors.timeout('The schema registry did not apply this change because it is busy with other changes. Try again.')
+
 /** Provides a consistent view on every broker: a read sees every change that was acknowledged before it started. */
 export class Store {
-  readonly reader: StoreReader
+  readonly reader: LogReplica<RegistryState>
   readonly #ports: StorePorts
   readonly #comparer: Comparer
-  readonly #writer: StoreWriter
+  readonly #lastOfSubject = new Map<string, Promise<unknown>>()
 
   constructor(ports: StorePorts, comparer: Comparer) {
     this.#ports = ports
     this.#comparer = comparer
-    this.reader = new StoreReader(ports)
-    this.#writer = new StoreWriter(ports, this.reader)
+    this.reader = new LogReplica(ports, {
+      topic: schemasTopic,
+      service: 'the schema registry',
+      emptyState: () => new RegistryState(),
+      noop: noopRecord,
+      busy
+    })
   }
 
   async current(): Promise<RegistryState> {
-    await retryUnavailable(this.#ports, () => this.reader.catchUp())
+    await this.#retry(() => this.reader.catchUp())
     return this.reader.state
   }
 
@@ -68,7 +77,7 @@ export class Store {
   ): Promise<ResultOf<Name>> {
     const change = { name, input }
     admit(caller, change)
-    return retryUnavailable(this.#ports, () =>
+    return this.#retry(() =>
       this.#send(caller, change).catch((error: unknown) => {
         throw changes[name].sets && isInDoubt(error) ? new Unavailable(error.message, { cause: error }) : error
       })
@@ -81,10 +90,55 @@ export class Store {
     const comparer = this.#comparer.forOneChange()
     const decide = (state: RegistryState) => this.#decide({ state, caller, comparer }, change)
     const { entries, result } = await (change.name === 'RegisterSchema'
-      ? this.#writer.prepareAndCommit(change.input.scope, decide)
-      : this.#writer.commit(decide))
+      ? this.#prepareAndCommit(change.input.scope, decide)
+      : this.#commit(decide))
     if (entries.length > 0) audit(caller, change, result)
     return result
+  }
+
+  /**
+   * Evaluates the change once before queuing it for commit, so that slow schema checks do not delay other subjects.
+   * `decide` must cache the results of those checks. Changes to the same subject run one at a time, because each new
+   * version would invalidate the cached results of the other changes.
+   */
+  async #prepareAndCommit<Output>(subject: string, decide: Decide<Output>): Promise<Decision<Output>> {
+    const { clock } = this.#ports
+    const deadlineMs = clock.monotonicMs() + QUEUED_MS_MAX
+    const previous = this.#lastOfSubject.get(subject)
+    const own = Promise.allSettled([previous]).then(async () => {
+      if (clock.monotonicMs() > deadlineMs) throw busy()
+      await this.reader.catchUp()
+      // Ignore a failure here, because the state can change during this first evaluation. The commit evaluates the
+      // change again.
+      await decide(this.reader.state).catch(() => undefined)
+      return this.#commit(decide)
+    })
+    this.#lastOfSubject.set(subject, own)
+    try {
+      return await own
+    } finally {
+      if (this.#lastOfSubject.get(subject) === own) this.#lastOfSubject.delete(subject)
+    }
+  }
+
+  #commit<Output>(decide: Decide<Output>): Promise<Decision<Output>> {
+    return this.reader.commit(async (state) => {
+      const result = await decide(state)
+      // A request that changes nothing must not cause this registry to take over another registry's topic.
+      if (result.entries.length === 0) return { records: [], result }
+      await this.#ports.claim()
+      return { records: [...idsToKeep(state), ...result.entries].flatMap((entry) => state.recordsOf(entry)), result }
+    })
+  }
+
+  #retry<Value>(attempt: () => Promise<Value>): Promise<Value> {
+    return retryUnavailable(this.#ports, attempt).catch((error: unknown) => {
+      if (!(error instanceof Unavailable)) throw error
+      if (error.cause instanceof HttpError) throw error.cause
+      throw errors.noLeader(
+        `Topic ${schemasTopic} is not available: ${error.message}. Try again, or run \`gregor doctor\`.`
+      )
+    })
   }
 
   async #send<Name extends ChangeName>(caller: Caller, change: Change<Name>): Promise<ResultOf<Name>> {
@@ -97,7 +151,7 @@ export class Store {
       change
     )
     if (entries.length === 0) return result
-    await this.#ports.log.create()
+    await this.#ports.create()
     throw new Unavailable('it is being created')
   }
 

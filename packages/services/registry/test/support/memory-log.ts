@@ -1,10 +1,10 @@
+import { isSameTerm, type PartitionLog, type Term, Unavailable } from '@gregor/runtime'
 import { errors } from '../../src/core/errors.ts'
 import type { StoreRecord } from '../../src/core/records.ts'
 import type { LoggedRecord } from '../../src/core/state.ts'
-import { isSameTerm, type SchemasLog, type Term, Unavailable } from '../../src/store/schemas-log.ts'
 
 /** An in-memory `_schemas` topic. It never wakes a waiting reader, so brokers see only what they explicitly fetch. */
-export class MemoryLog implements SchemasLog {
+export class MemoryLog implements PartitionLog {
   records: LoggedRecord[] = []
   current: Term | undefined
   isDown = false
@@ -48,7 +48,7 @@ export class MemoryLog implements SchemasLog {
     return this.#end
   }
 
-  async read(_term: Term, from: number, waitMs: number): ReturnType<SchemasLog['read']> {
+  async read(_term: Term, from: number, waitMs: number): ReturnType<PartitionLog['read']> {
     if (waitMs > 0) await new Promise(() => {})
     return { records: this.records.filter(({ offset }) => offset >= from), next: this.#end }
   }

@@ -53,6 +53,8 @@ export class Registries {
     const ports = {
       nodeId,
       log,
+      create: () => log.create(),
+      claim: () => log.claim(),
       scheduler,
       bytesMax,
       clock,

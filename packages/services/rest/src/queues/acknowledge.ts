@@ -1,14 +1,7 @@
 import { groupBy } from '@gregor/base'
 import { KafkaError, type Outcome, type Verdict } from '@gregor/client'
-import {
-  type HttpResponse,
-  errorBody,
-  HttpError,
-  type HttpRequest,
-  json,
-  RETRY_TIMEOUT_MS,
-  permissions
-} from '@gregor/http'
+import { type HttpResponse, errorBody, HttpError, type HttpRequest, json, permissions } from '@gregor/http'
+import { RETRY_TIMEOUT_MS } from '@gregor/runtime'
 import { errors, restErrorOf } from '../errors.ts'
 import { queueMembers } from './queue-members.ts'
 import { type Receipt, receiptLines, receiptsIn, receiptText } from './receipts.ts'

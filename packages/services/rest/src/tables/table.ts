@@ -1,6 +1,7 @@
 import { asError } from '@gregor/base'
 import { type ConsumerRecord, isTransient, partitionOfKey, RETRY_BACKOFF_MS } from '@gregor/client'
-import type { HttpNode, OpenSession } from '@gregor/http'
+import type { HttpNode } from '@gregor/http'
+import type { OpenSession } from '@gregor/runtime'
 import { errors } from '../errors.ts'
 import { HttpConsumer } from '../reading/http-consumer.ts'
 import { entryOf, type KeyedRecord, keyRange, newest, recordOf } from './entries.ts'

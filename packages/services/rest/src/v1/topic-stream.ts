@@ -6,7 +6,8 @@ import {
   type TopicPartition,
   without
 } from '@gregor/client'
-import { type HttpRequest, type OpenSession, permissions, type SendEvents, type ServerEvent } from '@gregor/http'
+import { type HttpRequest, permissions, type SendEvents, type ServerEvent } from '@gregor/http'
+import type { OpenSession } from '@gregor/runtime'
 import { errors } from '../errors.ts'
 import { positionsAt } from '../reading/offsets.ts'
 import { HttpConsumer } from '../reading/http-consumer.ts'

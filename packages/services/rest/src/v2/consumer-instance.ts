@@ -11,7 +11,8 @@ import {
   type TopicPartition,
   without
 } from '@gregor/client'
-import { type HttpRequest, type OpenSession, permissions } from '@gregor/http'
+import { type HttpRequest, permissions } from '@gregor/http'
+import type { OpenSession } from '@gregor/runtime'
 import { errors } from '../errors.ts'
 import { GroupOffsets, notMember, positionsAt } from '../reading/offsets.ts'
 import { HttpConsumer } from '../reading/http-consumer.ts'

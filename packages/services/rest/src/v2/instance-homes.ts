@@ -1,14 +1,6 @@
-import {
-  type HttpResponse,
-  type HttpRequest,
-  json,
-  noContent,
-  type Part,
-  RETRY_TIMEOUT_MS,
-  permissions,
-  type Route
-} from '@gregor/http'
+import { type HttpResponse, type HttpRequest, json, noContent, type Part, permissions, type Route } from '@gregor/http'
 import { LruMap } from '@gregor/base'
+import { RETRY_TIMEOUT_MS } from '@gregor/runtime'
 import { errors } from '../errors.ts'
 import { ConsumerInstance, type ConsumerSettings } from './consumer-instance.ts'
 import { IDLE_MS_MAX, Instances } from './instances.ts'

@@ -1,5 +1,6 @@
 import { partitionText } from '@gregor/client'
-import { type HttpRequest, RETRY_TIMEOUT_MS } from '@gregor/http'
+import type { HttpRequest } from '@gregor/http'
+import { RETRY_TIMEOUT_MS } from '@gregor/runtime'
 import { errors } from '../errors.ts'
 import { queryOf } from '../input/fields.ts'
 import type { HttpConsumer } from '../reading/http-consumer.ts'

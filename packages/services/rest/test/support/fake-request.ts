@@ -1,7 +1,8 @@
 import { pause } from '@gregor/base'
 import { Cluster, type Connection } from '@gregor/client'
-import { type HttpNode, type HttpRequest, type Part, RETRY_TIMEOUT_MS } from '@gregor/http'
+import type { HttpNode, HttpRequest, Part } from '@gregor/http'
 import { ApiKey, ErrorCode } from '@gregor/protocol'
+import { RETRY_TIMEOUT_MS } from '@gregor/runtime'
 import { ManualTime } from '../../../../../test/support/manual-time.ts'
 
 /**

@@ -1,3 +1,4 @@
+import type { Session } from '@gregor/admin'
 import {
   alterShareOffsets,
   commitOffsets,
@@ -11,9 +12,10 @@ import { type Connection, endOffsets, retry, type TopicPartition, unlessCode } f
 import { HttpError, type HttpRequest } from '@gregor/http'
 import { groupIdOf } from '@gregor/jobs'
 import { ErrorCode } from '@gregor/protocol'
+import { asBroker } from '@gregor/runtime'
 import { pluginOf } from '../../config/index.ts'
 import type { KafkaOffset, OffsetFields, SourceOffset } from '../../kit/index.ts'
-import { asBroker } from '../state-topic.ts'
+import { inTime } from '../state-topic.ts'
 import type { Connector } from '../stored-connectors.ts'
 import type { OffsetStore } from './ports.ts'
 
@@ -22,7 +24,7 @@ export function sinkOffsets(request: HttpRequest, connector: Connector): OffsetS
   const group = groupIdOf(connector)
   const isQueue = pluginOf(connector.connector.class)?.isQueue === true
   const atCoordinator = <Value>(work: (coordinator: Connection) => Promise<Value>): Promise<Value> =>
-    asBroker(request, (session) =>
+    askCluster(request, (session) =>
       retry(session, async () => work(await session.cluster.coordinator(group, session.pause)))
     )
   return {
@@ -56,18 +58,22 @@ export function sinkOffsets(request: HttpRequest, connector: Connector): OffsetS
     async reset() {
       await unlessCode(
         ErrorCode.GROUP_ID_NOT_FOUND,
-        asBroker(request, (session) => deleteGroup.run(session, { group }))
+        askCluster(request, (session) => deleteGroup.run(session, { group }))
       )
     }
   }
 }
+
+/** The routes have already checked the caller's permission for the connector, which also covers its group. */
+const askCluster = <Value>(request: HttpRequest, work: (session: Session) => Promise<Value>): Promise<Value> =>
+  inTime(request, asBroker(request.node, work, { clientId: 'connect', signal: request.signal }))
 
 /**
  * Rejects an offset beyond the end of its partition. Other sinks stop at such an offset, but a share group would skip
  * the records up to it.
  */
 async function checkEnds(request: HttpRequest, offsets: readonly KafkaOffset[]): Promise<void> {
-  const ends = await asBroker(request, (session) => retry(session, () => endOffsets(session.cluster, offsets)))
+  const ends = await askCluster(request, (session) => retry(session, () => endOffsets(session.cluster, offsets)))
   const beyond = ends.find((end, at) => offsets[at]!.offset > end.offset)
   if (beyond === undefined) return
   const { topic, partition, offset } = beyond

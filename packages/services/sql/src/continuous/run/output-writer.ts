@@ -1,8 +1,8 @@
 import { type ClientContext, partitionOfKey, type Producer } from '@gregor/client'
+import { replay } from '@gregor/runtime/replay'
 import { BACKSLASH } from '../../tables/decode/json-cursor.ts'
 import type { QueryConfig } from '../query-config.ts'
 import type { PackedRows } from './packed-rows.ts'
-import { logEnds, readCommitted } from './read-committed.ts'
 import { FUTURE_MS_MAX } from './watermark.ts'
 
 /** Leaders reject timestamps that are an hour in the future. Using half of that limit allows for clock skew. */
@@ -46,11 +46,10 @@ export class OutputWriter {
   /** For each partition of the output topic, returns the keys that currently have a value. */
   async liveKeys(): Promise<Set<string>[]> {
     const topic = this.#topic
-    const places = Array.from({ length: this.#config.output.partitions }, (_, partition) => ({ topic, partition }))
     const all: Set<string>[] = []
-    for (const end of await logEnds(this.#context, places)) {
+    for (let partition = 0; partition < this.#config.output.partitions; partition++) {
       const keys = new Set<string>()
-      for await (const { records } of readCommitted(this.#context, end, 0))
+      for await (const { records } of replay(this.#context, { topic, partition }))
         for (const { key, value } of records)
           if (key !== null) keys[value === null ? 'delete' : 'add'](key.toString('latin1'))
       all.push(keys)

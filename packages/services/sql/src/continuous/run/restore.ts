@@ -1,5 +1,6 @@
-import { retry } from '@gregor/client'
+import { endOffsets, retry } from '@gregor/client'
 import type { ChildContext } from '@gregor/runtime/child'
+import { replay } from '@gregor/runtime/replay'
 import type { AppendableDatabase } from '../../engine/database.ts'
 import { quoteName } from '../../engine/quote.ts'
 import { SqlError } from '../../sql-error.ts'
@@ -7,7 +8,6 @@ import { RecordLoader } from '../../tables/loader.ts'
 import { metadataColumns } from '../../tables/table.ts'
 import type { StateTable } from '../plan/plan.ts'
 import { type Checkpoint, checkpointKey, hasLayout, parseCheckpoint } from './checkpoint.ts'
-import { logEnds, readCommitted } from './read-committed.ts'
 import { type CacheNote, loadCache } from './state-cache.ts'
 import { decodedRows } from './state-format.ts'
 import { emptyTable, sameKey } from './tables.ts'
@@ -41,11 +41,11 @@ export async function restore(
 ): Promise<Restored> {
   const { topic, state } = options
   const { topicId } = await retry(context, () => context.cluster.topic(topic), { retryIf: () => true })
-  const end = (await logEnds(context, [{ topic, partition: 0 }]))[0]!.offset
+  const end = (await retry(context, () => endOffsets(context.cluster, [{ topic, partition: 0 }])))[0]!.offset
   const cache = state.length === 0 ? undefined : await loadCache(database, state, { topicId, end })
   for (const start of cache === undefined ? [undefined] : [cache, undefined]) {
     if (start === undefined) for (const { name, columns } of state) await database.run(emptyTable(name, columns))
-    const checkpoint = await replay(context, database, { ...options, start, end })
+    const checkpoint = await applyRecords(context, database, { ...options, start, end })
     // Compaction removes old tombstones, so a restore from an old cache file can miss deletions. The state then has
     // more rows than the checkpoint says.
     if (await hasRowsOf(database, state, checkpoint))
@@ -54,7 +54,7 @@ export async function restore(
   throw unusable(`is incomplete, because records of ${topic} are missing`)
 }
 
-async function replay(
+async function applyRecords(
   context: ChildContext,
   database: AppendableDatabase,
   { topic, task, state, onProgress, start, end }: RestoreOptions & { start: CacheNote | undefined; end: number }
@@ -65,7 +65,7 @@ async function replay(
   let checkpoint = start?.checkpoint
   let bytes = 0
   await database.run(emptyTable(RECORDS, columns))
-  for await (const fetched of readCommitted(context, { topic, partition: 0, offset: end }, from)) {
+  for await (const fetched of replay(context, { topic, partition: 0 }, { from, end })) {
     await loader.load([fetched])
     onProgress(Math.min(100, Math.floor((100 * (fetched.nextOffset - from)) / (end - from))))
     if ((bytes += fetched.records.bytes.length) < PIECE_BYTES && fetched.nextOffset < end) continue

@@ -3,12 +3,12 @@ import { createTopic } from '@gregor/admin/topics'
 import { logPlace, offsetsAt, retry, selectPartitions, unlessCode } from '@gregor/client'
 import { ErrorCode, type KafkaRecord } from '@gregor/protocol'
 import type { ChildContext } from '@gregor/runtime/child'
+import { replay } from '@gregor/runtime/replay'
 import { SqlError } from '../../sql-error.ts'
 import { ask } from '../../tables/calls.ts'
 import { askBroker } from '../calls.ts'
 import type { Plan } from '../plan/plan.ts'
 import { kindText, type QueryConfig, rejectedTopicOf } from '../query-config.ts'
-import { logEnds, readCommitted } from '../run/read-committed.ts'
 import { CAUSE_HEADER } from '../run/rejected.ts'
 import type { CreateStatement } from './parse.ts'
 
@@ -106,8 +106,7 @@ async function topicOf({ cluster }: ChildContext, name: string): Promise<OutputT
 async function firstRecord(context: ChildContext, topic: string): Promise<KafkaRecord | undefined> {
   const places = selectPartitions(topic, await context.cluster.topic(topic))
   const starts = await retry(context, () => offsetsAt(context.cluster, places, logPlace.earliest))
-  for (const [index, end] of (await logEnds(context, places)).entries())
-    for await (const { records } of readCommitted(context, end, starts[index]!.offset))
-      for (const record of records) return record
+  for (const { offset: from, ...place } of starts)
+    for await (const { records } of replay(context, place, { from })) for (const record of records) return record
   return undefined
 }

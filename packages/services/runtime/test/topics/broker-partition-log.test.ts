@@ -1,9 +1,10 @@
 import { expect, test } from '@jest/globals'
 import { silentLogger } from '@gregor/base'
 import { buildRecordBatch, CompressionCodec, UNPACKED_BYTES_MAX } from '@gregor/protocol'
-import type { HttpNode } from '../../src/http-node.ts'
-import { BrokerPartitionLog } from '../../src/replay/broker-partition-log.ts'
-import type { Term } from '../../src/replay/partition-log.ts'
+import type { ServiceNode } from '../../src/service-node.ts'
+import { BrokerPartitionLog } from '../../src/topics/broker-partition-log.ts'
+import { InternalTopic } from '../../src/topics/internal-topic.ts'
+import type { Term } from '../../src/topics/partition-log.ts'
 
 test('a batch that is too large to decompress fails the replay until the memory limit is raised', async () => {
   const headers = [{ key: 'padding', value: Buffer.alloc(UNPACKED_BYTES_MAX) }]
@@ -14,8 +15,9 @@ test('a batch that is too large to decompress fails the replay until the memory 
       logger: silentLogger,
       config: { values: { 'gregor.memory.max.bytes': memoryBytes } },
       brokers: { ask: async () => ({ responses: [{ partitions: [{ errorCode: 0, records }] }] }) }
-    } as unknown as HttpNode
-    const log = new BrokerPartitionLog(node, { topic: '_schemas', appendError: () => new Error('unused') })
+    } as unknown as ServiceNode
+    const topic = new InternalTopic(node, { name: '_schemas', configs: {} })
+    const log = new BrokerPartitionLog(node, topic, () => new Error('unused'))
     return Array.from((await log.read({} as Term, 0, 0)).records, ({ key }) => key)
   }
   await expect(keysWith(512 << 20)).rejects.toThrow('Raise gregor.memory.max.bytes')

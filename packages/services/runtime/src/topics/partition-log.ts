@@ -21,11 +21,6 @@ export interface Term {
 
 export const isSameTerm = (a: Term | undefined, b: Term): boolean => a?.topicId === b.topicId && a.epoch === b.epoch
 
-/** The leader is unreachable or has changed. Nothing was written, so it is safe to retry. */
-export class Unavailable extends Error {
-  override readonly name = 'Unavailable'
-}
-
 /**
  * The partition in which a service stores its state. A call fails with `Unavailable` if the leadership term that it
  * uses has ended.

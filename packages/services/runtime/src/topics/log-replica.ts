@@ -1,7 +1,9 @@
 import { asError, type Clock, type Logger, pause, type Scheduler, Semaphore, yieldToEventLoop } from '@gregor/base'
-import { type LoggedRecord, type PartitionLog, type Term, Unavailable } from './partition-log.ts'
+import { Unavailable } from '../unavailable.ts'
+import { isSameTerm, type LoggedRecord, type PartitionLog, type Term, type TextRecord } from './partition-log.ts'
 
 export interface ReplicaPorts {
+  readonly nodeId: number
   readonly clock: Clock
   readonly scheduler: Scheduler
   readonly stopping: AbortSignal
@@ -19,7 +21,16 @@ interface Replayed<State> {
   /** The service's name in log messages. */
   readonly service: string
   readonly emptyState: () => State
+  /** A record that does not change the state. */
+  readonly noop: TextRecord
+  /** The error for a change that was not written because of other changes. */
+  readonly busy: () => Error
   readonly onCaughtUp?: () => void
+}
+
+interface Decision<Result> {
+  readonly records: readonly TextRecord[]
+  readonly result: Result
 }
 
 /** The state that results from applying all records before offset `next`. */
@@ -41,16 +52,23 @@ const TAIL_BACKOFF_MS = 250
 const STALE_AFTER_MS = 600_000
 const RECORDS_PER_YIELD = 100
 const WARNINGS_MAX = 20
+/** A change that has been queued for longer than this is rejected, because its client has probably given up. */
+export const QUEUED_MS_MAX = 15_000
+/** The maximum number of times that a change is decided again because other records were appended in the meantime. */
+const DECISIONS_MAX = 5
 
 /** This broker's copy of the state that is stored in a partition. It is loaded on first use. */
 export class LogReplica<State extends Replayable> {
   readonly #ports: ReplicaPorts
   readonly #replayed: Replayed<State>
-  readonly #oneAtATime = new Semaphore(1)
+  readonly #reading = new Semaphore(1)
+  readonly #writing = new Semaphore(1)
   #copy: Copy<State>
   #caughtUpMs = 0
   #waiting: Promise<Term | undefined> | undefined
   #isTailing = false
+  /** The last write, if its outcome is known. */
+  #settled: { readonly term: Term; readonly end: number } | undefined
 
   constructor(ports: ReplicaPorts, replayed: Replayed<State>) {
     this.#ports = ports
@@ -69,11 +87,53 @@ export class LogReplica<State extends Replayable> {
 
   /** Reads all records that were acknowledged before this call. Callers can share a read that has not started yet. */
   catchUp(): Promise<Term | undefined> {
-    this.#waiting ??= this.#oneAtATime.run(() => {
+    this.#waiting ??= this.#reading.run(() => {
       this.#waiting = undefined
       return this.#round()
     })
     return this.#waiting
+  }
+
+  /**
+   * Applies a change on this broker, which must be the leader. `decide` may be called several times, and the records of
+   * its last call are written. It has seen every record that can precede them in the log:
+   * - A change is appended only in the term in which the topic was read, so a deposed leader writes nothing.
+   * - A failed write may still be committed. A no-op record is therefore appended after a failure and at the start of
+   *   each term. Once the no-op is committed, all earlier records are committed too.
+   */
+  commit<Result>(decide: (state: State) => Decision<Result> | Promise<Decision<Result>>): Promise<Result> {
+    const { clock } = this.#ports
+    const { noop, busy } = this.#replayed
+    const deadlineMs = clock.monotonicMs() + QUEUED_MS_MAX
+    return this.#writing.run(async () => {
+      if (clock.monotonicMs() > deadlineMs) throw busy()
+      for (let left = DECISIONS_MAX; left > 0; left--) {
+        const term = await this.#lead()
+        const { state, position } = this
+        const { records, result } = await decide(state)
+        if (records.length === 0) return result
+        if (!isSameTerm(this.#settled?.term, term)) await this.#append(term, [noop])
+        else if (this.position === position) {
+          await this.#append(term, records)
+          return result
+        }
+      }
+      throw busy()
+    })
+  }
+
+  async #lead(): Promise<Term> {
+    const { nodeId } = this.#ports
+    const term = await this.catchUp()
+    if (term?.leader !== nodeId) throw new Unavailable(`broker ${nodeId} is not its leader`)
+    if (this.#settled !== undefined && isSameTerm(this.#settled.term, term) && this.position < this.#settled.end)
+      throw new Unavailable('its newest records cannot be read because of an open transaction')
+    return term
+  }
+
+  async #append(term: Term, records: readonly TextRecord[]): Promise<void> {
+    this.#settled = undefined
+    this.#settled = { term, end: await this.#ports.log.append(term, records) }
   }
 
   /**

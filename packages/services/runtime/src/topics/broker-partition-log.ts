@@ -18,15 +18,10 @@ import {
 import { FetchApi } from '@gregor/protocol/messages/fetch'
 import { ListOffsetsApi } from '@gregor/protocol/messages/list-offsets'
 import { ProduceApi } from '@gregor/protocol/messages/produce'
-import type { HttpNode } from '../http-node.ts'
-import {
-  isSameTerm,
-  type LoggedRecord,
-  type PartitionLog,
-  type Term,
-  type TextRecord,
-  Unavailable
-} from './partition-log.ts'
+import type { ServiceNode } from '../service-node.ts'
+import { throwUnavailable, Unavailable } from '../unavailable.ts'
+import type { InternalTopic } from './internal-topic.ts'
+import { isSameTerm, type LoggedRecord, type PartitionLog, type Term, type TextRecord } from './partition-log.ts'
 
 const LIST_OFFSETS_VERSION = 7
 /** The first Produce and Fetch version that identifies topics by id. */
@@ -36,25 +31,25 @@ const RESPONSE_TIMEOUT_MS = 3000
 const APPEND_MS = 10_000
 const FETCH_BYTES = 256 * 1024
 
-interface StoredIn {
-  readonly topic: string
-  /** Returns the error for a failed write. If the error code is retriable, the write may still be committed. */
-  readonly appendError: (errorCode: number, problem: string) => Error
-}
+/** Returns the error for a failed write. If the error code is retriable, the write may still be committed. */
+type AppendError = (errorCode: number, problem: string) => Error
 
 /** Accesses partition 0 through inter-broker requests, which do not compete with producers for request memory. */
 export class BrokerPartitionLog implements PartitionLog {
-  readonly #node: HttpNode
-  readonly #storedIn: StoredIn
+  readonly #node: ServiceNode
+  readonly #topic: InternalTopic
+  readonly #appendError: AppendError
 
-  constructor(node: HttpNode, storedIn: StoredIn) {
+  constructor(node: ServiceNode, topic: InternalTopic, appendError: AppendError) {
     this.#node = node
-    this.#storedIn = storedIn
+    this.#topic = topic
+    this.#appendError = appendError
   }
 
   async term(): Promise<Term | undefined> {
+    if (!this.#topic.exists && !(await this.#topic.wasCreated().catch(throwUnavailable))) return undefined
     const term = this.#knownTerm()
-    if (term !== undefined && term.leader < 0) throw new Unavailable('it has no leader')
+    if (term === undefined || term.leader < 0) throw new Unavailable('it has no leader')
     return term
   }
 
@@ -109,13 +104,13 @@ export class BrokerPartitionLog implements PartitionLog {
       deadlineMs: APPEND_MS
     })
     const { errorCode, errorMessage, baseOffset } = responses[0]!.partitionResponses[0]!
-    if (errorCode !== ErrorCode.NONE) throw this.#storedIn.appendError(errorCode, responseText(errorCode, errorMessage))
+    if (errorCode !== ErrorCode.NONE) throw this.#appendError(errorCode, responseText(errorCode, errorMessage))
     return baseOffset + records.length
   }
 
   #knownTerm(): Term | undefined {
     const { image } = this.#node.metadata
-    const partition = image.topicByName(this.#storedIn.topic)?.partitions[0]
+    const partition = image.topicByName(this.#topic.name)?.partitions[0]
     if (partition === undefined) return undefined
     const { topicId, leader, leaderEpoch: epoch } = partition
     return { topicId, leader, epoch, isMirror: isReadOnly(mirrorOf(image, topicId)) }
@@ -126,7 +121,7 @@ export class BrokerPartitionLog implements PartitionLog {
     const request = {
       ...asConsumer,
       timeoutMs: RESPONSE_TIMEOUT_MS,
-      topics: [{ name: this.#storedIn.topic, partitions }]
+      topics: [{ name: this.#topic.name, partitions }]
     }
     const { topics } = await this.#request(term, ListOffsetsApi, {
       version: LIST_OFFSETS_VERSION,
@@ -171,7 +166,7 @@ export class BrokerPartitionLog implements PartitionLog {
           )
         }
         const problem = asError(error).message
-        this.#node.logger.warn({ offset: batch.baseOffset }, `skipping a batch of ${this.#storedIn.topic}: ${problem}`)
+        this.#node.logger.warn({ offset: batch.baseOffset }, `skipping a batch of ${this.#topic.name}: ${problem}`)
       }
     }
   }
