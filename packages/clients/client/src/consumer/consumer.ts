@@ -15,6 +15,8 @@ import { Subscription, type SubscriptionOptions } from './subscription.ts'
 
 /** How long a leader may delay a fetch response. This is also the maximum wait of one poll. */
 const WAIT_MS_MAX = 1000
+/** The gap between the fetches from a leader that has paused partitions. */
+const PAUSED_GAP_MS = 100
 const DEFAULT_FETCH_BYTES_MAX = 4 << 20
 /** The maximum number of records that one `pollRecords` call skips in order to reach the current position. */
 const STEPS_MAX = 10_000
@@ -33,6 +35,14 @@ export interface ConsumerOptions extends Isolation {
   readonly topicIds?: ReadonlyMap<string, string>
   /** The size limit for a fetch from one leader. A batch that exceeds the limit is still returned in full. */
   readonly fetchBytesMax?: number
+  /** Returns the size limit for each partition in a fetch. Defaults to `fetchBytesMax`. */
+  readonly partitionBytesMax?: () => number
+  /** How long a leader may delay a response while it has no records. */
+  readonly fetchWaitMs?: number
+  /** The time between the fetches from a leader that has no backlog. A longer gap gives fewer, larger responses. */
+  readonly fetchGapMs?: number
+  /** Makes `poll` also return the results without records, which show when a partition was at its end. */
+  readonly returnsEmpty?: boolean
   /** Makes `poll` start the next fetches before it returns. */
   readonly prefetch?: boolean
   /**
@@ -105,6 +115,20 @@ export class Consumer {
   unassign(places: readonly TopicPartition[]): void {
     for (const place of places) this.#cursors.delete(partitionText(place))
     if (places.length > 0) this.#restartFetches()
+  }
+
+  /** Stops fetching an assigned partition. Records that were already requested are still returned. */
+  pause(place: TopicPartition): void {
+    const cursor = this.#cursors.get(partitionText(place))
+    if (cursor !== undefined) cursor.isPaused = true
+  }
+
+  resume(place: TopicPartition): void {
+    const cursor = this.#cursors.get(partitionText(place))
+    if (cursor?.isPaused !== true) return
+    cursor.isPaused = false
+    for (const { alarm } of this.#slots.values()) alarm.ring()
+    this.wake()
   }
 
   /** Lets the group assign the partitions. The caller applies each change with `Subscription.sync`. */
@@ -230,11 +254,12 @@ export class Consumer {
 
   #startFetches(): void {
     for (const [leader, cursors] of byLeader(this.#unfinished(), this.#leaders)) {
-      const slot = this.#slots.get(leader) ?? new FetchSlot(this.#context.cluster, leader)
+      const slot = this.#slots.get(leader) ?? new FetchSlot(this.#context, leader)
       this.#slots.set(leader, slot)
       if (slot.cursors.length > 0 || cursors.some(({ isFilled }) => isFilled)) continue
-      slot.cursors = cursors
-      void this.#fetch(slot)
+      slot.cursors = cursors.filter(({ isPaused }) => !isPaused)
+      if (slot.cursors.length === 0) continue
+      void this.#fetch(slot, slot.cursors.length < cursors.length)
         .catch((error: unknown) => this.#recover(slot, error))
         .finally(() => {
           slot.cursors = []
@@ -255,12 +280,21 @@ export class Consumer {
     this.#reportBuffered()
   }
 
-  async #fetch(slot: FetchSlot): Promise<void> {
+  /**
+   * A request that waits at the leader cannot be interrupted when a partition is resumed. So if the leader has paused
+   * partitions, the consumer waits between the requests instead.
+   */
+  async #fetch(slot: FetchSlot, hasPaused: boolean): Promise<void> {
     const { readCommitted = false, fetchBytesMax: bytesMax = DEFAULT_FETCH_BYTES_MAX, topicIds } = this.#options
+    const { fetchWaitMs = WAIT_MS_MAX, fetchGapMs = 0 } = this.#options
+    const [waitMs, gapMs] = hasPaused ? [0, PAUSED_GAP_MS] : [fetchWaitMs, fetchGapMs]
+    const partitionBytesMax = this.#options.partitionBytesMax?.() ?? bytesMax
+    const startedAtMs = this.#nowMs()
+    slot.alarm.reset()
     const positions = slot.cursors.map(({ position }) => position)
     let results: FetchedPartition[]
     try {
-      const options = { waitMs: WAIT_MS_MAX, bytesMax, readCommitted, topicIds }
+      const options = { waitMs, bytesMax, partitionBytesMax, readCommitted, topicIds }
       results = await fetchRecords(await slot.connection(), positions, options)
       if (results.length === 0) throw new KafkaError('the fetch response has no partitions')
     } catch (error) {
@@ -269,10 +303,17 @@ export class Consumer {
       throw error
     }
     if (slot.isClosed) return
-    const errors = results.flatMap((result) => this.#accept(result) ?? [])
+    const hadRecords = results.some(({ records }) => records.bytes.length > 0)
+    const isCutShort = ({ nextOffset, highWatermark }: FetchedPartition) => hadRecords && nextOffset < highWatermark
+    const errors = results.flatMap(
+      (result) => this.#accept(result, { startedAtMs, isCutShort: isCutShort(result) }) ?? []
+    )
     this.#reportBuffered()
     for (const result of results) if (result.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) await this.#reset(result)
     if (errors.length > 0) throw errors.find(({ retriable }) => !retriable) ?? errors[0]
+    if (gapMs === 0 || results.some(isCutShort)) return
+    this.wake()
+    await slot.alarm.sleep(gapMs)
   }
 
   async #recover(slot: FetchSlot, error: unknown): Promise<void> {
@@ -290,16 +331,17 @@ export class Consumer {
   }
 
   /** Stores the fetched records, or returns the partition's error. */
-  #accept(result: FetchedPartition): KafkaError | undefined {
+  #accept(result: FetchedPartition, facts: Pick<Fetched, 'startedAtMs' | 'isCutShort'>): KafkaError | undefined {
     const { errorCode: code } = result
     const cursor = this.#cursorAwaiting(result)
     if (cursor === undefined || code === ErrorCode.OFFSET_OUT_OF_RANGE) return undefined
     if (code === ErrorCode.NONE) {
-      cursor.fill(result, this.#nowMs())
-      if (cursor.isFilled) this.#moveToEnd(cursor)
+      const hasRecords = result.nextOffset > cursor.offset
+      if (hasRecords || this.#options.returnsEmpty === true) cursor.fill({ ...result, ...facts }, this.#nowMs())
+      if (hasRecords) this.#moveToEnd(cursor)
       // An empty result below the high watermark is not treated as a success. The fetch may have timed out while the
       // leader was reading from the bucket, and that read may later have failed.
-      if (cursor.isFilled || cursor.offset >= result.highWatermark) cursor.failingSinceMs = undefined
+      if (hasRecords || cursor.offset >= result.highWatermark) cursor.failingSinceMs = undefined
       return undefined
     }
     if (code === ErrorCode.KAFKA_STORAGE_ERROR && this.#hasFailedTooLong(cursor)) return new StorageError(cursor)

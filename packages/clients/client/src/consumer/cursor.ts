@@ -4,7 +4,12 @@ import type { FetchedPartition } from '../fetch.ts'
 import { type FetchPosition, partitionText, type TopicPartition } from '../partitions.ts'
 import type { UnpackLimits } from '../share/acquired.ts'
 
-type Buffered = Pick<FetchedPartition, 'records' | 'nextOffset'>
+interface Buffered extends Pick<FetchedPartition, 'records' | 'nextOffset' | 'highWatermark'> {
+  /** The monotonic time at which the fetch started. */
+  readonly startedAtMs: number
+  /** Whether the response may have been too full to hold all of this partition's records. */
+  readonly isCutShort: boolean
+}
 
 /** The result of one fetch for a partition. It may extend past the offset at which the consumer stops. */
 export interface Fetched extends Buffered {
@@ -28,6 +33,7 @@ export class Cursor implements FetchPosition {
   readonly partition: number
   readonly end: number
   offset: number
+  isPaused = false
   /** Monotonic time at which the buffered records arrived. */
   filledAtMs = 0
   /** The monotonic time at which the current series of failures at this offset began. */
@@ -56,7 +62,7 @@ export class Cursor implements FetchPosition {
   }
 
   fill(fetched: Buffered, nowMs: number): void {
-    if (fetched.nextOffset > this.offset) this.#fetched = fetched
+    this.#fetched = fetched
     this.filledAtMs = nowMs
   }
 
@@ -66,9 +72,9 @@ export class Cursor implements FetchPosition {
   }
 
   takeAll(): Fetched {
-    const { records, nextOffset } = this.#fetched!
-    this.#stopAt(nextOffset)
-    return { place: { topic: this.topic, partition: this.partition }, records, nextOffset }
+    const fetched = this.#fetched!
+    this.#stopAt(fetched.nextOffset)
+    return { ...fetched, place: { topic: this.topic, partition: this.partition } }
   }
 
   /** Decodes at most one record. Returns undefined if the record is before the cursor or the batch has ended. */

@@ -1,5 +1,7 @@
+import { Alarm } from '../alarm.ts'
 import type { Cluster } from '../cluster.ts'
 import type { Connection } from '../connection.ts'
+import type { ClientContext } from '../context.ts'
 import { KafkaError } from '../errors.ts'
 import type { Cursor } from './cursor.ts'
 
@@ -8,11 +10,14 @@ export class FetchSlot {
   /** The partitions of the fetch in progress. Empty if the slot is idle. */
   cursors: readonly Cursor[] = []
   isClosed = false
+  /** Ends the gap between two fetches. */
+  readonly alarm: Alarm
   readonly #cluster: Cluster
   readonly #leader: number
   #connection: Connection | undefined
 
-  constructor(cluster: Cluster, leader: number) {
+  constructor({ cluster, pause }: ClientContext, leader: number) {
+    this.alarm = new Alarm(pause)
     this.#cluster = cluster
     this.#leader = leader
   }
@@ -26,6 +31,7 @@ export class FetchSlot {
 
   close(): void {
     this.isClosed = true
+    this.alarm.ring()
     this.#connection?.close()
   }
 }

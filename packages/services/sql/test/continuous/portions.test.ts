@@ -12,10 +12,13 @@ function partitionWith(role: PlanInput['role'], fetches: readonly (readonly numb
   for (const offsets of fetches) {
     const batch = { baseOffset: offsets[0], lastOffset: offsets.at(-1), count: offsets.length } as BatchHeader
     const nextOffset = batch.lastOffset + 2
-    partition.accept(
-      { records: { bytes: Buffer.alloc(1), batches: [batch] }, nextOffset, highWatermark: nextOffset },
-      { startedAtMs: 0, hadRecords: true }
-    )
+    partition.accept({
+      records: { bytes: Buffer.alloc(1), batches: [batch] },
+      nextOffset,
+      highWatermark: nextOffset,
+      startedAtMs: 0,
+      isCutShort: false
+    })
   }
   return partition
 }
@@ -83,10 +86,7 @@ test('buffered records do not keep the rest of their fetch response in memory', 
     .subarray(1000, 1200)
     .fill('record')
   const batches = [{ baseOffset: 0, lastOffset: 0, count: 1 } as BatchHeader]
-  partition.accept(
-    { records: { bytes, batches }, nextOffset: 1, highWatermark: 1 },
-    { startedAtMs: 0, hadRecords: true }
-  )
+  partition.accept({ records: { bytes, batches }, nextOffset: 1, highWatermark: 1, startedAtMs: 0, isCutShort: false })
   const buffered = partition.peek(1).slices[0]!.records.bytes
   expect(buffered).toEqual(bytes)
   expect(buffered.buffer.byteLength).toBe(partition.bufferedBytes)

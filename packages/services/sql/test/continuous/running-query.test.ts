@@ -25,10 +25,13 @@ function partitionWith(all: readonly Batch[], index: number): InputPartition {
     const bytes = buildRecordBatch({ records, baseOffset: partition.fetchOffset })
     const nextOffset = partition.fetchOffset + values.length
     const batches = Array.from(batchesOf(bytes), (header) => ({ ...header, lastOffset: nextOffset - 1 }))
-    partition.accept(
-      { records: { bytes, batches }, nextOffset, highWatermark: nextOffset },
-      { startedAtMs: 0, hadRecords: true }
-    )
+    partition.accept({
+      records: { bytes, batches },
+      nextOffset,
+      highWatermark: nextOffset,
+      startedAtMs: 0,
+      isCutShort: false
+    })
   }
   return partition
 }

@@ -34,7 +34,7 @@ async function start(select: string, topics = tables) {
     const input = plan.inputs.find(({ table }) => table.topic === 'a')!
     const partition = new InputPartition(input, { partition: 0, topicId: '', offset: 0 })
     const fetch = { records: { bytes, batches: [...batchesOf(bytes)] }, nextOffset: keys.length, highWatermark: 0 }
-    partition.accept(fetch, { startedAtMs: 0, hadRecords: true })
+    partition.accept({ ...fetch, startedAtMs: 0, isCutShort: false })
     writer.write((await stepper.run([partition.peek(Infinity)], -Infinity, () => -Infinity)).rows)
   }
   const closeWindows = async () => writer.write((await stepper.run([], -Infinity, () => 1e9)).rows)

@@ -1,5 +1,5 @@
 import { detachedCopy } from '@gregor/base'
-import type { FetchedRecords, TopicPartition } from '@gregor/client'
+import type { Fetched, FetchedRecords, TopicPartition } from '@gregor/client'
 import type { BatchHeader } from '@gregor/protocol'
 import type { PlanInput } from '../plan/plan.ts'
 
@@ -25,7 +25,6 @@ export interface Portion {
 interface Fetch {
   readonly records: Pick<FetchedRecords, 'bytes' | 'batches'>
   readonly nextOffset: number
-  readonly highWatermark: number
 }
 
 /** Fetched bytes are copied if the buffer that contains them is more than this many times their size. */
@@ -71,15 +70,14 @@ export class InputPartition {
     return this.position < this.fetchOffset
   }
 
-  /** A response that contained records may have been too full to include this partition's records. */
-  accept(fetch: Fetch, { startedAtMs, hadRecords }: { startedAtMs: number; hadRecords: boolean }): void {
+  accept(fetch: Fetch & Pick<Fetched, 'highWatermark' | 'startedAtMs' | 'isCutShort'>): void {
     const isEmpty = fetch.nextOffset === this.fetchOffset
-    this.isCutShort = hadRecords && fetch.nextOffset < fetch.highWatermark
-    if (fetch.nextOffset >= fetch.highWatermark) this.endSeenAtMs = startedAtMs
+    this.isCutShort = fetch.isCutShort
+    if (fetch.nextOffset >= fetch.highWatermark) this.endSeenAtMs = fetch.startedAtMs
     if (isEmpty && !this.hasBuffered) this.caughtUpAtMs = this.endSeenAtMs
     if (isEmpty) return
     const records = { bytes: withoutResponse(fetch.records.bytes), batches: fetch.records.batches }
-    this.#fetches.push({ ...fetch, records, endSeenAtMs: this.endSeenAtMs })
+    this.#fetches.push({ records, nextOffset: fetch.nextOffset, endSeenAtMs: this.endSeenAtMs })
     this.fetchOffset = fetch.nextOffset
     this.bufferedBytes += fetch.records.bytes.length
   }

@@ -1,17 +1,13 @@
-import { groupBy } from '@gregor/base'
 import {
-  Alarm,
   checked,
   type ClientContext,
-  type Connection,
+  Consumer,
   endOffsets,
-  fetchRecords,
   KafkaError,
-  leadersIn,
   logPlace,
   offsetsAt,
-  partitionText,
-  retry
+  retry,
+  RETRY_BACKOFF_MS
 } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import type { PlanInput } from '../plan/plan.ts'
@@ -19,11 +15,10 @@ import { outOfRange, topicReplaced } from './input-errors.ts'
 import { InputPartition } from './input-partition.ts'
 
 const BUFFER_BYTES = 16 << 20
-const FETCH_BYTES_MAX = 4 << 20
+/** An idle partition is confirmed to be at its end this often. */
 const FETCH_WAIT_MS = 500
 /** When tailing a busy partition, fetching each batch as it arrives would cost more CPU time than the query. */
 const FETCH_GAP_MS = 25
-const RETRY_MS = 100
 const METADATA_AGE_MS = 1000
 
 export interface ReaderOptions {
@@ -31,25 +26,27 @@ export interface ReaderOptions {
   /** Returns the first offset, or undefined if another task reads the partition. Throws if the topic was recreated. */
   readonly startOf: (input: PlanInput, topicId: string, partition: number) => number | 'earliest' | undefined
   readonly onPartition: (partition: InputPartition) => void
-  /** Called when records have arrived, and after a failure. */
+  /** Called when a fetch has returned, and after a failure. */
   readonly onChange: () => void
 }
 
-/**
- * Keeps the buffers of all input partitions filled, and notices new partitions. Unlike `Consumer`, it lets the caller
- * leave individual partitions unread, and it reports when a fetch last reached the end of each partition.
- */
+/** Each input has its own consumer, because two inputs may read the same partition at different offsets. */
+interface Source {
+  readonly consumer: Consumer
+  readonly topicId: string
+  /** The partitions that this task reads, by index. */
+  readonly own: Map<number, InputPartition>
+  partitionCount: number
+}
+
+/** Keeps the buffers of all input partitions filled, and notices new partitions and lost input. */
 export class InputReader {
   readonly partitions: InputPartition[] = []
   bytesRead = 0
   readonly #context: ClientContext
   readonly #options: ReaderOptions
-  readonly #known = new Map<PlanInput, { readonly topicId: string; readonly partitions: number }>()
-  readonly #loops = new Map<string, { readonly alarm: Alarm; connection?: Connection }>()
+  readonly #sources = new Map<PlanInput, Source>()
   readonly #closing = new AbortController()
-  /** One Fetch request cannot name a partition twice, so each input has its own loop for each leader. */
-  #assigned = new Map<string, InputPartition[]>()
-  #refreshing: Promise<void> | undefined
   #failure: { readonly error: unknown } | undefined
 
   constructor(context: ClientContext, options: ReaderOptions) {
@@ -58,10 +55,11 @@ export class InputReader {
   }
 
   async start(): Promise<void> {
-    await retry(this.#context, () => this.#refresh())
+    await retry(this.#context, () => this.#readMetadata())
+    for (const source of this.#sources.values()) void this.#repeat(() => this.#poll(source))
     void this.#repeat(async () => {
       await this.#context.pause(METADATA_AGE_MS, this.#closing.signal)
-      if (!this.#closing.signal.aborted) await this.#refresh()
+      if (!this.#closing.signal.aborted) await this.#readMetadata()
     })
   }
 
@@ -69,9 +67,10 @@ export class InputReader {
     if (this.#failure !== undefined) throw this.#failure.error
   }
 
-  /** Resumes the fetches that are waiting for buffer space. */
+  /** Resumes the partitions that have buffer space again. */
   resume(): void {
-    for (const { alarm } of this.#loops.values()) alarm.ring()
+    for (const { consumer, own } of this.#sources.values())
+      for (const { place, bufferedBytes } of own.values()) if (bufferedBytes < this.#shareBytes) consumer.resume(place)
   }
 
   /** Returns the offsets up to which the partitions can be read now. */
@@ -86,16 +85,21 @@ export class InputReader {
 
   close(): void {
     this.#closing.abort()
-    for (const { connection } of this.#loops.values()) connection?.close()
+    for (const { consumer } of this.#sources.values()) void consumer.close()
+  }
+
+  get #shareBytes(): number {
+    return Math.ceil(BUFFER_BYTES / this.partitions.length)
   }
 
   async #repeat(work: () => Promise<void>): Promise<void> {
-    while (!this.#closing.signal.aborted) {
+    const { signal } = this.#closing
+    while (!signal.aborted) {
       try {
         await work()
       } catch (error) {
-        if (error instanceof KafkaError && error.retriable) await this.#context.pause(RETRY_MS, this.#closing.signal)
-        else if (!this.#closing.signal.aborted) {
+        if (error instanceof KafkaError && error.retriable) await this.#context.pause(RETRY_BACKOFF_MS, signal)
+        else if (!signal.aborted) {
           this.#failure = { error }
           this.close()
           this.#options.onChange()
@@ -104,8 +108,15 @@ export class InputReader {
     }
   }
 
-  #refresh(): Promise<void> {
-    return (this.#refreshing ??= this.#readMetadata().finally(() => (this.#refreshing = undefined)))
+  async #poll({ consumer, own }: Source): Promise<void> {
+    const all = await consumer.poll({ signal: this.#closing.signal })
+    for (const fetched of all) {
+      const partition = own.get(fetched.place.partition)!
+      partition.accept(fetched)
+      this.bytesRead += fetched.records.bytes.length
+      if (partition.bufferedBytes >= this.#shareBytes) consumer.pause(partition.place)
+    }
+    if (all.length > 0) this.#options.onChange()
   }
 
   async #readMetadata(): Promise<void> {
@@ -116,89 +127,51 @@ export class InputReader {
       const { errorCode, topicId, partitions } = metadata.topics.find(({ name }) => name === topic)!
       if (errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) throw topicReplaced(topic)
       checked(errorCode, `cannot read topic ${topic}`)
-      await this.#addPartitions(input, topicId, partitions.length)
-    }
-    const leaders = leadersIn(metadata)
-    const leaderOf = ({ place }: InputPartition): number | undefined => leaders.get(partitionText(place))
-    const led = this.partitions.filter((partition) => leaderOf(partition) !== undefined)
-    this.#assigned = groupBy(led, (partition) => `${inputs.indexOf(partition.input)} ${leaderOf(partition)}`)
-    // A fetch from a frozen broker would otherwise block until it times out.
-    for (const [name, { connection }] of this.#loops) if (!this.#assigned.has(name)) connection?.close()
-    for (const [name, [first]] of this.#assigned) {
-      if (this.#loops.has(name)) continue
-      const leader = leaderOf(first!)!
-      this.#loops.set(name, { alarm: new Alarm(this.#context.pause) })
-      void this.#repeat(() => this.#fetch(name, leader))
+      const source = this.#sources.get(input) ?? this.#addSource(input, topicId)
+      if (source.topicId !== topicId) throw topicReplaced(topic)
+      if (partitions.length > source.partitionCount) await this.#addPartitions(input, source, partitions.length)
     }
   }
 
-  async #addPartitions(input: PlanInput, topicId: string, count: number): Promise<void> {
+  #addSource(input: PlanInput, topicId: string): Source {
+    // The query waits for a partition that is unavailable, however long that takes.
+    const context = { ...this.#context, retryTimeoutMs: Infinity }
+    const consumer = new Consumer(context, {
+      readCommitted: true,
+      topicIds: new Map([[input.table.topic, topicId]]),
+      outOfRange: (position, { start }) => {
+        throw outOfRange(position, start)
+      },
+      returnsEmpty: true,
+      partitionBytesMax: () => Math.ceil(this.#shareBytes / 2),
+      fetchWaitMs: FETCH_WAIT_MS,
+      fetchGapMs: FETCH_GAP_MS,
+      leadersAgeMsMax: METADATA_AGE_MS
+    })
+    const source = { consumer, topicId, own: new Map(), partitionCount: 0 }
+    this.#sources.set(input, source)
+    return source
+  }
+
+  async #addPartitions(input: PlanInput, source: Source, count: number): Promise<void> {
+    const { consumer, topicId, own, partitionCount } = source
     const { topic } = input.table
-    const known = this.#known.get(input) ?? { topicId, partitions: 0 }
-    if (known.topicId !== topicId) throw topicReplaced(topic)
-    if (count <= known.partitions) return
-    const places = Array.from({ length: count }, (_, partition) => ({ topic, partition })).slice(known.partitions)
+    const places = Array.from({ length: count }, (_, partition) => ({ topic, partition })).slice(partitionCount)
     const starts = places.map(({ partition }) => this.#options.startOf(input, topicId, partition))
     const earliest = starts.includes('earliest')
       ? await offsetsAt(this.#context.cluster, places, logPlace.earliest)
       : []
-    for (const [index, start] of starts.entries()) {
-      if (start === undefined) continue
-      const offset = start === 'earliest' ? earliest[index]!.offset : start
-      const partition = new InputPartition(input, { partition: places[index]!.partition, topicId, offset })
+    const positions = starts.flatMap((start, index) =>
+      start === undefined ? [] : { ...places[index]!, offset: start === 'earliest' ? earliest[index]!.offset : start }
+    )
+    for (const position of positions) {
+      const partition = new InputPartition(input, { ...position, topicId })
+      own.set(position.partition, partition)
       this.partitions.push(partition)
       this.#options.onPartition(partition)
     }
-    this.#known.set(input, { topicId, partitions: count })
-  }
-
-  async #fetch(name: string, leader: number): Promise<void> {
-    const { cluster, clock, pause } = this.#context
-    const loop = this.#loops.get(name)!
-    const all = this.#assigned.get(name) ?? []
-    const shareBytes = Math.ceil(BUFFER_BYTES / this.partitions.length)
-    const wanted = all.filter(({ bufferedBytes }) => bufferedBytes < shareBytes)
-    loop.alarm.reset()
-    if (wanted.length === 0) return loop.alarm.sleep(RETRY_MS)
-    // The broker fills the response in order, so the partition that has waited the longest goes first.
-    wanted.sort((a, b) => a.bufferedBytes - b.bufferedBytes || a.servedIn - b.servedIn)
-    const waitMs = wanted.length < all.length ? 0 : FETCH_WAIT_MS
-    const startedAtMs = clock.monotonicMs()
-    try {
-      if (loop.connection?.open !== true) loop.connection = await cluster.separate(leader)
-      if (this.#closing.signal.aborted) return loop.connection.close()
-      const positions = wanted.map(({ place, fetchOffset }) => ({ ...place, offset: fetchOffset }))
-      const limits = { bytesMax: FETCH_BYTES_MAX, partitionBytesMax: Math.ceil(shareBytes / 2) }
-      const topicIds = new Map(wanted.map(({ place, topicId }) => [place.topic, topicId]))
-      const options = { waitMs, ...limits, readCommitted: true, topicIds }
-      const results = await fetchRecords(loop.connection, positions, options)
-      const byIndex = new Map(wanted.map((partition) => [partition.place.partition, partition]))
-      // A former leader may respond after the new one has.
-      const current = results.filter(
-        ({ partition, records }) => byIndex.get(partition)?.fetchOffset === records.fromOffset
-      )
-      const bytes = current.reduce((sum, { records }) => sum + records.bytes.length, 0)
-      for (const result of current)
-        if (result.errorCode === ErrorCode.NONE)
-          byIndex.get(result.partition)!.accept(result, { startedAtMs, hadRecords: bytes > 0 })
-      this.bytesRead += bytes
-      this.#options.onChange()
-      for (const { partition, errorCode } of current) await this.#checkError(byIndex.get(partition)!, errorCode)
-    } catch (error) {
-      await this.#refresh()
-      throw error
-    }
-    if (wanted.some(({ isCutShort }) => isCutShort)) return
-    await (waitMs === 0 ? loop.alarm.sleep(RETRY_MS) : pause(FETCH_GAP_MS, this.#closing.signal))
-  }
-
-  async #checkError(partition: InputPartition, errorCode: number): Promise<void> {
-    if (errorCode !== ErrorCode.OFFSET_OUT_OF_RANGE)
-      return checked(errorCode, `cannot read ${partitionText(partition.place)}`)
-    const offsetAt = async (time: number) =>
-      (await offsetsAt(this.#context.cluster, [partition.place], time))[0]!.offset
-    const [start, end] = [await offsetAt(logPlace.earliest), await offsetAt(logPlace.latest)]
-    if (partition.fetchOffset < start || partition.fetchOffset > end) throw outOfRange(partition, start)
-    throw new KafkaError(`the leader of ${partitionText(partition.place)} has not caught up yet`)
+    source.partitionCount = count
+    consumer.assign(positions)
+    consumer.wake()
   }
 }
