@@ -11,7 +11,7 @@ export class RecordProcess {
     this.#pool = new ChildPool(scheduler, {
       entry: entryFile(import.meta.url, 'record-worker'),
       memoryBytes: 256 * 1024 ** 2,
-      limitsOnlyHeap: true,
+      onlyComputes: true,
       processesMax: 1,
       waitMs: 60_000,
       // The limit is generous, because a low-priority process gets little CPU time on a busy machine.

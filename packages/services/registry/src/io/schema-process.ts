@@ -54,7 +54,7 @@ export class SchemaProcess implements SchemaService {
     ports: { readonly clock: Clock; readonly scheduler: Scheduler },
     entry = entryFile(import.meta.url, 'schema-worker')
   ) {
-    const program = { entry, memoryBytes: HEAP_MIB * 1024 ** 2, limitsOnlyHeap: true, keepsPriority: true }
+    const program = { entry, memoryBytes: HEAP_MIB * 1024 ** 2, onlyComputes: true, keepsPriority: true }
     this.#pool = new ChildPool(ports.scheduler, { ...program, ...limits, processesMax: TASKS_MAX })
     this.#lanes = new Lanes(ports, limits)
   }

@@ -5,8 +5,8 @@ export interface ChildProgram {
   readonly entry: URL
   /** The process is killed if its heap or its resident memory exceeds this size. */
   readonly memoryBytes: number
-  /** If true, buffers and native code do not count toward `memoryBytes`. */
-  readonly limitsOnlyHeap?: boolean
+  /** Set this for `serveTasks`. The process is then single-threaded, and only its heap counts toward `memoryBytes`. */
+  readonly onlyComputes?: boolean
   /** By default, the process yields the CPU to the broker. Set this if Kafka clients wait for the process. */
   readonly keepsPriority?: boolean
   /** The client id of the Kafka requests, to which quotas apply. */

@@ -12,7 +12,7 @@ import { sendTask } from '../../src/children/io/tasks.ts'
 import { ChildPool, type PoolOptions, type PoolUse } from '../../src/children/pool.ts'
 
 const entry = new URL('unruly-worker.mjs', import.meta.url)
-const limits = { memoryBytes: 24 << 20, limitsOnlyHeap: true, processesMax: 1, waitMs: 100, timeoutMs: 200 }
+const limits = { memoryBytes: 24 << 20, onlyComputes: true, processesMax: 1, waitMs: 100, timeoutMs: 200 }
 const original = { ...process.env }
 let time: ManualTime
 let pool: ChildPool
@@ -45,7 +45,7 @@ describe('limits', () => {
   })
 
   test('buffers count toward the memory limit by default', async () => {
-    start({ memoryBytes: 128 << 20, limitsOnlyHeap: false })
+    start({ memoryBytes: 128 << 20, onlyComputes: false })
     expect(await reasonOf(ask('fill'))).toBe('memory')
   })
 

@@ -35,6 +35,8 @@ class RunningChild implements Child {
     const inherited = inheritedFrom(process.env, process.execArgv)
     const flags = [
       ...inherited.flags,
+      // V8's helper threads would use more memory, and compete with the broker for the other cores.
+      ...(program.onlyComputes ? ['--single-threaded'] : []),
       `--max-old-space-size=${Math.ceil(memoryBytes / 2 ** 20)}`,
       // V8 would derive a large young generation from the heap limit, which delays the collection of unused buffers.
       '--max-semi-space-size=8',
@@ -60,7 +62,7 @@ class RunningChild implements Child {
       this.#stderr = (this.#stderr + text).slice(-STDERR_CHARACTERS_KEPT)
     })
     this.#ends = [descriptors.main, descriptors.worker].map((descriptor) => this.#bridge(descriptor, clientId))
-    if (child.pid !== undefined && !program.limitsOnlyHeap) void this.#watchMemory(child.pid)
+    if (child.pid !== undefined && !program.onlyComputes) void this.#watchMemory(child.pid)
   }
 
   get isAlive(): boolean {
