@@ -164,6 +164,18 @@ test('a decoded record keeps its exact bytes when it is copied, unless its JSON 
   )
 })
 
+test("Kafka Connect's JSON is printed as its payload, and is copied only if that is unchanged", async () => {
+  for (const name of ['days', 'day-copies']) await output(`topics create ${name} -p 1`)
+  const envelope = '{"schema":{"type":"int32","optional":false,"name":"io.debezium.time.Date"},"payload":1}'
+  await output('produce days', envelope)
+  expect(await output('consume days --decode')).toBe('"1970-01-02"')
+  const decoded = await output('consume days --decode --json')
+  await output('produce day-copies --lines json', decoded)
+  const edited = await gregor('produce day-copies --lines json', decoded.replace('1970-01-02', '1970-01-03'))
+  expect(edited).toMatchObject(failure('Remove the schema'))
+  expect(await output('consume day-copies')).toBe(envelope)
+})
+
 test('produce rejects a schema if producers are required to run a rule for it', async () => {
   const rule = { name: 'hide', kind: 'TRANSFORM', type: 'ENCRYPT', mode: 'WRITEREAD', tags: ['PII'] }
   const json = { overrideRuleSet: { domainRules: [rule] } }

@@ -139,6 +139,22 @@ describe('records written by other producers', () => {
   })
 })
 
+test("Kafka Connect's JSON is read as its payload, and is written back only if that is unchanged", async () => {
+  await Promise.all([curl.createTopic('envelopes'), curl.createTopic('envelope-copies')])
+  const schema = { type: 'int32', optional: false, name: 'org.apache.kafka.connect.data.Date' }
+  const misfit = { schema, payload: 'soon' }
+  await writeLines('envelopes?lines=records', [
+    { key: { schema, payload: 0 }, value: { payload: 1, schema } },
+    { value: misfit }
+  ])
+  const records = await curl.records('envelopes')
+  expect(records).toMatchObject([{ key: '1970-01-01', value: '1970-01-02' }, { value: misfit }])
+  await writeLines('envelope-copies?lines=records', records)
+  const edited = await writeLines('envelope-copies?lines=records', [{ ...records[0], value: '1970-01-03' }])
+  expect(edited).toMatchObject(refused(422, 42203, 'Remove the schema'))
+  expect(await storedIn('envelope-copies')).toEqual(await storedIn('envelopes'))
+})
+
 describe('a schema with rules', () => {
   const hide = { name: 'hide', kind: 'TRANSFORM', mode: 'WRITEREAD', type: 'ENCRYPT', tags: ['PII'] }
 

@@ -1,10 +1,10 @@
 export { CodecCache, type Found, type Opened } from './decoder/codec-cache.ts'
 export * from './decoder/wire.ts'
 export { type JsonReader, jsonReaders, RoundedNumber, withExactNumbers } from './envelope/payload.ts'
-export { EnvelopeReader, parseBytes } from './envelope/reader.ts'
+export { EnvelopeReader, parseBytes, envelopeJson, mayBeEnvelope } from './envelope/reader.ts'
 export { envelopeTypeName } from './envelope/schema.ts'
 export * from './json/floats.ts'
-export { jsonOf, jsonPrinter, physicalJson } from './json/form.ts'
+export { JSON_LENGTH_MAX, jsonOf, jsonPrinter, limitedJsonOf, physicalJson } from './json/form.ts'
 export {
   compareDecimals,
   type DecimalNumber,

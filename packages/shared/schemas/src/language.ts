@@ -10,8 +10,6 @@ import type {
   SchemaSource
 } from './types.ts'
 
-/** The output size is limited, because a few bytes of payload can expand to an arbitrary amount of JSON. */
-export const JSON_LENGTH_MAX = 16 << 20
 export const TOO_MUCH_JSON = 'The data is larger than 16 MiB as JSON.'
 
 /** Avro, JSON Schema and Protobuf implement this interface. All functions throw a `Refusal` for invalid input. */

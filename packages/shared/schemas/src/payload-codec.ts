@@ -1,5 +1,5 @@
-import { jsonPrinter, type Payload, type Schema, type SchemaType, type TypedValue } from '@gregor/data'
-import { JSON_LENGTH_MAX, type Reader } from './language.ts'
+import { limitedJsonOf, type Payload, type Schema, type SchemaType, type TypedValue } from '@gregor/data'
+import type { Reader } from './language.ts'
 import { languages } from './languages.ts'
 import { attempt } from './refusal.ts'
 import type { DecodedPayload, DecodeOptions, Dialect, EncodeOptions, Outcome, SchemaSource } from './types.ts'
@@ -15,8 +15,6 @@ export interface PayloadCodec {
   decodeAndCheck(payload: Payload): Outcome<DecodedPayload>
   encode(text: string, options?: EncodeOptions): Outcome<Payload>
 }
-
-const limitedJsonOf = jsonPrinter({ lengthMax: JSON_LENGTH_MAX })
 
 export function compileCodec(
   source: SchemaSource,
@@ -46,4 +44,21 @@ export function compileCodec(
       encode: (text, options = {}) => attempt(() => codec.encode(text, options))
     }
   })
+}
+
+const CACHED_CODECS_MAX = 200
+const CACHED_TEXT_LENGTH_MAX = 2 << 20
+const cached = { codecs: new Map<string, Outcome<PayloadCodec>>(), textLength: 0 }
+
+/** Compiles a schema once for a worker that receives its source with every task. The cache is cleared when it is full. */
+export function cachedCodec(source: SchemaSource): Outcome<PayloadCodec> {
+  const key = JSON.stringify(source)
+  if (!cached.codecs.has(key)) {
+    if (cached.codecs.size >= CACHED_CODECS_MAX || (cached.textLength += key.length) > CACHED_TEXT_LENGTH_MAX) {
+      cached.codecs.clear()
+      cached.textLength = key.length
+    }
+    cached.codecs.set(key, compileCodec(source))
+  }
+  return cached.codecs.get(key)!
 }

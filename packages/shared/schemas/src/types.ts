@@ -139,6 +139,8 @@ export interface SchemaService {
   decode(source: SchemaSource, payloads: readonly Payload[], options?: DecodeOptions): Promise<Outcome<string>[]>
   /** Also checks whether encoding each result produces the original bytes. */
   decodeAndCheck(source: SchemaSource, payloads: readonly Payload[]): Promise<Outcome<DecodedPayload>[]>
+  /** Prints the payload of JSON that carries its Kafka Connect schema. */
+  decodeEnvelopes(values: readonly Uint8Array[]): Promise<Outcome<string>[]>
   /** Returns a payload for each JSON text. Avro unions may be wrapped or unwrapped. */
   encode(source: SchemaSource, texts: readonly string[], options?: EncodeOptions): Promise<Outcome<Payload>[]>
   close(): Promise<void>

@@ -45,7 +45,10 @@ export function addConsume(program: Command): void {
       '--format <template>',
       'what to print for each record: %t topic, %p partition, %o offset, %T time, %k key, %v value, %h headers, \\t \\n'
     )
-    .option('-d, --decode', 'print keys and values that have a schema (Avro, Protobuf or JSON Schema) as JSON')
+    .option(
+      '-d, --decode',
+      'print keys and values that have a schema (Avro, Protobuf, JSON Schema or Kafka Connect) as JSON'
+    )
     .addOption(adminOption())
     .action(clusterAction(async () => (await import('../commands/consume/consume.ts')).consume))
 }

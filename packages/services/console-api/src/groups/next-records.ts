@@ -1,9 +1,8 @@
 import { firstRecord, recordsAt } from '@gregor/admin/groups'
 import { atLeaders, type FetchPosition, partitionText } from '@gregor/client'
-import { readPayload, readSchemaTag, schemaHeaders } from '@gregor/data'
 import { type HttpRequest, permissions } from '@gregor/http'
 import type { KafkaRecord } from '@gregor/protocol'
-import { readRulesOf, registryOf } from '@gregor/registry'
+import { type Decoder, decoderFor } from '@gregor/rest/schemas'
 import type { NextRecord } from './responses.ts'
 
 const PARTITIONS_MAX = 50
@@ -20,6 +19,7 @@ export async function nextRecords(
   positions: readonly FetchPosition[]
 ): Promise<ReadonlyMap<string, NextRecord | 'end'>> {
   const { session, caller } = request
+  const decoder = decoderFor(request)
   const found = new Map<string, NextRecord | 'end'>()
   const readable = positions.filter(({ topic }) => caller.may(permissions.topic.read, topic))
   await atLeaders(session.cluster, readable.slice(0, PARTITIONS_MAX), async (leader, led) => {
@@ -29,33 +29,20 @@ export async function nextRecords(
       if (record === undefined) continue
       found.set(
         partitionText(position),
-        record === 'end' ? record : await shown(request, { ...record, topic: position.topic })
+        record === 'end' ? record : await shown(decoder, { ...record, topic: position.topic })
       )
     }
   })
   return found
 }
 
-async function shown(request: HttpRequest, record: TopicRecord): Promise<NextRecord> {
-  const side = async (name: 'key' | 'value') =>
-    excerpt((await decoded(request, record, name).catch(() => undefined)) ?? record[name])
+async function shown(decoder: Decoder, record: TopicRecord): Promise<NextRecord> {
+  async function side(name: 'key' | 'value'): Promise<string | null> {
+    // The stored bytes are shown if the registry is unavailable.
+    const [decoded] = await decoder.decodeExactly([record], name).catch(() => [])
+    return excerpt(decoded ? Buffer.from(decoded.text) : record[name])
+  }
   return { timestampMs: record.timestamp, key: await side('key'), value: await side('value') }
-}
-
-/** Decodes to JSON if the data has a matching schema. Rejects if the registry is unavailable or access is denied. */
-async function decoded(
-  { node, caller }: HttpRequest,
-  record: TopicRecord,
-  side: 'key' | 'value'
-): Promise<Buffer | undefined> {
-  const bytes = record[side]
-  const header = record.headers.findLast(({ key }) => key === schemaHeaders[side])?.value
-  const tag = bytes && readSchemaTag(bytes, header)
-  const schema = tag && (await registryOf(node).schemaInTopic(caller, tag, record.topic))
-  const payload = schema && readPayload(schema.source.type, bytes, header)
-  if (!payload || readRulesOf(schema).transformPayload) return undefined
-  const [json] = await registryOf(node).formats.decode(schema.source, [payload])
-  return json?.ok === true ? Buffer.from(json.value) : undefined
 }
 
 export function excerpt(bytes: Buffer | null): string | null {

@@ -5,7 +5,16 @@ export type BinaryFormat = JavaFormat | 'MessagePack' | 'CBOR'
 
 export type ReadAs = 'auto' | 'text' | 'hex' | BinaryFormat
 
-export type DatumFormat = 'null' | 'Avro' | 'Protobuf' | 'JSON Schema' | 'JSON' | 'text' | 'hex' | BinaryFormat
+export type DatumFormat =
+  | 'null'
+  | 'Avro'
+  | 'Protobuf'
+  | 'JSON Schema'
+  | 'Connect JSON'
+  | 'JSON'
+  | 'text'
+  | 'hex'
+  | BinaryFormat
 
 export interface Datum {
   readonly format: DatumFormat

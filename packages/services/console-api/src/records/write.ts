@@ -1,5 +1,5 @@
 import * as s from '@gregor/admin/schema'
-import { framePayload, type Payload, readPayload, schemaHeaders } from '@gregor/data'
+import { framePayload, type Payload, readPayload, schemaHeaderOf, schemaHeaders } from '@gregor/data'
 import { HttpError, type HttpRequest, permissions, topicConfigOf } from '@gregor/http'
 import { registryOf, type ResolvedSchema } from '@gregor/registry'
 import { writeRecords } from '@gregor/rest'
@@ -94,7 +94,7 @@ async function setBySchema(request: HttpRequest, record: NewRecord, { side, draf
   const payload = await encodeBySchema(request, schema, { side, draft })
   if (draft.prefix !== undefined && !draft.subject) {
     const copy = Buffer.concat([Buffer.from(draft.prefix, 'base64'), payload.bytes])
-    const tag = record.headers.findLast(({ key }) => key === schemaHeaders[side])?.value
+    const tag = schemaHeaderOf(record, side)
     const read = (draft.prefix === '') === (tag != null) ? readPayload(schema.source.type, copy, tag) : undefined
     record[side] = copy
     if (read !== undefined && read.indexes?.join() === payload.indexes?.join()) return

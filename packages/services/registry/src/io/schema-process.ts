@@ -80,6 +80,10 @@ export class SchemaProcess implements SchemaService {
     return this.#each(source, payloads, { method: 'decodeAndCheck', args: [source, payloads] })
   }
 
+  decodeEnvelopes(values: readonly Uint8Array[]): Promise<Outcome<string>[]> {
+    return this.#each({ type: 'JSON', text: '', references: [] }, values, { method: 'decodeEnvelopes', args: [values] })
+  }
+
   encode(source: SchemaSource, texts: readonly string[], options?: EncodeOptions): Promise<Outcome<Payload>[]> {
     return this.#each(source, texts, { method: 'encode', args: [source, texts, options] })
   }

@@ -12,11 +12,9 @@ export function asJsonLine(bytes: Buffer): string | undefined {
   } catch {
     return undefined
   }
-  return oneLine(text)
+  // This is safe because JSON allows line breaks only between tokens.
+  return text.replaceAll(/[\r\n][ \t]*/g, '')
 }
-
-/** This is safe because JSON allows line breaks only between tokens. */
-export const oneLine = (json: string): string => json.replaceAll(/[\r\n][ \t]*/g, '')
 
 export const asBase64 = (bytes: Buffer): string => `"${bytes.toString('base64')}"`
 

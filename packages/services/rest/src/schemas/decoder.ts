@@ -1,36 +1,39 @@
-import { err, groupBy, LruMap, ok, type Result } from '@gregor/base'
+import { err, groupBy, ok, type Result } from '@gregor/base'
 import {
+  bufferOf,
+  CodecCache,
+  type Found,
   framePayload,
   isSameJson,
   type Json,
+  mayBeEnvelope,
   parseJson,
   type Payload,
-  readPayload,
-  readSchemaTag,
-  type SchemaTag
+  schemaHeaderOf,
+  type SchemaTag,
+  type SchemaType
 } from '@gregor/data'
 import { HttpError, type HttpRequest } from '@gregor/http'
 import { type ReadRules, readRulesOf, registryOf, type ResolvedSchema } from '@gregor/registry'
 import type { DecodedPayload, Outcome, SchemaService, SchemaSource } from '@gregor/schemas'
 import { errors } from '../errors.ts'
-import { oneLine } from '../reading/json-text.ts'
 import type { OutgoingRecord } from '../writing/topic-writer.ts'
-import { type Field, schemaHeaderOf } from './schema-header.ts'
 
-const SCHEMAS_MAX = 100
+export type Field = 'key' | 'value'
 
 /** One line of JSON, or the reason why decoding failed. */
 export type Decoded = Result<string, string>
 
 /** Schema details that accompany the JSON. A producer needs them to reproduce the original bytes from the JSON. */
 interface SchemaNote {
-  readonly id: number
+  /** Undefined for JSON that carries its Kafka Connect schema. */
+  readonly id?: number | undefined
   /** The Protobuf message type. Undefined if it is the first type in the schema. */
-  readonly message: string | undefined
+  readonly message?: string | undefined
   /** The stored bytes. Set only if the JSON would encode to different bytes. */
   readonly base64: string | undefined
   /** The deserializer rules that were skipped. If there are any, the JSON may contain ciphertext. */
-  readonly skippedRules: readonly string[] | undefined
+  readonly skippedRules?: readonly string[] | undefined
 }
 
 export interface NotedJson {
@@ -41,6 +44,7 @@ export interface NotedJson {
 type Encoded = Pick<OutgoingRecord, Field | 'headers'> & { readonly topic: string }
 
 interface KnownSchema {
+  readonly type: SchemaType
   readonly id: number
   readonly source: SchemaSource
   readonly rules: ReadRules
@@ -54,6 +58,10 @@ interface Framed {
 
 /** The reason that is reported for data that was not written with a schema. */
 export const NO_SCHEMA_ID = 'it has no schema id'
+
+/** Completes a sentence about a key or value that was read from Kafka Connect's JSON. */
+export const EDITED_ENVELOPE =
+  'differs from the "base64" of its schema, and has no schema "id" to encode it with. Remove the schema to write plain JSON'
 
 /** A broker's own registry, or a registry that is reached over HTTP. Failures are reported as an HttpError. */
 export interface SchemaLookup {
@@ -70,7 +78,7 @@ export const decoderFor = ({ caller, node }: Pick<HttpRequest, 'caller' | 'node'
 /** Throws if the registry is unavailable, because falling back to raw data would change the output format. */
 export class Decoder {
   readonly #registry: () => SchemaLookup
-  readonly #schemas = new LruMap<Result<KnownSchema, string>>(SCHEMAS_MAX)
+  readonly #schemas = new CodecCache((tag, subject) => this.#lookUp(tag, subject))
 
   /** `registry` is not called until a record refers to a schema. */
   constructor(registry: () => SchemaLookup) {
@@ -83,7 +91,7 @@ export class Decoder {
       this.#registry().formats.decode(source, payloads, { isStandardJson: true })
     )
     return results.map((result, index) => {
-      if (result.ok) return ok(oneLine(result.value.decoded))
+      if (result.ok) return ok(result.value.decoded)
       return records[index]![field] === null ? ok('null') : result
     })
   }
@@ -104,7 +112,7 @@ export class Decoder {
       field
     )
     return decoded.map((read, index) => {
-      if (read?.schema.id !== id || read.schema.message !== message) return false
+      if (read === undefined || read.schema.id !== id || read.schema.message !== message) return false
       const parsed = parseJson(read.text)
       return parsed.ok && isSameJson(parsed.value, lines[index]!.json)
     })
@@ -115,7 +123,17 @@ export class Decoder {
     const results = await this.#each(records, field, (source, payloads) =>
       this.#registry().formats.decodeAndCheck(source, payloads)
     )
-    return results.map((result, index) => (result.ok ? ok(noted(records[index]!, field, result.value)) : result))
+    const notes = results.map((result, index) => (result.ok ? ok(noted(records[index]!, field, result.value)) : result))
+    const envelopes = records.flatMap(({ [field]: data }, index) =>
+      data !== null && mayBeEnvelope(data) && !notes[index]!.ok ? { index, data: bufferOf(data) } : []
+    )
+    if (envelopes.length === 0) return notes
+    const texts = unlessBusy(await this.#registry().formats.decodeEnvelopes(envelopes.map(({ data }) => data)))
+    for (const [at, { index, data }] of envelopes.entries()) {
+      const text = texts[at]!
+      if (text.ok) notes[index] = ok({ text: text.value, schema: { base64: data.toString('base64') } })
+    }
+    return notes
   }
 
   async #each<Value>(
@@ -126,42 +144,30 @@ export class Decoder {
     const results = records.map((): Result<Framed & { decoded: Value }, string> => err(NO_SCHEMA_ID))
     const framed: Framed[] = []
     for (const [index, record] of records.entries()) {
-      const [data, header] = [record[field], schemaHeaderOf(record, field)]
-      const tag = data === null ? undefined : readSchemaTag(data, header)
-      // An eight-byte number often looks like schema id 0, which is never valid.
-      if (tag === undefined || ('id' in tag && tag.id <= 0)) continue
-      const schema = await this.#schemaOf(tag, `${record.topic}-${field}`)
-      const payload = schema.ok ? readPayload(schema.value.source.type, data!, header) : undefined
-      if (!schema.ok) results[index] = schema
-      else if (payload === undefined) results[index] = err('it does not identify a message type of its schema')
-      else framed.push({ index, schema: schema.value, payload })
+      const data = record[field]
+      const opened =
+        data && (await this.#schemas.loadAndOpen(data, schemaHeaderOf(record, field), `${record.topic}-${field}`))
+      if (opened?.kind === 'framed') framed.push({ index, schema: opened.codec, payload: opened.payload })
+      else if (opened) results[index] = err(opened.message)
     }
     for (const [{ source }, own] of groupBy(framed, ({ schema }) => schema)) {
       const payloads = own.map(({ payload }) => payload)
-      const outcomes = await decode(source, payloads)
+      const outcomes = unlessBusy(await decode(source, payloads))
       for (const [at, one] of own.entries()) {
         const outcome = outcomes[at]!
-        if (!outcome.ok && outcome.error.kind === 'busy') throw errors.unavailable(outcome.error.message)
         results[one.index] = outcome.ok ? ok({ ...one, decoded: outcome.value }) : err(outcome.error.message)
       }
     }
     return results
   }
 
-  async #schemaOf(tag: SchemaTag, subject: string): Promise<Result<KnownSchema, string>> {
-    const key = `${subject} ${nameOf(tag)}`
-    const schema = this.#schemas.get(key) ?? (await this.#lookUp(tag, subject))
-    this.#schemas.set(key, schema)
-    return schema
-  }
-
-  async #lookUp(tag: SchemaTag, subject: string): Promise<Result<KnownSchema, string>> {
+  async #lookUp(tag: SchemaTag, subject: string): Promise<Found<KnownSchema>> {
     try {
       const schema = await this.#registry().schemaOf(tag, subject)
-      if (schema === undefined) return err(`schema ${nameOf(tag)} is not in the registry`)
+      if (schema === undefined) return undefined
       const rules = readRulesOf(schema)
       if (rules.transformPayload) return err(`it was encrypted or transformed by a rule of schema ${schema.id}`)
-      return ok({ id: schema.id, source: schema.source, rules })
+      return ok({ type: schema.source.type, id: schema.id, source: schema.source, rules })
     } catch (error) {
       if (!(error instanceof HttpError)) throw error
       if (error.status >= 500) throw errors.unavailable(error.message)
@@ -170,12 +176,18 @@ export class Decoder {
   }
 }
 
+function unlessBusy<Value>(outcomes: Outcome<Value>[]): Outcome<Value>[] {
+  for (const outcome of outcomes)
+    if (!outcome.ok && outcome.error.kind === 'busy') throw errors.unavailable(outcome.error.message)
+  return outcomes
+}
+
 function noted(record: Encoded, field: Field, framed: Framed & { readonly decoded: DecodedPayload }): NotedJson {
   const { schema, payload, decoded } = framed
   const data = record[field]!
   const hasUsualPrefix = schemaHeaderOf(record, field) !== undefined || framePayload(schema.id, payload).equals(data)
   return {
-    text: oneLine(decoded.text),
+    text: decoded.text,
     schema: {
       id: schema.id,
       message: decoded.message,
@@ -184,5 +196,3 @@ function noted(record: Encoded, field: Field, framed: Framed & { readonly decode
     }
   }
 }
-
-const nameOf = (tag: SchemaTag): string => ('id' in tag ? String(tag.id) : tag.guid)

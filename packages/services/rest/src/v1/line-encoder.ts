@@ -1,10 +1,10 @@
 import { groupBy, LruMap } from '@gregor/base'
-import { type Json, printJson } from '@gregor/data'
+import { type Json, printJson, schemaHeaderOf } from '@gregor/data'
 import type { HttpRequest } from '@gregor/http'
+import { errors } from '../errors.ts'
 import type { Fields } from '../input/fields.ts'
-import { type Decoder, decoderFor } from '../schemas/decoder.ts'
+import { type Decoder, decoderFor, EDITED_ENVELOPE, type Field } from '../schemas/decoder.ts'
 import { Encoder } from '../schemas/encoder.ts'
-import { type Field, schemaHeaderOf } from '../schemas/schema-header.ts'
 import type { OutgoingRecord } from '../writing/topic-writer.ts'
 
 const ENCODERS_MAX = 100
@@ -12,7 +12,7 @@ const ENCODERS_MAX = 100
 /** A key or value that still has to be encoded with a schema. */
 export interface Pending {
   readonly json: Json
-  /** If undefined, the schema in the query string is used. */
+  /** If undefined, the schema in the query string is used. Without one, `original` carries its own schema. */
   readonly id?: number | undefined
   readonly message?: string | undefined
   /** The bytes from which `json` was decoded. */
@@ -47,8 +47,9 @@ export class LineEncoder {
     const note = line.object(`${field}Schema`)?.only(['id', 'message', 'base64', 'skippedRules'])
     const usesQuery = field === 'value' && this.encodesAllValues
     if (note === undefined) return usesQuery && json !== null ? { json } : undefined
-    const id = usesQuery ? undefined : (note.integer('id') ?? note.missing('id'))
-    return { json, id, message: note.text('message'), original: note.base64('base64') }
+    const original = note.base64('base64')
+    const id = usesQuery ? undefined : (note.integer('id') ?? (original ? undefined : note.missing('id')))
+    return { json, id, message: note.text('message'), original }
   }
 
   async encode(records: readonly LineRecord[]): Promise<readonly LineRecord[]> {
@@ -62,13 +63,17 @@ export class LineEncoder {
     const groups = groupBy(waiting, ({ pending }) => `${pending[field]!.id} ${pending[field]!.message}`)
     for (const alike of groups.values()) {
       const { id, message } = alike[0]!.pending[field]!
-      const encoder = id === undefined ? this.#ofQuery! : await this.#encoderOf(id, field)
+      const encoder =
+        id === undefined ? (field === 'value' ? this.#ofQuery : undefined) : await this.#encoderOf(id, field)
       for (const record of await this.#unchanged(alike, field, encoder))
         encoded.set(record, record.pending[field]!.original!)
       const rest = alike.filter((record) => !encoded.has(record))
+      const nameOf = (index: number): string => `${field === 'key' ? 'The key of line' : 'Line'} ${rest[index]!.line}`
+      if (rest.length === 0) continue
+      if (encoder === undefined) throw errors.misfit(`${nameOf(0)} ${EDITED_ENVELOPE}.`)
       const results = await encoder.encodeOrFail(
         rest.map((record) => ({ text: printJson(record.pending[field]!.json), header: schemaHeaderOf(record, field) })),
-        (index) => `${field === 'key' ? 'The key of line' : 'Line'} ${rest[index]!.line}`,
+        nameOf,
         { message }
       )
       for (const [index, record] of rest.entries()) encoded.set(record, results[index]!)
@@ -80,8 +85,8 @@ export class LineEncoder {
    * Finds the records whose JSON was not edited, meaning that the original bytes decode to the same JSON as in the
    * input line. Edited lines must be re-encoded.
    */
-  async #unchanged(records: readonly LineRecord[], field: Field, encoder: Encoder): Promise<LineRecord[]> {
-    if (encoder.ruleProblem !== undefined) return []
+  async #unchanged(records: readonly LineRecord[], field: Field, encoder: Encoder | undefined): Promise<LineRecord[]> {
+    if (encoder?.ruleProblem !== undefined) return []
     const topic = this.#request.param('topic')
     const candidates = records.filter(({ pending }) => pending[field]!.original !== undefined)
     const lines = candidates.map((record) => {
@@ -89,7 +94,7 @@ export class LineEncoder {
       return { stored: { ...record, topic, [field]: original }, json }
     })
     const { message } = records[0]!.pending[field]!
-    const unedited = await this.#decoder.areUnedited(lines, field, { id: encoder.schema.id, message })
+    const unedited = await this.#decoder.areUnedited(lines, field, { id: encoder?.schema.id, message })
     return candidates.filter((_, index) => unedited[index])
   }
 

@@ -1,9 +1,9 @@
 import { groupBy } from '@gregor/base'
+import { schemaHeaderOf } from '@gregor/data'
 import { HttpError, type HttpRequest } from '@gregor/http'
 import type { RecordMetadata } from '@gregor/client'
 import { restErrorOf } from '../errors.ts'
 import { Encoder } from '../schemas/encoder.ts'
-import { schemaHeaderOf } from '../schemas/schema-header.ts'
 import type { TopicWriter } from '../writing/topic-writer.ts'
 import type { RecordRequest } from './record-request.ts'
 

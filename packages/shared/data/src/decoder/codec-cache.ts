@@ -58,10 +58,6 @@ export class CodecCache<Codec extends { readonly type: SchemaType }> {
     return { kind: 'framed', tag, codec: found.value, payload }
   }
 
-  async load(tag: SchemaTag, scope = ''): Promise<void> {
-    this.add(tag, await this.#lookUp(tag, scope), scope)
-  }
-
   async loadAndOpen(data: Uint8Array, header: Header, scope = ''): Promise<Opened<Codec> | undefined> {
     const opened = this.open(data, header, scope)
     if (opened?.kind !== 'unloaded') return opened
@@ -69,8 +65,8 @@ export class CodecCache<Codec extends { readonly type: SchemaType }> {
     return this.loadAndOpen(data, header, scope)
   }
 
-  /** Stores the result of a lookup, which another process may have made. */
-  add(tag: SchemaTag, found: Found<Codec>, scope = ''): void {
+  async load(tag: SchemaTag, scope = ''): Promise<void> {
+    const found = await this.#lookUp(tag, scope)
     if (++this.#size > ENTRIES_MAX) {
       this.#scopes.clear()
       this.#failures = []

@@ -1,8 +1,10 @@
 import { isUtf8 } from 'node:buffer'
 import { LruMap } from '@gregor/base'
+import { limitedJsonOf } from '../json/form.ts'
 import { parseJson } from '../json/parse.ts'
 import { printJson } from '../json/print.ts'
 import { isJsonObject, type Json, type JsonObject } from '../json/value.ts'
+import { bufferOf } from '../types/access.ts'
 import { RecordError, type Schema, type TypedValue, type Value } from '../types/schema.ts'
 import { type JsonReader, jsonReaders, parseWithLongIntegers, RoundedNumber, withExactNumbers } from './payload.ts'
 import { parseSchema } from './schema.ts'
@@ -10,6 +12,7 @@ import { parseSchema } from './schema.ts'
 const ENVELOPE_START = Buffer.from('{"schema":')
 const PAYLOAD_START = Buffer.from(',"payload":')
 const PAYLOAD_NAME = Buffer.from('"payload"')
+const OPENING_BRACE = 0x7b
 const CLOSING_BRACE = 0x7d
 const CACHED_MAX = 1000
 
@@ -119,4 +122,21 @@ function readText(known: KnownSchema, text: string): Value | undefined {
     }
   const json = parseJson(text)
   return json.ok ? known.read(withExactNumbers(json.value)) : undefined
+}
+
+/** A quick test that rules out nearly all other data. */
+export const mayBeEnvelope = (bytes: Uint8Array): boolean =>
+  bytes[0] === OPENING_BRACE && /^\{\s*"(?:schema|payload)"/.test(bufferOf(bytes).toString('latin1', 0, 32))
+
+const shown = new EnvelopeReader()
+
+/** Prints the payload of an envelope. Returns undefined for other data, and if the payload does not fit its schema. */
+export function envelopeJson(bytes: Uint8Array): string | undefined {
+  try {
+    const typed = mayBeEnvelope(bytes) ? shown.read(bufferOf(bytes)) : undefined
+    return typed && limitedJsonOf(typed.schema, typed.value)
+  } catch (error) {
+    if (error instanceof RecordError) return undefined
+    throw error
+  }
 }

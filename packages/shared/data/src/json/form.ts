@@ -7,6 +7,9 @@ import { printFloat } from './floats.ts'
 import { parseJson } from './parse.ts'
 import { type Json, JsonNumber } from './value.ts'
 
+/** The limit for JSON that a broker or a command has to buffer. */
+export const JSON_LENGTH_MAX = 16 << 20
+
 type Printer = (value: Value) => string
 
 interface PrintOptions {
@@ -135,6 +138,9 @@ function logicalJson(schema: Schema): ((value: Value) => string | undefined) | u
  * strings, and bytes are base64. A map key that is not a string is replaced with its JSON text.
  */
 export const jsonOf = jsonPrinter()
+
+/** Like `jsonOf`, but throws a RecordError if the text would exceed `JSON_LENGTH_MAX`. */
+export const limitedJsonOf = jsonPrinter({ lengthMax: JSON_LENGTH_MAX })
 
 const physicalJsonOf = jsonPrinter({ logical: () => undefined })
 

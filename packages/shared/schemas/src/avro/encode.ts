@@ -7,13 +7,13 @@ import {
   isTime,
   isUnicode,
   type Json,
+  JSON_LENGTH_MAX,
   JsonNumber,
   type JsonObject,
   logicalOf,
   physicalJson,
   whyNotExact
 } from '@gregor/data'
-import { JSON_LENGTH_MAX } from '../language.ts'
 import { listed } from '../lists.ts'
 import { attempt, Budget, payloadMismatch } from '../refusal.ts'
 import type { EncodeOptions } from '../types.ts'

@@ -1,5 +1,5 @@
-import { bufferOf, jsonPrinter } from '@gregor/data'
-import { JSON_LENGTH_MAX, type Language, type Reader, type ReaderDialect } from '../language.ts'
+import { bufferOf, JSON_LENGTH_MAX, jsonPrinter } from '@gregor/data'
+import type { Language, Reader, ReaderDialect } from '../language.ts'
 import { payloadJson, payloadMismatch } from '../refusal.ts'
 import { ByteReader } from './binary.ts'
 import { canReadAvro } from './can-read.ts'

@@ -1,5 +1,5 @@
-import { type Field, type Json, parseJson, type Schema, type Value } from '@gregor/data'
-import { isConnect, JSON_LENGTH_MAX, type ReaderDialect, TOO_MUCH_JSON } from '../language.ts'
+import { type Field, type Json, JSON_LENGTH_MAX, parseJson, type Schema, type Value } from '@gregor/data'
+import { isConnect, type ReaderDialect, TOO_MUCH_JSON } from '../language.ts'
 import { AVRO_NAMESPACE, shortName } from '../names.ts'
 import { attempt, limitExceeded, payloadMismatch } from '../refusal.ts'
 import { annotationsOf, type Branch, logicalSchemaOf, scalarSchemaOf } from './annotations.ts'

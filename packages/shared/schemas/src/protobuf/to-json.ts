@@ -1,7 +1,7 @@
 import protobufjs, { type Field, type Message, type Type } from 'protobufjs'
 import protojson from 'protobufjs/ext/protojson.js'
-import { printFloat } from '@gregor/data'
-import { JSON_LENGTH_MAX, TOO_MUCH_JSON } from '../language.ts'
+import { JSON_LENGTH_MAX, printFloat } from '@gregor/data'
+import { TOO_MUCH_JSON } from '../language.ts'
 import { Budget } from '../refusal.ts'
 import { hasOwnForm, isWellKnown, keyOf, type Members } from './json-form.ts'
 

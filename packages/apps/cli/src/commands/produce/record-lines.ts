@@ -18,7 +18,8 @@ export interface LineForm extends InputForm {
 
 /** The schema that a line specifies for its key or value. */
 interface SchemaNote {
-  readonly id: number
+  /** Undefined if `base64` is JSON that carries its Kafka Connect schema. */
+  readonly id?: number
   readonly message?: string
   /** The stored bytes, if encoding the JSON would not reproduce them. */
   readonly base64?: string
@@ -174,7 +175,8 @@ function firstNotUtf8(lines: readonly Buffer[]): number {
 
 function isNote(note: unknown): note is SchemaNote | undefined {
   const { id, message = '', base64 = '' } = (note ?? {}) as Readonly<Record<string, unknown>>
-  return note === undefined || (isCount(id) && typeof message === 'string' && typeof base64 === 'string')
+  const hasSchema = id === undefined ? base64 !== '' : isCount(id)
+  return note === undefined || (hasSchema && typeof message === 'string' && typeof base64 === 'string')
 }
 
 const isCount = (value: unknown): value is number => Number.isSafeInteger(value) && (value as number) >= 0

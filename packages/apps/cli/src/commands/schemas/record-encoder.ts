@@ -2,8 +2,8 @@ import { isUtf8 } from 'node:buffer'
 import type { Session } from '@gregor/admin'
 import { groupBy } from '@gregor/base'
 import { InvalidInputError } from '@gregor/client'
-import { logicalOf, parseJson, type Schema } from '@gregor/data'
-import { Decoder, type Encoder, schemaHeaderOf } from '@gregor/rest/schemas'
+import { logicalOf, parseJson, type Schema, schemaHeaderOf } from '@gregor/data'
+import { Decoder, EDITED_ENVELOPE, type Encoder } from '@gregor/rest/schemas'
 import { compileCodec } from '@gregor/schemas/engine'
 import { CommandError } from '../../errors.ts'
 import { encodingAdvice } from '../produce/input-lines.ts'
@@ -58,21 +58,21 @@ export class RecordEncoder {
   #choiceOf(field: Field, record?: LineRecord): { name: string | undefined; message: string | undefined } {
     const { schema, keySchema, message } = this.#options
     const note = field === 'key' ? record?.keySchema : record?.valueSchema
-    if (field === 'key') return { name: keySchema ?? note?.id.toString(), message: note?.message }
-    return { name: schema ?? note?.id.toString(), message: message ?? note?.message }
+    if (field === 'key') return { name: keySchema ?? note?.id?.toString(), message: note?.message }
+    return { name: schema ?? note?.id?.toString(), message: message ?? note?.message }
   }
 
   async #encodeField(records: readonly LineRecord[], field: Field): Promise<readonly LineRecord[]> {
     const waiting = records.filter(
-      (record) => record[field] !== null && this.#choiceOf(field, record).name !== undefined
+      (record) => record[field] !== null && (record[`${field}Schema`] ?? this.#choiceOf(field).name) !== undefined
     )
     if (waiting.length === 0) return records
     const encoded = new Map<LineRecord, Buffer | null>()
     for (const group of groupBy(waiting, (record) => Object.values(this.#choiceOf(field, record)).join(' ')).values()) {
       const { name, message } = this.#choiceOf(field, group[0])
-      const encoder = await this.#encoderOf(name!, field)
-      if (encoder.ruleProblem === undefined)
-        for (const [record, bytes] of await this.#unedited(group, field, { id: encoder.schema.id, message }))
+      const encoder = name === undefined ? undefined : await this.#encoderOf(name, field)
+      if (encoder?.ruleProblem === undefined)
+        for (const [record, bytes] of await this.#unedited(group, field, { id: encoder?.schema.id, message }))
           encoded.set(record, bytes)
       const alike = group.filter((record) => !encoded.has(record))
       const items = alike.map((record) => ({
@@ -80,6 +80,8 @@ export class RecordEncoder {
         header: schemaHeaderOf(record, field)
       }))
       const nameOf = (index: number): string => `${field === 'key' ? 'the key in ' : ''}line ${alike[index]!.line}`
+      if (alike.length === 0) continue
+      if (encoder === undefined) throw new CommandError(`${nameOf(0)} ${EDITED_ENVELOPE}`)
       const results = await encoder.encode(items, nameOf, { message })
       for (const [index, result] of results.entries()) {
         if (!(result instanceof Error)) encoded.set(alike[index]!, result)
@@ -97,7 +99,7 @@ export class RecordEncoder {
   async #unedited(
     records: readonly LineRecord[],
     field: Field,
-    schema: { readonly id: number; readonly message: string | undefined }
+    schema: { readonly id: number | undefined; readonly message: string | undefined }
   ): Promise<(readonly [LineRecord, Buffer])[]> {
     const lines = records.flatMap((record) => {
       const base64 = record[`${field}Schema`]?.base64

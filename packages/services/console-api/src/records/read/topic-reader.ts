@@ -1,11 +1,11 @@
-import { err, ok } from '@gregor/base'
-import type { SchemaTag } from '@gregor/data'
+import { err, ok, type Result } from '@gregor/base'
+import { type SchemaTag, tagName } from '@gregor/data'
 import { HttpError, type HttpRequest } from '@gregor/http'
 import type { TopicImage } from '@gregor/metadata'
 import { readRulesOf, registryOf } from '@gregor/registry'
 import type { Filter } from '../filter/condition.ts'
 import type { OpenedRecord, SaveFormat, ScanOrder } from '../responses.ts'
-import { type KnownSchema, tagText } from '../work/schema-decoder.ts'
+import { type FoundSchema, tagText } from '../work/schema-decoder.ts'
 import type { Job, JobResults, RawRecord, Task } from '../work/tasks.ts'
 import { createFetcher } from './fetcher.ts'
 import type { Pacing } from './limits.ts'
@@ -30,7 +30,7 @@ export class TopicReader {
   readonly #shared: Shared
   readonly #readAs: Task['readAs']
   readonly #slicer: Slicer
-  readonly #schemas = new Map<string, KnownSchema>()
+  readonly #schemas = new Map<number | string, Result<FoundSchema, string>>()
   /** The first read of each partition is not throttled, because no row can be shown until all of those reads finish. */
   readonly #begun = new Set<number>()
   #pacing = unthrottled
@@ -99,13 +99,13 @@ export class TopicReader {
       const { result, wanted } = await this.#shared.worker.run(task)
       if (!result.ok) throw new HttpError(422, result.error)
       if (wanted.length === 0 || !mayLearn) return result.value
-      const learned = await Promise.all(wanted.map(async (tag) => [tagText(tag), await this.#lookUp(tag)] as const))
+      const learned = await Promise.all(wanted.map(async (tag) => [tagName(tag), await this.#lookUp(tag)] as const))
       for (const [name, schema] of learned) this.#schemas.set(name, schema)
       mayLearn = learned.some(([, schema]) => schema.ok)
     }
   }
 
-  async #lookUp(tag: SchemaTag): Promise<KnownSchema> {
+  async #lookUp(tag: SchemaTag): Promise<Result<FoundSchema, string>> {
     const { node, caller } = this.#request
     try {
       const found = await registryOf(node).schemaInTopic(caller, tag, this.#topic)

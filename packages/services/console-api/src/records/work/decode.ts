@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer'
 import type { Result } from '@gregor/base'
-import { schemaHeaders } from '@gregor/data'
+import { envelopeJson, schemaHeaderOf } from '@gregor/data'
 import type { KafkaRecord } from '@gregor/protocol'
 import { guessBinary, readBinary } from '../formats/binary.ts'
 import { isJavaFormat } from '../formats/java.ts'
@@ -23,18 +23,19 @@ export interface Decoded extends Pick<Datum, 'schemaId' | 'note' | 'isGuess'> {
 }
 
 /** Returns undefined if the data has no schema id. Returns an error if the data does not match the schema. */
-export type DecodeBySchema = (data: Buffer, header: Buffer | null | undefined) => Result<Decoded, string> | undefined
+export type DecodeBySchema = (data: Buffer, header: Buffer | undefined) => Result<Decoded, string> | undefined
 
 export type Decode = (record: KafkaRecord, side: Side) => Decoded
 
-/** Detects the format in this order: null, schema, UTF-8, a guessed binary format, hex. */
+/** Detects the format in this order: null, schema, Kafka Connect's JSON, UTF-8, a guessed binary format, hex. */
 export function createDecoder(readAs: Readonly<Record<Side, ReadAs>>, bySchema: DecodeBySchema): Decode {
   return (record, side) => {
     const data = record[side]
     if (data === null || readAs[side] !== 'auto') return decodeAs(data, readAs[side])
-    const decoded = bySchema(data, record.headers.findLast(({ key }) => key === schemaHeaders[side])?.value)
-    if (decoded === undefined) return decodeAs(data)
-    return decoded.ok ? decoded.value : { ...decodeAs(data), note: decoded.error }
+    const decoded = bySchema(data, schemaHeaderOf(record, side))
+    if (decoded !== undefined) return decoded.ok ? decoded.value : { ...decodeAs(data), note: decoded.error }
+    const text = envelopeJson(data)
+    return text === undefined ? decodeAs(data) : { format: 'Connect JSON', data, text }
   }
 }
 

@@ -44,7 +44,7 @@ function draftOf(partition: number, record: KafkaRecord, decode: Decode): Record
 function datumDraft({ format, data, text, schemaId, message, original, prefix }: Decoded): DatumDraft {
   if (schemaId !== undefined) return { isNull: false, encoding: 'schema', text, schemaId, message, original, prefix }
   if (format === 'null') return { isNull: true, encoding: 'text', text }
-  return format === 'text'
-    ? { isNull: false, encoding: 'text', text }
+  return format === 'text' || format === 'Connect JSON'
+    ? { isNull: false, encoding: 'text', text: data.toString() }
     : { isNull: false, encoding: 'hex', text: hexText(data) }
 }

@@ -1,71 +1,50 @@
 import { err, ok, type Result } from '@gregor/base'
-import { framePayload, readPayload, readSchemaTag, type SchemaTag } from '@gregor/data'
+import { CodecCache, type Found, framePayload, type SchemaTag, type SchemaType, tagName } from '@gregor/data'
 import type { Outcome, SchemaSource } from '@gregor/schemas'
-import type * as SchemaEngine from '@gregor/schemas/engine'
+import type { PayloadCodec } from '@gregor/schemas/engine'
 import type { Decoded } from './decode.ts'
 
-export type Engine = Pick<typeof SchemaEngine, 'compileCodec' | 'inspectSchema'>
-
-interface FoundSchema {
+export interface FoundSchema {
   readonly id: number
   readonly source: SchemaSource
   /** A warning about schema rules that consumers are expected to run. */
   readonly note?: string | undefined
 }
 
-export type KnownSchema = Result<FoundSchema, string>
+/** The broker's lookups, by `tagName`. */
+export type KnownSchemas = ReadonlyMap<number | string, Result<FoundSchema, string>>
 
-/** Keyed by `tagText`. */
-export type KnownSchemas = ReadonlyMap<string, KnownSchema>
+interface Compiled extends FoundSchema {
+  readonly type: SchemaType
+  compile(): Outcome<PayloadCodec>
+}
 
 export const tagText = (tag: SchemaTag): string => ('id' in tag ? `id ${tag.id}` : `schema ${tag.guid}`)
 
 const formats = { AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON Schema' } as const
-
-interface Compiled {
-  readonly codec: Outcome<SchemaEngine.PayloadCodec>
-  readonly messageNames: ReadonlyMap<string, string> | undefined
-}
-
-const COMPILED_MAX = 200
-
-/** Caches compiled schemas by content rather than by id, because an id can be purged and imported again. */
-export class Codecs {
-  readonly #engine: Engine
-  readonly #byContent = new Map<string, Compiled>()
-  readonly #bySource = new WeakMap<SchemaSource, Compiled>()
-
-  constructor(engine: Engine) {
-    this.#engine = engine
-  }
-
-  of(source: SchemaSource): Compiled {
-    const known = this.#bySource.get(source)
-    if (known !== undefined) return known
-    const content = JSON.stringify(source)
-    const compiled = this.#byContent.get(content) ?? this.#compile(source)
-    if (this.#byContent.size >= COMPILED_MAX) this.#byContent.clear()
-    this.#byContent.set(content, compiled)
-    this.#bySource.set(source, compiled)
-    return compiled
-  }
-
-  #compile(source: SchemaSource): Compiled {
-    const facts = source.type === 'PROTOBUF' ? this.#engine.inspectSchema(source, { stored: true }) : undefined
-    return { codec: this.#engine.compileCodec(source), messageNames: facts?.ok ? facts.value.messageNames : undefined }
-  }
-}
-
 const WANTED_MAX = 16
 
-export class SchemaDecoder {
-  readonly #known: KnownSchemas
-  readonly #codecs: Codecs | undefined
-  readonly #missed = new Map<string, { readonly tag: SchemaTag; readonly times: number }>()
+async function compiled(known: Found<FoundSchema>): Promise<Found<Compiled>> {
+  if (!known?.ok) return known
+  // Loading the codecs takes longer than decoding a page without schemas.
+  const { cachedCodec } = await import('@gregor/schemas/engine')
+  const { source } = known.value
+  let codec: Outcome<PayloadCodec> | undefined
+  return ok({ ...known.value, type: source.type, compile: () => (codec ??= cachedCodec(source)) })
+}
 
-  /** `codecs` is required if any schema is known. */
-  constructor(known: KnownSchemas, codecs: Codecs | undefined) {
-    this.#known = known
+/** Decodes with the schemas that came with a task, and counts the references to other schemas. */
+export class SchemaDecoder {
+  readonly #codecs: CodecCache<Compiled>
+  readonly #missed = new Map<number | string, { readonly tag: SchemaTag; readonly times: number }>()
+
+  static async open(known: KnownSchemas): Promise<SchemaDecoder> {
+    const codecs = new CodecCache((tag) => compiled(known.get(tagName(tag))))
+    for (const name of known.keys()) await codecs.load(typeof name === 'number' ? { id: name } : { guid: name })
+    return new SchemaDecoder(codecs)
+  }
+
+  private constructor(codecs: CodecCache<Compiled>) {
     this.#codecs = codecs
   }
 
@@ -75,41 +54,36 @@ export class SchemaDecoder {
     return missed.slice(0, WANTED_MAX).map(({ tag }) => tag)
   }
 
-  decode(
-    data: Buffer,
-    header: Buffer | null | undefined,
-    use: 'display' | 'form'
-  ): Result<Decoded, string> | undefined {
-    const tag = readSchemaTag(data, header)
-    if (tag === undefined || ('id' in tag && tag.id <= 0)) return undefined
-    const name = tagText(tag)
-    const known = this.#known.get(name)
-    if (known === undefined) {
-      this.#missed.set(name, { tag, times: (this.#missed.get(name)?.times ?? 0) + 1 })
+  decode(data: Buffer, header: Buffer | undefined, use: 'display' | 'form'): Result<Decoded, string> | undefined {
+    const opened = this.#codecs.open(data, header)
+    if (opened === undefined) return undefined
+    if (opened.kind === 'failed') return err(opened.message)
+    const { tag } = opened
+    if (opened.kind === 'unloaded') {
+      this.#missed.set(tagName(tag), { tag, times: (this.#missed.get(tagName(tag))?.times ?? 0) + 1 })
       return undefined
     }
-    if (!known.ok) return known
-    const { id, source, note } = known.value
-    const format = formats[source.type]
-    const misfit = (why: string) => err(`does not match the ${format} of ${name}: ${why.slice(0, 200)}`)
-    const payload = readPayload(source.type, data, header)
-    if (payload === undefined) return misfit('it does not identify a message type')
-    const { codec, messageNames } = this.#codecs!.of(source)
+    const { payload } = opened
+    const { type, id, note } = opened.codec
+    const codec = opened.codec.compile()
+    const misfit = (why: string) => err(`does not match the ${formats[type]} of ${tagText(tag)}: ${why.slice(0, 200)}`)
     if (!codec.ok) return misfit(codec.error.message)
-    if (use === 'form' && note !== undefined) return err(note)
-    const checked = use === 'form' ? codec.value.decodeAndCheck(payload) : undefined
-    const text = checked?.ok ? ok(checked.value.text) : codec.value.decode(payload)
-    if (!text.ok) return misfit(text.error.message)
-    const hasOwnPrefix = use === 'form' && (header != null || !framePayload(id, payload).equals(data))
+    const common = { format: formats[type], data, schemaId: id, note }
+    if (use === 'display') {
+      const text = codec.value.decode(payload)
+      return text.ok ? ok({ ...common, text: text.value }) : misfit(text.error.message)
+    }
+    if (note !== undefined) return err(note)
+    const checked = codec.value.decodeAndCheck(payload)
+    if (!checked.ok) return misfit(checked.error.message)
+    const { text, message, isReversible } = checked.value
+    const hasOwnPrefix = header !== undefined || !framePayload(id, payload).equals(data)
     return ok({
-      format,
-      data,
-      text: text.value,
-      schemaId: id,
-      note,
-      original: checked?.ok && !checked.value.isReversible ? Buffer.from(payload.bytes).toString('base64') : undefined,
-      prefix: hasOwnPrefix ? data.toString('base64', 0, data.length - payload.bytes.length) : undefined,
-      message: messageNames?.get(payload.indexes?.join('.') ?? '0')
+      ...common,
+      text,
+      message,
+      original: isReversible ? undefined : Buffer.from(payload.bytes).toString('base64'),
+      prefix: hasOwnPrefix ? data.toString('base64', 0, data.length - payload.bytes.length) : undefined
     })
   }
 }

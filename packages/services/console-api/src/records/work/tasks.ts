@@ -9,7 +9,7 @@ import { createDecoder, type Decode, type Side } from './decode.ts'
 import { compileFilter } from './filter.ts'
 import { openRecord } from './open.ts'
 import { savedLine } from './saved-line.ts'
-import { Codecs, type KnownSchemas, SchemaDecoder } from './schema-decoder.ts'
+import { type KnownSchemas, SchemaDecoder } from './schema-decoder.ts'
 import { batchesIn, recordsIn, rowOf, sift } from './sift.ts'
 
 export type Job =
@@ -45,15 +45,10 @@ export interface Done {
 /** These limits bound the text that one task returns, however well a batch was compressed. */
 const saving = { order: 'oldest', rowsMax: 5000, matchedBytesMax: 1 << 20 } as const
 
-let codecs: Codecs | undefined
-
 /** Decoding must run in the worker, because a producer can write records that take a long time to decode. */
 export async function runTask(task: Task): Promise<Done> {
   await prepareZstd()
-  // Load the schema codecs only on demand, because loading them takes longer than decoding a page without schemas.
-  if ([...task.schemas.values()].some((schema) => schema.ok))
-    codecs ??= new Codecs(await import('@gregor/schemas/engine'))
-  const schemas = new SchemaDecoder(task.schemas, codecs)
+  const schemas = await SchemaDecoder.open(task.schemas)
   try {
     return { result: runJob(task, schemas), wanted: schemas.wanted }
   } catch (error) {
@@ -86,11 +81,7 @@ function runJob(task: Task, schemas: SchemaDecoder): Done['result'] {
   return ok(openRecord(slice.span.partition, record, decode, exactDecoder(readAs, schemas)))
 }
 
-/**
- * Returns a decoder whose output can be encoded back into the same bytes. The normal decoder does not guarantee this,
- * for two reasons. It decodes arbitrary bytes as text, which is lossy. It also unwraps union values, and an unwrapped
- * value may match a different branch when it is encoded again.
- */
+/** Returns a decoder whose output can be encoded back into the same bytes, which text with invalid bytes cannot. */
 function exactDecoder({ key, value }: Task['readAs'], schemas: SchemaDecoder): Decode {
   const exact = (readAs: ReadAs): ReadAs => (readAs === 'text' ? 'auto' : readAs)
   return createDecoder({ key: exact(key), value: exact(value) }, (data, header) => schemas.decode(data, header, 'form'))

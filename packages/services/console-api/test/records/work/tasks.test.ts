@@ -1,19 +1,19 @@
-import { err, ok } from '@gregor/base'
+import { err, ok, type Result } from '@gregor/base'
 import { describe, expect, test } from '@jest/globals'
-import type { KnownSchema } from '../../../src/records/work/schema-decoder.ts'
+import type { FoundSchema } from '../../../src/records/work/schema-decoder.ts'
 import { runTask, type Task } from '../../../src/records/work/tasks.ts'
 import { batchOf, sliceOf } from '../support.ts'
 
-const schemas = new Map<string, KnownSchema>([
-  ['id 1', ok({ id: 1, source: { type: 'AVRO', text: '["null","string"]', references: [] } })],
+const schemas = new Map<number, Result<FoundSchema, string>>([
+  [1, ok({ id: 1, source: { type: 'AVRO', text: '["null","string"]', references: [] } })],
   [
-    'id 2',
+    2,
     ok({
       id: 2,
       source: { type: 'PROTOBUF', text: 'syntax = "proto3"; message A {} message B { string b = 1; }', references: [] }
     })
   ],
-  ['id 42', err('id 42 is not in the registry')]
+  [42, err('id 42 is not in the registry')]
 ])
 const sifting = { kind: 'sift', order: 'oldest', rowsMax: 10, filter: { search: '', scope: 'all' } } as const
 const hex = (digits: string): Buffer => Buffer.from(digits.replaceAll(' ', ''), 'hex')
@@ -32,7 +32,7 @@ function run(values: readonly Buffer[], task: Partial<Task> = {}) {
 
 describe('opening a record', () => {
   test.each([
-    ['00 00000001 02 02 61', { format: 'Avro', text: '"a"' }, { schemaId: 1, text: '{"string":"a"}' }],
+    ['00 00000001 02 02 61', { format: 'Avro', text: '"a"' }, { schemaId: 1, text: '"a"' }],
     ['00 00000002 02 02 0a 01 61', { format: 'Protobuf', text: '{\n  "b": "a"\n}' }, { schemaId: 2, message: 'B' }],
     [
       '00 00000001 09',
@@ -42,6 +42,13 @@ describe('opening a record', () => {
     ['00 0000002a', { format: 'hex', note: 'id 42 is not in the registry' }, { text: '00 00 00 00 2a' }]
   ])('shows %s as %j', async (digits, value, draft) => {
     expect((await run([hex(digits)])).result).toMatchObject(ok({ value, draft: { value: draft } }))
+  })
+
+  test("shows the payload of Kafka Connect's JSON, and keeps the whole envelope in the form", async () => {
+    const text = '{"schema":{"type":"int32","optional":false,"name":"io.debezium.time.Date"},"payload":1}'
+    expect((await run([Buffer.from(text)])).result).toMatchObject(
+      ok({ value: { format: 'Connect JSON', text: '"1970-01-02"' }, draft: { value: { encoding: 'text', text } } })
+    )
   })
 
   test('takes the schema id from a header and keeps that header in the form', async () => {
