@@ -1,14 +1,6 @@
 import { BrokerId, PartitionIndex, TopicId } from '@gregor/base'
 import { defaultBrokerConfig } from '@gregor/config'
-import {
-  aclVersion,
-  allQuotas,
-  delegationTokens,
-  features,
-  finalizedLevel,
-  scramCredential,
-  scramSecret
-} from '@gregor/metadata'
+import { aclVersion, allQuotas, features, finalizedLevel } from '@gregor/metadata'
 import { describe, expect, test } from '@jest/globals'
 import { Host } from './support/host.ts'
 import { clusterId } from './support/kafka-directory.ts'
@@ -87,9 +79,9 @@ describe("Kafka's metadata", () => {
     expect([...allQuotas(image)]).toEqual([
       { entity: new Map([['user', null]]), limits: new Map([['producer_byte_rate', 5]]) }
     ])
-    expect(String(scramCredential(image, 'alice', 'SCRAM-SHA-256')?.serverKey)).toBe('server')
-    expect(scramSecret(image)).toHaveLength(32)
-    expect(delegationTokens(image)).toMatchObject([
+    expect(String(image.scramCredentials.get('alice', 'SCRAM-SHA-256')?.serverKey)).toBe('server')
+    expect(image.scramSecret.get()).toHaveLength(32)
+    expect(image.delegationTokens.values()).toMatchObject([
       { id: 'id', renewers: ['User:renewer'], issuedMs: 1, expiryMs: 2, maxMs: 3 }
     ])
   })

@@ -1,5 +1,5 @@
-import type { ConfigurationsImage } from '@gregor/config'
-import { type ConfigRecord, configRecord, type MetadataRecord } from './records.ts'
+import type { ConfigRecord } from './config-record.ts'
+import { kinds } from './kinds/table.ts'
 import type { MetadataImage } from './types.ts'
 
 /** A feature of the cluster (KIP-584), together with the levels that this version supports. */
@@ -151,31 +151,21 @@ export function levelsOf(supported: string | undefined, { name, minLevel: least,
   return { minLevel: minLevel!, maxLevel: maxLevel! }
 }
 
-/** Finalized levels are stored as configs of a non-Kafka resource type, so that earlier versions preserve them. */
-const RESOURCE_TYPE = 1_000
-const key = 'version'
-
-export const isFeatureRecord = (record: MetadataRecord): boolean =>
-  record.type === 'config' && record.resourceType === RESOURCE_TYPE
-
-export function finalizedLevel(image: Pick<MetadataImage, 'configOverrides'>, { name, firstLevel }: Feature): number {
-  return Number(image.configOverrides(RESOURCE_TYPE, name).get(key) ?? firstLevel)
+export function finalizedLevel(image: Pick<MetadataImage, 'featureLevels'>, { name, firstLevel }: Feature): number {
+  return image.featureLevels.get(name) ?? firstLevel
 }
 
 /** Returns `name level` if a feature is finalized at a level that this version does not support. */
-export function unsupportedFeature(image: ConfigurationsImage): string | undefined {
+export function unsupportedFeature(image: MetadataImage): string | undefined {
   for (const feature of features) {
     const level = finalizedLevel(image, feature)
     if (level < feature.minLevel || level > feature.maxLevel) return `${feature.name} ${level}`
   }
-  for (const { type, name, values } of image.configResources()) {
-    const unknown = type === RESOURCE_TYPE && features.every((feature) => feature.name !== name)
-    if (unknown && Number(values.get(key)) > 0) return `${name} ${values.get(key)}`
+  for (const [name, level] of image.featureLevels.entries()) {
+    if (level > 0 && features.every((feature) => feature.name !== name)) return `${name} ${level}`
   }
   return undefined
 }
 
-export function featureRecord({ name, firstLevel }: Feature, level: number): ConfigRecord {
-  const value = level === firstLevel ? undefined : String(level)
-  return configRecord(RESOURCE_TYPE, name, key, value)
-}
+export const featureRecord = ({ name, firstLevel }: Feature, level: number): ConfigRecord =>
+  kinds.featureLevels.record(name, level === firstLevel ? undefined : level)

@@ -1,9 +1,10 @@
 export type * from './types.ts'
-export type * from './records.ts'
-export { endedHandPlaced, handPlaced, handPlacedRecord } from './hand-placed.ts'
+export * from './records.ts'
+export type * from './config-record.ts'
+export { type AnyKind, kinds } from './kinds/table.ts'
+export * from './kinds/values.ts'
 export { isAwaitedFromKafka, kafkaIncarnationId } from './from-kafka.ts'
 export * from './quorum-recovery.ts'
-export * from './unreconciled.ts'
 export { hostOf } from './host-of.ts'
 export { MetadataStore } from './image/metadata-store.ts'
 export { partitionRecord } from './image/image-records.ts'
@@ -27,7 +28,6 @@ export {
   finalizedLevel,
   aclVersion,
   gregorVersion,
-  isFeatureRecord,
   levelsOf,
   shareGroupsAreOff,
   shareLimitsVersion,
@@ -40,27 +40,10 @@ export {
   type LevelRange
 } from './features.ts'
 export * from './acls/index.ts'
-export * from './quotas/index.ts'
-export {
-  type DelegationToken,
-  delegationToken,
-  delegationTokens,
-  ownsOrRenews,
-  removeTokenRecord,
-  tokenByHmac,
-  tokenHmac,
-  tokenRecord,
-  TOKEN_RESOURCE_TYPE
-} from './delegation-tokens.ts'
-export {
-  scramCredential,
-  scramCredentialRecord,
-  scramMechanismsOf,
-  SCRAM_RESOURCE_TYPE,
-  scramSecret,
-  scramSecretRecord,
-  scramUsers
-} from './scram-credentials.ts'
+export * from './quotas/client-quotas.ts'
+export * from './quotas/quota-rules.ts'
+export * from './delegation-tokens.ts'
+export * from './scram-credentials.ts'
 export * from './console-sessions.ts'
 export * from './balance/index.ts'
 export * from './tier/index.ts'

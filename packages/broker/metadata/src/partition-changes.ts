@@ -10,7 +10,7 @@ import type { MetadataImage, PartitionImage } from './types.ts'
  */
 export const LARGE_CLUSTER_LEVEL = 4
 
-export function hasLargeClusterFormats(image: Pick<MetadataImage, 'configOverrides'>): boolean {
+export function hasLargeClusterFormats(image: Pick<MetadataImage, 'featureLevels'>): boolean {
   return finalizedLevel(image, gregorVersion) >= LARGE_CLUSTER_LEVEL
 }
 

@@ -1,5 +1,4 @@
-import { BrokerId, PartitionIndex, TopicId } from '@gregor/base'
-import type { ConfigRecordInput } from '@gregor/rpc'
+import type { BrokerId, PartitionIndex, TopicId } from '@gregor/base'
 
 /**
  * A partition reassignment (KIP-455). While it runs, the partition's `replicas` lists the target replicas in order,
@@ -53,20 +52,4 @@ export function requiredReplicas(
 ): number {
   const moving = moves.reassignment(topicId, partition)
   return moving === undefined ? replicas.length : smallerFactor(moving)
-}
-
-/** Reassignments are stored as configs of a non-Kafka resource type, so that earlier versions preserve them. */
-export const REASSIGNMENT_RESOURCE_TYPE = 1_005
-const key = 'replicas'
-
-export function reassignmentToWire({ topicId, partition, reassignment }: ReassignmentRecord): ConfigRecordInput {
-  const value = reassignment && `${reassignment.original.join()} ${reassignment.target.join()}`
-  return { resourceType: REASSIGNMENT_RESOURCE_TYPE, resourceName: `${topicId} ${partition}`, key, value }
-}
-
-export function reassignmentFromWire(resourceName: string, value: string | undefined): ReassignmentRecord {
-  const [topicId = '', partition] = resourceName.split(' ')
-  const [original, target] = (value ?? '').split(' ').map((ids) => ids.split(',').map((id) => BrokerId(Number(id))))
-  const reassignment = original === undefined || target === undefined ? undefined : { original, target }
-  return { type: 'reassignment', topicId: TopicId(topicId), partition: PartitionIndex(Number(partition)), reassignment }
 }

@@ -12,7 +12,6 @@ import {
   MetadataBatch,
   type BrokerFencingRecord as WireFencing,
   type ConfigRecord as WireConfig,
-  type ConfigRecordInput,
   type MetadataRecord as WireRecord,
   type MetadataRecordInput,
   type ChangedPartition as WireChange,
@@ -21,8 +20,7 @@ import {
   type RegisterBrokerRecord as WireRegistration,
   type RegisterBrokerRecordInput
 } from '@gregor/rpc'
-import { type Acl, aclOfText, aclText } from './acls/acl.ts'
-import { reassignmentFromWire, REASSIGNMENT_RESOURCE_TYPE, reassignmentToWire } from './reassignment.ts'
+import { kinds } from './kinds/table.ts'
 import type {
   BrokerFencingRecord,
   ChangedFields,
@@ -69,28 +67,24 @@ function toWire(record: MetadataRecord): MetadataRecordInput {
     case 'removeQuorumMember':
       return { removeQuorumMember: record }
     case 'reassignment':
-      return { config: reassignmentToWire(record) }
+      return { config: kinds.reassignments.record(record, record.reassignment) }
     case 'acl':
-      return { config: aclToWire(record.acl, '') }
+      return { config: kinds.acls.record(record.acl, true) }
     case 'removeAcl':
-      return { config: aclToWire(record.acl, undefined) }
+      return { config: kinds.acls.record(record.acl, undefined) }
     default:
       return unreachable(record)
   }
 }
 
-/** ACLs are stored as configs of a non-Kafka resource type, so that earlier versions preserve them. */
-const ACL_RESOURCE_TYPE = 1_001
-const aclKey = 'acl'
-
-function aclToWire(acl: Acl, value: string | undefined): ConfigRecordInput {
-  return { resourceType: ACL_RESOURCE_TYPE, resourceName: aclText(acl), key: aclKey, value }
-}
-
 function configFromWire(record: WireConfig): MetadataRecord {
-  if (record.resourceType === REASSIGNMENT_RESOURCE_TYPE) return reassignmentFromWire(record.resourceName, record.value)
-  if (record.resourceType !== ACL_RESOURCE_TYPE) return { type: 'config', ...record }
-  return { type: record.value === undefined ? 'removeAcl' : 'acl', acl: aclOfText(record.resourceName) }
+  if (record.resourceType === kinds.reassignments.type) {
+    const [place, reassignment] = kinds.reassignments.read(record)
+    return { type: 'reassignment', ...place, reassignment }
+  }
+  if (record.resourceType !== kinds.acls.type) return { type: 'config', ...record }
+  const [acl, exists] = kinds.acls.read(record)
+  return { type: exists ? 'acl' : 'removeAcl', acl }
 }
 
 function registrationToWire({ id, epoch, rack, ...rest }: BrokerRegistration): RegisterBrokerRecordInput {

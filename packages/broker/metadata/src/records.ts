@@ -1,5 +1,7 @@
 import type { BrokerEpoch, BrokerId, TopicId } from '@gregor/base'
 import type { Acl } from './acls/acl.ts'
+import type { ConfigRecord } from './config-record.ts'
+import { type AnyKind, kindAt, kinds } from './kinds/table.ts'
 import type { ReassignmentRecord } from './reassignment.ts'
 import type { BrokerRegistration, PartitionImage, QuorumMember } from './types.ts'
 
@@ -20,6 +22,13 @@ export type MetadataRecord =
   | ReassignmentRecord
   | AclRecord
   | RemoveAclRecord
+
+/** Returns the row of `kinds` whose value a record sets or removes, if there is one. */
+export function kindOf(record: MetadataRecord): AnyKind | undefined {
+  if (record.type === 'config') return kindAt(record.resourceType, record.resourceName, record.key)
+  if (record.type === 'acl' || record.type === 'removeAcl') return kinds.acls
+  return record.type === 'reassignment' ? kinds.reassignments : undefined
+}
 
 /** The cluster id, written once when the cluster is created. */
 export interface ClusterRecord {
@@ -77,21 +86,6 @@ type ChangeableField = Exclude<keyof PartitionRecord, 'type' | 'topicId' | 'part
 /** One change to a partition. A field is undefined if it is unchanged. */
 export type ChangedFields = Pick<PartitionRecord, 'partition' | 'partitionEpoch'> & {
   readonly [Field in ChangeableField]: PartitionRecord[Field] | undefined
-}
-
-/** Sets one key of a resource, or removes it if the value is undefined. */
-export interface ConfigRecord {
-  readonly type: 'config'
-  /** `ConfigResourceType` */
-  readonly resourceType: number
-  /** For brokers, an empty name refers to the cluster-wide default. */
-  readonly resourceName: string
-  readonly key: string
-  readonly value: string | undefined
-}
-
-export function configRecord(type: number, name: string, key: string, value: string | undefined): ConfigRecord {
-  return { type: 'config', resourceType: type, resourceName: name, key, value }
 }
 
 /** Marks all producer ids below the given id as allocated. */

@@ -1,6 +1,7 @@
 import type { BrokerEpoch, BrokerId, LeaderEpoch, PartitionEpoch, PartitionIndex, TopicId } from '@gregor/base'
 import type { ConfigurationsImage } from '@gregor/config'
 import type { Acl } from './acls/acl.ts'
+import type { KindViews } from './kinds/views.ts'
 import type { Reassignment } from './reassignment.ts'
 
 /** The address that a broker advertises to the clients of one listener. */
@@ -69,7 +70,7 @@ export interface TopicImage {
 }
 
 /** The cluster metadata at one index of the metadata log. This is a read-only view of a mutable image. */
-export interface MetadataImage extends ConfigurationsImage {
+export interface MetadataImage extends Omit<ConfigurationsImage, keyof KindViews>, KindViews {
   /** Index of the last applied entry, or 0 if there is none. */
   readonly appliedIndex: number
   /** Undefined until the cluster is created. */

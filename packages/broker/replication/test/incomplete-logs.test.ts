@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import type { MemoryFileSystem } from '@gregor/log'
-import { originRecord, recoveryRecords } from '@gregor/metadata'
+import { kinds, recoveryRecords } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { recordingLogger } from './support/recording-logger.ts'
 import { p0, SimCluster, type SimClusterOptions, topic, topicId, valuesOf } from './support/sim-cluster.ts'
@@ -194,7 +194,7 @@ describe('a missing directory', () => {
     const cluster = await stoppedCluster({ minIsr: 1 })
     await lose(cluster.disks.get(1)!)
     const origin = { epoch: 0, partitions: [{ startOffset: 0, endOffset, epochs: [[0, 0] as const] }] }
-    cluster.controller.commit([originRecord(topicId, origin)])
+    cluster.controller.commit([kinds.origins.record(topicId, origin)])
     await boot(cluster, [1, 2, 3])
     expect(cluster.node(1).manager.isOffline(topicId, p0)).toBe(isOffline)
   })

@@ -20,7 +20,10 @@ export interface TierPorts {
   /** The cluster's part of the bucket. */
   readonly bucket: Bucket
   readonly nodeId: BrokerId
-  readonly image: Pick<MetadataImage, 'configOverrides' | 'appliedIndex' | 'clusterId' | 'topics'>
+  readonly image: Pick<
+    MetadataImage,
+    'configOverrides' | 'terms' | 'origins' | 'leftovers' | 'recoveryIndex' | 'appliedIndex' | 'clusterId' | 'topics'
+  >
   readonly clock: Clock
   /** How much `clock` has recently differed from the active controller's clock. */
   readonly clockSkewMs: () => number

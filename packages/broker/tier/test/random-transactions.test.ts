@@ -17,7 +17,7 @@ import { BEGIN_MS, drawHistory, type Entry, type Transaction, upload } from './s
 const SEEDS = Number(process.env['GREGOR_RECOVERY_SEEDS'] ?? 25)
 const LOST_MS = BEGIN_MS + 20_000_000
 const ports = {
-  controller: { image: { clusterId: 'new', topics: new Map(), configOverrides: () => new Map() } },
+  controller: { image: { clusterId: 'new', topics: new Map(), origins: new Map() } },
   config: { values: defaultBrokerConfig },
   clock: { wallMs: () => LOST_MS }
 } as unknown as TopicPorts

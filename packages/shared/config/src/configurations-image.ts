@@ -12,4 +12,9 @@ export interface ConfigurationsImage {
   /** Returns only the values that were set explicitly. For the cluster-wide broker default, `name` is ''. */
   configOverrides(type: number, name: string): ReadonlyMap<string, string>
   configResources(): Iterable<ConfigResourceImage>
+  /**
+   * A leader election can lose records if a leader and the controller disagree on `min.insync.racks`. The active
+   * controller therefore stores the value from its own file here, and every node uses that value in place of its own.
+   */
+  readonly sharedMinInsyncRacks: { get(): string | undefined }
 }

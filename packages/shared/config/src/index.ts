@@ -61,7 +61,7 @@ export {
 export type { StreamsGroupConfig } from './keys/streams-group-keys.ts'
 export { resolveStreamsGroupConfig, type StreamsSettings } from './streams-group-config.ts'
 export { listenerProtocols, securityProtocols, type SecurityProtocol } from './security-protocol.ts'
-export { brokerConfigSources, sharedDefault, ConfigSource, type BrokerConfigSources } from './sources.ts'
+export { brokerConfigSources, ConfigSource, type BrokerConfigSources } from './sources.ts'
 export {
   checkClientMetricsConfigs,
   checkDynamicBrokerConfigs,

@@ -35,16 +35,9 @@ export function brokerConfigSources(
   }
 }
 
-/**
- * A leader election can lose records if a leader and the controller disagree on `min.insync.racks`. The active
- * controller therefore stores the value from its own file in this metadata resource, and every node uses that value in
- * place of its own.
- */
-export const sharedDefault = { type: 1_040, name: '', key: 'min.insync.racks' } as const
-
 function withSharedDefault(file: ReadonlyMap<string, string>, image: ConfigurationsImage): ReadonlyMap<string, string> {
-  const { type, name, key } = sharedDefault
-  const shared = image.configOverrides(type, name).get(key)
+  const key = 'min.insync.racks'
+  const shared = image.sharedMinInsyncRacks.get()
   if ((shared ?? '1') === (file.get(key) ?? '1')) return file
   const values = new Map(file)
   if (shared === undefined) values.delete(key)

@@ -13,6 +13,7 @@ export function imageOf(
   return {
     configOverrides: (wanted, name) =>
       resources.find((resource) => resource.type === wanted && resource.name === name)?.values ?? new Map(),
-    configResources: () => resources
+    configResources: () => resources,
+    sharedMinInsyncRacks: { get: () => undefined }
   }
 }

@@ -5,12 +5,9 @@ import {
   hostProblem,
   isHostRange,
   kafkaIncarnationId,
+  kinds,
   type MetadataRecord,
-  quotaRecord,
-  scramCredentialRecord,
-  scramSecretRecord,
-  supportedFeatures,
-  tokenRecord
+  supportedFeatures
 } from '@gregor/metadata'
 import { type Findings, abbreviatedList } from '../findings.ts'
 import { type KafkaBroker, type KafkaImage, type KafkaTopic, partitionsWhere } from '../kafka/kafka-image.ts'
@@ -79,11 +76,11 @@ function importAccess(image: KafkaImage, random: Random, findings: Findings): Me
     ...(ranges.length > 0 ? [featureRecord(aclVersion, 1)] : []),
     ...Array.from(acls.values(), (acl): MetadataRecord => ({ type: 'acl', acl })),
     ...Array.from(credentials.values(), ({ user, mechanism, credential }) =>
-      scramCredentialRecord(user, mechanism, credential)
+      kinds.scramCredentials.record(user, mechanism, credential)
     ),
-    ...(credentials.size > 0 ? [scramSecretRecord(random.bytes(32))] : []),
-    ...Array.from(quotas.values(), ({ entity, key, limit }) => quotaRecord(entity, key, limit)),
-    ...Array.from(tokens.values(), tokenRecord)
+    ...(credentials.size > 0 ? [kinds.scramSecret.record(random.bytes(32))] : []),
+    ...Array.from(quotas.values(), ({ entity, key, limit }) => kinds.quotas.record(entity, key, limit)),
+    ...Array.from(tokens.values(), (token) => kinds.delegationTokens.record(token.id, token))
   ]
 }
 

@@ -1,5 +1,5 @@
 import type { Random } from '@gregor/base'
-import { type MetadataRecord, scramCredentialRecord } from '@gregor/metadata'
+import { kinds, type MetadataRecord } from '@gregor/metadata'
 import { SALT_RANDOM_BYTES, saltPassword, scramKeys, scramSalt } from '@gregor/protocol'
 import type { BootstrapUser } from '../config/bootstrap-users.ts'
 
@@ -12,5 +12,5 @@ export async function bootstrapCredential(
     'saltedPassword' in secret
       ? secret.saltedPassword
       : await saltPassword(mechanism, secret.password, { salt, iterations })
-  return scramCredentialRecord(user, mechanism, { salt, iterations, ...scramKeys(mechanism, saltedPassword) })
+  return kinds.scramCredentials.record(user, mechanism, { salt, iterations, ...scramKeys(mechanism, saltedPassword) })
 }

@@ -1,11 +1,6 @@
 import type { BrokerId } from '@gregor/base'
-import {
-  handPlaced,
-  type MetadataDelta,
-  type MetadataImage,
-  type PartitionImage,
-  removingReplicas
-} from '@gregor/metadata'
+import { type MetadataDelta, type MetadataImage, type PartitionImage, removingReplicas } from '@gregor/metadata'
+import { handPlaced } from '../core/balance/hand-placed.ts'
 import type { Copy } from '../core/balance/next-moves.ts'
 import { isDraining } from '../core/draining.ts'
 

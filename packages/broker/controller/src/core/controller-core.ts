@@ -4,9 +4,7 @@ import type { MetadataRecord, MetadataStore, QuorumMember } from '@gregor/metada
 import { scramSecretRecords } from './admin/alter-user-scram-credentials.ts'
 import { ReplicaLoads } from './balance/replica-loads.ts'
 import { BrokerSessions } from './broker-sessions.ts'
-import { EndedPlacements } from './ended-placements.ts'
-import { ExpiredSessions } from './expired-sessions.ts'
-import { ExpiredTokens } from './expired-tokens.ts'
+import { Expiry } from './expiry.ts'
 import { foundingLevels } from './feature-levels.ts'
 import { fence } from './fencing.ts'
 import { voidedRecoveryPoints } from './links/link-rules.ts'
@@ -36,9 +34,7 @@ export class ControllerCore {
   readonly state: ControllerState
   readonly mutationQuotas: MutationQuotas
   readonly #preferred: PreferredLeaders
-  readonly #expiredTokens = new ExpiredTokens()
-  readonly #expiredSessions = new ExpiredSessions()
-  readonly #endedPlacements = new EndedPlacements()
+  readonly #expiry = new Expiry()
   readonly #replicaOrder = new ReplicaOrder()
   #lastTickMs: number
   /** Whether a `min.insync.*` config or a broker's rack has changed since `dropStaleEligible` last ran. */
@@ -138,9 +134,7 @@ export class ControllerCore {
         if (records.length > 0) return { records, response: undefined }
         this.#movesDue = false
       }
-      const expired = [this.#expiredTokens, this.#expiredSessions, this.#endedPlacements].flatMap((each) =>
-        each.due(state, context)
-      )
+      const expired = this.#expiry.due(state, context)
       const records = expired.length > 0 ? expired : this.#preferred.due(state, nowMs)
       return { records, response: undefined }
     }

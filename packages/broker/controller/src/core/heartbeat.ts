@@ -1,9 +1,8 @@
 import type { BrokerEpoch, BrokerId } from '@gregor/base'
 import {
   type BrokerRegistration,
-  isComparingReplicas,
-  stateSinceRecoveryRecord,
   isUncheckedSinceRecovery,
+  kinds,
   type MetadataRecord,
   recoveryIndex
 } from '@gregor/metadata'
@@ -50,7 +49,7 @@ export function heartbeat(
   session.appliedIndex = Math.max(session.appliedIndex, appliedIndex)
   session.lacksRoom = request.lacksRoom
   session.cordoned = request.cordoned
-  if (broker.fenced && !request.wantShutdown && isComparingReplicas(state.image)) {
+  if (broker.fenced && !request.wantShutdown && state.image.comparingReplicas.get() === true) {
     if (request.logEnds !== undefined) session.logEnds = { heardMs: context.nowMs, logs: request.logEnds.logs }
     return { records: compareReplicas(state, context.nowMs), response: { ok: true, fenced: true, mayShutDown: false } }
   }
@@ -63,7 +62,7 @@ function live(state: ControllerState, broker: BrokerRegistration, session: Broke
     broker.fenced && session.appliedIndex >= session.catchUpIndex && session.appliedIndex >= recoveryIndex(state.image)
   const records = back ? unfence(state, broker) : []
   if (back && isUncheckedSinceRecovery(state.image, broker.id))
-    records.push(stateSinceRecoveryRecord(broker.id, 'checked'))
+    records.push(kinds.recoveredDisks.record(`${broker.id}`, 'checked'))
   return { records, response: { ok: true, fenced: broker.fenced && !back, mayShutDown: false } }
 }
 

@@ -2,10 +2,11 @@ import type { BrokerConfigValues } from '@gregor/config'
 import {
   allQuotas,
   type ClientQuota,
+  kindOf,
+  kinds,
   type MetadataRecord,
   type MetadataStore,
   principalParts,
-  QUOTA_RESOURCE_TYPE,
   QuotaRules
 } from '@gregor/metadata'
 import { ApiKey, ErrorCode } from '@gregor/protocol'
@@ -46,9 +47,7 @@ export class MutationQuotas {
   }
 
   noteChanges(records: readonly MetadataRecord[]): void {
-    const isQuota = (record: MetadataRecord): boolean =>
-      record.type === 'config' && record.resourceType === QUOTA_RESOURCE_TYPE
-    if (records.some(isQuota)) this.#rules = undefined
+    if (records.some((record) => kindOf(record) === kinds.quotas)) this.#rules = undefined
   }
 
   /** Returns the allowance for a request, or undefined if no limit applies. */

@@ -1,4 +1,4 @@
-import { isFeatureRecord, type MetadataRecord } from '@gregor/metadata'
+import { kindOf, kinds, type MetadataRecord } from '@gregor/metadata'
 import { type Operation, REQUEST_RECORDS_MAX, SLICE_RECORDS_MAX } from './outcome.ts'
 import type { ControllerState, OperationContext } from './state.ts'
 
@@ -31,7 +31,7 @@ export function inSlices<Item, Response>({ items, begin, response }: LongRequest
       for (const record of caused) records.push(record)
       // End the slice, so that the next item sees the new feature level. Otherwise, that item could overwrite it with a
       // lower level.
-      if (caused.some(isFeatureRecord)) break
+      if (caused.some((one) => kindOf(one) === kinds.featureLevels)) break
     }
     return { records, response: response(), ...(decided < items.length && { rest: next }) }
   }

@@ -1,11 +1,5 @@
 import { NO_BROKER, type BrokerId } from '@gregor/base'
-import {
-  type MetadataRecord,
-  QUOTA_RESOURCE_TYPE,
-  SCRAM_RESOURCE_TYPE,
-  SESSION_RESOURCE_TYPE,
-  TOKEN_RESOURCE_TYPE
-} from '@gregor/metadata'
+import { type AnyKind, kindOf, kinds, type MetadataRecord } from '@gregor/metadata'
 import { lastIndexOf, type Operation } from '../core/outcome.ts'
 import type { ControllerState } from '../core/state.ts'
 
@@ -17,8 +11,8 @@ export type AwaitedIndexes = ReadonlyMap<BrokerId, number>
 
 /**
  * Wraps an operation in order to track which brokers must apply the operation's changes before the response is sent. If
- * the operation creates partitions, their leaders must know about them. If it changes users, sessions, ACLs, quotas
- * or reassignments, all live brokers must know about the change.
+ * the operation creates partitions, their leaders must know about them. If it changes users, sessions, ACLs, quotas,
+ * mirrors or reassignments, all live brokers must know about the change.
  */
 export function notingBrokers<Response>(operation: Operation<Response>): {
   readonly operation: Operation<Response>
@@ -38,11 +32,16 @@ export function notingBrokers<Response>(operation: Operation<Response>): {
 
 const nobody: readonly BrokerId[] = []
 
-const ofSecurityTypes: ReadonlySet<number> = new Set([
-  QUOTA_RESOURCE_TYPE,
-  SCRAM_RESOURCE_TYPE,
-  SESSION_RESOURCE_TYPE,
-  TOKEN_RESOURCE_TYPE
+const awaitedKinds: ReadonlySet<AnyKind | undefined> = new Set([
+  kinds.acls,
+  kinds.consoleSessions,
+  kinds.delegationTokens,
+  kinds.deletedEpochs,
+  kinds.mirrors,
+  kinds.quotas,
+  kinds.reassignments,
+  kinds.scramCredentials,
+  kinds.scramSecret
 ])
 
 function concerned({ image }: ControllerState, record: MetadataRecord): readonly BrokerId[] {
@@ -55,8 +54,4 @@ function concerned({ image }: ControllerState, record: MetadataRecord): readonly
 }
 
 /** Whether the controller waits for every live broker to apply this record before it responds. */
-export const affectsAllBrokers = (record: MetadataRecord): boolean =>
-  record.type === 'reassignment' ||
-  record.type === 'acl' ||
-  record.type === 'removeAcl' ||
-  (record.type === 'config' && ofSecurityTypes.has(record.resourceType))
+export const affectsAllBrokers = (record: MetadataRecord): boolean => awaitedKinds.has(kindOf(record))

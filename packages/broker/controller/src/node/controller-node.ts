@@ -15,18 +15,17 @@ import {
   decodeMetadataBatch,
   decodeSnapshot,
   encodeSnapshot,
+  type Endpoint,
   hasLargeClusterFormats,
   type InSlices,
-  isComparingReplicas,
+  type MetadataDelta,
+  type MetadataImage,
+  type MetadataRecord,
   MetadataStore,
   recoveryIndex,
   supportedFeatures,
-  withBucketSupport,
   unsupportedFeature,
-  type Endpoint,
-  type MetadataDelta,
-  type MetadataImage,
-  type MetadataRecord
+  withBucketSupport
 } from '@gregor/metadata'
 import type {
   BrokerRequest,
@@ -246,7 +245,7 @@ class Node implements ControllerNode {
       lacksRoom: options.lacksRoom ?? (() => false),
       isCordoned: options.isCordoned ?? (() => false),
       awaitedLogEnds: (index) =>
-        isComparingReplicas(this.#image) && index >= recoveryIndex(this.#image)
+        this.#image.comparingReplicas.get() === true && index >= recoveryIndex(this.#image)
           ? { logs: options.logEnds?.() ?? [] }
           : undefined,
       isLastBroker: () => isLastBroker(this.#image, this.#raft.confState?.voters ?? [], nodeId),

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import { delegationToken, delegationTokens, tokenHmac } from '@gregor/metadata'
+import { tokenHmac } from '@gregor/metadata'
 import { ErrorCode, Reader, Writer } from '@gregor/protocol'
 import {
   CreateDelegationTokenApi,
@@ -43,7 +43,7 @@ describe('delegation tokens', () => {
     const tokens = new Tokens()
     const { tokenId, hmac, errorCode } = tokens.create()
     expect([errorCode, hmac]).toEqual([0, tokenHmac('secret', tokenId)])
-    expect(delegationToken(tokens.controller.image, tokenId)).toEqual({
+    expect(tokens.controller.image.delegationTokens.get(tokenId)).toEqual({
       id: tokenId,
       owner: 'User:alice',
       requester: 'User:alice',
@@ -99,10 +99,10 @@ describe('delegation tokens', () => {
     const later = tokens.create().tokenId
     tokens.controller.nowMs = hourMs - 1
     tokens.controller.ask(core.tick())
-    expect(delegationToken(image, tokenId)).toBeDefined()
+    expect(image.delegationTokens.get(tokenId)).toBeDefined()
     tokens.controller.nowMs = hourMs
     tokens.controller.ask(core.tick())
-    expect(delegationTokens(image).map(({ id }) => id)).toEqual([later])
+    expect(image.delegationTokens.values().map(({ id }) => id)).toEqual([later])
   })
 
   test('can only be changed by their owners and renewers', () => {
@@ -114,7 +114,7 @@ describe('delegation tokens', () => {
     expect(tokens.expire(Buffer.alloc(64))).toMatchObject({ errorCode: ErrorCode.DELEGATION_TOKEN_NOT_FOUND })
     expect(tokens.expire(hmac, 5, 'User:bob')).toEqual({ errorCode: 0, expiryTimestampMs: 5 })
     expect(tokens.expire(hmac, -1, 'User:carol')).toEqual({ errorCode: 0, expiryTimestampMs: 0 })
-    expect(delegationTokens(tokens.controller.image)).toEqual([])
+    expect(tokens.controller.image.delegationTokens.values()).toEqual([])
   })
 
   test('can only be created for User principals', () => {

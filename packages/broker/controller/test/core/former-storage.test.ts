@@ -9,8 +9,7 @@ function restart(harness: CoreHarness, id: number, more: Partial<RegisterRequest
   harness.beat(id)
 }
 
-const remembered = ({ image }: CoreHarness): number =>
-  [...image.configResources()].filter(({ type }) => type === 1_021).length
+const remembered = ({ image }: CoreHarness): number => image.formerReplicas.entries().length
 
 test.each(['true', 'false'])(
   'single-replica partitions come back online when the volume returns (flush.before.ack=%s)',

@@ -1,6 +1,6 @@
 import { PartitionIndex } from '@gregor/base'
-import { handPlaced } from '@gregor/metadata'
 import { describe, expect, test } from '@jest/globals'
+import { handPlaced } from '../../src/core/balance/hand-placed.ts'
 import { alterPartitionReassignments } from '../../src/core/admin/alter-partition-reassignments.ts'
 import { createPartitions } from '../../src/core/admin/create-partitions.ts'
 import { createTopics } from '../../src/core/admin/create-topics.ts'

@@ -4,14 +4,10 @@ import { ConfigResourceType } from '@gregor/config'
 import {
   type Acl,
   aclText,
-  ambiguousProducerIdsEnd,
   finalizedLevel,
   gregorVersion,
-  incidentsOf,
   type Link,
   type LinkChange,
-  linksOf,
-  mirrorOf,
   type MirrorState,
   type NewMirror,
   storedRecoveryPointOf,
@@ -90,7 +86,7 @@ describe('a link', () => {
     const cluster = new Linked()
     cluster.register(5, { features: supportedFeatures.replace(/gregor\.version=1-\d+/, 'gregor.version=1-3') })
     expect(cluster.change({ kind: 'create-link', link })).toMatch('Broker 5 runs a version that cannot')
-    expect(linksOf(cluster.image)).toEqual([])
+    expect(cluster.image.links.values()).toEqual([])
   })
 
   test('can be created twice with the same request, but a different link with the same name is rejected', () => {
@@ -107,7 +103,7 @@ describe('a link', () => {
     const { nextProducerId } = cluster.image
     expect([nextProducerId > 0, nextProducerId % 2 ** 32]).toEqual([true, 0])
     cluster.change({ kind: 'create-link', link: { ...link, name: 'west' } })
-    expect([cluster.image.nextProducerId, ambiguousProducerIdsEnd(cluster.image)]).toEqual([nextProducerId, 1000])
+    expect([cluster.image.nextProducerId, cluster.image.ambiguousProducerIdsEnd.get()]).toEqual([nextProducerId, 1000])
   })
 
   test('prevents a downgrade until the link and its topics are deleted', () => {
@@ -122,7 +118,7 @@ describe('a link', () => {
     expect(lower()).toMatch('Topic orders was copied by a link')
     cluster.ask(deleteTopics({ topicNames: ['orders'], topics: [], timeoutMs: 1 }))
     expect([lower(), finalizedLevel(cluster.image, gregorVersion)]).toEqual([null, 3])
-    expect(mirrorOf(cluster.image, topicId)).toBeUndefined()
+    expect(cluster.image.mirrors.get(topicId)).toBeUndefined()
   })
 
   test('removes only the ACLs that it created, and keeps any that an operator has also created', () => {
@@ -163,7 +159,7 @@ describe('a link', () => {
       const incident = { code: 'expired', message: '', nextStep: '', topic: 'orders', partition: atMs, atMs }
       cluster.change({ kind: 'add-incident', link: 'east', incident })
     }
-    const times = incidentsOf(cluster.image, 'east').map(({ atMs }) => atMs)
+    const times = cluster.image.incidents.values('east').map(({ atMs }) => atMs)
     expect([times.length, Math.min(...times)]).toEqual([100, 20])
   })
 })
@@ -293,7 +289,7 @@ describe('a mirror', () => {
     const topics = [{ name: 'orders', count: 3, assignments: null }]
     cluster.ask(createPartitions({ topics, timeoutMs: 1, validateOnly: false }))
     expect(cluster.epochs).toEqual([1103, 1107, 1107])
-    expect(mirrorOf(cluster.image, topicId)!.promotionPoints).toEqual([...points, { offset: 0, sourceEpoch: 107 }])
+    expect(cluster.image.mirrors.get(topicId)!.promotionPoints).toEqual([...points, { offset: 0, sourceEpoch: 107 }])
   })
 
   test('ignores late changes from the link after its promotion, until a reversal adopts the topic', () => {
@@ -306,6 +302,6 @@ describe('a mirror', () => {
     expect(cluster.add()).toBe("Topic 'orders' already exists.")
     expect([cluster.configs, cluster.epochs]).toEqual([{ 'retention.ms': '6' }, [1100, 1100]])
     expect(cluster.add({ adoptsTopic: true })).toBeUndefined()
-    expect([mirrorOf(cluster.image, topicId)!.state, cluster.configs]).toEqual(['copying', {}])
+    expect([cluster.image.mirrors.get(topicId)!.state, cluster.configs]).toEqual(['copying', {}])
   })
 })

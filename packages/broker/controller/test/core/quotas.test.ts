@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import { allQuotas, quotaRecord } from '@gregor/metadata'
+import { allQuotas, kinds } from '@gregor/metadata'
 import { ApiKey, ErrorCode } from '@gregor/protocol'
 import type { OpData } from '@gregor/protocol/messages/alter-client-quotas'
 import { alterClientQuotas } from '../../src/core/admin/alter-client-quotas.ts'
@@ -121,7 +121,7 @@ describe('controller_mutation_rate', () => {
     constructor(settings: Readonly<Record<string, string>> = {}) {
       super(settings)
       this.up(1)
-      const record = quotaRecord(new Map(alice), 'controller_mutation_rate', 2)
+      const record = kinds.quotas.record(new Map(alice), 'controller_mutation_rate', 2)
       this.ask(() => ({ records: [record], response: undefined }))
     }
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import { ConfigResourceType } from '@gregor/config'
-import { finalizedLevel, gregorVersion, type KeptTopic, leftoverOf, originOf } from '@gregor/metadata'
+import { finalizedLevel, gregorVersion, type KeptTopic } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { alterConfigs, incrementalAlterConfigs } from '../../src/core/admin/alter-configs.ts'
 import { deleteTopics } from '../../src/core/admin/delete-topics.ts'
@@ -28,7 +28,7 @@ function withTopic(settings: Configs = {}) {
   return {
     controller,
     topicId,
-    state: () => leftoverOf(controller.image, topicId)?.state,
+    state: () => controller.image.leftovers.get(topicId)?.state,
     step: (kind: 'empty' | 'swept' | 'forget') => controller.ask(changeTier({ kind, topicId }))?.message,
     remove: () => controller.ask(deleteTopics({ topicNames: ['t'], topics: [], timeoutMs: 1000 }))
   }
@@ -150,7 +150,7 @@ describe('a deleted tiered topic', () => {
     const made = withTopic()
     const { controller, topicId } = made
     made.remove()
-    const { manifest, deletedMs } = leftoverOf(controller.image, topicId) as KeptTopic
+    const { manifest, deletedMs } = controller.image.leftovers.get(topicId) as KeptTopic
     const change = { topicId, manifest, origin, deletedMs, nextProducerId: 7000, validateOnly: false }
     return { ...made, restore: () => controller.ask(changeTier({ kind: 'restore', ...change }))?.message }
   }
@@ -172,11 +172,11 @@ describe('a deleted tiered topic', () => {
     controller.nowMs += dayMs
     expect([restore(), restore()]).toEqual([undefined, undefined])
     expect(controller.partition('t')).toMatchObject({ topicId, leaderEpoch: 50, partitionEpoch: 50 })
-    expect([originOf(controller.image, topicId), controller.image.nextProducerId]).toEqual([origin, 7000])
+    expect([controller.image.origins.get(topicId), controller.image.nextProducerId]).toEqual([origin, 7000])
     expect(step('empty')).toMatch('must be kept')
     remove()
-    expect(originOf(controller.image, topicId)).toBeUndefined()
-    expect(leftoverOf(controller.image, topicId)).toMatchObject({ state: 'kept', epoch: 50 })
+    expect(controller.image.origins.get(topicId)).toBeUndefined()
+    expect(controller.image.leftovers.get(topicId)).toMatchObject({ state: 'kept', epoch: 50 })
   })
 
   test('cannot be restored if a newer topic has the same name', () => {

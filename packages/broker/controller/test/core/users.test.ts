@@ -1,12 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import {
-  delegationTokens,
-  scramCredential,
-  scramMechanismsOf,
-  scramSecret,
-  scramUsers,
-  tokenRecord
-} from '@gregor/metadata'
+import { kinds, scramMechanismsOf, scramUsers } from '@gregor/metadata'
 import { ErrorCode, scramKeys } from '@gregor/protocol'
 import type { ScramCredentialUpsertion } from '@gregor/protocol/messages/alter-user-scram-credentials'
 import { alterUserScramCredentials } from '../../src/core/admin/alter-user-scram-credentials.ts'
@@ -41,30 +34,30 @@ describe('users', () => {
   test('adding a user does not store the password', () => {
     const users = new Users()
     const { image } = users.controller
-    expect(scramSecret(image)).toBeUndefined()
+    expect(image.scramSecret.get()).toBeUndefined()
     expect(users.alter([upsertion('alice'), upsertion('alice', { mechanism: 1 }), upsertion('Bob, =')])).toEqual({
       alice: 0,
       'Bob, =': 0
     })
     expect(scramUsers(image)).toEqual(['alice', 'Bob, ='])
     expect(scramMechanismsOf(image, 'alice')).toEqual(['SCRAM-SHA-256', 'SCRAM-SHA-512'])
-    expect(scramCredential(image, 'Bob, =', 'SCRAM-SHA-512')).toEqual({
+    expect(image.scramCredentials.get('Bob, =', 'SCRAM-SHA-512')).toEqual({
       salt,
       iterations: 4096,
       accountId: expect.any(String),
       ...scramKeys('SCRAM-SHA-512', saltedPassword)
     })
-    const secret = scramSecret(image)
+    const secret = image.scramSecret.get()
     expect(secret).toHaveLength(32)
     users.alter([upsertion('eve')])
-    expect(scramSecret(image)).toEqual(secret)
+    expect(image.scramSecret.get()).toEqual(secret)
   })
 
   test('keep their account id after a password change, but get a new id if they are removed and added again', () => {
     const users = new Users()
     const idAfter = (iterations: number) => {
       users.alter([upsertion('alice', { iterations })])
-      return scramCredential(users.controller.image, 'alice', 'SCRAM-SHA-512')!.accountId
+      return users.controller.image.scramCredentials.get('alice', 'SCRAM-SHA-512')!.accountId
     }
     const first = idAfter(4096)
     expect(idAfter(8192)).toBe(first)
@@ -75,9 +68,11 @@ describe('users', () => {
   test('lose their delegation tokens when their last credential is removed', () => {
     const users = new Users()
     const token = { requester: 'User:alice', renewers: [], issuedMs: 0, expiryMs: 2 ** 50, maxMs: 2 ** 50 }
-    const records = ['alice', 'bob'].map((id) => tokenRecord({ ...token, id, owner: `User:${id}` }))
+    const records = ['alice', 'bob'].map((id) =>
+      kinds.delegationTokens.record(id, { ...token, id, owner: `User:${id}` })
+    )
     users.controller.ask(() => ({ records, response: undefined }))
-    const tokenIds = () => delegationTokens(users.controller.image).map(({ id }) => id)
+    const tokenIds = () => users.controller.image.delegationTokens.values().map(({ id }) => id)
     users.alter([upsertion('alice')])
     users.alter([upsertion('alice', { mechanism: 1 })], [{ name: 'alice', mechanism: 2 }])
     users.alter([upsertion('alice')])
@@ -122,6 +117,8 @@ describe('users', () => {
     const { image } = users.controller
     expect(image.toRecords().filter(({ type }) => type === 'config')).toHaveLength(2)
     const copy = image.clone()
-    expect(scramCredential(copy, 'alice', 'SCRAM-SHA-512')).toEqual(scramCredential(image, 'alice', 'SCRAM-SHA-512'))
+    expect(copy.scramCredentials.get('alice', 'SCRAM-SHA-512')).toEqual(
+      image.scramCredentials.get('alice', 'SCRAM-SHA-512')
+    )
   })
 })

@@ -1,4 +1,4 @@
-import { consoleSession, MetadataStore, sessionRecords, SESSIONS_OF_USER_MAX } from '@gregor/metadata'
+import { MetadataStore, sessionRecords, SESSIONS_OF_USER_MAX } from '@gregor/metadata'
 import { afterEach, expect, test } from '@jest/globals'
 import { TestCluster } from '../support/test-cluster.ts'
 
@@ -18,7 +18,8 @@ async function start() {
     const session = lifetimeMs === undefined ? undefined : { endMs: started.time.wallMs() + lifetimeMs, proof: 'p' }
     return started.finish(started.node(via).client.changeSession({ user, id, session }, 20_000))
   }
-  const has = (node: number, id: string): boolean => consoleSession(started.node(node).image, user, id) !== undefined
+  const has = (node: number, id: string): boolean =>
+    started.node(node).image.consoleSessions.get(user, id) !== undefined
   return { started, change, has }
 }
 
@@ -64,6 +65,6 @@ test("a login beyond the limit ends only the user's oldest session", () => {
   open('bob', 'older', -1)
   const ids = Array.from({ length: SESSIONS_OF_USER_MAX + 2 }, (_, index) => `s${index}`)
   for (const [index, id] of ids.entries()) open(user, id, index)
-  expect(ids.filter((id) => consoleSession(image, user, id) === undefined)).toEqual(['s0', 's1'])
-  expect(consoleSession(image, 'bob', 'older')).toBeDefined()
+  expect(ids.filter((id) => image.consoleSessions.get(user, id) === undefined)).toEqual(['s0', 's1'])
+  expect(image.consoleSessions.get('bob', 'older')).toBeDefined()
 })

@@ -1,6 +1,6 @@
 import { createHmac } from 'node:crypto'
 import type { Random } from '@gregor/base'
-import { scramCredential, SCRAM_RESOURCE_TYPE, scramSecret, scramUsers } from '@gregor/metadata'
+import { kinds, scramUsers } from '@gregor/metadata'
 import {
   SALT_RANDOM_BYTES,
   type ScramCredential,
@@ -27,15 +27,15 @@ export class ScramUsers {
   constructor({ metadata, random }: { readonly metadata: MetadataSource; readonly random: Random }) {
     this.#metadata = metadata
     this.#ownSecret = random.bytes(32)
-    metadata.onDelta(({ configs }) => {
-      const changed = configs.filter(({ type }) => type === SCRAM_RESOURCE_TYPE)
+    metadata.onDelta((delta) => {
+      const changed = kinds.scramCredentials.changedIn(delta)
       if (changed.length > 0) this.#iterations.clear()
-      for (const { name } of changed) this.#revocations.check(name)
+      for (const name of changed) this.#revocations.check(name)
     })
   }
 
   credential(user: string, mechanism: ScramMechanism): ScramCredential | undefined {
-    return scramCredential(this.#metadata.image, user, mechanism)
+    return this.#metadata.image.scramCredentials.get(user, mechanism)
   }
 
   /**
@@ -43,7 +43,7 @@ export class ScramUsers {
    * on all brokers. Otherwise anyone could discover which users exist.
    */
   decoy(user: string, mechanism: ScramMechanism): ScramCredential {
-    const secret = scramSecret(this.#metadata.image) ?? this.#ownSecret
+    const secret = this.#metadata.image.scramSecret.get() ?? this.#ownSecret
     const seed = createHmac('sha256', secret).update(`${mechanism} ${user}`).digest()
     const inUse = this.#iterationsOf(mechanism)
     const key = Buffer.alloc(scramMechanisms[mechanism].bytes)
@@ -60,7 +60,7 @@ export class ScramUsers {
    * Kafka, connections stay open after a password change, so that clients can move to the new password one at a time.
    */
   removalOf(user: string, mechanism: ScramMechanism): WatchRevocation {
-    const current = () => scramCredential(this.#metadata.image, user, mechanism)
+    const current = () => this.#metadata.image.scramCredentials.get(user, mechanism)
     const accountId = current()?.accountId
     return this.#revocations.watcher(user, () => {
       const credential = current()

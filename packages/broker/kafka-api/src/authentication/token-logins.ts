@@ -1,5 +1,5 @@
 import type { Clock, Random } from '@gregor/base'
-import { delegationToken, principalParts, tokenHmac, TOKEN_RESOURCE_TYPE } from '@gregor/metadata'
+import { kinds, principalParts, tokenHmac } from '@gregor/metadata'
 import {
   SALT_RANDOM_BYTES,
   saltPassword,
@@ -37,16 +37,16 @@ export class TokenLogins {
 
   constructor(options: Options) {
     this.#options = options
-    options.metadata.onDelta(({ configs }) => {
-      const changed = configs.filter(({ type }) => type === TOKEN_RESOURCE_TYPE)
+    options.metadata.onDelta((delta) => {
+      const changed = kinds.delegationTokens.changedIn(delta)
       if (changed.length > 0) this.#credentials.clear()
-      for (const { name } of changed) this.#revocations.check(name)
+      for (const name of changed) this.#revocations.check(name)
     })
   }
 
   async find(id: string, mechanism: ScramMechanism): Promise<TokenLogin | undefined> {
     const { metadata, clock } = this.#options
-    const token = delegationToken(metadata.image, id)
+    const token = metadata.image.delegationTokens.get(id)
     if (token === undefined) return undefined
     const validMs = token.expiryMs - clock.wallMs()
     if (validMs <= 0) return undefined
@@ -56,7 +56,7 @@ export class TokenLogins {
     // If the token's lifetime is shortened, the client must log in again to learn its new session lifetime.
     const watchRevocation = this.#revocations.watcher(
       id,
-      () => (delegationToken(metadata.image, id)?.expiryMs ?? -Infinity) < token.expiryMs
+      () => (metadata.image.delegationTokens.get(id)?.expiryMs ?? -Infinity) < token.expiryMs
     )
     return { user: principalParts(token.owner).name, credential: await credential, validMs, watchRevocation }
   }

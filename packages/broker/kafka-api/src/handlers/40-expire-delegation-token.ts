@@ -20,7 +20,7 @@ type Ports = ForwardPorts & PortsOf<'config' | 'metadata' | 'clock'>
 export const expireDelegationTokenHandler = serve(ExpireDelegationTokenApi, (ports: Ports) =>
   tokenRequestHandler(ports.config, {
     handle: (request, context, secret) => {
-      const existed = tokenByHmac(ports.metadata.image, secret, request.hmac) !== undefined
+      const existed = tokenByHmac(ports.metadata.image.delegationTokens.values(), secret, request.hmac) !== undefined
       return forwardRequest(ports, ExpireDelegationTokenApi, request, context, (response) =>
         // An earlier attempt already removed the token.
         existed && response.errorCode === ErrorCode.DELEGATION_TOKEN_NOT_FOUND

@@ -1,11 +1,4 @@
-import {
-  type DelegationToken,
-  delegationTokens,
-  ownsOrRenews,
-  principalParts,
-  principalText,
-  tokenHmac
-} from '@gregor/metadata'
+import { type DelegationToken, ownsOrRenews, principalParts, principalText, tokenHmac } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import {
   DescribeDelegationTokenApi,
@@ -33,7 +26,8 @@ export const describeDelegationTokenHandler = serve(DescribeDelegationTokenApi, 
   tokenRequestHandler(config, {
     handle: ({ owners }, { apiVersion }, secret) => {
       const wanted = owners?.map(({ principalType, principalName }) => principalText(principalType, principalName))
-      const tokens = delegationTokens(metadata.image)
+      const tokens = metadata.image.delegationTokens
+        .values()
         .filter((token) => wanted === undefined || wanted.some((principal) => ownsOrRenews(token, principal)))
         .map((token) => describe(token, { secret, apiVersion }))
       return { errorCode: ErrorCode.NONE, tokens }

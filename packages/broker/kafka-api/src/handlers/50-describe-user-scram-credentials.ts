@@ -1,5 +1,5 @@
 import { groupBy } from '@gregor/base'
-import { type MetadataImage, scramCredential, scramMechanismsOf, scramUsers } from '@gregor/metadata'
+import { type MetadataImage, scramMechanismsOf, scramUsers } from '@gregor/metadata'
 import { ErrorCode, scramMechanisms } from '@gregor/protocol'
 import {
   DescribeUserScramCredentialsApi,
@@ -40,7 +40,7 @@ export const describeUserScramCredentialsHandler = serve(
 function describe(image: MetadataImage, user: string): DescribeUserScramCredentialsResultInput {
   const credentialInfos = scramMechanismsOf(image, user).map((mechanism) => ({
     mechanism: scramMechanisms[mechanism].code,
-    iterations: scramCredential(image, user, mechanism)!.iterations
+    iterations: image.scramCredentials.get(user, mechanism)!.iterations
   }))
   if (credentialInfos.length > 0) return { user, errorCode: ErrorCode.NONE, errorMessage: null, credentialInfos }
   const errorMessage = `Attempt to describe a user credential that does not exist: ${user}`

@@ -1,4 +1,4 @@
-import { type MetadataImage, scramCredential } from '@gregor/metadata'
+import type { MetadataImage } from '@gregor/metadata'
 import { ErrorCode, scramMechanismOf } from '@gregor/protocol'
 import {
   AlterUserScramCredentialsApi,
@@ -65,5 +65,5 @@ function alter(
 
 function exists(image: MetadataImage, { name, mechanism }: ScramCredentialDeletion): boolean {
   const known = scramMechanismOf(mechanism)
-  return known !== undefined && scramCredential(image, name, known) !== undefined
+  return known !== undefined && image.scramCredentials.get(name, known) !== undefined
 }

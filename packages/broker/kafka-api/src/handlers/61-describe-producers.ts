@@ -1,4 +1,4 @@
-import { isReadOnly, mirrorOf, type TopicImage } from '@gregor/metadata'
+import { isReadOnly, type TopicImage } from '@gregor/metadata'
 import { ErrorCode, errorInfo } from '@gregor/protocol'
 import { DescribeProducersApi, type PartitionResponseInput } from '@gregor/protocol/messages/describe-producers'
 import type { Replicas } from '@gregor/replication'
@@ -20,7 +20,7 @@ export const describeProducersHandler = serve(DescribeProducersApi, (ports: Port
   handle: ({ topics }) => ({
     topics: topics.map(({ name, partitionIndexes }) => {
       const topic = ports.metadata.image.topicByName(name)
-      const mirror = topic && mirrorOf(ports.metadata.image, topic.id)
+      const mirror = topic && ports.metadata.image.mirrors.get(topic.id)
       const errorMessage = isReadOnly(mirror)
         ? `These transactions are committed or aborted by the source cluster of link ${mirror.link}.`
         : null

@@ -1,5 +1,5 @@
 import type { Clock } from '@gregor/base'
-import { allQuotas, type MetadataImage, normalHost, type QuotaClient, QUOTA_RESOURCE_TYPE } from '@gregor/metadata'
+import { allQuotas, kinds, type MetadataImage, normalHost, type QuotaClient } from '@gregor/metadata'
 import { ApiKey } from '@gregor/protocol'
 import type { MetadataSource } from '../ports.ts'
 import type { ClientConnection } from '../requests/request-context.ts'
@@ -63,8 +63,8 @@ export class ClientQuotas {
     this.mutated = new ClientLimits('controller_mutation_rate', clock, windows)
     this.connected = new ClientLimits('connection_creation_rate', clock, windows)
     this.#apply(metadata.image)
-    metadata.onDelta(({ configs }, image) => {
-      if (configs.some(({ type }) => type === QUOTA_RESOURCE_TYPE)) this.#apply(image)
+    metadata.onDelta((delta, image) => {
+      if (kinds.quotas.changedIn(delta).length > 0) this.#apply(image)
     })
   }
 

@@ -1,5 +1,5 @@
 import { ProducerId } from '@gregor/base'
-import { ambiguousProducerIdsEnd, type MetadataImage } from '@gregor/metadata'
+import type { MetadataImage } from '@gregor/metadata'
 import type { ProducerIdAllocator } from '../ports.ts'
 
 /** Allocates producer ids from blocks that the controller reserves for this broker. */
@@ -20,7 +20,7 @@ export class ProducerIdManager {
   async take(): Promise<ProducerId> {
     // Discard a block that was allocated before the first cluster link was created. It may contain producer ids that
     // the link also copies from the source cluster.
-    while (this.next === this.end || this.next < (ambiguousProducerIdsEnd(this.image) ?? 0)) {
+    while (this.next === this.end || this.next < (this.image.ambiguousProducerIdsEnd.get() ?? 0)) {
       this.allocating ??= this.allocate()
       await this.allocating
     }

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test } from '@jest/globals'
-import { type DelegationToken, removeTokenRecord, tokenHmac, tokenRecord } from '@gregor/metadata'
+import { type DelegationToken, kinds, tokenHmac } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { AlterUserScramCredentialsApi } from '@gregor/protocol/messages/alter-user-scram-credentials'
 import { CreateDelegationTokenApi } from '@gregor/protocol/messages/create-delegation-token'
@@ -65,7 +65,7 @@ const owners = { owners: null }
 describe('a delegation token', () => {
   test('lets a client log in as the owner until the token expires', async () => {
     const { harness, connect } = await start()
-    harness.cluster.replay([tokenRecord(token())])
+    harness.cluster.replay([kinds.delegationTokens.record(token().id, token())])
     const { errorCode, sessionLifetimeMs } = await scramLogin(await connect(), byToken)
     expect(errorCode).toBe(0)
     expect(sessionLifetimeMs).toBeGreaterThan(0)
@@ -73,10 +73,10 @@ describe('a delegation token', () => {
   })
 
   test.each([
-    ['an unknown token', removeTokenRecord(id), {}],
-    ['an expired token', tokenRecord(token({ expiryMs: 1 })), {}],
-    ['a wrong password', tokenRecord(token()), { password: 'guess' }],
-    ['a token id sent as a normal user name', tokenRecord(token()), { byToken: false }]
+    ['an unknown token', kinds.delegationTokens.record(id, undefined), {}],
+    ['an expired token', kinds.delegationTokens.record(token({ expiryMs: 1 }).id, token({ expiryMs: 1 })), {}],
+    ['a wrong password', kinds.delegationTokens.record(token().id, token()), { password: 'guess' }],
+    ['a token id sent as a normal user name', kinds.delegationTokens.record(token().id, token()), { byToken: false }]
   ])('%s is rejected in the same way as a wrong password', async (_, record, changed) => {
     const { harness, connect } = await start()
     harness.cluster.replay([record])
@@ -88,16 +88,27 @@ describe('a delegation token', () => {
   })
 
   test.each([
-    ['is removed', removeTokenRecord(id)],
-    ['has its lifetime shortened', tokenRecord(token({ expiryMs: Date.now() + hourMs / 2 }))]
+    ['is removed', kinds.delegationTokens.record(id, undefined)],
+    [
+      'has its lifetime shortened',
+      kinds.delegationTokens.record(
+        token({ expiryMs: Date.now() + hourMs / 2 }).id,
+        token({ expiryMs: Date.now() + hourMs / 2 })
+      )
+    ]
   ])(
     'connections that use the token stay open when the token is renewed, but are closed when the token %s',
     async (_, record) => {
       const { harness, connect } = await start()
-      harness.cluster.replay([tokenRecord(token())])
+      harness.cluster.replay([kinds.delegationTokens.record(token().id, token())])
       const client = await connect()
       await scramLogin(client, byToken)
-      harness.cluster.replay([tokenRecord(token({ expiryMs: Date.now() + 2 * hourMs }))])
+      harness.cluster.replay([
+        kinds.delegationTokens.record(
+          token({ expiryMs: Date.now() + 2 * hourMs }).id,
+          token({ expiryMs: Date.now() + 2 * hourMs })
+        )
+      ])
       expect(await client.call(DescribeDelegationTokenApi, 3, owners)).toMatchObject({ tokens: [] })
       harness.cluster.replay([record])
       await client.untilClosed()
@@ -106,7 +117,7 @@ describe('a delegation token', () => {
 
   test('cannot be used to create more tokens or to change users', async () => {
     const { harness, connect } = await start()
-    harness.cluster.replay([tokenRecord(token())])
+    harness.cluster.replay([kinds.delegationTokens.record(token().id, token())])
     const client = await connect()
     await scramLogin(client, byToken)
     const create = { ownerPrincipalType: null, ownerPrincipalName: null, renewers: [], maxLifetimeMs: -1 }
@@ -126,7 +137,10 @@ describe('a delegation token', () => {
       'super.users': 'User:carol'
     })
     const other = token({ id: 'bbbbbbbbbbbbbbbbbbbbbb', owner: 'User:dan', requester: 'User:carol', renewers: [] })
-    harness.cluster.replay([tokenRecord(token()), tokenRecord(other)])
+    harness.cluster.replay([
+      kinds.delegationTokens.record(token().id, token()),
+      kinds.delegationTokens.record(other.id, other)
+    ])
     const seenBy = async (user: string) => {
       const { tokens } = await (await connect(user)).call(DescribeDelegationTokenApi, 3, owners)
       return tokens.map(({ principalName, hmac }) => [principalName, hmac.toString('base64')])

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test } from '@jest/globals'
 import { type Logger, LoggerTree, silentLogger, ZERO_TOPIC_ID } from '@gregor/base'
 import type { PasswordMechanism, SaslSettings } from '@gregor/config'
-import { scramCredentialRecord } from '@gregor/metadata'
+import { kinds } from '@gregor/metadata'
 import { ErrorCode, saltPassword, scramKeys, type ScramMechanism } from '@gregor/protocol'
 import { ApiVersionsApi } from '@gregor/protocol/messages/api-versions'
 import { MetadataApi } from '@gregor/protocol/messages/metadata'
@@ -47,7 +47,7 @@ const salt = Buffer.from('salt')
 
 async function addUser(harness: Harness, name: ScramMechanism, iterations = 4096, accountId?: string): Promise<void> {
   const keys = scramKeys(name, await saltPassword(name, 'secret', { salt, iterations }))
-  harness.cluster.replay([scramCredentialRecord('alice', name, { salt, iterations, accountId, ...keys })])
+  harness.cluster.replay([kinds.scramCredentials.record('alice', name, { salt, iterations, accountId, ...keys })])
 }
 
 const versions = { clientSoftwareName: 'test', clientSoftwareVersion: '1' }
@@ -222,7 +222,7 @@ test("a removed user's connections are closed", async () => {
   const other = await connect()
   await handshake(other, 'PLAIN')
   await authenticate(other, '\0alice\0secret')
-  harness.cluster.replay([scramCredentialRecord('alice', 'SCRAM-SHA-512', undefined)])
+  harness.cluster.replay([kinds.scramCredentials.record('alice', 'SCRAM-SHA-512', undefined)])
   await client.untilClosed()
   expect(await topicNames(other)).toEqual([])
 })

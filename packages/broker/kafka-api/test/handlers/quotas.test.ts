@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import { type QuotaKey, quotaRecord } from '@gregor/metadata'
+import { kinds, type QuotaKey } from '@gregor/metadata'
 import { ApiKey, encodeRequest, ErrorCode } from '@gregor/protocol'
 import { AlterClientQuotasApi } from '@gregor/protocol/messages/alter-client-quotas'
 import { type ComponentData, DescribeClientQuotasApi } from '@gregor/protocol/messages/describe-client-quotas'
@@ -15,7 +15,7 @@ type Names = Readonly<Record<string, string | null>>
 function brokerWith(names: Names, key: QuotaKey, limit: number, config: Readonly<Record<string, string>> = {}) {
   const harness = new Harness({ config })
   const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
-  harness.cluster.replay([quotaRecord(new Map(Object.entries(names)), key, limit)])
+  harness.cluster.replay([kinds.quotas.record(new Map(Object.entries(names)), key, limit)])
   return { harness, topicId }
 }
 
@@ -29,7 +29,7 @@ describe('DescribeClientQuotas', () => {
   const client: Names = { 'client-id': 'app' }
   const address: Names = { ip: '10.0.0.1' }
   for (const names of [alice, aliceAnywhere, anybody, client, address]) {
-    harness.cluster.replay([quotaRecord(new Map(Object.entries(names)), 'request_percentage', 50)])
+    harness.cluster.replay([kinds.quotas.record(new Map(Object.entries(names)), 'request_percentage', 50)])
   }
   const exact = (entityType: string, match: string): ComponentData => ({ entityType, matchType: 0, match })
   const byDefault = (entityType: string): ComponentData => ({ entityType, matchType: 1, match: null })
@@ -128,9 +128,9 @@ describe('a producer over its quota', () => {
     const { harness, topicId } = brokerWith({ user: 'alice' }, 'producer_byte_rate', 1)
     expect((await harness.call(ProduceApi, 13, produceTo(topicId))).throttleTimeMs).toBe(0)
     const everybody = new Map([['user', null]])
-    harness.cluster.replay([quotaRecord(everybody, 'producer_byte_rate', 1)])
+    harness.cluster.replay([kinds.quotas.record(everybody, 'producer_byte_rate', 1)])
     expect((await harness.call(ProduceApi, 13, produceTo(topicId))).throttleTimeMs).toBeGreaterThan(0)
-    harness.cluster.replay([quotaRecord(everybody, 'producer_byte_rate', undefined)])
+    harness.cluster.replay([kinds.quotas.record(everybody, 'producer_byte_rate', undefined)])
     expect((await harness.call(ProduceApi, 13, produceTo(topicId))).throttleTimeMs).toBe(0)
   })
 })

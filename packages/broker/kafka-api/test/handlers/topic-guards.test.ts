@@ -1,7 +1,7 @@
 import { expect, jest, test } from '@jest/globals'
 import { Offset } from '@gregor/base'
 import { ConfigResourceType } from '@gregor/config'
-import { type Link, linkRecord, mirrorRecord } from '@gregor/metadata'
+import { kinds, type Link } from '@gregor/metadata'
 import { ErrorCode, errorInfo } from '@gregor/protocol'
 import { CreatePartitionsApi } from '@gregor/protocol/messages/create-partitions'
 import { DeleteRecordsApi } from '@gregor/protocol/messages/delete-records'
@@ -124,8 +124,8 @@ function setUpForwarding(options: HarnessOptions = {}) {
   const parts = setUp({ ...options, ports: { forwardWrites } })
   const { harness, guarded: topicId } = parts
   const records = [
-    linkRecord('east', { forwardsWrites: true } as Link),
-    mirrorRecord(topicId, { link: 'east', topicId, hasSourceId: true, state: 'copying', sinceMs: 0 })
+    kinds.links.record('east', { forwardsWrites: true } as Link),
+    kinds.mirrors.record(topicId, { link: 'east', topicId, hasSourceId: true, state: 'copying', sinceMs: 0 })
   ]
   harness.cluster.replay(records)
   return { ...parts, forwardWrites }

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { scramCredentialRecord, scramSecretRecord } from '@gregor/metadata'
+import { kinds } from '@gregor/metadata'
 import { ApiKey, ErrorCode, type ScramMechanism } from '@gregor/protocol'
 import { AlterUserScramCredentialsApi } from '@gregor/protocol/messages/alter-user-scram-credentials'
 import { DescribeUserScramCredentialsApi } from '@gregor/protocol/messages/describe-user-scram-credentials'
@@ -7,12 +7,12 @@ import { Harness } from '../support/harness.ts'
 
 const bytes = Buffer.from('bytes')
 const credential = (user: string, mechanism: ScramMechanism, iterations: number) =>
-  scramCredentialRecord(user, mechanism, { salt: bytes, storedKey: bytes, serverKey: bytes, iterations })
+  kinds.scramCredentials.record(user, mechanism, { salt: bytes, storedKey: bytes, serverKey: bytes, iterations })
 
 test('describes either all users or the named users, including their mechanisms', async () => {
   const harness = new Harness()
   harness.cluster.replay([
-    scramSecretRecord(bytes),
+    kinds.scramSecret.record(bytes),
     credential('alice', 'SCRAM-SHA-256', 4096),
     credential('alice', 'SCRAM-SHA-512', 8192),
     credential('bob', 'SCRAM-SHA-512', 4096)

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test } from '@jest/globals'
-import { type QuotaKey, quotaRecord } from '@gregor/metadata'
+import { kinds, type QuotaKey } from '@gregor/metadata'
 import { decodeResponse } from '@gregor/protocol'
 import { MetadataApi } from '@gregor/protocol/messages/metadata'
 import { ProduceApi } from '@gregor/protocol/messages/produce'
@@ -20,7 +20,7 @@ afterEach(async () => {
 async function start(type: string, key: QuotaKey, limit: number, config: Readonly<Record<string, string>> = {}) {
   const harness = new Harness({ config })
   const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
-  harness.cluster.replay([quotaRecord(new Map([[type, null]]), key, limit)])
+  harness.cluster.replay([kinds.quotas.record(new Map([[type, null]]), key, limit)])
   broker = harness.listen()
   await broker.start()
   const { port } = broker.addresses[0]!

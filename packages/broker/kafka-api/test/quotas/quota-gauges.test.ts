@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { type Metrics, noMetrics } from '@gregor/base'
 import { parseBrokerConfig } from '@gregor/config'
-import { quotaRecord } from '@gregor/metadata'
+import { kinds } from '@gregor/metadata'
 import { ApiKey } from '@gregor/protocol'
 import { ManualTime } from '../../../../../test/support/manual-time.ts'
 import { ClientQuotas } from '../../src/quotas/client-quotas.ts'
@@ -13,8 +13,8 @@ test('gauges are exported for an active client that has a quota', () => {
   const metadata = new FakeCluster()
   const everybody = new Map([['client-id', null]])
   metadata.replay([
-    quotaRecord(everybody, 'producer_byte_rate', 100),
-    quotaRecord(everybody, 'controller_mutation_rate', 1)
+    kinds.quotas.record(everybody, 'producer_byte_rate', 100),
+    kinds.quotas.record(everybody, 'controller_mutation_rate', 1)
   ])
   const quotas = new ClientQuotas({ clock: time, metadata, settings: parseBrokerConfig(new Map()).config.values })
   const gauges = new Map<string, number>()

@@ -1,4 +1,4 @@
-import { configRecord, type MetadataRecord, type PartitionRecord } from '../records.ts'
+import type { MetadataRecord, PartitionRecord } from '../records.ts'
 import type { MetadataImage, PartitionImage } from '../types.ts'
 
 export function partitionRecord(partition: PartitionImage): PartitionRecord {
@@ -33,8 +33,8 @@ export function imageRecords(image: MetadataImage): Iterable<MetadataRecord> {
     for (const { topicId, moving } of moves) {
       for (const [partition, reassignment] of moving) yield { type: 'reassignment', topicId, partition, reassignment }
     }
-    for (const { type, name, values } of configs) {
-      for (const [key, value] of values) yield configRecord(type, name, key, value)
+    for (const { type: resourceType, name: resourceName, values } of configs) {
+      for (const [key, value] of values) yield { type: 'config', resourceType, resourceName, key, value }
     }
     for (const acl of acls) yield { type: 'acl', acl }
     if (nextProducerId > 0) yield { type: 'producerIds', nextProducerId }

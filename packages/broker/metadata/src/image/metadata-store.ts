@@ -2,14 +2,10 @@ import { invariant, unreachable, type BrokerId, type PartitionIndex, type TopicI
 import { ConfigResourceType, type ConfigResourceImage } from '@gregor/config'
 import { type Acl, aclText } from '../acls/acl.ts'
 import { finish, type InSlices } from '../balance/in-slices.ts'
+import type { ConfigRecord } from '../config-record.ts'
+import { WithKindViews } from '../kinds/views.ts'
 import { completeRecord } from '../partition-changes.ts'
-import type {
-  BrokerFencingRecord,
-  ConfigRecord,
-  MetadataRecord,
-  PartitionRecord,
-  RemoveTopicRecord
-} from '../records.ts'
+import type { BrokerFencingRecord, MetadataRecord, PartitionRecord, RemoveTopicRecord } from '../records.ts'
 import type {
   BrokerRegistration,
   MetadataDelta,
@@ -36,7 +32,7 @@ const noConfigs: ReadonlyMap<string, string> = new Map()
  * The metadata image. Only `replay` changes it, and every node replays the same committed records. Partition and broker
  * states are replaced rather than mutated, so a reference to one is a stable snapshot.
  */
-export class MetadataStore implements MetadataImage {
+export class MetadataStore extends WithKindViews implements MetadataImage {
   #appliedIndex = 0
   #clusterId: string | undefined
   #nextProducerId = 0

@@ -8,7 +8,6 @@ import {
   wildcardPrincipal
 } from '../acls/acl.ts'
 import type { MetadataImage } from '../types.ts'
-import { ambiguousProducerIdsEnd, linkOf, mirrorOf } from './state.ts'
 import type { Link, Mirror } from './types.ts'
 
 /**
@@ -36,9 +35,9 @@ export interface LinkDescription extends Pick<Link, 'topics' | 'excludedTopics' 
 export function mirrorConfig(image: MetadataImage, topicName: string, key: string): string | undefined {
   if (key !== MIRROR_CONFIG && key !== LINK_CONFIG) return undefined
   const topic = image.topicByName(topicName)
-  const mirror = topic && mirrorOf(image, topic.id)
+  const mirror = topic && image.mirrors.get(topic.id)
   if (mirror === undefined) return undefined
-  const link = linkOf(image, mirror.link)
+  const link = image.links.get(mirror.link)
   if (key === MIRROR_CONFIG) {
     const isFenced = link?.fencedTopics?.includes(topicName) ?? false
     const described = {
@@ -46,7 +45,7 @@ export function mirrorConfig(image: MetadataImage, topicName: string, key: strin
       problem: undefined,
       sourceClusterId: link?.sourceClusterId,
       isFenced,
-      producerIdsEnd: ambiguousProducerIdsEnd(image)
+      producerIdsEnd: image.ambiguousProducerIdsEnd.get()
     }
     return JSON.stringify(described satisfies MirrorDescription)
   }

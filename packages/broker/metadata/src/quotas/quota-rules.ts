@@ -1,5 +1,6 @@
 import { normalHost } from '../acls/host.ts'
-import type { EntityQuotas, QuotaEntity, QuotaKey } from './client-quotas.ts'
+import type { QuotaEntity } from '../kinds/values.ts'
+import type { EntityQuotas, QuotaKey } from './client-quotas.ts'
 
 export interface QuotaClient {
   /** The user name without the principal type. For connection quotas, this is the normalized address. */

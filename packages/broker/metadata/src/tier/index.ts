@@ -1,5 +1,4 @@
 export * from './bucket-support.ts'
 export * from './history.ts'
-export * from './leftovers.ts'
 export * from './manifest.ts'
-export * from './origins.ts'
+export type * from './types.ts'

@@ -1,17 +1,6 @@
 import { type BrokerConfigSources, ConfigResourceType, resolveTopicEntry, topicKeys } from '@gregor/config'
 import type { MetadataImage, TopicImage } from '../types.ts'
-
-export type ConfigTexts = Readonly<Record<string, string>>
-
-/** Everything that is needed to recreate a tiered topic, except for the objects in the bucket. */
-export interface TopicManifest {
-  readonly name: string
-  readonly partitions: number
-  readonly replicationFactor: number
-  readonly configs: ConfigTexts
-  /** The retention settings that the topic inherits. The broker defaults may change before the topic is restored. */
-  readonly inherited: ConfigTexts
-}
+import type { ConfigTexts, TopicManifest } from './types.ts'
 
 const retentionKeys = [
   'cleanup.policy',

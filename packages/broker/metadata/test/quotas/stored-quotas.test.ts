@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
 import { ConfigResourceType } from '@gregor/config'
-import { allQuotas, decodeMetadataBatch, encodeMetadataBatch, MetadataStore, quotaRecord } from '../../src/index.ts'
+import { allQuotas, decodeMetadataBatch, encodeMetadataBatch, kinds, MetadataStore } from '../../src/index.ts'
 
 const entity = new Map([
   ['user', 'CN=alice, "us"'],
@@ -11,9 +11,9 @@ const sameEntity = new Map([...entity].toReversed())
 test('quotas are stored in snapshots as configs of an unknown resource type, so older brokers preserve them', () => {
   const store = new MetadataStore()
   const records = [
-    quotaRecord(entity, 'producer_byte_rate', 1000),
-    quotaRecord(entity, 'request_percentage', 12.5),
-    quotaRecord(sameEntity, 'producer_byte_rate', 2000)
+    kinds.quotas.record(entity, 'producer_byte_rate', 1000),
+    kinds.quotas.record(entity, 'request_percentage', 12.5),
+    kinds.quotas.record(sameEntity, 'producer_byte_rate', 2000)
   ]
   store.replay(1, records)
   const restored = new MetadataStore()
@@ -28,7 +28,7 @@ test('quotas are stored in snapshots as configs of an unknown resource type, so 
 
 test('an entity is removed when its last quota is removed', () => {
   const store = new MetadataStore()
-  store.replay(1, [quotaRecord(entity, 'producer_byte_rate', 1000)])
-  store.replay(2, [quotaRecord(sameEntity, 'producer_byte_rate', undefined)])
+  store.replay(1, [kinds.quotas.record(entity, 'producer_byte_rate', 1000)])
+  store.replay(2, [kinds.quotas.record(sameEntity, 'producer_byte_rate', undefined)])
   expect([...allQuotas(store)]).toEqual([])
 })

@@ -1,5 +1,4 @@
 import { Offset } from '@gregor/base'
-import { unreconciledBrokers } from '@gregor/metadata'
 import type { ReplicationContext } from '../context.ts'
 import type { Partition } from '../partition.ts'
 
@@ -17,7 +16,8 @@ export async function saveDiscarded(
 ): Promise<boolean> {
   // The records of a mirror were acknowledged by the source, and the link reports what the source has lost.
   if (from >= log.logEndOffset || log.mirror.history.isCopying) return true
-  if (!isCommitted && !unreconciledBrokers(image, identity).includes(self.brokerId)) return true
+  const isUnreconciled = image.unreconciled.get(identity.topicId, identity.partition)?.includes(self.brokerId) === true
+  if (!isCommitted && !isUnreconciled) return true
   const saved = await log.saveTail(from)
   if (saved !== undefined) {
     const { firstOffset, lastOffset, path } = saved

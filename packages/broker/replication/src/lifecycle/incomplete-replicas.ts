@@ -1,7 +1,6 @@
 import type { LeaderEpoch } from '@gregor/base'
 import type { IsrChangeOutcome } from '@gregor/controller'
 import type { IncompleteLogError } from '@gregor/log'
-import { isComparingReplicas, originOf } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import type { ReplicationContext } from '../context.ts'
 import type { AlterPartitionManager } from '../isr/alter-partition-manager.ts'
@@ -42,7 +41,7 @@ export class IncompleteReplicas {
     const metadata = image.partition(partition.topicId, partition.index)
     if (partition.isNew || metadata === undefined || metadata.replicas.length === 1) return false
     // After a quorum recovery, the controller needs the end of each log, and elects only the longest logs.
-    if (isComparingReplicas(image)) return false
+    if (image.comparingReplicas.get() === true) return false
     if (metadata.leaderEpoch >= (this.#incomplete.get(partition)?.releasedIn ?? Infinity)) return false
     return [metadata.isr, metadata.elr, metadata.lastKnownElr].some((brokers) => brokers.includes(self.brokerId))
   }
@@ -66,7 +65,7 @@ export class IncompleteReplicas {
     if (replica === undefined || replica.releasedIn !== undefined) return
     const { image } = this.#ports.context
     // Every replica of a restored topic starts after the last record in the bucket.
-    const restoredEnd = originOf(image, partition.topicId)?.partitions[partition.index]?.endOffset ?? 0
+    const restoredEnd = image.origins.get(partition.topicId)?.partitions[partition.index]?.endOffset ?? 0
     const ownEnd = Math.max(replica.error.logEndOffset, restoredEnd)
     const { replicas, leaderEpoch } = partition.metadata
     replica.withdrawal.noteFollower(position)

@@ -1,14 +1,7 @@
-import { type BrokerId, NO_BROKER } from '@gregor/base'
-import { ConfigResourceType, sharedDefault } from '@gregor/config'
+import { type BrokerId, NO_BROKER, TopicId } from '@gregor/base'
+import { ConfigResourceType } from '@gregor/config'
 import type { LogIdentity, LogManager } from '@gregor/log'
-import {
-  changedMirrors,
-  changesLinks,
-  isUncheckedSinceRecovery,
-  type MetadataDelta,
-  type PartitionImage,
-  RECOVERY_RESOURCE_TYPE
-} from '@gregor/metadata'
+import { isUncheckedSinceRecovery, kinds, type MetadataDelta, type PartitionImage } from '@gregor/metadata'
 import { isRegistered, type ReplicationContext } from '../context.ts'
 import type { FollowerStreams } from '../follower/follower-streams.ts'
 import type { HostedPartitions } from '../hosted-partitions.ts'
@@ -49,14 +42,15 @@ export class MetadataApplier {
     for (const { id } of delta.removedTopics) {
       for (const partition of partitions.ofTopic(id)) lifecycle.remove(partition)
     }
-    if (delta.configs.some(({ type }) => type === RECOVERY_RESOURCE_TYPE)) this.#removeForgotten()
-    const linked = changesLinks(delta)
-      ? [...partitions.all()]
-      : changedMirrors(delta).flatMap((id) => [...partitions.ofTopic(id)])
+    if (kinds.recoveryIndex.changedIn(delta).length > 0) this.#removeForgotten()
+    const linked =
+      kinds.links.changedIn(delta).length > 0
+        ? [...partitions.all()]
+        : kinds.mirrors.changedIn(delta).flatMap((id) => [...partitions.ofTopic(TopicId(id))])
     const switched = linked.filter((one) => lifecycle.applyLinks(one))
     // A delta can cover many entries. The high watermark must not advance with the new ISR and the old
     // min.insync.replicas, nor with the old ISR and the new min.insync.replicas.
-    const reconfigured = this.#affectedBy(delta.configs)
+    const reconfigured = this.#affectedBy(delta)
     for (const partition of reconfigured) lifecycle.reconfigure(partition)
     for (const { after } of delta.partitions) this.#applyPartition(after)
     for (const partition of switched) lifecycle.changeSides(partition)
@@ -105,12 +99,11 @@ export class MetadataApplier {
     if (partition !== undefined) lifecycle.remove(partition)
   }
 
-  #affectedBy(configs: MetadataDelta['configs']): Partition[] {
+  #affectedBy(delta: MetadataDelta): Partition[] {
     const topics = new Set<string>()
-    let everyTopic = false
-    for (const { type, name } of configs) {
+    let everyTopic = kinds.sharedMinInsyncRacks.changedIn(delta).length > 0
+    for (const { type, name } of delta.configs) {
       if (type === ConfigResourceType.topic) topics.add(name)
-      else if (type === sharedDefault.type) everyTopic = true
       else if (type === ConfigResourceType.broker && this.#concernsUs(name)) everyTopic = true
     }
     return [...this.#partitionsOf(everyTopic ? undefined : topics)]

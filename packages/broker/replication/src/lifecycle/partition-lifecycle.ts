@@ -8,7 +8,7 @@ import {
   type LogManager,
   type PartitionLog
 } from '@gregor/log'
-import { isUncheckedSinceRecovery, type PartitionImage, unreconciledBrokers } from '@gregor/metadata'
+import { isUncheckedSinceRecovery, type PartitionImage } from '@gregor/metadata'
 import { isRegistered, type ReplicationContext } from '../context.ts'
 import type { HostedPartitions } from '../hosted-partitions.ts'
 import type { LeaderStreams } from '../leader/leader-streams.ts'
@@ -351,7 +351,8 @@ export class PartitionLifecycle implements PartitionHost {
   /** Whether the cluster may have continued without some acknowledged records of a local log. */
   #mayHaveLostRecords(log: Omit<DeletedLog, 'name'>): boolean {
     const { image, self } = this.#context
-    return isUncheckedSinceRecovery(image, self.brokerId) || unreconciledBrokers(image, log).includes(self.brokerId)
+    const unreconciled = image.unreconciled.get(log.topicId, log.partition) ?? []
+    return isUncheckedSinceRecovery(image, self.brokerId) || unreconciled.includes(self.brokerId)
   }
 
   async #setAsideForgotten({ name, topicId, partition }: DeletedLog): Promise<void> {

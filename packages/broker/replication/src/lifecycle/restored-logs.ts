@@ -1,6 +1,6 @@
 import { LeaderEpoch, Offset, TimestampMs } from '@gregor/base'
 import { encodeProducerSnapshot, isTiered, type PartitionLog } from '@gregor/log'
-import { type MetadataImage, originOf, type PartitionOrigin } from '@gregor/metadata'
+import type { MetadataImage, PartitionOrigin } from '@gregor/metadata'
 import { lastTermEpoch } from '../mirror/terms.ts'
 import type { CutTransaction } from '../requests/cold-records.ts'
 
@@ -10,7 +10,7 @@ import type { CutTransaction } from '../requests/cold-records.ts'
  * uploaded. The offsets of those records are now being reused.
  */
 export function restartOf(image: MetadataImage, log: PartitionLog): (() => Promise<void>) | undefined {
-  const origin = originOf(image, log.identity.topicId)
+  const origin = image.origins.get(log.identity.topicId)
   const start = origin?.partitions[log.identity.partition]
   if (origin === undefined || start === undefined) return undefined
   // A mirror's batches have the source's epochs, so only the mirror's terms show whether the log was written after the

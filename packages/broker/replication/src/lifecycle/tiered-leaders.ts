@@ -1,6 +1,6 @@
 import { Offset } from '@gregor/base'
 import { isTiered, type LogManager, type PartitionLog } from '@gregor/log'
-import { originOf, type PartitionOrigin } from '@gregor/metadata'
+import type { PartitionOrigin } from '@gregor/metadata'
 import { buildEndTransactionBatch, ControlRecordType } from '@gregor/protocol'
 import type { ReplicationContext } from '../context.ts'
 import { nextStanding, type Standing } from '../core/standing.ts'
@@ -48,7 +48,7 @@ export class TieredLeaders {
     const metadata = tierRemainsOf && image.partition(partition.topicId, partition.index)
     if (metadata === undefined) return
     if (this.#lookups.get(partition)?.leaderEpoch !== metadata.leaderEpoch) this.cancel(partition)
-    const replica = { self: self.brokerId, firstEpoch: originOf(image, partition.topicId)?.epoch ?? 0 }
+    const replica = { self: self.brokerId, firstEpoch: image.origins.get(partition.topicId)?.epoch ?? 0 }
     this.#standings.set(partition, nextStanding(this.#standings.get(partition), metadata, replica))
     const hasCaughtUp = metadata.isr.length > 1 && metadata.isr.includes(self.brokerId)
     if (hasCaughtUp && partition.log !== undefined) this.#recovered.add(partition.log)
@@ -116,7 +116,7 @@ export class TieredLeaders {
   }
 
   #isEmpty({ topicId, index }: Partition, log: PartitionLog): boolean {
-    const origin = originOf(this.#ports.context.image, topicId)
+    const origin = this.#ports.context.image.origins.get(topicId)
     return log.logEndOffset === log.logStartOffset || log.logEndOffset === origin?.partitions[index]?.endOffset
   }
 
@@ -155,7 +155,7 @@ export class TieredLeaders {
     const [tieredEpoch] = epochs.at(-1) ?? []
     if (tieredEpoch === undefined) return false
     // An upload that arrived after the topic was restored is not part of the topic.
-    const restoredEpoch = originOf(this.#ports.context.image, partition.topicId)?.epoch ?? 0
+    const restoredEpoch = this.#ports.context.image.origins.get(partition.topicId)?.epoch ?? 0
     if (tieredEpoch < restoredEpoch && log.mirror.history.terms.length === 0) return false
     const ownEpoch = this.#isEmpty(partition, log) ? -1 : log.epochForOffset(Offset(log.logEndOffset - 1))
     return ownEpoch < 0 || ownEpoch === tieredEpoch ? endOffset > log.logEndOffset : tieredEpoch > ownEpoch
@@ -176,7 +176,7 @@ export class TieredLeaders {
     // After an unclean election, the partition has no eligible leader replicas.
     const isCleanElection = (context.image.partition(topicId, index)?.elr.length ?? 0) > 0
     if (!written.has(name)) return isCleanElection && unwritten.has(name)
-    const hasExpired = logEndOffset > (originOf(context.image, topicId)?.partitions[index]?.endOffset ?? 0)
+    const hasExpired = logEndOffset > (context.image.origins.get(topicId)?.partitions[index]?.endOffset ?? 0)
     return isCleanElection || hasExpired || metadata.replicas.length === 1
   }
 }

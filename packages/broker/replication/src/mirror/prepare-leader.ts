@@ -1,6 +1,6 @@
 import { type LeaderEpoch, Offset } from '@gregor/base'
 import type { MirrorHistory, PartitionLog } from '@gregor/log'
-import { ambiguousProducerIdsEnd, isReadOnly, mirrorOf, type PromotionPoint } from '@gregor/metadata'
+import { isReadOnly, type PromotionPoint } from '@gregor/metadata'
 import {
   buildEmptyBatch,
   buildEndTransactionBatch,
@@ -20,7 +20,7 @@ export function mirrorPreparationOf(
   context: ReplicationContext,
   { topicId, index, openLog: log, metadata: { leaderEpoch } }: Partition
 ): (() => Promise<void>) | undefined {
-  const mirror = mirrorOf(context.image, topicId)
+  const mirror = context.image.mirrors.get(topicId)
   if (mirror === undefined) return undefined
   const point = mirror.promotionPoints?.[index] ?? NO_POINT
   const { history } = log.mirror
@@ -90,8 +90,8 @@ async function completePromotion(
     // During a failback, the copied producers are mostly this cluster's own. Only ids that both clusters used are
     // ambiguous.
     ambiguousProducerIdsEnd: Math.min(
-      ambiguousProducerIdsEnd(image) ?? 0,
-      mirrorOf(image, log.identity.topicId)?.sourceProducerIdsEnd ?? Infinity
+      image.ambiguousProducerIdsEnd.get() ?? 0,
+      image.mirrors.get(log.identity.topicId)?.sourceProducerIdsEnd ?? Infinity
     ),
     isFailover: point.isFailover
   }

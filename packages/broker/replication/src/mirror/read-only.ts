@@ -1,11 +1,11 @@
 import type { TopicId } from '@gregor/base'
 import type { AppendRefusal, LogConfig } from '@gregor/log'
-import { isReadOnly, linkOf, type MetadataImage, type Mirror, mirrorOf } from '@gregor/metadata'
+import { isReadOnly, type MetadataImage, type Mirror } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 
 /** Returns the topic's mirror state if only its link may append to the topic. */
 export function readOnlyMirrorOf(image: MetadataImage, topicId: TopicId): Mirror | undefined {
-  const mirror = mirrorOf(image, topicId)
+  const mirror = image.mirrors.get(topicId)
   return isReadOnly(mirror) ? mirror : undefined
 }
 
@@ -25,7 +25,7 @@ export function writeRefusal(topic: string, mirror: Mirror | undefined): AppendR
 /** Whether the topic's records are deleted only when the source's log start offset advances. */
 export function followsSourceRetention(image: MetadataImage, topicId: TopicId): boolean {
   const mirror = readOnlyMirrorOf(image, topicId)
-  return mirror !== undefined && linkOf(image, mirror.link)?.keepsRecords !== true
+  return mirror !== undefined && image.links.get(mirror.link)?.keepsRecords !== true
 }
 
 const unlimited = new WeakMap<LogConfig, LogConfig>()

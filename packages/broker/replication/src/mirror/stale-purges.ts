@@ -1,5 +1,5 @@
 import type { PartitionIndex, TopicId } from '@gregor/base'
-import { isRepartitionTopic, mirrorOf } from '@gregor/metadata'
+import { isRepartitionTopic } from '@gregor/metadata'
 import type { ReplicationContext } from '../context.ts'
 
 /** The expected time for an application's instances to switch to this cluster after a failover. */
@@ -19,7 +19,7 @@ export function mayBeStalePurge(
     offset
   }: { readonly topicId: TopicId; readonly partition: PartitionIndex; readonly offset: number }
 ): boolean {
-  const mirror = mirrorOf(image, topicId)
+  const mirror = image.mirrors.get(topicId)
   // Streams never purges with offset -1, which means the high watermark.
   if (offset < 0 || mirror?.state !== 'failed-over' || !isRepartitionTopic(image.topics.get(topicId)!.name))
     return false

@@ -1,6 +1,5 @@
 import { err, NO_EPOCH, Offset, ok, TimestampMs, type LeaderEpoch } from '@gregor/base'
 import { isTiered, type TimestampedOffset } from '@gregor/log'
-import { mirrorOf } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import type { ReplicationContext } from '../context.ts'
 import type { Led, HostedPartitions } from '../hosted-partitions.ts'
@@ -85,7 +84,7 @@ export class PartitionQueries {
   #isAboutToLead({ topicId, partition: index }: ListOffsetEntry): boolean {
     const partition = this.#partitions.get(topicId, index)
     if (partition?.state.role.kind !== 'none') return false
-    if (!isTiered(partition.settings) && mirrorOf(this.#context.image, topicId) === undefined) return false
+    if (!isTiered(partition.settings) && this.#context.image.mirrors.get(topicId) === undefined) return false
     return partition.metadata.leader === this.#context.self.brokerId
   }
 

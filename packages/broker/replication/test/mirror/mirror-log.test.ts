@@ -1,5 +1,5 @@
 import { BrokerId, Offset } from '@gregor/base'
-import { linkRecord } from '@gregor/metadata'
+import { kinds } from '@gregor/metadata'
 import { buildRecordBatch, ErrorCode } from '@gregor/protocol'
 import { expect, test } from '@jest/globals'
 import {
@@ -157,7 +157,7 @@ test('a mirror applies its own retention only if the link is set to keep records
     return cluster.log(2).logStartOffset
   }
   const keep = async (keepsRecords: boolean): Promise<void> => {
-    cluster.controller.commit([linkRecord(eastLink.name, { ...eastLink, keepsRecords })])
+    cluster.controller.commit([kinds.links.record(eastLink.name, { ...eastLink, keepsRecords })])
     await cluster.settle()
   }
   await keep(true)

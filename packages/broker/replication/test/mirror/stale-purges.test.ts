@@ -1,5 +1,5 @@
 import { PartitionIndex, TopicId } from '@gregor/base'
-import { MetadataStore, mirrorRecord, type MirrorState } from '@gregor/metadata'
+import { kinds, MetadataStore, type MirrorState } from '@gregor/metadata'
 import { expect, test } from '@jest/globals'
 import { ManualTime } from '../../../../../test/support/manual-time.ts'
 import { mayBeStalePurge } from '../../src/mirror/stale-purges.ts'
@@ -18,7 +18,7 @@ test.each<[string, MirrorState, number, number, boolean]>([
     const since = { sinceMs: clock.wallMs() - minutes * 60_000, promotionPoints: [{ offset: 100, sourceEpoch: 0 }] }
     image.replay(1, [
       { type: 'topic', topicId, name },
-      mirrorRecord(topicId, { link: 'dr', topicId, hasSourceId: true, state, ...since })
+      kinds.mirrors.record(topicId, { link: 'dr', topicId, hasSourceId: true, state, ...since })
     ])
     expect(mayBeStalePurge({ image, clock }, { topicId, partition: PartitionIndex(0), offset })).toBe(isStale)
   }

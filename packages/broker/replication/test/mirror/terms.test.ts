@@ -1,6 +1,6 @@
 import { BrokerId, Offset } from '@gregor/base'
 import type { PartitionLog } from '@gregor/log'
-import { isReadOnly, mirrorOf, type MirrorState, type PromotionPoint } from '@gregor/metadata'
+import { isReadOnly, type MirrorState, type PromotionPoint } from '@gregor/metadata'
 import { expect, test } from '@jest/globals'
 import { AMBIGUOUS_END, batchesFrom, moveMirror, sourceBatch, startMirror } from '../support/mirrors.ts'
 import { p0, type SimCluster, topic, topicId } from '../support/sim-cluster.ts'
@@ -83,7 +83,7 @@ class Story {
   }
 
   get #isMirror(): boolean {
-    return isReadOnly(mirrorOf(this.#cluster.controller.store, topicId))
+    return isReadOnly(this.#cluster.controller.store.mirrors.get(topicId))
   }
 
   #changeSides(): void {

@@ -1,5 +1,5 @@
 import { Offset, ProducerId } from '@gregor/base'
-import { originRecord } from '@gregor/metadata'
+import { kinds } from '@gregor/metadata'
 import { expect, test } from '@jest/globals'
 import {
   copy,
@@ -21,7 +21,7 @@ async function startRestored(): Promise<SimCluster> {
   const cluster = await startWithLink()
   cluster.setSettings('orders', { 'remote.storage.enable': true })
   const partitions = [{ startOffset: 0, endOffset: 4, epochs: [[3, 0] as const] }]
-  cluster.controller.commit([originRecord(topicId, { epoch: 1003, partitions })])
+  cluster.controller.commit([kinds.origins.record(topicId, { epoch: 1003, partitions })])
   moveMirror(cluster, 'copying', { addedEpochs: 1200 })
   await cluster.settle()
   return cluster

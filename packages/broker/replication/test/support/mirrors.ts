@@ -1,14 +1,6 @@
 import { LeaderEpoch, Offset, PartitionEpoch } from '@gregor/base'
 import type { PartitionLog } from '@gregor/log'
-import {
-  ambiguousProducerIdsRecord,
-  type Link,
-  linkRecord,
-  type MetadataRecord,
-  mirrorRecord,
-  type MirrorState,
-  type PromotionPoint
-} from '@gregor/metadata'
+import { kinds, type Link, type MetadataRecord, type MirrorState, type PromotionPoint } from '@gregor/metadata'
 import { batchesOf, type NewBatch } from '@gregor/protocol'
 import type { MirrorLog } from '../../src/index.ts'
 import { batchOf, p0, SimCluster, type SimClusterOptions, topicId } from './sim-cluster.ts'
@@ -44,7 +36,7 @@ export function moveMirror(
   const leaderEpoch = LeaderEpoch(image.leaderEpoch + addedEpochs)
   const partitionEpoch = PartitionEpoch(image.partitionEpoch + 1)
   const raise: MetadataRecord = { type: 'partition', ...partition, leaderEpoch, partitionEpoch }
-  controller.commit([mirrorRecord(topicId, { ...mirror, ...fields }), raise])
+  controller.commit([kinds.mirrors.record(topicId, { ...mirror, ...fields }), raise])
 }
 
 export async function promote(cluster: SimCluster, offset: number, sourceEpoch: number): Promise<void> {
@@ -56,7 +48,7 @@ export async function promote(cluster: SimCluster, offset: number, sourceEpoch: 
 
 export async function startWithLink(options: SimClusterOptions = {}): Promise<SimCluster> {
   const cluster = await SimCluster.start(options)
-  cluster.controller.commit([linkRecord(link.name, link), ambiguousProducerIdsRecord(AMBIGUOUS_END)])
+  cluster.controller.commit([kinds.links.record(link.name, link), kinds.ambiguousProducerIdsEnd.record(AMBIGUOUS_END)])
   return cluster
 }
 

@@ -1,6 +1,5 @@
 import { asError, Offset, type TimestampMs } from '@gregor/base'
 import { type LogRead, OffsetOutOfRangeError, type PartitionLog, type TimestampedOffset } from '@gregor/log'
-import { originOf } from '@gregor/metadata'
 import type { ColdRecords } from '@gregor/replication'
 import { BucketError, type ObjectRange } from '@gregor/s3'
 import type { Catalog } from '../catalog.ts'
@@ -193,7 +192,7 @@ export class ColdReader implements ColdRecords {
     if (this.#nextOffsets.delete(from)) this.#readAhead(links, position + read.records.length)
     forgetOldest(this.#nextOffsets.add(read.nextOffset))
     const { topicId, partition } = log.identity
-    const leftOut = originOf(services.ports.image, topicId)?.history?.leftOut?.[partition] ?? []
+    const leftOut = services.ports.image.origins.get(topicId)?.history?.leftOut?.[partition] ?? []
     if (options.withAborted !== true) return abortLeftOut(read, from, leftOut)
     const aborted = abortedIn(open.footer, log.mirror.history, { from, to: read.nextOffset })
     return abortLeftOut({ ...read, aborted }, from, leftOut)

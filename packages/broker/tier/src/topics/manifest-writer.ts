@@ -1,6 +1,6 @@
 import type { TopicId } from '@gregor/base'
 import { brokerConfigSources } from '@gregor/config'
-import { isInternalTopic, isTieredTopic, leftovers, manifestOf } from '@gregor/metadata'
+import { isInternalTopic, isTieredTopic, manifestOf } from '@gregor/metadata'
 import { listAll } from '@gregor/s3'
 import { tailNotesPrefix } from '../transactions/tail-notes.ts'
 import { noteKey, heartbeatKey, type TopicNote, writeJson } from './notes.ts'
@@ -44,7 +44,7 @@ export class ManifestWriter {
       const otherTopics = { count: others.length, names: others.sort().slice(0, OTHER_NAMES_MAX) }
       this.#hasWrittenHeartbeat = true
       await writeJson(prefix.bucket, heartbeatKey, { writtenMs: Math.floor(clock.wallMs()), everyMs, otherTopics })
-    } else if (this.#hasWrittenHeartbeat ?? leftovers(image).size > 0) {
+    } else if (this.#hasWrittenHeartbeat ?? image.leftovers.entries().length > 0) {
       // A broker that is gone cannot delete its own note.
       for (const { key } of await listAll(prefix.bucket, tailNotesPrefix(image.clusterId!)))
         await prefix.bucket.delete(key)
@@ -61,7 +61,7 @@ export class ManifestWriter {
     for (const topic of image.topics.values()) {
       if (isTieredTopic(image, topic.name)) notes.set(topic.id, manifestOf(image, topic, sources))
     }
-    for (const [topicId, leftover] of leftovers(image)) {
+    for (const [topicId, leftover] of image.leftovers.entries()) {
       if (leftover.state === 'kept') notes.set(topicId, { ...leftover.manifest, deletedMs: leftover.deletedMs })
     }
     return notes

@@ -1,6 +1,6 @@
 import { Semaphore, type TopicId } from '@gregor/base'
 import { brokerValues } from '@gregor/config'
-import { type Leftover, leftovers } from '@gregor/metadata'
+import type { Leftover } from '@gregor/metadata'
 import { topicNotesPrefix, topicPrefix } from '../core/object-keys.ts'
 import { LATE_UPLOAD_MS } from '../core/tier-rules.ts'
 import { noteKey } from './notes.ts'
@@ -25,7 +25,7 @@ export class ObjectDeleter {
   due(): Map<TopicId, Leftover> {
     const { controller, nodeId, config, clock } = this.#ports
     const keptMs = brokerValues(controller.image, nodeId, config)['gregor.tier.undelete.ms']
-    const due = leftovers(controller.image)
+    const due = new Map(controller.image.leftovers.entries())
     for (const [topicId, leftover] of due) {
       if (leftover.state === 'kept' && keptMs > 0 && clock.wallMs() < leftover.deletedMs + keptMs) due.delete(topicId)
     }

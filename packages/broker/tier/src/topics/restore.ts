@@ -1,5 +1,4 @@
 import type { TopicId } from '@gregor/base'
-import { leftoverOf } from '@gregor/metadata'
 import type { Bucket } from '@gregor/s3'
 import { DamagedObjectError } from '../core/footer.ts'
 import { directoryOf } from '../marker.ts'
@@ -121,7 +120,7 @@ async function restoreTopic(
   const { deletedMs, writtenMs: _, ...manifest } = note
   const topic = { name: note.name, topicId, partitions: [], remarks: [] }
   if (image.topics.has(topicId)) return { ...topic, outcome: 'exists' }
-  const leftover = leftoverOf(image, topicId)
+  const leftover = image.leftovers.get(topicId)
   if (request.topics.length === 0 && (deletedMs !== undefined || leftover !== undefined)) {
     // Register the topic as deleted. Otherwise its objects would stay in the bucket forever.
     const rejection = request.dryRun ? undefined : await client.changeTier({ kind: 'keep', topicId, manifest })

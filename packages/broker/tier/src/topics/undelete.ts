@@ -1,6 +1,5 @@
 import { TopicId } from '@gregor/base'
 import { brokerValues } from '@gregor/config'
-import { leftoverOf, leftovers } from '@gregor/metadata'
 import { TailReports } from '../transactions/tail-reports.ts'
 import { recoverTopic } from './recover-topic.ts'
 import type { TopicPorts } from './ports.ts'
@@ -9,7 +8,8 @@ import type { DeletedTopic, RecoveredTopic, RecoveryOptions } from './recovery-r
 /** Returns the topics that can be undeleted, most recently deleted first. */
 export function deletedTopics({ controller: { image }, nodeId, config }: TopicPorts): DeletedTopic[] {
   const keptMs = brokerValues(image, nodeId, config)['gregor.tier.undelete.ms']
-  return [...leftovers(image)]
+  return image.leftovers
+    .entries()
     .flatMap(([topicId, leftover]) => {
       if (leftover.state !== 'kept') return []
       const { manifest, deletedMs } = leftover
@@ -25,7 +25,7 @@ export async function undelete(
   options: RecoveryOptions
 ): Promise<RecoveredTopic | undefined> {
   const topicId = TopicId(id)
-  const kept = leftoverOf(ports.controller.image, topicId)
+  const kept = ports.controller.image.leftovers.get(topicId)
   if (kept?.state !== 'kept') return undefined
   const { bucket } = ports.prefix
   return recoverTopic(

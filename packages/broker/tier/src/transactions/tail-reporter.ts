@@ -1,5 +1,5 @@
 import { asError, TopicId } from '@gregor/base'
-import { isInternalTopic, isTieredTopic, leftoverOf, originOf } from '@gregor/metadata'
+import { isInternalTopic, isTieredTopic } from '@gregor/metadata'
 import { bodyOf } from '@gregor/s3'
 import { latestTails, placeOf, type Tail, type TailNote, type UntieredWriter } from '../core/tails.ts'
 import type { TierServices } from '../services.ts'
@@ -120,14 +120,14 @@ export class TailReporter {
     const isNeeded = ({ topicId, nodeId: author }: Tail): boolean => {
       if (author !== nodeId) return false
       const topic = image.topics.get(TopicId(topicId))
-      if (topic === undefined) return leftoverOf(image, TopicId(topicId))?.state === 'kept'
+      if (topic === undefined) return image.leftovers.get(TopicId(topicId))?.state === 'kept'
       return isTieredTopic(image, topic.name)
     }
     const tails = new Map([...latest].filter(([, tail]) => isNeeded(tail)))
     for (const { leadership, tiered } of led) {
       if (tiered === undefined) continue
       const { identity } = leadership.log
-      const origin = originOf(image, identity.topicId)
+      const origin = image.origins.get(identity.topicId)
       // This report replaces the one from before the restore, so the bucket must first know what was left out.
       if (origin?.history?.leftOut !== undefined) await histories.note(identity.topicId)
       const earlier = latest.get(placeOf(identity))

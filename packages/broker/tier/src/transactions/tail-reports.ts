@@ -1,5 +1,4 @@
 import { TopicId } from '@gregor/base'
-import { originOf } from '@gregor/metadata'
 import type { Bucket } from '@gregor/s3'
 import type { Link } from '../core/chain.ts'
 import { unlessDamaged } from '../core/footer.ts'
@@ -120,7 +119,7 @@ export class TailReports {
   async #othersThan(own: TopicId, { controller: { image } }: TopicPorts): Promise<UploadedTopic[]> {
     const topics: UploadedTopic[] = []
     for (const [topicId, { name, partitions }] of this.#liveTopics) {
-      const restored = originOf(image, topicId)?.partitions
+      const restored = image.origins.get(topicId)?.partitions
       if (topicId === own || (image.topics.has(topicId) && restored === undefined)) continue
       try {
         const history = await latestHistory(this.#bucket, topicId)

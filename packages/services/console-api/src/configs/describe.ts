@@ -1,7 +1,7 @@
 import { connectionFor, requestName, type Resource, resourceText } from '@gregor/admin/configs'
 import { checked } from '@gregor/client'
 import { HttpError, type HttpRequest, type Permission, permissions, configSourcesOf } from '@gregor/http'
-import { isCopiedConfig, isReadOnly, linkOf, mirrorOf } from '@gregor/metadata'
+import { isCopiedConfig, isReadOnly } from '@gregor/metadata'
 import { DescribeConfigsApi } from '@gregor/protocol/messages/describe-configs'
 import type { ConfigList, ConfigRow } from './responses.ts'
 import { configRow } from './rows.ts'
@@ -29,9 +29,9 @@ function copiedConfigs(request: HttpRequest, configs: readonly ConfigRow[]): Con
   const { kind, name } = resourceOf(request)
   const { image } = request.node.metadata
   const topic = kind === 'topic' ? image.topicByName(name) : undefined
-  const mirror = topic && mirrorOf(image, topic.id)
+  const mirror = topic && image.mirrors.get(topic.id)
   if (!isReadOnly(mirror)) return null
-  const link = linkOf(image, mirror.link)!
+  const link = image.links.get(mirror.link)!
   return { link: link.name, keys: configs.map(({ key }) => key).filter((key) => isCopiedConfig(key, link)) }
 }
 

@@ -1,14 +1,7 @@
 import { NO_BROKER } from '@gregor/base'
 import { brokerValues } from '@gregor/config'
 import { type HttpRequest, permissions, topicConfigOf } from '@gregor/http'
-import {
-  forwardingOf,
-  isReadOnly,
-  mirrorOf,
-  type PartitionImage,
-  requiredReplicas,
-  type TopicImage
-} from '@gregor/metadata'
+import { forwardingOf, isReadOnly, type PartitionImage, requiredReplicas, type TopicImage } from '@gregor/metadata'
 import { deadLetterGroups } from '../groups/redrive.ts'
 import { healthOf, unfencedFailures } from '../partition-health.ts'
 import type { LocalNode } from '../vitals/vitals.ts'
@@ -46,7 +39,7 @@ async function rowMaker({ node }: HttpRequest, local: LocalNode): Promise<(topic
   const judge = healthOf(node, await unfencedFailures(node, local))
   return ({ id, name, partitions }) => {
     const { image } = node.metadata
-    const mirror = mirrorOf(image, id)
+    const mirror = image.mirrors.get(id)
     const healths = partitions.map(judge)
     return {
       name,

@@ -1,12 +1,6 @@
 import { createHmac } from 'node:crypto'
 import { asError } from '@gregor/base'
-import {
-  consoleSession,
-  expiredSessionRecords,
-  MetadataStore,
-  type SessionChange,
-  sessionRecords
-} from '@gregor/metadata'
+import { expiredSessionRecords, MetadataStore, type SessionChange, sessionRecords } from '@gregor/metadata'
 import { HttpError } from '../http-error.ts'
 import type { HttpNode } from '../http-node.ts'
 import type { Ticket } from './cookies.ts'
@@ -67,7 +61,10 @@ export class ConsoleSessions {
   /** Whether the session is open according to what this broker knows now. See `isCurrent`. */
   isOpen(ticket: Ticket, version: string | undefined): boolean {
     const { metadata, clock } = this.#node
-    const session = consoleSession(ticket.keeper === CLUSTER ? metadata.image : this.#own, ticket.user, idOf(ticket))
+    const session = (ticket.keeper === CLUSTER ? metadata.image : this.#own).consoleSessions.get(
+      ticket.user,
+      idOf(ticket)
+    )
     if (session === undefined || version === undefined) return false
     return session.endMs > clock.wallMs() && session.proof === proofOf(ticket, version)
   }
@@ -98,7 +95,7 @@ export class ConsoleSessions {
       throw notEnded(asError(cause).message)
     })
     // A controller that has just been replaced may not know the session, and then reports success without a change.
-    if (!(await this.isCurrent(ticket)) || consoleSession(this.#node.metadata.image, change.user, change.id)) {
+    if (!(await this.isCurrent(ticket)) || this.#node.metadata.image.consoleSessions.get(change.user, change.id)) {
       throw notEnded('the quorum did not confirm the logout')
     }
   }

@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events'
 import { asError, onAbort, within } from '@gregor/base'
 import { type BrokerInside, LogLimiter } from '@gregor/kafka-api'
-import { brokerPrincipal, SCRAM_RESOURCE_TYPE, SESSION_RESOURCE_TYPE } from '@gregor/metadata'
+import { brokerPrincipal, kinds } from '@gregor/metadata'
 import { callNameIn, type NodeCall, replyTo } from '@gregor/runtime/calls'
 import { Admission, type Login } from '../access/admission.ts'
 import { checkBrowserRules, isAdminApi, isFromConsole } from '../access/browser-rules.ts'
@@ -87,8 +87,8 @@ export class HttpService {
     this.#admission = new Admission(options, () => this.#checkLogins())
     this.#bodies = new Bodies(this.node)
     this.#log = new LogLimiter(node.logger, node.clock)
-    node.metadata.onDelta(({ configs }) => {
-      if (configs.some(({ type }) => type === SCRAM_RESOURCE_TYPE || type === SESSION_RESOURCE_TYPE))
+    node.metadata.onDelta((delta) => {
+      if ([kinds.scramCredentials, kinds.consoleSessions].some((kind) => kind.changedIn(delta).length > 0))
         this.#checkLogins()
     })
     node.metrics.onScrape(() => node.metrics.gauge(httpMetrics.streams).set(this.#streams))

@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { text } from 'node:stream/consumers'
 import { describe, expect, test } from '@jest/globals'
 import type { SaslSettings } from '@gregor/config'
-import { recoveryRecords, scramCredentialRecord } from '@gregor/metadata'
+import { kinds, recoveryRecords } from '@gregor/metadata'
 import { saltPassword, scramKeys } from '@gregor/protocol'
 import { openHttp } from '../../../../../test/support/clients/http.ts'
 import { until } from '../../../../../test/support/until.ts'
@@ -34,7 +34,7 @@ async function start(failureDelayMs = 0) {
   const setPassword = async (password: string): Promise<void> => {
     const salted = { salt: Buffer.from('salt'), iterations: 4096 }
     const keys = scramKeys(scram, await saltPassword(scram, password, salted))
-    node.harness.cluster.replay([scramCredentialRecord('alice', scram, { ...salted, ...keys })])
+    node.harness.cluster.replay([kinds.scramCredentials.record('alice', scram, { ...salted, ...keys })])
   }
   await setPassword('a')
   const login = await node.ask('/console/api/session', { json: { user: 'alice', password: 'a' }, headers: ofConsole })

@@ -1,6 +1,6 @@
 import { pause, unreachable } from '@gregor/base'
 import { KafkaError, unlessFailed } from '@gregor/client'
-import { type Link, linkManagerOf, linkOf, linksOf } from '@gregor/metadata'
+import { type Link, linkManagerOf } from '@gregor/metadata'
 import type { LinkPart } from '../parts.ts'
 import { openSource } from '../source.ts'
 import { type CommandContext, interrupted, problem, RefusedError, requireLink } from './context.ts'
@@ -96,7 +96,7 @@ export class Commands implements LinkPart {
 
   #recoverAll(): void {
     if (!this.#isManager) return
-    for (const link of linksOf(this.#context.image)) {
+    for (const link of this.#context.image.links.values()) {
       void this.#whileIdle(link.name, () => this.#settle(link.name))
       if (this.#staleFences(link).length > 0) void this.#unfence(link)
     }
@@ -113,7 +113,7 @@ export class Commands implements LinkPart {
 
   async #settle(name: string): Promise<void> {
     const context = this.#context
-    if (linkOf(context.image, name) === undefined) return
+    if (context.image.links.get(name) === undefined) return
     await rollBack(context, name)
     const mirrors = failingOver(context, name)
     if (mirrors.length > 0)

@@ -1,7 +1,7 @@
 import type { Refusal } from '@gregor/admin/links'
 import { type BrokerId, pause } from '@gregor/base'
 import { KafkaError } from '@gregor/client'
-import { type Link, linkOf, type LinkProblem, linksOf } from '@gregor/metadata'
+import type { Link, LinkProblem } from '@gregor/metadata'
 import type { LinkContext, StateCopier } from '../parts.ts'
 import { openSource, type Source, type SourceSettings, sourceProblem } from '../source.ts'
 
@@ -58,9 +58,9 @@ export const problemOf = (names: readonly string[], code: string, message: strin
   names.length === 0 ? [] : [problem(code, `${message}: ${some(names)}`, nextStep)]
 
 export function requireLink({ image }: Pick<CommandContext, 'image'>, name: string): Link {
-  const link = linkOf(image, name)
+  const link = image.links.get(name)
   if (link !== undefined) return link
-  const names = linksOf(image).map((other) => other.name)
+  const names = image.links.values().map((other) => other.name)
   const known = names.length === 0 ? 'This cluster has no links.' : `This cluster's links are: ${some(names)}.`
   const nextStep = `${known} A link is stored in the cluster that receives the copy, so check --bootstrap.`
   throw new RefusedError('not-found', problem('no-such-link', `there is no link ${name}`, nextStep))

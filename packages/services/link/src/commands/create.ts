@@ -3,9 +3,7 @@ import {
   collisionKey,
   isReadOnly,
   type Link,
-  linkOf,
   type LinkProblem,
-  linksOf,
   MIRROR_CONFIG,
   type MirrorDescription,
   mirrorsOf,
@@ -40,7 +38,7 @@ const MIRRORS_TIMEOUT_MS = 10_000
 export async function create(context: CommandContext, command: LinkCommand<'create'>): Promise<LinkResults['create']> {
   const { name, bootstrap, client } = command
   validate(name, command)
-  if (linkOf(context.image, name) !== undefined) {
+  if (context.image.links.get(name) !== undefined) {
     const nextStep = `Choose another name, or first run \`gregor link delete ${name}\`.`
     refuseIfAny([problem('link-exists', `link ${name} already exists`, nextStep)])
   }
@@ -98,7 +96,7 @@ export function validate(name: string, { bootstrap, topics, excludedTopics = [],
 /** A link replaces a `_schemas` topic that has never contained a schema. */
 async function hasOwnSchemas(context: CommandContext): Promise<boolean> {
   const { image } = context
-  if (linksOf(image).some(({ state, schemas }) => state !== 'ended' && schemas !== 'none')) return true
+  if (image.links.values().some(({ state, schemas }) => state !== 'ended' && schemas !== 'none')) return true
   return (
     image.topicByName(schemasTopic) !== undefined && (await endWithoutSchemas(context, schemasTopic, 0)) === undefined
   )

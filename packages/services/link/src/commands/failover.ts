@@ -1,5 +1,5 @@
 import { partitionText, unlessFailed } from '@gregor/client'
-import { isReadOnly, type Link, type LinkProblem, mirrorOf } from '@gregor/metadata'
+import { isReadOnly, type Link, type LinkProblem } from '@gregor/metadata'
 import type { PartitionReport } from '../reports.ts'
 import { type CommandContext, problemOf, refuseIfAny, requireLink } from './context.ts'
 import { changeResult, missingUsers } from './manage.ts'
@@ -117,7 +117,7 @@ export async function finish(
   mirrors: readonly NamedMirror[],
   endsLink: boolean
 ) {
-  const current = ({ topicId }: NamedMirror) => mirrorOf(context.image, topicId)
+  const current = ({ topicId }: NamedMirror) => context.image.mirrors.get(topicId)
   const wanted = { link, mirrors, timeoutMs: LEADERS_TIMEOUT_MS }
   const reports = await awaitReports(context, wanted, (report) => isClosed(report) && isCommitted(report))
   const missing = failing(partitionsOf(context, mirrors), reports, isClosed)

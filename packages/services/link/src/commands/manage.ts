@@ -1,4 +1,4 @@
-import { incidentsOf, type Mirror } from '@gregor/metadata'
+import type { Mirror } from '@gregor/metadata'
 import type { PartitionReport } from '../reports.ts'
 import { type CommandContext, problem, problemOf, RefusedError, refuseIfAny, requireLink } from './context.ts'
 import {
@@ -88,7 +88,7 @@ export async function acknowledge(
   command: LinkCommand<'acknowledge'>
 ): Promise<LinkResults['acknowledge']> {
   const { name } = requireLink(context, command.name)
-  const incidents = incidentsOf(context.image, name)
+  const incidents = context.image.incidents.values(name)
   if (command.dryRun !== true && incidents.length > 0) await context.change({ kind: 'clear-incidents', link: name })
   return { ...changeResult(command, [...new Set(namesOf(incidents))]), incidents: incidents.length }
 }

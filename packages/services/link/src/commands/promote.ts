@@ -1,5 +1,5 @@
 import { KafkaError, partitionText, unlessFailed } from '@gregor/client'
-import { type Link, type LinkProblem, mirrorOf } from '@gregor/metadata'
+import type { Link, LinkProblem } from '@gregor/metadata'
 import { topicMatcher } from '../state/select-topics.ts'
 import type { PartitionReport } from '../reports.ts'
 import type { Source } from '../source.ts'
@@ -137,7 +137,7 @@ async function awaitNewTopics(context: CommandContext, source: Source, link: Lin
     const status = `\`gregor link status ${link.name}\` shows why.`
     if (missing.length === 0) {
       const clashes = wanted.filter(({ topic, topicId }) => {
-        const mirror = mirrorOf(image, image.topicByName(topic)!.id)
+        const mirror = image.mirrors.get(image.topicByName(topic)!.id)
         // The source may have re-created a topic whose mirror was failed over.
         return mirror === undefined || (mirror.hasSourceId && mirror.topicId !== topicId)
       })
@@ -221,7 +221,7 @@ async function cutOver(promotion: Promotion, command: Command, deadlineMs: numbe
   } catch (error) {
     // The entry may have been committed although its response was lost. In that case the rollback is rejected.
     await unlessFailed(rollBack(context, link.name))
-    const states = mirrors.map(({ topicId }) => mirrorOf(context.image, topicId)?.state)
+    const states = mirrors.map(({ topicId }) => context.image.mirrors.get(topicId)?.state)
     if (states.includes('copying')) await unfence()
     if (!states.includes('promoted')) throw error
   }

@@ -9,11 +9,9 @@ import {
   type Link,
   LINK_CONFIG,
   type LinkDescription,
-  linkOf,
   type LinkProblem,
   MIRROR_CONFIG,
   type MirrorDescription,
-  mirrorOf,
   type TopicImage
 } from '@gregor/metadata'
 import { divergedTopicOf } from '../records/diverged.ts'
@@ -48,7 +46,7 @@ interface Pair extends SourceTopic {
 export async function reverse(context: CommandContext, command: Command): Promise<LinkResults['reverse']> {
   const { name } = command
   validate(name, command)
-  const known = linkOf(context.image, name)
+  const known = context.image.links.get(name)
   const bootstrap = command.bootstrap ?? known?.bootstrap
   if (bootstrap === undefined) {
     const nextStep = 'Run the command against the old source, and name the cluster that took over with --source.'
@@ -182,7 +180,7 @@ function pairsOf(
     throw new RefusedError('not-found', problem('nothing-to-reverse', message, nextStep))
   }
   const pairs = select(ofLink, command, name).filter(
-    ({ here }) => mirrorOf(image, here.id)?.link !== name || !isReadOnly(mirrorOf(image, here.id))
+    ({ here }) => image.mirrors.get(here.id)?.link !== name || !isReadOnly(image.mirrors.get(here.id))
   )
   const namesWhere = (test: (pair: Pair) => boolean): string[] => namesOf(pairs.filter(test))
   refuseIfAny([
@@ -193,13 +191,13 @@ function pairsOf(
       `First run \`gregor link promote ${name}\` or \`gregor link failover ${name}\` there, or leave them out with --exclude.`
     ),
     ...problemOf(
-      namesWhere(({ here, there }) => (mirrorOf(image, here.id)?.reversals ?? 0) > (there.reversals ?? 0)),
+      namesWhere(({ here, there }) => (image.mirrors.get(here.id)?.reversals ?? 0) > (there.reversals ?? 0)),
       'took-over-last',
       'this cluster was the last to take over these topics, so it has the newer records',
       `Run \`gregor link reverse ${name}\` against the other cluster, and specify this cluster with --source.`
     ),
     ...problemOf(
-      namesWhere(({ here }) => isReadOnly(mirrorOf(image, here.id))),
+      namesWhere(({ here }) => isReadOnly(image.mirrors.get(here.id))),
       'topic-exists',
       'these topics are mirrors of another link in this cluster',
       'Fail them over on that link first, or leave them out with --exclude.'
@@ -225,7 +223,7 @@ function linkFor(
   original: LinkDescription | undefined,
   names: readonly string[]
 ): Link {
-  const known = linkOf(image, connection.name)
+  const known = image.links.get(connection.name)
   const active = known?.state === 'ended' ? undefined : known
   const { groups = ['*'], copiesAcls = true } = active ?? original ?? {}
   // Reversing the whole link must add the original patterns, even if some topics were already reversed by name.

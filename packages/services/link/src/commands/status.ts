@@ -1,7 +1,7 @@
 import type { LinkStatus } from '@gregor/admin/links'
 import { duration } from '@gregor/base/format'
 import { partitionText } from '@gregor/client'
-import { incidentsOf, isReadOnly, type Link, type LinkProblem, linksOf } from '@gregor/metadata'
+import { isReadOnly, type Link, type LinkProblem } from '@gregor/metadata'
 import { lagOf } from '../records/core/lag.ts'
 import { isBottleneck } from '../records/problems.ts'
 import type { PartitionReport, SyncReport } from '../reports.ts'
@@ -27,7 +27,7 @@ import type { LinkCommand, LinkResults, MirrorStatus, StatusProblem } from './ty
 const BEHIND_MS = 60_000
 
 export async function status(context: CommandContext, { name }: LinkCommand<'status'>): Promise<LinkResults['status']> {
-  const links = name === undefined ? linksOf(context.image) : [requireLink(context, name)]
+  const links = name === undefined ? context.image.links.values() : [requireLink(context, name)]
   const sorted = links.toSorted((a, b) => (a.name < b.name ? -1 : 1))
   return { links: await Promise.all(sorted.map((link) => statusOf(context, link))) }
 }
@@ -39,7 +39,8 @@ async function statusOf(context: CommandContext, link: Link): Promise<LinkStatus
   const readOnly = mirrors.filter(isReadOnly)
   const sync = context.state.report(name)
   const problems = problemsOf(context, link, { mirrors: readOnly, reports, sync })
-  const incidents = incidentsOf(context.image, name)
+  const incidents = context.image.incidents
+    .values(name)
     .map((incident) => ({ ...incident, partition: incident.partition ?? null }))
     .sort((a, b) => a.atMs - b.atMs)
   return {

@@ -1,6 +1,6 @@
 import { groupBy, within } from '@gregor/base'
 import { partitionText } from '@gregor/client'
-import { forwardingOf, linkOf } from '@gregor/metadata'
+import { forwardingOf } from '@gregor/metadata'
 import {
   attributesOf,
   BATCH_HEADER_BYTES,
@@ -76,7 +76,7 @@ export class Forwarder implements LinkPart {
     for (const write of this.#inFlight) if (!this.#mayAcknowledge(write.entry)) write.settle(interrupted)
     for (const check of this.#held) check()
     for (const [name, writer] of this.#writers) {
-      const link = linkOf(this.#ports.image, name)
+      const link = this.#ports.image.links.get(name)
       const isCurrent = link !== undefined && hasSameSource(link, writer.link)
       if (isCurrent && link.forwardsWrites && link.state !== 'ended' && !this.#isStopped) continue
       this.#writers.delete(name)
@@ -182,7 +182,7 @@ export class Forwarder implements LinkPart {
   }
 
   #writerOf(name: string): SourceWriter {
-    const writer = this.#writers.get(name) ?? new SourceWriter(this.#ports, linkOf(this.#ports.image, name)!)
+    const writer = this.#writers.get(name) ?? new SourceWriter(this.#ports, this.#ports.image.links.get(name)!)
     this.#writers.set(name, writer)
     return writer
   }

@@ -1,5 +1,4 @@
 import { LruMap } from '@gregor/base'
-import { ambiguousProducerIdsEnd } from '@gregor/metadata'
 import { baseSequenceOf, ErrorCode, errorInfo, producerEpochOf, producerIdOf } from '@gregor/protocol'
 import type { AppendEntry, AppendOutcome } from '@gregor/replication'
 import type { LinkPorts } from '../ports.ts'
@@ -81,7 +80,7 @@ export class ProducerGate {
   #sharesId({ topicId, partition, records }: AppendEntry): boolean {
     const { image, replicas } = this.#ports
     const id = producerIdOf(records)
-    if (id >= (ambiguousProducerIdsEnd(image) ?? 0) || baseSequenceOf(records) !== 0) return false
+    if (id >= (image.ambiguousProducerIdsEnd.get() ?? 0) || baseSequenceOf(records) !== 0) return false
     const copied = replicas.activeProducers(topicId, partition).producers.find(({ producerId }) => producerId === id)
     return copied !== undefined && copied.producerEpoch >= producerEpochOf(records)
   }

@@ -176,7 +176,7 @@ export class LinkCopier {
     if (this.#source !== undefined) return this.#source
     const { ports, link } = this.#context
     const source = await openSource(ports, link)
-    if (this.#stopping.signal.aborted || link !== this.#context.link) source.close()
+    if (this.#stopping.signal.aborted || !hasSameSource(link, this.#context.link)) source.close()
     else this.#source = source
     return source
   }

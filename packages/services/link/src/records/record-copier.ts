@@ -1,13 +1,5 @@
-import type { TopicId } from '@gregor/base'
-import {
-  changedMirrors,
-  changesLinks,
-  isReadOnly,
-  linksOf,
-  type MetadataDelta,
-  mirrorOf,
-  mirrorsOf
-} from '@gregor/metadata'
+import { TopicId } from '@gregor/base'
+import { isReadOnly, kinds, type MetadataDelta, mirrorsOf } from '@gregor/metadata'
 import type { LinkContext, RecordCopier } from '../parts.ts'
 import type { PartitionReport } from '../reports.ts'
 import { FetchMemory } from './fetch-memory.ts'
@@ -32,9 +24,9 @@ export class RecordCopiers implements RecordCopier {
 
   apply(delta: MetadataDelta): void {
     if (this.#isStopped) return
-    if (changesLinks(delta)) this.#readLinks()
+    if (kinds.links.changedIn(delta).length > 0) this.#readLinks()
     const changed = new Set([
-      ...changedMirrors(delta),
+      ...kinds.mirrors.changedIn(delta).map(TopicId),
       ...delta.removedTopics.map(({ id }) => id),
       ...delta.partitions.map(({ after }) => after.topicId)
     ])
@@ -54,7 +46,7 @@ export class RecordCopiers implements RecordCopier {
 
   #readLinks(): void {
     const { image } = this.#context
-    const links = new Map(linksOf(image).map((link) => [link.name, link]))
+    const links = new Map(image.links.values().map((link) => [link.name, link]))
     for (const [name, copier] of this.#copiers) {
       if (links.has(name)) continue
       copier.stop()
@@ -72,7 +64,7 @@ export class RecordCopiers implements RecordCopier {
 
   #readTopic(topicId: TopicId): void {
     const { image } = this.#context
-    const [topic, mirror] = [image.topics.get(topicId), mirrorOf(image, topicId)]
+    const [topic, mirror] = [image.topics.get(topicId), image.mirrors.get(topicId)]
     for (const [name, copier] of this.#copiers) {
       if (topic !== undefined && isReadOnly(mirror) && mirror.link === name) copier.setTopic(topic, mirror)
       else copier.removeTopic(topicId)

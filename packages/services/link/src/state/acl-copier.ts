@@ -9,10 +9,8 @@ import {
   anonymousPrincipal,
   isReadOnly,
   type Link,
-  linkOf,
   type MetadataImage,
   type Mirror,
-  mirrorOf,
   ownedAclsOf,
   principalParts,
   scramMechanismsOf,
@@ -52,7 +50,7 @@ export class AclCopier implements Task {
     const found = await describeAcls(source.cluster, null)
     // `promote --fence` adds Deny ACLs at the source, which must not be copied. It may have added or removed one while
     // the ACLs were being read, so use the fenced topics from both before and after the read.
-    const fencedTopics = [link, linkOf(image, link.name)].flatMap((version) => version?.fencedTopics ?? [])
+    const fencedTopics = [link, image.links.get(link.name)].flatMap((version) => version?.fencedTopics ?? [])
     const { acls, problems } = selectAcls({ ...link, fencedTopics }, found ?? [], localState(image, link))
     // If the source's authorizer has been turned off, the ACLs that were copied stay in force.
     if (found !== undefined) await this.#store(link, acls)
@@ -80,7 +78,7 @@ function localState(image: MetadataImage, link: Link): LocalState {
   const kindOf = (mirror: Mirror | undefined) =>
     mirror?.link !== link.name ? 'other' : isReadOnly(mirror) ? 'mirror' : 'writable'
   return {
-    topics: new Map(Array.from(image.topics.values(), ({ name, id }) => [name, kindOf(mirrorOf(image, id))])),
+    topics: new Map(Array.from(image.topics.values(), ({ name, id }) => [name, kindOf(image.mirrors.get(id))])),
     owned: ownedAclsOf(image, link.name).map((text) => image.acls.get(text)!)
   }
 }

@@ -1,4 +1,4 @@
-import { type Link, linkOf } from '@gregor/metadata'
+import type { Link } from '@gregor/metadata'
 import { linkMetrics } from '../metric-table.ts'
 import type { LinkContext } from '../parts.ts'
 import type { SyncReport } from '../reports.ts'
@@ -77,7 +77,7 @@ export class LinkSync {
     const { problems, offsetsAgeMs = clock.monotonicMs() - this.#startMs } = this.report()
     metrics.gauge(linkMetrics.problems, labels).set(problems.length)
     metrics.gauge(linkMetrics.sourceWrites, labels).set(this.#watch.writtenPartitions)
-    const link = linkOf(image, this.#link)
+    const link = image.links.get(this.#link)
     if (link === undefined || link.state === 'ended' || link.groups.length === 0)
       metrics.remove(linkMetrics.offsetsAge, labels)
     else metrics.gauge(linkMetrics.offsetsAge, labels).set(offsetsAgeMs / 1000)

@@ -1,5 +1,5 @@
 import { KafkaError } from '@gregor/client'
-import { changesLinks, linkManagerOf, linkOf, linksOf, type MetadataDelta } from '@gregor/metadata'
+import { kinds, linkManagerOf, type MetadataDelta } from '@gregor/metadata'
 import type { LinkContext, StateCopier } from '../parts.ts'
 import type { SyncReport } from '../reports.ts'
 import { LinkSync } from './link-sync.ts'
@@ -21,7 +21,7 @@ export class LinkStateCopier implements StateCopier {
   }
 
   apply(delta: MetadataDelta): void {
-    if (delta.brokers.length > 0 || changesLinks(delta)) this.#update()
+    if (delta.brokers.length > 0 || kinds.links.changedIn(delta).length > 0) this.#update()
     if (delta.removedTopics.length === 0) return
     const names = new Set(delta.removedTopics.map(({ name }) => name))
     for (const sync of this.#links.values()) sync.onTopicsRemoved(names)
@@ -33,7 +33,7 @@ export class LinkStateCopier implements StateCopier {
 
   async copyNow(name: string, topics: readonly string[]): Promise<void> {
     const { image, nodeId } = this.#context
-    const link = linkOf(image, name)
+    const link = image.links.get(name)
     const sync = this.#links.get(name)
     if (link === undefined || sync === undefined) throw new KafkaError(`broker ${nodeId} does not manage link ${name}`)
     await sync.copyNow(link, new Set(topics))
@@ -48,7 +48,7 @@ export class LinkStateCopier implements StateCopier {
   #update(): void {
     const { image, nodeId } = this.#context
     const isManager = !this.#isStopped && linkManagerOf(image) === nodeId
-    const names = new Set(isManager ? linksOf(image).map(({ name }) => name) : [])
+    const names = new Set(isManager ? image.links.values().map(({ name }) => name) : [])
     for (const [name, sync] of this.#links) {
       if (names.has(name)) continue
       this.#links.delete(name)

@@ -1,6 +1,6 @@
 import { pause, Semaphore } from '@gregor/base'
 import { KafkaError } from '@gregor/client'
-import { type Link, linkOf } from '@gregor/metadata'
+import type { Link } from '@gregor/metadata'
 import type { LinkPorts } from '../ports.ts'
 import { hasSameSource, openSource, type Source, sourceProblem } from '../source.ts'
 import { type Problem, ProblemError, type Round, type Task } from './task.ts'
@@ -37,7 +37,7 @@ export class TaskRunner {
    * a failover.
    */
   get problems(): readonly Problem[] {
-    const link = linkOf(this.#ports.image, this.#link)
+    const link = this.#ports.image.links.get(this.#link)
     if (link === undefined || !this.#task.isNeeded(link)) return []
     // After a failover, the old source is expected to be unreachable.
     if (this.#failure === undefined || (link.state === 'ended' && this.#failure.isOfSource)) return this.#found
@@ -81,7 +81,7 @@ export class TaskRunner {
 
   async #round(): Promise<void> {
     const { image, logger } = this.#ports
-    const link = linkOf(image, this.#link)
+    const link = image.links.get(this.#link)
     if (link === undefined || !this.#task.isNeeded(link)) {
       this.#found = []
       this.#failure = undefined

@@ -1,7 +1,7 @@
 import { TopicId, ZERO_TOPIC_ID } from '@gregor/base'
 import { KafkaError, responseText } from '@gregor/client'
 import { ConfigResourceType } from '@gregor/config'
-import { isCopiedConfig, isReadOnly, leftoverOf, type Link, mirrorOf, type TopicImage } from '@gregor/metadata'
+import { isCopiedConfig, isReadOnly, type Link, type TopicImage } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { DescribeConfigsApi, type DescribeConfigsResult } from '@gregor/protocol/messages/describe-configs'
 import type { MetadataResponseTopic } from '@gregor/protocol/messages/metadata'
@@ -106,7 +106,7 @@ export class TopicCopier implements Task {
     const problems: Problem[] = []
     for (const { name, topicId } of selected) {
       const local = image.topicByName(name)
-      const mirror = local && mirrorOf(image, local.id)
+      const mirror = local && image.mirrors.get(local.id)
       if (local === undefined) continue
       const hasIds = mirror?.hasSourceId === true && topicId !== ZERO_TOPIC_ID
       const isOwn = local.id !== topicId && !isReadOnly(mirror)
@@ -167,7 +167,7 @@ export class TopicCopier implements Task {
    */
   #isInBucket({ name, topicId }: SourceTopic): boolean {
     const { image } = this.#ports
-    return image.topicByName(name) === undefined && leftoverOf(image, TopicId(topicId)) !== undefined
+    return image.topicByName(name) === undefined && image.leftovers.get(TopicId(topicId)) !== undefined
   }
 
   async #apply(
@@ -191,7 +191,7 @@ export class TopicCopier implements Task {
       }
       return change({ kind: 'add-mirror', link: link.name, topic })
     }
-    const mirror = mirrorOf(image, local.id)
+    const mirror = image.mirrors.get(local.id)
     if (!isReadOnly(mirror) || mirror.link !== link.name) return
     // Apply the two changes separately, so that a rejected config does not hold back new partitions.
     if (partitions > local.partitions.length) await change({ kind: 'update-mirror', topicId: local.id, partitions })

@@ -2,7 +2,7 @@ import { setImmediate as settled } from 'node:timers/promises'
 import { describe, expect, jest, test } from '@jest/globals'
 import { err, ok, PartitionIndex, type TopicId } from '@gregor/base'
 import { KafkaError, LoginError } from '@gregor/client'
-import { ambiguousProducerIdsRecord, type Link, linkRecord, mirrorRecord, type MirrorState } from '@gregor/metadata'
+import { type ConfigRecord, MetadataStore, kinds, type Link, type MirrorState } from '@gregor/metadata'
 import { baseSequenceOf, buildRecordBatch, ErrorCode, type NewBatch } from '@gregor/protocol'
 import type { AppendOutcome, Isolation } from '@gregor/replication'
 import { Forwarder } from '../../src/forward/forwarder.ts'
@@ -25,14 +25,12 @@ const idempotent = (baseSequence: number, producerId = 2 ** 32, producerEpoch = 
 
 function setUp() {
   const source = new ScriptedSource()
-  const configs = new Map<number, Map<string, string>>()
+  const image = new MetadataStore()
+  image.replay(1, [{ type: 'topic', topicId, name: 'orders' }])
   const broker = { leads: true, isolation: undefined as Isolation | undefined, postpone: jest.fn() }
   const forwarder = new Forwarder({
     ...source.ports,
-    image: {
-      topics: new Map([[topicId, { name: 'orders' }]]),
-      configOverrides: (type: number) => configs.get(type) ?? new Map()
-    },
+    image,
     replicas: {
       ledLog: () => (broker.leads ? ok({}) : err(ErrorCode.NOT_LEADER_OR_FOLLOWER)),
       isolation: () => broker.isolation,
@@ -40,14 +38,14 @@ function setUp() {
       activeProducers: () => ({ producers: [{ producerId: 5, producerEpoch: 0 }] })
     }
   } as unknown as LinkPorts)
-  const store = ({ resourceType, key, value }: ReturnType<typeof linkRecord>): void => {
-    configs.set(resourceType, new Map(configs.get(resourceType)).set(key, value!))
+  const store = (record: ConfigRecord): void => {
+    image.replay(image.appliedIndex + 1, [record])
     forwarder.apply()
   }
   const enter = (state: MirrorState) =>
-    store(mirrorRecord(topicId, { link: 'east', topicId, hasSourceId: true, state, sinceMs: 0 }))
-  store(linkRecord('east', link))
-  store(ambiguousProducerIdsRecord(1000))
+    store(kinds.mirrors.record(topicId, { link: 'east', topicId, hasSourceId: true, state, sinceMs: 0 }))
+  store(kinds.links.record('east', link))
+  store(kinds.ambiguousProducerIdsEnd.record(1000))
   enter('copying')
 
   const connection = {}

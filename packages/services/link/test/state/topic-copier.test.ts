@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { TopicId, ZERO_TOPIC_ID } from '@gregor/base'
 import { KafkaError } from '@gregor/client'
-import { leftoverRecord, type LinkChange, MetadataStore } from '@gregor/metadata'
+import { kinds, type LinkChange, MetadataStore } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import type { LinkPorts } from '../../src/ports.ts'
 import type { Round } from '../../src/state/task.ts'
@@ -63,7 +63,7 @@ test('if a source topic name collides with a local one, the reported problem exp
 
 test('if a deleted tiered mirror delays copying the topic again, the reported problem names the config that controls the delay', async () => {
   const image = new MetadataStore()
-  image.replay(1, [leftoverRecord(TopicId('orders-id'), { state: 'emptying' })])
+  image.replay(1, [kinds.leftovers.record(TopicId('orders-id'), { state: 'emptying' })])
   const { problems } = await copyOnce({ change: ErrorCode.TOPIC_ALREADY_EXISTS }, { image })
   expect(problems).toMatchObject([{ topic: 'orders', nextStep: expect.stringContaining('gregor.tier.undelete.ms') }])
 })

@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { BrokerId, silentLogger, TopicId } from '@gregor/base'
 import { type Connection, KafkaError } from '@gregor/client'
-import { AclOperation, isReadOnly, type Link, type LinkChange, linkOf } from '@gregor/metadata'
+import { AclOperation, isReadOnly, type Link, type LinkChange } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { FetchApi } from '@gregor/protocol/messages/fetch'
 import { ManualTime } from '../../../../../test/support/manual-time.ts'
@@ -56,7 +56,7 @@ export class CommandWorld {
   }
 
   get link(): Link {
-    return linkOf(this.controller.image, 'dr')!
+    return this.controller.image.links.get('dr')!
   }
 
   /** Returns undefined if the manager was killed. */

@@ -12,18 +12,14 @@ import {
 } from '@gregor/base'
 import { ConfigResourceType } from '@gregor/config'
 import {
+  kinds,
   type Link,
   type LinkChange,
   type LinkIncident,
-  linkOf,
-  linkRecord,
   type MetadataRecord,
   MetadataStore,
   type Mirror,
-  mirrorOf,
-  mirrorRecord,
-  recoveryPointRecords,
-  removeRecoveryPointRecord
+  recoveryPointRecords
 } from '@gregor/metadata'
 import { batchesOf, type BatchRules, type KafkaRecord, prepareBatch, recordsOf } from '@gregor/protocol'
 import { type CreatableTopic, CreateTopicsApi, type CreateTopicsRequest } from '@gregor/protocol/messages/create-topics'
@@ -128,8 +124,8 @@ export class CopyingBroker {
         ([key, value]) =>
           ({ type: 'config', resourceType: ConfigResourceType.topic, resourceName: topic, key, value }) as const
       ),
-      linkRecord('dr', settings as Link),
-      mirrorRecord(topicId, { link: 'dr', topicId, hasSourceId: true, state: 'copying', sinceMs: 0, ...mirror })
+      kinds.links.record('dr', settings as Link),
+      kinds.mirrors.record(topicId, { link: 'dr', topicId, hasSourceId: true, state: 'copying', sinceMs: 0, ...mirror })
     ])
     const brokers = this.image.brokers as Map<BrokerId, object>
     brokers.set(self, { id: self })
@@ -146,7 +142,7 @@ export class CopyingBroker {
   }
 
   get mirror(): Mirror {
-    return mirrorOf(this.image, topicId)!
+    return this.image.mirrors.get(topicId)!
   }
 
   get incidents(): LinkIncident[] {
@@ -185,11 +181,11 @@ export class CopyingBroker {
   }
 
   setLink(fields: Partial<Link> | undefined): void {
-    this.#replay([linkRecord('dr', fields && { ...linkOf(this.image, 'dr')!, ...fields })])
+    this.#replay([kinds.links.record('dr', fields && { ...this.image.links.get('dr')!, ...fields })])
   }
 
   setMirror(fields: Partial<Mirror>): void {
-    this.#replay([mirrorRecord(topicId, { ...this.mirror, ...fields })])
+    this.#replay([kinds.mirrors.record(topicId, { ...this.mirror, ...fields })])
   }
 
   /** Makes another broker the leader of the first partition. */
@@ -214,7 +210,8 @@ export class CopyingBroker {
     this.changes.push(change)
     if (change.kind === 'move-mirrors') this.setMirror(change.transitions[0]!)
     if (change.kind === 'store-recovery-points') this.#replay(recoveryPointRecords(this.image, 'dr', change.points))
-    if (change.kind === 'forget-recovery-point') this.#replay([removeRecoveryPointRecord('dr', change.topicId)])
+    if (change.kind === 'forget-recovery-point')
+      this.#replay([kinds.recoveryPoints.record('dr', change.topicId, undefined)])
     if (change.kind !== 'raise-epochs') return
     this.#replay(
       change.partitions.map(({ partition, sourceEpoch }) =>

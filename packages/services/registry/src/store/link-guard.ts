@@ -1,4 +1,4 @@
-import { isReadOnly, linksOf, type MetadataImage, mirrorOf } from '@gregor/metadata'
+import { isReadOnly, type MetadataImage } from '@gregor/metadata'
 import type { ChangeName } from '../changes.ts'
 import { schemasTopic } from './schemas-topic.ts'
 
@@ -8,8 +8,8 @@ import { schemasTopic } from './schemas-topic.ts'
  */
 export function whyLinkForbids(image: MetadataImage, change: ChangeName): string | undefined {
   const topic = image.topicByName(schemasTopic)
-  const mirror = topic && mirrorOf(image, topic.id)
-  const importer = linksOf(image).find(({ schemas, state }) => typeof schemas === 'object' && state !== 'ended')
+  const mirror = topic && image.mirrors.get(topic.id)
+  const importer = image.links.values().find(({ schemas, state }) => typeof schemas === 'object' && state !== 'ended')
   // Deletions are still allowed during an import, because they are needed to resolve conflicts with the source's
   // schemas.
   const link = isReadOnly(mirror) ? mirror.link : change === 'RegisterSchema' ? importer?.name : undefined

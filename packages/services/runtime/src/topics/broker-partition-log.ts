@@ -1,7 +1,7 @@
 import { asError } from '@gregor/base'
 import { responseText, logPlace } from '@gregor/client'
 import { storedBatchBytesMax } from '@gregor/config'
-import { isReadOnly, mirrorOf } from '@gregor/metadata'
+import { isReadOnly } from '@gregor/metadata'
 import {
   type AbortedTransaction,
   createAbortedFilter,
@@ -113,7 +113,7 @@ export class BrokerPartitionLog implements PartitionLog {
     const partition = image.topicByName(this.#topic.name)?.partitions[0]
     if (partition === undefined) return undefined
     const { topicId, leader, leaderEpoch: epoch } = partition
-    return { topicId, leader, epoch, isMirror: isReadOnly(mirrorOf(image, topicId)) }
+    return { topicId, leader, epoch, isMirror: isReadOnly(image.mirrors.get(topicId)) }
   }
 
   async #offsetAt(term: Term, timestamp: number): Promise<number> {

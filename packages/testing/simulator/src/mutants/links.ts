@@ -69,7 +69,7 @@ const mutants: readonly Mutant[] = [
   {
     name: 'link-promotion-forgets-all-producers',
     in: 'completePromotion',
-    find: 'ambiguousProducerIdsEnd(image) ?? 0',
+    find: 'image.ambiguousProducerIdsEnd.get() ?? 0',
     replace: '2 ** 52',
     breaks: 'A batch that is sent before a promotion and retried after it is not recognized as a duplicate.',
     violates: ['K2']
@@ -77,7 +77,7 @@ const mutants: readonly Mutant[] = [
   {
     name: 'link-promotion-forgets-no-producers',
     in: 'completePromotion',
-    find: 'ambiguousProducerIdsEnd(image) ?? 0',
+    find: 'image.ambiguousProducerIdsEnd.get() ?? 0',
     replace: '0',
     breaks: "A producer that is older than the link meets the sequence numbers of the source's producer with its id.",
     violates: ['K2', 'K7']

@@ -2,7 +2,6 @@
 // unclean election.
 import { PartitionIndex, ZERO_TOPIC_ID } from '@gregor/base'
 import { ConfigResourceType } from '@gregor/config'
-import { unreconciledBrokers } from '@gregor/metadata'
 import { batchesOf, buildRecordBatch, recordsOf } from '@gregor/protocol'
 import { AlterPartitionReassignmentsApi } from '@gregor/protocol/messages/alter-partition-reassignments'
 import { CreatePartitionsApi } from '@gregor/protocol/messages/create-partitions'
@@ -66,7 +65,11 @@ async function expectReplicas(stage: Stage, name: string, values: readonly strin
   await stage.pass(3_000)
   const state = stateOf(stage, 3, name)!
   for (const node of state.replicas) expect(await valuesIn(stage, node, `/data/${name}`)).toEqual(values)
-  expect(unreconciledBrokers(stage.node(3).controller.image, state).filter((id) => state.isr.includes(id))).toEqual([])
+  expect(
+    (stage.node(3).controller.image.unreconciled.get(state.topicId, state.partition) ?? []).filter((id) =>
+      state.isr.includes(id)
+    )
+  ).toEqual([])
 }
 
 async function electUnclean(stage: Stage, node: number, topic: string): Promise<void> {

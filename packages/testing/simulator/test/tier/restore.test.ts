@@ -1,7 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import { ConfigResourceType } from '@gregor/config'
-import { leftovers } from '@gregor/metadata'
 import { batchesOf, ErrorCode } from '@gregor/protocol'
 import { DeleteTopicsApi } from '@gregor/protocol/messages/delete-topics'
 import { FetchApi } from '@gregor/protocol/messages/fetch'
@@ -104,9 +103,9 @@ describe('deleting objects', () => {
     const { stage } = await withTopic({ 'gregor.tier.undelete.ms': 0, 'remote.log.manager.task.interval.ms': 30_000 })
     await remove(stage)
     await stage.pass(14 * minuteMs)
-    expect([...leftovers(imageOf(stage)).values()]).toEqual([{ state: 'swept' }])
+    expect(imageOf(stage).leftovers.values()).toEqual([{ state: 'swept' }])
     await stage.pass(2 * minuteMs)
-    expect(leftovers(imageOf(stage)).size).toBe(0)
+    expect(imageOf(stage).leftovers.values().length).toBe(0)
   })
 
   test('remote.log.delete.on.disable: tiered storage can be enabled again once the tiered data has been deleted', async () => {
@@ -114,7 +113,7 @@ describe('deleting objects', () => {
     await stage.until(() => stage.log('t').localStartOffset === 4)
     const configure = (configs: Record<string, string>) => stage.configure('t', configs, ConfigResourceType.topic)
     await configure({ 'remote.storage.enable': 'false', 'remote.log.delete.on.disable': 'true' })
-    await stage.until(() => leftovers(imageOf(stage)).get(topicId)?.state === 'swept')
+    await stage.until(() => imageOf(stage).leftovers.get(topicId)?.state === 'swept')
     expect([keysOf(stage, topicId), stage.log('t').logStartOffset]).toEqual([[], 4])
     await configure(tiered)
     await stage.produce('t', { bytes })

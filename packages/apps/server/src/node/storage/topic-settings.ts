@@ -5,8 +5,7 @@ import {
   brokerConfigSources,
   brokerValues,
   oncePerOverrides,
-  resolveTopicConfig,
-  sharedDefault
+  resolveTopicConfig
 } from '@gregor/config'
 import type { LogConfig } from '@gregor/log'
 import type { MetadataImage } from '@gregor/metadata'
@@ -29,7 +28,7 @@ export function topicSettings(options: {
     const now = brokerConfigSources(image, nodeId, config)
     // The whole map is replaced whenever an override changes, so comparing references is enough.
     const isOverridden = now.dynamic !== sources.dynamic || now.dynamicDefault !== sources.dynamicDefault
-    if (isOverridden || now.static.get(sharedDefault.key) !== sources.static.get(sharedDefault.key))
+    if (isOverridden || now.static.get('min.insync.racks') !== sources.static.get('min.insync.racks'))
       settingsOf = resolver()
     sources = now
     return settingsOf(image.configOverrides(ConfigResourceType.topic, topic))

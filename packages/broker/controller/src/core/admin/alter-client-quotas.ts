@@ -1,12 +1,12 @@
 import {
   type EntityQuotas,
   isAddress,
+  kinds,
   type MetadataRecord,
   type QuotaEntity,
   quotaEntityText,
   type QuotaEntityType,
   type QuotaKey,
-  quotaRecord,
   quotasOf
 } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
@@ -110,5 +110,5 @@ function changesOf({ entity, limits }: EntityQuotas, ops: readonly OpData[]): Me
   return ops
     .map(({ key, value, remove }) => ({ key, limit: remove ? undefined : value }))
     .filter(({ key, limit }) => limits.get(key) !== limit)
-    .map(({ key, limit }) => quotaRecord(entity, key, limit))
+    .map(({ key, limit }) => kinds.quotas.record(entity, key, limit))
 }

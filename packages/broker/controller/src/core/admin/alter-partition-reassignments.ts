@@ -1,17 +1,12 @@
 import { BrokerId, err, NO_BROKER, ok, type Result } from '@gregor/base'
-import {
-  gregorVersion,
-  handPlacedRecord,
-  type MetadataRecord,
-  type PartitionImage,
-  type Reassignment
-} from '@gregor/metadata'
+import { gregorVersion, type MetadataRecord, type PartitionImage, type Reassignment } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import type {
   AlterPartitionReassignmentsRequest,
   AlterPartitionReassignmentsResponseInput,
   ReassignablePartitionResponseInput
 } from '@gregor/protocol/messages/alter-partition-reassignments'
+import { handPlacedRecord } from '../balance/hand-placed.ts'
 import { raiseFeature } from '../feature-levels.ts'
 import { movePartition, MOVES_LEVEL } from '../move-partition.ts'
 import { errorFields, type Operation, type Refusal, reject } from '../outcome.ts'

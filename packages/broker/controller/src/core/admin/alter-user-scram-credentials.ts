@@ -1,15 +1,5 @@
 import { groupBy } from '@gregor/base'
-import {
-  delegationTokens,
-  type MetadataRecord,
-  principalText,
-  removeTokenRecord,
-  scramCredential,
-  scramCredentialRecord,
-  scramMechanismsOf,
-  scramSecret,
-  scramSecretRecord
-} from '@gregor/metadata'
+import { kinds, type MetadataRecord, principalText, scramMechanismsOf } from '@gregor/metadata'
 import { ErrorCode, scramIterations, scramKeys, type ScramMechanism, scramMechanismOf } from '@gregor/protocol'
 import type {
   AlterUserScramCredentialsRequest,
@@ -47,7 +37,7 @@ export function scramSecretRecords(
   { image }: Pick<ControllerState, 'image'>,
   { random }: Pick<OperationContext, 'random'>
 ): MetadataRecord[] {
-  return scramSecret(image) === undefined ? [scramSecretRecord(random.bytes(32))] : []
+  return image.scramSecret.get() === undefined ? [kinds.scramSecret.record(random.bytes(32))] : []
 }
 
 /** Removing a user's last credential also removes the user's delegation tokens, so that the user cannot log in. */
@@ -55,9 +45,10 @@ function orphanedTokenRecords({ image }: ControllerState, user: string, changes:
   const isRemoved =
     changes.every((change) => !('saltedPassword' in change)) && changes.length === scramMechanismsOf(image, user).length
   if (!isRemoved) return []
-  return delegationTokens(image)
+  return image.delegationTokens
+    .values()
     .filter(({ owner }) => owner === principalText('User', user))
-    .map(({ id }) => removeTokenRecord(id))
+    .map(({ id }) => kinds.delegationTokens.record(id, undefined))
 }
 
 function recordsOf(
@@ -80,13 +71,13 @@ function recordsOf(
       const { iterations, salt, saltedPassword } = change
       if (iterations < scramIterations.min) return unacceptable('Too few iterations')
       if (iterations > scramIterations.max) return unacceptable('Too many iterations')
-      const previous = scramCredential(image, name, mechanism)
+      const previous = image.scramCredentials.get(name, mechanism)
       const accountId = previous === undefined ? Buffer.from(random.bytes(8)).toString('hex') : previous.accountId
       const credential = { salt, iterations, accountId, ...scramKeys(mechanism, saltedPassword) }
-      records.push(scramCredentialRecord(name, mechanism, credential))
-    } else if (scramCredential(image, name, mechanism) === undefined) {
+      records.push(kinds.scramCredentials.record(name, mechanism, credential))
+    } else if (image.scramCredentials.get(name, mechanism) === undefined) {
       return refusal(ErrorCode.RESOURCE_NOT_FOUND, 'Attempt to delete a user credential that does not exist')
-    } else records.push(scramCredentialRecord(name, mechanism, undefined))
+    } else records.push(kinds.scramCredentials.record(name, mechanism, undefined))
   }
   return records
 }

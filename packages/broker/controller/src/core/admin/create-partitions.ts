@@ -1,5 +1,5 @@
 import { err, LeaderEpoch, ok, type Result } from '@gregor/base'
-import { handPlacedRecord, type MetadataRecord, recoveryEpoch, type TopicImage } from '@gregor/metadata'
+import type { MetadataRecord, TopicImage } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import type {
   CreatePartitionsRequest,
@@ -7,6 +7,7 @@ import type {
   CreatePartitionsTopic,
   CreatePartitionsTopicResultInput
 } from '@gregor/protocol/messages/create-partitions'
+import { handPlacedRecord } from '../balance/hand-placed.ts'
 import { mirrorRefusal } from '../links/link-rules.ts'
 import { asPromoted } from '../links/mirror-states.ts'
 import { errorFields, type Operation, refusal, type Refusal, reject, REQUEST_RECORDS_MAX } from '../outcome.ts'
@@ -58,7 +59,7 @@ function grow(
   const exceeded = context.allowance?.take({ partitions: replicas.value.length, nowMs: context.nowMs })
   if (exceeded !== undefined) return err(exceeded)
   // A lost quorum may have added partitions with the same numbers. Their records must not pass for the new ones.
-  const leaderEpoch = LeaderEpoch(recoveryEpoch(state.image))
+  const leaderEpoch = LeaderEpoch(state.image.recoveryEpoch.get() ?? 0)
   const partitions = replicas.value.map((members, index) => ({
     ...newPartition(state, { topicId: topic.id, partition: first + index, replicas: members }, rules),
     leaderEpoch

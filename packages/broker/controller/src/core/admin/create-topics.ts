@@ -9,12 +9,11 @@ import {
 } from '@gregor/config'
 import {
   collisionKey,
-  handPlacedRecord,
-  isInternalTopic,
-  topicNameProblem,
   type ConfigRecord,
+  isInternalTopic,
   type MetadataRecord,
-  type TopicImage
+  type TopicImage,
+  topicNameProblem
 } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import type {
@@ -24,6 +23,7 @@ import type {
   CreateTopicsRequest,
   CreateTopicsResponseInput
 } from '@gregor/protocol/messages/create-topics'
+import { handPlacedRecord } from '../balance/hand-placed.ts'
 import { jobsOfTopic } from '../job-topics.ts'
 import { type Operation, refusal, type Refusal, reject, REQUEST_RECORDS_MAX } from '../outcome.ts'
 import { sitesOfTopic } from '../sites/site-configs.ts'

@@ -1,13 +1,12 @@
 import { randomUuid } from '@gregor/base'
 import {
   type DelegationToken,
+  kinds,
   ownsOrRenews,
   principalParts,
   principalText,
-  removeTokenRecord,
   tokenByHmac,
-  tokenHmac,
-  tokenRecord
+  tokenHmac
 } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import type {
@@ -72,7 +71,7 @@ export function createDelegationToken(
       tokenId: token.id,
       hmac: tokenHmac(secret, token.id)
     }
-    return { records: [tokenRecord(token)], response }
+    return { records: [kinds.delegationTokens.record(token.id, token)], response }
   }
 }
 
@@ -98,7 +97,10 @@ export function expireDelegationToken(
     const token = usableToken(state, { hmac, principal, nowMs })
     if (typeof token === 'number') return expiryError(token)
     if (expiryTimePeriodMs >= 0) return expireAt(token, nowMs + expiryTimePeriodMs)
-    return { records: [removeTokenRecord(token.id)], response: { errorCode: ErrorCode.NONE, expiryTimestampMs: nowMs } }
+    return {
+      records: [kinds.delegationTokens.record(token.id, undefined)],
+      response: { errorCode: ErrorCode.NONE, expiryTimestampMs: nowMs }
+    }
   }
 }
 
@@ -109,7 +111,7 @@ function usableToken(
 ): DelegationToken | number {
   const secret = config.values['delegation.token.secret.key']
   if (secret === undefined) return ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED
-  const token = tokenByHmac(image, secret, hmac)
+  const token = tokenByHmac(image.delegationTokens.values(), secret, hmac)
   if (token === undefined) return ErrorCode.DELEGATION_TOKEN_NOT_FOUND
   if (!ownsOrRenews(token, principal)) return ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH
   return token.expiryMs < nowMs ? ErrorCode.DELEGATION_TOKEN_EXPIRED : token
@@ -125,7 +127,7 @@ const expiryError = (errorCode: number): Outcome<ExpiryResponse> => ({
 function expireAt(token: DelegationToken, atMs: number): Outcome<ExpiryResponse> {
   const expiryMs = Math.min(token.maxMs, atMs)
   return {
-    records: [tokenRecord({ ...token, expiryMs })],
+    records: [kinds.delegationTokens.record(token.id, { ...token, expiryMs })],
     response: { errorCode: ErrorCode.NONE, expiryTimestampMs: expiryMs }
   }
 }

@@ -5,11 +5,11 @@ import {
   type BalanceCluster,
   type BalancePartition,
   type BrokerRegistration,
-  handPlaced,
   hostOf,
   jobsTopic,
   removingReplicas
 } from '@gregor/metadata'
+import { handPlaced } from './hand-placed.ts'
 import { isDraining } from '../draining.ts'
 import { leaderRankOf } from '../sites/leader-racks.ts'
 import { canTakeOver, type ControllerState } from '../state.ts'

@@ -1,24 +1,17 @@
 import { err, ok, unreachable } from '@gregor/base'
 import {
   aclText,
-  ambiguousProducerIdsEnd,
-  ambiguousProducerIdsRecord,
   gregorVersion,
-  incidentRecord,
-  incidentsOf,
   isReadOnly,
+  kinds,
   type Link,
-  type LinkChange,
   LINK_LEVEL,
-  linkOf,
-  linkRecord,
+  type LinkChange,
+  type LinkIncident,
   type MetadataRecord,
   mirrorsOf,
-  ownedAclRecord,
   ownedAclsOf,
-  recoveryPointRecords,
-  removeIncidentRecord,
-  removeRecoveryPointRecord
+  recoveryPointRecords
 } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { raiseFeature } from '../feature-levels.ts'
@@ -48,7 +41,7 @@ export function changeLinks(change: LinkChange): Operation<Refusal | undefined> 
 function decide(state: ControllerState, change: LinkChange, context: OperationContext): Consequences {
   const { image } = state
   const withLink = (name: string, then: (link: Link) => Consequences): Consequences => {
-    const link = linkOf(image, name)
+    const link = image.links.get(name)
     return link === undefined ? reject(ErrorCode.RESOURCE_NOT_FOUND, `Link ${name} does not exist`) : then(link)
   }
   switch (change.kind) {
@@ -57,7 +50,7 @@ function decide(state: ControllerState, change: LinkChange, context: OperationCo
     case 'reverse-link':
       return reverseLink(state, change, context)
     case 'update-link':
-      return withLink(change.name, (link) => ok([linkRecord(link.name, { ...link, ...change.fields })]))
+      return withLink(change.name, (link) => ok([kinds.links.record(link.name, { ...link, ...change.fields })]))
     case 'delete-link':
       return deleteLink(state, change.name)
     case 'add-mirror':
@@ -72,15 +65,19 @@ function decide(state: ControllerState, change: LinkChange, context: OperationCo
       return withLink(change.link, (link) => copyAcls(state, link, change.acls))
     case 'add-incident':
       return withLink(change.link, ({ name }) => {
-        const oldest = incidentsOf(image, name)
+        const oldest = image.incidents
+          .values(name)
           .toSorted((left, right) => right.atMs - left.atMs)
           .slice(INCIDENTS_MAX - 1)
-        return ok([...oldest.map((old) => removeIncidentRecord(name, old)), incidentRecord(name, change.incident)])
+        return ok([
+          ...oldest.map((old) => kinds.incidents.record(name, incidentKey(old), undefined)),
+          kinds.incidents.record(name, incidentKey(change.incident), change.incident)
+        ])
       })
     case 'store-recovery-points':
       return withLink(change.link, ({ name }) => ok(recoveryPointRecords(image, name, change.points)))
     case 'forget-recovery-point':
-      return ok([removeRecoveryPointRecord(change.link, change.topicId)])
+      return ok([kinds.recoveryPoints.record(change.link, change.topicId, undefined)])
     case 'clear-incidents':
       return withLink(change.link, ({ name }) => ok(withoutIncidents(state, name)))
     default:
@@ -89,14 +86,14 @@ function decide(state: ControllerState, change: LinkChange, context: OperationCo
 }
 
 function createLink(state: ControllerState, link: Link, context: OperationContext): Consequences {
-  const existing = linkOf(state.image, link.name)
+  const existing = state.image.links.get(link.name)
   if (existing !== undefined) {
     const isRetry = JSON.stringify(existing) === JSON.stringify(link)
     return isRetry ? ok([]) : reject(ErrorCode.DUPLICATE_RESOURCE, `Link ${link.name} already exists`)
   }
   const raised = raiseFeature(state, gregorVersion, LINK_LEVEL)
   if ('code' in raised) return err(raised)
-  return ok([...raised, ...ownProducerIdRange(state, context), linkRecord(link.name, link)])
+  return ok([...raised, ...ownProducerIdRange(state, context), kinds.links.record(link.name, link)])
 }
 
 function reverseLink(
@@ -105,7 +102,9 @@ function reverseLink(
   context: OperationContext
 ): Consequences {
   const { image } = state
-  const stored = linkOf(image, link.name) ? ok([linkRecord(link.name, link)]) : createLink(state, link, context)
+  const stored = image.links.get(link.name)
+    ? ok([kinds.links.record(link.name, link)])
+    : createLink(state, link, context)
   const records: MetadataRecord[] = []
   for (const step of [stored, ...topics.map((topic) => addMirror(state, link, topic, context))]) {
     if (!step.ok) return step
@@ -121,17 +120,17 @@ const PRODUCER_ID_RANGES = 2 ** 19
 
 /** Moves the cluster's producer ids to a random range, once. See `ambiguousProducerIdsEnd`. */
 function ownProducerIdRange({ image }: ControllerState, { random }: OperationContext): MetadataRecord[] {
-  if (ambiguousProducerIdsEnd(image) !== undefined) return []
+  if (image.ambiguousProducerIdsEnd.get() !== undefined) return []
   const range = Math.floor(image.nextProducerId / PRODUCER_ID_RANGE) + 1 + random.int(PRODUCER_ID_RANGES)
   return [
-    ambiguousProducerIdsRecord(image.nextProducerId),
+    kinds.ambiguousProducerIdsEnd.record(image.nextProducerId),
     { type: 'producerIds', nextProducerId: range * PRODUCER_ID_RANGE }
   ]
 }
 
 function deleteLink(state: ControllerState, name: string): Consequences {
   const { image } = state
-  if (linkOf(image, name) === undefined) return ok([])
+  if (image.links.get(name) === undefined) return ok([])
   const mirror = mirrorsOf(image, name).find(isReadOnly)
   if (mirror !== undefined) {
     const topic = image.topics.get(mirror.topicId)!.name
@@ -140,14 +139,16 @@ function deleteLink(state: ControllerState, name: string): Consequences {
       `Topic ${topic} is still a mirror of link ${name}. Promote the link's topics or fail them over first`
     )
   }
-  const released = ownedAclsOf(image, name).map((acl) => ownedAclRecord(name, acl, false))
+  const released = ownedAclsOf(image, name).map((acl) => kinds.aclOwners.record(acl, undefined))
   return ok([
     ...withoutIncidents(state, name),
     ...released,
     ...recoveryPointRecords(image, name, []),
-    linkRecord(name, undefined)
+    kinds.links.record(name, undefined)
   ])
 }
 
 const withoutIncidents = ({ image }: ControllerState, link: string): MetadataRecord[] =>
-  incidentsOf(image, link).map((incident) => removeIncidentRecord(link, incident))
+  image.incidents.entries(link).map(([, key]) => kinds.incidents.record(link, key, undefined))
+
+const incidentKey = ({ code, topic, partition }: LinkIncident): string => `${code} ${topic} ${partition ?? ''}`

@@ -5,9 +5,9 @@ import {
   aclText,
   aclVersion,
   isHostRange,
+  kinds,
   type Link,
   type MetadataRecord,
-  ownedAclRecord,
   ownedAclsOf
 } from '@gregor/metadata'
 import { raiseFeature } from '../feature-levels.ts'
@@ -26,10 +26,10 @@ export function copyAcls(state: ControllerState, link: Link, acls: readonly Acl[
   const obsolete = ownedAclsOf(image, link.name)
     .filter((text) => !wanted.has(text))
     .map((text) => image.acls.get(text)!)
-  const add = (acl: Acl): MetadataRecord[] => [ownedAclRecord(link.name, aclText(acl), true), { type: 'acl', acl }]
+  const add = (acl: Acl): MetadataRecord[] => [kinds.aclOwners.record(aclText(acl), link.name), { type: 'acl', acl }]
   const remove = (acl: Acl): MetadataRecord[] => [
     { type: 'removeAcl', acl },
-    ownedAclRecord(link.name, aclText(acl), false)
+    kinds.aclOwners.record(aclText(acl), undefined)
   ]
   // The records may span several log entries. This order ensures that no intermediate state grants more access than the
   // old or the new ACLs.

@@ -1,19 +1,11 @@
 import { NO_BROKER, type TopicId } from '@gregor/base'
 import { ConfigResourceType } from '@gregor/config'
 import {
-  aclOwnerOf,
-  deletedEpochOf,
-  deletedEpochRecord,
   hasLinks,
   isCopiedConfig,
   isReadOnly,
-  linkOf,
-  linksOf,
+  kinds,
   type MetadataRecord,
-  mirrorOf,
-  mirrorRecord,
-  ownedAclRecord,
-  removeRecoveryPointRecord,
   storedRecoveryPointOf,
   type TopicImage
 } from '@gregor/metadata'
@@ -23,9 +15,9 @@ import type { ControllerState } from '../state.ts'
 
 /** Returns the reason why `gregor.version` cannot be lowered below `LINK_LEVEL`, if there is one. */
 export function whatNeedsLinks({ image }: ControllerState): string | undefined {
-  const [link] = linksOf(image)
+  const [link] = image.links.values()
   if (link !== undefined) return `The target version does not support links. Delete link ${link.name} first.`
-  const copied = [...image.topics.values()].find(({ id }) => mirrorOf(image, id) !== undefined)
+  const copied = [...image.topics.values()].find(({ id }) => image.mirrors.get(id) !== undefined)
   return (
     copied &&
     `Topic ${copied.name} was copied by a link, and the target version cannot replicate the log of such a topic.`
@@ -34,7 +26,7 @@ export function whatNeedsLinks({ image }: ControllerState): string | undefined {
 
 /** Rejects a change that only the source can make. `what` completes the sentence "Change … at the source". */
 export function mirrorRefusal({ image }: ControllerState, topic: TopicImage, what: string): Refusal | undefined {
-  const mirror = mirrorOf(image, topic.id)
+  const mirror = image.mirrors.get(topic.id)
   if (!isReadOnly(mirror)) return undefined
   return refusal(
     ErrorCode.POLICY_VIOLATION,
@@ -50,9 +42,9 @@ export function copiedConfigRefusal(
 ): Refusal | undefined {
   const { image } = state
   const topic = image.topicByName(name)!
-  const mirror = mirrorOf(image, topic.id)
+  const mirror = image.mirrors.get(topic.id)
   if (!isReadOnly(mirror)) return undefined
-  const link = linkOf(image, mirror.link)!
+  const link = image.links.get(mirror.link)!
   const before = image.configOverrides(ConfigResourceType.topic, name)
   const changed = [...before.keys(), ...after.keys()].find(
     (key) => before.get(key) !== after.get(key) && isCopiedConfig(key, link)
@@ -62,19 +54,23 @@ export function copiedConfigRefusal(
 
 /** Once an operator has created or deleted an ACL, the link no longer owns it. */
 export function disownedAcl({ image }: ControllerState, aclText: string): MetadataRecord[] {
-  const link = aclOwnerOf(image, aclText)
-  return link === undefined ? [] : [ownedAclRecord(link, aclText, false)]
+  const link = image.aclOwners.get(aclText)
+  return link === undefined ? [] : [kinds.aclOwners.record(aclText, undefined)]
 }
 
 /** Returns the records that must precede the removal of a topic that is or was a mirror. */
 export function beforeMirrorRemoval({ image }: ControllerState, { id, partitions }: TopicImage): MetadataRecord[] {
-  const mirror = mirrorOf(image, id)
+  const mirror = image.mirrors.get(id)
   if (mirror === undefined) return []
   const epoch = partitions.reduce(
     (most, one) => Math.max(most, one.leaderEpoch, one.partitionEpoch),
-    deletedEpochOf(image, id) ?? 0
+    image.deletedEpochs.get(id) ?? 0
   )
-  return [deletedEpochRecord(id, epoch), removeRecoveryPointRecord(mirror.link, id), mirrorRecord(id, undefined)]
+  return [
+    kinds.deletedEpochs.record(id, epoch),
+    kinds.recoveryPoints.record(mirror.link, id, undefined),
+    kinds.mirrors.record(id, undefined)
+  ]
 }
 
 /**
@@ -92,8 +88,8 @@ export function voidedRecoveryPoints({ image }: ControllerState, records: readon
     if (before.leader === NO_BROKER || record.replicas.includes(before.leader)) topicIds.add(record.topicId)
   }
   return [...topicIds].flatMap((topicId) => {
-    const link = mirrorOf(image, topicId)?.link
+    const link = image.mirrors.get(topicId)?.link
     const isStored = link !== undefined && storedRecoveryPointOf(image, link, topicId) !== undefined
-    return isStored ? [removeRecoveryPointRecord(link, topicId)] : []
+    return isStored ? [kinds.recoveryPoints.record(link, topicId, undefined)] : []
   })
 }

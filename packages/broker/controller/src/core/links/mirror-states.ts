@@ -1,13 +1,11 @@
 import { LeaderEpoch, ok, PartitionEpoch, PartitionIndex } from '@gregor/base'
 import {
   isReadOnly,
+  kinds,
   type Link,
   type LinkChange,
-  linkRecord,
   type MetadataRecord,
   type Mirror,
-  mirrorOf,
-  mirrorRecord,
   type PartitionImage,
   type PartitionRecord,
   partitionRecord,
@@ -56,13 +54,13 @@ export function asPromoted(
   topic: TopicImage,
   added: readonly PartitionRecord[]
 ): readonly MetadataRecord[] {
-  const mirror = mirrorOf(image, topic.id)
+  const mirror = image.mirrors.get(topic.id)
   if (mirror?.promotionPoints?.length !== topic.partitions.length) return added
   const leaderEpoch = LeaderEpoch(highestEpochOf(topic))
   const points = added.map(() => ({ offset: 0, sourceEpoch: leaderEpoch - PROMOTION_EPOCHS }))
   return [
     ...added.map((partition) => ({ ...partition, leaderEpoch })),
-    mirrorRecord(topic.id, { ...mirror, promotionPoints: [...mirror.promotionPoints, ...points] })
+    kinds.mirrors.record(topic.id, { ...mirror, promotionPoints: [...mirror.promotionPoints, ...points] })
   ]
 }
 
@@ -75,7 +73,7 @@ export function raiseEpochs(
   const raised = new Map<PartitionImage, number>()
   for (const { topicId, partition: index, sourceEpoch } of partitions) {
     const partition = image.partition(topicId, PartitionIndex(index))
-    if (partition === undefined || !isReadOnly(mirrorOf(image, topicId))) continue
+    if (partition === undefined || !isReadOnly(image.mirrors.get(topicId))) continue
     raised.set(partition, Math.max(raised.get(partition) ?? partition.leaderEpoch + 1, sourceEpoch + EPOCH_HEADROOM))
   }
   return ok(Array.from(raised, ([partition, epoch]) => withEpoch(partition, epoch)))
@@ -91,7 +89,7 @@ export function moveMirrors(
   const states: MetadataRecord[] = []
   for (const { from, topicId, state, problem, promotionPoints, lostMs } of transitions) {
     const topic = image.topics.get(topicId)
-    const before = mirrorOf(image, topicId)
+    const before = image.mirrors.get(topicId)
     if (topic === undefined || before?.link !== link.name) {
       const name = topic?.name ?? `with id ${topicId}`
       return reject(ErrorCode.UNKNOWN_TOPIC_ID, `Topic ${name} is not a mirror of link ${link.name}`)
@@ -104,7 +102,7 @@ export function moveMirrors(
     }
     const history = before.state === state ? {} : { sinceMs: wallMs, previousState: before.state }
     const after: Mirror = { ...before, ...history, state, problem, promotionPoints, lostMs }
-    states.push(mirrorRecord(topicId, after))
+    states.push(kinds.mirrors.record(topicId, after))
     if (state !== 'promoted' && state !== 'failed-over') continue
     if (promotionPoints?.length !== topic.partitions.length) {
       return reject(ErrorCode.INVALID_REQUEST, `Topic ${topic.name} has gained partitions in the meantime`)
@@ -114,5 +112,9 @@ export function moveMirrors(
   }
   // The records may span several log entries. This order ensures that no topic becomes writable before its epochs are
   // raised.
-  return ok([...epochs, ...states, ...(linkState ? [linkRecord(link.name, { ...link, state: linkState })] : [])])
+  return ok([
+    ...epochs,
+    ...states,
+    ...(linkState ? [kinds.links.record(link.name, { ...link, state: linkState })] : [])
+  ])
 }

@@ -1,19 +1,15 @@
 import { err, LeaderEpoch, ok, PartitionEpoch, randomUuid, TopicId } from '@gregor/base'
 import { checkTopicConfigs, ConfigResourceType } from '@gregor/config'
 import {
-  deletedEpochOf,
   isCopiedConfig,
   isInternalTopic,
   isJobResource,
   isReadOnly,
-  leftoverOf,
+  kinds,
   type Link,
   type LinkChange,
-  linkOf,
   type MetadataRecord,
   type Mirror,
-  mirrorOf,
-  mirrorRecord,
   type NewMirror,
   type TopicImage
 } from '@gregor/metadata'
@@ -38,7 +34,7 @@ export function addMirror(
   const { image } = state
   const { name, sourceTopicId, sourceEpochs } = topic
   const existing = image.topicByName(name)
-  const mirror = existing && mirrorOf(image, existing.id)
+  const mirror = existing && image.mirrors.get(existing.id)
   const topicId = sourceTopicId ?? existing?.id ?? TopicId(randomUuid(context.random))
   const isSameTopic = existing?.id === topicId
   if (isSameTopic && isReadOnly(mirror) && mirror.link === link.name) return ok([])
@@ -64,13 +60,13 @@ export function addMirror(
     const epochs = existing.partitions.map((partition) =>
       withEpoch(partition, Math.max(partition.leaderEpoch + 1, epochAheadOf(sourceEpochs, partition.partition)))
     )
-    return ok([mirrorRecord(topicId, { ...copying, adoptedAtMs: context.wallMs }), ...epochs, ...configs.value])
+    return ok([kinds.mirrors.record(topicId, { ...copying, adoptedAtMs: context.wallMs }), ...epochs, ...configs.value])
   }
   const problem = nameProblem(state, name, new Map())
   if (problem !== undefined) return err(problem)
   if (isInternalTopic(name) || isJobResource(name))
     return reject(ErrorCode.INVALID_TOPIC_EXCEPTION, `Topic ${name} is internal`)
-  if (image.topics.has(topicId) || leftoverOf(image, topicId) !== undefined) {
+  if (image.topics.has(topicId) || image.leftovers.get(topicId) !== undefined) {
     const message = `The id of topic ${name} belongs to another topic of this cluster, or to a deleted topic that is still in the bucket`
     return reject(ErrorCode.TOPIC_ALREADY_EXISTS, message)
   }
@@ -85,7 +81,7 @@ export function addMirror(
     name,
     new Map([...(link.keepsRecords ? archiveConfigs : []), ...copiedConfigs(link, topic.configs)])
   )
-  return ok([mirrorRecord(topicId, copying), { type: 'topic', topicId, name }, ...configs, ...partitions.value])
+  return ok([kinds.mirrors.record(topicId, copying), { type: 'topic', topicId, name }, ...configs, ...partitions.value])
 }
 
 /** This cluster's default retention may be shorter than the source's, so an archive starts without any retention. */
@@ -106,12 +102,12 @@ export function updateMirror(
   context: OperationContext
 ): Consequences {
   const topic = state.image.topics.get(topicId)
-  const mirror = mirrorOf(state.image, topicId)
+  const mirror = state.image.mirrors.get(topicId)
   // The request may come from a broker that has not yet seen the deletion or the promotion.
   if (topic === undefined || !isReadOnly(mirror)) return ok([])
   const grown = grow(state, topic, partitions ?? 0, context)
   if (!grown.ok || configs === undefined) return grown
-  const changed = copyConfigs(state, linkOf(state.image, mirror.link)!, topic.name, configs)
+  const changed = copyConfigs(state, state.image.links.get(mirror.link)!, topic.name, configs)
   return changed.ok ? ok([...changed.value, ...grown.value]) : changed
 }
 
@@ -146,7 +142,7 @@ function newPartitions(
     rules
   })
   if (!assigned.ok) return assigned
-  const unusedEpoch = (deletedEpochOf(state.image, topicId) ?? -1) + 1
+  const unusedEpoch = (state.image.deletedEpochs.get(topicId) ?? -1) + 1
   // If the source topic was once a mirror itself, its new partitions start at the topic's highest epoch.
   const lowestEpoch = Math.max(unusedEpoch, highestEpochOf(state.image.topics.get(topicId)))
   return ok(

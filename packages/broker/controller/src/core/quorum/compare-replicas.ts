@@ -1,5 +1,5 @@
 import type { BrokerId } from '@gregor/base'
-import { type MetadataRecord, type PartitionImage, replicasComparedRecord, stateSinceRecovery } from '@gregor/metadata'
+import { kinds, type MetadataRecord, type PartitionImage } from '@gregor/metadata'
 import type { LogEnd } from '@gregor/rpc'
 import type { ReportedLogEnds } from '../broker-sessions.ts'
 import { changePartition } from '../partition-change.ts'
@@ -24,7 +24,7 @@ export function compareReplicas({ image, sessions }: ControllerState, nowMs: num
   }
   const waitedMs = nowMs - Math.min(...Array.from(reports.values(), ({ heardMs }) => heardMs))
   const isAwaited = (id: BrokerId): boolean =>
-    !reports.has(id) && waitedMs < waitMs[stateSinceRecovery(image, id) ?? 'unknown']
+    !reports.has(id) && waitedMs < waitMs[image.recoveredDisks.get(`${id}`) ?? 'unknown']
   if ([...image.brokers.keys()].some(isAwaited)) return []
   const ends = new Map<string, LogEnd>()
   for (const [id, { logs }] of reports) for (const end of logs) ends.set(`${id} ${end.topicId} ${end.partition}`, end)
@@ -37,7 +37,7 @@ export function compareReplicas({ image, sessions }: ControllerState, nowMs: num
       records.push(changePartition({ ...partition, elr, lastKnownElr: [] }, { newVersion: true }, rules)!)
     }
   }
-  return [...records, replicasComparedRecord()]
+  return [...records, kinds.comparingReplicas.record(undefined)]
 }
 
 /**

@@ -1,9 +1,8 @@
 import type { BrokerId } from '@gregor/base'
-import type { MetadataRecord, QuorumMember } from '@gregor/metadata'
+import { kinds, type MetadataRecord, type QuorumMember } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { isVoter, type ConfChangeStep, type ConfState } from 'raft-ts'
 import { refusal, type Refusal } from '../outcome.ts'
-import { filledVacancy } from './vacancies.ts'
 
 export interface QuorumView {
   readonly leaderId: BrokerId
@@ -169,7 +168,11 @@ function recorded(member: QuorumMember): MembershipStep {
 function recordedAsVoter({ vacancies = [] }: QuorumView, member: QuorumMember): MembershipStep {
   const filled = vacancies.includes(member.nodeId) ? member.nodeId : vacancies[0]
   const record: MetadataRecord = { type: 'quorumMember', member: { ...member, voter: true } }
-  return { type: 'record', record, ...(filled === undefined ? {} : { together: filledVacancy(filled) }) }
+  return {
+    type: 'record',
+    record,
+    ...(filled === undefined ? {} : { together: kinds.vacancies.record(filled, undefined) })
+  }
 }
 
 function refused(code: number, message: string): MembershipStep {

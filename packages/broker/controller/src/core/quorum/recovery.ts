@@ -3,15 +3,13 @@ import type { BrokerConfig } from '@gregor/config'
 import {
   decodeMetadataBatch,
   encodeMetadataBatch,
+  kinds,
   type MetadataRecord,
   MetadataStore,
   type PartitionImage,
   partitionRecord,
   type QuorumMember,
-  recoveryRecords,
-  stateSinceRecoveryRecord,
-  unreconciledBrokers,
-  unreconciledRecord
+  recoveryRecords
 } from '@gregor/metadata'
 import { type Entry, type Snapshot, votersOnly } from 'raft-ts'
 import { highestEpochOf } from '../links/mirror-states.ts'
@@ -124,16 +122,17 @@ export function recoveredSnapshot(
   for (const broker of image.brokers.values()) {
     records.push({ type: 'registerBroker', registration: { ...broker, fenced: true, inControlledShutdown: false } })
     const found = (['surviving', 'empty'] as const).find((state) => disks[state].has(broker.id))
-    if (found !== undefined) records.push(stateSinceRecoveryRecord(broker.id, found))
+    if (found !== undefined) records.push(kinds.recoveredDisks.record(`${broker.id}`, found))
   }
   const rules = topicRules(image, config)
-  for (const { name, partitions } of image.topics.values()) {
+  for (const { id, name, partitions } of image.topics.values()) {
     // If unclean elections are allowed, any replica can become leader, so no last-resort candidates are needed.
     const lastResort = rules(name).unclean ? new Set<BrokerId>() : disks.surviving
     for (const partition of partitions) {
+      const known = image.unreconciled.get(id, partition.partition) ?? []
       records.push(
         partitionRecord({ ...withoutLeader(partition, lastResort), leaderEpoch }),
-        unreconciledRecord(partition, [...unreconciledBrokers(image, partition), ...partition.replicas])
+        kinds.unreconciled.record(id, partition.partition, [...new Set([...known, ...partition.replicas])])
       )
     }
   }

@@ -1,6 +1,6 @@
 import { type BrokerId, err, ok, rankOfRack, sitesOfRacks, sitesOfBrokers } from '@gregor/base'
-import { ConfigResourceType, sharedDefault } from '@gregor/config'
-import { gregorVersion, type MetadataRecord } from '@gregor/metadata'
+import { ConfigResourceType } from '@gregor/config'
+import { gregorVersion, kinds, type MetadataRecord } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { isDraining } from '../draining.ts'
 import { raiseFeature } from '../feature-levels.ts'
@@ -106,25 +106,26 @@ function describeSites(sites: readonly string[]): string {
  * reason why the value cannot be applied yet.
  */
 export function shareDefault(state: ControllerState): readonly MetadataRecord[] | Refusal {
-  const { type: resourceType, name: resourceName, key } = sharedDefault
-  const own = state.config.values[key]
+  const own = state.config.values[minKey]
   const value = own > 1 ? String(own) : undefined
-  if (state.image.configOverrides(resourceType, resourceName).get(key) === value) return []
+  if (state.image.sharedMinInsyncRacks.get() === value) return []
   const raised = value === undefined ? [] : raiseFeature(state, gregorVersion, SITES_LEVEL)
-  return 'code' in raised ? raised : [...raised, { type: 'config', resourceType, resourceName, key, value }]
+  return 'code' in raised ? raised : [...raised, kinds.sharedMinInsyncRacks.record(value)]
 }
 
 /** Returns the reason why `gregor.version` cannot be lowered below `SITES_LEVEL`, if there is one. */
 export function whatNeedsSites({ image }: ControllerState): string | undefined {
   const owners: Record<number, (name: string) => string> = {
     [ConfigResourceType.topic]: (name) => `Topic ${name}`,
-    [ConfigResourceType.broker]: () => 'The cluster-wide default',
-    [sharedDefault.type]: () => "The active controller's server.properties"
+    [ConfigResourceType.broker]: () => 'The cluster-wide default'
   }
   for (const { type, name, values } of image.configResources()) {
     const key = type in owners ? [minKey, leaderKey].find((one) => usesKey(values, one)) : undefined
-    if (key !== undefined)
-      return `${owners[type]!(name)} sets ${key}, which the target version would ignore. Remove it first.`
+    if (key !== undefined) return blocker(owners[type]!(name), key)
   }
-  return undefined
+  const isShared = image.sharedMinInsyncRacks.get() !== undefined
+  return isShared ? blocker("The active controller's server.properties", minKey) : undefined
 }
+
+const blocker = (owner: string, key: string): string =>
+  `${owner} sets ${key}, which the target version would ignore. Remove it first.`

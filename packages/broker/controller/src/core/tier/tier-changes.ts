@@ -1,18 +1,14 @@
 import { type BrokerId, err, LeaderEpoch, ok, PartitionEpoch, type TopicId, unreachable } from '@gregor/base'
 import { brokerValues, checkTopicConfigs } from '@gregor/config'
 import {
-  ambiguousProducerIdsEnd,
   currentTermOf,
   gregorVersion,
   inheritedHistoryOf,
   isTieredTopic,
   type KeptTopic,
-  leftoverOf,
-  leftoverRecord,
+  kinds,
   manifestOf,
   type MetadataRecord,
-  originOf,
-  originRecord,
   termRecords,
   type TopicImage
 } from '@gregor/metadata'
@@ -33,12 +29,15 @@ const invalid = (message: string): Consequences => reject(ErrorCode.INVALID_REQU
 
 /** Returns the records that must precede a topic's removal, so that its objects are not orphaned in the bucket. */
 export function beforeRemoval({ image, config }: ControllerState, topic: TopicImage, wallMs: number): MetadataRecord[] {
-  const forgotten = originOf(image, topic.id) === undefined ? [] : [originRecord(topic.id, undefined)]
+  const forgotten = image.origins.get(topic.id) === undefined ? [] : [kinds.origins.record(topic.id, undefined)]
   if (!isTieredTopic(image, topic.name)) return forgotten
   const epoch = topic.partitions.reduce((most, one) => Math.max(most, one.leaderEpoch, one.partitionEpoch), 0)
   const manifest = manifestOf(image, topic, defaultSources(image, config))
   const inherited = inheritedHistoryOf(image, topic.id)
-  return [...forgotten, leftoverRecord(topic.id, { state: 'kept', deletedMs: wallMs, epoch, manifest, inherited })]
+  return [
+    ...forgotten,
+    kinds.leftovers.record(topic.id, { state: 'kept', deletedMs: wallMs, epoch, manifest, inherited })
+  ]
 }
 
 /** Returns the records that start an active controller's term, if the cluster has a bucket. See `TopicHistory`. */
@@ -60,15 +59,15 @@ export function changeTier(change: TierChange): Operation<Refusal | undefined> {
 
 function decide(state: ControllerState, change: TierChange, context: OperationContext): Consequences {
   const { topicId } = change
-  const present = leftoverOf(state.image, topicId)?.state
+  const present = state.image.leftovers.get(topicId)?.state
   switch (change.kind) {
     case 'empty':
       return empty(state, topicId, context)
     case 'swept':
-      return ok(present === 'emptying' ? [leftoverRecord(topicId, { state: 'swept' })] : [])
+      return ok(present === 'emptying' ? [kinds.leftovers.record(topicId, { state: 'swept' })] : [])
     case 'forget': {
       const isOver = present === 'swept' && unawarePartition(state, topicId) === undefined
-      return ok(isOver ? [leftoverRecord(topicId, undefined)] : [])
+      return ok(isOver ? [kinds.leftovers.record(topicId, undefined)] : [])
     }
     case 'keep':
       return keep(state, topicId, { state: 'kept', deletedMs: context.wallMs, epoch: 0, manifest: change.manifest })
@@ -82,18 +81,18 @@ function decide(state: ControllerState, change: TierChange, context: OperationCo
 }
 
 function empty({ image, config }: ControllerState, topicId: TopicId, { wallMs }: OperationContext): Consequences {
-  const leftover = leftoverOf(image, topicId)
+  const leftover = image.leftovers.get(topicId)
   const keptMs = brokerValues(image, config.values['node.id'] as BrokerId, config)['gregor.tier.undelete.ms']
   if (leftover === undefined || (leftover.state === 'kept' && keptMs > 0 && wallMs < leftover.deletedMs + keptMs)) {
     return invalid(`The objects of the topic with id ${topicId} must be kept`)
   }
-  return ok(leftover.state === 'emptying' ? [] : [leftoverRecord(topicId, { state: 'emptying' })])
+  return ok(leftover.state === 'emptying' ? [] : [kinds.leftovers.record(topicId, { state: 'emptying' })])
 }
 
 function keep(state: ControllerState, topicId: TopicId, kept: KeptTopic): Consequences {
-  if (state.image.topics.has(topicId) || leftoverOf(state.image, topicId) !== undefined) return ok([])
+  if (state.image.topics.has(topicId) || state.image.leftovers.get(topicId) !== undefined) return ok([])
   const raised = raiseFeature(state, gregorVersion, TIER_LEVEL)
-  return 'code' in raised ? err(raised) : ok([...raised, leftoverRecord(topicId, kept)])
+  return 'code' in raised ? err(raised) : ok([...raised, kinds.leftovers.record(topicId, kept)])
 }
 
 function restore(
@@ -104,7 +103,7 @@ function restore(
   const { image } = state
   const { name, replicationFactor } = manifest
   if (image.topics.has(topicId)) return ok([])
-  const leftover = leftoverOf(image, topicId)
+  const leftover = image.leftovers.get(topicId)
   if (leftover !== undefined && leftover.state !== 'kept') return invalid("The topic's objects are being deleted")
   if (leftover?.deletedMs !== deletedMs) return invalid('The deleted topic has changed in the meantime: try again')
   if (image.topicByName(name) !== undefined) {
@@ -137,8 +136,8 @@ function restore(
     ...sites.value,
     ...raised,
     ...(mustSkipProducerIds(image, nextProducerId) ? [{ type: 'producerIds' as const, nextProducerId }] : []),
-    leftoverRecord(topicId, undefined),
-    originRecord(topicId, origin),
+    kinds.leftovers.record(topicId, undefined),
+    kinds.origins.record(topicId, origin),
     { type: 'topic', topicId, name },
     ...configRecords(name, configs.value.values),
     ...assignment.value.map((replicas, partition) => ({
@@ -155,6 +154,6 @@ function restore(
 function mustSkipProducerIds(image: ControllerState['image'], nextProducerId: number): boolean {
   const rangeOf = (id: number): number => Math.floor(id / PRODUCER_ID_RANGE)
   const isForeign =
-    ambiguousProducerIdsEnd(image) !== undefined && rangeOf(nextProducerId) !== rangeOf(image.nextProducerId)
+    image.ambiguousProducerIdsEnd.get() !== undefined && rangeOf(nextProducerId) !== rangeOf(image.nextProducerId)
   return nextProducerId > image.nextProducerId && !isForeign
 }

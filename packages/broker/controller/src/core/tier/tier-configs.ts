@@ -11,12 +11,9 @@ import {
   gregorVersion,
   isInternalTopic,
   isTieredTopic,
+  kinds,
   lacksBucket,
-  leftoverOf,
-  leftoverRecord,
-  leftovers,
-  type MetadataRecord,
-  originOf
+  type MetadataRecord
 } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { raiseFeature } from '../feature-levels.ts'
@@ -45,7 +42,7 @@ export function tierOfTopic(state: ControllerState, name: string, configs: Confi
   if (configs.get('remote.storage.enable') !== 'true') {
     if (topicId === undefined || !isTieredTopic(image, name)) return ok([])
     if (configs.get('remote.log.delete.on.disable') === 'true')
-      return ok([leftoverRecord(topicId, { state: 'emptying' })])
+      return ok([kinds.leftovers.record(topicId, { state: 'emptying' })])
     return invalid(
       'Disabling remote.storage.enable deletes the records that exist only in the bucket: set remote.log.delete.on.disable=true to confirm. ' +
         'To keep the records and only stop uploads, leave it enabled and set remote.log.copy.disable=true'
@@ -53,7 +50,7 @@ export function tierOfTopic(state: ControllerState, name: string, configs: Confi
   }
   const problem = enablingProblem(state, name, configs)
   if (problem !== undefined) return invalid(problem)
-  const leftover = topicId && leftoverOf(image, topicId)
+  const leftover = topicId && image.leftovers.get(topicId)
   if (leftover && leftover.state !== 'swept') {
     return invalid(
       `The earlier objects of topic ${name} are still being deleted from the bucket. Set remote.storage.enable=true after the deletion has finished`
@@ -68,7 +65,7 @@ export function tierOfTopic(state: ControllerState, name: string, configs: Confi
   const raised = raiseFeature(state, gregorVersion, TIER_LEVEL)
   if ('code' in raised) return err(raised)
   // From now on, any objects whose uploads finish late are treated as part of the topic again.
-  return ok(leftover ? [...raised, leftoverRecord(topicId, undefined)] : raised)
+  return ok(leftover ? [...raised, kinds.leftovers.record(topicId, undefined)] : raised)
 }
 
 /**
@@ -124,14 +121,14 @@ export function whatNeedsTier(state: ControllerState): string | undefined {
   if (name !== undefined) {
     return `Topic ${name} keeps records in a bucket, which the target version cannot read. Disable remote.storage.enable for the topic first.`
   }
-  if (leftovers(state.image).size === 0) return undefined
+  if (state.image.leftovers.entries().length === 0) return undefined
   return 'The bucket contains objects of deleted topics. The target version would never remove these objects. Set gregor.tier.undelete.ms=0, and wait 15 minutes.'
 }
 
 /** Returns the reason why `gregor.version` cannot be lowered below `LEFT_OUT_LEVEL`, if there is one. */
 export function whatNeedsLeftOut(state: ControllerState): string | undefined {
   const { image } = state
-  const name = tieredNames(state).find((one) => originOf(image, image.topicByName(one)!.id)?.history?.leftOut)
+  const name = tieredNames(state).find((one) => image.origins.get(image.topicByName(one)!.id)?.history?.leftOut)
   return name && `Topic ${name} was restored without its incomplete transactions, which the target version would serve.`
 }
 

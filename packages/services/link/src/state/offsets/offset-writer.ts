@@ -1,6 +1,6 @@
 import { type Connection, KafkaError, partitionText } from '@gregor/client'
 import { defaultBrokerConfig } from '@gregor/config'
-import { isReadOnly, type Link, type LinkChange, mirrorOf } from '@gregor/metadata'
+import { isReadOnly, type Link, type LinkChange } from '@gregor/metadata'
 import type { ListedGroup } from '@gregor/protocol/messages/list-groups'
 import type { LinkPorts } from '../../ports.ts'
 import { readBrokerSettings } from '../local-config.ts'
@@ -128,7 +128,7 @@ export class OffsetWriter {
   /** A topic may have been promoted since the round began. */
   #isMirror(name: string): boolean {
     const topic = this.#ports.image.topicByName(name)
-    return topic !== undefined && isReadOnly(mirrorOf(this.#ports.image, topic.id))
+    return topic !== undefined && isReadOnly(this.#ports.image.mirrors.get(topic.id))
   }
 
   #remember({ group, offsets }: GroupOffsets): void {

@@ -1,5 +1,5 @@
 import type { Connection } from '@gregor/client'
-import { type Link, linkOf } from '@gregor/metadata'
+import type { Link } from '@gregor/metadata'
 import type { ListedGroup } from '@gregor/protocol/messages/list-groups'
 import type { LinkPorts } from '../../ports.ts'
 import { setStartOffsets, shareGroupEpoch } from './local-groups.ts'
@@ -60,12 +60,13 @@ export class ShareGroupOwner {
   }
 
   #owned(link: string): readonly string[] {
-    return linkOf(this.#ports.image, link)?.copiedShareGroups ?? []
+    return this.#ports.image.links.get(link)?.copiedShareGroups ?? []
   }
 
   async #store(name: string, groups: readonly string[]): Promise<void> {
     const copiedShareGroups = groups.toSorted()
-    if (JSON.stringify(copiedShareGroups) === JSON.stringify(linkOf(this.#ports.image, name)?.copiedShareGroups)) return
+    if (JSON.stringify(copiedShareGroups) === JSON.stringify(this.#ports.image.links.get(name)?.copiedShareGroups))
+      return
     await this.#ports.change({ kind: 'update-link', name, fields: { copiedShareGroups } })
   }
 }

@@ -1,5 +1,5 @@
 import type { PartitionLog } from '@gregor/log'
-import { isReadOnly, mirrorOf } from '@gregor/metadata'
+import { isReadOnly } from '@gregor/metadata'
 import type { ObservedNode } from '../../types.ts'
 import type { Copy, HostedLog, LogPosition, PartitionHistory } from './history.ts'
 
@@ -35,7 +35,7 @@ export function isMirrorReset(
   before: LogPosition
 ): boolean {
   if (leaderEpoch < 0 || (logEnd >= before.logEnd && logStart <= before.logEnd)) return false
-  return isReadOnly(mirrorOf(node.running!.controller.image, history.state.topicId))
+  return isReadOnly(node.running!.controller.image.mirrors.get(history.state.topicId))
 }
 
 /** Flushed data stays durable until it is truncated, even if a later process reports a lower flushed offset. */

@@ -1,4 +1,3 @@
-import { mirrorOf } from '@gregor/metadata'
 import { Violation } from '../../types.ts'
 import type { SimCluster } from '../../world/sim-cluster.ts'
 import type { Scene } from '../clients/client-loop.ts'
@@ -30,7 +29,7 @@ export async function checkPromotionPoints(scene: Scene, { primary, standby }: O
   const mirrorOfTopic = (topic: string) => {
     const image = imageOf(primary)
     const id = image?.topicByName(topic)?.id
-    return id && mirrorOf(image, id)
+    return id && image.mirrors.get(id)
   }
   const compare = async (place: KnownPartition): Promise<void> => {
     // Without a recovery point, a reversed mirror may still contain records that it should have truncated.

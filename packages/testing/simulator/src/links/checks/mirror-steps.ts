@@ -1,4 +1,4 @@
-import { incidentsOf, type LinkIncident, type MetadataImage, type MirrorState, mirrorOf } from '@gregor/metadata'
+import type { LinkIncident, MetadataImage, MirrorState } from '@gregor/metadata'
 import type { Checker, ObservedNode } from '../../types.ts'
 import { LINK_NAME } from '../topics.ts'
 
@@ -27,10 +27,10 @@ export class MirrorSteps implements Checker {
     const topic = image.topicByName('orders')
     if (image.appliedIndex <= this.#index || topic === undefined) return
     this.#index = image.appliedIndex
-    const state = mirrorOf(image, topic.id)?.state
+    const state = image.mirrors.get(topic.id)?.state
     if (state !== undefined && state !== this.#state) this.#onStep(state)
     this.#state = state
-    for (const incident of incidentsOf(image, LINK_NAME)) {
+    for (const incident of image.incidents.values(LINK_NAME)) {
       const text = JSON.stringify(incident)
       if (!this.#incidents.has(text)) this.#onStep(incident)
       this.#incidents.add(text)

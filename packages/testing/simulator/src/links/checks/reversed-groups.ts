@@ -1,5 +1,4 @@
 import { checked, type ClientContext, fetchCommitted, partitionText } from '@gregor/client'
-import { mirrorOf } from '@gregor/metadata'
 import { Violation } from '../../types.ts'
 import type { SimCluster } from '../../world/sim-cluster.ts'
 import type { Scene } from '../clients/client-loop.ts'
@@ -17,7 +16,7 @@ export async function checkReversedGroups({ world, ledger }: Scene, oldSource: S
   const takeoverPoints = () => {
     const image = imageOf(oldSource)
     const id = image?.topicByName('orders')?.id
-    return id && mirrorOf(image, id)?.takeoverPoints
+    return id && image.mirrors.get(id)?.takeoverPoints
   }
   const check = async ({ cluster, pause }: ClientContext, group: string): Promise<void> => {
     const { errorCode, offsets } = await fetchCommitted(await cluster.coordinator(group, pause), group, { partitions })

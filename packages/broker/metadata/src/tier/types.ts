@@ -1,7 +1,3 @@
-import type { TopicId } from '@gregor/base'
-import { type ConfigRecord, configRecord } from '../records.ts'
-import type { MetadataImage } from '../types.ts'
-
 /**
  * Determines which objects in the bucket belong to a topic. Offsets and leader epochs cannot identify an object,
  * because a cluster that is restored from a backup reuses them. Each term of an active controller therefore has a
@@ -48,25 +44,31 @@ export interface TopicOrigin {
   readonly history?: TopicHistory | undefined
 }
 
-/** Origins are stored as configs of a non-Kafka resource type, with a topic id as the name and a JSON value. */
-const RESOURCE_TYPE = 1_008
-const key = 'origin'
+export type ConfigTexts = Readonly<Record<string, string>>
+
+/** Everything that is needed to recreate a tiered topic, except for the objects in the bucket. */
+export interface TopicManifest {
+  readonly name: string
+  readonly partitions: number
+  readonly replicationFactor: number
+  readonly configs: ConfigTexts
+  /** The retention settings that the topic inherits. The broker defaults may change before the topic is restored. */
+  readonly inherited: ConfigTexts
+}
+
+/** A deleted topic that still has all of its objects in tiered storage and can therefore be undeleted. */
+export interface KeptTopic {
+  readonly state: 'kept'
+  readonly deletedMs: number
+  /** The highest leader epoch or partition epoch that the topic had. */
+  readonly epoch: number
+  readonly manifest: TopicManifest
+  /** The topic's history before this cluster's first controller term. Undefined if it is stored only in the bucket. */
+  readonly inherited?: TopicHistory | undefined
+}
 
 /**
- * Caches the parsed origin, since every partition looks it up. The cache is keyed by the config map, which a metadata
- * change replaces.
+ * Tracks the objects that remain after a topic is deleted or its tiered storage is disabled. In the `emptying` state,
+ * the objects are being deleted. In the `swept` state, all objects are gone, but a late upload may still arrive.
  */
-const parsed = new WeakMap<ReadonlyMap<string, string>, TopicOrigin>()
-
-export function originOf(image: Pick<MetadataImage, 'configOverrides'>, topicId: TopicId): TopicOrigin | undefined {
-  const stored = image.configOverrides(RESOURCE_TYPE, topicId)
-  const text = stored.get(key)
-  if (text === undefined) return undefined
-  if (!parsed.has(stored)) parsed.set(stored, JSON.parse(text) as TopicOrigin)
-  return parsed.get(stored)
-}
-
-/** Passing undefined removes the entry. */
-export function originRecord(topicId: TopicId, origin: TopicOrigin | undefined): ConfigRecord {
-  return configRecord(RESOURCE_TYPE, topicId, key, origin && JSON.stringify(origin))
-}
+export type Leftover = KeptTopic | { readonly state: 'emptying' | 'swept' }
