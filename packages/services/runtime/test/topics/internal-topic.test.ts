@@ -57,7 +57,7 @@ test('appends with acks=all, and fails if the leader refuses the records', async
   const errorCodes = [ErrorCode.NONE, ErrorCode.INVALID_RECORD]
   const { topic } = topicIn((apiKey, { acks, topicData }: ProduceRequest) => {
     if (apiKey === ApiKey.InitProducerId) return { errorCode: 0, producerId: 1, producerEpoch: 0 }
-    for (const { key, value } of recordsOf(topicData[0]!.partitionData[0]!.records!, { decompressedBytesMax: 0 }))
+    for (const { key, value } of recordsOf(topicData[0]!.partitionData[0]!.records!, { decompressedBytesMax: 1024 }))
       written.push(`${acks} ${String(key)}=${String(value)}`)
     const partitionResponses = [{ index: 0, errorCode: errorCodes.shift(), baseOffset: 0, recordErrors: [] }]
     return { responses: [{ name: 't', partitionResponses }] }
