@@ -19,6 +19,8 @@ export interface Isolation {
 export interface OffsetResponse {
   /** -1 if no record has this timestamp or a later one. */
   readonly offset: number
+  /** The timestamp of the record at that offset, or -1 if the lookup was not by time. */
+  readonly timestamp: number
   readonly errorCode: number
 }
 
@@ -72,9 +74,9 @@ export async function listOffsetsAt(
     }))
   })
   return topics.flatMap(({ name, partitions: all }) =>
-    all.map(({ partitionIndex, offset, errorCode }): [string, OffsetResponse] => [
+    all.map(({ partitionIndex, offset, timestamp: found, errorCode }): [string, OffsetResponse] => [
       partitionText({ topic: name, partition: partitionIndex }),
-      { offset: errorCode === ErrorCode.NONE ? offset : -1, errorCode }
+      { offset: errorCode === ErrorCode.NONE ? offset : -1, timestamp: found, errorCode }
     ])
   )
 }

@@ -41,7 +41,9 @@ export const listBrokers = operation({
     const { cluster } = session
     const { clusterId, brokers } = await knownBrokers(cluster)
     const { topics } = await cluster.metadata(null)
-    const partitions = topics.flatMap((topic) => topic.partitions)
+    const partitions = topics.flatMap((topic) =>
+      topic.partitions.map((one) => ({ leader: one.leaderId, replicas: one.replicaNodes, isr: one.isrNodes }))
+    )
     const controller = (await unlessFailed(quorumState(cluster)))?.leader ?? null
     const failed = controller !== null && controller >= 0 ? [] : await silentBrokers(session)
     const roundTrips = brokers.some(({ rack }) => rack !== null && namesSite(rack))
@@ -51,16 +53,27 @@ export const listBrokers = operation({
       brokers.map(async (broker) => ({
         ...broker,
         controller: broker.id === controller,
-        leaders: partitions.filter(({ leaderId }) => leaderId === broker.id).length,
-        replicas: partitions.filter(({ replicaNodes }) => replicaNodes.includes(broker.id)).length,
-        inSync: partitions.filter(({ isrNodes }) => isrNodes.includes(broker.id)).length,
+        ...replicaCounts(broker.id, partitions, { hasFailed: failed.includes(broker.id) }),
         ...(await probe(cluster, broker)),
-        ...(failed.includes(broker.id) && { leaders: 0, inSync: 0, reachable: false }),
+        ...(failed.includes(broker.id) && { reachable: false }),
         roundTripsMs: roundTrips?.[broker.id] ?? null
       }))
     )
     return { clusterId, controller, brokers: listed }
   }
+})
+
+interface Placement {
+  readonly leader: number
+  readonly replicas: readonly number[]
+  readonly isr: readonly number[]
+}
+
+/** The metadata counts a failed broker until a controller has fenced it, which never happens without a quorum. */
+export const replicaCounts = (id: number, partitions: readonly Placement[], { hasFailed = false }) => ({
+  leaders: hasFailed ? 0 : partitions.filter(({ leader }) => leader === id).length,
+  replicas: partitions.filter(({ replicas }) => replicas.includes(id)).length,
+  inSync: hasFailed ? 0 : partitions.filter(({ isr }) => isr.includes(id)).length
 })
 
 /** The Kafka protocol has no field for round trips. */

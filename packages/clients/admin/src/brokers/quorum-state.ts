@@ -25,6 +25,9 @@ export const quorumSchema = s.object({
 
 export type QuorumState = s.Infer<typeof quorumSchema>
 
+/** The number of further failures that a quorum tolerates. It is negative if the majority is lost. */
+export const spareVoters = (voters: number, up: number): number => up - Math.floor(voters / 2) - 1
+
 /** The directory id that stands for "unknown". */
 export const noDirectory = 'AAAAAAAAAAAAAAAAAAAAAA'
 

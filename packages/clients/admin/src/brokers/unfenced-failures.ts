@@ -14,6 +14,16 @@ export async function unfencedFailures(session: Session): Promise<number[]> {
   return (await succeeds(session, address, (own) => ifAllowed(quorumState(own)))) ? [] : silentBrokers(session)
 }
 
+/** Returns the partition as it will be once the failed brokers are fenced, but without a new leader. */
+export const withoutFailed = <Partition extends { readonly leader: number; readonly isr: readonly number[] }>(
+  partition: Partition,
+  failed: readonly number[]
+): Partition => ({
+  ...partition,
+  leader: failed.includes(partition.leader) ? -1 : partition.leader,
+  isr: partition.isr.filter((id) => !failed.includes(id))
+})
+
 /** Returns the unfenced brokers that do not respond. */
 export async function silentBrokers(session: Session): Promise<number[]> {
   const brokers = [...(await session.cluster.brokers()).values()]

@@ -1,6 +1,7 @@
 import { groupBy, isBarelyEnough, isEnoughInSync } from '@gregor/base'
 import { plural } from '@gregor/base/format'
 import { partitionText } from '@gregor/client'
+import { withoutFailed } from '../brokers/unfenced-failures.ts'
 import { downBrokers, isLeaderless, isUnresponsive, STALE_METADATA } from './absence.ts'
 import { type CheckResult, named, namedAre, notChecked, type Observation, partitionSubject } from './check.ts'
 import type { ConditionId } from './conditions.ts'
@@ -81,10 +82,8 @@ export function withoutBrokers(
   partition: PartitionFacts,
   { hasController }: { readonly hasController: boolean }
 ): PartitionFacts {
-  const isr = partition.isr.filter((id) => !down.includes(id))
-  if (isr.length === partition.isr.length) return partition
-  const leader = down.includes(partition.leader) ? -1 : partition.leader
-  return { ...partition, isr, leader, isIsrStuck: !hasController, onset: undefined }
+  if (!partition.isr.some((id) => down.includes(id))) return partition
+  return { ...withoutFailed(partition, down), isIsrStuck: !hasController, onset: undefined }
 }
 
 const stateTopics: Readonly<Record<string, readonly string[]>> = {

@@ -1,5 +1,5 @@
 import { count, plural } from '@gregor/base/format'
-import type { QuorumState } from '../brokers/quorum-state.ts'
+import { type QuorumState, spareVoters } from '../brokers/quorum-state.ts'
 import { downBrokers, isLeaderless, isSilent, isUnresponsive, lostVoters } from './absence.ts'
 import { type CheckResult, named, namedAre, notChecked, type Observation } from './check.ts'
 import { thresholdOf } from './conditions.ts'
@@ -27,7 +27,7 @@ export function checkQuorum(facts: Facts): CheckResult {
   const voters = quorum.members.filter(({ role }) => role !== 'observer')
   const following = quorum.members.filter(({ id }) => !isSilent(quorum, id, isSuspect(id)))
   const silent = voters.filter((voter) => !following.includes(voter))
-  const spare = voters.length - silent.length - Math.floor(voters.length / 2) - 1
+  const spare = spareVoters(voters.length, voters.length - silent.length)
   const silentIds = silent.map(({ id }) => id)
   const who = `${namedAre('voter', silentIds)} silent`
   const risk = spare < 0 ? 'too few voters respond, so metadata cannot change' : 'one more failure will stop the quorum'

@@ -1,5 +1,5 @@
 import { MIRROR_CONFIG } from '@gregor/metadata/links'
-import { unfencedFailures } from '../brokers/unfenced-failures.ts'
+import { unfencedFailures, withoutFailed } from '../brokers/unfenced-failures.ts'
 import { type ConfigEntry, configEntry, configsOf } from '../configs/resources.ts'
 import { moveProgress, progressOf } from '../moves/copies.ts'
 import { movingPartitions } from '../moves/moves.ts'
@@ -49,10 +49,11 @@ export async function describeTopics(session: Session, names: readonly string[])
   const tiers = new Map<string, TierReports>()
   for (const topic of unique)
     if (isTieredBy(configs.get(`topic ${topic}`)!)) tiers.set(topic, await tierReports(session, { topic }))
-  const extentOf = await extentsOf(cluster, states)
+  const places = states.flatMap(({ name, partitions }) => partitions.map((one) => ({ ...one, topic: name })))
+  const extents = (await extentsOf(cluster, places)).values()
   return states.map((state) => ({
     ...state,
-    partitions: state.partitions.map((one) => ({ ...one, ...extentOf({ ...one, topic: state.name }) })),
+    partitions: state.partitions.map((one) => ({ ...one, ...extents.next().value! })),
     moves: moving.filter(({ topic }) => topic === state.name),
     configs: configs.get(`topic ${state.name}`)!.filter(({ source }) => source === 'topic'),
     ...mirrorField(mirrors.get(`topic ${state.name}`)!),
@@ -61,9 +62,7 @@ export async function describeTopics(session: Session, names: readonly string[])
 }
 
 const withFailed = (state: PartitionState, failed: readonly number[]): PartitionState => ({
-  ...state,
-  leader: failed.includes(state.leader) ? -1 : state.leader,
-  isr: state.isr.filter((id) => !failed.includes(id)),
+  ...withoutFailed(state, failed),
   offline: [...new Set([...state.offline, ...state.replicas.filter((id) => failed.includes(id))])]
 })
 

@@ -1,7 +1,17 @@
-import { atLeaders, type Cluster, listOffsets, logPlace, partitionText, type TopicPartition } from '@gregor/client'
+import { groupBy } from '@gregor/base'
+import {
+  type Cluster,
+  type Isolation,
+  listOffsetsAt,
+  logPlace,
+  type OffsetResponse,
+  partitionText,
+  type TopicPartition,
+  unlessFailed
+} from '@gregor/client'
+import { ErrorCode } from '@gregor/protocol'
 import { logSizes } from '../moves/log-sizes.ts'
 import * as s from '../schema.ts'
-import type { TopicState } from './partitions.ts'
 
 export const extentFields = {
   startOffset: s.nullable(s.integer('The first available offset. Null if the leader does not report it.')),
@@ -13,33 +23,53 @@ export const extentFields = {
 
 type Extent = s.ObjectOf<typeof extentFields>
 
-/** Asks the leaders for the offsets and sizes of their partitions. An unreachable leader does not cause an error. */
+/** `leader` is -1 if there is none. */
+type Led = TopicPartition & { readonly leader: number }
+
+/** Looks up offsets by timestamp or `logPlace`. A partition is omitted if its leader does not report an offset. */
+export async function leaderOffsets<Partition extends Led>(
+  cluster: Cluster,
+  partitions: readonly Partition[],
+  timestamp: number,
+  { readCommitted = false }: Isolation = {}
+): Promise<ReadonlyMap<Partition, OffsetResponse>> {
+  const byLeader = groupBy(
+    partitions.filter(({ leader }) => leader >= 0),
+    ({ leader }) => leader
+  )
+  const asked = Array.from(
+    byLeader,
+    async ([id, led]) =>
+      (await unlessFailed(
+        cluster.broker(id).then((leader) => listOffsetsAt(leader, led, { timestamp, readCommitted }))
+      )) ?? []
+  )
+  const found = new Map((await Promise.all(asked)).flat())
+  return new Map(
+    partitions.flatMap((partition) => {
+      const response = found.get(partitionText(partition))
+      return response?.errorCode === ErrorCode.NONE ? [[partition, response]] : []
+    })
+  )
+}
+
+/** Returns the extents in the order of `partitions`. An unreachable leader does not cause an error. */
 export async function extentsOf(
   cluster: Cluster,
-  topics: readonly TopicState[]
-): Promise<(partition: TopicPartition & { readonly leader: number }) => Extent> {
-  const led = topics.flatMap(({ name: topic, partitions }) =>
-    partitions.filter(({ leader }) => leader >= 0).map(({ partition, leader }) => ({ topic, partition, leader }))
+  partitions: readonly Led[],
+  sizes = logSizes(
+    cluster,
+    partitions.flatMap((partition) => (partition.leader < 0 ? [] : [[partition.leader, partition] as const]))
   )
-  const offsetsAt = async (place: number): Promise<Map<string, number>> => {
-    const offsets = new Map<string, number>()
-    await atLeaders(cluster, led, async (_, own) => {
-      for (const [name, { offset }] of await listOffsets(cluster, own, place))
-        if (offset >= 0) offsets.set(name, offset)
-    })
-    return offsets
-  }
+): Promise<Extent[]> {
   const [starts, ends, sizeOf] = await Promise.all([
-    offsetsAt(logPlace.earliest),
-    offsetsAt(logPlace.latest),
-    logSizes(
-      cluster,
-      led.map((partition) => [partition.leader, partition] as const)
-    )
+    leaderOffsets(cluster, partitions, logPlace.earliest),
+    leaderOffsets(cluster, partitions, logPlace.latest),
+    sizes
   ])
-  return (partition) => ({
-    startOffset: starts.get(partitionText(partition)) ?? null,
-    endOffset: ends.get(partitionText(partition)) ?? null,
+  return partitions.map((partition) => ({
+    startOffset: starts.get(partition)?.offset ?? null,
+    endOffset: ends.get(partition)?.offset ?? null,
     sizeBytes: sizeOf(partition.leader, partition) ?? null
-  })
+  }))
 }

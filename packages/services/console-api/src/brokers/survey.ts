@@ -1,3 +1,4 @@
+import { replicaCounts } from '@gregor/admin/brokers'
 import { diskCapacity, fullInMs } from '@gregor/admin/health'
 import { addressText, BrokerId, namesSite, siteOfRack } from '@gregor/base'
 import { ConfigResourceType } from '@gregor/config'
@@ -19,8 +20,9 @@ export async function surveyBrokers(node: HttpNode, local: LocalNode): Promise<B
     const state = stateOf(broker, heard, quorum)
     return {
       ...fromMetadata(image, broker),
-      // The metadata counts a failed broker until a controller has fenced it, which never happens without a quorum.
-      ...((state === 'silent' || state === 'fenced') && { leaders: 0, inSync: 0 }),
+      ...replicaCounts(broker.id, [...image.partitionsOf(broker.id)], {
+        hasFailed: state === 'silent' || state === 'fenced'
+      }),
       site: hasSites && broker.rack ? siteOfRack(broker.rack) : null,
       state,
       fencedMs: local.fencedMs(broker.id) ?? null,
@@ -32,7 +34,6 @@ export async function surveyBrokers(node: HttpNode, local: LocalNode): Promise<B
 }
 
 function fromMetadata(image: MetadataImage, { id, rack, endpoints }: BrokerRegistration) {
-  const partitions = [...image.partitionsOf(id)]
   const drain = image.configOverrides(ConfigResourceType.broker, String(id)).get('gregor.drain')
   return {
     id,
@@ -42,10 +43,7 @@ function fromMetadata(image: MetadataImage, { id, rack, endpoints }: BrokerRegis
       address: addressText(endpoint),
       protocol: endpoint.securityProtocol
     })),
-    isDraining: drain?.trim().toLowerCase() === 'true',
-    leaders: partitions.filter(({ leader }) => leader === id).length,
-    replicas: partitions.length,
-    inSync: partitions.filter(({ isr }) => isr.includes(id)).length
+    isDraining: drain?.trim().toLowerCase() === 'true'
   }
 }
 

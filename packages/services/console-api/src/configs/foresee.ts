@@ -1,8 +1,8 @@
+import { extentsOf, leaderOffsets } from '@gregor/admin/topics'
 import { allTopicKeys, ConfigResourceType, resolveTopicConfig } from '@gregor/config'
 import { type HttpRequest, permissions, topicConfigOf, configSourcesOf } from '@gregor/http'
 import type { TopicImage } from '@gregor/metadata'
-import { extentsOf } from '../topics/extents.ts'
-import { offsetsAt } from '../topics/offsets.ts'
+import { sizesOf } from '../topics/sizes.ts'
 import { tieredSizes } from '../topics/tier.ts'
 import { topicOf } from '../topics/topic-of.ts'
 import type { ConfigEdit, ConfigEffect } from './responses.ts'
@@ -33,19 +33,21 @@ async function measure(
   { name, partitions }: TopicImage,
   retentionMs: number
 ): Promise<PartitionFacts[]> {
-  const { starts, ends, sizes } = await extentsOf(request, partitions)
+  const { cluster } = request.session
+  const extents = await extentsOf(cluster, partitions, sizesOf(request, partitions))
   const tiered = topicConfigOf(request.node, name)['remote.storage.enable']
     ? await tieredSizes(request, name)
     : undefined
   const oldestMs = Math.max(0, Math.floor(request.node.clock.wallMs() - retentionMs))
-  const kept = retentionMs < 0 ? starts : await offsetsAt(request.session.cluster, partitions, oldestMs)
-  return partitions.map((partition) => {
-    const [start, end, firstKept] = [starts, ends, kept].map((offsets) => offsets.get(partition)?.offset)
-    const upTo = (offset?: number) => (start === undefined || offset === undefined ? undefined : offset - start)
+  const kept = retentionMs < 0 ? undefined : await leaderOffsets(cluster, partitions, oldestMs)
+  return partitions.map((partition, index) => {
+    const { startOffset: start, endOffset: end, sizeBytes } = extents[index]!
+    const firstKept = kept === undefined ? start : (kept.get(partition)?.offset ?? null)
+    const upTo = (offset: number | null) => (start === null || offset === null ? undefined : offset - start)
     return {
       replicas: partition.replicas.length,
       inSync: partition.isr.length,
-      bytes: tiered === undefined ? sizes(partition.leader, partition) : tiered.get(partition.partition),
+      bytes: tiered === undefined ? (sizeBytes ?? undefined) : tiered.get(partition.partition),
       records: upTo(end),
       expired: upTo(firstKept === -1 ? end : firstKept)
     }

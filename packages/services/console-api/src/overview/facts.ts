@@ -1,5 +1,4 @@
 import type { Session } from '@gregor/admin'
-import { quorumState } from '@gregor/admin/brokers'
 import type { GroupState } from '@gregor/admin/groups'
 import {
   type Fact,
@@ -17,6 +16,7 @@ import { type CallContext, type HttpNode, type HttpRequest, type Part, permissio
 import { hasJobs, hasLinks } from '@gregor/metadata'
 import { asBroker } from '@gregor/runtime'
 import { partitionFactsOf } from '../partition-health.ts'
+import { leaderReport } from '../quorum/read.ts'
 import { allPartitions } from '../topics/topic-of.ts'
 import { clusterVitals } from '../vitals/index.ts'
 import { CachedValue } from '../vitals/cached-value.ts'
@@ -88,8 +88,7 @@ export async function factsFor(request: HttpRequest, local: LocalNode): Promise<
     return { ...broker, fencedMs: local.fencedMs(id), probe: shown }
   })
   const survey = { freshMs: SURVEY_FRESH_MS }
-  const readQuorum = async (): Promise<Facts['quorum']> =>
-    denied ?? cached(node, 'quorum', { freshMs: 0 }, ({ cluster }) => quorumState(cluster)).current()
+  const readQuorum = async (): Promise<Facts['quorum']> => denied ?? node.part(leaderReport).current()
   const probing = Promise.all(probes)
   // If a probe has timed out, the controller will also have noticed by now that the broker is silent, so read the
   // quorum again.

@@ -7,7 +7,7 @@ import type { QuorumView } from './responses.ts'
 import { quorumView } from './view.ts'
 
 /** The report is never cached, so that voter changes are visible immediately. */
-const leaderReport: Part<CachedValue<QuorumState>> = {
+export const leaderReport: Part<CachedValue<QuorumState>> = {
   open: (node) => new CachedValue(node, 0, () => asBroker(node, ({ cluster }) => quorumState(cluster)))
 }
 

@@ -1,4 +1,4 @@
-import type { QuorumState } from '@gregor/admin/brokers'
+import { type QuorumState, spareVoters } from '@gregor/admin/brokers'
 import { addressText, BrokerId } from '@gregor/base'
 import { isSilent } from '@gregor/admin/health'
 import { plural } from '@gregor/base/format'
@@ -51,7 +51,7 @@ export function marginOf(
 ): Pick<QuorumView, 'spare' | 'summary'> {
   const voters = members.filter(({ isVoter }) => isVoter)
   const up = voters.filter(({ state }) => state !== 'silent').length
-  const spare = up - Math.floor(voters.length / 2) - 1
+  const spare = spareVoters(voters.length, up)
   if (voters.length === 1 && up === 1) return { spare, summary: 'A single voter, so no failure is tolerated' }
   const noSpare =
     spare < 0 ? 'not a majority' : `one ${up < voters.length ? 'more ' : ''}failure would stop metadata changes`

@@ -1,8 +1,8 @@
 import * as s from '@gregor/admin/schema'
+import { leaderOffsets } from '@gregor/admin/topics'
 import { logPlace } from '@gregor/client'
 import { type HttpResponse, eventStream, HttpError, type HttpRequest, permissions } from '@gregor/http'
 import { bodyOf, longText } from '../input.ts'
-import { offsetsAt } from '../topics/offsets.ts'
 import { topicOf } from '../topics/topic-of.ts'
 import { describeFilter } from './filter/describe.ts'
 import type { TailProgress } from './responses.ts'
@@ -32,7 +32,7 @@ export async function follow(request: HttpRequest): Promise<HttpResponse> {
     if (current.id !== topic.id) throw new HttpError(409, `Topic ${topic.name} was recreated. Reload the page.`)
     const partitions = chosenPartitions(current, fields)
     for (const { partition } of partitions) if (partition >= topic.partitions.length) tail.add(partition)
-    const ends = await offsetsAt(session.cluster, partitions, logPlace.latest, options)
+    const ends = await leaderOffsets(session.cluster, partitions, logPlace.latest, options)
     const progress = await tail.advance(new Map(Array.from(ends, ([{ partition }, { offset }]) => [partition, offset])))
     return { progress, silence: silenceNotes(partitions.filter((partition) => !ends.has(partition))) }
   }

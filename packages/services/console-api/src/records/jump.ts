@@ -1,10 +1,10 @@
 import * as s from '@gregor/admin/schema'
+import { leaderOffsets } from '@gregor/admin/topics'
 import { count } from '@gregor/base/format'
 import { logPlace } from '@gregor/client'
 import { HttpError, type HttpRequest, permissions } from '@gregor/http'
 import type { PartitionImage, TopicImage } from '@gregor/metadata'
 import { bodyOf, long } from '../input.ts'
-import { offsetsAt } from '../topics/offsets.ts'
 import { topicOf } from '../topics/topic-of.ts'
 import type { RecordRange } from './responses.ts'
 import { rangeText } from './read/range.ts'
@@ -17,9 +17,9 @@ export async function jump(request: HttpRequest): Promise<RecordRange> {
   const { cluster } = request.session
   const { offset = 0, timeMs: time = logPlace.earliest } = fields
   // The order of these reads ensures that the two end offsets differ only if a transaction is open.
-  const written = await offsetsAt(cluster, partitions, logPlace.latest)
-  const ends = await offsetsAt(cluster, partitions, logPlace.latest, readOptionsOf(fields))
-  const starts = await offsetsAt(cluster, partitions, time)
+  const written = await leaderOffsets(cluster, partitions, logPlace.latest)
+  const ends = await leaderOffsets(cluster, partitions, logPlace.latest, readOptionsOf(fields))
+  const starts = await leaderOffsets(cluster, partitions, time)
   const responded = partitions.filter((partition) => starts.has(partition) && ends.has(partition))
   const range = responded.map((partition) => {
     const [start, to] = [starts.get(partition)!.offset, ends.get(partition)!.offset]

@@ -1,4 +1,5 @@
-import { NO_BROKER } from '@gregor/base'
+import { withoutFailed } from '@gregor/admin/brokers'
+import { extentsOf } from '@gregor/admin/topics'
 import { brokerValues } from '@gregor/config'
 import { type HttpRequest, permissions, topicConfigOf } from '@gregor/http'
 import { forwardingOf, isReadOnly, type PartitionImage, requiredReplicas, type TopicImage } from '@gregor/metadata'
@@ -6,7 +7,7 @@ import { deadLetterGroups } from '../groups/redrive.ts'
 import { healthOf, unfencedFailures } from '../partition-health.ts'
 import type { LocalNode } from '../vitals/vitals.ts'
 import type { TopicList, TopicPartitionRow, TopicPartitions, TopicRow, TopicSummary } from './responses.ts'
-import { extentsOf } from './extents.ts'
+import { sizesOf } from './sizes.ts'
 import { gapsOf } from './gaps.ts'
 import { topicOf } from './topic-of.ts'
 import { isInternal } from './internal.ts'
@@ -76,12 +77,12 @@ export async function describePartitions(request: HttpRequest, local: LocalNode)
   const topic = topicOf(request, permissions.topic.describe)
   const failed = await unfencedFailures(node, local)
   const recorded = [...topic.partitions]
-  const partitions = recorded.map((partition) => ({
-    ...partition,
-    leader: failed.includes(partition.leader) ? NO_BROKER : partition.leader,
-    isr: partition.isr.filter((id) => !failed.includes(id))
-  }))
-  const { starts, ends, sizes } = await extentsOf(request, partitions, failed)
+  const partitions = recorded.map((partition) => withoutFailed(partition, failed))
+  // The sizes of out-of-sync replicas show how far behind they are.
+  const measuring = sizesOf(request, partitions, ({ leader, replicas, isr }) =>
+    replicas.filter((id) => (id === leader || !isr.includes(id)) && !failed.includes(id))
+  )
+  const [extents, sizes] = await Promise.all([extentsOf(request.session.cluster, partitions, measuring), measuring])
   const judge = healthOf(node, failed)
   const rowOf = (partition: PartitionImage, index: number): TopicPartitionRow => ({
     partition: partition.partition,
@@ -94,9 +95,9 @@ export async function describePartitions(request: HttpRequest, local: LocalNode)
     health: judge(recorded[index]!),
     gaps: gapsOf(partition, node.metadata.image, sizes, failed),
     sinceMs: local.onsetOf(recorded[index]!)?.lackingMs ?? null,
-    start: starts.get(partition)?.offset.toString() ?? null,
-    end: ends.get(partition)?.offset.toString() ?? null,
-    bytes: sizes(partition.leader, partition) ?? null
+    start: extents[index]!.startOffset?.toString() ?? null,
+    end: extents[index]!.endOffset?.toString() ?? null,
+    bytes: extents[index]!.sizeBytes
   })
   const bytes = caller.lacks(permissions.cluster.describe)
   return {

@@ -1,3 +1,4 @@
+import { leaderOffsets } from '@gregor/admin/topics'
 import { logPlace } from '@gregor/client'
 import { type HttpRequest, type Part, permissions } from '@gregor/http'
 import type { PartitionImage, TopicImage } from '@gregor/metadata'
@@ -5,8 +6,7 @@ import { digits } from '../groups/lag-total.ts'
 import { groupLags, readersByTopic } from '../groups/lags.ts'
 import { type Activity, nextActivity } from './activity.ts'
 import type { TopicFigures, TopicFiguresList } from './responses.ts'
-import { sizesOf } from './extents.ts'
-import { offsetsAt } from './offsets.ts'
+import { sizesOf } from './sizes.ts'
 
 /** The special ListOffsets timestamp that requests the record with the largest timestamp (KIP-734). */
 const LARGEST_TIMESTAMP = -3
@@ -60,13 +60,13 @@ async function activitiesOf(
   partitions: readonly PartitionImage[]
 ): Promise<Map<PartitionImage, Activity>> {
   const known = node.part(activities)
-  const ends = await offsetsAt(session.cluster, partitions, logPlace.latest)
+  const ends = await leaderOffsets(session.cluster, partitions, logPlace.latest)
   const nowMs = node.clock.monotonicMs()
   const active = new Map(
     Array.from(ends, ([partition, { offset }]) => [partition, nextActivity(known.get(partition), offset, nowMs)])
   )
   const moved = [...active.keys()].filter((partition) => active.get(partition)!.lastWriteMs === undefined)
-  for (const [partition, { timestamp }] of await offsetsAt(session.cluster, moved, LARGEST_TIMESTAMP)) {
+  for (const [partition, { timestamp }] of await leaderOffsets(session.cluster, moved, LARGEST_TIMESTAMP)) {
     active.set(partition, { ...active.get(partition)!, lastWriteMs: timestamp })
   }
   for (const [partition, activity] of active) known.set(partition, activity)
