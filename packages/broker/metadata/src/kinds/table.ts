@@ -36,7 +36,7 @@ export const kinds = {
     name: text(),
     key: 'token',
     value: codec<DelegationToken>(
-      ({ id: _, ...token }) => JSON.stringify(token),
+      (token) => JSON.stringify({ ...token, id: undefined }),
       (stored, id) => ({ id, ...(JSON.parse(stored) as Omit<DelegationToken, 'id'>) })
     )
   }),

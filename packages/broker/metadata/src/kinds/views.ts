@@ -69,7 +69,8 @@ export type KindViews = {
   readonly [Name in keyof Kinds]: Kinds[Name] extends Kind<infer Id, infer Value> ? KindView<Id, Value> : never
 }
 
-/** The base class that gives an image its views. */
+/** The base class that gives an image its views. A class cannot declare the properties of a mapped type itself. */
+// oxlint-disable-next-line typescript/no-extraneous-class
 export const WithKindViews = class {
   constructor() {
     const { acls: _acls, reassignments: _reassignments, ...viewed } = kinds
