@@ -1,6 +1,5 @@
 import { detachedCopy, ZERO_TOPIC_ID } from '@gregor/base'
-import { decodeVersioned, encodeVersioned, versionedPrefix } from '@gregor/protocol'
-import { decodeGroupMetadataKey, encodeGroupMetadataKey } from '@gregor/protocol/messages/group-metadata-key'
+import { decodeVersioned, encodeVersioned, Reader, Writer } from '@gregor/protocol'
 import {
   decodeGroupMetadataValue,
   encodeGroupMetadataValue,
@@ -9,14 +8,15 @@ import {
 import { decodeOffsetCommitKey, encodeOffsetCommitKey } from '@gregor/protocol/messages/offset-commit-key'
 import { decodeOffsetCommitValue, encodeOffsetCommitValue } from '@gregor/protocol/messages/offset-commit-value'
 import type { RecordCodec } from '../runtime/core.ts'
-import { decodeConsumerRecord, encodeConsumerRecord } from './consumer/record-codec.ts'
-import type { CommittedOffset, GroupRecord } from './records.ts'
-import { decodeShareRecord, encodeShareRecord } from './share/record-codec.ts'
-import { decodeStreamsRecord, encodeStreamsRecord } from './streams/record-codec.ts'
-import { isStreamsRecord } from './streams/records.ts'
+import { consumerFormats } from './consumer/record-formats.ts'
+import { converted, message, type RecordFormat, type RecordFormats } from './record-format.ts'
+import type { CommittedOffset, GroupLevelRecord, GroupRecord } from './records.ts'
+import { shareFormats } from './share/record-formats.ts'
+import { streamsFormats } from './streams/record-formats.ts'
 
-/** The int16 record type that starts each key in __consumer_offsets. Before 0.9, Kafka used type 0 for offsets. */
-const KeyType = { legacyOffset: 0, offset: 1, group: 2 } as const
+/** The key type of an offset. Before 0.9, Kafka used type 0. */
+const OFFSET_KEY_TYPE = 1
+const LEGACY_OFFSET_KEY_TYPE = 0
 
 /** The newest version that Kafka 2.1 and later can read. From version 4 on, offset values include a topic id. */
 const GROUP_VALUE_VERSION = 3
@@ -24,50 +24,53 @@ const OFFSET_VALUE_VERSION = 3
 const OFFSET_VALUE_VERSION_WITH_TOPIC_ID = 4
 const OFFSET_VALUE_VERSION_WITH_EXPIRY = 1
 
+const classicGroup = converted(
+  message(encodeGroupMetadataValue, decodeGroupMetadataValue, GROUP_VALUE_VERSION),
+  (value: GroupMetadataValue) => value,
+  (decoded) => ({
+    ...decoded,
+    members: decoded.members.map((member) => ({
+      ...member,
+      subscription: detachedCopy(member.subscription),
+      assignment: detachedCopy(member.assignment)
+    }))
+  })
+)
+
+const formats: RecordFormats<GroupLevelRecord> = {
+  group: { keyType: 2, key: ['group'], value: classicGroup },
+  ...consumerFormats,
+  ...shareFormats,
+  ...streamsFormats
+}
+
+const byKeyType = new Map(Object.entries(formats).map(([type, format]) => [format.keyType, { type, format }]))
+
 /** Kafka's format of __consumer_offsets. Records of unknown types are ignored. */
 export const groupRecordCodec: RecordCodec<GroupRecord> = {
   encode(record) {
-    switch (record.type) {
-      case 'offset': {
-        const key = encodeVersioned(encodeOffsetCommitKey, record.key, { version: 0, prefix: KeyType.offset })
-        return { key, value: record.value === null ? null : encodeOffset(record.value) }
-      }
-      case 'group': {
-        const group = { group: record.group }
-        const key = encodeVersioned(encodeGroupMetadataKey, group, { version: 0, prefix: KeyType.group })
-        return { key, value: record.value === null ? null : encodeGroup(record.value) }
-      }
-      case 'share-member':
-      case 'share-group':
-      case 'share-target-epoch':
-      case 'share-target':
-      case 'share-current':
-      case 'share-states':
-        return encodeShareRecord(record)
-      default:
-        return isStreamsRecord(record) ? encodeStreamsRecord(record) : encodeConsumerRecord(record)
+    if (record.type === 'offset') {
+      const key = encodeVersioned(encodeOffsetCommitKey, record.key, { version: 0, prefix: OFFSET_KEY_TYPE })
+      return { key, value: record.value && encodeOffset(record.value) }
     }
+    const format: RecordFormat<string, unknown> = formats[record.type]
+    const key = new Writer(128)
+    key.int16(format.keyType)
+    for (const field of format.key) key.string(record[field as 'group'])
+    return { key: key.toBuffer(), value: record.value === null ? null : format.value.encode(record.value) }
   },
 
   decode(key, value) {
-    const type = versionedPrefix(key)
-    switch (type) {
-      case KeyType.legacyOffset:
-      case KeyType.offset: {
-        const offsetKey = decodeVersioned(decodeOffsetCommitKey, key, { version: 0 })
-        return { type: 'offset', key: offsetKey, value: value === null ? null : decodeOffset(value) }
-      }
-      case KeyType.group: {
-        const { group } = decodeVersioned(decodeGroupMetadataKey, key, { version: 0 })
-        return { type: 'group', group, value: value === null ? null : decodeGroup(value) }
-      }
-      default:
-        return (
-          decodeConsumerRecord(type, key, value) ??
-          decodeShareRecord(type, key, value) ??
-          decodeStreamsRecord(type, key, value)
-        )
+    const reader = new Reader(key)
+    const keyType = reader.int16()
+    if (keyType === OFFSET_KEY_TYPE || keyType === LEGACY_OFFSET_KEY_TYPE) {
+      return { type: 'offset', key: decodeOffsetCommitKey(reader, 0), value: value && decodeOffset(value) }
     }
+    const known = byKeyType.get(keyType)
+    if (known === undefined) return undefined
+    const { type, format } = known
+    const fields = Object.fromEntries(format.key.map((field) => [field, reader.string()]))
+    return { type, ...fields, value: value && format.value.decode(value) } as GroupLevelRecord
   }
 }
 
@@ -97,18 +100,4 @@ function decodeOffset(value: Buffer): CommittedOffset {
     expireTimestampMs: expireTimestamp,
     topicId
   }
-}
-
-function encodeGroup(value: GroupMetadataValue): Buffer {
-  return encodeVersioned(encodeGroupMetadataValue, value, { version: GROUP_VALUE_VERSION })
-}
-
-function decodeGroup(value: Buffer): GroupMetadataValue {
-  const decoded = decodeVersioned(decodeGroupMetadataValue, value)
-  const members = decoded.members.map((member) => ({
-    ...member,
-    subscription: detachedCopy(member.subscription),
-    assignment: detachedCopy(member.assignment)
-  }))
-  return { ...decoded, members }
 }
