@@ -43,7 +43,7 @@ interface QueryOutput {
 /** The `config` of a job of the kind `sql`. It is stored in the jobs topic. */
 export interface QueryConfig {
   /** A broker refuses to run a query whose version it does not recognize. See `versionOf`. */
-  readonly version: 1 | 2
+  readonly version: 1 | 2 | 3
   readonly kind: QueryKind
   readonly select: string
   readonly options: QueryOptions
@@ -53,15 +53,19 @@ export interface QueryConfig {
   readonly output: QueryOutput
 }
 
-/** The minimum `gregor.version` level at which all brokers can run version 2 queries. */
-export const VERSION_2_LEVEL = 6
+/** The minimum `gregor.version` level at which all brokers can run the queries of a version. */
+export const levelsOfVersions = { 2: 6, 3: 7 } as const
 
 /**
  * Version 2 adds encoded fields, `_rank`, UTC offsets in window times that are given as text, and the decoding of
- * escape sequences in keys that have a schema. Other queries keep version 1, so that earlier brokers can run them.
+ * escape sequences in keys that have a schema. Version 3 adds Protobuf's field numbers, more logical types, and the
+ * common JSON form. Other queries keep version 1, so that earlier brokers can run them.
  */
 export function versionOf(tables: readonly TableDefinition[], plan: Plan): QueryConfig['version'] {
-  const hasEncodings = tables.some(({ fields }) => fields?.some(({ encoding }) => encoding !== undefined))
+  if (tables.some(({ needsFullModel }) => needsFullModel)) return 3
+  const hasEncodings = tables.some(
+    ({ schemas, fields }) => schemas === 'connect' && fields?.some(({ encoding }) => encoding)
+  )
   const decodesKeys = plan.inputs.some(
     ({ table, columns }) => table.hasKeySchema && columns.some(({ name }) => name === '_key')
   )
@@ -88,11 +92,20 @@ export const storedTextOf = (config: Pick<QueryConfig, 'version' | 'kind' | 'sel
   ignoresUtcOffsets: ignoresUtcOffsets(config)
 })
 
-/** Version 1 queries keep the old key decoding, because their state and output already contain such keys. */
-export const storedTablesOf = ({
+/**
+ * A query keeps the JSON text of its version for keys and values, because its state and output already contain such
+ * text. In a table that release 0.3.0 stored, only the columns show that records carry a Kafka Connect schema.
+ */
+export function storedTablesOf({
   version,
   tables
-}: Pick<QueryConfig, 'version' | 'tables'>): Map<string, TableDefinition> =>
-  new Map(tables.map((table) => [table.topic, { ...table, keepsKeyEscapes: version === 1 }]))
+}: Pick<QueryConfig, 'version' | 'tables'>): Map<string, TableDefinition> {
+  const withRules = (table: TableDefinition): TableDefinition => {
+    const [first, second, third] = table.columns
+    const isConnect = first?.name === 'schema' && first.type === 'JSON' && second?.name === 'payload' && !third
+    return { ...table, keepsKeyEscapes: version === 1, isBare: true, ...(isConnect && { schemas: 'connect' }) }
+  }
+  return new Map(tables.map((table) => [table.topic, version < 3 ? withRules(table) : table]))
+}
 
 export const kindText = (kind: QueryKind): string => (kind === 'view' ? 'materialized view' : 'stream')

@@ -56,9 +56,10 @@ export class Source {
   readonly #computed = new Map<string, (precision: number) => string>()
 
   constructor(name: string, table: TableDefinition, role: 'stream' | 'table') {
-    const { topic, wholeValue, envelope, fields = [] } = table
+    const { topic, wholeValue, envelope, schemas, fields = [] } = table
     if (wholeValue !== undefined) throw untranslatable(`the values of ${topic}, which are not JSON objects,`)
     if (envelope !== undefined) throw untranslatable(`the Debezium events of ${topic}`)
+    if (schemas === 'registry') throw untranslatable(`the values of ${topic}, which use the schema registry,`)
     if (fields.length > 0)
       throw untranslatable(`the renamed, defaulted or encoded field ${fields[0]!.names[0]} of ${topic}`)
     this.name = name

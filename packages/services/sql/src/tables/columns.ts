@@ -1,76 +1,136 @@
-import type { ValueType } from '@gregor/schemas/engine'
-import { type Member, scalar, type SqlType, typeText } from '../engine/types.ts'
-import { type Encoding, type FieldMapping, metadataColumns, type TableDefinition } from './table.ts'
+import {
+  anySchema,
+  decimalTypeOf,
+  isGroup,
+  isTime,
+  jsonOf,
+  logicalOf,
+  mergeSchemas,
+  PRECISION_MAX,
+  type Schema
+} from '@gregor/data'
+import type { Column } from '../engine/database.ts'
+import { contains, type Member, parseType, scalar, type SqlType, typeText } from '../engine/types.ts'
+import { schemaOfColumn } from './column-schema.ts'
+import { unitNameOf } from './decode/times.ts'
+import { type FieldMapping, metadataColumns, type TableDefinition } from './table.ts'
 
-export const DECIMAL_DIGITS_MAX = 38
 /** A value that is nested more deeply is read as JSON. */
 export const DEPTH_MAX = 16
+/** A struct that is used in several places is expanded in each, so a short schema can describe a huge tree. */
+const STRUCTS_MAX = 10_000
 /** The name of the only column if the values are not objects. */
 const VALUE_COLUMN = 'value'
 
 const scalarTypes = {
   boolean: 'BOOLEAN',
+  int8: 'INTEGER',
+  int16: 'INTEGER',
   int32: 'INTEGER',
   int64: 'BIGINT',
   uint64: 'UBIGINT',
   int128: 'HUGEINT',
-  float: 'FLOAT',
-  double: 'DOUBLE',
+  float32: 'FLOAT',
+  float64: 'DOUBLE',
   string: 'VARCHAR',
   bytes: 'BLOB',
   date: 'DATE',
   time: 'TIME',
   timestamp: 'TIMESTAMP',
-  any: 'JSON'
+  json: 'JSON'
 }
 
-export type EncodedType = ValueType & { readonly encoding?: Encoding }
-
-export type ValueColumns = Pick<TableDefinition, 'columns' | 'fields' | 'wholeValue'>
+export type ValueColumns = Pick<
+  TableDefinition,
+  'columns' | 'fields' | 'wholeValue' | 'schemas' | 'needsFullModel' | 'message'
+>
 
 export const textColumns: ValueColumns = { columns: [{ name: VALUE_COLUMN, type: 'VARCHAR' }], wholeValue: 'text' }
 
-export function columnsOf(value: ValueType): ValueColumns {
+/** Returns the column definitions for reading a continuous query's result in the form that `jsonObjectOf` prints. */
+export function declaredColumns(columns: readonly Column[]): ValueColumns {
+  const members = columns.map(({ name, type }) => ({ name, type: parseType(type) }))
+  return columnsOf([schemaOfColumn({ kind: 'struct', members })])
+}
+
+/** Returns columns that hold the values of all these schemas, in the order in which the fields first occur. */
+export function columnsOf(versions: readonly Schema[], schemas?: TableDefinition['schemas']): ValueColumns {
+  const root = versions.map(asTree).reduce((merged, next) => mergeSchemas(next, merged, anySchema))
   const fields: FieldMapping[] = []
-  const isObject = value.kind === 'record' && value.fields.length > 0
-  const type = sqlTypeOf(value, isObject ? [] : [VALUE_COLUMN], fields)
+
+  function sqlTypeOf(schema: Schema, path: readonly string[]): SqlType {
+    const logical = logicalOf(schema)
+    if (logical?.kind === 'decimal') {
+      const { precision = Infinity, scale = -1 } = decimalTypeOf(logical) ?? {}
+      if (precision <= PRECISION_MAX && scale >= 0) return scalar(`DECIMAL(${precision},${scale})`)
+      // No numeric type can hold all such numbers exactly.
+      return scalar(schemas === 'connect' && schema.type === 'string' && precision === Infinity ? 'DOUBLE' : 'JSON')
+    }
+    if (logical !== undefined) return scalar(scalarTypes[logical.kind])
+    if (schema.type === 'array') return { kind: 'list', element: sqlTypeOf(schema.items, path) }
+    if (schema.type === 'map') return { kind: 'map', key: scalar('VARCHAR'), value: sqlTypeOf(schema.values, path) }
+    if (schema.type !== 'struct') return scalar(scalarTypes[schema.type])
+    const members = withUniqueNames(schema.fields, path.length === 0).map(({ item: field, name }): Member => {
+      const names = [field.name, ...(field.aliases ?? [])]
+      const fallback = (field.default ?? 'null') as string
+      const encoding = schemas && encodingOf(field.schema)
+      const extras = {
+        ...(fallback !== 'null' && { default: fallback }),
+        ...(field.number !== undefined && { number: field.number }),
+        ...(encoding && { encoding })
+      }
+      if (name !== field.name || names.length > 1 || Object.keys(extras).length > 0)
+        fields.push({ path: [...path, name], names, ...extras })
+      return { name, type: sqlTypeOf(field.schema, [...path, name]) }
+    })
+    return { kind: 'struct', members }
+  }
+
+  const type = sqlTypeOf(root, isGroup(root) ? [] : [VALUE_COLUMN])
   const members = type.kind === 'struct' ? type.members : [{ name: VALUE_COLUMN, type }]
+  const hasOwnForm = ({ name, type }: Member): boolean =>
+    schemas === 'connect' ? name === 'payload' && /JSON|MAP/.test(typeText(type)) : contains(type, /^JSON$/)
+  const needsFullModel =
+    versions.length > 1 || members.some(hasOwnForm) || fields.some(({ encoding }) => encoding === 'nanos')
   return {
     columns: members.map(({ name, type }) => ({ name, type: typeText(type) })),
-    ...(isObject ? {} : { wholeValue: 'json' }),
-    ...(fields.length > 0 ? { fields } : {})
+    ...(type.kind !== 'struct' && { wholeValue: 'json' }),
+    ...(fields.length > 0 && { fields }),
+    ...(schemas && { schemas, needsFullModel }),
+    ...(root.name !== undefined && fields.some(({ number }) => number !== undefined) && { message: root.name })
   }
 }
 
-function sqlTypeOf(value: ValueType, path: readonly string[], mappings: FieldMapping[]): SqlType {
-  switch (value.kind) {
-    case 'decimal':
-      // Fall back to JSON above the maximum DECIMAL precision, because no numeric type can hold that many digits
-      // exactly.
-      return scalar(value.precision <= DECIMAL_DIGITS_MAX ? `DECIMAL(${value.precision},${value.scale})` : 'JSON')
-    case 'list':
-      return { kind: 'list', element: sqlTypeOf(value.element, path, mappings) }
-    case 'map':
-      return { kind: 'map', key: scalar('VARCHAR'), value: sqlTypeOf(value.element, path, mappings) }
-    case 'record': {
-      const members = withUniqueNames(value.fields, path.length === 0).map(({ item: field, name }): Member => {
-        const names = [field.name, ...(field.aliases ?? [])]
-        const fallback =
-          field.default === undefined || field.default === 'null' ? undefined : { default: field.default }
-        const encoding = encodingOf(field.type)
-        if (name !== field.name || names.length > 1 || fallback || encoding)
-          mappings.push({ path: [...path, name], names, ...fallback, ...(encoding && { encoding }) })
-        return { name, type: sqlTypeOf(field.type, [...path, name], mappings) }
-      })
-      return members.length > 0 ? { kind: 'struct', members } : scalar('JSON')
-    }
-    default:
-      return scalar(scalarTypes[value.kind])
+/**
+ * Replaces what no column can describe with JSON: unions, empty or recursive structs, and what exceeds the limits. The
+ * default of each field is replaced with its JSON text.
+ */
+function asTree(root: Schema): Schema {
+  let structsLeft = STRUCTS_MAX
+  function expand(schema: Schema, outer: readonly unknown[]): Schema {
+    if (schema.type === 'array') return { ...schema, items: expand(schema.items, outer) }
+    if (schema.type === 'map') return { ...schema, values: expand(schema.values, outer) }
+    if (schema.type !== 'struct' || logicalOf(schema) !== undefined) return schema
+    const { fields, isUnion } = schema
+    if (isUnion || fields.length === 0 || outer.includes(fields) || outer.length >= DEPTH_MAX || structsLeft-- <= 0)
+      return anySchema
+    const expanded = fields.map((field) => ({
+      ...field,
+      schema: expand(field.schema, [...outer, fields]),
+      default: jsonOf(field.schema, field.default ?? null)
+    }))
+    return { ...schema, fields: expanded }
   }
+  return expand(root, [])
 }
 
-const encodingOf = (type: EncodedType): Encoding | undefined =>
-  type.kind === 'list' || type.kind === 'map' ? encodingOf(type.element) : type.encoding
+function encodingOf(schema: Schema): FieldMapping['encoding'] {
+  if (schema.type === 'array') return encodingOf(schema.items)
+  if (schema.type === 'map') return encodingOf(schema.values)
+  const logical = logicalOf(schema)
+  if (logical?.kind === 'decimal') return schema.type === 'string' ? 'text' : 'unscaled'
+  return isTime(logical) && schema.type.startsWith('int') ? unitNameOf(logical) : undefined
+}
 
 /** SQL names ignore case. A field whose name is already taken gets a suffix such as `_1`. */
 export function withUniqueNames<Item extends { readonly name: string }>(

@@ -1,11 +1,10 @@
-import { readPayload } from '@gregor/data'
+import { limitedJsonOf, readPayload, type Schema, type TypedValue, type Value } from '@gregor/data'
 import type { ChildContext } from '@gregor/runtime/child'
 import type { SchemaSource } from '@gregor/schemas'
 import { SqlError } from '../sql-error.ts'
 import { ask, type TopicFacts } from './calls.ts'
-import { columnsOf, type ValueColumns } from './columns.ts'
-import { declaredColumns } from './declared.ts'
-import { SchemaDecoder } from './decode/schema-decoder.ts'
+import { columnsOf, declaredColumns, type ValueColumns } from './columns.ts'
+import { codecCacheOf, decode } from './decode/schema-decoder.ts'
 import { inferColumns } from './infer.ts'
 import { type PartitionRange, rangesOf, sampleValues } from './sample.ts'
 import type { TableDefinition } from './table.ts'
@@ -48,9 +47,14 @@ async function schemaColumns(
   // A Protobuf schema can have several messages. Only the records show which one the topic uses.
   const last = schema.type === 'PROTOBUF' ? (await sampleValues(context, ranges, 1)).at(-1) : undefined
   const indexes = last && readPayload(schema.type, last.value, last.schemaHeader)?.indexes
-  const type = (await import('@gregor/schemas/engine')).valueTypeOf(schema, indexes)
+  const codec = (await import('@gregor/schemas/engine')).compileCodec(schema)
+  let type = codec.ok ? codec.value.schemaOf(indexes) : codec
+  if (codec.ok && !type.ok) type = codec.value.schemaOf()
   if (!type.ok) throw new SqlError('invalid', `The schema of ${ranges[0]!.topic} cannot be used: ${type.error.message}`)
-  return type.value.kind === 'any' ? undefined : columnsOf(type.value)
+  const columns = columnsOf([type.value], schema.type === 'JSON' ? undefined : 'registry')
+  if (columns.wholeValue && columns.columns[0]!.type === 'JSON') return undefined
+  const isAnnotated = schema.type === 'AVRO' && JSON.stringify(schema).includes('connect.')
+  return isAnnotated || schema.type === 'PROTOBUF' ? { ...columns, needsFullModel: true } : columns
 }
 
 async function sampledColumns(
@@ -59,11 +63,23 @@ async function sampledColumns(
   ranges: readonly PartitionRange[]
 ): Promise<ValueColumns> {
   // Records may use schemas of other subjects, for example with the record name strategy.
-  const schemas = new SchemaDecoder(context, `${topic}-value`)
+  const codecs = codecCacheOf(context)
   const values: Buffer[] = []
+  const typedValues: TypedValue[] = []
   for (const { value, schemaHeader } of await sampleValues(context, ranges, SAMPLE_RECORDS)) {
-    const decoded = await schemas.loadAndDecode(value, schemaHeader)
-    values.push(decoded?.ok ? decoded.value : value)
+    const opened = await codecs.loadAndOpen(value, schemaHeader, `${topic}-value`)
+    const decoded = opened && decode(opened, limitedJsonOf)
+    values.push(decoded?.ok ? decoded.value.json! : value)
+    if (decoded?.ok && decoded.value.typed) typedValues.push(decoded.value.typed)
   }
-  return inferColumns(values)
+  if (typedValues.length === 0) return inferColumns(values)
+  const isMixed = typedValues.length < values.length
+  const columns = isMixed ? inferColumns(values) : columnsOf([...new Set(typedValues.map(branchOf))], 'registry')
+  return { ...columns, needsFullModel: true }
+}
+
+/** A topic with several kinds of events often has their union as its schema. */
+function branchOf({ schema, value }: TypedValue): Schema {
+  if (schema?.type !== 'struct' || !schema.isUnion || value === null) return schema!
+  return schema.fields[(value as Value[]).findIndex((item) => item !== null)]!.schema
 }

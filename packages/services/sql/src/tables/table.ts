@@ -16,12 +16,24 @@ export interface TableDefinition {
   readonly wholeValue?: 'json' | 'text'
   /** The path of the field in the value that contains the row. A record whose row is null counts as a tombstone. */
   readonly envelope?: readonly string[]
+  /**
+   * Set if the columns come from Avro or Protobuf schemas in the `registry`, or from the Kafka `connect` schemas in JSON
+   * records. Records with such a schema are resolved against the columns. All other records are read from their JSON
+   * form.
+   */
+  readonly schemas?: 'registry' | 'connect'
+  /** Set if a query of version 1 or 2 would not read the columns in the same way. See `versionOf`. */
+  readonly needsFullModel?: boolean
+  /** The Protobuf message to which the field numbers belong. */
+  readonly message?: string
   /** Lists only the columns and struct members that need more than a plain read of the field with the same name. */
   readonly fields?: readonly FieldMapping[]
   /** Whether keys are decoded with their schema. Without a key schema, a binary key can resemble a schema id. */
   readonly hasKeySchema?: boolean
   /** If true, a decoded string key that contains an escape sequence is kept as quoted JSON. See `storedTablesOf`. */
   readonly keepsKeyEscapes?: boolean
+  /** If true, JSON text ignores the logical types that only Kafka Connect knows. See `storedTablesOf`. */
+  readonly isBare?: boolean
 }
 
 export interface FieldMapping {
@@ -31,15 +43,20 @@ export interface FieldMapping {
   readonly names: readonly string[]
   /** The JSON value for records that were written before the field was added. */
   readonly default?: string
-  /** For a list or a map, the encoding applies to the elements. */
-  readonly encoding?: Encoding
+  /** The field number in Protobuf. */
+  readonly number?: number | undefined
+  /**
+   * How the newest schema stores the field or its elements. For a time, this is the unit of a plain integer, such as
+   * `millis`. Only release 0.3.0 reads the forms of decimals, `text` and `unscaled`.
+   */
+  readonly encoding?: string
 }
 
-/**
- * The forms in which Kafka Connect writes values: a time as a count of units, and a decimal as a string or as its
- * unscaled value in Base64.
- */
-export type Encoding = 'days' | 'millis' | 'micros' | 'text' | 'unscaled'
+export const mappingOf = (
+  { fields }: Pick<TableDefinition, 'fields'>,
+  wanted: readonly string[]
+): FieldMapping | undefined =>
+  fields?.find(({ path }) => path.length === wanted.length && path.every((name, index) => name === wanted[index]))
 
 /**
  * True if `_key` is the escaped form of binary data, and otherwise NULL. Only plans can read it. The tab in the name

@@ -35,6 +35,26 @@ test.each([
 })
 
 test.each([
+  [{ type: 'int64' }, 1],
+  [{ type: 'int64', name: 'io.debezium.time.MicroTimestamp' }, 2],
+  [{ type: 'int64', name: 'io.debezium.time.NanoTimestamp' }, 3],
+  [{ type: 'map', keys: { type: 'int32' }, values: { type: 'int32' } }, 3]
+])('a query over a Kafka Connect field %j is stored with version %i', async (field, version) => {
+  const schema = { type: 'struct', optional: false, fields: [{ ...field, field: 'a' }] }
+  const columns = inferColumns([Buffer.from(JSON.stringify({ schema, payload: {} }))])
+  const table = { topic: 'events', isCompacted: false, ...columns }
+  const plan = await planQuery(db, { kind: 'stream', select: 'FROM events' }, new Map([['events', table]]))
+  expect(versionOf([table], plan)).toBe(version)
+})
+
+test('a table of version 2 names the encodings with which release 0.3.0 reads it', () => {
+  expect(inferColumns([event]).fields).toEqual([
+    { path: ['payload', 'day'], names: ['day'], encoding: 'days' },
+    { path: ['payload', 'price'], names: ['price'], encoding: 'unscaled' }
+  ])
+})
+
+test.each([
   [1, '2026-01-01 12:30:00'],
   [2, '2026-01-01 10:30:00']
 ] as const)('a stored query of version %i reads the timestamp string 12:30+02:00 as %s', async (version, time) => {

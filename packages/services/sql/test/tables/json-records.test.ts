@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
+import { storedTablesOf } from '../../src/continuous/query-config.ts'
 import { DuckDatabase } from '../../src/io/duckdb.ts'
 import { inferColumns } from '../../src/tables/infer.ts'
 import { latestOf } from '../../src/tables/latest.ts'
@@ -259,6 +260,59 @@ describe('latestOf', () => {
     expect(parsed(await load(db, latestOf(table), [textOf(rowOf(1)), ...wrong]))).toMatchObject([
       { ...rowOf(2), _error: null },
       ...entries.map(([name]) => ({ _error: expect.stringContaining(`${name} must be`) }))
+    ])
+  })
+})
+
+describe('records with a Kafka Connect schema', () => {
+  const decimal = (scale: number) => ({
+    field: 'amount',
+    type: 'bytes',
+    name: 'org.apache.kafka.connect.data.Decimal',
+    parameters: { scale: String(scale), 'connect.decimal.precision': '14' }
+  })
+  const time = (name: string) => ({ field: 'at', type: 'int64', name: `io.debezium.time.${name}` })
+  const textOf = (payload: object, ...fields: object[]) =>
+    JSON.stringify({ schema: { type: 'struct', optional: false, fields }, payload })
+  const payloads = async (...args: Parameters<typeof load>) =>
+    parsed(await load(...args)).map(({ payload, _error }) => _error ?? payload)
+  /** Both amounts are 19.99. */
+  const before = textOf({ amount: 'B88=', at: 1000 }, decimal(2), time('Timestamp'))
+  const after = textOf({ amount: 'Awzc', at: 1_000_000 }, decimal(4), time('MicroTimestamp'))
+  const row = { amount: 19.99, at: '1970-01-01T00:00:01Z' }
+
+  test('each record is read with its own scale and unit, whichever records were sampled', async () => {
+    for (const sample of [[before], [after], [before, after]])
+      expect(await payloads(db, infer(...sample), [before, after, before])).toEqual([row, row, row])
+  })
+
+  test('the column `schema` holds the schema, and a null is accepted in any field', async () => {
+    const text = textOf({ amount: null }, decimal(2), time('Timestamp'))
+    expect(parsed(await load(db, infer(text), [text]))).toEqual([
+      { schema: JSON.parse(text).schema, payload: { amount: null, at: null }, _error: null }
+    ])
+  })
+
+  test('a value that does not fit its schema is a problem only if it has a column', async () => {
+    const wrong = (payload: object) => textOf(payload, decimal(2), time('Timestamp'), { field: 'n', type: 'int32' })
+    const texts = [wrong({ amount: 'B88=', at: 1000, n: 'x' }), wrong({ at: 'x' })]
+    expect(await payloads(db, infer(before), texts)).toEqual([row, 'payload.at must be TIMESTAMP, but is "x"'])
+  })
+
+  test('a query that release 0.3.0 stored resolves its columns, and keeps the text of its JSON columns', async () => {
+    const pairs = { field: 'pairs', type: 'map', keys: { type: 'int32' }, values: { type: 'string' } }
+    const stored = {
+      topic: 't',
+      isCompacted: false,
+      columns: [
+        { name: 'schema', type: 'JSON' },
+        { name: 'payload', type: 'STRUCT("amount" DECIMAL(14,2), "at" JSON, "pairs" JSON)' }
+      ],
+      fields: [{ path: ['payload', 'amount'], names: ['amount'], encoding: 'unscaled' }]
+    }
+    const text = textOf({ amount: 'Awzc', at: 1000, pairs: [[1, 'a']] }, decimal(4), time('Timestamp'), pairs)
+    expect(await payloads(db, storedTablesOf({ version: 2, tables: [stored] }).get('t')!, [text])).toEqual([
+      { amount: 19.99, at: 1000, pairs: [[1, 'a']] }
     ])
   })
 })

@@ -25,30 +25,36 @@ const recordOf = (input: Input): Partial<NewRecord> =>
       ? { value: Buffer.from(input) }
       : input
 
+type Definition = ValueColumns & Partial<TableDefinition>
+
 /** Loads records into DuckDB, and returns each row as JSON text. */
-export async function load(
+export const load = (db: DuckDatabase, table: Definition, inputs: readonly Input[], options?: LoadOptions) =>
+  loaderOf(db, table, options)(inputs)
+
+/** Like `load`, for several steps that share one loader. */
+export function loaderOf(
   db: DuckDatabase,
-  definition: ValueColumns & Partial<TableDefinition>,
-  inputs: readonly Input[],
+  definition: Definition,
   { metadata = ['_error'], schemas = [] }: LoadOptions = {}
-): Promise<string[]> {
+) {
   const table = { topic: 't', isCompacted: false, ...definition }
   const columns = [...table.columns, ...metadataColumns.filter(({ name }) => metadata.includes(name))]
-  const bytes = buildRecordBatch({
-    records: inputs.map((input) => ({ key: null, value: null, headers: [], timestamp: 1000, ...recordOf(input) }))
-  })
   const call = async (_method: string, input: unknown) => {
     const source = schemas[(input as { tag: { id: number } }).tag.id - 1]
     return ok(source === undefined ? { ok: false, error: 'it is not in the registry' } : ok(source))
   }
-  await db.run(
-    `CREATE OR REPLACE TEMP TABLE t (${columns.map(({ name, type }) => `${quoteName(name)} ${type}`).join()})`
-  )
-  const records = new FetchedRecords(bytes, [...batchesOf(bytes)], 0)
-  await new RecordLoader({ call }, db, { table, into: 't', columns }).load([
-    { place: { topic: 't', partition: 3 }, records }
-  ])
-  return (await db.rows<[string]>(`SELECT ${jsonObjectOf(await db.columnsOf('FROM t'))} FROM t`)).flat()
+  const loader = new RecordLoader({ call }, db, { table, into: 't', columns })
+  return async (inputs: readonly Input[]): Promise<string[]> => {
+    const bytes = buildRecordBatch({
+      records: inputs.map((input) => ({ key: null, value: null, headers: [], timestamp: 1000, ...recordOf(input) }))
+    })
+    await db.run(
+      `CREATE OR REPLACE TEMP TABLE t (${columns.map(({ name, type }) => `${quoteName(name)} ${type}`).join()})`
+    )
+    const records = new FetchedRecords(bytes, [...batchesOf(bytes)], 0)
+    await loader.load([{ place: { topic: 't', partition: 3 }, records }])
+    return (await db.rows<[string]>(`SELECT ${jsonObjectOf(await db.columnsOf('FROM t'))} FROM t`)).flat()
+  }
 }
 
 export const parsed = (rows: readonly string[]): Record<string, unknown>[] =>

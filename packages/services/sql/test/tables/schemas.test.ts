@@ -1,14 +1,13 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { err, ok } from '@gregor/base'
+import fc from 'fast-check'
 import { framePayload, type SchemaType } from '@gregor/data'
 import type { SchemaSource } from '@gregor/schemas'
-import { compileCodec, valueTypeOf } from '@gregor/schemas/engine'
+import { compileCodec } from '@gregor/schemas/engine'
+import { storedTablesOf } from '../../src/continuous/query-config.ts'
 import { jsonObjectOf } from '../../src/engine/row-json.ts'
 import { DuckDatabase } from '../../src/io/duckdb.ts'
-import { columnsOf } from '../../src/tables/columns.ts'
-import { declaredColumns } from '../../src/tables/declared.ts'
-import { SchemaDecoder } from '../../src/tables/decode/schema-decoder.ts'
-import { load, parsed } from './load.ts'
+import { columnsOf, declaredColumns } from '../../src/tables/columns.ts'
+import { load, loaderOf, parsed } from './load.ts'
 
 let db: DuckDatabase
 beforeAll(async () => void (db = await DuckDatabase.open()))
@@ -31,13 +30,17 @@ function valueOf<Value>(outcome: { ok: true; value: Value } | { ok: false; error
   return outcome.value
 }
 
+const tableOf = (schema: SchemaSource) =>
+  columnsOf([valueOf(valueOf(compileCodec(schema)).schemaOf())], schema.type === 'JSON' ? undefined : 'registry')
+
+const framed = (id: number, schema: SchemaSource, json: string, message?: string): Buffer =>
+  framePayload(id, valueOf(valueOf(compileCodec(schema)).encode(json, { message })))
+
 /** Writes one record with each schema, and reads them with the columns of the last schema. */
-async function read(...versions: [SchemaSource, string][]) {
+async function read(...versions: [SchemaSource, string, message?: string][]) {
   const schemas = versions.map(([schema]) => schema)
-  const table = columnsOf(valueOf(valueTypeOf(schemas.at(-1)!)))
-  const values = versions.map(([schema, json], index) =>
-    framePayload(index + 1, valueOf(valueOf(compileCodec(schema)).encode(json)))
-  )
+  const table = tableOf(schemas.at(-1)!)
+  const values = versions.map((version, index) => framed(index + 1, ...version))
   return {
     types: table.columns.map(({ name, type }) => `${name} ${type}`),
     rows: await load(db, table, values, { schemas })
@@ -91,6 +94,116 @@ test('an older Avro record gets defaults, aliases and promoted types, and keeps 
     { at: '1970-01-01T00:00:01Z', count: 1, name: 'a', since: '1970-01-01T00:00:02Z', _error: null },
     { at: '1970-01-01T00:00:00.001Z', count: 1.5, name: 'b', since: '1970-01-01T00:00:00Z', _error: null }
   ])
+})
+
+test('an older Avro record keeps its values if a string became bytes, or a long gained a logical type', async () => {
+  const { rows } = await read(
+    [
+      record({ body: 'string', at: 'long', ratio: 'long' }),
+      '{"body":"paid","at":1700000000000,"ratio":9007199254740993}'
+    ],
+    [
+      record({ body: 'bytes', at: { type: 'long', logicalType: 'timestamp-millis' }, ratio: 'double' }),
+      '{"body":"cGFpZA==","at":1700000000000,"ratio":9007199254740992}'
+    ]
+  )
+  const row = { body: btoa('paid'), at: '2023-11-14T22:13:20Z', ratio: 2 ** 53, _error: null }
+  expect(parsed(rows)).toEqual([row, row])
+})
+
+test('a decimal with another scale keeps its amount, and one that does not fit costs only its field', async () => {
+  const schema = (scale: number) =>
+    record({ id: 'int', price: { type: 'bytes', logicalType: 'decimal', precision: 9, scale } })
+  const { rows } = await read(
+    [schema(4), '{"id":1,"price":19.99}'],
+    [schema(4), '{"id":2,"price":0.0001}'],
+    [schema(2), '{"id":3,"price":1.5}']
+  )
+  expect(rows).toEqual([
+    '{"id":1,"price":19.99,"_error":null}',
+    '{"id":2,"price":null,"_error":"price must be DECIMAL(9,2), but is 0.0001"}',
+    '{"id":3,"price":1.50,"_error":null}'
+  ])
+})
+
+test('an Avro timestamp is infinite near the end of its range, and is bad after the year 9999', async () => {
+  const schema = record({ at: { type: 'long', logicalType: 'timestamp-millis' } })
+  const counts = ['9223372036854775807', '-9223372036854775808', '253402300799999', '253402300800000']
+  const { rows } = await read(...counts.map((at): [SchemaSource, string] => [schema, `{"at":${at}}`]))
+  expect(parsed(rows)).toEqual([
+    { at: 'infinity', _error: null },
+    { at: '-infinity', _error: null },
+    { at: '9999-12-31T23:59:59.999Z', _error: null },
+    { at: null, _error: 'at must be TIMESTAMP, but is "+10000-01-01T00:00:00Z"' }
+  ])
+})
+
+test('Protobuf fields are matched by number within one message type, and otherwise by name', async () => {
+  const schema = (charge: string) =>
+    source('PROTOBUF', `syntax = "proto3"; message Charge { ${charge} } message Refund { int64 id = 2; }`)
+  const newest = schema('int32 id = 1; int64 cents = 2; string note = 4;')
+  const { rows } = await read(
+    [schema('int32 id = 1; int64 amount = 2; string note = 3;'), '{"id":1,"amount":100,"note":"a"}'],
+    [newest, '{"id":2}', 'Refund'],
+    [newest, '{"id":3,"cents":300}']
+  )
+  expect(parsed(rows)).toEqual([
+    { id: 1, cents: 100, note: 'a', _error: null },
+    { id: 2, cents: null, note: null, _error: null },
+    { id: 3, cents: 300, note: '', _error: null }
+  ])
+})
+
+test('a row has the same text as the decoded record', async () => {
+  const decimal = (precision: number) => ({ type: 'bytes', logicalType: 'decimal', precision, scale: 2 })
+  const amount = (digits: number) =>
+    fc.bigInt(1n - 10n ** BigInt(digits), 10n ** BigInt(digits) - 1n).map((cents) => `${cents}e-2`)
+  const integer = (min: bigint, max: bigint) => fc.bigInt(min, max).map(String)
+  const text = fc.string({ unit: 'grapheme' }).map((one) => JSON.stringify(one))
+  const fields: Record<string, [type: unknown, json: fc.Arbitrary<string>]> = {
+    id: ['long', integer(-(2n ** 63n), 2n ** 63n - 1n)],
+    price: [decimal(9), amount(9)],
+    huge: [decimal(50), amount(50)],
+    at: [{ type: 'long', logicalType: 'timestamp-micros' }, integer(-(6n * 10n ** 16n), 25n * 10n ** 16n)],
+    day: [{ type: 'int', 'connect.name': 'io.debezium.time.Date' }, integer(-700_000n, 2_900_000n)],
+    time: [{ type: 'int', logicalType: 'time-millis' }, integer(0n, 86_400_000n)],
+    raw: ['bytes', fc.constantFrom('""', '"/wA="')],
+    ratio: ['float', fc.constantFrom('0.1', '-0.0', '"NaN"', '"-Infinity"')],
+    state: [{ type: 'enum', name: 'State', symbols: ['NEW', 'PAID'] }, fc.constantFrom('"NEW"', '"PAID"')],
+    prices: [{ type: 'map', values: decimal(20) }, fc.tuple(text, amount(20)).map(([key, one]) => `{${key}:${one}}`)],
+    either: [
+      { type: 'array', items: ['null', 'int', 'long', 'boolean'] },
+      fc.constantFrom('[]', '[null,true]', '[{"int":1},{"long":1}]')
+    ]
+  }
+  const schema = record(Object.fromEntries(Object.entries(fields).map(([name, [type]]) => [name, type])))
+  const members = Object.entries(fields).map(([name, [, json]]) => json.map((one) => `"${name}":${one}`))
+  const codec = valueOf(compileCodec(schema))
+  const payloads = fc
+    .sample(fc.tuple(...members), { numRuns: 300, seed: 1 })
+    .map((row) => valueOf(codec.encode(`{${row.join()}}`)))
+  const values = payloads.map((payload) => framePayload(1, payload))
+  expect(await load(db, tableOf(schema), values, { schemas: [schema], metadata: [] })).toEqual(
+    payloads.map((payload) => valueOf(codec.decode(payload)))
+  )
+})
+
+test('a query that release 0.3.0 stored keeps its columns, and the text of its keys and values', async () => {
+  const time = { type: 'long', logicalType: 'timestamp-millis' }
+  const debezium = { type: 'long', 'connect.name': 'io.debezium.time.Timestamp' }
+  const schema = record({ at: debezium, n: ['int', 'long'], until: time, others: { type: 'array', items: time } })
+  const columns = [
+    { name: 'at', type: 'BIGINT' },
+    { name: 'n', type: 'JSON' },
+    { name: 'until', type: 'TIMESTAMP' }
+  ]
+  const tables = [{ topic: 't', isCompacted: false, hasKeySchema: true, columns }]
+  const value = framed(1, schema, '{"at":1000,"n":{"long":1},"until":9223372036854775807,"others":[0,253402300800000]}')
+  const options = { schemas: [schema], metadata: ['_key', '_value'] }
+  const json = '{"at":1000,"n":1,"until":"infinity","others":["1970-01-01T00:00:00Z",253402300800000]}'
+  expect(
+    parsed(await load(db, storedTablesOf({ version: 2, tables }).get('t')!, [{ key: value, value }], options))
+  ).toEqual([{ at: 1000, n: 1, until: 'infinity', _key: json, _value: json }])
 })
 
 test('Protobuf fields have their declared names, and well-known types are single values', async () => {
@@ -152,14 +265,12 @@ test('JSON Schema formats, references and alternatives', async () => {
 })
 
 test('a schema that was missing is looked up again for the next step', async () => {
-  const schema = record({ n: 'int' })
-  let found: object = err('it is not in the registry')
-  const decoder = new SchemaDecoder({ call: async () => ok(found) }, 't-value')
-  const value = framePayload(1, valueOf(valueOf(compileCodec(schema)).encode('{"n":1}')))
-  expect(await decoder.loadAndDecode(value, undefined)).toEqual(found)
-  found = ok(schema)
-  decoder.retryLookups()
-  expect(await decoder.loadAndDecode(value, undefined)).toEqual(ok(Buffer.from('{"n":1}')))
+  const [schema, schemas] = [record({ n: 'int' }), [] as SchemaSource[]]
+  const step = loaderOf(db, tableOf(schema), { schemas })
+  const values = [framed(1, schema, '{"n":1}')]
+  expect(await step(values)).toEqual(['{"n":null,"_error":"the value cannot be decoded: it is not in the registry"}'])
+  schemas.push(schema)
+  expect(await step(values)).toEqual(['{"n":1,"_error":null}'])
 })
 
 test('a schema that is not a record gives a single column named `value`', async () => {

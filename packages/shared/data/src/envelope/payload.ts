@@ -17,6 +17,8 @@ export interface ReadOptions {
   readonly replacesNull: boolean
   /** Rejects undeclared properties and numbers that a double would round, instead of ignoring the difference. */
   readonly isLossless?: boolean
+  /** If set, every value may be null, and a value that does not fit is reported and read as null. */
+  readonly onMismatch?: ((schema: Schema, json: string) => void) | undefined
 }
 
 const integerBits = { int8: 8, int16: 16, int32: 32, int64: 64 } as const
@@ -52,10 +54,27 @@ function exactNumberOf(json: unknown): JsonNumber | undefined {
  * Returns a function that provides the reader for a schema. Unlike Kafka's JsonConverter, a reader never truncates a
  * value to make it fit.
  */
-export function jsonReaders({ replacesNull, isLossless = false }: ReadOptions): (schema: Schema) => JsonReader {
+export function jsonReaders({
+  replacesNull,
+  isLossless = false,
+  onMismatch
+}: ReadOptions): (schema: Schema) => JsonReader {
   const readerOf = perSchema((schema): JsonReader => {
     const read = compile(schema, readerOf, isLossless)
-    return (json) => (json === null || json === undefined ? valueForNull(schema, replacesNull) : read(json))
+    if (onMismatch === undefined)
+      return (json) => (json === null || json === undefined ? valueForNull(schema, replacesNull) : read(json))
+    return (json) => {
+      try {
+        return json === null || json === undefined ? null : read(json)
+      } catch (error) {
+        if (!(error instanceof Mismatch)) throw error
+        onMismatch(
+          schema,
+          JSON.stringify(json, (_, item: unknown) => (item && exactNumberOf(item)?.value) ?? item)
+        )
+        return null
+      }
+    }
   })
   return readerOf
 }

@@ -18,11 +18,24 @@ const CACHED_MAX = 1000
 
 interface KnownSchema {
   readonly schema: Schema
+  readonly text: string
   readonly read: JsonReader
   /** The bytes that come before the payload if the envelope was written by a JsonConverter. */
   readonly prefix: Buffer
   /** Set after the first number that `JSON.parse` could not read exactly. */
   hasLongNumbers: boolean
+}
+
+interface Envelope extends TypedValue {
+  /** The JSON of the member `schema`. */
+  readonly schemaText: string
+}
+
+interface EnvelopeOptions {
+  /** By default, a column that was set to NULL is not read as its default value. */
+  readonly replacesNull?: boolean
+  /** If set, every value may be null, and a value that does not fit is reported and read as null. */
+  readonly onMismatch?: (path: readonly string[], json: string) => void
 }
 
 const startsWith = (bytes: Buffer, prefix: Buffer): boolean =>
@@ -57,13 +70,16 @@ export class EnvelopeReader {
   readonly #byText = new LruMap<KnownSchema>(CACHED_MAX)
   #latest: KnownSchema | undefined
 
-  /** By default, a column that was set to NULL is not read as its default value. */
-  constructor({ replacesNull = false } = {}) {
-    this.#readerOf = jsonReaders({ replacesNull })
+  constructor({ replacesNull = false, onMismatch }: EnvelopeOptions = {}) {
+    const report = (schema: Schema, json: string): void => {
+      const path = this.#latest && pathTo(schema, this.#latest.schema)
+      if (path !== undefined) onMismatch!(path, json)
+    }
+    this.#readerOf = jsonReaders({ replacesNull, onMismatch: onMismatch && report })
   }
 
   /** Returns undefined for any other data. Throws a RecordError if the schema is invalid or the payload does not fit. */
-  read(bytes: Buffer): TypedValue | undefined {
+  read(bytes: Buffer): Envelope | undefined {
     const repeated = this.#readRepeated(bytes)
     if (repeated !== undefined || !bytes.includes(PAYLOAD_NAME)) return repeated
     const json = parsed(bytes)
@@ -72,12 +88,12 @@ export class EnvelopeReader {
   }
 
   /** Unlike `read`, this takes every object with the two members for an envelope. */
-  readParsed(json: Json): TypedValue | undefined {
+  readParsed(json: Json): Envelope | undefined {
     if (!isEnvelope(json)) return undefined
     const [schemaJson, payload] = [json.get('schema')!, json.get('payload')!]
-    if (schemaJson === null) return { schema: null, value: payload }
-    const { schema, read } = this.compile(schemaJson)
-    return { schema, value: read(withExactNumbers(payload)) }
+    if (schemaJson === null) return { schema: null, value: payload, schemaText: 'null' }
+    const { schema, text, read } = (this.#latest = this.compile(schemaJson))
+    return { schema, value: read(withExactNumbers(payload)), schemaText: text }
   }
 
   compile(schemaJson: Json): KnownSchema {
@@ -89,14 +105,14 @@ export class EnvelopeReader {
     if (known === undefined) {
       const schema = parseSchema(parseBytes(schemaBytes), this.#readerOf)
       const prefix = Buffer.concat([ENVELOPE_START, schemaBytes, PAYLOAD_START])
-      known = { schema, read: this.#readerOf(schema), prefix, hasLongNumbers: false }
+      known = { schema, text, read: this.#readerOf(schema), prefix, hasLongNumbers: false }
     }
     this.#byText.set(text, known)
     return known
   }
 
   /** Reads an envelope without parsing its schema. Returns undefined if the bytes do not begin with a known schema. */
-  #readRepeated(bytes: Buffer): TypedValue | undefined {
+  #readRepeated(bytes: Buffer): Envelope | undefined {
     let known = this.#latest
     if (known === undefined || !startsWith(bytes, known.prefix)) {
       const end = startsWith(bytes, ENVELOPE_START) ? bytes.indexOf(PAYLOAD_START) : -1
@@ -107,7 +123,7 @@ export class EnvelopeReader {
     if (bytes.at(-1) !== CLOSING_BRACE) return undefined
     const text = bytes.toString('utf8', known.prefix.length, bytes.length - 1)
     const value = text.includes('\uFFFD') ? undefined : readText(known, text)
-    return value === undefined ? undefined : { schema: known.schema, value }
+    return value === undefined ? undefined : { schema: known.schema, value, schemaText: known.text }
   }
 }
 
@@ -139,4 +155,16 @@ export function envelopeJson(bytes: Uint8Array): string | undefined {
     if (error instanceof RecordError) return undefined
     throw error
   }
+}
+
+/** Returns the names of the fields that lead to a part of a schema. */
+function pathTo(part: Schema, schema: Schema): string[] | undefined {
+  if (schema === part) return []
+  if (schema.type === 'array') return pathTo(part, schema.items)
+  if (schema.type === 'map') return pathTo(part, schema.keys) ?? pathTo(part, schema.values)
+  for (const field of schema.type === 'struct' ? schema.fields : []) {
+    const path = pathTo(part, field.schema)
+    if (path !== undefined) return [field.name, ...path]
+  }
+  return undefined
 }

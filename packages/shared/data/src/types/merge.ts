@@ -16,6 +16,7 @@ export function mergeSchemas(older: Schema, newer: Schema, conflict: Schema): Sc
   const logicals = [logicalOf(older), logicalOf(newer)]
   const [a, b] = logicals.map(decimalTypeOf)
   const decimal = a && b && widerDecimal(a, b)
+  if (logicals.some((logical) => logical?.kind === 'json')) return { ...conflict, optional }
   if (isTextDecimal(older) && isTextDecimal(newer)) return { ...newer, ...textDecimalSchema(decimal, optional) }
   if (isTextDecimal(older) || isTextDecimal(newer)) return { ...conflict, optional }
   if (decimal !== undefined) return decimalSchema(decimal, optional)
@@ -25,7 +26,8 @@ export function mergeSchemas(older: Schema, newer: Schema, conflict: Schema): Sc
   if (older.type === 'map' && newer.type === 'map')
     return { ...newer, optional, keys: merge(older.keys, newer.keys), values: merge(older.values, newer.values) }
   const isSameType = older.type === newer.type && older.name === newer.name && isGroup(older) === isGroup(newer)
-  if (isSameType && isInstant(older) === isInstant(newer)) return { ...newer, optional }
+  if (isSameType && logicals[0]?.kind === logicals[1]?.kind && isInstant(older) === isInstant(newer))
+    return { ...newer, optional }
   if (logicals.every((logical) => logical === undefined)) {
     const widths = [integers.indexOf(older.type), integers.indexOf(newer.type)] as const
     if (Math.min(...widths) >= 0) return { ...(widths[0] > widths[1] ? older : newer), optional }

@@ -3,7 +3,7 @@ import { exactFloat, shortestFloat } from '../json/floats.ts'
 import { jsonOf } from '../json/form.ts'
 import { bufferOf } from './access.ts'
 import { decimalOfText, printDecimal, rescaled } from './decimal.ts'
-import { int64Value, isTime, logicalOf, textTime } from './logical.ts'
+import { countedTime, int64Value, isTime, logicalOf, textTime } from './logical.ts'
 import type { Decimal, Field, Logical, Schema, StructSchema, TimeLogical, Value } from './schema.ts'
 import { infiniteCount, infinityOf, parseTemporal } from './times.ts'
 
@@ -12,6 +12,10 @@ export interface ResolveOptions {
   onMismatch(mismatch: { readonly path: readonly string[]; readonly reader: Schema; readonly json: string }): void
   /** Whether a time loses the digits that are finer than the reader's unit, instead of being a mismatch. */
   readonly truncatesTimes?: boolean
+  /** Whether a number becomes the nearest float, instead of being a mismatch. */
+  readonly roundsFloats?: boolean
+  /** Prints a value for a reader that takes any JSON. */
+  readonly jsonOf?: typeof jsonOf
 }
 
 /** Converts a value other than null. Returns undefined if the value does not fit. */
@@ -50,7 +54,7 @@ class Resolution {
 
   #convert(writer: Schema, reader: Schema, path: readonly string[]): Convert {
     const logical = logicalOf(reader)
-    if (logical?.kind === 'json') return (value) => jsonOf(writer, value)
+    if (logical?.kind === 'json') return (value) => (this.#options.jsonOf ?? jsonOf)(writer, value)
     if (writer.type === 'struct' && writer.isUnion) {
       const branches = writer.fields.map(({ schema }) => this.#convert(schema, reader, path))
       return (value) => {
@@ -76,6 +80,8 @@ class Resolution {
       const item = this.resolve(writer.items, reader.items, path)
       return (value) => (value as Value[]).map(item)
     }
+    if (reader.type === 'float32' || reader.type === 'float64')
+      return floatConverter(writer, reader.type, this.#options.roundsFloats)
     if (reader.type !== 'map') return scalarConverter(writer, reader, logical)
     if (writer.type !== 'map') return never
     const key = reader.keys.type === 'string' ? keyText(writer.keys) : this.resolve(writer.keys, reader.keys, path)
@@ -85,7 +91,7 @@ class Resolution {
 
   #struct(writer: StructSchema, reader: StructSchema, path: readonly string[]): Convert {
     const getters = reader.fields.map((field): ((row: readonly Value[]) => Value) => {
-      const index = indexOf(field, writer.fields)
+      const index = indexOf(field, writer.fields, reader.fields)
       const source = index < 0 ? field.schema : writer.fields[index]!.schema
       const convert = this.resolve(source, field.schema, [...path, field.name])
       if (index >= 0) return (row) => convert(row[index] ?? null)
@@ -113,10 +119,13 @@ class Resolution {
   }
 }
 
-function indexOf({ name, aliases = [], number }: Field, written: readonly Field[]): number {
-  if (number !== undefined && written.some((field) => field.number !== undefined))
-    return written.findIndex((field) => field.number === number)
-  const indexes = [name, ...aliases].map((one) => written.findIndex((field) => field.name === one))
+function indexOf({ name, aliases = [], number }: Field, written: readonly Field[], read: readonly Field[]): number {
+  const byNumber = number === undefined ? -1 : written.findIndex((field) => field.number === number)
+  if (byNumber >= 0) return byNumber
+  // A field that has moved to another number keeps its values, unless its old number belongs to another field now.
+  const isTaken = (field: Field): boolean =>
+    field.number !== undefined && read.some((one) => one.number === field.number)
+  const indexes = [name, ...aliases].map((one) => written.findIndex((field) => field.name === one && !isTaken(field)))
   return indexes.find((index) => index >= 0) ?? -1
 }
 
@@ -130,7 +139,6 @@ const keyText = (keys: Schema) => (key: Value) => {
 /** A reader without a logical type gets the physical value, as in Avro. A decimal is the exception: it is a number. */
 function scalarConverter(writer: Schema, reader: Schema, logical: Logical | undefined): Convert {
   const { type, symbols } = reader
-  if (type === 'float32' || type === 'float64') return floatConverter(writer, type)
   if (isInteger(reader)) return integerConverter(writer, logical?.kind ?? type)
   if (type === writer.type)
     return symbols ? (value) => (symbols.known.includes(value as string) ? value : symbols.fallback) : same
@@ -168,20 +176,32 @@ function integerConverter(writer: Schema, kind: string): Convert {
   return (value) => (typeof value === 'number' && value >= low && value < high ? value : exactly(value))
 }
 
-function floatConverter(writer: Schema, type: 'float32' | 'float64'): Convert {
+function floatConverter(writer: Schema, type: 'float32' | 'float64', rounds = false): Convert {
   if (writer.type === type) return same
   if (writer.type === 'float32') return (value) => shortestFloat(value as number)
-  const kind = type === 'float32' ? 'float' : 'double'
-  const exactly = numberConverter(writer, (decimal) => exactFloat(kind, printDecimal(decimal)))
-  return (value) => (typeof value === 'number' && !Number.isFinite(value) ? value : exactly(value))
+  const convert = numberConverter(writer, (decimal) => {
+    if (!rounds) return exactFloat(type === 'float32' ? 'float' : 'double', printDecimal(decimal))
+    const nearest = (type === 'float32' ? Math.fround : Number)(Number(printDecimal(decimal)))
+    return Number.isFinite(nearest) ? nearest : undefined
+  })
+  if (convert === never) return never
+  // A decimal that is written as text can be one of these too.
+  return (value) => convert(value) ?? (/^(?:NaN|-?Infinity)$/.test(String(value)) ? Number(value) : undefined)
 }
 
 function timeConverter(writer: Schema, to: TimeLogical, truncates = false): Convert {
-  const text = textTime({ kind: to.kind, nanos: to.kind === 'date' ? to.nanos : 1n })
-  const from = logicalOf(writer) ?? (writer.type === 'string' ? text : undefined)
-  const write = (count: number | bigint | undefined) => (count === undefined ? undefined : to.write(BigInt(count)))
+  const { kind, plainNanos = to.nanos } = to
+  let from = logicalOf(writer)
+  if (writer.type === 'string') from ??= textTime({ kind, nanos: kind === 'date' ? to.nanos : 1n })
   // As in Avro, a plain integer is taken to be in the reader's unit.
-  if (!isTime(from)) return isInteger(writer) ? (value) => write(value as number | bigint) : never
+  else if (isInteger(writer) && !isTime(from) && plainNanos !== null)
+    from = countedTime({ kind, nanos: plainNanos }, to.isInstant)
+  return isTime(from) ? unitConverter(from, to, truncates) : never
+}
+
+function unitConverter(from: TimeLogical, to: TimeLogical, truncates: boolean): Convert {
+  const write = (count: number | bigint | undefined) =>
+    count === undefined || to.holds?.(count) === false ? undefined : to.write(BigInt(count))
   if ((from.kind === 'time') !== (to.kind === 'time')) return never
   const isCut = truncates && to.kind !== 'date'
   return (value) => {

@@ -110,6 +110,10 @@ export interface Temporal {
 export interface TimeLogical extends Temporal, Stored<number | bigint, bigint> {
   /** False for the reading of a clock in an unknown time zone. */
   readonly isInstant: boolean
+  /** For a reader: the unit of an integer that was written without one, if it is not `nanos`. Null refuses it. */
+  readonly plainNanos?: bigint | null
+  /** For a reader with a limited range: whether it can store the count. */
+  readonly holds?: (count: number | bigint) => boolean
 }
 
 /** What a value means. `json` is a string that holds JSON text, and the wide integers have the type int64. */

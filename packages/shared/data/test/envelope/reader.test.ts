@@ -40,3 +40,26 @@ test.each([
 ])('says why it cannot read an envelope with the schema %j', (schema, message) => {
   expect(() => new EnvelopeReader().read(envelope(schema, '128'))).toThrow(message)
 })
+
+test('with `onMismatch`, a value that does not fit costs only its own field', () => {
+  const items = { type: 'struct', fields: [{ field: 'n', type: 'int32' }] }
+  const schema = {
+    type: 'struct',
+    fields: [
+      { field: 'id', type: 'int32' },
+      { field: 'items', type: 'array', items }
+    ]
+  }
+  const mismatches: unknown[] = []
+  const reader = new EnvelopeReader({ onMismatch: (...mismatch) => void mismatches.push(mismatch) })
+  // The second record takes the path for a known schema.
+  for (const wrong of ['"x"', '1.5'])
+    expect(reader.read(envelope(schema, `{"items":[{"n":${wrong}},{"n":2}]}`))).toMatchObject({
+      value: [null, [[null], [2]]],
+      schemaText: JSON.stringify(schema)
+    })
+  expect(mismatches).toEqual([
+    [['items', 'n'], '"x"'],
+    [['items', 'n'], '1.5']
+  ])
+})

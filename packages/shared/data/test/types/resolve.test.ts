@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals'
 import fc from 'fast-check'
 import {
   anySchema,
+  countedTime,
   decimalBytes,
   jsonOf,
   logicalTypes,
@@ -98,5 +99,35 @@ test('a decimal keeps its amount, unless its digits do not fit', () => {
       expect(json).toBe(fits ? expected : 'null')
     }),
     { seed: 1, numRuns: 500 }
+  )
+})
+
+test('with `roundsFloats`, a float takes the nearest value unless that is infinite', () => {
+  const options = { roundsFloats: true, onMismatch() {} }
+  const texts = ['0.33333333333333333333', 'NaN', '1e400', 'NAN']
+  expect(texts.map(resolver(textDecimalSchema(undefined, true), of('float64'), options))).toEqual([
+    1 / 3,
+    NaN,
+    null,
+    null
+  ])
+  expect(resolver(of('int64'), of('float32'), options)(2 ** 24 + 1)).toBe(2 ** 24)
+})
+
+test("a reader's time can name the unit of plain integers, or refuse them", () => {
+  const micros = countedTime({ kind: 'timestamp', nanos: 1000n }, true)
+  const reader = (plainNanos: bigint | null): Schema => ({ ...of('int64'), logical: { ...micros, plainNanos } })
+  expect(resolved(of('int64'), 1500, reader(1_000_000n)).json).toBe('"1970-01-01T00:00:01.5Z"')
+  expect(resolved(of('int64'), 1500, reader(null))).toEqual({ json: 'null', mismatches: [' 1500'] })
+})
+
+test('a field that has moved to another number keeps its values, unless its old number is in use', () => {
+  const message = (numbers: Record<string, number>): Schema => ({
+    type: 'struct',
+    optional: true,
+    fields: Object.entries(numbers).map(([name, number]) => ({ name, number, schema: of('int32') }))
+  })
+  expect(resolved(message({ a: 1, b: 2 }), [10, 20], message({ a: 3, b: 4, c: 2 })).json).toBe(
+    '{"a":10,"b":null,"c":20}'
   )
 })

@@ -23,7 +23,7 @@ export async function runQueryTask(
   openDatabase: () => Promise<AppendableDatabase>
 ): Promise<void> {
   const { config } = context.job
-  if (config.version > 2) throw new Error('The query was created by a newer version of Gregor. Upgrade this broker.')
+  if (config.version > 3) throw new Error('The query was created by a newer version of Gregor. Upgrade this broker.')
   const database = await openDatabase()
   try {
     await run(context, database)

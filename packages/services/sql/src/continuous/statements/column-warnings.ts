@@ -1,5 +1,5 @@
 import { contains, parseType } from '../../engine/types.ts'
-import { declaredColumns } from '../../tables/declared.ts'
+import { declaredColumns } from '../../tables/columns.ts'
 import { metadataColumns } from '../../tables/table.ts'
 import type { PlanOutput } from '../plan/plan.ts'
 import { keyColumnsOf } from '../run/tables.ts'

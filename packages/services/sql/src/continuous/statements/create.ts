@@ -5,7 +5,7 @@ import { SqlError } from '../../sql-error.ts'
 import { askBroker } from '../calls.ts'
 import { planQuery } from '../plan/plan-query.ts'
 import type { Plan } from '../plan/plan.ts'
-import { kindText, type QueryConfig, queryTextOf, VERSION_2_LEVEL, versionOf } from '../query-config.ts'
+import { kindText, levelsOfVersions, type QueryConfig, queryTextOf, versionOf } from '../query-config.ts'
 import { recordsSelect } from '../run/output-rows.ts'
 import { StateTables } from '../run/state-tables.ts'
 import { Stepper } from '../run/stepper.ts'
@@ -53,7 +53,7 @@ export async function createQuery(
   const starts = await inputStarts(context, plan, options, continued?.config)
   if (previous === null) checkTaskCount(statement, starts)
   const version = versionOf(tables, plan)
-  if (version === 2) await askBroker(context, 'sql.raiseLevel', { level: VERSION_2_LEVEL })
+  if (version !== 1) await askBroker(context, 'sql.raiseLevel', { level: levelsOfVersions[version] })
   const { columns, key } = plan.output
   const schema = options.format === 'json_schema' && {
     schemaId: await askBroker(context, 'sql.registerSchema', {

@@ -1,6 +1,6 @@
 import type { ChildContext } from '@gregor/runtime/child'
 import type { Column } from '../../engine/database.ts'
-import { declaredColumns } from '../../tables/declared.ts'
+import { declaredColumns } from '../../tables/columns.ts'
 import { askBroker } from '../calls.ts'
 
 /** Returns the continuous queries that read a topic, each with the columns that it was created with. */

@@ -1,5 +1,5 @@
+import type { Value } from '@gregor/data'
 import type { VectorData } from '../../engine/chunk.ts'
-import type { Encoding } from '../table.ts'
 import type { JsonCursor } from './json-cursor.ts'
 import type { Vector } from './vector.ts'
 
@@ -11,11 +11,14 @@ export interface ColumnPlace {
   readonly type: string
   /** If false, the values are only checked, and do not need to be stored. */
   readonly isKept: boolean
-  /** Values in this form are accepted in addition to the usual form. */
-  readonly encoding?: Encoding | undefined
 }
 
-/** Converts JSON values to the type of one column, or of one part of a nested column. */
+export function wrongType(name: string, type: string, json: Buffer): string {
+  const excerpt = `${json.toString('utf8', 0, EXCERPT_BYTES_MAX)}${json.length > EXCERPT_BYTES_MAX ? '…' : ''}`
+  return `${name} must be ${type}, but is ${excerpt}`
+}
+
+/** Fills one column, or one part of a nested column, from JSON or from resolved values. */
 export abstract class ColumnReader<Own extends Vector = Vector> {
   protected readonly place: ColumnPlace
   protected readonly vector: Own
@@ -32,10 +35,15 @@ export abstract class ColumnReader<Own extends Vector = Vector> {
     if (this.convert(cursor, cursor.peek(), row)) return
     cursor.at = start
     cursor.skipValue()
-    const end = Math.min(cursor.at, start + EXCERPT_BYTES_MAX)
-    const { name, type } = this.place
-    cursor.problem ??= `${name} must be ${type}, but is ${cursor.bytes.toString('utf8', start, end)}${end < cursor.at ? '…' : ''}`
+    cursor.problem ??= wrongType(this.place.name, this.place.type, cursor.bytes.subarray(start, cursor.at))
   }
+
+  /** Stores a value that has been resolved against `schemaOfColumn`. */
+  write(value: Value, row: number): void {
+    if (value !== null && this.place.isKept) this.store(value, row)
+  }
+
+  protected abstract store(value: Value, row: number): void
 
   /** `first` is the value's first byte. Returns false if the value does not fit the type. */
   protected abstract convert(cursor: JsonCursor, first: number, row: number): boolean

@@ -1,6 +1,8 @@
+import type { Value } from '@gregor/data'
 import type { VectorData } from '../../engine/chunk.ts'
 import type { Member, SqlType } from '../../engine/types.ts'
-import type { FieldMapping } from '../table.ts'
+import { absent } from '../column-schema.ts'
+import { mappingOf, type TableDefinition } from '../table.ts'
 import { type ColumnPlace, ColumnReader } from './column-reader.ts'
 import { CLOSE_ARRAY, CLOSE_OBJECT, JsonCursor, OPEN_ARRAY, OPEN_OBJECT } from './json-cursor.ts'
 import { scalarReader } from './scalar-readers.ts'
@@ -8,19 +10,15 @@ import { StringVector, Vector } from './vector.ts'
 
 const LIST_ENTRY_BYTES = 16
 
-export interface ReaderOptions {
-  readonly mappings: readonly FieldMapping[]
+interface ReaderOptions {
+  readonly table: TableDefinition
   readonly isKept: (column: string) => boolean
 }
 
-const mappingOf = (wanted: readonly string[], { mappings }: ReaderOptions): FieldMapping | undefined =>
-  mappings.find(({ path }) => path.length === wanted.length && path.every((name, index) => name === wanted[index]))
-
 export function readerFor(type: SqlType, path: readonly string[], options: ReaderOptions): ColumnReader {
-  const place = { name: path.join('.'), isKept: options.isKept(path[0]!) }
-  if (type.kind === 'scalar')
-    return scalarReader({ ...place, type: type.name, encoding: mappingOf(path, options)?.encoding })
   if (type.kind === 'struct') return new StructReader(type.members, path, options)
+  const place = { name: path.join('.'), isKept: options.isKept(path[0]!) }
+  if (type.kind === 'scalar') return scalarReader({ ...place, type: type.name })
   if (type.kind === 'list')
     return new ListReader({ ...place, type: 'an array' }, readerFor(type.element, path, options))
   return new ListReader({ ...place, type: 'an object' }, readerFor(type.value, path, options), new StringVector())
@@ -44,19 +42,34 @@ class ListReader extends ColumnReader {
     const close = keys ? CLOSE_OBJECT : CLOSE_ARRAY
     const start = this.#count
     for (let hasItem = cursor.enter(close); hasItem; hasItem = cursor.hasNext(close)) {
-      const index = this.#count++
-      this.#elements.reserve(index)
-      if (keys) {
-        keys.reserve(index)
-        keys.setText(index, cursor.text())
-        cursor.colon()
-      }
+      const index = this.#add(keys && cursor.text())
+      if (keys) cursor.colon()
       this.#elements.read(cursor, index)
     }
+    this.#end(row, start)
+    return true
+  }
+
+  protected store(value: Value, row: number): void {
+    const start = this.#count
+    if (this.#keys) for (const [key, item] of value as Map<string, Value>) this.#elements.write(item, this.#add(key))
+    else for (const item of value as Value[]) this.#elements.write(item, this.#add(undefined))
+    this.#end(row, start)
+  }
+
+  /** Returns the index of the new element. */
+  #add(key: string | undefined): number {
+    const index = this.#count++
+    this.#elements.reserve(index)
+    this.#keys?.reserve(index)
+    this.#keys?.setText(index, key!)
+    return index
+  }
+
+  #end(row: number, start: number): void {
     this.vector.setInt64(row * LIST_ENTRY_BYTES, start)
     this.vector.setInt64(row * LIST_ENTRY_BYTES + 8, this.#count - start)
     this.vector.setValid(row)
-    return true
   }
 
   override take(count: number): VectorData {
@@ -91,8 +104,9 @@ const fieldOf = (name: string, reader?: ColumnReader, fallback?: string): Field 
 })
 
 /** Reads an object. With an empty path, the members are the columns of the table. */
-export class StructReader extends ColumnReader {
+class StructReader extends ColumnReader {
   readonly members: readonly ColumnReader[]
+  readonly #memberFields: readonly Field[]
   readonly #fields = new Map<string, Field>()
   readonly #withDefault: readonly Field[]
   readonly #start = fieldOf('')
@@ -103,13 +117,14 @@ export class StructReader extends ColumnReader {
     super({ name: path.join('.') || 'the value', type: 'an object', isKept: true }, new Vector(0))
     const fields = members.map(({ name, type }) => {
       const own = [...path, name]
-      const mapping = mappingOf(own, options)
+      const mapping = mappingOf(options.table, own)
       const names = mapping?.names ?? [name]
       const field = fieldOf(names[0]!, readerFor(type, own, options), mapping?.default)
       for (const [index, alias] of names.entries())
         if (index === 0 || !this.#fields.has(alias)) this.#fields.set(alias, field)
       return field
     })
+    this.#memberFields = fields
     this.members = fields.map(({ reader }) => reader!)
     this.#withDefault = fields.filter((field) => field.default !== undefined)
   }
@@ -130,13 +145,23 @@ export class StructReader extends ColumnReader {
       else field.reader.read(cursor, row)
       previous = field
     }
-    for (const field of this.#withDefault) {
-      if (field.seenIn === object) continue
-      this.#defaults.reset(field.default!, 0, field.default!.length)
-      field.reader!.read(this.#defaults, row)
-    }
+    for (const field of this.#withDefault) if (field.seenIn !== object) this.#readDefault(field, row)
     this.vector.setValid(row)
     return true
+  }
+
+  protected store(value: Value, row: number): void {
+    for (const [index, field] of this.#memberFields.entries()) {
+      const item = (value as Value[])[index]!
+      if (item === absent) this.#readDefault(field, row)
+      else field.reader!.write(item, row)
+    }
+    this.vector.setValid(row)
+  }
+
+  #readDefault({ default: json, reader }: Field, row: number): void {
+    this.#defaults.reset(json!, 0, json!.length)
+    reader!.read(this.#defaults, row)
   }
 
   #lookUp(name: string): Field {

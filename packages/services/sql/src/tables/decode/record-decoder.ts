@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer'
 import type { Result } from '@gregor/base'
 import { type FetchedRecords, KafkaError, partitionText, type TopicPartition } from '@gregor/client'
-import type { SchemaTag } from '@gregor/data'
+import { type CodecCache, limitedJsonOf } from '@gregor/data'
 import {
   type BatchHeader,
   hasLogAppendTime,
@@ -12,13 +12,15 @@ import {
   skimRecords
 } from '@gregor/protocol'
 import type { ChildContext } from '@gregor/runtime/child'
+import type { PayloadCodec } from '@gregor/schemas/engine'
 import { type Chunk, CHUNK_ROWS_MAX } from '../../engine/chunk.ts'
 import { escapedKeyColumn, type TableDefinition } from '../table.ts'
+import { earlierJsonOf } from './earlier-json.ts'
 import { HeadersVector } from './headers-vector.ts'
 import { BACKSLASH, QUOTE } from './json-cursor.ts'
 import { setPrintable } from './printable.ts'
 import { RowReader } from './row-reader.ts'
-import { SchemaDecoder, schemaHeaderNames } from './schema-decoder.ts'
+import { codecCacheOf, decode, type Decoded, schemaHeaderNames } from './schema-decoder.ts'
 import { StringVector, Vector } from './vector.ts'
 
 const CHUNK_BYTES_MAX = 2 << 20
@@ -42,8 +44,6 @@ export interface DecoderOptions {
   readonly onBadRecord: (partition: number, offset: number, problem: string) => void
 }
 
-type Decoded = Result<Buffer, string> | undefined
-
 export function skimBatch(place: TopicPartition, bytes: Buffer, header: BatchHeader): SkimmedRecords {
   try {
     return skimRecords(bytes, header, BATCH_BYTES_MAX)
@@ -58,8 +58,9 @@ export function skimBatch(place: TopicPartition, bytes: Buffer, header: BatchHea
 export class RecordDecoder {
   readonly #options: DecoderOptions
   readonly #rowReader: RowReader | undefined
-  readonly #keySchemas: SchemaDecoder | undefined
-  readonly #valueSchemas: SchemaDecoder | undefined
+  readonly #codecs: CodecCache<PayloadCodec>
+  /** The subjects of the keys and the values, if they are decoded. */
+  readonly #subjects: Readonly<Record<'key' | 'value', string | undefined>>
   readonly #metadata
   #rows = 0
   #bytes = 0
@@ -76,8 +77,11 @@ export class RecordDecoder {
       table.columns.some(({ name }) => has(name))
     this.#options = options
     this.#rowReader = parsesValues ? new RowReader(table, has) : undefined
-    this.#valueSchemas = parsesValues ? new SchemaDecoder(context, `${table.topic}-value`) : undefined
-    this.#keySchemas = table.hasKeySchema && has('_key') ? new SchemaDecoder(context, `${table.topic}-key`) : undefined
+    this.#codecs = codecCacheOf(context, table.isBare)
+    this.#subjects = {
+      key: table.hasKeySchema && has('_key') ? `${table.topic}-key` : undefined,
+      value: parsesValues ? `${table.topic}-value` : undefined
+    }
     this.#metadata = {
       _partition: ifUsed('_partition', new Vector(4)),
       _offset: ifUsed('_offset', new Vector(8)),
@@ -104,8 +108,7 @@ export class RecordDecoder {
   }
 
   retryLookups(): void {
-    this.#keySchemas?.retryLookups()
-    this.#valueSchemas?.retryLookups()
+    this.#codecs.retryLookups()
   }
 
   /** Returns the rows that are not part of a chunk yet, if there are any. */
@@ -133,17 +136,22 @@ export class RecordDecoder {
   ): Promise<void> | undefined {
     const { _error: errors } = this.#metadata
     const { _partition: partitions, _offset: offsets, _timestamp: timestamps, _headers: headers } = this.#metadata
+    const { isBare, schemas } = this.#options.table
+    const print = isBare ? earlierJsonOf : limitedJsonOf
+    const needsJson = schemas !== 'registry' || this.#metadata._value !== undefined
     const isAppendTime = hasLogAppendTime(header.attributes)
     for (; range.index < records.length && !this.#isFull(); range.index++) {
       const record = records[range.index]!
       const offset = header.baseOffset + record.offsetDelta
       if (offset < range.from || offset >= range.end) continue
-      const key = decodeField(this.#keySchemas, 'key', bytes, record)
-      if (key !== undefined && !('ok' in key)) return this.#keySchemas!.load(key)
-      const value = decodeField(this.#valueSchemas, 'value', bytes, record)
-      if (value !== undefined && !('ok' in value)) return this.#valueSchemas!.load(value)
+      const openedKey = this.#open('key', bytes, record)
+      if (openedKey?.kind === 'unloaded') return this.#codecs.load(openedKey.tag, this.#subjects.key)
+      const opened = this.#open('value', bytes, record)
+      if (opened?.kind === 'unloaded') return this.#codecs.load(opened.tag, this.#subjects.value)
+      const key = openedKey && decode(openedKey, print)
+      const value = opened && decode(opened, needsJson ? print : undefined)
       const row = this.#rows++
-      this.#bytes += record.end - record.start + (value?.ok ? value.value.length : 0)
+      this.#bytes += record.end - record.start + (value?.ok ? (value.value.json?.length ?? 0) : 0)
       partitions?.setInteger(row, range.partition)
       offsets?.setInteger(row, offset)
       if (timestamps)
@@ -158,7 +166,18 @@ export class RecordDecoder {
     return undefined
   }
 
-  #setKey(row: number, bytes: Buffer, { keyStart, keyBytes }: SkimmedRecord, decoded: Decoded): void {
+  #open(field: 'key' | 'value', bytes: Buffer, record: SkimmedRecord) {
+    const subject = this.#subjects[field]
+    const start = field === 'key' ? record.keyStart : record.valueStart
+    const length = field === 'key' ? record.keyBytes : record.valueBytes
+    if (subject === undefined || length < 0) return undefined
+    const header = headerOf(bytes, record, schemaHeaderNames[field])
+    // A schema prefix starts with 0 or 1.
+    if (header == null && bytes[start]! > 1) return undefined
+    return this.#codecs.open(bytes.subarray(start, start + length), header, subject)
+  }
+
+  #setKey(row: number, bytes: Buffer, { keyStart, keyBytes }: SkimmedRecord, decoded?: Result<Decoded, string>): void {
     const { _key: keys } = this.#metadata
     if (keys === undefined || keyBytes < 0) return
     if (decoded?.ok !== true) {
@@ -167,7 +186,7 @@ export class RecordDecoder {
       flags?.data.setUint8(row, 1)
       return flags?.setValid(row)
     }
-    const json = decoded.value
+    const json = decoded.value.json!
     const isQuoted = json.length > 1 && json[0] === QUOTE && json.at(-1) === QUOTE
     if (isQuoted && !json.includes(BACKSLASH)) return void setPrintable(keys, row, json, 1, json.length - 1)
     const text = isQuoted && this.#options.table.keepsKeyEscapes !== true ? stringIn(json) : undefined
@@ -175,35 +194,25 @@ export class RecordDecoder {
     else keys.setText(row, text)
   }
 
-  #setValue(row: number, batch: Buffer, record: SkimmedRecord, decoded: Decoded): string | undefined {
+  #setValue(row: number, batch: Buffer, record: SkimmedRecord, decoded?: Result<Decoded, string>): string | undefined {
     const reader = this.#rowReader
     if (reader === undefined || record.valueBytes < 0) return undefined
-    const bytes = decoded?.ok ? decoded.value : batch
-    const start = decoded?.ok ? 0 : record.valueStart
-    const end = decoded?.ok ? bytes.length : start + record.valueBytes
-    const isUndecodable = decoded?.ok === false && this.#options.table.wholeValue !== 'text'
-    const problem = isUndecodable
-      ? `the value cannot be decoded: ${decoded.error}`
-      : reader.read(row, bytes, start, end)
+    const { wholeValue, schemas } = this.#options.table
+    const { typed, json } = decoded?.ok ? decoded.value : undecoded
+    const bytes = json ?? batch
+    const start = json ? 0 : record.valueStart
+    const end = json ? json.length : start + record.valueBytes
+    const isUndecodable = decoded?.ok === false && wholeValue !== 'text'
+    let problem: string | undefined
+    if (isUndecodable) problem = `the value cannot be decoded: ${decoded.error}`
+    else problem = typed && schemas === 'registry' ? reader.readTyped(row, typed) : reader.read(row, bytes, start, end)
     const { _value: values } = this.#metadata
     if (values !== undefined && (isUndecodable || !reader.isDeletion)) setPrintable(values, row, bytes, start, end)
     return problem
   }
 }
 
-function decodeField(
-  schemas: SchemaDecoder | undefined,
-  field: 'key' | 'value',
-  bytes: Buffer,
-  record: SkimmedRecord
-): Decoded | SchemaTag {
-  const start = field === 'key' ? record.keyStart : record.valueStart
-  const length = field === 'key' ? record.keyBytes : record.valueBytes
-  if (schemas === undefined || length < 0) return undefined
-  const header = headerOf(bytes, record, schemaHeaderNames[field])
-  // A schema prefix starts with 0 or 1.
-  return header == null && bytes[start]! > 1 ? undefined : schemas.decode(bytes.subarray(start, start + length), header)
-}
+const undecoded: Decoded = { typed: undefined, json: undefined }
 
 /** Returns undefined for invalid JSON, which is possible because a key with a JSON Schema is not validated. */
 function stringIn(quoted: Buffer): string | undefined {

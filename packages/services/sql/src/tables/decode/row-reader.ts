@@ -1,10 +1,12 @@
+import type { TypedValue, Value } from '@gregor/data'
 import type { VectorData } from '../../engine/chunk.ts'
-import { parseType } from '../../engine/types.ts'
+import { absent } from '../column-schema.ts'
 import type { TableDefinition } from '../table.ts'
 import type { ColumnReader } from './column-reader.ts'
 import { CLOSE_OBJECT, invalidJson, JsonCursor, OPEN_OBJECT } from './json-cursor.ts'
-import { readerFor, StructReader } from './nested-readers.ts'
+import { readerFor } from './nested-readers.ts'
 import { setPrintable } from './printable.ts'
+import { RowResolver, rowTypeOf } from './row-resolver.ts'
 import { StringVector } from './vector.ts'
 
 /** Converts the value of a record to the columns of its table. */
@@ -15,15 +17,21 @@ export class RowReader {
   readonly #root: ColumnReader | StringVector
   readonly #keepsText: boolean
   readonly #cursor = new JsonCursor()
+  readonly #resolver: RowResolver
 
   constructor(table: TableDefinition, isKept: (column: string) => boolean) {
-    const members = table.columns.map(({ name, type }) => ({ name, type: parseType(type) }))
-    const options = { mappings: table.fields ?? [], isKept }
+    const { type, path } = rowTypeOf(table)
     this.#table = table
-    this.#keepsText = members.some(({ name }) => isKept(name))
-    if (table.wholeValue === undefined || members.length === 0) this.#root = new StructReader(members, [], options)
-    else if (table.wholeValue === 'text') this.#root = new StringVector()
-    else this.#root = readerFor(members[0]!.type, [members[0]!.name], options)
+    this.#keepsText = table.columns.some(({ name }) => isKept(name))
+    this.#root =
+      table.wholeValue === 'text' && path.length > 0 ? new StringVector() : readerFor(type, path, { table, isKept })
+    this.#resolver = new RowResolver(table)
+  }
+
+  /** Like `read`, for a value that was decoded with its own schema. */
+  readTyped(row: number, typed: TypedValue): string | undefined {
+    if (this.#table.wholeValue !== undefined && this.#table.columns.length === 0) return undefined
+    return this.#write(row, this.#resolver.resolve(typed))
   }
 
   /** Returns what is wrong with the value, if anything. */
@@ -37,6 +45,9 @@ export class RowReader {
       return undefined
     }
     if (this.#table.wholeValue !== undefined && this.#table.columns.length === 0) return undefined
+    const resolved =
+      this.#table.schemas === 'connect' ? this.#resolver.resolveJson(bytes.subarray(start, end)) : undefined
+    if (resolved !== undefined) return this.#write(row, resolved)
     cursor.reset(bytes, start, end)
     try {
       if (this.#table.envelope === undefined) root.read(cursor, row)
@@ -54,6 +65,13 @@ export class RowReader {
   take(count: number): readonly VectorData[] {
     const vector = this.#root.take(count)
     return this.#table.wholeValue === undefined ? vector.members! : [vector]
+  }
+
+  #write(row: number, value: Value): string | undefined {
+    const { problem } = this.#resolver
+    this.isDeletion = value === null && problem === undefined && this.#table.envelope !== undefined
+    if (value !== absent) (this.#root as ColumnReader).write(value, row)
+    return problem
   }
 
   #unwrap(root: ColumnReader, row: number, depth: number): void {

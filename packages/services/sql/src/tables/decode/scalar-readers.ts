@@ -1,7 +1,7 @@
-import { parseDecimal, scaledInteger } from '@gregor/data'
+import { parseDecimal, scaledInteger, type Value } from '@gregor/data'
 import { type ColumnPlace, ColumnReader } from './column-reader.ts'
 import { type JsonCursor, literals, QUOTE, startsNumber } from './json-cursor.ts'
-import { countOf, infinityOf, parseDate, parseTimeOfDay, parseTimestamp } from './times.ts'
+import { parseDate, parseInfinity, parseTimeOfDay, parseTimestamp } from './times.ts'
 import { StringVector, Vector } from './vector.ts'
 
 const DIGITS_MAX = 39
@@ -33,11 +33,11 @@ export function scalarReader(place: ColumnPlace): ColumnReader {
     case 'JSON':
       return new AnyReader(place, new StringVector())
     case 'DATE':
-      return new TimeReader(place, new Vector(4), parseDate)
+      return new TimeReader(place, new Vector(4), 'date')
     case 'TIME':
-      return new TimeReader(place, new Vector(8), parseTimeOfDay)
+      return new TimeReader(place, new Vector(8), 'time')
     case 'TIMESTAMP':
-      return new TimeReader(place, new Vector(8), parseTimestamp)
+      return new TimeReader(place, new Vector(8), 'timestamp')
     default:
       throw new TypeError(`a record's field cannot have the type ${place.type}`)
   }
@@ -53,9 +53,13 @@ class BooleanReader extends ColumnReader {
   protected convert(cursor: JsonCursor, _first: number, row: number): boolean {
     const isTrue = cursor.accept(literals.true)
     if (!isTrue && !cursor.accept(literals.false)) return false
-    this.vector.data.setUint8(row, isTrue ? 1 : 0)
-    this.vector.setValid(row)
+    this.store(isTrue, row)
     return true
+  }
+
+  protected store(value: Value, row: number): void {
+    this.vector.data.setUint8(row, value ? 1 : 0)
+    this.vector.setValid(row)
   }
 }
 
@@ -81,33 +85,24 @@ class ExactReader extends ColumnReader {
   }
 
   protected convert(cursor: JsonCursor, first: number, row: number): boolean {
-    if (!startsNumber(first)) return first === QUOTE && this.#store(row, this.#decode(cursor.text()))
+    if (!startsNumber(first)) return false
     const start = cursor.at
     const small = cursor.number()
     if (cursor.isSmallInteger && small >= this.#smallMin && small <= this.#smallMax) {
       this.vector.setInteger(row, small)
       return true
     }
-    return this.#store(row, this.#scaled(cursor.bytes.toString('latin1', start, cursor.at)))
-  }
-
-  #decode(text: string): bigint | undefined {
-    const { encoding } = this.place
-    if (encoding === 'text') return this.#scaled(text)
-    const bytes = encoding === 'unscaled' && BASE64.test(text) ? Buffer.from(text, 'base64') : undefined
-    return bytes?.length ? BigInt.asIntN(8 * bytes.length, BigInt(`0x${bytes.toString('hex')}`)) : undefined
-  }
-
-  #scaled(text: string): bigint | undefined {
-    const number = parseDecimal(text)
-    return number && scaledInteger(number, this.#range.scale, DIGITS_MAX)
-  }
-
-  #store(row: number, value: bigint | undefined): boolean {
-    const { min, max } = this.#range
+    const { min, max, scale } = this.#range
+    const number = parseDecimal(cursor.bytes.toString('latin1', start, cursor.at))
+    const value = number && scaledInteger(number, scale, DIGITS_MAX)
     if (value === undefined || value < min || value > max) return false
-    this.vector.setBigInteger(row, value)
+    this.store(value, row)
     return true
+  }
+
+  protected store(value: Value, row: number): void {
+    if (typeof value === 'number' && this.vector.width <= 8) this.vector.setInteger(row, value)
+    else this.vector.setBigInteger(row, BigInt(value as bigint))
   }
 }
 
@@ -116,25 +111,35 @@ export const nonFiniteNames = ['NaN', 'Infinity', '-Infinity']
 
 class FloatReader extends ColumnReader {
   protected convert(cursor: JsonCursor, first: number, row: number): boolean {
-    const { vector } = this
     let value: number
     if (startsNumber(first)) {
       value = cursor.number()
-      if (!Number.isFinite(vector.width === 4 ? Math.fround(value) : value)) return false
+      if (!Number.isFinite(this.vector.width === 4 ? Math.fround(value) : value)) return false
     } else {
       const name = first === QUOTE ? cursor.text() : ''
-      const isNumber = this.place.encoding === 'text' && parseDecimal(name) !== undefined
-      if (!isNumber && !nonFiniteNames.includes(name)) return false
+      if (!nonFiniteNames.includes(name)) return false
       value = Number(name)
     }
-    if (vector.width === 4) vector.data.setFloat32(row * 4, value, true)
-    else vector.data.setFloat64(row * 8, value, true)
-    vector.setValid(row)
+    this.store(value, row)
     return true
+  }
+
+  protected store(value: Value, row: number): void {
+    const { vector } = this
+    if (vector.width === 4) vector.data.setFloat32(row * 4, value as number, true)
+    else vector.data.setFloat64(row * 8, value as number, true)
+    vector.setValid(row)
   }
 }
 
-class TextReader extends ColumnReader<StringVector> {
+abstract class StringReader extends ColumnReader<StringVector> {
+  protected store(value: Value, row: number): void {
+    if (typeof value === 'string') this.vector.setText(row, value)
+    else this.vector.setBytes(row, value as Uint8Array, 0, (value as Uint8Array).length)
+  }
+}
+
+class TextReader extends StringReader {
   protected convert(cursor: JsonCursor, first: number, row: number): boolean {
     if (first !== QUOTE) return false
     const start = cursor.skipString()
@@ -145,60 +150,52 @@ class TextReader extends ColumnReader<StringVector> {
   }
 }
 
-class Base64Reader extends ColumnReader<StringVector> {
+class Base64Reader extends StringReader {
   protected convert(cursor: JsonCursor, first: number, row: number): boolean {
     const text = first === QUOTE ? cursor.text() : undefined
     if (text === undefined || !BASE64.test(text)) return false
-    const bytes = Buffer.from(text, 'base64')
-    this.vector.setBytes(row, bytes, 0, bytes.length)
+    this.store(Buffer.from(text, 'base64'), row)
     return true
   }
 }
 
-class AnyReader extends ColumnReader<StringVector> {
+class AnyReader extends StringReader {
   protected convert(cursor: JsonCursor, _first: number, row: number): boolean {
     const start = cursor.at
     cursor.skipValue()
     if (this.place.isKept) this.vector.setBytes(row, cursor.bytes, start, cursor.at)
     return true
   }
+
+  protected override store(json: Value, row: number): void {
+    if (json !== 'null') super.store(json, row)
+  }
 }
 
-/** Returns NaN if the text does not have the expected form. */
-type ParseTime = (bytes: Uint8Array, start: number, end: number) => number | bigint
+const timeParsers = { date: parseDate, time: parseTimeOfDay, timestamp: parseTimestamp }
 
 class TimeReader extends ColumnReader {
-  readonly #parse: ParseTime
+  readonly #kind: keyof typeof timeParsers
 
-  constructor(place: ColumnPlace, vector: Vector, parse: ParseTime) {
+  constructor(place: ColumnPlace, vector: Vector, kind: keyof typeof timeParsers) {
     super(place, vector)
-    this.#parse = parse
+    this.#kind = kind
   }
 
   protected convert(cursor: JsonCursor, first: number, row: number): boolean {
-    if (first !== QUOTE) return this.place.encoding !== undefined && startsNumber(first) && this.#count(cursor, row)
+    if (first !== QUOTE) return false
+    const parse = timeParsers[this.#kind]
     const start = cursor.skipString()
     // Some JSON writers escape the plus sign.
     const unescaped = cursor.hasEscapes ? Buffer.from(cursor.textFrom(start)) : undefined
-    const value = unescaped
-      ? this.#parse(unescaped, 0, unescaped.length)
-      : this.#parse(cursor.bytes, start, cursor.at - 1)
-    if (typeof value === 'bigint') this.vector.setBigInteger(row, value)
-    else if (Number.isNaN(value)) return this.#store(row, infinityOf(this.place.type, cursor.textFrom(start)))
-    else this.vector.setInteger(row, value)
-    return true
-  }
-
-  #count(cursor: JsonCursor, row: number): boolean {
-    const { type, encoding } = this.place
-    const start = cursor.at
-    cursor.number()
-    const text = cursor.bytes.toString('latin1', start, cursor.at)
-    return /^-?\d{1,19}$/.test(text) && this.#store(row, countOf(type, BigInt(text), encoding === 'millis'))
-  }
-
-  #store(row: number, value: bigint | undefined): boolean {
-    if (value !== undefined) this.vector.setBigInteger(row, value)
+    const parsed = unescaped ? parse(unescaped, 0, unescaped.length) : parse(cursor.bytes, start, cursor.at - 1)
+    const value = Number.isNaN(parsed) ? parseInfinity(this.#kind, cursor.textFrom(start)) : parsed
+    if (value !== undefined) this.store(value, row)
     return value !== undefined
+  }
+
+  protected store(value: Value, row: number): void {
+    if (typeof value === 'number') this.vector.setInteger(row, value)
+    else this.vector.setBigInteger(row, value as bigint)
   }
 }

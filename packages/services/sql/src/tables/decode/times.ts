@@ -1,3 +1,5 @@
+import { infinityOf, type TimeLogical } from '@gregor/data'
+
 // These parsers work on bytes, because creating a string for each timestamp would double the cost of a typical record.
 
 const [DASH, COLON, PLUS, DOT, SPACE] = [0x2d, 0x3a, 0x2b, 0x2e, 0x20]
@@ -87,28 +89,44 @@ export function isTimestamp(text: string): boolean {
   return !Number.isNaN(parseTimestamp(bytes, 0, bytes.length))
 }
 
-/**
- * `max` is roughly the largest value that DuckDB can print. Debezium writes PostgreSQL's infinite values as numbers of
- * at least `infiniteFrom`, and DuckDB stores them as `infinity`.
- */
-const dateLimits = { max: 10n ** 8n, infiniteFrom: 2_146_000_000n, infinity: 2n ** 31n - 1n }
-const timestampLimits = { max: 9n * 10n ** 18n, infiniteFrom: 9_223_372n * 10n ** 12n, infinity: 2n ** 63n - 1n }
-
-/**
- * Converts a raw value to days for a DATE, or to microseconds for a TIME or TIMESTAMP. Returns undefined if the value
- * is out of range.
- */
-export function countOf(type: string, given: bigint, isMillis: boolean): bigint | undefined {
-  const count = isMillis ? given * 1000n : given
-  if (type === 'TIME') return count >= 0n && count <= DAY_MICROS ? count : undefined
-  const { max, infiniteFrom, infinity } = type === 'DATE' ? dateLimits : timestampLimits
-  const sign = given < 0n ? -1n : 1n
-  if (sign * given >= infiniteFrom && sign * given <= infinity + 1n) return sign * infinity
-  return sign * count <= max ? count : undefined
-}
+const DAY = BigInt(DAY_MICROS)
+const infinities = { date: 2n ** 31n - 1n, timestamp: 2n ** 63n - 1n }
 
 /** Reads the text that DuckDB and PostgreSQL print for an infinite date or timestamp. */
-export function infinityOf(type: string, text: string): bigint | undefined {
-  if (type === 'TIME' || !/^-?infinity$/.test(text)) return undefined
-  return (text === 'infinity' ? 1n : -1n) * (type === 'DATE' ? dateLimits : timestampLimits).infinity
+export function parseInfinity(kind: TimeLogical['kind'], text: string | undefined): bigint | undefined {
+  if (kind === 'time') return undefined
+  return text === 'infinity' ? infinities[kind] : text === '-infinity' ? -infinities[kind] : undefined
+}
+
+const encodings = new Map([
+  ['days', 1000n * DAY],
+  ['millis', 1_000_000n],
+  ['micros', 1000n],
+  ['nanos', 1n]
+])
+
+export const unitNameOf = ({ nanos }: TimeLogical): string | undefined =>
+  [...encodings].find(([, unit]) => unit === nanos)?.[0]
+
+/** The first and last days of the years 0 to 9999, and roughly of what DuckDB can print. */
+const dayRanges = { common: [-719_528n, 2_932_896n], all: [-(10n ** 8n), 10n ** 8n] } as const
+
+/**
+ * Describes how DuckDB stores a time: as days for a DATE, and otherwise as microseconds. A year above 9999 usually means
+ * that a producer used the wrong unit, but Kafka Connect's records come from databases that allow such years.
+ */
+export function timeLogicalOf(kind: TimeLogical['kind'], encoding = '', allowsAllYears: boolean): TimeLogical {
+  const [firstDay, lastDay] = allowsAllYears ? dayRanges.all : dayRanges.common
+  const perDay = kind === 'date' ? 1n : DAY
+  const [min, max] = kind === 'time' ? [0n, DAY] : [firstDay * perDay, (lastDay + 1n) * perDay - 1n]
+  const logical: TimeLogical = {
+    kind,
+    nanos: (1000n * DAY) / perDay,
+    plainNanos: encodings.get(encoding) ?? null,
+    isInstant: true,
+    read: (value) => value as bigint,
+    holds: (count) => (count >= min && count <= max) || infinityOf(logical, count) !== undefined,
+    write: (count) => (count >= min && count <= max ? count : parseInfinity(kind, infinityOf(logical, count))!)
+  }
+  return logical
 }

@@ -63,6 +63,8 @@ export class Vector {
 const INITIAL_HEAP_BYTES = 4096
 /** Shorter strings are copied faster by a loop than by a call into the runtime. */
 const LOOP_BYTES_MAX = 48
+/** Holds a short ASCII string, which saves a Buffer for each value. */
+const shortText = Buffer.alloc(LOOP_BYTES_MAX)
 
 /** Collects VARCHAR or BLOB values. The caller must ensure that text is valid UTF-8. */
 export class StringVector extends Vector {
@@ -87,6 +89,10 @@ export class StringVector extends Vector {
   }
 
   setText(row: number, text: string): void {
+    let length = 0
+    if (text.length <= LOOP_BYTES_MAX)
+      for (let code; (code = text.charCodeAt(length)) < 0x80; length++) shortText[length] = code
+    if (length === text.length) return this.setBytes(row, shortText, 0, length)
     const bytes = Buffer.from(text)
     this.setBytes(row, bytes, 0, bytes.length)
   }

@@ -1,0 +1,111 @@
+import {
+  EnvelopeReader,
+  fieldOf,
+  limitedJsonOf,
+  perSchema,
+  RecordError,
+  resolver,
+  type Schema,
+  type TypedValue,
+  type Value
+} from '@gregor/data'
+import { parseType, type SqlType } from '../../engine/types.ts'
+import { absent, schemaOfColumn, withSchemaMember } from '../column-schema.ts'
+import type { TableDefinition } from '../table.ts'
+import { wrongType } from './column-reader.ts'
+import { writtenJsonOf } from './earlier-json.ts'
+
+/** Converts values from the schemas that they were written with to the row of a table. */
+export class RowResolver {
+  /** Describes the first field of the last value that did not fit its column. */
+  problem: string | undefined
+  readonly #table: TableDefinition
+  readonly #reader: Schema
+  readonly #resolverOf = perSchema((writer) => this.#compile(writer))
+  readonly #envelopes = new EnvelopeReader({ onMismatch: (path, json) => this.#report(['payload', ...path], json) })
+
+  constructor(table: TableDefinition) {
+    this.#table = table
+    this.#reader = readerOf(table)
+  }
+
+  /** Returns null for an envelope whose row is null, and `absent` if there is no row. */
+  resolve({ schema, value }: TypedValue): Value {
+    this.problem = undefined
+    return this.#rowOf(schema!, value)
+  }
+
+  /** Like `resolve`, but returns undefined unless the bytes are JSON with a valid Kafka Connect schema. */
+  resolveJson(bytes: Buffer): Value | undefined {
+    this.problem = undefined
+    try {
+      const { schema, value, schemaText } = this.#envelopes.read(bytes) ?? {}
+      return schema ? this.#rowOf(withSchemaMember(schema), [schemaText!, value!]) : undefined
+    } catch (error) {
+      if (!(error instanceof RecordError)) throw error
+      return undefined
+    }
+  }
+
+  #rowOf(schema: Schema, value: Value): Value {
+    const { envelope = [] } = this.#table
+    try {
+      let row = this.#resolverOf(schema)(value)
+      for (let depth = 0; depth < envelope.length && row !== null && row !== absent; depth++) row = (row as Value[])[0]!
+      if (row === absent) this.problem ??= `the value has no field ${envelope.join('.')}`
+      return row
+    } catch (error) {
+      if (!(error instanceof RecordError)) throw error
+      this.problem = `the value cannot be decoded: ${error.message}`
+      return absent
+    }
+  }
+
+  #compile(writer: Schema): (value: Value) => Value {
+    const { fields = [], message, isBare } = this.#table
+    // The field numbers of another Protobuf message mean something else.
+    const reader =
+      message === undefined || message === writer.name
+        ? this.#reader
+        : readerOf({ ...this.#table, fields: fields.map((field) => ({ ...field, number: undefined })) })
+    return resolver(writer, reader, {
+      truncatesTimes: true,
+      roundsFloats: true,
+      jsonOf: isBare ? writtenJsonOf : limitedJsonOf,
+      onMismatch: ({ path, reader, json }) => this.#report(path, json, reader)
+    })
+  }
+
+  /** A field that has no column is not a problem. */
+  #report(path: readonly string[], json: string, reader = schemaAt(this.#reader, path)): void {
+    if (reader === undefined) return
+    const name = path.slice(this.#table.envelope?.length ?? 0).join('.')
+    this.problem ??= wrongType(name || (this.#table.wholeValue ? 'value' : 'the value'), reader.doc!, Buffer.from(json))
+  }
+}
+
+export function rowTypeOf({ columns, wholeValue }: TableDefinition): { type: SqlType; path: string[] } {
+  const members = columns.map(({ name, type }) => ({ name, type: parseType(type) }))
+  const [only] = members
+  return wholeValue && only ? { type: only.type, path: [only.name] } : { type: { kind: 'struct', members }, path: [] }
+}
+
+function readerOf(table: TableDefinition): Schema {
+  const { type, path } = rowTypeOf(table)
+  return (table.envelope ?? []).reduceRight(
+    (schema, name): Schema => ({
+      type: 'struct',
+      optional: true,
+      doc: 'an object',
+      fields: [{ name, schema, default: absent }]
+    }),
+    schemaOfColumn(type, table, path)
+  )
+}
+
+function schemaAt(schema: Schema | undefined, path: readonly string[]): Schema | undefined {
+  if (schema === undefined || path.length === 0 || schema.logical?.kind === 'json') return schema
+  if (schema.type === 'array') return schemaAt(schema.items, path)
+  if (schema.type === 'map') return schemaAt(schema.values, path)
+  return schemaAt(fieldOf(schema, [], path[0]!)?.schema ?? undefined, path.slice(1))
+}
