@@ -1,7 +1,6 @@
 import type { Clock } from '@gregor/base'
 import { type Bucket, BucketError } from '@gregor/s3'
 import { type BucketLocation, claimPrefix, directoryOf, type Marker, readMarker, writeMarker } from './marker.ts'
-import { rootedBucket } from './rooted-bucket.ts'
 
 /** How often the marker is re-read. A cluster whose prefix was taken over must quickly stop deleting objects. */
 const MARKER_TTL_MS = 60_000
@@ -78,5 +77,19 @@ export class ClusterPrefix {
 
   #directory(root: string): string {
     return `${directoryOf(this.#options.prefix)}${root}/`
+  }
+}
+
+/** Exposes the keys under a prefix as a bucket. Each operation calls `rootOf`, which must return a path ending in /. */
+function rootedBucket(bucket: Bucket, rootOf: () => string | Promise<string>): Bucket {
+  return {
+    put: async (key, body, options) => bucket.put((await rootOf()) + key, body, options),
+    get: async (key, range) => bucket.get((await rootOf()) + key, range),
+    delete: async (key) => bucket.delete((await rootOf()) + key),
+    list: async (prefix, after) => {
+      const root = await rootOf()
+      const { objects, isTruncated } = await bucket.list(root + prefix, after === undefined ? undefined : root + after)
+      return { objects: objects.map((object) => ({ ...object, key: object.key.slice(root.length) })), isTruncated }
+    }
   }
 }

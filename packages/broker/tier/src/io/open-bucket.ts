@@ -47,7 +47,9 @@ export function openTierBucket(settings: BrokerConfigValues, environment: Creden
         ? { accessKeyId, secretAccessKey: settings['gregor.tier.secret.access.key']! }
         : { source, environment }
   })
-  const explain = (error: unknown): Promise<never> => Promise.reject(explained(error, settings))
+  const explain = (error: unknown): never => {
+    throw explained(error, settings)
+  }
   return {
     put: (key, body, options) => bucket.put(key, body, options).catch(explain),
     get: (key, range) => bucket.get(key, range).catch(explain),

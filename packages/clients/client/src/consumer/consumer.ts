@@ -337,7 +337,7 @@ export class Consumer {
     if (cursor === undefined || code === ErrorCode.OFFSET_OUT_OF_RANGE) return undefined
     if (code === ErrorCode.NONE) {
       const hasRecords = result.nextOffset > cursor.offset
-      if (hasRecords || this.#options.returnsEmpty === true) cursor.fill({ ...result, ...facts }, this.#nowMs())
+      if (hasRecords || this.#options.returnsEmpty === true) cursor.store({ ...result, ...facts }, this.#nowMs())
       if (hasRecords) this.#moveToEnd(cursor)
       // An empty result below the high watermark is not treated as a success. The fetch may have timed out while the
       // leader was reading from the bucket, and that read may later have failed.

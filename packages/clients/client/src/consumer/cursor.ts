@@ -61,7 +61,7 @@ export class Cursor implements FetchPosition {
     return (this.#fetched?.records.bytes.length ?? 0) + (this.#open?.bytes ?? 0)
   }
 
-  fill(fetched: Buffered, nowMs: number): void {
+  store(fetched: Buffered, nowMs: number): void {
     this.#fetched = fetched
     this.filledAtMs = nowMs
   }
