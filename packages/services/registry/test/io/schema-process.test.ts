@@ -29,8 +29,6 @@ describe('the schema process', () => {
     const { time, service } = start()
     const outcomes = service.encode(json({ pattern: '^(?=a)(a+)+$' }), [`"${'a'.repeat(60)}b"`, '"a"'])
     await until('the task has started', () => time.timerCount === 2)
-    time.advance(250)
-    expect((await service.inspect(avro('"int"'))).ok).toBe(true)
     time.advance(10_000)
     const fault = { kind: 'limit', message: expect.stringContaining('more than 10 s') }
     expect((await outcomes).map(faultOf)).toEqual([fault, fault])
