@@ -190,8 +190,7 @@ class Encoder {
       return undefined
     }
     const bytes = this.#isStandardJson ? undefined : base64In(type, json)
-    if (bytes !== undefined) return void this.output[kind === 'fixed' ? 'fixed' : 'bytes'](bytes)
-    return writeSimple(this.output, type, json) ? undefined : wrongType(type, json)
+    return writeSimple(this.output, type, bytes?.toString('latin1') ?? json) ? undefined : wrongType(type, json)
   }
 }
 

@@ -80,7 +80,7 @@ function compile({ file, imported, symbols }: ProtoSchema): Root {
   return protobufjs.Root.fromDescriptor({ file: files } as never).resolveAll() as Root
 }
 
-export function findMessage(messages: readonly PlacedMessage[], wanted: string | undefined): PlacedMessage {
+function findMessage(messages: readonly PlacedMessage[], wanted: string | undefined): PlacedMessage {
   if (wanted === undefined) return messages[0] ?? payloadMismatch('The schema has no message.')
   return (
     messages.find(({ name }) => name === wanted) ??

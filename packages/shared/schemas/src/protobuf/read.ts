@@ -93,9 +93,15 @@ export class ProtoMapper {
       convert: (message) => converters.map((convert) => convert(message))
     }
     this.#structs.set(type, struct)
-    for (const { convert, ...field } of this.#membersOf(type)) {
-      fields.push(field)
-      converters.push(convert)
+    try {
+      for (const { convert, ...field } of this.#membersOf(type)) {
+        fields.push(field)
+        converters.push(convert)
+      }
+    } catch (error) {
+      // A long chain of types can overflow the stack. No later call may find a message without its fields.
+      this.#structs.clear()
+      throw error
     }
     return struct
   }
