@@ -1,9 +1,9 @@
 import { err, ok, type Result } from '@gregor/base'
 import { jsonOf } from '../json/form.ts'
 import { parseJson } from '../json/parse.ts'
-import { malformed, type TextProblem } from '../text/problem.ts'
-import { decimalOfText, rescaled } from '../types/decimal.ts'
-import { int64Value, isTime, logicalOf } from '../types/logical.ts'
+import { malformed, type TextProblem, UnreadableText } from '../text/problem.ts'
+import { decimalBytes } from '../types/decimal.ts'
+import { isTime, logicalOf } from '../types/logical.ts'
 import type { Schema, Value } from '../types/schema.ts'
 import type { Column } from './columns.ts'
 import type { NumberReader } from './numbers.ts'
@@ -13,36 +13,31 @@ import { type DateNotation, timeOf } from './times.ts'
 /** How one file writes numbers and dates. */
 export interface Notation extends DateNotation {
   readonly numbers: NumberReader
+  readonly sample: readonly Row[]
 }
 
 /** The message of a problem completes the sentence "The cell …". */
 type Read<Cell> = (cell: string) => Result<Cell, TextProblem>
 
-/** Returns the function that converts the cells of a column. */
 type CellReader<Cell> = (column: Column, notation: Notation) => Read<Cell>
 
-/** Returns a function that converts the given columns of a row. The missing cells of a short row are empty. */
-export function rowReader<Cell>(
-  columns: readonly Column[],
-  cellReader: CellReader<Cell>,
-  notation: Notation
-): (row: Row) => Result<Cell[], TextProblem> {
+/** Returns a function that converts the given columns of a row, or throws. The missing cells of a short row are empty. */
+export function rowReader<Cell>(columns: readonly Column[], cellReader: CellReader<Cell>, notation: Notation) {
   const readers = columns.map((column) => ({ ...column, read: cellReader(column, notation) }))
-  return ({ line, cells }) => {
-    const converted: Cell[] = []
-    for (const { index, title, read } of readers) {
-      const text = cells[index] ?? ''
+  const numeric = columns.filter(hasNumbers)
+  const learnFrom = ({ cells }: Row): void =>
+    numeric.forEach(({ index }) => notation.numbers.learnFrom(cells[index] ?? ''))
+  notation.sample.forEach(learnFrom)
+  return (row: Row): Cell[] => {
+    learnFrom(row)
+    return readers.map(({ index, title, read }) => {
+      const text = row.cells[index] ?? ''
       const cell = read(text)
-      if (!cell.ok) {
-        const shown = text === '' ? 'the cell' : JSON.stringify(text.slice(0, 60))
-        return err({
-          ...cell.error,
-          message: `line ${line}, column ${JSON.stringify(title)}: ${shown} ${cell.error.message}`
-        })
-      }
-      converted.push(cell.value)
-    }
-    return ok(converted)
+      if (cell.ok) return cell.value
+      const shown = text === '' ? 'the cell' : JSON.stringify(text.slice(0, 60))
+      const message = `line ${row.line}, column ${JSON.stringify(title)}: ${shown} ${cell.error.message}`
+      throw new UnreadableText({ ...cell.error, message })
+    })
   }
 }
 
@@ -67,72 +62,53 @@ function kindOf(schema: Schema): 'text' | 'boolean' | 'integer' | 'number' | 'ti
 }
 
 /** Whether the column has only numbers, so that its cells show the file's decimal mark. */
-export function hasNumbers({ schema }: Column): boolean {
+function hasNumbers({ schema }: Column): boolean {
   const kinds = schema === null ? [] : branchesOf(schema).map(kindOf)
   return !kinds.includes('text') && (kinds.includes('number') || kinds.includes('integer'))
 }
 
-function booleanOf(cell: string): Result<boolean, TextProblem> {
-  if (/^(?:true|yes|1)$/i.test(cell)) return ok(true)
-  return /^(?:false|no|0)$/i.test(cell) ? ok(false) : fail('is not true or false')
-}
-
-function integerOf(cell: string, numbers: NumberReader): Result<string, TextProblem> {
-  const number = numbers.read(cell)
-  if (!number.ok || !/[.e]/i.test(number.value)) return number
-  if (/e/i.test(number.value))
-    return fail('has an exponent, so the spreadsheet may have dropped digits; format the column as a whole number')
-  const whole = number.value.replace(/\.0+$/, '')
-  return whole.includes('.') ? fail('is not a whole number') : ok(whole)
-}
-
-function structureOf(cell: string): Result<string, TextProblem> {
-  return /^\s*[{[]|^null$/.test(cell) && parseJson(cell).ok ? ok(cell) : fail('is not a JSON object or array')
-}
-
-const then =
-  <From, To>(read: Read<From>, convert: (from: From) => Result<To, TextProblem>): Read<To> =>
-  (cell) => {
-    const from = read(cell.trim())
-    return from.ok ? convert(from.value) : from
+/** Reads a cell that is neither empty nor text as JSON. A date or time is its count, unless it is stored as a struct. */
+function jsonReader(schema: Schema, notation: Notation): Read<string> {
+  const [kind, logical] = [kindOf(schema), logicalOf(schema)]
+  return (cell) => {
+    // Protobuf stores dates and decimals in messages, which can also be written out.
+    if (kind === 'structure' || (schema.type === 'struct' && cell.startsWith('{')))
+      return /^\s*[{[]/.test(cell) && parseJson(cell).ok ? ok(cell) : fail('is not a JSON object or array')
+    const text = cell.trim()
+    if (kind === 'boolean')
+      return /^(?:true|yes|1|false|no|0)$/i.test(text) ? ok(String(/^[ty1]/i.test(text))) : fail('is not true or false')
+    if (isTime(logical)) {
+      const count = timeOf(text, logical, notation)
+      return count.ok ? ok(jsonOf(schema.type === 'struct' ? schema : null, logical.write(count.value))) : count
+    }
+    const number = notation.numbers.read(text)
+    if (!number.ok || kind === 'number' || !/[.e]/i.test(number.value)) return number
+    if (/e/i.test(number.value))
+      return fail('has an exponent, so the spreadsheet may have dropped digits; format the column as a whole number')
+    return /\.0+$/.test(number.value) ? ok(number.value.split('.')[0]!) : fail('is not a whole number')
   }
+}
 
-/** Reads a cell as a value of its column's type, which must not be a structure. An empty cell is null unless it is text. */
+/** Reads a cell as a value of one of Kafka Connect's scalar types. An empty cell is null unless it is text. */
 export const asValue: CellReader<Value> = ({ schema }, notation) => {
   if (schema === null || kindOf(schema) === 'text') return ok
-  const read = valueReader(schema, notation)
-  return (cell) => (cell === '' ? ok(null) : read(cell))
-}
-
-function valueReader(schema: Schema, notation: Notation): Read<Value> {
-  const [logical, { numbers }] = [logicalOf(schema), notation]
-  if (isTime(logical))
-    return then(
-      (cell) => timeOf(cell, logical, notation),
-      (count) => ok(logical.write(count))
-    )
-  if (schema.type === 'boolean') return then(booleanOf, ok)
-  if (kindOf(schema) === 'integer')
-    return then(
-      (cell) => integerOf(cell, numbers),
-      (text): Result<Value, TextProblem> => {
-        if (text.length < 16) return ok(Number(text) || 0)
-        const integer = BigInt(text)
-        return integer === BigInt.asIntN(64, integer)
-          ? ok(int64Value(integer))
-          : fail('does not fit in 64 bits; use a decimal type')
-      }
-    )
-  return then(
-    (cell) => numbers.read(cell),
-    (text): Result<Value, TextProblem> => {
-      if (logical?.kind !== 'decimal')
-        return Number.isFinite(Number(text)) ? ok(Number(text)) : fail('is too large for a double')
-      const written = decimalOfText(text)
-      const decimal = written && rescaled(written, logical.scale)
-      return decimal ? ok(logical.write(decimal)) : fail(`has more than ${logical.scale} decimal places`)
+  const [read, logical] = [jsonReader(schema, notation), logicalOf(schema)]
+  const valueOf: Read<Value> = (json) => {
+    if (schema.type === 'boolean') return ok(json === 'true')
+    if (logical?.kind === 'decimal') {
+      const bytes = decimalBytes(json, logical.scale!)
+      return bytes === undefined ? fail(`has more than ${logical.scale} decimal places`) : ok(bytes)
     }
-  )
+    const number = Number(json)
+    if (schema.type === 'float64') return Number.isFinite(number) ? ok(number) : fail('is too large for a double')
+    if (Number.isSafeInteger(number)) return ok(number || 0)
+    const integer = BigInt(json)
+    return integer === BigInt.asIntN(64, integer) ? ok(integer) : fail('does not fit in 64 bits; use a decimal type')
+  }
+  return (cell) => {
+    const json = cell === '' ? undefined : read(cell)
+    return json?.ok ? valueOf(json.value) : (json ?? ok(null))
+  }
 }
 
 /**
@@ -153,21 +129,10 @@ export const asJson: CellReader<string | undefined> = ({ schema, isNullable, isO
     for (const read of readers) {
       const json = read(cell)
       // If the type also allows text, keep the cell as text when conversion would change its spelling, as with 007.
-      if (json.ok && (!allowsText || (json.value === cell && cell !== 'null'))) return json
+      if (json.ok && (!allowsText || json.value === cell)) return json
       failure ??= json
     }
+    if (cell === 'null' && isNullable && !allowsText) return ok(cell)
     return allowsText ? ok(JSON.stringify(cell)) : (failure ?? fail('must be empty'))
   }
-}
-
-function jsonReader(schema: Schema, notation: Notation): Read<string> {
-  const kind = kindOf(schema)
-  if (kind === 'structure') return structureOf
-  if (kind === 'integer') return (cell) => integerOf(cell.trim(), notation.numbers)
-  const read: Read<string> =
-    kind === 'number'
-      ? (cell) => notation.numbers.read(cell.trim())
-      : then(valueReader(schema, notation), (value) => ok(jsonOf(schema.type.startsWith('int') ? null : schema, value)))
-  // Protobuf stores dates and decimals in messages, which can also be written out.
-  return schema.type === 'struct' ? (cell) => (cell.startsWith('{') ? structureOf(cell) : read(cell)) : read
 }

@@ -5,7 +5,7 @@ import { filledCount, isComment, isValue, repeatsNames, type Row, widthOf } from
 const commonName =
   /^(?:id|sku|(?:first|last)?[ _]?name|e-?mail|city|country|region|product|item|customer|description|amount|price|quantity)$/i
 /** Words that start the details above an exported table. */
-const detailsLabel = /\b(?:export|generat|creat|print|download|report|source|author)|\bby$/i
+const detailsLabel = /\b(?:export|generat|creat|print|download|report|source|author)|\bby:?$/i
 const placeholder = /^(?:|#?n\/?a|nan|null|none|unknown|tbd|[-–—?.]+)$/i
 const year = /^(?:19|20)\d\d$/
 const unitLabel = /^(?:|-|units?|[([].*[)\]])$/i
@@ -13,7 +13,8 @@ const unitLabel = /^(?:|-|units?|[([].*[)\]])$/i
 /** Whether the cell is a year, a month or a day. */
 const isPeriod = (cell: string): boolean =>
   /^(?:19|20)\d\d(?:[-/]\d\d?){0,2}$|^(?:\d\d?[./-]){1,2}(?:19|20)\d\d$|^\d\d?\/\d\d?\/\d\d$/.test(cell)
-const hasCommonName = ({ cells }: Row): boolean => cells.some((cell) => commonName.test(cell))
+const commonNames = ({ cells }: Row): number => cells.filter((cell) => commonName.test(cell)).length
+const hasCommonName = (row: Row): boolean => commonNames(row) > 0
 
 /** Returns the cells that are text, while the rest of their column has only values. */
 const textAboveValues = ({ cells }: Row, below: readonly Row[]): string[] =>
@@ -60,15 +61,22 @@ const twoHeaders = ({ line }: Row, other: Row, note = ''): UnreadableText =>
 export function headerOf(rows: readonly Row[], isField: (name: string) => boolean): Row {
   const hasFields = (row: Row): boolean => row.cells.filter(isField).length > Math.max(1, filledCount(row) / 2)
   const byFields = rows.find((row) => hasFields(row) && !isComment(row)) ?? rows.find(hasFields)
-  if (byFields !== undefined) return byFields
-  const header = commentedHeader(rows, belowTitles(rows))
+  // A line that is too long has no text, and a stray quote can swallow several lines. Either could hide the header.
+  const hidden = rows.find(
+    ({ line, next, problem }) => problem?.reason === 'long-line' || (problem && next.line > line)
+  )
+  const header = byFields ?? commentedHeader(rows, belowTitles(rows))
+  if (hidden !== undefined && hidden.line < header.line) return hidden
+  if (header === byFields || header.problem !== undefined) return header
   const below = rows.filter(({ line, problem }) => line > header.line && problem === undefined)
-  if (header.problem !== undefined) return header
-  if (!header.cells.some(isField)) checkRivals(header, below)
-  const odd = header.cells.find((cell) => /:$|^```/.test(cell))
-  const value = odd ?? (hasNames(header, below) ? undefined : header.cells.find(isValue))
-  if (value === undefined) return header
-  const message = `line ${header.line} does not look like a header, because it contains ${JSON.stringify(value)}`
+  checkUnits(header, below)
+  if (!header.cells.some(isField) && commonNames(header) < 2) {
+    const signs = below.map((row) => signsOfHeader(row, header, below))
+    if (Math.max(...signs) > 1) throw twoHeaders(header, below[signs.indexOf(Math.max(...signs))]!)
+  }
+  const odd = header.cells.find((cell) => /:$|^```/.test(cell) || (isValue(cell) && !hasNames(header, below)))
+  if (odd === undefined) return header
+  const message = `line ${header.line} does not look like a header, because it contains ${JSON.stringify(odd)}`
   throw new UnreadableText({ reason: 'no-header', message })
 }
 
@@ -111,21 +119,13 @@ function followsDetails(row: Row, above: readonly Row[], below: readonly Row[]):
 function commentedHeader(rows: readonly Row[], first: Row): Row {
   const below = rows.filter(({ line }) => line > first.line)
   if (isComment(first)) {
-    if (
-      !first.text.includes(': ') &&
-      (first.cells.length > 1 || below.slice(0, 1).every(({ cells }) => isValue(cells[0]!)))
-    )
-      return first
+    const isAboveData = first.cells.length > 1 || below.slice(0, 1).every(({ cells }) => isValue(cells[0]!))
+    if (isAboveData && !first.text.includes(': ')) return first
     throw new UnreadableText({ reason: 'header', message: `line ${first.line} looks like a comment` })
   }
-  const [comment, other] = rows.filter(
-    (row) =>
-      row.line < first.line &&
-      isComment(row) &&
-      !isProse(row, first) &&
-      !row.cells.some(isValue) &&
-      row.cells.length === first.cells.length
-  )
+  const [comment, other] = rows
+    .filter((row) => row.line < first.line && isComment(row) && row.cells.length === first.cells.length)
+    .filter((row) => !isProse(row, first) && !row.cells.some(isValue))
   if (comment === undefined || other !== undefined) return first
   if (!hasNames(first, below)) return comment
   const isRepeated = repeatsNames([comment.cells[0]!.slice(2), ...comment.cells.slice(1)], first)
@@ -141,11 +141,8 @@ const isProse = ({ text }: Row, tableRow: Row): boolean =>
 /** Counts the signs that `row` is the real header. Most of them also occur in ordinary data, so it takes two. */
 function signsOfHeader(row: Row, header: Row, rows: readonly Row[]): number {
   const below = rows.slice(rows.indexOf(row) + 1)
-  const [isNext, isApart, hasName] = [
-    row === rows[0],
-    isSetOff(row, below),
-    hasCommonName(row) && !hasCommonName(header)
-  ]
+  const [isNext, isApart] = [row === rows[0], isSetOff(row, below)]
+  const hasName = commonNames(row) > commonNames(header)
   const isShort = below.every(({ cells }) => cells.length > row.cells.length)
   if (!(isNext || isApart || hasName) || isShort || !hasNames(row, below)) return 0
   const names = textAboveValues(row, below).filter((cell) => !placeholder.test(cell))
@@ -160,16 +157,10 @@ function signsOfHeader(row: Row, header: Row, rows: readonly Row[]): number {
   return anywhere + [isApart, names.length > 1, fitsNoRow, isProse(header, row)].filter(Boolean).length
 }
 
-/** Throws if one of the rows below the header may be another header, or a row of units. */
-function checkRivals(header: Row, rows: readonly Row[]): void {
-  const [first, ...below] = rows
-  if (first === undefined) return
-  const texts = textAboveValues(first, below)
+function checkUnits(header: Row, [first, ...below]: readonly Row[]): void {
+  const texts = first === undefined ? [] : textAboveValues(first, below)
   const isUnit = (cell: string, at: number): boolean => unitLabel.test(cell) || (at > 0 && texts.includes(cell))
-  if (texts.length > 0 && first.cells.every(isUnit)) {
-    const message = `line ${first.line} looks like a row of units`
-    throw new UnreadableText({ reason: 'not-data', headerLine: header.line, message })
-  }
-  const signs = rows.map((row) => signsOfHeader(row, header, rows))
-  if (Math.max(...signs) > 1) throw twoHeaders(header, rows[signs.indexOf(Math.max(...signs))]!)
+  if (texts.length === 0 || !first!.cells.every(isUnit)) return
+  const message = `line ${first!.line} looks like a row of units`
+  throw new UnreadableText({ reason: 'not-data', headerLine: header.line, message })
 }

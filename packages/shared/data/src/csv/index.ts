@@ -2,5 +2,5 @@
 export { asJson, asValue, type Notation, rowReader } from './cells.ts'
 export { type Column, columnNamed, fieldNamed, keyColumn, titlesOf, valueColumns } from './columns.ts'
 export type { Layout } from './layout.ts'
-export { type CsvOptions, readCsv, type RowConverter } from './reader.ts'
+export { type CsvOptions, readCsv } from './reader.ts'
 export type { Row } from './rows.ts'

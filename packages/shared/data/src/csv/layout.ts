@@ -43,24 +43,18 @@ export function layoutOf(lines: readonly Line[], options: LayoutOptions, isField
   const separator = options.separator ?? declared ?? separatorOf(rowsOf)
   const splitter = new RowSplitter(separator, skipped)
   const rows = splitter.add(lines)
-  if (columns === undefined && (rows.length === 0 || rows[0]!.line !== (headerLine ?? rows[0]!.line))) {
+  const header =
+    headerLine === undefined
+      ? columns
+        ? ownHeader(rows, columns)
+        : rows[0] && headerOf(rows, isField)
+      : rows.find(({ line }) => line === headerLine)
+  if (header === undefined && columns === undefined) {
     const open = rows.length === 0 ? splitter.openProblem(true) : undefined
     throw new UnreadableText(open ?? { reason: 'header', message: `line ${skipped + 1} has no column names` })
   }
-  const header =
-    headerLine !== undefined
-      ? rows.find(({ line }) => line === headerLine)
-      : columns
-        ? ownHeader(rows, columns)
-        : headerOf(rows, isField)
   const line = header?.line ?? headerLine ?? 0
-  // A stray quote above the header could have swallowed other rows.
-  const damaged = rows.find(
-    (row) =>
-      row.problem !== undefined &&
-      (row === header ? columns === undefined : row.line < line && row.next.line > row.line)
-  )
-  if (damaged !== undefined) throw new UnreadableText(damaged.problem!)
+  if (header?.problem !== undefined && columns === undefined) throw new UnreadableText(header.problem)
   const sample = rows.filter((row) => row.line > line && row.problem === undefined)
   return {
     separator,

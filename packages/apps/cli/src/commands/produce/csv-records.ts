@@ -1,4 +1,3 @@
-import { ok, type Result } from '@gregor/base'
 import { type ClientContext, LongLineError } from '@gregor/client'
 import type { Schema } from '@gregor/data'
 import {
@@ -12,7 +11,6 @@ import {
   type Notation,
   readCsv,
   type Row,
-  type RowConverter,
   rowReader,
   titlesOf,
   valueColumns
@@ -76,87 +74,57 @@ async function* withPauses({ pause }: Context, groups: AsyncGenerator<Line[]>): 
   }
 }
 
-function recordConverter(
-  layout: Layout,
-  notation: Notation,
-  options: Options
-): RowConverter<Pick<LineRecord, 'key' | 'value'>> {
-  const { schemas, ignoreColumn = [] } = options
-  const key =
-    options.keyColumn === undefined ? undefined : keyColumn(columnNamed(options.keyColumn, layout), schemas.key ?? null)
-  const omitted = ignoreColumn.map((name) => columnNamed(name, layout).title)
-  if (key !== undefined && schemas.value !== undefined && fieldNamed(key.title, schemas.value) === undefined)
-    omitted.push(key.title)
-  const value = valueColumns(
-    titlesOf(layout).filter(({ title }) => !omitted.includes(title)),
-    schemas.value ?? null,
-    layout
-  )
-  const [readKey, readValue] = [key && schemas.key && jsonReader([key], notation), jsonReader(value, notation)]
-  return {
-    columns: key === undefined ? value : [...value, key],
-    convert(row) {
-      const keyCell = key && row.cells[key.index]
-      const keyBytes = keyCell ? (readKey?.(row) ?? ok(Buffer.from(keyCell))) : ok(null)
-      if (!keyBytes.ok) return keyBytes
-      const isNull = options.nullValue === true && value.every(({ index }) => index === key?.index || !row.cells[index])
-      const valueBytes = isNull ? ok(null) : readValue(row)
-      return valueBytes.ok ? ok({ key: keyBytes.value, value: valueBytes.value }) : valueBytes
+function recordConverter(layout: Layout, notation: Notation, options: Options) {
+  const { key: keySchema = null, value: schema = null } = options.schemas
+  const key = options.keyColumn === undefined ? undefined : columnNamed(options.keyColumn, layout)
+  const omitted = (options.ignoreColumn ?? []).map((name) => columnNamed(name, layout).title)
+  if (key && schema && fieldNamed(key.title, schema) === undefined) omitted.push(key.title)
+  const titles = titlesOf(layout).filter(({ title }) => !omitted.includes(title))
+  const valueOf = jsonReader(valueColumns(titles, schema, layout), notation)
+  const keyOf = key && keySchema && jsonReader([keyColumn(key, keySchema)], notation)
+  return (row: Row): Pick<LineRecord, 'key' | 'value'> => {
+    const keyCell = key && row.cells[key.index]
+    const isNull = options.nullValue && titles.every(({ index }) => index === key?.index || !row.cells[index])
+    return {
+      key: keyCell ? Buffer.from(keyOf?.(row) ?? keyCell) : null,
+      value: isNull ? null : Buffer.from(valueOf(row))
     }
   }
 }
 
-function jsonReader(columns: readonly Column[], notation: Notation) {
+function jsonReader(columns: readonly Column[], notation: Notation): (row: Row) => string {
   const read = rowReader(columns, asJson, notation)
-  const heads = columns.map(({ field }) => `${JSON.stringify(field)}:`)
-  return (row: Row): Result<Buffer, TextProblem> => {
-    const cells = read(row)
-    if (!cells.ok) return cells
-    if (columns.length === 1 && columns[0]!.field === undefined) return ok(Buffer.from(cells.value[0]!))
-    let members = ''
-    for (const [at, json] of cells.value.entries())
-      if (json !== undefined) members += `${members && ','}${heads[at]}${json}`
-    return ok(Buffer.from(`{${members}}`))
-  }
+  if (columns.length === 1 && columns[0]!.field === undefined) return (row) => read(row)[0]!
+  const heads = columns.map(({ field }) => `,${JSON.stringify(field)}:`)
+  return (row) =>
+    `{${read(row)
+      .reduce<string>((all, json, at) => (json === undefined ? all : all + heads[at] + json), '')
+      .slice(1)}}`
+}
+
+const fixedAdvice: Partial<Record<TextProblem['reason'], string>> = {
+  json: 'omit --lines csv',
+  encoding: 'specify the actual encoding with --encoding',
+  separator: 'choose one with --separator',
+  header: 'specify the line number of the header with --header-line',
+  'no-header': 'specify the column names with --columns, or the line number of the header with --header-line',
+  'single-column': 'choose one with --header-line, or name the separator with --separator',
+  'row-width': 'check --header-line and --separator',
+  'column-name': 'correct the header, or replace it with --columns and --header-line',
+  'unknown-column': 'rename the column, or omit it with --ignore-column',
+  'decimal-mark': 'add --decimal-mark point or --decimal-mark comma',
+  'date-order': 'add --date-order dmy if the day is first, or --date-order mdy if the month is first'
+}
+
+function adviceFor(problem: TextProblem): string | undefined {
+  if (problem.reason === 'not-utf8') return encodingAdvice(problem.word)
+  if (problem.reason === 'two-headers')
+    return `add --header-line ${problem.otherLine} if it is the header, or --header-line ${problem.line} if it is data`
+  if (problem.reason !== 'not-data') return fixedAdvice[problem.reason]
+  return `remove that line, or add --header-line ${problem.headerLine} to treat all rows as data`
 }
 
 function errorOf(problem: TextProblem): Error {
   if (problem.reason === 'long-line') return new LongLineError(problem.line, problem.bytesMax)
-  const advice = adviceFor(problem)
-  return new CommandError(advice === undefined ? problem.message : `${problem.message}; ${advice}`)
-}
-
-function adviceFor(problem: TextProblem): string | undefined {
-  switch (problem.reason) {
-    case 'json':
-      return 'omit --lines csv'
-    case 'not-utf8':
-      return encodingAdvice(problem.word)
-    case 'encoding':
-      return 'specify the actual encoding with --encoding'
-    case 'separator':
-      return 'choose one with --separator'
-    case 'header':
-      return 'specify the line number of the header with --header-line'
-    case 'no-header':
-      return 'specify the column names with --columns, or the line number of the header with --header-line'
-    case 'two-headers':
-      return `add --header-line ${problem.otherLine} if it is the header, or --header-line ${problem.line} if it is data`
-    case 'single-column':
-      return 'choose one with --header-line, or name the separator with --separator'
-    case 'row-width':
-      return 'check --header-line and --separator'
-    case 'column-name':
-      return 'correct the header, or replace it with --columns and --header-line'
-    case 'unknown-column':
-      return 'rename the column, or omit it with --ignore-column'
-    case 'not-data':
-      return `remove that line, or add --header-line ${problem.headerLine} to treat all rows as data`
-    case 'decimal-mark':
-      return 'add --decimal-mark point or --decimal-mark comma'
-    case 'date-order':
-      return 'add --date-order dmy if the day is first, or --date-order mdy if the month is first'
-    default:
-      return undefined
-  }
+  return new CommandError([problem.message, adviceFor(problem) ?? []].flat().join('; '))
 }

@@ -96,7 +96,6 @@ describe('CSV without a schema', () => {
     ['1,Ann\n2,Ben\n', /^line 1 does not look like a header/],
     ['name\nSmith, John\nDoe, Jane\n', /could be line 1 \(a single column\) or line 2/],
     ['By:,Ann\n\na,b\nx,y\n', /could be line 1 or line 3/],
-    ['sku,name,\nA1,Bolt,tbd\nA2,Nut,7\nA3,Pin,8\n', /could be line 1 or line 2/],
     ['a\nx\ny,z,w\n', /could be line 1 \(a single column\) or line 3/],
     ['# name,city\nAnn,Graz\nBen,Linz\n', /could be line 1, which begins like a comment, or line 2/],
     ['# by Ann, Graz, May\n1,Ann,x\n2,Ben,y\n', /^line 2 does not look like a header/],
@@ -146,6 +145,7 @@ describe('CSV without a schema', () => {
     ['Report,Staff\nTeam,Sales\n\nperson,town\nAda,Bern\nBo,Graz\n', 'add --header-line 4 if'],
     ['Shop,North\nTeam,Sales\n\nname,city\nAda,Bern\nBo,Graz\n', 'add --header-line 4 if'],
     ['Exported by,Sales\nperson,town\nAda,Bern\n', 'add --header-line 2 if'],
+    ['Region,North\nname,city\nAda,7\n', 'add --header-line 2 if'],
     ['Shop,North\nname,n\nAda,1\nBo,2\n', 'add --header-line 2 if'],
     ['Staff, May, north\nperson,town\nAda,Bern\n', 'add --header-line 2 if'],
     ['Person,,Place\nfirst,last,town\nAda,Lee,Bern\n', 'add --header-line 2 if'],
@@ -159,6 +159,8 @@ describe('CSV without a schema', () => {
 
   test.each([
     '# of items\n3\n4\n',
+    'sku,name,\nA1,Bolt,tbd\nA2,Nut,7\nA3,Pin,8\n',
+    'name,city\n\nAda,Bern\nBo,Graz\n',
     'sku,size\nA,XL\nB,38\nC,40\nD,42\n',
     'name,email,notes\nAnn,none\nBen,b@c.at\nCy,c@c.at\n',
     'name,city\nAnn\nBen,Linz\nCy\nDi,Wien\n',

@@ -33,7 +33,7 @@ export function csvReader(options: CsvOptions & TextOptions, types: ReadonlyMap<
       const fields = columns.map((column) => ({ name: column.field!, schema: column.schema ?? stringType }))
       schema = { type: 'struct', optional: false, fields }
       if (layout.hasTitle) onTitle?.(layout.headerLine)
-      return { columns, convert: rowReader(columns, asValue, notation) }
+      return rowReader(columns, asValue, notation)
     }
     const input = {
       lines: linesFrom(file, fileStart, options),

@@ -16,45 +16,29 @@ export const textReader = (reader: FileReader): FileReader =>
     }
   }
 
-export function explained(problem: TextProblem): string {
-  if (problem.reason === 'long-line') return `line ${problem.line} is longer than line.max.bytes (${problem.bytesMax})`
-  const advice = adviceFor(problem)
-  return advice === undefined ? problem.message : `${problem.message}; ${advice}`
+const fixedAdvice: Partial<Record<TextProblem['reason'], string>> = {
+  json: 'read it with format=jsonl',
+  encoding: 'check file.encoding',
+  'long-quote': 'if the cell really is that long, raise line.max.bytes',
+  separator: 'choose one with csv.separator',
+  header: 'specify the line number of the header with csv.header.line',
+  'no-header': 'specify the column names with csv.columns, or the line number of the header with csv.header.line',
+  'single-column': 'choose one with csv.header.line, or name the separator with csv.separator',
+  'row-width': 'check csv.header.line and csv.separator',
+  'column-name': 'correct the header, or replace it with csv.columns and csv.header.line',
+  'decimal-mark': 'set csv.decimal.mark=point or csv.decimal.mark=comma',
+  'date-order': 'set csv.date.order=dmy if the day is first, or csv.date.order=mdy if the month is first'
 }
 
-function adviceFor(problem: TextProblem): string | undefined {
-  switch (problem.reason) {
-    case 'binary':
-      return `read it with format=${problem.format}`
-    case 'json':
-      return 'read it with format=jsonl'
-    case 'not-utf8':
-      return `if "${problem.word}" is spelled correctly, set file.encoding=windows-1252, or else set it to the file's actual encoding`
-    case 'encoding':
-      return 'check file.encoding'
-    case 'long-quote':
-      return 'if the cell really is that long, raise line.max.bytes'
-    case 'separator':
-      return 'choose one with csv.separator'
-    case 'header':
-      return 'specify the line number of the header with csv.header.line'
-    case 'no-header':
-      return 'specify the column names with csv.columns, or the line number of the header with csv.header.line'
-    case 'two-headers':
-      return `set csv.header.line=${problem.otherLine} if it is the header, or csv.header.line=${problem.line} if it is data`
-    case 'single-column':
-      return 'choose one with csv.header.line, or name the separator with csv.separator'
-    case 'row-width':
-      return 'check csv.header.line and csv.separator'
-    case 'column-name':
-      return 'correct the header, or replace it with csv.columns and csv.header.line'
-    case 'not-data':
-      return `remove that line, or set csv.header.line=${problem.headerLine} to treat all rows as data`
-    case 'decimal-mark':
-      return 'set csv.decimal.mark=point or csv.decimal.mark=comma'
-    case 'date-order':
-      return 'set csv.date.order=dmy if the day is first, or csv.date.order=mdy if the month is first'
-    default:
-      return undefined
-  }
+export function explained(problem: TextProblem): string {
+  const { reason, message } = problem
+  if (reason === 'long-line') return `line ${problem.line} is longer than line.max.bytes (${problem.bytesMax})`
+  if (reason === 'binary') return `${message}; read it with format=${problem.format}`
+  if (reason === 'not-utf8')
+    return `${message}; if "${problem.word}" is spelled correctly, set file.encoding=windows-1252, or else set it to the file's actual encoding`
+  if (reason === 'two-headers')
+    return `${message}; set csv.header.line=${problem.otherLine} if it is the header, or csv.header.line=${problem.line} if it is data`
+  if (reason === 'not-data')
+    return `${message}; remove that line, or set csv.header.line=${problem.headerLine} to treat all rows as data`
+  return reason in fixedAdvice ? `${message}; ${fixedAdvice[reason]}` : message
 }

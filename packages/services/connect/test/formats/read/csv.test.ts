@@ -137,6 +137,7 @@ test.each<[string, string | Buffer, string]>([
   ],
   ['a line that may be a comment above its only column', '# People\nname\nAnn\n', 'line 1 looks like a comment'],
   ['comments above its only column', '# Exported: today\n# Source: shop\nname\nAnn\n', 'line 1 looks like a comment'],
+  ['a header that is too long', `${'x'.repeat(1 << 21)}\na,b,c\nd,e,f\n`, 'line 1 is longer than line.max.bytes'],
   ['an ambiguous separator', 'a,b;c\nd,e;f\n', 'choose one with csv.separator'],
   ['a header that is not UTF-8', Buffer.from('Ann\u00e9e pi\u00e8ce,b\nx,y\n', 'latin1'), 'line 1 is not UTF-8'],
   ['the format of a workbook', 'PK\u0003\u0004rest', 'save the sheet as "CSV UTF-8"']
