@@ -15,7 +15,7 @@ export interface Column {
   readonly isOmittable: boolean
 }
 
-export type Titled = Pick<Column, 'index' | 'title'>
+type Titled = Pick<Column, 'index' | 'title'>
 
 /** Normalizes a name for loose matching, because people write `Order ID` for the field `order_id`. */
 const loose = (name: string): string =>

@@ -4,6 +4,9 @@ import { filledCount, isComment, isValue, repeatsNames, type Row, widthOf } from
 /** Words that are far more common in a header than in data. */
 const commonName =
   /^(?:id|sku|(?:first|last)?[ _]?name|e-?mail|city|country|region|product|item|customer|description|amount|price|quantity)$/i
+/** Text that names a column of numbers or its unit, unlike a value such as XL. */
+const measure =
+  /\p{L}_\p{L}|[([]\D+[)\]]$|^(?:[%\p{Sc}]|°.|qty|total|count|value|weight|age|score|size|date|year|k?g|[ckm]?m|eur|usd)$/iu
 /** Words that start the details above an exported table. */
 const detailsLabel = /\b(?:export|generat|creat|print|download|report|source|author)|\bby:?$/i
 const placeholder = /^(?:|#?n\/?a|nan|null|none|unknown|tbd|[-–—?.]+)$/i
@@ -27,7 +30,8 @@ const textAboveValues = ({ cells }: Row, below: readonly Row[]): string[] =>
   )
 
 /** Whether an empty row precedes this row. That means nothing in a double-spaced file. */
-const isSetOff = (row: Row, below: readonly Row[]): boolean => row.followsGap && !below[0]?.followsGap
+const isSetOff = (row: Row, below: readonly Row[]): boolean =>
+  row.followsGap && (below.length === 0 || below.some(({ followsGap }) => !followsGap))
 
 /** Whether the row can be a header: it has no values, or they are a series, as in `product,2024,2025`. */
 function hasNames(row: Row, below: readonly Row[]): boolean {
@@ -93,23 +97,22 @@ function belowTitles(all: readonly Row[]): Row {
   const [top, header, below] = [rows[0]!, rows[start]!, rows.slice(start + 1)]
   if (belowDetails !== undefined || start === 0) return belowDetails ?? header
   // Without further evidence, this could be one column of text that contains the separator.
-  const isTable = below.length === 0 ? hasCommonName(header) : below.some(({ cells }) => cells.length > 1)
+  const isTable = isLoneHeader(header, below) || below.some(({ cells }) => cells.length > 1)
   const isApart = header.followsGap || top.cells.length > 1 || tableWidth > 2
   if (isTable && (isApart || hasCommonName(header) || textAboveValues(header, below).length > 0)) return header
   const message = `the header could be line ${top.line} (a single column) or line ${header.line}`
   throw new UnreadableText({ reason: 'single-column', message })
 }
 
+/** Whether the row is the header of an export that has no data. */
+const isLoneHeader = (row: Row, below: readonly Row[]): boolean =>
+  below.length === 0 && (hasCommonName(row) || (row.followsGap && filledCount(row) > 2))
+
 /** Whether the rows above are export details: an empty row follows them, and they do not have the table's width. */
 function followsDetails(row: Row, above: readonly Row[], below: readonly Row[]): boolean {
   if (!row.followsGap || filledCount(row) < 2 || !hasNames(row, below)) return false
   const [width, aboveWidth] = [widthOf(row), Math.max(...above.map(widthOf))]
-  if (width > aboveWidth)
-    return (
-      hasCommonName(row) ||
-      detailsLabel.test(above[0]!.cells[0]!) ||
-      below.some(({ cells }) => cells.length > aboveWidth)
-    )
+  if (width > aboveWidth) return isLoneHeader(row, below) || below.some(({ cells }) => cells.length > aboveWidth)
   // A wider line could also be the header of short rows.
   const isOneTitle = above.filter((other) => filledCount(other) > 1).length === 1 && !hasCommonName(above[0]!)
   return isOneTitle && width < aboveWidth && width === Math.max(...below.map(widthOf)) && isSetOff(row, below)
@@ -143,10 +146,10 @@ function signsOfHeader(row: Row, header: Row, rows: readonly Row[]): number {
   const below = rows.slice(rows.indexOf(row) + 1)
   const [isNext, isApart] = [row === rows[0], isSetOff(row, below)]
   const hasName = commonNames(row) > commonNames(header)
-  const isShort = below.every(({ cells }) => cells.length > row.cells.length)
-  if (!(isNext || isApart || hasName) || isShort || !hasNames(row, below)) return 0
+  const hasTable = below.some(({ cells }) => cells.length <= row.cells.length)
+  if (!(hasName || ((isNext || isApart) && hasTable)) || !hasNames(row, below)) return 0
   const names = textAboveValues(row, below).filter((cell) => !placeholder.test(cell))
-  const isBelowDetails = detailsLabel.test(header.cells[0]!) || !hasNames(header, rows)
+  const isBelowDetails = (detailsLabel.test(header.cells[0]!) && !hasCommonName(header)) || !hasNames(header, rows)
   const anywhere = [isApart, hasName, isBelowDetails, names.length > 0].filter(Boolean).length
   if (!isNext) return anywhere
   // Merged cells above the names leave holes in the upper row.
@@ -154,7 +157,8 @@ function signsOfHeader(row: Row, header: Row, rows: readonly Row[]): number {
   const fillsHole = row.cells.some((cell, at) => at > firstName && cell !== '' && header.cells[at] === '')
   if (fillsHole || /^(?:exported|generated) /i.test(header.cells[0]!)) return anywhere + 2
   const fitsNoRow = rows.every(({ cells }) => cells.length !== header.cells.length)
-  return anywhere + [isApart, names.length > 1, fitsNoRow, isProse(header, row)].filter(Boolean).length
+  const namesMeasures = names.length > 1 || (names.length === 1 && measure.test(names[0]!))
+  return anywhere + [isApart, namesMeasures, fitsNoRow, isProse(header, row)].filter(Boolean).length
 }
 
 function checkUnits(header: Row, [first, ...below]: readonly Row[]): void {

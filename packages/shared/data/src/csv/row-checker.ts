@@ -38,7 +38,10 @@ export class RowChecker {
     if (this.#trustsRows || problem !== undefined) return undefined
     if (cells.length === 1 && this.#isShort(row)) {
       const isNote =
-        isBelowClosing || (followsGap && cells[0]!.includes(' ')) || (this.#startsWithValues && !isValue(cells[0]!))
+        isBelowClosing ||
+        cells[0] === '```' ||
+        (followsGap && cells[0]!.includes(' ')) ||
+        (this.#startsWithValues && !isValue(cells[0]!))
       return isNote ? this.#notData(`line ${line} looks like a note below the table`) : undefined
     }
     const at = cells.findIndex((cell) => cell !== '')

@@ -38,27 +38,27 @@ export function encodingOf(head: Buffer, configured: string | undefined): string
   return byPrefix(head, marks) ?? unmarkedUtf16(head) ?? (configured && new TextDecoder(configured).encoding)
 }
 
-/** Returns undefined if the bytes are not valid in the encoding. */
-export function lineDecoder(encoding: string | undefined): (line: Buffer) => string | undefined {
+/** The decoder reads the first `length` bytes. It returns undefined if they are not valid in the encoding. */
+export function lineDecoder(encoding: string | undefined): (line: Buffer, length: number) => string | undefined {
   const newDecoder = () => new TextDecoder(encoding ?? 'windows-1252', { fatal: true })
   let decoder = newDecoder()
-  const decode = (line: Buffer): string | undefined => {
+  const decode = (line: Buffer, length: number): string | undefined => {
     try {
       // Without `stream`, some versions of Node decode Windows-1252 as ISO 8859-1.
-      return decoder.decode(line, { stream: true }) + decoder.decode()
+      return decoder.decode(line.subarray(0, length), { stream: true }) + decoder.decode()
     } catch {
       decoder = newDecoder()
       return undefined
     }
   }
   if (encoding === undefined || encoding === 'utf-8')
-    return (line) => {
-      const text = line.toString()
+    return (line, length) => {
+      const text = line.toString('utf8', 0, length)
       if (!text.includes('\ufffd') || isUtf8(line)) return text
-      return encoding === undefined && isPlainlyWindows1252(line) ? decode(line) : undefined
+      return encoding === undefined && isPlainlyWindows1252(line) ? decode(line, length) : undefined
     }
   const isCodePage = /^(?:windows-125|iso-8859|macintosh)/.test(encoding)
-  return (line) => (isCodePage && isPlainlyUtf8(line) ? line.toString() : decode(line))
+  return (line, length) => (isCodePage && isPlainlyUtf8(line) ? line.toString('utf8', 0, length) : decode(line, length))
 }
 
 export const encodingProblem = (line: number, bytes: Buffer, encoding = 'utf-8'): TextProblem =>

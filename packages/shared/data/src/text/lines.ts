@@ -56,7 +56,7 @@ export async function* linesOf(
  */
 class LineSplitter {
   readonly #encoding: string | undefined
-  readonly #decode: (line: Buffer) => string | undefined
+  readonly #decode: (line: Buffer, length: number) => string | undefined
   readonly #unitBytes: number
   readonly #bytesMax: number
   #rest: Buffer[] = []
@@ -135,7 +135,7 @@ class LineSplitter {
       const message = `line ${line} has more than ${bytesMax} bytes`
       return { line, text: '', bytes: cut, hasBreak, problem: { reason: 'long-line', line, bytesMax, message }, next }
     }
-    decoded ??= this.#decode(bytes.subarray(0, length))
+    decoded ??= this.#decode(bytes, length)
     const problem = decoded === undefined ? encodingProblem(line, bytes, this.#encoding) : undefined
     // The quotes and separators of a line with a bad byte still matter to the lines around it.
     decoded ??= this.#unitsOf(bytes.subarray(0, length))

@@ -91,6 +91,7 @@ describe('CSV without a schema', () => {
     ['a,b\n1,x\n# checked\n2,y\n', /^line 3 looks like a comment/],
     ['a,b,c\nx,y,z\nu;v;w\nx,y,z\n', /^line 3 seems to have another separator/],
     ['a,b\nx,y\n\nMade with care\nPage1\n', /^line 4 looks like a note below the table/],
+    ['```csv\na,b\nx,1\n```\n', /^line 4 looks like a note below the table/],
     ['a,b\n1,y\n(1 row)\n', /^line 3 looks like a note below the table/],
     ['Orders\n1,x\n', /^line 1 looks like a title/, { columns: ['a', 'b'] }],
     ['1,Ann\n2,Ben\n', /^line 1 does not look like a header/],
@@ -146,6 +147,8 @@ describe('CSV without a schema', () => {
     ['Shop,North\nTeam,Sales\n\nname,city\nAda,Bern\nBo,Graz\n', 'add --header-line 4 if'],
     ['Exported by,Sales\nperson,town\nAda,Bern\n', 'add --header-line 2 if'],
     ['Region,North\nname,city\nAda,7\n', 'add --header-line 2 if'],
+    ['Details,Values\npart,weight_kg\nbolt,1.5\n', 'add --header-line 2 if'],
+    ['part,weight\ntext,kg\nbolt,1.5\n', 'add --header-line 2 if'],
     ['Shop,North\nname,n\nAda,1\nBo,2\n', 'add --header-line 2 if'],
     ['Staff, May, north\nperson,town\nAda,Bern\n', 'add --header-line 2 if'],
     ['Person,,Place\nfirst,last,town\nAda,Lee,Bern\n', 'add --header-line 2 if'],
@@ -159,6 +162,7 @@ describe('CSV without a schema', () => {
 
   test.each([
     '# of items\n3\n4\n',
+    'pupil,mark\nAnn,absent\nBen,3\nCy,4\n',
     'sku,name,\nA1,Bolt,tbd\nA2,Nut,7\nA3,Pin,8\n',
     'name,city\n\nAda,Bern\nBo,Graz\n',
     'sku,size\nA,XL\nB,38\nC,40\nD,42\n',
@@ -187,6 +191,13 @@ describe('CSV without a schema', () => {
       '{"a":"3 \\" fan","b":"7"}'
     ])
   })
+
+  test.each(['Orders\n\nday,qty,shop\n', 'Account,123\nBy,Ann\n\nday,qty,shop\n'])(
+    'finds no rows in %j',
+    async (input) => {
+      expect(await valuesOf(input)).toEqual([])
+    }
+  )
 
   test('reads a file with one column in which a cell contains a semicolon', async () => {
     expect((await valuesOf('a\nb\nc;d\ne\nf\n'))[1]).toBe('{"a":"c;d"}')
