@@ -25,7 +25,7 @@ export const groups = [
   {
     name: 'basics',
     test: compiled(
-      'base/(?:address|format/|version)',
+      'base/(?:address|format/|io/http-request|version)',
       'cli/program/default-command',
       'server/dev/(?:layout|io/broker-process)'
     )
