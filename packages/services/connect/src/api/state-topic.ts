@@ -8,8 +8,9 @@ const TIMEOUT_MS = 30_000
 
 /** Limits the wait for a connector's offsets. `work` should end with the request. */
 export async function inTime<Value>({ node }: HttpRequest, work: Promise<Value>): Promise<Value> {
-  const done = await within(node.scheduler, TIMEOUT_MS, Promise.all([work]))
-  if (done !== undefined) return done[0]
+  const boxed = work.then((value) => ({ value }))
+  const done = await within(node.scheduler, TIMEOUT_MS, boxed)
+  if (done !== undefined) return done.value
   throw new HttpError(503, "The connector's offsets are not available. Try again, or run `gregor doctor`.")
 }
 

@@ -8,7 +8,7 @@ import {
   type TopicPartition
 } from '@gregor/client'
 
-export interface ReplayOptions extends Pick<ConsumerOptions, 'readCommitted' | 'fetchBytesMax'> {
+interface ReplayOptions extends Pick<ConsumerOptions, 'readCommitted' | 'fetchBytesMax'> {
   /** Defaults to the start of the log. */
   readonly from?: number
   /** Defaults to the high watermark, so the replay waits for the transactions that are open when it starts. */

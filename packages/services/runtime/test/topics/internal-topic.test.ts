@@ -33,7 +33,8 @@ test('creation is retried during an election, and succeeds if another broker was
   await topic.create()
   const configs = [{ name: 'cleanup.policy', value: 'compact' }]
   const topics = [{ name: 't', numPartitions: 1, replicationFactor: 2, configs }]
-  expect(requests).toMatchObject(Array(2).fill({ validateOnly: false, topics }))
+  const request = { validateOnly: false, topics }
+  expect(requests).toMatchObject([request, request])
 })
 
 test.each([
