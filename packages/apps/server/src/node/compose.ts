@@ -208,8 +208,8 @@ export function composeNode(resources: NodeResources, node: NodeCallbacks): Node
         const peer = image.brokers.get(id as BrokerId)
         const address = peer
           ? { host: peer.rpcHost, port: peer.rpcPort }
-          : config.voters.find((voter) => voter.id === id)
-        return address && brokerPeers.connect({ ...address, nodeId: id }).relay()
+          : (config.voters.find((voter) => voter.id === id) ?? image.quorumMembers.get(id as BrokerId))
+        return address && brokerPeers.connect({ nodeId: id, host: address.host, port: address.port }).relay()
       }
     }
   }
