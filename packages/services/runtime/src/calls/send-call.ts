@@ -29,9 +29,15 @@ interface Place {
 
 type Lists = Readonly<Record<string, readonly unknown[]>>
 
-const TIMEOUT_MS = 4000
-/** Short, because the other leaders' reports wait for a leader that hangs. */
-const LEADER_TIMEOUT_MS = 3000
+const defaultTimeoutsMs: Readonly<Record<Call['runsOn'], number>> = {
+  // The call stays on this node, so its sender's limit should apply first.
+  'any broker': 30_000,
+  'named broker': 4000,
+  coordinator: 4000,
+  controller: 4000,
+  // The other leaders' reports wait for a leader that hangs.
+  leaders: 3000
+}
 
 /** Finds the node that runs a call, which may be this one, and makes the call there. */
 export async function sendCall<Input, Result>(
@@ -39,7 +45,7 @@ export async function sendCall<Input, Result>(
   call: Call<Input, Result>,
   input: Input
 ): Promise<Result> {
-  const { name, runsOn, timeoutMs = runsOn === 'leaders' ? LEADER_TIMEOUT_MS : TIMEOUT_MS } = call
+  const { name, runsOn, timeoutMs = defaultTimeoutsMs[runsOn] } = call
   // The receiver checks this too, but a dedicated controller knows no super users, so it is asked as a broker.
   requirePermission(ports.user, call.permission, input)
   const as = runsOn === 'controller' ? 'broker' : 'user'
