@@ -1,4 +1,4 @@
-// Processes one job. The mail arrives on standard input, and the exit status reports the outcome to the queue.
+// Processes one message. The mail arrives on standard input, and the exit status reports the outcome to the queue.
 import { json } from 'node:stream/consumers'
 import { setTimeout as pause } from 'node:timers/promises'
 
@@ -10,7 +10,7 @@ function end(status, what) {
   process.exitCode = status
 }
 
-// A real job would call a mail service here and pass the id, so that a redelivered mail is sent only once.
+// A real worker would call a mail service here and pass the id, so that a redelivered mail is sent only once.
 await pause(200)
 if (!to.includes('@')) end(65, `${to} is no address`)
 else if (to.endsWith('@down.example')) end(1, `the server of ${to} is down`)

@@ -20,7 +20,7 @@ while (addresses.length < 15) addresses.push(`customer${addresses.length}@exampl
 gregor('queue', 'setup', 'outbox', '--tries', '4', '--backoff', '200ms')
 gregor('queue', 'send', 'outbox', ...addresses.map((to, index) => JSON.stringify({ id: index + 1, to })))
 
-// The first worker is killed after it finishes a mail, just before or just after it acknowledges the job.
+// The first worker is killed after it finishes a mail, just before or just after it acknowledges the message.
 const victim = startWorker('worker 1')
 await once(victim.stdout, 'data')
 victim.kill('SIGKILL')

@@ -90,7 +90,7 @@ beforeAll(async () => {
 }, 90_000)
 afterAll(() => cluster?.dispose(), 90_000)
 
-test('when jobs are ordered by key, every job is accepted or dead-lettered, even if workers, leaders and both coordinators are killed', async () => {
+test('when messages are ordered by key, every message is accepted or dead-lettered, even if workers, leaders and both coordinators are killed', async () => {
   const complaints: string[] = []
   const world = socketWorld({
     layout: cluster.layout,
@@ -107,17 +107,17 @@ test('when jobs are ordered by key, every job is accepted or dead-lettered, even
     until(what, () => (expect(complaints).toEqual([]), condition()), waitMs)
   const workGoesOn = async (): Promise<void> => {
     const before = workload.counts()['jobsAccepted']!
-    await eventually('jobs are accepted', () => workload.counts()['jobsAccepted']! > before + 30)
+    await eventually('messages are accepted', () => workload.counts()['jobsAccepted']! > before + 30)
   }
 
-  // Jobs arrive faster than the failing workers finish them, so the queue really falls behind.
+  // Messages arrive faster than the failing workers finish them, so the queue really falls behind.
   const health = new HealthWatch(cluster, { hasConsole: !securedByRequest, expected: ['group-behind'] })
   await workload.prepare()
   workload.start()
   try {
     await workGoesOn()
-    // The workload also kills workers and rejects jobs. A queue is designed to handle both, so the health engine must
-    // not report either.
+    // The workload also kills workers and rejects messages. A queue is designed to handle both, so the health engine
+    // must not report either.
     await health.expectSilentDuring(workGoesOn)
     for (const { step, leaderOf } of kills) {
       await workGoesOn()

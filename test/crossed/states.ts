@@ -157,7 +157,7 @@ export class Transactional extends State {
 
 const jobName = ({ value }: Entry): string => value!.split(' ')[0]!
 
-/** The workers leave the last 40 jobs unprocessed, and process them only when `check` runs. */
+/** The workers leave the last 40 messages unprocessed, and process them only when `check` runs. */
 export class Queue extends State {
   #delivered = new Set<string>()
   #accepted = new Set<string>()
@@ -166,7 +166,8 @@ export class Queue extends State {
 
   async fill(label: string): Promise<void> {
     await this.ledger.write(messages(label, 200))
-    // Skipped jobs are reported only by `check`, so that they do not cause the other test cases for this event to fail.
+    // Skipped messages are reported only by `check`, so that they do not cause the other test cases for this event to
+    // fail.
     await this.#work(40, 10)
   }
 
@@ -198,7 +199,7 @@ export class Queue extends State {
     return this.ledger.entries.filter((job) => !this.#delivered.has(jobName(job)))
   }
 
-  /** Acknowledges jobs until only `left` of them remain, or until too many consecutive fetches are empty. */
+  /** Acknowledges messages until only `left` of them remain, or until too many consecutive fetches are empty. */
   async #work(left: number, emptyFetchesMax: number): Promise<void> {
     for (let empty = 0; this.#waiting().length > left && empty < emptyFetchesMax;) {
       const deliveries = await acceptJobs(this.client, this.topic, this.#waiting().length - left)

@@ -1,5 +1,5 @@
-// Reversing a link truncates jobs that were already completed in the old source's queues. Different jobs are then
-// written at the same offsets.
+// Reversing a link truncates messages that were already completed in the old source's queues. Different messages are
+// then written at the same offsets.
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import type { LinkResults } from '@gregor/link'
@@ -25,7 +25,8 @@ async function gregor({ bootstrap }: TestCluster, command: string, ...rest: stri
 }
 
 /**
- * Runs a worker on the old source cluster, and returns the jobs that it received. The worker fails the job `failing`.
+ * Runs a worker on the old source cluster, and returns the messages that it received. The worker fails the message
+ * `failing`.
  */
 async function work(group: string, limit: string, failing = ''): Promise<string[]> {
   const script = `job=$(cat); echo "$job"; [ "$job" != "${failing}" ]`
@@ -33,7 +34,7 @@ async function work(group: string, limit: string, failing = ''): Promise<string[
   return output.split('\n').filter(Boolean)
 }
 
-test('after a link is reversed, no share group skips the jobs that replace the divergent jobs', async () => {
+test('after a link is reversed, no share group skips the messages that replace the divergent messages', async () => {
   const groups = ['copied', 'finished', 'retrying']
   for (const group of groups)
     await gregor(east, `queue setup jobs --partitions 1 --group ${group} --backoff 10m --backoff-max 10m`)
@@ -45,7 +46,7 @@ test('after a link is reversed, no share group skips the jobs that replace the d
   })
   await gregor(west, 'link pause dr')
   await gregor(east, 'queue send jobs lost-1 lost-2')
-  // The start offset of `retrying` stays at the first job, so only its acknowledgements lie beyond the truncation
+  // The start offset of `retrying` stays at the first message, so only its acknowledgements lie beyond the truncation
   // point.
   const before = await Promise.all([
     work('copied', '--count 4'),

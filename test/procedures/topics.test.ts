@@ -141,7 +141,7 @@ describe('queues and the bucket', () => {
 
   procedure(
     ['dead-letters-dropped.md'],
-    'the dead-letter topic is created, and dropped jobs are run again',
+    'the dead-letter topic is created, and dropped messages are delivered again',
     async (stage) => {
       const { site, createTopic } = stage
       await createTopic('jobs', [1, 2, 3])
@@ -169,7 +169,7 @@ describe('queues and the bucket', () => {
 
   procedure(
     ['queue-expires.md', 'queue-stalled.md'],
-    'retention is raised, and workers finish the jobs',
+    'retention is raised, and workers finish the messages',
     async (stage) => {
       const { site, createTopic } = stage
       const { entries } = await createTopic('backlog', [1, 2, 3], { 'retention.ms': 3_600_000 })

@@ -57,7 +57,7 @@ const environmentOf = (user: string) => ({
   GREGOR_BOOTSTRAP: cluster.bootstrap,
   GREGOR_COMMAND_CONFIG: inDirectory(user)
 })
-/** `script` is the command that a worker runs for each job. */
+/** `script` is the command that a worker runs for each message. */
 const argumentsOf = (line: string, script?: string): string[] => [
   ...line.split(' '),
   ...(script === undefined ? [] : ['--', 'sh', '-c', script])
@@ -72,7 +72,7 @@ const attempt = (
 const json = async <Shape>(line: string): Promise<Shape> => JSON.parse(await gregor(`${line} --json`)) as Shape
 const sortedLines = (text: string): string[] => text.trimEnd().split('\n').toSorted()
 
-/** Starts a worker. Each job prints its value and attempt number, and then runs until `finish` is called. */
+/** Starts a worker. Its command prints the value and attempt number, and then runs until `finish` is called. */
 function startWorker(line: string) {
   const signal = inDirectory(`finish-${workers.length}`)
   const script = `echo "$(cat) $GREGOR_TRY"; while [ -d ${cluster.layout.folder} ] && [ ! -e ${signal} ]; do sleep 0.1; done`
@@ -116,7 +116,7 @@ describe('a queue with retries and dead letters', () => {
     expect(await gregor('queue enable')).toContain('already on')
   })
 
-  test('accepts, retries or rejects a job according to its exit status', async () => {
+  test('accepts, retries or rejects a message according to its exit status', async () => {
     await gregor('queue send jobs good flaky bad fails -p 1 -H trace=7')
     expect(await json('groups list')).toMatchObject({ groups: [{ id: 'jobs', type: 'share', lag: 4 }] })
     expect(sortedLines(await gregor('queue work jobs --until-empty', judge))).toEqual([
@@ -149,7 +149,7 @@ describe('a queue with retries and dead letters', () => {
     expect(await gregor('queue work jobs --until-empty', script)).toBe('bad 1 1 7\nfails 1 1 7\n')
   })
 
-  test('redelivers jobs after its offsets are reset', async () => {
+  test('redelivers messages after its offsets are reset', async () => {
     await gregor('groups reset-offsets jobs --topic jobs:1 --to-offset 5 --execute')
     expect(await json('groups describe jobs')).toMatchObject({
       groups: [{ type: 'share', totalLag: 1, partitions: [{}, { startOffset: 5, endOffset: 6 }, {}] }]
@@ -157,7 +157,7 @@ describe('a queue with retries and dead letters', () => {
     expect(await gregor('queue work jobs -n 1', 'cat')).toBe('fails')
   })
 
-  test('if a job has two dead letters, it is redriven only once, but a different job with the same offset is still redriven', async () => {
+  test('if a message has two dead letters, it is redriven only once, but a different message with the same offset is still redriven', async () => {
     await gregor('queue setup remade')
     const origin = ['group=remade', 'topic=remade', 'partition=0', 'offset=0'].map((one) => `-H __dlq.errors.${one}`)
     await gregor(`queue send dlq.remade old old new ${origin.join(' ')}`)
@@ -175,7 +175,7 @@ describe('a queue with retries and dead letters', () => {
   })
 })
 
-test("stores a command's error in the dead letter, and redrives a chosen job exactly once", async () => {
+test("stores a command's error in the dead letter, and redrives a chosen message exactly once", async () => {
   await gregor('queue setup once --tries 1 --lock 12h')
   await gregor('queue send once a b c')
   await gregor('queue work once --until-empty', 'echo "Error: $(cat) is broken" > /dev/stderr; exit 3')
@@ -197,12 +197,12 @@ test("stores a command's error in the dead letter, and redrives a chosen job exa
   expect(await gregor('groups describe once.redrive')).toContain('0 members, lag 0\n')
 })
 
-test('a running job keeps its lock, `why` shows which jobs are waiting, and Ctrl-C lets the job finish', async () => {
+test('a message keeps its lock while its command runs, `why` shows which messages are waiting, and Ctrl-C lets the command finish', async () => {
   await gregor('queue setup ordered --order key --lock 6s')
   await gregor('queue send ordered first second --key anna')
   await gregor('queue send ordered later --delay 1h')
   const worker = startWorker('queue work ordered -j 3')
-  await until('the first job runs', () => worker.printed.stdout !== '')
+  await until('the first command runs', () => worker.printed.stdout !== '')
   expect(await gregor('why ordered-0@1')).toContain('ordered-0@0 is not done')
   expect(await gregor('why ordered-0@2')).toContain('it is scheduled for later')
   await until('it has run for longer than a lock lasts', async () => {
@@ -220,7 +220,7 @@ test('a running job keeps its lock, `why` shows which jobs are waiting, and Ctrl
   expect(await gregor('why --group ordered')).toContain('has no worker for 2 records')
 })
 
-test('a worker takes urgent jobs first, no matter which brokers lead the partitions', async () => {
+test('a worker takes urgent messages first, no matter which brokers lead the partitions', async () => {
   await gregor('queue setup urgent,normal --group ranked --priority urgent,normal -p 3')
   for (const [topic, partition] of [
     ['normal', 0],
@@ -229,8 +229,8 @@ test('a worker takes urgent jobs first, no matter which brokers lead the partiti
   ] as const)
     await gregor(`queue send ${topic} ${`${topic} `.repeat(20)}-p ${partition}`)
   const jobs = sortedLines(await gregor('queue work urgent,normal --group ranked -n 18', 'cat; echo'))
-  // One job in ten comes from the normal topic. If the urgent partition is slow to load, the first few jobs may come
-  // from the normal topic too. Without priorities, at least six jobs would come from it.
+  // One message in ten comes from the normal topic. If the urgent partition is slow to load, the first few messages may
+  // come from the normal topic too. Without priorities, at least six messages would come from it.
   expect(jobs.filter((job) => job === 'normal').length).toBeLessThan(6)
   expect(jobs).toContain('normal')
 })
@@ -241,7 +241,7 @@ test('a delivery attempt is used up if the command hangs, but not if the command
   expect(await attempt('queue work plain -- no-such-program')).toMatchObject({ code: 1 })
   const { stderr } = await attempt('queue work plain -n 1 --time-limit 200ms', { script: 'sleep 60' })
   expect(stderr).toMatch(
-    /discards jobs that fail permanently[^]*plain-0@0, try 1: released after .* \(stopped at the time limit\)/
+    /discards messages that fail permanently[^]*plain-0@0, try 1: released after .* \(stopped at the time limit\)/
   )
 })
 
@@ -255,7 +255,7 @@ test("a worker needs only the Read permission, but `why` shows the leader's deta
     ).status
   await gregor('acls add alice read --group alices')
   await gregor('acls add alice read write --topic plain')
-  // The group is new, and the job was sent before the group existed.
+  // The group is new, and the message was sent before the group existed.
   const worked = await until('all brokers know the ACLs', async () => {
     const result = await attempt('queue work plain --group alices --until-empty', { user: 'alice', script: 'cat' })
     return result.code === 0 && result

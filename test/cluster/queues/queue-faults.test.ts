@@ -46,13 +46,13 @@ function start(args: readonly string[]): ChildProcess {
   return child
 }
 
-/** Jobs that a test leaves behind would age, and the health checks of later tests would report them. */
+/** Messages that a test leaves behind would age, and the health checks of later tests would report them. */
 const discard = (topic: string): Promise<void> => queues.admin.deleteTopics({ topics: [topic] })
 
 describe('ordering by key', () => {
   /**
-   * Each job logs when it starts and when it ends. The first run of the job named `open` blocks until `finish` is
-   * called.
+   * The command logs when it starts and when it ends. Its first run for the message named `open` blocks until `finish`
+   * is called.
    */
   async function account(name: string) {
     await gregor(`queue setup ${name} --order key`)
@@ -64,7 +64,7 @@ describe('ordering by key', () => {
       else echo end:$job >> ${name}.ran; fi`
     const work = (): ChildProcess => start(['queue', 'work', name, '--concurrency', '2', '--', 'sh', '-c', script])
     const first = work()
-    await until('the first job runs', () => existsSync(inDirectory(`${name}.pid`)), timeoutMs)
+    await until('the first command runs', () => existsSync(inDirectory(`${name}.pid`)), timeoutMs)
     const ran = (): string[] =>
       readFileSync(inDirectory(`${name}.ran`), 'utf8')
         .trim()
@@ -92,7 +92,7 @@ describe('ordering by key', () => {
     await gregor('queue send restarted --key other probe')
     await until('the new leader delivers other keys', () => ran().includes('end:probe'), timeoutMs)
     finish()
-    await until('the second job has run', () => ran().includes('end:close'), timeoutMs)
+    await until('the second command has run', () => ran().includes('end:close'), timeoutMs)
     expect(ran().filter((line) => !line.endsWith('probe'))).toEqual([
       'begin:open',
       'end:open',
@@ -113,8 +113,10 @@ describe('ordering by key', () => {
     )
     finish()
     const second = work()
-    // The health engine does not report a killed worker, because the next worker receives its job.
-    await health.expectSilentDuring(() => until('the second job has run', () => ran().includes('end:close'), timeoutMs))
+    // The health engine does not report a killed worker, because the next worker receives its message.
+    await health.expectSilentDuring(() =>
+      until('the second command has run', () => ran().includes('end:close'), timeoutMs)
+    )
     expect(ran()).toEqual(['begin:open', 'begin:open', 'end:open', 'begin:close', 'end:close'])
     second.kill('SIGKILL')
     await discard('killed')
@@ -123,8 +125,8 @@ describe('ordering by key', () => {
 
 describe('redrive', () => {
   /**
-   * Writes dead letters for the jobs at these offsets, as a broker would. If a value is null, its dead letter contains
-   * no copy of the job.
+   * Writes dead letters for the messages at these offsets, as a broker would. If a value is null, its dead letter
+   * contains no copy of the message.
    */
   const bury = (queue: string, values: readonly (string | null)[]): Promise<void> =>
     queues.send(
@@ -139,7 +141,7 @@ describe('redrive', () => {
     )
   const endOf = async (topic: string): Promise<number> => Number((await queues.admin.fetchTopicOffsets(topic))[0]!.high)
 
-  test('a large job is compressed, and a job that the broker rejects is left for a later run', async () => {
+  test('a large message is compressed, and a message that the broker rejects is left for a later run', async () => {
     await gregor('queue setup large')
     const noise = Array.from({ length: 3000 }, (_, index) => Math.sin(index).toString(36)).join('')
     const jobs = ['before', '{"a":1}'.repeat(1_500_000), noise, 'behind']
@@ -175,7 +177,7 @@ describe('redrive', () => {
     await discard('large')
   })
 
-  test('sends each job once even if the command is killed repeatedly', async () => {
+  test('sends each message once even if the command is killed repeatedly', async () => {
     await gregor('queue setup many')
     const letters = 3000
     await queues.send('many', ...Array.from({ length: letters }, () => 'same'))
@@ -214,14 +216,14 @@ test("`queue send` rejects a delay that exceeds the topic's retention", async ()
 
 test('`queue redrive` keeps a deliver-at time only if it falls within the retention period, and reports any deliver-at times that it drops', async () => {
   await gregor('queue setup postponed')
-  // The expiry header is invalid, so each job is dead-lettered immediately.
+  // The expiry header is invalid, so each message is dead-lettered immediately.
   for (const days of [6, 30]) {
     const dueMs = Date.now() + days * 86_400_000
     await gregor(`queue send postponed in-${days}-days --header deliver-at=${dueMs} --header expires-at=never`)
   }
   const worker = start(['queue', 'work', 'postponed', '--', 'true'])
   const hasBoth = async () => (await gregor('queue dead postponed')).includes('2 dead letters')
-  await until('both jobs are dead letters', hasBoth, timeoutMs)
+  await until('both messages are dead letters', hasBoth, timeoutMs)
   worker.kill()
   const report = await gregor('queue redrive postponed --execute')
   expect(report).toMatch(/in-6-days.*waits for its deliver-at/)

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto'
 import { setTimeout as wait } from 'node:timers/promises'
 import { afterAll, afterEach, beforeAll, expect, jest, test } from '@jest/globals'
 import { enableQueues } from '../../../packages/clients/admin/src/queues/enable.ts'
-import { sendJobs } from '../../../packages/apps/cli/src/commands/queue/send.ts'
+import { sendMessages } from '../../../packages/apps/cli/src/commands/queue/send.ts'
 import type { TerminalSession } from '../../../packages/apps/cli/src/terminal-session.ts'
 import { applyConfigs } from '@gregor/admin/configs'
 import { findShareGroup } from '@gregor/admin/groups'
@@ -50,7 +50,7 @@ afterAll(async () => {
 const connect = (): Cluster =>
   new Cluster({ bootstrap: parseBootstrap(cluster.bootstrapServers), dial: dialWith({ timeoutMs: 30_000 }) })
 
-/** Creates a topic and a group with the given name, and writes `jobs` records to each partition. */
+/** Creates a topic and a group with the given name, and writes `messages` records to each partition. */
 async function queue(
   name: string,
   { partitions = 1, jobs = 1, lockMs = 60_000, clock = session.clock } = {}
@@ -60,7 +60,7 @@ async function queue(
   await applyConfigs(session, { kind: 'group', name }, { set, unset: [] })
   for (let partition = 0; partition < partitions; partition++) {
     const values = Array.from({ length: jobs }, () => 'job')
-    await sendJobs(session, name, values, { partition, lines: 'text', compression: 'zstd' })
+    await sendMessages(session, name, values, { partition, lines: 'text', compression: 'zstd' })
   }
   await retry(session, () => beginAtEarliest(session, { group: name, topics: [name] }))
   return join(name, clock)

@@ -81,7 +81,7 @@ test.each([{ name: 'chosen' }, {}])(
   }
 )
 
-test('any broker can serve jobs from all partitions, and accepts receipts that other brokers issued to the same user', async () => {
+test('any broker can serve messages from all partitions, and accepts receipts that other brokers issued to the same user', async () => {
   const records = [0, 1, 2, 0, 1, 2].map((partition) => ({ partition, value: 1 }))
   const taken: Parsed[] = []
   for (const broker of [1, 2]) {

@@ -290,7 +290,7 @@ describe('a queue', () => {
     await until('the group is empty', async () => (await groupOf('rush')).state === 'Empty')
   })
 
-  test('delivers every job of a large compressed batch on its first attempt', async () => {
+  test('delivers every message of a large compressed batch on its first attempt', async () => {
     await curl.createTopic('scans')
     await curl.setGroupConfig('scans', 'share.delivery.count.limit', '1')
     const messages = Array.from({ length: 200 }, (_, n) => ({ value: `${n} `.padEnd(100_000, '.') }))
@@ -340,7 +340,7 @@ describe('a queue', () => {
     expect(await curl.post(path, body, 'text/plain')).toMatchObject(refusal)
   })
 
-  test('does not deliver a job to a cross-site request or a GET request', async () => {
+  test('does not deliver a message to a cross-site request or a GET request', async () => {
     const path = '/v1/queues/crew/take?topic=jobs&wait=0'
     expect((await curl.call('POST', path, { headers: ['Origin: https://example.com'] })).status).toBe(403)
     expect((await curl.get(path)).status).toBe(405)

@@ -13,12 +13,12 @@ const RECORD_LIMIT_MODE = 1
 
 export interface Delivery {
   readonly job: Entry
-  /** False if the leader did not confirm the acknowledgement, in which case the job may be delivered again. */
+  /** False if the leader did not confirm the acknowledgement, in which case the message may be delivered again. */
   confirmed: boolean
 }
 
 /**
- * Joins the share group that has the same name as the topic. Fetches once from partition 0, accepts the jobs, and
+ * Joins the share group that has the same name as the topic. Fetches once from partition 0, accepts the messages, and
  * leaves the group.
  */
 export async function acceptJobs(client: Client, topic: string, maxRecords: number): Promise<Delivery[]> {
@@ -71,7 +71,7 @@ export async function acceptJobs(client: Client, topic: string, maxRecords: numb
   return deliveries
 }
 
-/** Returns the persisted start offset of the topic's share group. All jobs below it are finished. */
+/** Returns the persisted start offset of the topic's share group. All messages below it are finished. */
 export function startOffsetOf(client: Client, topic: string): Promise<number> {
   const groups = [{ groupId: topic, topics: [{ topicName: topic, partitions: [0] }] }]
   return client.atCoordinator('group', topic, async (connection) => {

@@ -6,7 +6,7 @@ const LIMITS = {
   locks:
     "The group's workers hold the maximum number of records. Acknowledge some of them, or raise share.partition.max.record.locks",
   'waiting-records':
-    'The limit on waiting records (scheduled, blocked by their key or waiting for a retry) has been reached. Send jobs with long delays to a separate topic, or raise group.share.partition.max.waiting.records',
+    'The limit on waiting records (scheduled, blocked by their key or waiting for a retry) has been reached. Send messages with long delays to a separate topic, or raise group.share.partition.max.waiting.records',
   'large-batch':
     "The next batch is too large to search for deliver-at and expires-at headers. Raise gregor.memory.max.bytes, or set the group's share.time.headers.enable=false to ignore these headers",
   memory:

@@ -122,7 +122,7 @@ export class SharePartitionManager implements ShareReports {
         if (!isReading || this.rulesOf(group).config['share.ordering'] !== 'key') continue
         this.ports.logger.warn(
           { group, topic: this.ports.metadata.image.topics.get(topicId)?.name },
-          'A queue that is ordered by key has new partitions. New jobs can overtake unfinished jobs with the same key'
+          'A queue that is ordered by key has new partitions. New messages can overtake unfinished messages with the same key'
         )
       }
   }

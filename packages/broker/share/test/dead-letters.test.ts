@@ -203,7 +203,7 @@ test.each(['deliver-at', 'expires-at'])(
 )
 
 /**
- * Creates a topic with 7-day retention and writes jobs that are due in 30 days and in 6 days. A worker then fetches
+ * Creates a topic with 7-day retention and writes messages that are due in 30 days and in 6 days. A worker then fetches
  * once and leaves.
  */
 async function withDelays(leader = withDeadLetters({ configs: copying })): Promise<Leader> {
@@ -330,7 +330,7 @@ test('a new leader writes the dead letter with the error text and the cause that
   ])
 })
 
-test('the jobs of a batch that decompresses to 40 MB are copied into their dead letters', async () => {
+test('the messages of a batch that decompresses to 40 MB are copied into their dead letters', async () => {
   const leader = withDeadLetters({ configs: copying })
   const values = [600_000, 40e6, 600_001, 600_002, 3].map((bytes) => 'x'.repeat(bytes))
   leader.produce(
@@ -360,7 +360,7 @@ test('if a dead letter is too large, the error text is dropped in preference to 
   ])
 })
 
-test('with a delivery limit of 1, a job that is running during a leader change is not delivered again', async () => {
+test('with a delivery limit of 1, a message that is being processed during a leader change is not delivered again', async () => {
   const leader = withDeadLetters({ configs: { 'share.delivery.count.limit': 1 } })
   leader.produce(2)
   const worker = leader.worker()

@@ -11,7 +11,7 @@ const later = (leader: Leader, ms: number, header = 'deliver-at'): Job => ({
 
 describe('ordering by key', () => {
   test.each([
-    [byKey, [expect.stringContaining('New jobs can overtake')]],
+    [byKey, [expect.stringContaining('New messages can overtake')]],
     [{}, []]
   ])('new partitions are reported if they break the order (%j)', async (configs, warnings) => {
     const leader = new Leader({ configs })

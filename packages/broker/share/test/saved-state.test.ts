@@ -83,14 +83,14 @@ describe('leader and coordinator changes', () => {
   )
 
   test.each([0, 1, 2, 3, 4, 5, 6, 7, 8, 9])(
-    'every job in the log runs exactly once, whatever elections and losses happen between fetches (seed %i)',
+    'every message in the log is processed exactly once, whatever elections and losses happen between fetches (seed %i)',
     async (seed) => {
       let state = seed + 1
       const below = (limit: number): number => (state = (state * 48_271) % 2_147_483_647) % limit
       const leader = new Leader()
       const { log } = leader
       const worker = leader.worker()
-      /** Whether the job that is now at each offset has run. */
+      /** Whether the message that is now at each offset was processed. */
       const hasRun: boolean[] = []
       for (let round = 0; round < 12; round++) {
         for (let steps = below(25); steps > 0; steps--) {

@@ -44,7 +44,7 @@ test.each([
   ['the same leader', false],
   ['a new leader', true]
 ])(
-  'with a delivery limit of 1, a delivery that cannot be saved is withheld, and %s delivers the job once',
+  'with a delivery limit of 1, a delivery that cannot be saved is withheld, and %s delivers the message once',
   async (_, moves) => {
     const leader = new Leader({ configs: { 'share.delivery.count.limit': 1 } })
     const worker = leader.worker()

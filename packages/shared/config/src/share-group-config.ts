@@ -30,8 +30,8 @@ export function resolveShareGroupConfig(
 
 /**
  * Whether the locks on all of a group's records survive a leader change. This is the case if the delivery count limit
- * is 1, or if the lock duration exceeds Kafka's default maximum. Losing a lock would then repeat a job that must run at
- * most once, or a long-running job.
+ * is 1, or if the lock duration exceeds Kafka's default maximum. Losing a lock would then redeliver a message that must
+ * be processed at most once, or one that takes long to process.
  */
 export const keepsEveryLock = (
   config: Pick<ShareGroupConfig, 'share.delivery.count.limit' | 'share.record.lock.duration.ms'>

@@ -7,7 +7,7 @@ export function addWhy(program: Command): void {
     'why',
     'explain the state of a partition (leader, replica lag, acks=all, tiered storage), a queue or a queued record, and suggest what to do'
   )
-    .argument('[topic-partition]', 'for example orders-0; jobs-0@17 is the record at offset 17')
+    .argument('[topic-partition]', 'for example orders-0; mail-0@17 is the record at offset 17')
     .option(
       '-g, --group <group>',
       "explain the deliveries of this share group; when you ask about a record, the group defaults to the topic's name"

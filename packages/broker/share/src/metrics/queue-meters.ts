@@ -115,11 +115,11 @@ export class QueueMeters implements ShareObserver {
     )
   }
 
-  /** The group keeps copies of its jobs, but a dead letter has none. */
+  /** The group keeps copies of its messages, but a dead letter has none. */
   uncopied(fields: { readonly cause: Cause; readonly partition: number; readonly offset: number }): void {
     this.#warn(
       fields,
-      'a dead letter has no copy of its job, because the job is too large, damaged or deleted. If the job still exists, redrive it before retention deletes it'
+      'a dead letter has no copy of its message, because the message is too large, damaged or deleted. If the message still exists, redrive it before retention deletes it'
     )
   }
 

@@ -20,8 +20,8 @@ const NEW_GROUP_CONFIGS = { [offsetResetKey]: 'earliest', [isolationKey]: 'read_
 
 /**
  * Makes the group start at the oldest record, unless the group has its own share.auto.offset.reset. Call this before a
- * worker joins. By default, a share group starts at the end of a partition, so it would skip the jobs that are already
- * waiting. A new group is also configured to skip the jobs of aborted transactions.
+ * worker joins. By default, a share group starts at the end of a partition, so it would skip the messages that are
+ * already waiting. A new group is also configured to skip the messages of aborted transactions.
  */
 export async function beginAtEarliest(session: Session, queue: Queue): Promise<void> {
   const { cluster, pause, remark } = session
@@ -41,7 +41,7 @@ export async function beginAtEarliest(session: Session, queue: Queue): Promise<v
     isNew && unchosen.length > 0 && (await ifAllowed(applyConfigs(session, resource, change).then(() => true))) === true
   if (isNew && !isSet && !isChosen(isolationKey))
     remark(
-      `this user may not configure the new group ${group}, so it may also run the jobs of aborted transactions; to skip them, have an administrator run \`gregor configs set group ${group} ${isolationKey}=read_committed\``
+      `this user may not configure the new group ${group}, so it may also receive the messages of aborted transactions; to skip them, have an administrator run \`gregor configs set group ${group} ${isolationKey}=read_committed\``
     )
   if (isChosen(offsetResetKey)) return
   if ((await startAtOldest(session, group, fresh)) || isSet) return

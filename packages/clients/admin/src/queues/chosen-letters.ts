@@ -1,35 +1,35 @@
 import { InvalidInputError } from '@gregor/client'
 import { ConflictError } from '../errors.ts'
 import type { DeadLetterReader } from './dead-letter-reader.ts'
-import { type DeadLetter, jobName, jobOf } from './letters.ts'
+import { type DeadLetter, messageName, messageOf } from './letters.ts'
 import { recordText } from './queue.ts'
 import type { SourceRecords } from './source-records.ts'
 
 type Reader = Pick<DeadLetterReader, 'group' | 'topic' | 'letters' | 'wasRedriven'>
 
 /**
- * Returns all pending dead letters of the named jobs, grouped by job. A job can have duplicate dead letters, and a later
- * redrive would send the job again if one of them stayed pending.
+ * Returns all pending dead letters of the named messages, grouped by message. A message can have duplicate dead
+ * letters, and a later redrive would send the message again if one of them stayed pending.
  */
 export async function chosenLetters(
   reader: Reader,
   sources: Pick<SourceRecords, 'at'>,
   names: readonly string[]
 ): Promise<DeadLetter[]> {
-  const jobNameOf = async (letter: DeadLetter): Promise<string> =>
-    jobName(recordText(letter.source), jobOf(letter, await sources.at(letter.source)))
+  const messageNameOf = async (letter: DeadLetter): Promise<string> =>
+    messageName(recordText(letter.source), messageOf(letter, await sources.at(letter.source)))
   const named = await namedLetters(reader, names)
   const origins = new Set(named.map(({ source }) => recordText(source)))
-  const byJob = new Map<string, DeadLetter[]>()
-  for (const letter of named) byJob.set(await jobNameOf(letter), [])
+  const byMessage = new Map<string, DeadLetter[]>()
+  for (const letter of named) byMessage.set(await messageNameOf(letter), [])
   for await (const letter of reader.letters({ withRedriven: false }))
-    if (origins.has(recordText(letter.source))) byJob.get(await jobNameOf(letter))?.push(letter)
-  return [...byJob.values()].flat()
+    if (origins.has(recordText(letter.source))) byMessage.get(await messageNameOf(letter))?.push(letter)
+  return [...byMessage.values()].flat()
 }
 
 /**
- * Returns the pending dead letters with the given names. A name is the position of a job or of its dead letter. Throws
- * if any name has no pending dead letter, so that a typo does not cause a partial redrive.
+ * Returns the pending dead letters with the given names. A name is the position of a message or of its dead letter.
+ * Throws if any name has no pending dead letter, so that a typo does not cause a partial redrive.
  */
 async function namedLetters(reader: Reader, names: readonly string[]): Promise<DeadLetter[]> {
   const malformed = names.find((name) => !/^.+-\d+@\d+$/.test(name))

@@ -4,7 +4,7 @@ import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
 import { DeadLetterReader } from './dead-letter-reader.ts'
 import { deadLetterFault } from './dead-letter-topic.ts'
-import { type DeadLetter, type FoundJob, jobOf } from './letters.ts'
+import { type DeadLetter, type FoundMessage, messageOf } from './letters.ts'
 import { RecordTooLargeError } from './read-records.ts'
 import { bytesJson, headersJson, jsonOf } from './record-json.ts'
 import { SourceRecords } from './source-records.ts'
@@ -13,7 +13,7 @@ const positionFields = { ...s.partitionFields, offset: s.integer() }
 
 const letterFields = {
   ...positionFields,
-  diedMs: s.integer('The time at which the group gave up on the job.'),
+  diedMs: s.integer('The time at which the group gave up on the message.'),
   tries: s.nullable(s.integer('The number of delivery attempts.')),
   reason: s.string(),
   error: s.nullable(s.string('The error that the worker reported, or the reason why the last attempt had no result.')),
@@ -27,7 +27,7 @@ const letterFields = {
   record: s.nullable(
     s.object(
       { key: bytesJson, value: bytesJson, headers: s.array(s.object({ key: s.string(), value: bytesJson })) },
-      'The job, in the format of `gregor queue send --lines json`. Null if there is no copy and the original record was deleted or is too large.'
+      'The message, in the format of `gregor queue send --lines json`. Null if there is no copy and the original record was deleted or is too large.'
     )
   )
 }
@@ -39,7 +39,7 @@ const RESPONSE_BYTES_MAX = 8 << 20
 
 export const listDeadLetters = operation({
   name: 'queue dead',
-  summary: 'Lists the dead letters of a queue, with the reason why each job failed.',
+  summary: 'Lists the dead letters of a queue, with the reason why each message failed.',
   route: 'GET /queues/{group}/dead-letters',
   permission: { group: ['Describe', 'DescribeConfigs'], topic: 'Read' },
   atOnceMax: 4,
@@ -61,11 +61,11 @@ export const listDeadLetters = operation({
     letters: s.array(
       s.object({
         ...letterFields,
-        redriven: s.boolean('True if the job was resent.'),
-        isTooLarge: s.optional(s.boolean('True if a broker cannot read the job. `gregor queue dead` lists it.'))
+        redriven: s.boolean('True if the message was resent.'),
+        isTooLarge: s.optional(s.boolean('True if a broker cannot read the message. `gregor queue dead` lists it.'))
       })
     ),
-    allHaveCopies: s.boolean('False if any listed dead letter lacks a copy of its job.'),
+    allHaveCopies: s.boolean('False if any listed dead letter lacks a copy of its message.'),
     fault: s.optional({ ...finding, description: 'The reason why new dead letters cannot be written.' })
   }),
   async run(session, { group, all = false, skip = 0, count = 100 }) {
@@ -78,7 +78,7 @@ export const listDeadLetters = operation({
     let bytesLeft = session.nodeId === undefined ? Infinity : RESPONSE_BYTES_MAX
     for await (const letter of reader.letters({ withRedriven: all })) {
       if (++total <= skip || letters.length === count || bytesLeft <= 0) continue
-      const listed = { ...(await withJob(letter, sources)), redriven: reader.wasRedriven(letter) }
+      const listed = { ...(await withMessage(letter, sources)), redriven: reader.wasRedriven(letter) }
       if (bytesLeft < Infinity) bytesLeft -= JSON.stringify(listed).length
       allHaveCopies &&= letter.copy !== undefined
       letters.push(listed)
@@ -87,17 +87,22 @@ export const listDeadLetters = operation({
   }
 })
 
-async function withJob(letter: DeadLetter, sources: SourceRecords): Promise<LetterJson & { isTooLarge?: boolean }> {
+async function withMessage(letter: DeadLetter, sources: SourceRecords): Promise<LetterJson & { isTooLarge?: boolean }> {
   try {
-    return letterJson(letter, jobOf(letter, letter.copy?.value == null ? await sources.at(letter.source) : undefined))
+    return letterJson(
+      letter,
+      messageOf(letter, letter.copy?.value == null ? await sources.at(letter.source) : undefined)
+    )
   } catch (error) {
     if (!(error instanceof RecordTooLargeError)) throw error
     return { ...letterJson(letter, undefined), isTooLarge: true }
   }
 }
 
-export function letterJson(letter: DeadLetter, job: FoundJob | undefined): LetterJson {
+export function letterJson(letter: DeadLetter, message: FoundMessage | undefined): LetterJson {
   const { source, diedMs, tries, reason, error, place } = letter
-  const record = job ? { key: jsonOf(job.key), value: jsonOf(job.value), headers: headersJson(job.headers) } : null
-  return { ...source, diedMs, tries, reason, error, letter: place, foundIn: job?.from ?? null, record }
+  const record = message
+    ? { key: jsonOf(message.key), value: jsonOf(message.value), headers: headersJson(message.headers) }
+    : null
+  return { ...source, diedMs, tries, reason, error, letter: place, foundIn: message?.from ?? null, record }
 }

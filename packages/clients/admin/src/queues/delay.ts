@@ -3,8 +3,8 @@ import type { Session } from '../session.ts'
 import { retentionMsOf } from './queue.ts'
 
 /**
- * The check is skipped if the topic's configs cannot be read. If a job's delay then turns out to exceed the limit, the
- * leader dead-letters the job.
+ * The check is skipped if the topic's configs cannot be read. If a message's delay then turns out to exceed the limit,
+ * the leader dead-letters the message.
  */
 export async function whyDelayIsTooLong(
   { cluster }: Session,
@@ -14,5 +14,5 @@ export async function whyDelayIsTooLong(
   if (delayMs <= 0) return undefined
   const keptMs = await retentionMsOf(cluster, topic)
   if (delayMs <= keptMs) return undefined
-  return `the delay of ${duration(delayMs)} is longer than the retention of ${topic} (${duration(keptMs)}), so the jobs would be deleted before they are due; raise the retention with \`gregor configs set topic ${topic} retention.ms=…\``
+  return `the delay of ${duration(delayMs)} is longer than the retention of ${topic} (${duration(keptMs)}), so the messages would be deleted before they are due; raise the retention with \`gregor configs set topic ${topic} retention.ms=…\``
 }

@@ -2,7 +2,7 @@ import type { FetchPosition, TopicPartition } from '@gregor/client'
 import { crc32c, type KafkaRecord, readTimeHeader } from '@gregor/protocol'
 import { recordText } from './queue.ts'
 
-/** The record that a broker writes when a share group gives up on a job (KIP-1191). */
+/** The record that a broker writes when a share group gives up on a message (KIP-1191). */
 export interface DeadLetter {
   /** The position of the dead letter itself. */
   readonly place: FetchPosition
@@ -15,11 +15,11 @@ export interface DeadLetter {
   /** The error of the last failed attempt, or null if none is known. */
   readonly error: string | null
   /** Undefined if the group does not copy records, or if the record was too large. */
-  readonly copy: Job | undefined
-  readonly record: Job
+  readonly copy: Message | undefined
+  readonly record: Message
 }
 
-export type Job = Pick<KafkaRecord, 'key' | 'value' | 'headers'>
+export type Message = Pick<KafkaRecord, 'key' | 'value' | 'headers'>
 
 const prefix = '__dlq.errors.'
 
@@ -34,7 +34,7 @@ const reasons = new Map<string | undefined, string>([
   ['Offset was deleted from its topic before it was due.', 'deleted before its time']
 ])
 
-export const headerText = ({ headers }: Job, name: string): string | undefined =>
+export const headerText = ({ headers }: Message, name: string): string | undefined =>
   headers.findLast(({ key }) => key === name)?.value?.toString()
 
 /** Returns undefined if the record is not a dead letter, which can happen since any producer may write to the topic. */
@@ -70,56 +70,56 @@ export function errorSummary(error: string): string {
   return cause === undefined ? first : `${first}: ${cause}`
 }
 
-export interface FoundJob extends Job {
+export interface FoundMessage extends Message {
   readonly from: 'source' | 'copy'
 }
 
 /** Prefers the original record, which is complete. If the copy differs from it, the topic must have been recreated. */
-export function jobOf({ copy }: DeadLetter, source: Job | undefined): FoundJob | undefined {
+export function messageOf({ copy }: DeadLetter, source: Message | undefined): FoundMessage | undefined {
   const isSame = (a: Buffer | null, b: Buffer | null): boolean => a === null || (b !== null && a.equals(b))
   if (source && (copy === undefined || (isSame(copy.key, source.key) && isSame(copy.value, source.value))))
     return { key: source.key, value: source.value, headers: source.headers, from: 'source' }
   return copy && { ...copy, from: 'copy' }
 }
 
-/** In a resent job, this header holds the position of the original record. */
+/** In a resent message, this header holds the position of the original record. */
 export const originHeader = 'redriven-from'
 
-/** Includes checksums, because two jobs can have the same offset if their topic was deleted and recreated. */
-export const jobName = (origin: string, job: Job | undefined): string =>
-  [origin, ...[job?.key, job?.value].map((bytes) => bytes && crc32c(bytes))].join()
+/** Includes checksums, because two messages can have the same offset if their topic was deleted and recreated. */
+export const messageName = (origin: string, message: Message | undefined): string =>
+  [origin, ...[message?.key, message?.value].map((bytes) => bytes && crc32c(bytes))].join()
 
 /**
- * Increments the redrive count. Removes any time header that is in the past or that would cause the job to be
+ * Increments the redrive count. Removes any time header that is in the past or that would cause the message to be
  * dead-lettered again.
  */
-export function redriven(job: Job, source: FetchPosition, nowMs: number, retentionMs: number): Job {
-  const before = Number(/^\d{1,9}$/.exec(headerText(job, 'redriven') ?? '')?.[0] ?? 0)
-  const dropped = ['redriven', originHeader, ...(hasExpired(job, nowMs) ? ['expires-at'] : [])]
-  const delayMs = delayMsOf(job, nowMs)
+export function redriven(message: Message, source: FetchPosition, nowMs: number, retentionMs: number): Message {
+  const before = Number(/^\d{1,9}$/.exec(headerText(message, 'redriven') ?? '')?.[0] ?? 0)
+  const dropped = ['redriven', originHeader, ...(hasExpired(message, nowMs) ? ['expires-at'] : [])]
+  const delayMs = delayMsOf(message, nowMs)
   if (!(delayMs > 0 && delayMs <= retentionMs)) dropped.push('deliver-at')
-  const kept = job.headers.filter(({ key }) => !dropped.includes(key))
+  const kept = message.headers.filter(({ key }) => !dropped.includes(key))
   const origin = { key: originHeader, value: Buffer.from(recordText(source)) }
   const counter = { key: 'redriven', value: Buffer.from(String(before + 1)) }
-  return { key: job.key, value: job.value, headers: [...kept, origin, counter] }
+  return { key: message.key, value: message.value, headers: [...kept, origin, counter] }
 }
 
-/** An unparsable time counts as expired, because it would cause the job to be dead-lettered again. */
-function hasExpired({ headers }: Job, nowMs: number): boolean {
+/** An unparsable time counts as expired, because it would cause the message to be dead-lettered again. */
+function hasExpired({ headers }: Message, nowMs: number): boolean {
   const value = headers.findLast(({ key }) => key === 'expires-at')?.value
   return value !== undefined && !(readTimeHeader(value) > nowMs)
 }
 
-/** Returns the remaining delay of a job, or NaN if its deliver-at header cannot be parsed. */
-export function delayMsOf({ headers }: Job, nowMs: number): number {
+/** Returns the remaining delay of a message, or NaN if its deliver-at header cannot be parsed. */
+export function delayMsOf({ headers }: Message, nowMs: number): number {
   const value = headers.findLast(({ key }) => key === 'deliver-at')?.value
   return value === undefined ? 0 : readTimeHeader(value) - nowMs
 }
 
-/** Returns notes that tell the user how the time headers of a resent job are handled. */
-export function timeNotes(job: Job, nowMs: number, retentionMs: number): string[] {
-  const delayMs = delayMsOf(job, nowMs)
-  const notes = hasExpired(job, nowMs) ? ['without its expires-at'] : []
+/** Returns notes that tell the user how the time headers of a resent message are handled. */
+export function timeNotes(message: Message, nowMs: number, retentionMs: number): string[] {
+  const delayMs = delayMsOf(message, nowMs)
+  const notes = hasExpired(message, nowMs) ? ['without its expires-at'] : []
   if (Number.isNaN(delayMs)) notes.push('runs immediately: its deliver-at cannot be parsed')
   else if (delayMs > retentionMs) notes.push('runs immediately: its deliver-at is beyond the retention period')
   else if (delayMs > 0) notes.push('waits for its deliver-at')

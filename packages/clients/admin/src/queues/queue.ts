@@ -55,11 +55,11 @@ export const deadLetterTopicKey = 'errors.deadletterqueue.topic.name'
 /** The topic config that allows a topic to receive dead letters. */
 export const takesDeadLettersKey = 'errors.deadletterqueue.group.enable'
 
-/** Returns undefined if the group has no dead-letter topic. Such a group drops failed jobs. */
+/** Returns undefined if the group has no dead-letter topic. Such a group drops failed messages. */
 export const deadLetterTopicIn = (settings: Settings): string | undefined =>
   settings.get(deadLetterTopicKey)?.value || undefined
 
-/** For example `jobs-0@17`. */
+/** For example `mail-0@17`. */
 export const recordText = ({ topic, partition, offset }: FetchPosition): string => `${topic}-${partition}@${offset}`
 
 /** Returns the topic's retention time, or Infinity if records never expire or the configs are unreadable. */

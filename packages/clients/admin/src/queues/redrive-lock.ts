@@ -92,7 +92,7 @@ async function heartbeat({ cluster, pause }: Session, member: Member): Promise<v
   if (errorCode !== ErrorCode.UNKNOWN_MEMBER_ID && errorCode !== ErrorCode.ILLEGAL_GENERATION)
     return checked(errorCode, `cannot renew the lock on the group ${member.groupId}`)
   throw new ConflictError(
-    'the redrive was held up for so long that it lost its lock; if another one ran meanwhile, the latest jobs may have been sent twice'
+    'the redrive was held up for so long that it lost its lock; if another one ran meanwhile, the latest messages may have been sent twice'
   )
 }
 

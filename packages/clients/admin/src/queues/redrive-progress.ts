@@ -15,21 +15,21 @@ import { OffsetForLeaderEpochApi } from '@gregor/protocol/messages/offset-for-le
 import { offsetsByPartition } from '../groups/committed.ts'
 import type { Session } from '../session.ts'
 import type { DeadLetterReader } from './dead-letter-reader.ts'
-import { headerText, jobName, originHeader } from './letters.ts'
+import { headerText, messageName, originHeader } from './letters.ts'
 import { everyRecord } from './read-records.ts'
 
 /** The value that clears a share group's start offset. */
 const NO_OFFSET = -1
 
 /**
- * Lets an interrupted redrive resume without sending a job twice.
+ * Lets an interrupted redrive resume without sending a message twice.
  *
- * A redrive has two steps: it sends the jobs back to their topics, and then marks the dead letters as redriven. A
+ * A redrive has two steps: it sends the messages back to their topics, and then marks the dead letters as redriven. A
  * transaction cannot make these steps atomic, because share groups read aborted records by default.
  *
  * Instead, before a run first writes to a partition, it saves that partition's end offset as a checkpoint. The run
  * removes its checkpoints when it finishes. If a later run finds a checkpoint, it reads the partition from that offset
- * to learn which jobs were already sent.
+ * to learn which messages were already sent.
  */
 export class RedriveProgress {
   readonly sentBefore = new Set<string>()
@@ -45,11 +45,11 @@ export class RedriveProgress {
 
   static async load(session: Session, deadLetters: DeadLetterReader): Promise<RedriveProgress> {
     const progress = new RedriveProgress(session, deadLetters)
-    if (deadLetters.checkpoints.length > 0) await progress.#findSentJobs()
+    if (deadLetters.checkpoints.length > 0) await progress.#findSentMessages()
     return progress
   }
 
-  /** Saves checkpoints. Call this before sending jobs to these partitions. */
+  /** Saves checkpoints. Call this before sending messages to these partitions. */
   async begin(places: readonly TopicPartition[]): Promise<void> {
     const fresh = new Map(places.map((place) => [partitionText(place), place]))
     for (const name of this.#checkpoints.keys()) fresh.delete(name)
@@ -59,13 +59,16 @@ export class RedriveProgress {
     for (const end of ends) this.#checkpoints.set(partitionText(end), end)
   }
 
-  /** Removes the checkpoints. Call this once every sent job is marked as redriven, including jobs from earlier runs. */
+  /**
+   * Removes the checkpoints. Call this once every sent message is marked as redriven, including messages from earlier
+   * runs.
+   */
   async finish(): Promise<void> {
     const cleared = Array.from(this.#checkpoints.values(), (at) => ({ ...at, offset: NO_OFFSET }))
     if (cleared.length > 0) await this.#deadLetters.save(cleared)
   }
 
-  async #findSentJobs(): Promise<void> {
+  async #findSentMessages(): Promise<void> {
     const { cluster } = this.#session
     const { checkpoints } = this.#deadLetters
     const starts = offsetsByPartition(await offsetsAt(cluster, checkpoints, logPlace.earliest))
@@ -76,7 +79,7 @@ export class RedriveProgress {
     for await (const fetched of consumer.readToEnd(from))
       for (const record of everyRecord(this.#session, fetched)) {
         const origin = headerText(record, originHeader)
-        if (origin !== undefined) this.sentBefore.add(jobName(origin, record))
+        if (origin !== undefined) this.sentBefore.add(messageName(origin, record))
       }
   }
 }

@@ -11,7 +11,7 @@ import { CompressionCodec } from '@gregor/protocol'
 import type { Session } from '../session.ts'
 import { chosenLetters } from './chosen-letters.ts'
 import { DeadLetterReader } from './dead-letter-reader.ts'
-import { type DeadLetter, delayMsOf, type FoundJob, jobName, jobOf, redriven } from './letters.ts'
+import { type DeadLetter, delayMsOf, type FoundMessage, messageName, messageOf, redriven } from './letters.ts'
 import { partitionsOfQueue, recordText, retentionMsOf } from './queue.ts'
 import { type ConfirmLock, withRedriveLock } from './redrive-lock.ts'
 import { redriveMarker } from './redrive-markers.ts'
@@ -20,11 +20,13 @@ import { SourceRecords } from './source-records.ts'
 
 interface RedriveRequest {
   readonly group: string
-  /** The positions of jobs or of their dead letters, such as `mail-0@17`. If empty, all pending jobs are resent. */
+  /**
+   * The positions of messages or of their dead letters, such as `mail-0@17`. If empty, all pending messages are resent.
+   */
   readonly records: readonly string[]
   readonly count?: number
   readonly execute?: boolean
-  /** The session that takes the lock. Defaults to the session that sends the jobs. */
+  /** The session that takes the lock. Defaults to the session that sends the messages. */
   readonly lockSession?: Session
 }
 
@@ -34,17 +36,17 @@ interface RedriveRequest {
  */
 interface Planned {
   readonly letter: DeadLetter
-  /** Undefined if the dead letter contains no copy of the job and the original record has been deleted. */
-  readonly job: FoundJob | undefined
+  /** Undefined if the dead letter contains no copy of the message and the original record has been deleted. */
+  readonly message: FoundMessage | undefined
   skipped: 'gone' | 'twice' | 'sentBefore' | 'aborted' | 'refused' | undefined
-  /** The retention of the job's topic. It is looked up only if the job is not due yet. */
+  /** The retention of the message's topic. It is looked up only if the message is not due yet. */
   readonly retentionMs: number
 }
 
 export interface RedriveTotals extends Record<NonNullable<Planned['skipped']> | 'sent', number> {
   readonly topics: Set<string>
   readonly shown: Planned[]
-  /** The error for the first rejected job. */
+  /** The error for the first rejected message. */
   rejection?: string
 }
 
@@ -52,9 +54,9 @@ export interface RedriveTotals extends Record<NonNullable<Planned['skipped']> | 
 const chunkMax = { letters: 500, bytes: 8 << 20 }
 const SHOWN_MAX = 20
 
-/** Sends the jobs of dead letters back to their topics, each of them once. Without `execute`, changes nothing. */
+/** Sends the messages of dead letters back to their topics, each of them once. Without `execute`, changes nothing. */
 export async function redriveLetters(session: Session, request: RedriveRequest) {
-  const { group, records, count: jobsMax = Infinity, execute = false, lockSession = session } = request
+  const { group, records, count: messagesMax = Infinity, execute = false, lockSession = session } = request
   // The pending dead letters are read under the lock, so that they exclude whatever the previous holder has sent.
   async function run(confirmLock?: ConfirmLock): Promise<RedriveTotals & { readonly topic: string }> {
     const deadLetters = await DeadLetterReader.open(session, group)
@@ -63,11 +65,11 @@ export async function redriveLetters(session: Session, request: RedriveRequest) 
     const redrive = new Redrive(session, deadLetters, await RedriveProgress.load(session, deadLetters), chosen)
     const { totals } = redrive
     try {
-      await (confirmLock ? redrive.execute(jobsMax, confirmLock) : redrive.preview(jobsMax))
+      await (confirmLock ? redrive.execute(messagesMax, confirmLock) : redrive.preview(messagesMax))
     } catch (error) {
       if (!(error instanceof KafkaError) || !execute || totals.sent === 0) throw error
-      const message = `${error.message} (${count(totals.sent, 'job')} resent before the failure)`
-      throw new KafkaError(message, { cause: error })
+      const text = `${error.message} (${count(totals.sent, 'message')} resent before the failure)`
+      throw new KafkaError(text, { cause: error })
     }
     return { ...totals, topic: deadLetters.topic }
   }
@@ -106,18 +108,18 @@ class Redrive {
     this.#deadLetters = deadLetters
     this.#progress = progress
     this.#sources = new SourceRecords(session)
-    // If a job is too large to send uncompressed, then its original producer must have compressed it.
+    // If a message is too large to send uncompressed, then its original producer must have compressed it.
     this.#producer = new Producer(session, { fallbackCompression: [CompressionCodec.ZSTD, CompressionCodec.GZIP] })
   }
 
-  async preview(jobsMax: number): Promise<void> {
-    for await (const one of this.#plan(jobsMax)) add(this.totals, [one])
+  async preview(messagesMax: number): Promise<void> {
+    for await (const one of this.#plan(messagesMax)) add(this.totals, [one])
   }
 
-  async execute(jobsMax: number, confirmLock: ConfirmLock): Promise<void> {
+  async execute(messagesMax: number, confirmLock: ConfirmLock): Promise<void> {
     const { stopping } = this.#session
     let isMarking = true
-    for await (const chunk of chunksOf(this.#plan(jobsMax))) {
+    for await (const chunk of chunksOf(this.#plan(messagesMax))) {
       if (stopping.aborted) break
       await confirmLock()
       if (this.totals.shown.length === 0) await this.#deadLetters.checkMarking()
@@ -135,8 +137,8 @@ class Redrive {
   }
 
   /**
-   * If a rejected job's dead letter cannot be requeued, no markers are written, because they would make later runs skip
-   * that job.
+   * If a rejected message's dead letter cannot be requeued, no markers are written, because they would make later runs
+   * skip that message.
    */
   async #markInOrder(chunk: readonly Planned[]): Promise<boolean> {
     if (!(await this.#requeueRejected(chunk))) return false
@@ -147,48 +149,48 @@ class Redrive {
   /** Returns false if the dead-letter topic does not accept the markers. */
   async #markEach(chunk: readonly Planned[]): Promise<boolean> {
     const { clock, remark } = this.#session
-    // A duplicate of a rejected job is marked too. The job remains pending, because its first dead letter is not
-    // marked.
+    // A duplicate of a rejected message is marked too. The message remains pending, because its first dead letter is
+    // not marked.
     const markers = chunk
       .filter(({ skipped }) => skipped === undefined || skipped === 'sentBefore' || skipped === 'twice')
       .map(({ letter }) => redriveMarker(letter, clock.wallMs()))
     if ((await ifAllowed(this.#write(markers)))?.size === 0) return true
     remark(
-      `cannot write to ${this.#deadLetters.topic}, so the dead letters are still listed as pending; a later redrive will skip them as long as the resent jobs are still in their topic`
+      `cannot write to ${this.#deadLetters.topic}, so the dead letters are still listed as pending; a later redrive will skip them as long as the resent messages are still in their topic`
     )
     return false
   }
 
-  async *#plan(jobsMax: number): AsyncGenerator<Planned> {
+  async *#plan(messagesMax: number): AsyncGenerator<Planned> {
     // If a broker fails while writing a dead letter, the dead letter may be written twice.
     const seen = new Set<string>()
     for await (const letter of this.#chosen ?? this.#deadLetters.letters({ withRedriven: false })) {
-      const job = jobOf(letter, await this.#sources.at(letter.source))
-      const name = jobName(recordText(letter.source), job)
+      const message = messageOf(letter, await this.#sources.at(letter.source))
+      const name = messageName(recordText(letter.source), message)
       const repeated = this.#progress.sentBefore.has(name) ? 'sentBefore' : seen.has(name) ? 'twice' : undefined
-      if (repeated === undefined && seen.size >= jobsMax) return
-      const skipped = repeated ?? (await this.#obstacleOf(letter, job))
+      if (repeated === undefined && seen.size >= messagesMax) return
+      const skipped = repeated ?? (await this.#obstacleOf(letter, message))
       if (skipped === undefined || skipped === 'refused') seen.add(name)
-      const isDelayed = job !== undefined && delayMsOf(job, this.#session.clock.wallMs()) > 0
+      const isDelayed = message !== undefined && delayMsOf(message, this.#session.clock.wallMs()) > 0
       const retentionMs = isDelayed ? await this.#retentionMsOf(letter.source.topic) : Infinity
-      yield { letter, job, retentionMs, skipped }
+      yield { letter, message, retentionMs, skipped }
     }
     this.#hasSeenAll = this.#chosen === undefined
   }
 
   /**
-   * A resent job is not transactional. If a job from an aborted transaction were resent, every group would see it as
-   * committed.
+   * A resent message is not transactional. If a message from an aborted transaction were resent, every group would see
+   * it as committed.
    */
-  async #obstacleOf({ source }: DeadLetter, job: FoundJob | undefined): Promise<Planned['skipped']> {
-    if (job === undefined) return 'gone'
-    const transaction = job.from === 'source' ? await this.#sources.uncommittedState(source) : undefined
+  async #obstacleOf({ source }: DeadLetter, message: FoundMessage | undefined): Promise<Planned['skipped']> {
+    if (message === undefined) return 'gone'
+    const transaction = message.from === 'source' ? await this.#sources.uncommittedState(source) : undefined
     if (transaction !== 'open') return transaction
     this.totals.rejection ??= `the transaction that wrote ${recordText(source)}, or an earlier transaction, is still open`
     return 'refused'
   }
 
-  /** The topic may have been deleted, but a preview must still list its jobs. */
+  /** The topic may have been deleted, but a preview must still list its messages. */
   async #retentionMsOf(topic: string): Promise<number> {
     if (!this.#retentions.has(topic) && (await this.#sources.partitionsOf(topic)) > 0)
       this.#retentions.set(topic, await retentionMsOf(this.#session.cluster, topic))
@@ -199,10 +201,10 @@ class Redrive {
     const timestamp = this.#session.clock.wallMs()
     const outgoing = []
     for (const planned of chunk) {
-      const { letter, job, skipped, retentionMs } = planned
-      if (job === undefined || skipped !== undefined) continue
-      const record = { ...redriven(job, letter.source, timestamp, retentionMs), timestamp }
-      const partition = await this.#partitionFor(letter, job.key)
+      const { letter, message, skipped, retentionMs } = planned
+      if (message === undefined || skipped !== undefined) continue
+      const record = { ...redriven(message, letter.source, timestamp, retentionMs), timestamp }
+      const partition = await this.#partitionFor(letter, message.key)
       outgoing.push({ ...record, topic: letter.source.topic, partition, planned })
     }
     await this.#progress.begin(outgoing)
@@ -212,7 +214,7 @@ class Redrive {
     }
   }
 
-  /** Requeues the dead letters of rejected jobs, so that they remain pending. Returns whether that succeeded. */
+  /** Requeues the dead letters of rejected messages, so that they remain pending. Returns whether that succeeded. */
   async #requeueRejected(chunk: readonly Planned[]): Promise<boolean> {
     const letters = chunk
       .filter(({ skipped }) => skipped === 'refused')
@@ -245,7 +247,7 @@ async function* chunksOf(planned: AsyncIterable<Planned>): AsyncGenerator<Planne
   let bytes = 0
   for await (const one of planned) {
     chunk.push(one)
-    bytes += one.job?.value?.length ?? 0
+    bytes += one.message?.value?.length ?? 0
     if (chunk.length < chunkMax.letters && bytes < chunkMax.bytes) continue
     yield chunk
     chunk = []

@@ -6,15 +6,15 @@ import { deadLetterTopicKey, isolationKey, offsetResetKey, priorityKey, type Set
 const milliseconds = (description: string) => s.optional(s.integer(description, { min: 1, max: s.INT32_MAX }))
 
 export const choiceFields = {
-  tries: s.optional(s.integer('The maximum number of delivery attempts for a job.', { min: 1 })),
-  lockMs: milliseconds('How long a job stays locked if its worker stops responding.'),
+  tries: s.optional(s.integer('The maximum number of delivery attempts for a message.', { min: 1 })),
+  lockMs: milliseconds('How long a message stays locked if its worker stops responding.'),
   backoffMs: milliseconds('The backoff before the second attempt.'),
   backoffMaxMs: milliseconds('The maximum backoff.'),
   backoffMode: s.optional(
     s.oneOf(['none', 'fixed', 'linear', 'exponential'], 'How the backoff grows. Default for a new queue: exponential.')
   ),
   order: s.optional(
-    s.oneOf(['none', 'key'], 'If set to `key`, a job waits until earlier jobs with the same key are done.')
+    s.oneOf(['none', 'key'], 'If set to `key`, a message waits until earlier messages with the same key are done.')
   ),
   priority: s.optional(
     s.array(
@@ -23,7 +23,7 @@ export const choiceFields = {
     )
   ),
   deadLetters: s.optional(
-    s.string('The dead-letter topic, or an empty string to drop failed jobs. Default for a new queue: dlq.GROUP.')
+    s.string('The dead-letter topic, or an empty string to drop failed messages. Default for a new queue: dlq.GROUP.')
   )
 }
 
@@ -52,7 +52,7 @@ export function changesOf(before: Settings, choices: QueueChoices, deadLetterTop
   const suitable = {
     ...(isSetUp ? {} : { [isolationKey]: 'read_committed' }),
     [offsetResetKey]: 'earliest',
-    // Any idle worker can take any job.
+    // Any idle worker can take any message.
     'share.assignment': 'all',
     [queueKeys.backoffMode]: 'exponential',
     [queueKeys.deadLetters]: deadLetterTopic,

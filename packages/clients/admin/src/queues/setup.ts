@@ -175,7 +175,7 @@ async function deadLetterStep(session: Session, name: string, options: SetupOpti
   }
 }
 
-/** Even the largest job must fit into a dead letter. */
+/** Even the largest message must fit into a dead letter. */
 async function sizeLimitForCopies({ cluster }: Session, topics: readonly string[]): Promise<Record<string, string>> {
   const limits: number[] = []
   for (const name of topics) {

@@ -29,7 +29,8 @@ export async function stateFaults(
   group: string,
   offsets: readonly ShareOffset[]
 ): Promise<Finding[]> {
-  const stalled = (why: string, todo: string): Finding => problem(`group ${group} cannot deliver jobs: ${why}`, todo)
+  const stalled = (why: string, todo: string): Finding =>
+    problem(`group ${group} cannot deliver messages: ${why}`, todo)
   const fault = offsets.length === 0 ? await stateTopicFault(cluster) : undefined
   if (fault !== undefined) return [stalled(fault.what, fault.todo)]
   const unreadable = offsets.filter(({ errorCode }) => errorCode !== ErrorCode.NONE)

@@ -89,7 +89,7 @@ export function queueFindings(facts: QueueFacts): Finding[] {
   ]
 }
 
-/** Explains why jobs are not delivered. If the group's state is unavailable, only that cause is reported. */
+/** Explains why messages are not delivered. If the group's state is unavailable, only that cause is reported. */
 export function deliveryFindings(facts: QueueFacts): Finding[] {
   if (facts.stateFaults.length > 0) return [...facts.stateFaults]
   return [...leaderFindings(facts), ...facts.reports.partitions.flatMap(partitionFindings), ...workerFindings(facts)]
@@ -98,7 +98,7 @@ export function deliveryFindings(facts: QueueFacts): Finding[] {
 function leaderFindings({ state, partitions }: QueueFacts): Finding[] {
   const names = partitions.filter(({ endOffset }) => endOffset === null).map(partitionText)
   if (names.length === 0) return []
-  const what = `group ${state.id} cannot deliver the jobs in ${some(names)}: no leader is responding`
+  const what = `group ${state.id} cannot deliver the messages in ${some(names)}: no leader is responding`
   return [problem(what, `run \`gregor why ${names[0]}\` to see which broker is needed`)]
 }
 
@@ -119,8 +119,8 @@ export function isolationFindings({ state: { id }, reports }: QueueFacts): Findi
   if (topics.size === 0) return []
   return [
     remark(
-      `group ${id} also runs the jobs of aborted transactions: it has received transactional records of ${some([...topics])}, and has no ${isolationKey}`,
-      `skip those jobs with \`gregor configs set group ${id} ${isolationKey}=read_committed\`, or set read_uncommitted to keep running them`
+      `group ${id} also receives the messages of aborted transactions: it has received transactional records of ${some([...topics])}, and has no ${isolationKey}`,
+      `skip those messages with \`gregor configs set group ${id} ${isolationKey}=read_committed\`, or set read_uncommitted to keep receiving them`
     )
   ]
 }

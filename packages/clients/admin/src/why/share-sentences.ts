@@ -111,7 +111,7 @@ function stallFinding({ stall, counts, leader, groupId }: LeaderReport, stalled:
     case 'waiting-records':
       return problem(
         `${stalled}: it has reached the limit of ${waiting} records that are scheduled, blocked by their key or waiting for a retry`,
-        'send jobs with long delays to a separate topic, add partitions, or raise group.share.partition.max.waiting.records'
+        'send messages with long delays to a separate topic, add partitions, or raise group.share.partition.max.waiting.records'
       )
     case 'memory':
       return problem(

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
-import { errorSummary, type Job, jobOf, letterOf, redriven, timeNotes } from '../../src/queues/letters.ts'
+import { errorSummary, type Message, messageOf, letterOf, redriven, timeNotes } from '../../src/queues/letters.ts'
 
-const job = (value: string | null, headers: Readonly<Record<string, string>> = {}): Job => ({
+const message = (value: string | null, headers: Readonly<Record<string, string>> = {}): Message => ({
   key: null,
   value: value === null ? null : Buffer.from(value),
   headers: Object.entries(headers).map(([key, text]) => ({ key, value: Buffer.from(text) }))
@@ -14,11 +14,12 @@ const origin = {
   '__dlq.errors.delivery.count': '3',
   '__dlq.errors.message': 'Offset rejected by client.'
 }
-const letter = (record: Job) => letterOf({ topic: 'dlq.mail', partition: 0 }, { ...record, offset: 5, timestamp: 99 })
+const letter = (record: Message) =>
+  letterOf({ topic: 'dlq.mail', partition: 0 }, { ...record, offset: 5, timestamp: 99 })
 
 describe('a dead letter', () => {
   test('contains the position of the original record and the reason for the failure', () => {
-    expect(letter(job('a', { trace: 'x', ...origin }))).toEqual({
+    expect(letter(message('a', { trace: 'x', ...origin }))).toEqual({
       place: { topic: 'dlq.mail', partition: 0, offset: 5 },
       diedMs: 99,
       group: 'mail',
@@ -26,24 +27,24 @@ describe('a dead letter', () => {
       tries: 3,
       reason: 'rejected',
       error: null,
-      copy: job('a', { trace: 'x' }),
-      record: expect.objectContaining(job('a', { trace: 'x', ...origin }))
+      copy: message('a', { trace: 'x' }),
+      record: expect.objectContaining(message('a', { trace: 'x', ...origin }))
     })
   })
 
   test('can be distinguished from ordinary records in the same topic', () => {
-    expect(letter(job('a'))).toBeUndefined()
-    expect(letter(job('a', { ...origin, '__dlq.errors.offset': '-1' }))).toBeUndefined()
+    expect(letter(message('a'))).toBeUndefined()
+    expect(letter(message('a', { ...origin, '__dlq.errors.offset': '-1' }))).toBeUndefined()
   })
 
   test.each([
-    ['the original record, which is complete', 'a', job('a'), 'source'],
-    ['the original record if there is no copy', null, job('a'), 'source'],
+    ['the original record, which is complete', 'a', message('a'), 'source'],
+    ['the original record if there is no copy', null, message('a'), 'source'],
     ['the copy if the original was deleted', 'a', undefined, 'copy'],
-    ['the copy if another record now has the same offset', 'a', job('b'), 'copy'],
+    ['the copy if another record now has the same offset', 'a', message('b'), 'copy'],
     ['nowhere if both are missing', null, undefined, undefined]
-  ])('gets its job data from %s', (_, copy, source, from) => {
-    expect(jobOf(letter(job(copy, origin))!, source)?.from).toBe(from)
+  ])('gets its message data from %s', (_, copy, source, from) => {
+    expect(messageOf(letter(message(copy, origin))!, source)?.from).toBe(from)
   })
 })
 
@@ -58,10 +59,10 @@ test.each([
   [{ 'deliver-at': '5000' }, { redriven: '1' }],
   [{ 'deliver-at': 'tomorrow' }, { redriven: '1' }],
   [{ 'expires-at': '5001' }, { 'expires-at': '5001', redriven: '1' }]
-])('a job with the headers %j is resent with %j', (before, after) => {
+])('a message with the headers %j is resent with %j', (before, after) => {
   const { redriven: times, ...others } = after
-  expect(redriven(job('a', before), { topic: 'jobs', partition: 2, offset: 17 }, 5000, 3000)).toEqual(
-    job('a', { ...others, 'redriven-from': 'jobs-2@17', redriven: times })
+  expect(redriven(message('a', before), { topic: 'jobs', partition: 2, offset: 17 }, 5000, 3000)).toEqual(
+    message('a', { ...others, 'redriven-from': 'jobs-2@17', redriven: times })
   )
 })
 
@@ -70,8 +71,8 @@ test.each([
   [{ 'deliver-at': '8000', 'expires-at': '10' }, ['without its expires-at', 'waits for its deliver-at']],
   [{ 'deliver-at': '8001' }, ['runs immediately: its deliver-at is beyond the retention period']],
   [{ 'deliver-at': 'tomorrow' }, ['runs immediately: its deliver-at cannot be parsed']]
-])('when a job with the headers %j is redriven, the notes %j are shown', (headers, notes) => {
-  expect(timeNotes(job('a', headers), 5000, 3000)).toEqual(notes)
+])('when a message with the headers %j is redriven, the notes %j are shown', (headers, notes) => {
+  expect(timeNotes(message('a', headers), 5000, 3000)).toEqual(notes)
 })
 
 test.each([

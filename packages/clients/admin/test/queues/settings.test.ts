@@ -26,7 +26,7 @@ function settings(
   )
 }
 
-test('a new queue starts at the oldest job, uses a retry backoff and copies failed jobs into dead letters', () => {
+test('a new queue starts at the oldest message, uses a retry backoff and copies failed messages into dead letters', () => {
   expect(changesOf(settings(), { tries: 3 }, 'dlq.jobs')).toEqual({
     'share.auto.offset.reset': 'earliest',
     'share.assignment': 'all',

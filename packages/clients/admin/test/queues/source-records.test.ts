@@ -30,7 +30,7 @@ function fetchedFrom(offset: number): FetchedRecords {
   return new FetchedRecords(log, batches, offset)
 }
 
-/** Returns the size of each job's value. */
+/** Returns the size of each message's value. */
 async function sizesIn(limits: Pick<Session, 'batchBytesMax'>): Promise<unknown[]> {
   const cluster = {
     topic: async () => ({ name: 'mail', partitions: [place] }),
@@ -49,11 +49,11 @@ async function sizesIn(limits: Pick<Session, 'batchBytesMax'>): Promise<unknown[
   return sizes
 }
 
-test('the command line reads jobs of any size', async () => {
+test('the command line reads messages of any size', async () => {
   expect(await sizesIn({})).toEqual([1, 5 << 20, 2, 3, 4, 5, 7 << 20, 7 << 20, 6])
 })
 
-test('a broker refuses only the jobs that grow too much, and never takes them for deleted', async () => {
+test('a broker refuses only the messages that grow too much, and never takes them for deleted', async () => {
   expect(await sizesIn(inBroker)).toEqual([1, 'too large', 2, 'too large', 4, 'too large', 'too large', 7 << 20, 6])
 })
 

@@ -17,7 +17,7 @@ test('names the partitions whose state cannot be read', async () => {
   expect(await stateFaults({} as Cluster, 'mail', offsets)).toEqual([
     {
       level: 'problem',
-      what: expect.stringMatching(/^group mail cannot deliver jobs: its state for jobs-1 cannot be read/),
+      what: expect.stringMatching(/^group mail cannot deliver messages: its state for jobs-1 cannot be read/),
       todo: expect.stringContaining('__share_group_state')
     }
   ])

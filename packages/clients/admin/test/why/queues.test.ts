@@ -136,7 +136,7 @@ describe('the diagnosis of a queue', () => {
     [{ stall: 'waiting-records' }, /^problem: .* records that are scheduled, blocked by their key/],
     [{ stall: 'memory' }, /^problem: .* broker 1 has no memory/],
     [{ stall: 'large-batch' }, /^problem: .* too large to search for deliver-at/],
-    [{ needsIsolationLevel: true }, /^remark: group mail also runs the jobs of aborted transactions/],
+    [{ needsIsolationLevel: true }, /^remark: group mail also receives the messages of aborted transactions/],
     [{ stall: 'open-transaction' }, /^remark: .* a transaction is open/],
     [{ problem: 'the state cannot be saved' }, /^problem: group mail in jobs-0: the state cannot be saved/]
   ])('has a finding if the leader reports %j', (more, finding) => {

@@ -199,7 +199,7 @@ export class LeaderLink {
   #report(kind: Skipped['kind'], problem: string): void {
     const { clock, remark } = this.#session
     if (kind === 'corrupt') return remark(problem)
-    const why = `${problem}, which is too much for this kind of worker. Another client must take those jobs`
+    const why = `${problem}, which is too much for this kind of worker. Another client must take those messages`
     if (why !== this.#tooLarge?.why) remark(why)
     this.#tooLarge = { why, untilMs: clock.monotonicMs() + TOO_LARGE_MS }
   }

@@ -209,7 +209,7 @@ export class ShareConsumer {
     const endMs = clock.monotonicMs() + timeoutMs
     let outcome = first
     for (let attempt = 0; this.#isDetached(lock); attempt++) {
-      // The backoff ignores `stopping`, because a worker that is shutting down must still acknowledge its last jobs.
+      // The backoff ignores `stopping`, because a stopping worker must still acknowledge its last messages.
       if (attempt > 0) await pause(NEW_LEADER_BACKOFF_MS, neverAborted)
       if (this.#isClosed || clock.monotonicMs() >= endMs) {
         const why = outcome.status === 'done' ? lockIsGone.why : outcome.why

@@ -58,7 +58,7 @@ export const groupsRoutes: readonly Route[] = [
   },
   route.post(
     'group/redrive',
-    'Sends the jobs of the named dead letters of the share group `id` back to their topics.',
+    'Sends the messages of the named dead letters of the share group `id` back to their topics.',
     'The same as for `gregor queue redrive`',
     (request) => redrive(request, groupOf(request))
   ),

@@ -13,7 +13,7 @@ export async function redrive(request: HttpRequest, group: string): Promise<Redr
   const { caller, node } = request
   caller.require(permissions.group.read, redriveGroupOf(group))
   const { records } = await bodyOf(request, s.object({ records: s.array(s.name(), undefined, { min: 1 }) }))
-  // The session of the request would end if the user left the page between the sending and the marking of a job.
+  // The session of the request would end if the user left the page between the sending and the marking of a message.
   const session = caller.openSession()
   const remarks: string[] = []
   const remark = (line: string): void => void remarks.push(sentence(line))
@@ -31,7 +31,9 @@ function failuresOf({ gone, aborted, refused, rejection }: RedriveTotals): strin
     [aborted, 'the producer aborted the transaction'],
     [refused, rejection]
   ] as const
-  return reasons.flatMap(([jobs, why]) => (jobs === 0 ? [] : `${count(jobs, 'job')} could not be sent: ${why}.`))
+  return reasons.flatMap(([messages, why]) =>
+    messages === 0 ? [] : `${count(messages, 'message')} could not be sent: ${why}.`
+  )
 }
 
 /** Returns the share groups that write their dead letters to a topic. The result is not filtered by permissions. */

@@ -39,11 +39,11 @@ export async function resendRecords(request: HttpRequest): Promise<ResentRecords
   for (const { partition, offset } of groups.length === 0 ? [] : places) {
     const record = { ...(await reader.copy(partition, offset)), offset, timestamp: 0 }
     const letter = letterOf({ topic: source.name, partition }, record)
-    // A copy would leave the dead letter pending, so a later redrive would run the job a second time.
+    // A copy would leave the dead letter pending, so a later redrive would send the message a second time.
     if (letter && groups.includes(letter.group) && [source.name, letter.source.topic].includes(target))
       throw new HttpError(
         409,
-        `Nothing was resent, because offset ${offset} of partition ${partition} is a dead letter of group ${letter.group}. Use Redrive, so that its job runs only once.`
+        `Nothing was resent, because offset ${offset} of partition ${partition} is a dead letter of group ${letter.group}. Use Redrive, so that its message is sent only once.`
       )
   }
   let written = 0

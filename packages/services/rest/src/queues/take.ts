@@ -60,7 +60,7 @@ function holdUntilSent({ node, signal }: HttpRequest, deliveries: readonly Deliv
 
 function topicsOf({ query }: HttpRequest): string[] {
   const topics = new Set(query.getAll('topic').flatMap((names) => names.split(',')))
-  if (topics.size === 0 || topics.has('')) throw errors.malformed('Specify the topic, as in ?topic=jobs.')
+  if (topics.size === 0 || topics.has('')) throw errors.malformed('Specify the topic, as in ?topic=mail.')
   return [...topics].sort()
 }
 

@@ -3,13 +3,13 @@ import { storedBatchBytesMax } from '@gregor/config'
 import type { Part } from '@gregor/http'
 import { unpackLimits } from '../reading/http-consumer.ts'
 
-/** Decompresses the jobs of all HTTP workers of a broker. A job takes several times its size while it becomes JSON. */
+/** Decompresses the messages of a broker's HTTP workers. Each takes several times its size while it becomes JSON. */
 export const queueUnpacker: Part<Unpacker> = {
   open({ clock, config }) {
     const batchBytesMax = storedBatchBytesMax(config.values)
     return new Unpacker(clock, {
       batchBytesMax,
-      // The response for a larger job could take the broker past its default memory limit.
+      // The response for a larger message could take the broker past its default memory limit.
       recordBytesMax: 32 << 20,
       heldBytesMax: batchBytesMax / 4,
       headersMax: unpackLimits.headersMax,

@@ -5,8 +5,8 @@ import { SeededRandom } from '../world/random.ts'
 import type { Draw } from './drawn.ts'
 
 /**
- * If the clocks were minutes apart, one leader could consider every job to be due or expired while the next leader did
- * not.
+ * If the clocks were minutes apart, one leader could consider every message to be due or expired while the next leader
+ * did not.
  */
 const CLOCK_ERROR_SHARE = 1 / 2_000
 

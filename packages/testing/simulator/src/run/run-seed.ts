@@ -20,7 +20,8 @@ const limitsMs = {
   topics: 30_000,
   heal: 90_000,
   idle: 30_000,
-  // With a distant coordinator, a queue that is ordered by key completes only a few jobs a second. Q10 detects a stall.
+  // With a distant coordinator, a queue that is ordered by key completes only a few messages a second. Q10 detects a
+  // stall.
   check: 300_000
 }
 
@@ -123,7 +124,7 @@ class Run {
 
     cluster.note('healing')
     this.injector.heal()
-    // If a clock stayed a year behind, no scheduled job would ever become due.
+    // If a clock stayed a year behind, no scheduled message would ever become due.
     if (this.#draw.queues !== undefined) for (const node of cluster.nodes) node.setClock(0)
     await cluster.run(WORK_MS, () => this.#cluster.isSettled())
     await cluster.run(300)

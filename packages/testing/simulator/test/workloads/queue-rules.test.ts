@@ -3,7 +3,7 @@ import type { LogRecord } from '../../src/workloads/queues/history.ts'
 import type { GroupSettings } from '../../src/workloads/queues/settings.ts'
 import { QueueScenario } from './queue-scenario.ts'
 
-/** Runs a scenario with one job and returns the code of the rule that was violated. */
+/** Runs a scenario with one message and returns the code of the rule that was violated. */
 function broken(
   group: Partial<GroupSettings>,
   play: (scenario: QueueScenario, job: LogRecord) => void

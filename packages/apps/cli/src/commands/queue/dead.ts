@@ -27,7 +27,7 @@ export async function listDead(session: Session, group: string, options: DeadOpt
     )
   if (!allHaveCopies)
     lines.push(
-      'Some dead letters do not contain a copy of the original job. Those jobs are lost once retention deletes the original records. Run `gregor queue setup` to enable copies.'
+      'Some dead letters do not contain a copy of the original message. Those messages are lost once retention deletes the original records. Run `gregor queue setup` to enable copies.'
     )
   return { json, text: lines.join('\n') }
 }

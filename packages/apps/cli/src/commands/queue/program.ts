@@ -1,6 +1,6 @@
 import type { Verdict } from '@gregor/client'
 
-export interface JobInput {
+export interface CommandInput {
   /** Written to the command's standard input. */
   readonly value: Uint8Array
   readonly variables: Readonly<Record<string, string>>
@@ -20,7 +20,7 @@ export type Ending = (
 export interface Program {
   readonly name: string
   /** Never rejects. */
-  readonly run: (job: JobInput) => Promise<Ending>
+  readonly run: (input: CommandInput) => Promise<Ending>
 }
 
 /** EX_DATAERR from sysexits.h, which means invalid input. Programs that crash exit with other statuses. */
@@ -49,6 +49,6 @@ export function endingText(ending: Ending): string {
   }
 }
 
-/** Returns the error text for the dead letter of a failed job, or undefined if the job succeeded. */
+/** Returns the error text for the dead letter of a failed message, or undefined if its command succeeded. */
 export const errorTextOf = (ending: Ending): string | undefined =>
   verdictOf(ending) === 'accept' ? undefined : `${endingText(ending)}\n${ending.stderr ?? ''}`.trimEnd()

@@ -16,12 +16,12 @@ export async function redrive(
   options: RedriveOptions
 ): Promise<Report> {
   const totals = await redriveLetters(session, { ...options, group, records })
-  const { topic, sent: jobs, gone, twice, sentBefore, aborted, refused, shown } = totals
+  const { topic, sent, gone, twice, sentBefore, aborted, refused, shown } = totals
   const executed = options.execute === true
-  const letters = shown.map((one) => ({ ...letterJson(one.letter, one.job), skipped: one.skipped ?? null }))
+  const letters = shown.map((one) => ({ ...letterJson(one.letter, one.message), skipped: one.skipped ?? null }))
   const topics = [...totals.topics]
   return {
-    json: { group, topic, executed, jobs, gone, twice, sentBefore, aborted, refused, topics, letters },
+    json: { group, topic, executed, jobs: sent, gone, twice, sentBefore, aborted, refused, topics, letters },
     text:
       shown.length === 0
         ? `Group ${group} has no pending dead letters in ${topic}.`
@@ -44,25 +44,27 @@ function totalsText(
 ): string {
   const { sent, gone, twice, sentBefore, aborted, refused, topics, shown } = totals
   const more = sent + gone + twice + sentBefore + aborted + refused - shown.length
-  const noteOf = ({ job, skipped, retentionMs }: RedriveTotals['shown'][number]): string => {
+  const noteOf = ({ message, skipped, retentionMs }: RedriveTotals['shown'][number]): string => {
     if (skipped !== undefined) return skipNotes[skipped]
-    return [...(job!.from === 'copy' ? ['from the copy'] : []), ...timeNotes(job!, nowMs, retentionMs)].join(', ')
+    return [...(message!.from === 'copy' ? ['from the copy'] : []), ...timeNotes(message!, nowMs, retentionMs)].join(
+      ', '
+    )
   }
   const to = [...topics].join(', ')
   return [
     lettersTable(
-      shown.map(({ letter, job }) => letterJson(letter, job)),
+      shown.map(({ letter, message }) => letterJson(letter, message)),
       shown.some((one) => noteOf(one) !== '') ? shown.map(noteOf) : undefined
     ),
     more > 0 && `… and ${more} more`,
     sent > 0 &&
-      `${count(sent, 'job')} ${executed ? 'sent' : 'would be sent'} to ${to} again. Every group that reads ${to} gets ${sent === 1 ? 'it' : 'them'}.`,
+      `${count(sent, 'message')} ${executed ? 'sent' : 'would be sent'} to ${to} again. Every group that reads ${to} gets ${sent === 1 ? 'it' : 'them'}.`,
     gone > 0 &&
-      `${count(gone, 'job')} cannot be sent: the original record was deleted, and the dead letter does not contain a copy.`,
-    aborted > 0 && `${count(aborted, 'job')} skipped, because the producer aborted the transaction.`,
-    sentBefore > 0 && `${count(sentBefore, 'job')} already sent by an earlier run.`,
+      `${count(gone, 'message')} cannot be sent: the original record was deleted, and the dead letter does not contain a copy.`,
+    aborted > 0 && `${count(aborted, 'message')} skipped, because the producer aborted the transaction.`,
+    sentBefore > 0 && `${count(sentBefore, 'message')} already sent by an earlier run.`,
     refused > 0 &&
-      `${count(refused, 'job')} not sent: ${totals.rejection}. The next run will retry. If a job is too large, first raise the topic's max.message.bytes.`,
+      `${count(refused, 'message')} not sent: ${totals.rejection}. The next run will retry. If a message is too large, first raise the topic's max.message.bytes.`,
     !executed && 'Nothing was changed: add --execute to send.'
   ]
     .filter((line) => line !== false)

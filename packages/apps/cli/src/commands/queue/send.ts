@@ -18,10 +18,10 @@ interface Schedule {
 
 export type SendOptions = Omit<ProduceOptions, 'acks' | 'headersAt'> & Schedule
 
-export async function sendJobs(
+export async function sendMessages(
   session: TerminalSession,
   topic: string,
-  jobs: readonly string[],
+  messages: readonly string[],
   options: SendOptions
 ): Promise<Report> {
   const nowMs = session.clock.wallMs()
@@ -30,29 +30,29 @@ export async function sendJobs(
   const dueMs = moment(options.deliverAt, options.delay)?.(nowMs) ?? nowMs
   const problem = await whyDelayIsTooLong(session, topic, dueMs - nowMs)
   if (problem !== undefined) throw new CommandError(problem)
-  const lines = jobs.length === 0 ? session.lines : asLines(jobs)
+  const lines = messages.length === 0 ? session.lines : asLines(messages)
   return produce({ ...session, lines }, topic, { ...options, acks: 'all', headersAt })
 }
 
-/** Each argument is one job, even if it contains line breaks. */
+/** Each argument is one message, even if it contains line breaks. */
 const asLines =
-  (jobs: readonly string[]): TerminalSession['lines'] =>
+  (messages: readonly string[]): TerminalSession['lines'] =>
   (bytesMax) => {
-    const lines = jobs.map((job) => Buffer.from(job))
+    const lines = messages.map((message) => Buffer.from(message))
     const long = lines.findIndex(({ length }) => length > bytesMax)
     if (long >= 0) throw new LongLineError(long + 1, bytesMax)
     return Readable.from([lines])
   }
 
 /**
- * Each job's delay starts when the job is read, because standard input may stay open for days. Throws an
- * InvalidInputError if the jobs would expire before they are delivered.
+ * Each message's delay starts when the message is read, because standard input may stay open for days. Throws an
+ * InvalidInputError if the messages would expire before they are delivered.
  */
 export function timeHeaders(schedule: Schedule, startMs: number): (nowMs: number) => [string, string][] {
   const deliveryMs = moment(schedule.deliverAt, schedule.delay)
   const expiryMs = moment(schedule.expiresAt, schedule.expiresIn)
   if (expiryMs !== undefined && expiryMs(startMs) <= Math.max(startMs, deliveryMs?.(startMs) ?? 0))
-    throw new InvalidInputError(`the jobs would expire at ${time(expiryMs(startMs))}, before they can be delivered`)
+    throw new InvalidInputError(`the messages would expire at ${time(expiryMs(startMs))}, before they can be delivered`)
   return (nowMs) => {
     const headers: [string, string][] = []
     if (deliveryMs !== undefined) headers.push(['deliver-at', String(deliveryMs(nowMs))])

@@ -43,14 +43,17 @@ function settingsText({ group, topics }: Queue, values: Values): string {
     ['order', values[keys.order] === 'key' ? 'by key' : 'none'],
     ['priority', values[keys.priority]?.replaceAll(',', ', ') || 'none'],
     ['transactions', transactionsText(group, values)],
-    ['dead letters', deadLetters ? `${deadLetters}, ${copies} a copy of the job` : 'none (failed jobs are dropped)']
+    [
+      'dead letters',
+      deadLetters ? `${deadLetters}, ${copies} a copy of the message` : 'none (failed messages are dropped)'
+    ]
   ] as const
   return [`Queue ${group}`, ...rows.map(([name, text]) => `  ${name.padEnd(14)}${text}`)].join('\n')
 }
 
 function transactionsText(group: string, values: Values): string {
-  if (values[isolationKey] === 'read_committed') return 'only committed jobs run'
-  return `jobs from aborted transactions also run; to skip them, run \`gregor configs set group ${group} ${isolationKey}=read_committed\``
+  if (values[isolationKey] === 'read_committed') return 'only committed messages are delivered'
+  return `messages from aborted transactions are also delivered; to skip them, run \`gregor configs set group ${group} ${isolationKey}=read_committed\``
 }
 
 function backoffText(values: Values): string {

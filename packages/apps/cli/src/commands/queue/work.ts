@@ -26,7 +26,7 @@ export interface WorkOptions extends WorkerOptions {
   readonly json?: boolean
 }
 
-/** Failed jobs do not affect the exit code. Standard output is reserved for the job's command. */
+/** Failed messages do not affect the exit code. Standard output is reserved for the command. */
 export async function work(
   session: Session,
   { topics, program }: { readonly topics: readonly string[]; readonly program: Program },
@@ -53,7 +53,7 @@ export async function work(
   try {
     await consumer.join()
     if (options.quiet !== true)
-      session.remark(`processing jobs from ${topics.join(', ')} in group ${queue.group}; press Ctrl-C to stop`)
+      session.remark(`processing messages from ${topics.join(', ')} in group ${queue.group}; press Ctrl-C to stop`)
     await worker.run()
   } finally {
     await consumer.close()
@@ -69,7 +69,7 @@ const keepsLocksIn = (settings: Settings): boolean =>
     [queueKeys.lockMs]: Number(settings.get(queueKeys.lockMs)?.value)
   })
 
-/** Prints a warning at startup if the group is configured to discard permanently failed jobs. */
+/** Prints a warning at startup if the group is configured to discard permanently failed messages. */
 async function warnOfLosses(
   { cluster, remark }: Session,
   queue: Queue,
@@ -82,7 +82,7 @@ async function warnOfLosses(
   if (fault !== undefined) remark(`${fault.what}; ${fault.todo}`)
   if (settings.get(deadLetterTopicKey)?.source === 'default' && quiet !== true)
     remark(
-      `group ${group} discards jobs that fail permanently; run \`gregor queue setup ${queueArguments(queue)}\` to keep them as dead letters`
+      `group ${group} discards messages that fail permanently; run \`gregor queue setup ${queueArguments(queue)}\` to keep them as dead letters`
     )
 }
 

@@ -9,7 +9,7 @@ import {
   type ShareConsumer,
   takeByPriority
 } from '@gregor/client'
-import { jobVariables, omittedParts } from './job-variables.ts'
+import { messageVariables, omittedParts } from './message-variables.ts'
 import { type Ending, endingText, errorTextOf, type Program, isNotRunnable, verdictOf } from './program.ts'
 
 /** Durations are in milliseconds. */
@@ -51,7 +51,7 @@ const RENEWALS_PER_LOCK = 3
  */
 const RENEWAL_MS_MAX = 5000
 
-/** Acquires only as many jobs as it can run concurrently, and renews their locks while they run. */
+/** Acquires only as many messages as it can process concurrently, and renews their locks meanwhile. */
 export class Worker {
   readonly tally: Tally = { accepted: 0, released: 0, rejected: 0, unconfirmed: 0 }
   readonly #session: WorkerSession
@@ -62,7 +62,7 @@ export class Worker {
   readonly #lastOfKey = new Map<string, Promise<Ending>>()
   /** Aborted if the worker cannot continue. The abort reason says why. */
   readonly #broken = new AbortController()
-  #onJobEnd = (): void => {}
+  #onCommandEnd = (): void => {}
   #taken = 0
   #hasRun = false
   #busyAtMs: number | undefined
@@ -73,15 +73,15 @@ export class Worker {
     this.#options = options
   }
 
-  /** Jobs that have started are always finished and acknowledged, even if this method throws. */
+  /** Commands that have started always finish, and their messages are acknowledged, even if this method throws. */
   async run(): Promise<void> {
     const { stopping, remark } = this.#session
     const reportStop = (): void => {
-      if (this.#running.size > 0) remark('stopping after the running jobs finish; a second signal kills them')
+      if (this.#running.size > 0) remark('stopping after the running commands finish; a second signal kills them')
     }
     stopping.addEventListener('abort', reportStop)
     try {
-      await this.#takeJobs()
+      await this.#takeMessages()
     } finally {
       await Promise.all(this.#running)
       stopping.removeEventListener('abort', reportStop)
@@ -89,7 +89,7 @@ export class Worker {
     this.#broken.signal.throwIfAborted()
   }
 
-  async #takeJobs(): Promise<void> {
+  async #takeMessages(): Promise<void> {
     const { concurrency, count = Infinity, untilIdle = Infinity } = this.#options
     const { signal } = this.#broken
     const { consumer, topics, priority } = this.#parts
@@ -97,11 +97,11 @@ export class Worker {
     while (!this.#session.stopping.aborted && !signal.aborted && this.#taken < count) {
       const recordsMax = Math.min(concurrency - this.#running.size, count - this.#taken)
       if (recordsMax === 0) {
-        await new Promise<void>((resolve) => (this.#onJobEnd = resolve))
+        await new Promise<void>((resolve) => (this.#onCommandEnd = resolve))
         continue
       }
       const deliveries = await take({ recordsMax, waitMs: Math.min(IDLE_CHECK_MS, untilIdle), signal })
-      // Run the jobs even after a stop signal, because acquiring them has already used up a delivery attempt.
+      // Process the messages even after a stop signal, because acquiring them has already used up a delivery attempt.
       for (const delivery of deliveries) this.#start(delivery)
       if (this.#running.size === 0 && (await this.#isFinished())) return
     }
@@ -118,14 +118,14 @@ export class Worker {
 
   #start(delivery: Delivery): void {
     this.#taken++
-    const job = this.#work(delivery)
+    const work = this.#work(delivery)
       .catch((error: unknown) => this.#broken.abort(error))
       .finally(() => {
-        this.#running.delete(job)
+        this.#running.delete(work)
         this.#busyAtMs = this.#session.clock.monotonicMs()
-        this.#onJobEnd()
+        this.#onCommandEnd()
       })
-    this.#running.add(job)
+    this.#running.add(work)
   }
 
   async #work(delivery: Delivery): Promise<void> {
@@ -136,8 +136,8 @@ export class Worker {
     const running = this.#runInOrder(delivery)
     const [ending] = await Promise.all([running.finally(() => ended.abort()), this.#keepLock(delivery, ended.signal)])
     const tookMs = clock.monotonicMs() - startMs
-    // Check that the program can be run before releasing the job. Otherwise, a worker with a broken program would
-    // acquire the job again.
+    // Check that the program can be run before releasing the message. Otherwise, a worker with a broken program would
+    // acquire the message again.
     this.#checkProgram(ending)
     const acknowledging =
       ending.kind === 'not-started'
@@ -146,10 +146,10 @@ export class Worker {
     this.#report(delivery, { ending, tookMs }, await acknowledging)
   }
 
-  /** If a lock is lost, the broker can deliver more jobs with the same key. Those jobs wait for the running command. */
+  /** If a lock is lost, the broker can deliver more messages with the same key. They wait for the running command. */
   async #runInOrder(delivery: Delivery): Promise<Ending> {
     const { group, program, ordersByKey } = this.#parts
-    const variables = jobVariables(group, delivery)
+    const variables = messageVariables(group, delivery)
     for (const part of omittedParts(delivery, variables))
       this.#session.remark(`${attemptText(delivery)}: runs without ${part}, because the limit for variables is 32 KiB`)
     const run = (): Promise<Ending> =>
@@ -167,7 +167,7 @@ export class Worker {
     return ending
   }
 
-  /** If the job's lock is lost, the command keeps running, because stopping it halfway would not undo its effects. */
+  /** If the lock is lost, the command keeps running, because stopping it halfway would not undo its effects. */
   async #keepLock(delivery: Delivery, ended: AbortSignal): Promise<void> {
     const { pause, remark } = this.#session
     let wasRefused = false
@@ -177,7 +177,9 @@ export class Worker {
       const outcome = await this.#parts.consumer.acknowledge(delivery.lock, 'renew')
       if (outcome.status === 'done') ({ lockMs } = outcome)
       else if (!wasRefused)
-        remark(`${attemptText(delivery)}: its lock was not renewed, so another worker may get the job: ${outcome.why}`)
+        remark(
+          `${attemptText(delivery)}: its lock was not renewed, so another worker may get the message: ${outcome.why}`
+        )
       wasRefused ||= outcome.status === 'lost'
       // If renewals are disabled, the lock is still valid, and a later renewal may be needed to reclaim it from a new
       // leader.
@@ -185,14 +187,14 @@ export class Worker {
     }
   }
 
-  /** A worker whose command cannot start would use up the delivery attempts of every job in the queue. */
+  /** A worker whose command cannot start would use up the delivery attempts of every message in the queue. */
   #checkProgram(ending: Ending): void {
     const isBroken = ending.kind === 'not-started' || (isNotRunnable(ending) && !this.#hasRun)
     if (!isBroken) this.#hasRun = true
     else
       this.#broken.abort(
         new KafkaError(
-          `${this.#parts.program.name} could not be run (${endingText(ending)}); this worker is exiting so that it does not use up the jobs' delivery attempts`
+          `${this.#parts.program.name} could not be run (${endingText(ending)}); this worker is exiting so that it does not use up the messages' delivery attempts`
         )
       )
   }

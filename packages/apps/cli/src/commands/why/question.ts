@@ -12,7 +12,7 @@ export async function explain(session: Session, name: string | undefined, { grou
   if (name === undefined) {
     if (group !== undefined) return whyQueue(session, { group })
     throw new InvalidInputError(
-      'specify a partition (orders-0), a queue record (jobs-0@17), or a share group with --group'
+      'specify a partition (orders-0), a queue record (mail-0@17), or a share group with --group'
     )
   }
   const [, partitionName = name, offset] = /^(.+)@(\d{1,15})$/.exec(name) ?? []

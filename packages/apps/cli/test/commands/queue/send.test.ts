@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals'
 import { timeHeaders } from '../../../src/commands/queue/send.ts'
 import { timeSpan } from '../../../src/program/shared.ts'
 
-test('a relative delay starts when each job is read, whereas an absolute time is left unchanged', () => {
+test('a relative delay starts when each message is read, whereas an absolute time is left unchanged', () => {
   const headersAt = timeHeaders({ delay: 500, expiresAt: '1970-01-01T00:01:00Z' }, 1000)
   expect(headersAt(7000)).toEqual([
     ['deliver-at', '7500'],
@@ -12,7 +12,7 @@ test('a relative delay starts when each job is read, whereas an absolute time is
 })
 
 test.each([{ expiresAt: '1970-01-01T00:00:00Z' }, { delay: 2000, expiresIn: 2000 }])(
-  'rejects jobs that would expire before delivery: %j',
+  'rejects messages that would expire before delivery: %j',
   (schedule) => {
     expect(() => timeHeaders(schedule, 1000)).toThrow('before they can be delivered')
   }

@@ -5,7 +5,7 @@ import type { Delivery, Outcome } from '../../../../../clients/client/src/share/
 import type { Ending } from '../../../src/commands/queue/program.ts'
 import { Worker, type WorkerOptions, type WorkerParts } from '../../../src/commands/queue/worker.ts'
 
-interface Job {
+interface Message {
   readonly ms: number
   readonly ending?: Ending
   readonly key?: string
@@ -14,8 +14,8 @@ interface Job {
 const lockMs = 3000
 const exit = (status: number): Ending => ({ kind: 'exit', status })
 
-/** Creates a worker on a queue that delivers each job once. Only `pass` advances the clock. */
-function working(jobs: readonly Job[], options: Partial<WorkerOptions> = {}, allowsRenewals = true) {
+/** Creates a worker on a queue that delivers each message once. Only `pass` advances the clock. */
+function working(messages: readonly Message[], options: Partial<WorkerOptions> = {}, allowsRenewals = true) {
   const time = new ManualTime()
   const stop = new AbortController()
   const queue = {
@@ -29,8 +29,8 @@ function working(jobs: readonly Job[], options: Partial<WorkerOptions> = {}, all
     end: undefined as string | undefined
   }
   const parts: WorkerParts = {
-    group: 'jobs',
-    topics: ['jobs'],
+    group: 'mail',
+    topics: ['mail'],
     priority: [],
     ordersByKey: true,
     allowsRenewals,
@@ -39,9 +39,9 @@ function working(jobs: readonly Job[], options: Partial<WorkerOptions> = {}, all
         return queue.seesAll
       },
       async take({ recordsMax, waitMs }) {
-        if (queue.taken === jobs.length) await pause(time, waitMs)
+        if (queue.taken === messages.length) await pause(time, waitMs)
         if (queue.failure !== undefined) throw queue.failure
-        return jobs.slice(queue.taken, queue.taken + recordsMax).map(({ key }) => delivery(queue.taken++, key))
+        return messages.slice(queue.taken, queue.taken + recordsMax).map(({ key }) => delivery(queue.taken++, key))
       },
       async acknowledge(lock, verdict) {
         queue.said.push(`${verdict} ${lock}`)
@@ -49,9 +49,9 @@ function working(jobs: readonly Job[], options: Partial<WorkerOptions> = {}, all
       }
     },
     program: {
-      name: 'job.sh',
+      name: 'work.sh',
       async run({ variables }) {
-        const { ms, ending = exit(0) } = jobs[Number(variables['GREGOR_OFFSET'])]!
+        const { ms, ending = exit(0) } = messages[Number(variables['GREGOR_OFFSET'])]!
         await pause(time, ms)
         return ending
       }
@@ -79,7 +79,7 @@ function working(jobs: readonly Job[], options: Partial<WorkerOptions> = {}, all
 }
 
 const delivery = (offset: number, key?: string): Delivery => ({
-  topic: 'jobs',
+  topic: 'mail',
   partition: 0,
   offset,
   timestamp: 0,
@@ -93,24 +93,24 @@ const delivery = (offset: number, key?: string): Delivery => ({
 })
 
 describe('Worker', () => {
-  test('says so if a job runs without its key', async () => {
+  test('says so if a command runs without the key of its message', async () => {
     const { queue, pass } = working([{ ms: 100, key: 'k'.repeat(40_000) }], { count: 1, quiet: true })
     await pass(200)
-    expect(queue.remarks).toEqual(['jobs-0@0, try 1: runs without its key, because the limit for variables is 32 KiB'])
+    expect(queue.remarks).toEqual(['mail-0@0, try 1: runs without its key, because the limit for variables is 32 KiB'])
   })
 
-  test('runs jobs sequentially if they share a key, even if the broker delivers them together', async () => {
-    const jobs = [
+  test('processes messages sequentially if they share a key, even if the broker delivers them together', async () => {
+    const messages = [
       { ms: 500, key: 'a' },
       { ms: 100, key: 'a' },
       { ms: 200, key: 'b' }
     ]
-    const { queue, pass } = working(jobs, { concurrency: 3, count: 3 })
+    const { queue, pass } = working(messages, { concurrency: 3, count: 3 })
     await pass(700)
     expect(queue.said).toEqual(['accept 2', 'accept 0', 'accept 1'])
   })
 
-  test('accepts a job on exit status 0, rejects it on 65, and releases it otherwise', async () => {
+  test('accepts a message on exit status 0, rejects it on 65, and releases it otherwise', async () => {
     const endings: Ending[] = [
       exit(0),
       exit(65),
@@ -124,12 +124,12 @@ describe('Worker', () => {
     )
     await pass(500)
     expect(queue.said).toEqual(['accept 0', 'reject 1', 'release 2', 'release 3', 'release 4'])
-    expect(queue.remarks[3]).toBe('jobs-0@3, try 1: released after 100 ms (ended by SIGSEGV)')
+    expect(queue.remarks[3]).toBe('mail-0@3, try 1: released after 100 ms (ended by SIGSEGV)')
     expect(worker.tally).toEqual({ accepted: 1, rejected: 1, released: 3, unconfirmed: 0 })
     expect(queue.end).toBe('ended')
   })
 
-  test('acquires only jobs that it can start, and does not let a slow job block the others', async () => {
+  test('acquires only messages that it can start on, and does not let a slow message block the others', async () => {
     const { queue, pass } = working([{ ms: 900 }, ...Array.from({ length: 9 }, () => ({ ms: 200 }))], {
       concurrency: 2,
       count: 4
@@ -140,7 +140,7 @@ describe('Worker', () => {
     expect(queue).toMatchObject({ taken: 4, said: ['accept 1', 'accept 2', 'accept 3', 'accept 0'], end: 'ended' })
   })
 
-  test('lets its active jobs finish when it is stopped, and keeps renewing their locks', async () => {
+  test('lets its running commands finish when it is stopped, and keeps renewing their locks', async () => {
     const { queue, stop, pass } = working([{ ms: 3500 }, { ms: 100 }])
     await pass(500)
     stop.abort()
@@ -158,14 +158,14 @@ describe('Worker', () => {
     expect(queue.remarks).toEqual([expect.stringContaining('its lock was not renewed')])
   })
 
-  test('reports a lost lock, and does not count the job as completed', async () => {
+  test('reports a lost lock, and does not count the message as completed', async () => {
     const { worker, queue, pass } = working([{ ms: 3500 }], { quiet: true })
     queue.outcomeOf = () => ({ status: 'lost', why: 'the leader has changed' })
     await pass(3500)
     expect(queue.said).toEqual(['renew 0', 'accept 0'])
     expect(queue.remarks).toEqual([
       expect.stringContaining('its lock was not renewed'),
-      'jobs-0@0, try 1: ended after 3.5 s, but could not be accepted and may be delivered again: the leader has changed'
+      'mail-0@0, try 1: ended after 3.5 s, but could not be accepted and may be delivered again: the leader has changed'
     ])
     expect(worker.tally).toMatchObject({ accepted: 0, unconfirmed: 1 })
   })
@@ -181,7 +181,7 @@ describe('Worker', () => {
       expect(queue).toMatchObject({
         taken: 1,
         said: [ending.kind === 'not-started' ? 'return 0' : 'release 0'],
-        end: expect.stringContaining('job.sh could not be run')
+        end: expect.stringContaining('work.sh could not be run')
       })
     }
   )
@@ -192,7 +192,7 @@ describe('Worker', () => {
     expect(queue).toMatchObject({ said: ['accept 0', 'release 1', 'accept 2'], end: undefined })
   })
 
-  test('acknowledges the jobs that are still running before it exits with an error', async () => {
+  test('acknowledges the messages that it is still processing before it exits with an error', async () => {
     const { queue, pass } = working([{ ms: 900 }], { concurrency: 2 })
     await pass(100)
     queue.failure = new Error('no right')
@@ -200,7 +200,7 @@ describe('Worker', () => {
     expect(queue).toMatchObject({ said: ['accept 0'], end: 'no right' })
   })
 
-  test('measures idle time from the end of its last job, excluding periods when its partitions are unreachable', async () => {
+  test('measures idle time from the end of its last message, excluding periods when its partitions are unreachable', async () => {
     const { queue, pass } = working([{ ms: 2000 }], { untilIdle: 1000, concurrency: 2 })
     await pass(2600)
     queue.seesAll = false
@@ -211,7 +211,7 @@ describe('Worker', () => {
     expect(queue.end).toBe('ended')
   })
 
-  test('keeps waiting until the queue is empty, even if no job arrives for a long time', async () => {
+  test('keeps waiting until the queue is empty, even if no message arrives for a long time', async () => {
     const { queue, pass } = working([], { untilEmpty: true })
     await pass(3000)
     expect(queue.end).toBeUndefined()

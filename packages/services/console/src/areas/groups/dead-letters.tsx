@@ -38,12 +38,12 @@ const columns: readonly Column<Letter>[] = [
   {
     title: 'Record',
     kind: 'narrow',
-    cell: (job) => {
-      const { topic, partition, offset: at } = job.letter
+    cell: (one) => {
+      const { topic, partition, offset: at } = one.letter
       return (
         <TextLink
           href={withQuery(path`#/topics/${topic}`, { partition, from: 'offset', at })}
-          value={recordName(job)}
+          value={recordName(one)}
         />
       )
     }
@@ -64,12 +64,12 @@ const columns: readonly Column<Letter>[] = [
   { title: 'Time', kind: 'narrow', cell: ({ diedMs }) => <Time ms={diedMs} /> }
 ]
 
-const errorOf = (job: Letter) =>
-  job.error !== null && <TextBlock label={`Error of ${recordName(job)}`} value={job.error} />
+const errorOf = (one: Letter) =>
+  one.error !== null && <TextBlock label={`Error of ${recordName(one)}`} value={one.error} />
 
 function whyNoRedrive({ record, isTooLarge }: Letter): string | undefined {
-  if (isTooLarge) return 'The job is too large for the console. Use gregor queue redrive'
-  return record === null ? 'The job was deleted, and the dead letter does not contain a copy' : undefined
+  if (isTooLarge) return 'The message is too large for the console. Use gregor queue redrive'
+  return record === null ? 'The message was deleted, and the dead letter does not contain a copy' : undefined
 }
 
 function Excerpt({ data }: { readonly data: NonNullable<Letter['record']>['value'] }) {
@@ -102,13 +102,13 @@ export function DeadLetters({ group }: { readonly group: GroupResponse }) {
   if (group.share?.deadLetters != null) return <Pages group={group} />
   return (
     <Empty title="No dead-letter topic">
-      This group drops failed jobs. Run <code>gregor queue setup</code> to keep them.
+      This group drops failed messages. Run <code>gregor queue setup</code> to keep them.
     </Empty>
   )
 }
 
 function Pages({ group: { id, denied } }: { readonly group: GroupResponse }) {
-  // A page of large jobs is shorter, so the way back is known only from the pages that were shown.
+  // A page of large messages is shorter, so the way back is known only from the pages that were shown.
   const starts = useSignal<readonly number[]>([])
   const skip = starts.value.at(-1) ?? 0
   const listing = useLetters(id, { skip, count: PAGE_LETTERS })
@@ -118,14 +118,14 @@ function Pages({ group: { id, denied } }: { readonly group: GroupResponse }) {
   }, [listing.data])
   // The dialog is not part of a row, so that its message stays if someone else has redriven the letter.
   const chosen = useSignal<Letter | undefined>(undefined)
-  const action = actionColumn((job: Letter) => (
+  const action = actionColumn((one: Letter) => (
     <Button
       small
       changes
-      label={`Redrive ${recordName(job)}`}
+      label={`Redrive ${recordName(one)}`}
       denied={denied.redrive}
-      off={whyNoRedrive(job)}
-      onClick={() => (chosen.value = job)}
+      off={whyNoRedrive(one)}
+      onClick={() => (chosen.value = one)}
     >
       Redrive
     </Button>
@@ -136,7 +136,7 @@ function Pages({ group: { id, denied } }: { readonly group: GroupResponse }) {
         {({ total, letters }) =>
           total === 0 ? (
             <Empty title="No pending dead letters">
-              A job appears here when it is rejected or has no attempts left.
+              A message appears here when it is rejected or has no attempts left.
             </Empty>
           ) : (
             <>
@@ -170,8 +170,8 @@ function Pages({ group: { id, denied } }: { readonly group: GroupResponse }) {
           )
         }
       </Loaded>
-      {dialogFor(chosen, (job) => (
-        <Redrive group={id} records={[recordName(job)]} />
+      {dialogFor(chosen, (one) => (
+        <Redrive group={id} records={[recordName(one)]} />
       ))}
     </>
   )

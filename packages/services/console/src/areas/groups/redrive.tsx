@@ -1,7 +1,7 @@
 import type { RedriveResponse } from '@gregor/console-api/responses'
 import { ActDialog, api, gregor, notify, plural, withQuery } from '../../ui/index.ts'
 
-/** `records` are the positions of jobs or of their dead letters, such as `mail-0@17`. */
+/** `records` are the positions of messages or of their dead letters, such as `mail-0@17`. */
 export function Redrive(props: {
   readonly group: string
   readonly records: readonly string[]
@@ -10,7 +10,7 @@ export function Redrive(props: {
   const { group, records, onDone } = props
   async function redrive(): Promise<void> {
     const { sent, failures } = await api.post<RedriveResponse>(withQuery('group/redrive', { id: group }), { records })
-    const done = `Redrove ${plural(sent, 'job')} of ${group}.`
+    const done = `Redrove ${plural(sent, 'message')} of ${group}.`
     if (failures.length > 0) throw new Error([...(sent > 0 ? [done] : []), ...failures].join(' '))
     notify(done)
     onDone?.()
@@ -18,12 +18,12 @@ export function Redrive(props: {
   return (
     <ActDialog
       title={`Redrive ${records.length === 1 ? records[0] : plural(records.length, 'dead letter')}`}
-      act={`Redrive ${plural(records.length, 'job')}`}
+      act={`Redrive ${plural(records.length, 'message')}`}
       command={gregor('queue', 'redrive', group, ...records, '--execute')}
       onAct={redrive}
     >
       <p>
-        A job is appended to its original partition as a new record, and its attempts start again. Every group that
+        A message is appended to its original partition as a new record, and its attempts start again. Every group that
         reads that topic receives it. Its dead letter is then no longer pending.
       </p>
     </ActDialog>

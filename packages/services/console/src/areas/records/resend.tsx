@@ -42,7 +42,9 @@ export function Resend({ topic: { name: topic, deadLettersOf }, records: rows, o
         original records are kept.
       </p>
       {hasRedrive && (
-        <Callout tone="warn">A dead letter stays pending if you copy it. To run its job again, use Redrive.</Callout>
+        <Callout tone="warn">
+          A dead letter stays pending if you copy it. To send its message again, use Redrive.
+        </Callout>
       )}
       <TopicField value={to} onChange={setTo} />
       <Checkbox

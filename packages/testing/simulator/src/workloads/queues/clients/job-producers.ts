@@ -16,8 +16,8 @@ const DELAY_MS_MAX = 2000
 const HOUR_MS = 3_600_000
 
 /**
- * The producers that write jobs. They never retry or check results, because other workloads verify the produce path.
- * Any record that ends up in the log counts as a job.
+ * The producers that write messages. They never retry or check results, because other workloads verify the produce
+ * path. Any record that ends up in the log counts as a message.
  */
 export class JobProducers {
   readonly #process: ClientProcess
@@ -73,7 +73,7 @@ export class JobProducers {
     await (errorCode === ErrorCode.NONE ? process.sleep(1 + random.int(2 * intervalMs)) : process.backOff())
   }
 
-  /** Most jobs have a key. Some have a delivery time or an expiry time. A few expire before they become due. */
+  /** Most messages have a key. Some have a delivery time or an expiry time. A few expire before they become due. */
   #drawLabels(): Pick<NewRecord, 'key' | 'headers'> {
     const { random, clock } = this.#process.world
     const inMs = (delayMs: number) => Buffer.from(String(clock.wallMs() + delayMs))

@@ -2,14 +2,14 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, jest, test } from '@jest/globals'
-import { openProgram } from '../../src/io/job-process.ts'
+import { openProgram } from '../../src/io/command-process.ts'
 
-const directory = mkdtempSync(join(tmpdir(), 'gregor-job-'))
+const directory = mkdtempSync(join(tmpdir(), 'gregor-command-'))
 afterAll(() => rmSync(directory, { recursive: true }))
 
 const open = (...words: string[]) => openProgram(words, { keepsOutputFree: false })
-const job = { value: Buffer.alloc(0), variables: {}, timeLimitMs: undefined }
-const shell = async (line: string, input = {}) => (await open('sh', '-c', line)).run({ ...job, ...input })
+const noInput = { value: Buffer.alloc(0), variables: {}, timeLimitMs: undefined }
+const shell = async (line: string, input = {}) => (await open('sh', '-c', line)).run({ ...noInput, ...input })
 
 test('passes the value unchanged on standard input, and sets the environment variables', async () => {
   const value = Buffer.from([0, 10, 255])
@@ -49,7 +49,7 @@ test('does not wait for a background process that keeps standard error open', as
   expect(await shell(line, { variables })).toEqual({ kind: 'exit', status: 1, stderr: '' })
 })
 
-test('checks that the program can be started before it runs any job', async () => {
+test('checks that the program can be started before it runs any command', async () => {
   const script = join(directory, 'script')
   await expect(open('no-such-program')).rejects.toThrow('there is no program "no-such-program" in PATH')
   await expect(open('echo hello')).rejects.toThrow("write -- sh -c '…'")
@@ -60,10 +60,10 @@ test('checks that the program can be started before it runs any job', async () =
   await expect(open(`${script}.dos`)).rejects.toThrow(String.raw`specifies "/bin/sh\r"`)
 })
 
-test('if the program has been deleted, reports that it could not be started rather than that the job failed', async () => {
+test('if the program has been deleted, reports that it could not be started rather than that it failed', async () => {
   const script = join(directory, 'vanishing')
   writeFileSync(script, '#!/bin/sh\n', { mode: 0o755 })
   const program = await open(script)
   rmSync(script)
-  expect(await program.run(job)).toMatchObject({ kind: 'not-started' })
+  expect(await program.run(noInput)).toMatchObject({ kind: 'not-started' })
 })

@@ -8,10 +8,10 @@ for group in $groups; do kill -s KILL -- "-$group" 2>/dev/null; done`
 
 /**
  * Kills a worker's commands if the worker dies without cleaning up, for example on SIGKILL. The broker redelivers the
- * jobs immediately, so a command that survived would run concurrently with the next job for the same key. The guard is
- * a shell that reads from a pipe that only the worker holds open.
+ * messages immediately, so a command that survived would run concurrently with the one for the key's next message. The
+ * guard is a shell that reads from a pipe that only the worker holds open.
  */
-export class JobGuard {
+export class CommandGuard {
   readonly #groups = new Set<number>()
   readonly #onFailure: (error: Error) => void
   #shell: ChildProcess | undefined

@@ -5,10 +5,10 @@ import type { Delivery } from '@gregor/client'
 /** The size of the environment is limited, and a large record must not prevent the command from starting. */
 const BYTES_MAX = 32 << 10
 
-/** A worker started from within a job must not pass that job's variables on to its own commands. */
-export const isJobVariable = (name: string): boolean => /^GREGOR_(?:KEY|KEY_BASE64|HEADERS|HEADER_.*)$/.test(name)
+/** A worker started by another worker's command must not pass these variables on to its own commands. */
+export const isMessageVariable = (name: string): boolean => /^GREGOR_(?:KEY|KEY_BASE64|HEADERS|HEADER_.*)$/.test(name)
 
-export function jobVariables(group: string, delivery: Delivery): Record<string, string> {
+export function messageVariables(group: string, delivery: Delivery): Record<string, string> {
   const { topic, partition, offset, timestamp, deliveryCount } = delivery
   return {
     GREGOR_GROUP: group,
@@ -22,7 +22,7 @@ export function jobVariables(group: string, delivery: Delivery): Record<string, 
   }
 }
 
-/** Names the parts of a job that are too large for its variables. */
+/** Names the parts of a message that are too large for its variables. */
 export const omittedParts = ({ key }: Delivery, variables: Readonly<Record<string, string>>): string[] => [
   ...((key?.length ?? 0) > BYTES_MAX ? ['its key'] : []),
   ...('GREGOR_HEADERS' in variables ? [] : ['its headers'])

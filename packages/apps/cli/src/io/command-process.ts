@@ -7,15 +7,15 @@ import { delimiter, join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { asError } from '@gregor/base'
 import { CommandError } from '../errors.ts'
-import { isJobVariable } from '../commands/queue/job-variables.ts'
-import type { Ending, JobInput, Program } from '../commands/queue/program.ts'
-import { JobGuard } from './job-guard.ts'
-import { followStderr, StderrPipes } from './job-stderr.ts'
+import { isMessageVariable } from '../commands/queue/message-variables.ts'
+import type { CommandInput, Ending, Program } from '../commands/queue/program.ts'
+import { CommandGuard } from './command-guard.ts'
+import { followStderr, StderrPipes } from './command-stderr.ts'
 import { lastTasks } from './run.ts'
 
 /** The time between SIGTERM and SIGKILL. */
 const GRACE_MS = 5000
-/** Each job has its own process group, so that Ctrl-C does not reach it and it can be stopped with its children. */
+/** Each command has its own process group, so Ctrl-C does not reach it and it can be stopped with its children. */
 const hasGroups = process.platform !== 'win32'
 
 /** Rejects if the command cannot be started. If `keepsOutputFree` is set, all output of the command goes to stderr. */
@@ -25,11 +25,11 @@ export async function openProgram(
 ): Promise<Program> {
   // Windows has different rules for finding programs.
   if (hasGroups) await checkProgram(name)
-  const inherited = Object.fromEntries(Object.entries(process.env).filter(([key]) => !isJobVariable(key)))
+  const inherited = Object.fromEntries(Object.entries(process.env).filter(([key]) => !isMessageVariable(key)))
   // On Windows, child processes are killed when their parent exits.
-  const guard = hasGroups ? new JobGuard(warnOfOrphans) : undefined
+  const guard = hasGroups ? new CommandGuard(warnOfOrphans) : undefined
   const pipes = new StderrPipes()
-  const start = ({ variables }: JobInput, stderr: number | 'pipe'): ChildProcess =>
+  const start = ({ variables }: CommandInput, stderr: number | 'pipe'): ChildProcess =>
     spawn(name, args, {
       env: { ...inherited, ...variables },
       stdio: ['pipe', keepsOutputFree ? process.stderr : 'inherit', stderr],
@@ -37,15 +37,15 @@ export async function openProgram(
     })
   return {
     name,
-    async run(job) {
+    async run(input) {
       const pipe = pipes.open()
       let endOfStderr = pipe && followStderr(pipe.reader, process.stderr)
       let ending: Ending
       try {
-        const child = start(job, pipe?.writer ?? 'pipe')
+        const child = start(input, pipe?.writer ?? 'pipe')
         guard?.watch(child)
         if (child.stderr) endOfStderr = followStderr(child.stderr as Socket, process.stderr)
-        ending = await follow(child, job)
+        ending = await follow(child, input)
       } catch (error) {
         ending = { kind: 'not-started', why: asError(error).message }
       }
@@ -59,7 +59,7 @@ function warnOfOrphans({ message }: Error): void {
   process.stderr.write(`if this worker is killed, its commands will keep running: cannot start /bin/sh (${message})\n`)
 }
 
-async function follow(child: ChildProcess, { value, timeLimitMs }: JobInput): Promise<Ending> {
+async function follow(child: ChildProcess, { value, timeLimitMs }: CommandInput): Promise<Ending> {
   await once(child, 'spawn')
   // The command is allowed to exit without reading its input.
   child.stdin!.on('error', () => {}).end(value)
@@ -92,7 +92,7 @@ function signalAll(child: ChildProcess, signal: NodeJS.Signals): void {
   }
 }
 
-/** Runs before any job is acquired, because each failure to start the program wastes a delivery attempt. */
+/** Runs before any message is acquired, because each failure to start the program wastes a delivery attempt. */
 async function checkProgram(name: string): Promise<void> {
   const paths = name.includes('/') ? [name] : (process.env['PATH'] ?? '').split(delimiter).map((at) => join(at, name))
   for (const path of paths) if (await isExecutable(path)) return checkInterpreter(path)

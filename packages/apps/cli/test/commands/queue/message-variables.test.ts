@@ -1,15 +1,15 @@
 import { expect, test } from '@jest/globals'
 import type { Delivery } from '../../../../../clients/client/src/share/deliveries.ts'
-import { jobVariables } from '../../../src/commands/queue/job-variables.ts'
+import { messageVariables } from '../../../src/commands/queue/message-variables.ts'
 
-const place = { topic: 'jobs', partition: 1, offset: 17, timestamp: 99, deliveryCount: 2, lock: 1, lockMs: 1 }
+const place = { topic: 'mails', partition: 1, offset: 17, timestamp: 99, deliveryCount: 2, lock: 1, lockMs: 1 }
 const variablesOf = (record: Partial<Delivery>) =>
-  jobVariables('mail', { ...place, key: null, value: null, headers: [], unpackedBytes: 0, ...record })
+  messageVariables('mail', { ...place, key: null, value: null, headers: [], unpackedBytes: 0, ...record })
 
-test("passes the job's position, attempt number, key and headers to the command", () => {
+test("passes the message's position, attempt number, key and headers to the command", () => {
   expect(variablesOf({ key: Buffer.from('anna'), headers: [{ key: 'trace-id', value: Buffer.from('x') }] })).toEqual({
     GREGOR_GROUP: 'mail',
-    GREGOR_TOPIC: 'jobs',
+    GREGOR_TOPIC: 'mails',
     GREGOR_PARTITION: '1',
     GREGOR_OFFSET: '17',
     GREGOR_TIMESTAMP: '99',
