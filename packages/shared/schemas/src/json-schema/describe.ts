@@ -17,7 +17,7 @@ const formats: Partial<Record<string, Pick<Schema, 'name' | 'logical'>>> = {
 export const describeShape = (root: Shape): Schema => new Describer().schemaOf([root])
 
 /** Returns the shapes and all shapes that apply to the same value. Alternatives are included. */
-export function partsOf(shapes: readonly Shape[]): Shape[] {
+function partsOf(shapes: readonly Shape[]): Shape[] {
   const parts = new Set(shapes)
   for (const { ref, allOf = [], choice } of parts)
     for (const part of [...(ref ? [ref] : []), ...allOf, ...(choice?.branches ?? [])]) parts.add(part)
