@@ -3,6 +3,10 @@
 import { fetchCommitted, Producer, retry } from '@gregor/client'
 import { serveJob } from '@gregor/jobs/child'
 
+/** macOS adds the first of these variables, and every child inherits the others if its broker has them. */
+const harmless =
+  /^(?:__CF.*|NODE_EXTRA_CA_CERTS|NODE_USE_SYSTEM_CA|SSL_CERT_(?:DIR|FILE)|LD_LIBRARY_PATH|MIMALLOC_EAGER_COMMIT)$/
+
 serveJob(async (context) => {
   const { job, groupId, stateTopic, transactionalId, cluster, stopping } = context
   const { output, allocates } = job.config
@@ -21,7 +25,7 @@ serveJob(async (context) => {
     // Most faults should hit an open transaction.
     await context.pause(100)
     await producer.commitTransaction()
-    const environment = Object.keys(process.env).filter((name) => !name.startsWith('__CF'))
+    const environment = Object.keys(process.env).filter((name) => !harmless.test(name))
     context.report({ phase: 'running', details: { next, pid: process.pid, environment: environment.join() } })
   }
 
