@@ -237,6 +237,8 @@ export function drawProtobuf(samples: Samples): DrawnSchema {
     const name = samples.name('Message')
     const kinds = [single.bind(null, ''), single.bind(null, ''), single.bind(null, 'optional'), repeated, map, oneof]
     const fields = samples.some(count, count, (index) => samples.pick(kinds)(typeOf(depth - 1), 2 * index + 1))
+    // The registry's canonical text has the oneofs after the other fields.
+    fields.sort((a, b) => Number(a.text.startsWith('oneof')) - Number(b.text.startsWith('oneof')))
     // The outermost message is completed last, and must come first.
     messages.unshift(`message ${name} {\n${fields.map(({ text }) => text).join('\n')}\n}`)
     const draw = () => {

@@ -107,15 +107,9 @@ export class ProtoMapper {
   }
 
   /** Confluent's converter turns each `oneof` into a struct, and places these structs before the other fields. */
-  #membersOf({ fieldsArray, oneofsArray, fullName }: Type): MappedField[] {
-    if (!isConnect(this.#dialect)) {
-      // The library puts the fields of a `oneof` last. Extensions are not declared in the message, and stay last.
-      const declared = this.#dialect === 'bare' ? [] : declaredFields(fullName, this.#symbols)
-      const places = new Map(declared.map(({ number }, index) => [number, index]))
-      const placeOf = ({ id }: Field): number => places.get(id) ?? declared.length
-      const members = fieldsArray.toSorted((a, b) => placeOf(a) - placeOf(b)).map((field) => this.#field(field))
-      return this.#dialect === 'exact' ? [...members, unknownFields] : members
-    }
+  #membersOf({ fieldsArray, oneofsArray }: Type): MappedField[] {
+    if (!isConnect(this.#dialect))
+      return [...fieldsArray.map((field) => this.#field(field)), ...(this.#dialect === 'exact' ? [unknownFields] : [])]
     // The `optional` label of proto3 is compiled to a oneof whose name begins with an underscore.
     const oneofs = this.#dialect === 'confluent' ? oneofsArray.filter(({ name }) => !name.startsWith('_')) : []
     const unions = oneofs.map((oneof, index): MappedField => {
@@ -267,14 +261,10 @@ function signedOf(decoded: unknown): Value {
   return payloadMismatch('An unsigned integer does not fit in an int64. Set the converter to protobuf.')
 }
 
-function declaredFields(message: string, symbols: Symbols) {
-  const type = symbols.find(message)
-  return type?.kind === 'message' ? type.message.fields : []
-}
-
 /** Returns the `params` of the field's `confluent.field_meta` option, such as the scale of a decimal. */
 function paramsOf({ parent, id }: Field, symbols: Symbols): Params {
-  const field = declaredFields(parent!.fullName, symbols).find(({ number }) => number === id)
+  const type = symbols.find(parent!.fullName)
+  const field = type?.kind === 'message' ? type.message.fields.find(({ number }) => number === id) : undefined
   const options = field?.options.filter(({ name }) => name.includes('field_meta')) ?? []
   return new Map(options.flatMap(({ value }) => pairsIn(value)))
 }
