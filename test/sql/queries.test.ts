@@ -174,12 +174,36 @@ describe('tables', () => {
     ])
   })
 
+  const register = async (subject: string, schema: unknown) =>
+    (
+      (await http(`${urlOf(cluster)}/subjects/${subject}/versions`, { json: { schema: JSON.stringify(schema) } }))
+        .json as { id: number }
+    ).id
+
+  test('without a subject for the topic, the schemas of the sampled records determine the columns', async () => {
+    const event = (name: string, field: object) => ({
+      type: 'record',
+      name,
+      fields: [{ name: 'id', type: 'int' }, field]
+    })
+    const paid = event('Paid', {
+      name: 'price',
+      type: { type: 'bytes', logicalType: 'decimal', precision: 5, scale: 2 }
+    })
+    const sent = event('Sent', { name: 'day', type: { type: 'int', logicalType: 'date' } })
+    await fillTopic(cluster, 'events', [
+      { value: framePayload(await register('Paid', paid), { bytes: Buffer.of(2, 2, 125) }) },
+      { value: framePayload(await register('Event', [paid, sent]), { bytes: Buffer.of(2, 4, 2) }) }
+    ])
+    const { columns, rows } = await sql(cluster, 'FROM events')
+    expect(columns.map(({ type }) => type)).toEqual(['INTEGER', 'DECIMAL(5,2)', 'DATE'])
+    expect(rows).toEqual([
+      [1, 1.25, null],
+      [2, null, '1970-01-02']
+    ])
+  })
+
   test('columns come from the newest schema, and old records are read with their own schemas', async () => {
-    const register = async (subject: string, schema: unknown) =>
-      (
-        (await http(`${urlOf(cluster)}/subjects/${subject}/versions`, { json: { schema: JSON.stringify(schema) } }))
-          .json as { id: number }
-      ).id
     const order = (...fields: unknown[]) => ({
       type: 'record',
       name: 'Order',

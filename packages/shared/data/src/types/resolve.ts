@@ -186,7 +186,8 @@ function floatConverter(writer: Schema, type: 'float32' | 'float64', rounds = fa
   })
   if (convert === never) return never
   // A decimal that is written as text can be one of these too.
-  return (value) => convert(value) ?? (/^(?:NaN|-?Infinity)$/.test(String(value)) ? Number(value) : undefined)
+  return (value) =>
+    convert(value) ?? (/^(?:NaN|-?Infinity)$/.test(`${value as number | string}`) ? Number(value) : undefined)
 }
 
 function timeConverter(writer: Schema, to: TimeLogical, truncates = false): Convert {

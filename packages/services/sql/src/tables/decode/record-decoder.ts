@@ -138,7 +138,7 @@ export class RecordDecoder {
     const { _partition: partitions, _offset: offsets, _timestamp: timestamps, _headers: headers } = this.#metadata
     const { isBare, schemas } = this.#options.table
     const print = isBare ? earlierJsonOf : limitedJsonOf
-    const needsJson = schemas !== 'registry' || this.#metadata._value !== undefined
+    const needsJson = schemas !== 'registry' || this.#options.columns.includes('_value')
     const isAppendTime = hasLogAppendTime(header.attributes)
     for (; range.index < records.length && !this.#isFull(); range.index++) {
       const record = records[range.index]!

@@ -102,7 +102,7 @@ class ExactReader extends ColumnReader {
 
   protected store(value: Value, row: number): void {
     if (typeof value === 'number' && this.vector.width <= 8) this.vector.setInteger(row, value)
-    else this.vector.setBigInteger(row, BigInt(value as bigint))
+    else this.vector.setBigInteger(row, BigInt(value as number | bigint))
   }
 }
 
