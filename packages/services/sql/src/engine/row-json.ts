@@ -8,107 +8,72 @@ interface Item {
   readonly type: SqlType
 }
 
+/** Returns a VARCHAR expression that prints a scalar, or undefined if DuckDB's own JSON is right for the type. */
+type Form = (value: string, type: string) => string | undefined
+
+/** Returns a VARCHAR expression that prints the columns as a JSON object. */
+export const jsonObjectOf = (columns: readonly Column[]): string => itemsText(itemsOf(columns), true, valueForm, 0)
+
+/** Returns a VARCHAR expression that prints the columns as a JSON array. */
+export const jsonArrayOf = (columns: readonly Column[]): string => itemsText(itemsOf(columns), false, valueForm, 0)
+
+/** Like `jsonArrayOf`, in the form of a view's keys. It must not change, because existing views have written it. */
+export const keyArrayOf = (columns: readonly Column[]): string => itemsText(itemsOf(columns), false, keyForm, 0)
+
 const itemsOf = (columns: readonly Column[]): Item[] =>
   columns.map(({ name, type }) => ({ name, value: quoteName(name), type: parseType(type) }))
 
-/** Returns a VARCHAR expression that prints the columns as a JSON object. */
-export const jsonObjectOf = (columns: readonly Column[]): string => objectText(itemsOf(columns), 0)
-
-/** Returns a VARCHAR expression that prints the columns as a JSON array. */
-export const jsonArrayOf = (columns: readonly Column[]): string => arrayText(itemsOf(columns), 0)
-
-/**
- * Like `jsonArrayOf`, but a short decimal and a fraction in a JSON value are printed as doubles, so that 1.50 is 1.5.
- * This form must not change, because existing views have written their keys in it.
- */
-export const keyArrayOf = (columns: readonly Column[]): string => nativeArray(itemsOf(columns), 0)
-
-const nativeArray = (items: readonly Item[], depth: number): string =>
-  `json_array(${items.map(({ value, type }) => converted(value, type, depth)).join(', ')})::VARCHAR`
-
-/** DuckDB's JSON functions pass the digits of these types through a double, so their text is joined by hand. */
-const losesDigits = ({ type }: Pick<Item, 'type'>): boolean => contains(type, /^(?:JSON$|DECIMAL)/)
-
-function arrayText(items: readonly Item[], depth: number): string {
-  if (!items.some(losesDigits)) return nativeArray(items, depth)
-  return `concat('[', ${items.map(({ value, type }) => textOf(value, type, depth)).join(", ',', ")}, ']')`
+/** The text is joined by hand, because DuckDB's JSON functions would pass the numbers in it through a double. */
+function itemsText(items: readonly Item[], isObject: boolean, form: Form, depth: number): string {
+  const parts = items.flatMap(({ name, value, type }, index) => [
+    quoteText(`${index > 0 ? ',' : ''}${isObject ? `${JSON.stringify(name)}:` : ''}`),
+    textOf(value, type, form, depth)
+  ])
+  return `concat(${(isObject ? ["'{'", ...parts, "'}'"] : ["'['", ...parts, "']'"]).join(', ')})`
 }
 
-function objectText(items: readonly Item[], depth: number): string {
-  if (!items.some(losesDigits))
-    return `json_object(${items.map(({ name, value, type }) => `${quoteText(name)}, ${converted(value, type, depth)}`).join(', ')})::VARCHAR`
-  const members = items.map(
-    ({ name, value, type }) => `${quoteText(`${JSON.stringify(name)}:`)}, ${textOf(value, type, depth)}`
-  )
-  return `concat('{', ${members.join(", ',', ")}, '}')`
-}
-
-function textOf(value: string, type: SqlType, depth: number): string {
-  const text = losesDigits({ type })
-    ? exactText(value, type, depth)
-    : `to_json(${converted(value, type, depth)})::VARCHAR`
+function textOf(value: string, type: SqlType, form: Form, depth: number): string {
+  if (!contains(type, (name) => form(value, name) !== undefined)) return `coalesce(to_json(${value})::VARCHAR, 'null')`
+  if (type.kind === 'scalar') return `coalesce(${form(value, type.name)}, 'null')`
+  const item = `__item${depth}`
+  const joined = (list: string, element: string): string =>
+    `array_to_string(list_transform(${list}, lambda ${item}: ${element}), ',')`
+  let text: string
+  if (type.kind === 'list') text = `concat('[', ${joined(value, textOf(item, type.element, form, depth + 1))}, ']')`
+  else if (type.kind === 'map') {
+    const entry = `concat(to_json(${item}['key']::VARCHAR), ':', ${textOf(`${item}['value']`, type.value, form, depth + 1)})`
+    text = `concat('{', ${joined(`map_entries(${value})`, entry)}, '}')`
+  } else {
+    const members = type.members.map((member, index) => ({
+      ...member,
+      value: `struct_extract(${value}, ${member.name === '' ? index + 1 : quoteText(member.name)})`
+    }))
+    text = itemsText(members, members[0]!.name !== '', form, depth)
+  }
   return `CASE WHEN ${value} IS NULL THEN 'null' ELSE ${text} END`
 }
 
-function exactText(value: string, type: SqlType, depth: number): string {
-  const item = `__item${depth}`
-  const joined = (list: string, text: string): string =>
-    `array_to_string(list_transform(${list}, lambda ${item}: ${text}), ',')`
-  if (type.kind === 'list') return `concat('[', ${joined(value, textOf(item, type.element, depth + 1))}, ']')`
-  if (type.kind === 'map') {
-    const entry = `concat(to_json(${item}['key']::VARCHAR), ':', ${textOf(`${item}['value']`, type.value, depth + 1)})`
-    return `concat('{', ${joined(`map_entries(${value})`, entry)}, '}')`
-  }
-  if (type.kind === 'struct')
-    return (type.members[0]!.name === '' ? arrayText : objectText)(membersOf(value, type), depth)
-  const text = `${value}::VARCHAR`
-  if (type.name === 'JSON') {
-    // Removes white space, and the trailing commas that DuckDB allows. This is slow, and most values do not need it.
-    const compact = String.raw`regexp_replace(${text}, '("(?:[^"\\]|\\.)*")|,\s*([\]}])|\s+', '\1\2', 'g')`
-    return `CASE WHEN json(${value})::VARCHAR = ${text} THEN ${text} ELSE ${compact} END`
-  }
-  // If all digits are after the point, DuckDB leaves out the zero before it.
-  return /^DECIMAL\((\d+), ?\1\)$/.test(type.name) ? `replace(${text}, '.', '0.')` : text
-}
-
-const membersOf = (value: string, { members }: Extract<SqlType, { kind: 'struct' }>): Item[] =>
-  members.map(({ name, type }, index) => ({
-    name,
-    type,
-    value: `struct_extract(${value}, ${name === '' ? index + 1 : quoteText(name)})`
-  }))
-
 /** Converts the values that DuckDB would print as invalid JSON, or in a form that few programs can parse. */
-function converted(value: string, type: SqlType, depth: number): string {
-  if (type.kind === 'scalar') return convertedScalar(value, type.name)
-  const item = `__item${depth}`
-  if (type.kind === 'list') {
-    const element = converted(item, type.element, depth + 1)
-    return element === item ? value : `list_transform(${value}, lambda ${item}: ${element})`
-  }
-  if (type.kind === 'map') {
-    const element = converted(item, type.value, depth + 1)
-    if (element === item) return value
-    return `map(map_keys(${value}), list_transform(map_values(${value}), lambda ${item}: ${element}))`
-  }
-  const members = membersOf(value, type).map(({ name, type, value: member }) => {
-    const text = converted(member, type, depth)
-    return { isChanged: text !== member, text: name === '' ? text : `${quoteName(name)} := ${text}` }
-  })
-  if (!members.some(({ isChanged }) => isChanged)) return value
-  const pack = type.members[0]!.name === '' ? 'row' : 'struct_pack'
-  return `CASE WHEN ${value} IS NOT NULL THEN ${pack}(${members.map(({ text }) => text).join(', ')}) END`
-}
-
-function convertedScalar(value: string, type: string): string {
-  if (type === 'BLOB') return `to_base64(${value})`
+const keyForm: Form = (value, type) => {
+  if (type === 'BLOB') return `'"' || to_base64(${value}) || '"'`
   if (type === 'DOUBLE' || type === 'FLOAT') {
     // Widening a FLOAT directly would turn 1.1 into 1.100000023841858.
     const finite = type === 'FLOAT' ? `${value}::VARCHAR::DOUBLE` : value
-    const name = `CASE WHEN isnan(${value}) THEN 'NaN' WHEN ${value} > 0 THEN 'Infinity' WHEN ${value} < 0 THEN '-Infinity' END`
-    return `CASE WHEN isfinite(${value}) THEN to_json(${finite}) ELSE to_json(${name}) END`
+    const names = `WHEN isnan(${value}) THEN '"NaN"' WHEN ${value} > 0 THEN '"Infinity"' WHEN ${value} < 0 THEN '"-Infinity"'`
+    return `CASE WHEN isfinite(${value}) THEN to_json(${finite})::VARCHAR ${names} END`
   }
-  if (!type.startsWith('TIMESTAMP')) return value
+  if (!type.startsWith('TIMESTAMP')) return undefined
   const text = `${value}${type.includes(' ') ? '::TIMESTAMP' : ''}::VARCHAR`
-  return `CASE WHEN isfinite(${value}) THEN replace(${text}, ' ', 'T') || 'Z' ELSE ${text} END`
+  return `'"' || CASE WHEN isfinite(${value}) THEN replace(${text}, ' ', 'T') || 'Z' ELSE ${text} END || '"'`
+}
+
+/** Also keeps the digits of decimals and JSON values, where a key has 1.5 for 1.50. */
+const valueForm: Form = (value, type) => {
+  const text = `${value}::VARCHAR`
+  // If all digits are after the point, DuckDB leaves out the zero before it.
+  if (type.startsWith('DECIMAL')) return /\((\d+), ?\1\)/.test(type) ? `replace(${text}, '.', '0.')` : text
+  if (type !== 'JSON') return keyForm(value, type)
+  // Removes white space, and the trailing commas that DuckDB allows. This is slow, and most values do not need it.
+  const compact = String.raw`regexp_replace(${text}, '("(?:[^"\\]|\\.)*")|,\s*([\]}])|\s+', '\1\2', 'g')`
+  return `CASE WHEN json(${value})::VARCHAR = ${text} THEN ${text} ELSE ${compact} END`
 }

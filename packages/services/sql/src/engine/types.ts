@@ -22,12 +22,14 @@ export function typeText(type: SqlType): string {
   return `STRUCT(${type.members.map(({ name, type }) => `${quoteName(name)} ${typeText(type)}`).join(', ')})`
 }
 
-/** Whether the name of a scalar type that occurs in the values matches the pattern. */
-export function contains(type: SqlType, pattern: RegExp): boolean {
-  if (type.kind === 'scalar') return pattern.test(type.name)
-  if (type.kind === 'struct') return type.members.some((member) => contains(member.type, pattern))
-  return contains(type.kind === 'list' ? type.element : type.value, pattern)
+/** Whether the values contain a scalar type whose name passes the test. */
+export function contains(type: SqlType, test: (name: string) => boolean): boolean {
+  if (type.kind === 'scalar') return test(type.name)
+  if (type.kind === 'struct') return type.members.some((member) => contains(member.type, test))
+  return contains(type.kind === 'list' ? type.element : type.value, test)
 }
+
+export const containsJson = (type: SqlType): boolean => contains(type, (name) => name === 'JSON')
 
 /** Parses a type as DuckDB or `typeText` prints it. Fixed-size arrays are treated as lists. */
 export function parseType(text: string): SqlType {

@@ -10,7 +10,7 @@ import {
   type Schema
 } from '@gregor/data'
 import type { Column } from '../engine/database.ts'
-import { contains, type Member, parseType, scalar, type SqlType, typeText } from '../engine/types.ts'
+import { containsJson, type Member, parseType, scalar, type SqlType, typeText } from '../engine/types.ts'
 import { schemaOfColumn } from './column-schema.ts'
 import { unitNameOf } from './decode/times.ts'
 import { type FieldMapping, metadataColumns, type TableDefinition } from './table.ts'
@@ -89,7 +89,7 @@ export function columnsOf(versions: readonly Schema[], schemas?: TableDefinition
   const type = sqlTypeOf(root, isGroup(root) ? [] : [VALUE_COLUMN])
   const members = type.kind === 'struct' ? type.members : [{ name: VALUE_COLUMN, type }]
   const hasOwnForm = ({ name, type }: Member): boolean =>
-    schemas === 'connect' ? name === 'payload' && /JSON|MAP/.test(typeText(type)) : contains(type, /^JSON$/)
+    schemas === 'connect' ? name === 'payload' && /JSON|MAP/.test(typeText(type)) : containsJson(type)
   const needsFullModel =
     versions.length > 1 || members.some(hasOwnForm) || fields.some(({ encoding }) => encoding === 'nanos')
   return {

@@ -1,4 +1,4 @@
-import { contains, parseType } from '../../engine/types.ts'
+import { containsJson, parseType } from '../../engine/types.ts'
 import { declaredColumns } from '../../tables/columns.ts'
 import { metadataColumns } from '../../tables/table.ts'
 import type { PlanOutput } from '../plan/plan.ts'
@@ -21,7 +21,7 @@ export function renamedColumns(topic: string, { columns, key }: Pick<PlanOutput,
 /** Returns a warning for each key column in which different values can produce the same record key. */
 export function ambiguousKeys(output: PlanOutput): string[] {
   return keyColumnsOf(output)
-    .filter(({ type }) => contains(parseType(type), /^JSON$/))
+    .filter(({ type }) => containsJson(parseType(type)))
     .map(
       ({ name, type }) =>
         `The key column ${name} has the type ${type}. Different JSON values, such as 1 and "1" or null and a missing field, can get the same record key, and their rows then overwrite each other. Extract text with ->>, or cast the value to VARCHAR.`
