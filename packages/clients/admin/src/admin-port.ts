@@ -2,7 +2,7 @@ import { addressText, parseAddress } from '@gregor/base'
 import { type Address, type Cluster, InvalidInputError, KafkaError } from '@gregor/client'
 import { brokerValues } from './brokers/broker-values.ts'
 import { errorOf, type Failure } from './errors.ts'
-import type { AdminRequest, AdminServer, Session } from './session.ts'
+import type { AdminRequest, AdminResponse, AdminServer, Session } from './session.ts'
 
 /** A node responds with this HTTP status if the request was meant for another cluster. */
 const MISDIRECTED = 421
@@ -10,18 +10,19 @@ const UNAUTHORIZED = 401
 
 /**
  * Sends a request from the command line to the admin port of any broker. Resolves with the JSON body and the server
- * that responded.
+ * that responded. With `clusterId`, a server is skipped if it says that it belongs to another cluster.
  */
 // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- the caller states the type of the route's body
 export async function callAdminPort<Body>(
   session: Session,
-  request: Omit<AdminRequest, 'needsLogin'>
+  request: Omit<AdminRequest, 'needsLogin'>,
+  clusterId?: string
 ): Promise<{ body: Body; server: AdminServer }> {
   let rejection: KafkaError | undefined
   let failure: string | undefined
   for await (const server of adminServers(session)) {
     const where = `the admin server at ${addressText(server)}`
-    const response = await session.http(server, { ...request, needsLogin: true }).catch((error: unknown) => {
+    const response = await send(session, server, request, clusterId).catch((error: unknown) => {
       if (!(error instanceof KafkaError)) throw error
       failure ??= `${where} cannot be reached: ${error.message}`
     })
@@ -47,6 +48,25 @@ export async function callAdminPort<Body>(
     'the admin port is unknown, because the brokers have no admin server or the user may not read broker configs'
   throw new KafkaError(`${failure}. Run this on the host of a broker, or specify an admin server with --admin`)
 }
+
+async function send(
+  session: Session,
+  server: AdminServer,
+  request: AdminRequest,
+  clusterId: string | undefined
+): Promise<AdminResponse> {
+  if (clusterId !== undefined) {
+    const identity = await session.http(server, { url: '/v1/metadata/id', needsLogin: true })
+    if (identity.status === UNAUTHORIZED) return identity
+    if ((clusterIdIn(parsed(identity.text)) ?? clusterId) !== clusterId)
+      return { ...identity, status: MISDIRECTED, text: '{"message":"This broker belongs to another cluster."}' }
+  }
+  return session.http(server, { ...request, needsLogin: true })
+}
+
+/** Reads the response of `/v1/metadata/id`. */
+export const clusterIdIn = (body: unknown): string | undefined =>
+  (body as { scope?: { clusters?: Record<string, string> } } | undefined)?.scope?.clusters?.['kafka-cluster']
 
 async function* adminServers({ cluster, adminAddress }: Session): AsyncGenerator<AdminServer> {
   if (adminAddress !== undefined) yield { ...adminAddress, id: -1 }

@@ -1,4 +1,4 @@
-export { adminIn, adminPort, callAdminPort, urlWith } from './admin-port.ts'
+export { adminIn, adminPort, callAdminPort, clusterIdIn, urlWith } from './admin-port.ts'
 export type { Call, Permission, SendCall } from './call.ts'
 export { ConflictError, errorOf, type Failure, tooOld } from './errors.ts'
 export { type InputOf, operation, type Operation, type ResultOf } from './operation.ts'

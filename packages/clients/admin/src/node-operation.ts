@@ -29,16 +29,17 @@ async function requestRoute<Input, Result>(session: Session, row: Row<Input, Res
   const valuesIn = (place: InputField['in']) =>
     Object.fromEntries(fields.filter((field) => field.in === place).map(({ name }) => [name, values[name]]))
   const filled = path.replaceAll(/\{(\w+)\}/g, (_, name: string) => encodeURIComponent(values[name]!))
-  const { clusterId } = await session.cluster.metadata([])
+  const clusterId = (await session.cluster.metadata([])).clusterId ?? ''
+  const request = {
+    method,
+    url: urlWith(filled, valuesIn('query')),
+    headers: { 'content-type': 'application/json', [CLUSTER_HEADER]: clusterId },
+    body: method === 'GET' || method === 'DELETE' ? undefined : JSON.stringify(valuesIn('body')),
+    timeoutMs: row.timeoutMs
+  }
   try {
-    const { body } = await callAdminPort<Result>(session, {
-      method,
-      url: urlWith(filled, valuesIn('query')),
-      headers: { 'content-type': 'application/json', [CLUSTER_HEADER]: clusterId ?? '' },
-      body: method === 'GET' || method === 'DELETE' ? undefined : JSON.stringify(valuesIn('body')),
-      timeoutMs: row.timeoutMs
-    })
-    return body
+    // A broker of 0.3.0 ignores the header, and would run the command for the wrong cluster.
+    return (await callAdminPort<Result>(session, request, row.isNew ? undefined : clusterId)).body
   } catch (error) {
     const isUnknown = row.isNew === true && error instanceof KafkaError && error.code === ErrorCode.RESOURCE_NOT_FOUND
     throw isUnknown ? tooOld(`the broker is too old for ${method} ${path}; upgrade it`) : error

@@ -6,13 +6,15 @@ import { deleteLink, failOverLink, refusalOf } from '../src/links/index.ts'
 import { restoreCluster } from '../src/recovery/operations.ts'
 import type { AdminRequest, Session } from '../src/session.ts'
 
-/** A command line whose admin server always gives the same response. */
-function commandLine(status: number, body: object) {
+/** A command line whose admin server belongs to `owner`, and gives the same response to every operation. */
+function commandLine(status: number, body: object, owner = 'home') {
   const requests: AdminRequest[] = []
   const session = {
     cluster: { metadata: async () => ({ clusterId: 'home' }) },
     adminAddress: { host: 'broker', port: 9644 },
     http: async (_: unknown, request: AdminRequest) => {
+      if (request.url === '/v1/metadata/id')
+        return { status: 200, text: JSON.stringify({ scope: { clusters: { 'kafka-cluster': owner } } }) }
       requests.push(request)
       return { status, text: JSON.stringify(body) }
     }
@@ -35,6 +37,13 @@ test('the command line sends each field to its place in the route, and names its
   ])
   for (const request of requests)
     expect(request).toMatchObject({ needsLogin: true, headers: { 'x-gregor-cluster': 'home' } })
+})
+
+test('nothing is sent to a server of another cluster, even if it would ignore the header', async () => {
+  const { session, requests } = commandLine(200, {}, 'away')
+  await expect(failOverLink.run(session, { name: 'dr' })).rejects.toThrow(/another cluster.*--admin$/)
+  await expect(describeJob.run(session, { job: 'a' })).rejects.toThrow(/another cluster.*--admin$/)
+  expect(requests).toEqual([])
 })
 
 test('an empty name is refused, because it would select another route', async () => {
