@@ -2,7 +2,7 @@ import type { Call } from '@gregor/admin'
 import { deleteJob, describeJob, listJobs, pauseJob, restartJob, resumeJob } from '@gregor/admin/jobs'
 import * as links from '@gregor/admin/links'
 import { asError } from '@gregor/base'
-import { type CallContext, type Caller, HttpError, type HttpNode } from '@gregor/http'
+import type { CallContext, Caller, HttpNode } from '@gregor/http'
 import type { Jobs } from '@gregor/jobs'
 import type { CommandKind, LinkCommand } from '@gregor/link'
 import { hasJobs, hasLinks } from '@gregor/metadata'
@@ -33,7 +33,7 @@ export const calls = (wiring: Wiring): Calls => [
     ...links.describeLinks,
     async run({ node }, { name }) {
       if (name === undefined && !hasLinks(node.metadata.image)) return { links: [] }
-      return unlessRefused(await wiring.running().links.run({ kind: 'status', name }).catch(unavailable))
+      return unlessRefused(await wiring.running().links.run({ kind: 'status', name }).catch(interrupted))
     }
   }),
   ...Object.entries(linkChanges).map(([kind, operation]) => linkCall(wiring, kind as LinkChange['kind'], operation))
@@ -74,10 +74,9 @@ const linkCall = ({ running }: Wiring, kind: LinkChange['kind'], operation: Call
     async run({ caller }: CallContext, input) {
       const result = await running()
         .links.run({ ...input, kind } as LinkChange)
-        .catch(unavailable)
+        .catch(interrupted)
       const { name, ...details } = input as Pick<LinkChange, 'name' | 'dryRun'>
-      // Record an interrupted command too, because it may have taken effect or another broker may finish it.
-      if (details.dryRun !== true && !('refusal' in result && result.refusal !== 'unavailable')) {
+      if (details.dryRun !== true && (!('refusal' in result) || mayHaveEffect(result))) {
         const change = `${kind[0]!.toUpperCase()}${kind.slice(1)}Link`
         caller.changed({ operation: change, resource: `link ${name}`, details: JSON.stringify(details) })
       }
@@ -85,11 +84,16 @@ const linkCall = ({ running }: Wiring, kind: LinkChange['kind'], operation: Call
     }
   })
 
+/** An interrupted command may have taken effect, or another broker may finish it. */
+const mayHaveEffect = ({ refusal, problems }: links.Refusal): boolean =>
+  refusal === 'unavailable' || problems.some(({ code }) => code === 'interrupted')
+
 function unlessRefused<Result extends object>(result: Result | links.Refusal): Result {
   if ('refusal' in result) throw links.refusalError(result)
   return result
 }
 
-function unavailable(cause: unknown): never {
-  throw new HttpError(503, asError(cause).message, { cause })
+function interrupted(error: unknown): links.Refusal {
+  const nextStep = 'Check `gregor link status` in a few seconds. It is safe to run the command again.'
+  return { refusal: 'unavailable', problems: [{ code: 'interrupted', message: asError(error).message, nextStep }] }
 }

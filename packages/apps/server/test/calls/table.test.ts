@@ -25,3 +25,21 @@ test.each([
   const history = await call!.run(context as unknown as CallContext, { group: 'app' } as never)
   expect(history).toEqual({ group: 'app', events: [{ detail: expected }, { detail: 'no members' }] })
 })
+
+const refused = (refusal: string, code: string) => async () => ({
+  refusal,
+  problems: [{ code, message: 'it failed', nextStep: 'Wait.' }]
+})
+
+test.each([
+  ['fails on this broker', () => Promise.reject(new Error('a bug')), 'unavailable', ['FailoverLink']],
+  ['fails on the broker that manages links', refused('conflict', 'interrupted'), 'conflict', ['FailoverLink']],
+  ['is refused before it starts', refused('conflict', 'busy'), 'conflict', []]
+])('the audit log and the refusal of a link command that %s', async (_, run, refusal, expected) => {
+  const audited: string[] = []
+  const context = { caller: { changed: ({ operation }: { operation: string }) => audited.push(operation) } }
+  const call = await callNamed('link failover', { running: () => ({ links: { run } }) })
+  const running = call!.run(context as unknown as CallContext, { name: 'dr' } as never)
+  await expect(running).rejects.toMatchObject({ reason: 'link-refused', fields: { refusal } })
+  expect(audited).toEqual(expected)
+})
