@@ -30,7 +30,10 @@ export function hasLostLog(image: Image, state: QuorumState): boolean {
   return !hasLog(state) || (state.applied !== undefined && state.applied.index < image.appliedIndex)
 }
 
-/** Explains why the quorum could not elect a leader even with all voters running, if the responses reveal a reason. */
+/**
+ * Explains why the quorum could not elect a leader even with all voters running, if the responses reveal a reason.
+ * DescribeQuorum has no field for these voters, so `lostVoters` of the health check finds them in this sentence.
+ */
 export function whyQuorumIsLost(
   image: Image,
   voters: readonly BrokerId[],
