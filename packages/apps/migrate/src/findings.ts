@@ -1,3 +1,4 @@
+import { listText } from '@gregor/base/format'
 import { MigrationRefused } from './refusal.ts'
 
 /** Collects the results of all checks, so that a single run reports everything that needs fixing. */
@@ -19,10 +20,5 @@ export class Findings {
   }
 }
 
-const NAMES_MAX = 3
-
 /** Formats a list as `a, b, c and 7 more`. */
-export function abbreviatedList(names: readonly (string | number)[]): string {
-  const more = names.length - NAMES_MAX
-  return names.slice(0, NAMES_MAX).join(', ') + (more > 0 ? ` and ${more} more` : '')
-}
+export const abbreviatedList = (names: readonly (string | number)[]): string => listText(names, 3)

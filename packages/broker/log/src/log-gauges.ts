@@ -1,4 +1,4 @@
-import type { Gauge, Metrics } from '@gregor/base'
+import { entryOf, type Gauge, type Metrics } from '@gregor/base'
 import type { LogDir } from './dirs/log-dir.ts'
 import type { LogDirWatch } from './files/log-dir-watch.ts'
 import type { LogServices } from './log-state.ts'
@@ -65,11 +65,7 @@ export function registerGauges(
       metrics.gauge(logMetrics.dirOffline, { logDirectory: dir }).set(isOffline ? 1 : 0)
     }
     for (const log of present.slice(0, seriesMax)) {
-      let series = bound.get(log)
-      if (series === undefined) {
-        series = seriesOf(metrics, log)
-        bound.set(log, series)
-      }
+      const series = entryOf(bound, log, () => seriesOf(metrics, log))
       show(log, series)
     }
     leftOut.set(Math.max(0, present.length - seriesMax))

@@ -1,14 +1,15 @@
-import type {
-  Clock,
-  FileSystem,
-  LeaderEpoch,
-  Logger,
-  Offset,
-  Random,
-  Result,
-  Scheduler,
-  Semaphore,
-  SparseMap
+import {
+  type Clock,
+  countLeading,
+  type FileSystem,
+  type LeaderEpoch,
+  type Logger,
+  type Offset,
+  type Random,
+  type Result,
+  type Scheduler,
+  type Semaphore,
+  type SparseMap
 } from '@gregor/base'
 import type { BatchRules, RecordsFault } from '@gregor/protocol'
 import type { QuickPreparer } from './append/quick-preparer.ts'
@@ -221,14 +222,7 @@ export function readerPlaceAt(state: LogState, segment: Segment, offset: Offset)
 
 /** Returns the index of the segment that contains `offset`, or 0 if the offset precedes all segments. */
 export function segmentIndexOf(state: LogState, offset: Offset): number {
-  let low = 0
-  let high = state.segments.length
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if (state.segments[middle]!.baseOffset > offset) high = middle
-    else low = middle + 1
-  }
-  return Math.max(low - 1, 0)
+  return Math.max(countLeading(state.segments, ({ baseOffset }) => baseOffset <= offset) - 1, 0)
 }
 
 /** Returns the epoch of the last batch, or the latest known leader epoch if there are no batches. */

@@ -1,3 +1,4 @@
+import { tryParseJson } from '@gregor/base'
 import { bodyOf, type Bucket, BucketError, getIfExists } from '@gregor/s3'
 
 /** Identifies the cluster that owns a prefix. Two clusters sharing a prefix would delete each other's objects. */
@@ -59,10 +60,6 @@ export function writeMarker(
 
 function parseMarker(text: string): Marker | undefined {
   const isId = (id: unknown): id is string => typeof id === 'string' && /^[^/]+$/.test(id)
-  try {
-    const { owner, root } = JSON.parse(text) as Record<string, unknown>
-    return isId(owner) && isId(root) ? { owner, root } : undefined
-  } catch {
-    return undefined
-  }
+  const { owner, root } = Object(tryParseJson(text)) as Record<string, unknown>
+  return isId(owner) && isId(root) ? { owner, root } : undefined
 }

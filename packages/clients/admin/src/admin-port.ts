@@ -1,4 +1,4 @@
-import { addressText, parseAddress } from '@gregor/base'
+import { addressText, parseAddress, tryParseJson } from '@gregor/base'
 import { type Address, type Cluster, InvalidInputError, KafkaError } from '@gregor/client'
 import { brokerValues } from './brokers/broker-values.ts'
 import { errorOf, type Failure } from './errors.ts'
@@ -28,7 +28,7 @@ export async function callAdminPort<Body>(
     })
     if (response === undefined) continue
     const { status, text } = response
-    const body = parsed(text)
+    const body = (tryParseJson(text) ?? undefined) as Partial<Failure> | undefined
     if (status === 200 && body !== undefined) return { body: body as Body, server }
     const message = body?.message
     if (message === undefined || status === MISDIRECTED) {
@@ -104,12 +104,4 @@ export function urlWith(path: string, query: Readonly<Record<string, QueryValue>
     [values ?? []].flat().map((value): [string, string] => [name, String(value)])
   )
   return given.length === 0 ? path : `${path}?${new URLSearchParams(given).toString()}`
-}
-
-function parsed(text: string): Partial<Failure> | undefined {
-  try {
-    return (JSON.parse(text) as object | null) ?? undefined
-  } catch {
-    return undefined
-  }
 }

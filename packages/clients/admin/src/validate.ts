@@ -1,3 +1,4 @@
+import { isObject } from '@gregor/base'
 import { InvalidInputError } from '@gregor/client'
 import { oneOf, type Schema } from './schema.ts'
 
@@ -81,7 +82,7 @@ export function fits(schema: Schema, value: unknown): boolean {
     case 'array':
       return Array.isArray(value)
     case 'object':
-      return typeof value === 'object' && value !== null && !Array.isArray(value)
+      return isObject(value)
     case 'null':
       return value === null
     default:

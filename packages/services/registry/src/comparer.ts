@@ -1,3 +1,4 @@
+import { chunksOf } from '@gregor/base'
 import { HttpError } from '@gregor/http'
 import type { Outcome, SchemaFacts, SchemaService, Verdict } from '@gregor/schemas'
 import { errors } from './core/errors.ts'
@@ -95,7 +96,7 @@ export class Comparer {
           references === '' && stored.schemaType === 'AVRO' && known?.resolvedFingerprint === facts.resolvedFingerprint
     const cache = normalize ? this.#normalized : this.#plain
     const candidates = versions.filter(({ schemaType }) => schemaType === proposal.schemaType)
-    for (const some of slices(candidates)) {
+    for (const some of chunksOf(candidates, SCHEMAS_PER_BATCH)) {
       const owners = some.map((version) => state.ownerOfId(version))
       const unparsed = owners.filter((owner) => !cache.has(owner))
       await Promise.all(unparsed.map((owner) => this.factsOf(state, owner, normalize)))
@@ -146,7 +147,7 @@ export class Comparer {
     const { compatibilityLevel: level, compatibilityPolicy: policy } = effectiveConfig(state, schema.subject)
     const candidate = sourceOf(state, schema)
     const warnings: string[] = []
-    for (const some of slices(versions).toReversed()) {
+    for (const some of chunksOf(versions, SCHEMAS_PER_BATCH).toReversed()) {
       const earlier = some.map((version) => ({ version: version.version, schema: sourceOf(state, version) }))
       const verdict = valueOf(await this.#checks.check({ level, policy, candidate, earlier }))
       if (!verdict.compatible) return verdict
@@ -162,10 +163,4 @@ export function valueOf<Value>(outcome: Outcome<Value>): Value {
   if (outcome.ok) return outcome.value
   const { kind, message } = outcome.error
   throw kind === 'busy' ? errors.timeout(message) : errors.invalidSchema(message)
-}
-
-function slices<Item>(items: readonly Item[]): Item[][] {
-  return Array.from({ length: Math.ceil(items.length / SCHEMAS_PER_BATCH) }, (_, at) =>
-    items.slice(at * SCHEMAS_PER_BATCH, (at + 1) * SCHEMAS_PER_BATCH)
-  )
 }

@@ -1,5 +1,3 @@
-const LISTED_MAX = 8
-
 export function firstRepeated<Item>(items: Iterable<Item>, keyOf: (item: Item) => unknown): Item | undefined {
   const seen = new Set<unknown>()
   for (const item of items) {
@@ -13,8 +11,3 @@ export function firstRepeated<Item>(items: Iterable<Item>, keyOf: (item: Item) =
 /** Sorts by code units, so that every broker gets the same order. */
 export const sortedBy = <Item>(items: readonly Item[], keyOf: (item: Item) => string | number): Item[] =>
   items.toSorted((a, b) => Number(keyOf(a) > keyOf(b)) - Number(keyOf(a) < keyOf(b)))
-
-export function listed(words: readonly string[]): string {
-  const more = words.length - LISTED_MAX
-  return words.slice(0, LISTED_MAX).join(', ') + (more > 0 ? ` and ${more} more` : '')
-}

@@ -1,8 +1,6 @@
+import { isObject } from '@gregor/base'
 import { printable } from '@gregor/base/format'
 import { type Cell, table } from './table.ts'
-
-const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value)
 
 /** Renders a field that contains a list of objects as a table. Renders all other fields as `name: value`. */
 export const resultText = (result: unknown): string => linesOf(result, '').join('\n') || 'done'

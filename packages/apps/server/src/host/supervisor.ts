@@ -1,3 +1,4 @@
+import { pause } from '@gregor/base'
 import type { HostConfig, ProcessConfig } from './host-config.ts'
 import { HostedBroker, type HostedBrokerPorts } from './hosted-broker.ts'
 
@@ -109,7 +110,7 @@ export class Supervisor {
         logAtMs += LOG_INTERVAL_MS
         logger.info({ broker: broker.id }, `the next restart is waiting for broker ${broker.id}: ${text.trim()}`)
       }
-      await new Promise<void>((resolve) => void scheduler.after(POLL_INTERVAL_MS, resolve))
+      await pause(scheduler, POLL_INTERVAL_MS)
     }
   }
 }

@@ -1,5 +1,5 @@
 import { LeaderEpoch, NO_BROKER, PartitionEpoch, type BrokerId, isEnoughInSync, type SiteRule } from '@gregor/base'
-import type { PartitionImage, PartitionRecord } from '@gregor/metadata'
+import { type PartitionImage, type PartitionRecord, sameBrokers } from '@gregor/metadata'
 
 /** The inputs to a partition change that are not part of the partition's own state. */
 export interface PartitionRules {
@@ -131,8 +131,4 @@ function sameState(left: PartitionImage, right: PartitionRecord): boolean {
     sameBrokers(left.elr, right.elr) &&
     sameBrokers(left.lastKnownElr, right.lastKnownElr)
   )
-}
-
-function sameBrokers(left: readonly BrokerId[], right: readonly BrokerId[]): boolean {
-  return left.length === right.length && left.every((broker, index) => broker === right[index])
 }

@@ -1,4 +1,4 @@
-import { addressText, BrokerId, type Clock, type Logger, type Scheduler, within } from '@gregor/base'
+import { addressText, BrokerId, type Clock, type Logger, pause, type Scheduler, within } from '@gregor/base'
 import type { MetadataImage } from '@gregor/metadata'
 import { ErrorCode, errorInfo } from '@gregor/protocol'
 import type { FailureDetector, JoinQuorumRequest, PeerIdentity, Peers } from '@gregor/rpc'
@@ -219,7 +219,7 @@ export class QuorumChanges {
   }
 
   #pause(): Promise<void> {
-    return new Promise((resolve) => this.#options.scheduler.after(POLL_INTERVAL_MS, resolve))
+    return pause(this.#options.scheduler, POLL_INTERVAL_MS)
   }
 }
 

@@ -1,3 +1,4 @@
+import { entryOf } from '@gregor/base'
 import type { RelocationCoreOptions } from '../relocation/inputs.ts'
 import type {
   CommittedResponse,
@@ -57,25 +58,19 @@ export class GroupContext {
   /** Returns the soft state of a consumer group, creating it if necessary. */
   softStateOf(groupId: string): ConsumerSoftState {
     const { consumerSoftState } = this.state
-    let softState = consumerSoftState.get(groupId)
-    if (softState === undefined) consumerSoftState.set(groupId, (softState = createConsumerSoftState(groupId)))
-    return softState
+    return entryOf(consumerSoftState, groupId, () => createConsumerSoftState(groupId))
   }
 
   /** Returns the soft state of a share group, creating it if necessary. */
   shareSoftStateOf(groupId: string): ShareSoftState {
     const { shareSoftState } = this.state
-    let softState = shareSoftState.get(groupId)
-    if (softState === undefined) shareSoftState.set(groupId, (softState = createShareSoftState(groupId)))
-    return softState
+    return entryOf(shareSoftState, groupId, () => createShareSoftState(groupId))
   }
 
   /** Returns the soft state of a streams group, creating it if necessary. */
   streamsSoftStateOf(groupId: string): StreamsSoftState {
     const { streamsSoftState } = this.state
-    let softState = streamsSoftState.get(groupId)
-    if (softState === undefined) streamsSoftState.set(groupId, (softState = createStreamsSoftState(groupId)))
-    return softState
+    return entryOf(streamsSoftState, groupId, () => createStreamsSoftState(groupId))
   }
 
   respond<Response>(request: RequestId<Response>, response: Response): void {

@@ -1,4 +1,4 @@
-import { addressText, type Clock, type Logger, type Scheduler } from '@gregor/base'
+import { addressText, type Clock, type Logger, pause, type Scheduler } from '@gregor/base'
 import { ApiKey, apiKeyInfo, ErrorCode, FRAME_SIZE_BYTES } from '@gregor/protocol'
 import type { AuditLog } from '../audit/audit-log.ts'
 import { REQUEST_BYTES_MIN } from '../network/frame-reader.ts'
@@ -86,7 +86,7 @@ export class SaslAuthenticator implements RequestServer {
     if (session.ending !== undefined) {
       onLogin(false)
       this.#refused(origin, session.ending)
-      await new Promise<void>((resolve) => scheduler.after(listener.failureDelayMs, resolve))
+      await pause(scheduler, listener.failureDelayMs)
       throw new CloseConnection(session.ending, { response, isLogged: true })
     }
     if (session.login !== before) this.#loggedIn(origin, before === undefined)

@@ -2,6 +2,7 @@ import {
   type BrokerId,
   LeaderEpoch,
   Offset,
+  pause,
   siteOfRack,
   type Clock,
   type PartitionIndex,
@@ -221,7 +222,7 @@ async function compare(call: Call): Promise<FetchResponseInput> {
   const bytesMax = Math.min(request.maxBytes, COMPARED_BYTES_MAX)
   const outcomes = await ports.replicas.readCopies(plan.entries, bytesMax)
   if (request.maxWaitMs > 0 && outcomes.every(({ errorCode, records }) => errorCode === 0 && records.length === 0)) {
-    await new Promise<void>((resolve) => void ports.scheduler.after(request.maxWaitMs, resolve))
+    await pause(ports.scheduler, request.maxWaitMs)
   }
   return respond(call, outcomes)
 }

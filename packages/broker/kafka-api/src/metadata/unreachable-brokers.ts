@@ -1,4 +1,4 @@
-import { type BrokerEpoch, type BrokerId, type Clock, NO_BROKER, type Scheduler } from '@gregor/base'
+import { type BrokerEpoch, type BrokerId, type Clock, NO_BROKER, pause, type Scheduler } from '@gregor/base'
 import type { MetadataSource } from '../ports.ts'
 
 /**
@@ -85,7 +85,7 @@ export class UnreachableBrokers {
     const { self, scheduler, noticeMs = 0 } = this.#ports
     const others = Array.from(brokers).filter((broker) => broker !== self && broker !== NO_BROKER)
     if (others.length === 0) return
-    if (noticeMs > 0) await new Promise<void>((resolve) => void scheduler.after(noticeMs, resolve))
+    if (noticeMs > 0) await pause(scheduler, noticeMs)
     await this.#decided(others)
   }
 

@@ -1,4 +1,4 @@
-import type { Clock, Logger } from '@gregor/base'
+import { type Clock, entryOf, type Logger } from '@gregor/base'
 
 /** The default minimum interval between two lines of the same kind. */
 const INTERVAL_MS = 1000
@@ -66,12 +66,7 @@ export class LogLimiter {
     if (known !== undefined) return known
     if (this.kinds.size >= this.kindsMax) this.forgetOld(nowMs)
     const key = this.kinds.size < this.kindsMax ? kind : 'other'
-    let state = this.kinds.get(key)
-    if (state === undefined) {
-      state = { nextMs: 0, suppressed: 0 }
-      this.kinds.set(key, state)
-    }
-    return state
+    return entryOf(this.kinds, key, () => ({ nextMs: 0, suppressed: 0 }))
   }
 
   /** Removes old message kinds, which would otherwise prevent new kinds from being logged. */

@@ -1,4 +1,4 @@
-import type { Clock, Offset, PartitionIndex, Scheduler, TopicId } from '@gregor/base'
+import { type Clock, type Offset, type PartitionIndex, pause, type Scheduler, type TopicId } from '@gregor/base'
 import type { BrokerConfigValues } from '@gregor/config'
 import { ErrorCode } from '@gregor/protocol'
 import type { Replicas } from '@gregor/replication'
@@ -89,7 +89,7 @@ async function verifyUntilClear(
       if (again && !last) unclear.push(one)
       else verdicts[one.place] = { errorCode: again ? ErrorCode.NOT_ENOUGH_REPLICAS : code, guard: one.guard }
     }
-    if (unclear.length > 0 && ending) await new Promise<void>((resolve) => void scheduler.after(retryMs, resolve))
+    if (unclear.length > 0 && ending) await pause(scheduler, retryMs)
     pending = unclear
     for (const one of pending) one.guard = stateOf(ports, writer, one).guard
   }

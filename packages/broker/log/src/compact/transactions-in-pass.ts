@@ -1,3 +1,4 @@
+import { countLeading } from '@gregor/base'
 import type { BatchHeader } from '@gregor/protocol'
 import type { AbortedTransaction } from '../types.ts'
 
@@ -22,14 +23,7 @@ export class TransactionsInPass {
   isAborted({ producerId, baseOffset }: BatchHeader): boolean {
     const transactions = this.#abortedOf.get(producerId)
     if (transactions === undefined) return false
-    let low = 0
-    let high = transactions.length
-    while (low < high) {
-      const middle = (low + high) >>> 1
-      if (transactions[middle]!.lastOffset < baseOffset) low = middle + 1
-      else high = middle
-    }
-    const next = transactions[low]
+    const next = transactions[countLeading(transactions, ({ lastOffset }) => lastOffset < baseOffset)]
     return next !== undefined && next.firstOffset <= baseOffset
   }
 

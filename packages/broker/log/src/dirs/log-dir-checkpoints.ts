@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import type { FileSystem, Logger, Offset } from '@gregor/base'
+import { entryOf, type FileSystem, type Logger, type Offset } from '@gregor/base'
 import { formatOffsetCheckpoint, parseOffsetCheckpoint } from '../checkpoint.ts'
 import { Coalesced } from '../concurrency.ts'
 import { readText } from '../files/read-text.ts'
@@ -50,12 +50,7 @@ export async function loadSavedOffsets(
 }
 
 function savedOf(saved: SavedByName, name: string): SavedOffsets {
-  let offsets = saved.get(name)
-  if (offsets === undefined) {
-    offsets = { ...noOffsets }
-    saved.set(name, offsets)
-  }
-  return offsets
+  return entryOf(saved, name, () => ({ ...noOffsets }))
 }
 
 export interface LogDirCheckpointsOptions {

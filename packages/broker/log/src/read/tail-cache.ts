@@ -2,6 +2,7 @@ import {
   ALIGNED_BYTES_MAX,
   BLOCK_BYTES,
   bufferPool,
+  countLeading,
   invariant,
   type Lease,
   type Offset,
@@ -167,14 +168,7 @@ export class TailCache {
 
   #slabIndexOf(offset: Offset): number {
     if ((this.#slabs.at(-1)?.baseOffset ?? 0) <= offset) return this.#slabs.length - 1
-    let low = 0
-    let high = this.#slabs.length
-    while (low < high) {
-      const middle = (low + high) >>> 1
-      if (this.#slabs[middle]!.baseOffset > offset) high = middle
-      else low = middle + 1
-    }
-    return low - 1
+    return countLeading(this.#slabs, ({ baseOffset }) => baseOffset <= offset) - 1
   }
 
   #dropFirst(): void {

@@ -1,4 +1,4 @@
-import { entryOf } from '../entry-of.ts'
+import { entryOf } from '@gregor/base'
 import { isJobResource } from '../jobs.ts'
 import {
   type Acl,

@@ -1,5 +1,4 @@
-import { siteOfRack } from '@gregor/base'
-import { entryOf } from '../entry-of.ts'
+import { entryOf, siteOfRack } from '@gregor/base'
 
 /** One object per site. A rack whose name has no site prefix counts as a separate site. */
 interface Site {

@@ -1,5 +1,4 @@
-import type { BrokerId, TopicId } from '@gregor/base'
-import { entryOf } from '../entry-of.ts'
+import { type BrokerId, entryOf, type TopicId } from '@gregor/base'
 import type { MetadataDelta, PartitionImage, TopicImage } from '../types.ts'
 
 interface PartitionChange {

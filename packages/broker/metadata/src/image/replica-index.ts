@@ -1,5 +1,4 @@
-import type { BrokerId, PartitionIndex, TopicId } from '@gregor/base'
-import { entryOf } from '../entry-of.ts'
+import { type BrokerId, entryOf, type PartitionIndex, type TopicId } from '@gregor/base'
 import { sameBrokers } from '../same-brokers.ts'
 import type { PartitionImage } from '../types.ts'
 

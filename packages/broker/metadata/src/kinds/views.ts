@@ -1,5 +1,5 @@
+import { entryOf } from '@gregor/base'
 import type { ConfigurationsImage } from '@gregor/config'
-import { entryOf } from '../entry-of.ts'
 import type { Entry, Kind } from './kind.ts'
 import { type AnyKind, kindAt, kinds } from './table.ts'
 

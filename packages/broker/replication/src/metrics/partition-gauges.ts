@@ -1,4 +1,4 @@
-import type { Gauge, Metrics } from '@gregor/base'
+import { entryOf, type Gauge, type Metrics } from '@gregor/base'
 import type { MetadataImage } from '@gregor/metadata'
 import { isUnderReplicated } from '../core/moves.ts'
 import { partitionGauges, replicationMetrics } from './replication-metrics.ts'
@@ -23,11 +23,7 @@ export function keepPartitionGauges(
     let left = seriesMax
     for (const partition of partitions.all()) {
       if (left-- <= 0) break
-      let series = bound.get(partition)
-      if (series === undefined) {
-        series = seriesOf(metrics, partition)
-        bound.set(partition, series)
-      }
+      const series = entryOf(bound, partition, () => seriesOf(metrics, partition))
       show(partition, image, series)
     }
     leftOut.set(Math.max(0, partitions.size - seriesMax))

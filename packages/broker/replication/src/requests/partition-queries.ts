@@ -1,4 +1,4 @@
-import { err, NO_EPOCH, Offset, ok, TimestampMs, type LeaderEpoch } from '@gregor/base'
+import { err, NO_EPOCH, Offset, ok, pause, TimestampMs, type LeaderEpoch } from '@gregor/base'
 import { isTiered, type TimestampedOffset } from '@gregor/log'
 import { ErrorCode } from '@gregor/protocol'
 import type { ReplicationContext } from '../context.ts'
@@ -39,7 +39,7 @@ export class PartitionQueries {
       !led.ok && waitedMs < ROLE_WAIT.maxMs && this.#isAboutToLead(entry);
       waitedMs += ROLE_WAIT.stepMs
     ) {
-      await new Promise<void>((resolve) => void this.#context.scheduler.after(ROLE_WAIT.stepMs, resolve))
+      await pause(this.#context.scheduler, ROLE_WAIT.stepMs)
       led = find()
     }
     if (!led.ok) return withoutOffset(led.errorCode)

@@ -1,4 +1,4 @@
-import { LeaderEpoch } from '@gregor/base'
+import { countLeading, LeaderEpoch } from '@gregor/base'
 import type { LogPrefix, PartitionLog } from '@gregor/log'
 import type { TierObject } from './object-keys.ts'
 
@@ -60,13 +60,7 @@ export function endOfChain(chain: readonly Link[], startOffset: number): number 
 
 /** Returns the index of the first link that ends after `offset`. */
 export function linkIndexFor(chain: readonly Link[], offset: number): number {
-  let low = 0
-  for (let high = chain.length; low < high;) {
-    const middle = (low + high) >>> 1
-    if (chain[middle]!.endOffset <= offset) low = middle + 1
-    else high = middle
-  }
-  return low
+  return countLeading(chain, ({ endOffset }) => endOffset <= offset)
 }
 
 /** Release 0.3.0 took an object's timestamps from the batch headers. The log knows better if it has checked its copy. */

@@ -1,4 +1,4 @@
-import { asError, Offset, type TimestampMs } from '@gregor/base'
+import { asError, Offset, pause, type TimestampMs } from '@gregor/base'
 import { type LogRead, OffsetOutOfRangeError, type PartitionLog, type TimestampedOffset } from '@gregor/log'
 import type { ColdRecords } from '@gregor/replication'
 import { BucketError, type ObjectRange } from '@gregor/s3'
@@ -154,7 +154,7 @@ export class ColdReader implements ColdRecords {
 
   /** Backs off. If an object was missing, lists the bucket again to find a replacement (redpanda#15422). */
   async #backOff(listsAgain: boolean): Promise<void> {
-    await new Promise<void>((resolve) => void this.#options.services.ports.scheduler.after(FAILURE_PAUSE_MS, resolve))
+    await pause(this.#options.services.ports.scheduler, FAILURE_PAUSE_MS)
     if (listsAgain) await this.#list().catch(() => {})
     this.#pause = undefined
   }

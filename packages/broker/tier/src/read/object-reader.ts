@@ -1,4 +1,4 @@
-import { Offset } from '@gregor/base'
+import { countLeading, Offset } from '@gregor/base'
 import type { LogRead } from '@gregor/log'
 import { BATCH_HEADER_BYTES, baseOffsetOf, batchBytesOf, hasWholeBatch, lastOffsetOf } from '@gregor/protocol'
 import type { Footer, IndexEntry } from '../core/footer.ts'
@@ -36,13 +36,7 @@ export const positionAfter = (footer: Footer, offset: number): number | undefine
   footer.index[entryAfter(footer, offset)]?.position
 
 function entryAfter({ index }: Footer, offset: number): number {
-  let low = 0
-  for (let high = index.length; low < high;) {
-    const middle = (low + high) >>> 1
-    if (index[middle]!.baseOffset <= offset) low = middle + 1
-    else high = middle
-  }
-  return low
+  return countLeading(index, ({ baseOffset }) => baseOffset <= offset)
 }
 
 /**

@@ -1,4 +1,4 @@
-import { TopicId } from '@gregor/base'
+import { TopicId, tryParseJson } from '@gregor/base'
 import type { TopicHistory, TopicManifest } from '@gregor/metadata'
 import { bodyOf, type Bucket, getIfExists, listAll } from '@gregor/s3'
 import { DamagedObjectError } from '../core/footer.ts'
@@ -60,17 +60,9 @@ export async function readJson<Value>(
 ): Promise<Value | undefined> {
   const bytes = await getIfExists(bucket, key)
   if (bytes === undefined) return undefined
-  const value = parsed(bytes.toString())
+  const value = (tryParseJson(bytes.toString()) ?? {}) as object
   if (isSound(value)) return value as Value
   throw new DamagedObjectError(`the object ${key} is damaged: restore its previous content, or delete it`)
-}
-
-function parsed(text: string): object {
-  try {
-    return (JSON.parse(text) as object | null) ?? {}
-  } catch {
-    return {}
-  }
 }
 
 const isCount = (value: unknown): boolean => Number.isSafeInteger(value) && (value as number) > 0

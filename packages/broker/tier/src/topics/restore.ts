@@ -1,4 +1,4 @@
-import type { TopicId } from '@gregor/base'
+import { pause, type TopicId } from '@gregor/base'
 import type { Bucket } from '@gregor/s3'
 import { DamagedObjectError } from '../core/footer.ts'
 import { directoryOf } from '../marker.ts'
@@ -105,7 +105,7 @@ async function isAlive(
   if (clock.wallMs() - heartbeat.writtenMs > LONG_SILENT_MS) return false
   const untilMs = clock.monotonicMs() + Math.min(2 * heartbeat.everyMs + FAILOVER_MS, LONG_SILENT_MS)
   while (clock.monotonicMs() < untilMs) {
-    await new Promise<void>((resolve) => scheduler.after(POLL_INTERVAL_MS, resolve))
+    await pause(scheduler, POLL_INTERVAL_MS)
     if ((await readHeartbeat(bucket))?.writtenMs !== heartbeat.writtenMs) return true
   }
   return false

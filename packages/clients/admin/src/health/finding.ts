@@ -1,3 +1,4 @@
+import { listText } from '@gregor/base/format'
 import * as s from '../schema.ts'
 
 export const finding = s.object({
@@ -14,9 +15,4 @@ export type Finding = s.Infer<typeof finding>
 export const problem = (what: string, todo: string): Finding => ({ level: 'problem', what, todo })
 export const remark = (what: string, todo: string): Finding => ({ level: 'remark', what, todo })
 
-const NAMES_MAX = 10
-
-export function some(names: readonly string[]): string {
-  const more = names.length - NAMES_MAX
-  return `${names.slice(0, NAMES_MAX).join(', ')}${more > 0 ? ` and ${more} more` : ''}`
-}
+export const some = (names: readonly string[]): string => listText(names, 10)

@@ -1,4 +1,5 @@
 import type { ConnectionOptions } from 'node:tls'
+import { tryParseJson } from '@gregor/base'
 import { httpRequest } from '@gregor/base/http'
 import { LoginError } from '../errors.ts'
 import type { TokenEndpoint } from '../sasl/login-settings.ts'
@@ -65,10 +66,4 @@ async function post(endpoint: TokenEndpoint, tls: ConnectionOptions): Promise<{ 
   return { status: reply.status, body: await reply.text() }
 }
 
-function fieldsOf(json: string): Readonly<Record<string, unknown>> {
-  try {
-    return Object(JSON.parse(json)) as Record<string, unknown>
-  } catch {
-    return {}
-  }
-}
+const fieldsOf = (json: string) => Object(tryParseJson(json)) as Readonly<Record<string, unknown>>

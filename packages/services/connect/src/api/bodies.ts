@@ -1,11 +1,9 @@
 import type { ConnectorConfig } from '@gregor/admin/connect'
+import { isObject } from '@gregor/base'
 import { HttpError } from '@gregor/http'
 import type { JobDefinition } from '@gregor/jobs'
 
 const KEYS_MAX = 1000
-
-const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value)
 
 /** As in Kafka Connect, numbers and booleans are converted to strings. A null removes the key from `base`. */
 export function configIn(body: unknown, base: ConnectorConfig = {}): ConnectorConfig {

@@ -1,4 +1,4 @@
-import { compileRegex, LruMap } from '@gregor/base'
+import { compileRegex, entryOf, LruMap } from '@gregor/base'
 
 type Regex = Exclude<ReturnType<typeof compileRegex>, string>
 
@@ -52,9 +52,7 @@ export function perTopic<Result extends string | boolean>(
 ): (topic: string) => Result {
   const cache = new LruMap<Result>(CACHED_TOPICS_MAX)
   return (topic) => {
-    let result = cache.get(topic)
-    if (result === undefined) cache.set(topic, (result = compute(topic)))
-    return result
+    return entryOf(cache, topic, () => compute(topic))
   }
 }
 

@@ -1,5 +1,6 @@
 import type { Refusal } from '@gregor/admin/links'
 import { type BrokerId, pause } from '@gregor/base'
+import { listText } from '@gregor/base/format'
 import { KafkaError } from '@gregor/client'
 import type { Link, LinkProblem } from '@gregor/metadata'
 import type { LinkContext, StateCopier } from '../parts.ts'
@@ -45,23 +46,15 @@ export function refuseIfAny(problems: readonly LinkProblem[]): void {
   if (problems.length > 0) throw new RefusedError('conflict', ...problems)
 }
 
-const NAMES_MAX = 8
-
-/** Lists the first few names, followed by the number of omitted names. */
-export function some(names: readonly string[]): string {
-  const more = names.length - NAMES_MAX
-  return `${names.slice(0, NAMES_MAX).join(', ')}${more > 0 ? ` and ${more} more` : ''}`
-}
-
 /** Returns a single problem whose message ends with the names, or an empty list if there are no names. */
 export const problemOf = (names: readonly string[], code: string, message: string, nextStep: string): LinkProblem[] =>
-  names.length === 0 ? [] : [problem(code, `${message}: ${some(names)}`, nextStep)]
+  names.length === 0 ? [] : [problem(code, `${message}: ${listText(names)}`, nextStep)]
 
 export function requireLink({ image }: Pick<CommandContext, 'image'>, name: string): Link {
   const link = image.links.get(name)
   if (link !== undefined) return link
   const names = image.links.values().map((other) => other.name)
-  const known = names.length === 0 ? 'This cluster has no links.' : `This cluster's links are: ${some(names)}.`
+  const known = names.length === 0 ? 'This cluster has no links.' : `This cluster's links are: ${listText(names)}.`
   const nextStep = `${known} A link is stored in the cluster that receives the copy, so check --bootstrap.`
   throw new RefusedError('not-found', problem('no-such-link', `there is no link ${name}`, nextStep))
 }

@@ -1,6 +1,6 @@
 import { groupBy } from '@gregor/base'
+import { listText } from '@gregor/base/format'
 import type { SyncReport } from '../reports.ts'
-import { some } from './context.ts'
 import type { StatusProblem } from './types.ts'
 
 type Reported = SyncReport['problems'][number]
@@ -17,7 +17,8 @@ export function mergeProblems(problems: readonly Reported[]): StatusProblem[] {
     const byMessage = [...groupBy(similar, ({ message }) => message).values()]
     if (byMessage.length <= SIMILAR_MAX) return byMessage.map(asOne)
     const merged = asOne(similar)
-    const others = merged.topics.length > 1 ? some(merged.topics.slice(1)) : `${byMessage.length - 1} more partitions`
+    const others =
+      merged.topics.length > 1 ? listText(merged.topics.slice(1)) : `${byMessage.length - 1} more partitions`
     return { ...merged, message: `${merged.message.replace(/\.$/, '')}. The same is true of ${others}` }
   })
 }

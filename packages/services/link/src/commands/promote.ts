@@ -1,3 +1,4 @@
+import { listText } from '@gregor/base/format'
 import { KafkaError, partitionText, unlessFailed } from '@gregor/client'
 import type { Link, LinkProblem } from '@gregor/metadata'
 import { topicMatcher } from '../state/select-topics.ts'
@@ -11,7 +12,6 @@ import {
   RefusedError,
   refuseIfAny,
   requireLink,
-  some,
   wait,
   withSource
 } from './context.ts'
@@ -277,9 +277,9 @@ export function rollBack(context: CommandContext, link: string): Promise<void> {
 
 async function explain({ source }: Promotion, { fence }: Command, { code, partitions }: WritersError, sinceMs: number) {
   const writers = (await unlessFailed(nameWriters(source, partitions, sinceMs))) ?? []
-  const places = some(partitions.map(partitionText))
+  const places = listText(partitions.map(partitionText))
   const who =
-    writers.length > 0 ? some(writers) : 'producers that are not idempotent, or that the source does not describe'
+    writers.length > 0 ? listText(writers) : 'producers that are not idempotent, or that the source does not describe'
   if (code === 'open-transaction') {
     const nextStep = 'Let the producers commit or abort, or wait until their transactions time out.'
     return new RefusedError(

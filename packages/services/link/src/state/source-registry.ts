@@ -1,3 +1,4 @@
+import { isObject, tryParseJson } from '@gregor/base'
 import type { Link } from '@gregor/metadata'
 import type { RegistryPorts, RegistryItem } from '../ports.ts'
 import { forEachConcurrently, ProblemError } from './task.ts'
@@ -10,9 +11,6 @@ const PAGE = 1000
 export const REGISTRY_REQUESTS_MAX = 4
 
 export const versionKey = ({ subject, version }: Fields): string => JSON.stringify([subject, version])
-
-const isFields = (value: unknown): value is Fields =>
-  typeof value === 'object' && value !== null && !Array.isArray(value)
 
 /** Reads a schema registry that has Confluent's API. */
 export class SourceRegistry {
@@ -32,14 +30,14 @@ export class SourceRegistry {
     if (all === undefined || all.length === 0) return this.#versionsBySubject()
     const live = (await this.#list('/schemas?subjectPrefix=:*:')) ?? this.#unexpected('/schemas')
     const marked = (items: unknown[], deleted: boolean): Fields[] =>
-      items.filter(isFields).map((item) => ({ ...item, deleted }))
+      items.filter(isObject).map((item) => ({ ...item, deleted }))
     return new Map([...marked(all, true), ...marked(live, false)].map((fields) => [versionKey(fields), fields]))
   }
 
   /** Returns the config that is set for a subject, or for the whole registry if `subject` is empty. */
   async config(subject: string): Promise<Fields> {
     const body = await this.#json(subject === '' ? '/config' : `/config/${encodeURIComponent(subject)}`)
-    return isFields(body) ? body : {}
+    return isObject(body) ? body : {}
   }
 
   async #versionsBySubject(): Promise<Map<string, Fields>> {
@@ -51,7 +49,7 @@ export class SourceRegistry {
       const live = (await this.#list(`${path}?deleted=false`)) ?? []
       for (const version of numbers) {
         const fields = await this.#json(`${path}/${Number(version)}?deleted=true`)
-        if (isFields(fields)) found.set(versionKey(fields), { ...fields, deleted: !live.includes(version) })
+        if (isObject(fields)) found.set(versionKey(fields), { ...fields, deleted: !live.includes(version) })
       }
     }
     await forEachConcurrently(subjects, read, REGISTRY_REQUESTS_MAX)
@@ -87,11 +85,8 @@ export class SourceRegistry {
           "Set basic.auth.user.info or bearer.auth.token in the link's client file, for a user that may read all subjects."
       })
     if (status !== 200) return this.#unexpected(path, `status ${status}`)
-    try {
-      return JSON.parse(body)
-    } catch {
-      return this.#unexpected(path)
-    }
+    const json = tryParseJson(body)
+    return json === undefined ? this.#unexpected(path) : json
   }
 
   #unexpected(path: string, what = 'an unexpected response'): never {

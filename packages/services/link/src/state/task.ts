@@ -1,4 +1,5 @@
 import { Semaphore } from '@gregor/base'
+import { listText } from '@gregor/base/format'
 import { type ClientContext, KafkaError } from '@gregor/client'
 import {
   isReadOnly,
@@ -72,10 +73,6 @@ export function mirrorTopics(
   return found
 }
 
-export function chunksOf<Item>(items: readonly Item[], size: number): Item[][] {
-  return Array.from({ length: Math.ceil(items.length / size) }, (_, at) => items.slice(at * size, (at + 1) * size))
-}
-
 const IN_FLIGHT_MAX = 64
 
 /** Waits for all of the work even if some fails, so that no request of a round is still in flight in the next round. */
@@ -90,5 +87,4 @@ export async function forEachConcurrently<Item>(
 }
 
 /** Shortens a list for a message. */
-export const someOf = (names: readonly string[]): string =>
-  names.slice(0, 3).join(', ') + (names.length > 3 ? ` and ${names.length - 3} more` : '')
+export const someOf = (names: readonly string[]): string => listText(names, 3)

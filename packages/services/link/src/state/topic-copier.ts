@@ -1,4 +1,4 @@
-import { TopicId, ZERO_TOPIC_ID } from '@gregor/base'
+import { chunksOf, TopicId, ZERO_TOPIC_ID } from '@gregor/base'
 import { KafkaError, responseText } from '@gregor/client'
 import { ConfigResourceType } from '@gregor/config'
 import { isCopiedConfig, isReadOnly, type Link, type TopicImage } from '@gregor/metadata'
@@ -11,7 +11,6 @@ import { sourceProblem } from '../source.ts'
 import { readBrokerSettings } from './local-config.ts'
 import { schemasTopic, selectTopics } from './select-topics.ts'
 import {
-  chunksOf,
   forEachConcurrently,
   locally,
   localProblem,

@@ -1,4 +1,5 @@
 import { isUtf8 } from 'node:buffer'
+import { tryParseJson } from '@gregor/base'
 
 /** Data above this size is treated as binary, because parsing and escaping it would take too much memory and time. */
 export const TEXT_BYTES_MAX = 4 << 20
@@ -7,11 +8,7 @@ export const TEXT_BYTES_MAX = 4 << 20
 export function asJsonLine(bytes: Buffer): string | undefined {
   if (bytes.length > TEXT_BYTES_MAX || !isUtf8(bytes)) return undefined
   const text = bytes.toString()
-  try {
-    JSON.parse(text)
-  } catch {
-    return undefined
-  }
+  if (tryParseJson(text) === undefined) return undefined
   // This is safe because JSON allows line breaks only between tokens.
   return text.replaceAll(/[\r\n][ \t]*/g, '')
 }

@@ -1,3 +1,4 @@
+import { tryParseJson } from '@gregor/base'
 import { type ClientContext, Consumer, fetchAt, offsetsAt, retry } from '@gregor/client'
 import type { ChildContext } from '@gregor/runtime/child'
 import type { InputStart } from '../continuous/query-config.ts'
@@ -44,11 +45,8 @@ export async function keyColumnsOf(context: ClientContext, { topic, columns }: T
 }
 
 function objectIn(value: Buffer): Record<string, unknown> | undefined {
-  try {
-    return { ...JSON.parse(value.toString()) } as Record<string, unknown>
-  } catch {
-    return undefined
-  }
+  const json = tryParseJson(value.toString())
+  return json === undefined ? undefined : { ...(json as object) }
 }
 
 export interface History {

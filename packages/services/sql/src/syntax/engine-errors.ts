@@ -1,3 +1,4 @@
+import { tryParseJson } from '@gregor/base'
 import { nearestName } from '@gregor/config'
 import { asTyped } from '../engine/quote.ts'
 import { SqlError } from '../sql-error.ts'
@@ -13,11 +14,7 @@ export interface EngineFailure {
 
 export function engineFailureOf({ message }: Error): EngineFailure | undefined {
   const start = message.indexOf('{"exception_type"')
-  try {
-    return start < 0 ? undefined : (JSON.parse(message.slice(start)) as EngineFailure)
-  } catch {
-    return undefined
-  }
+  return start < 0 ? undefined : (tryParseJson(message.slice(start)) as EngineFailure | undefined)
 }
 
 export interface FailedQuery {

@@ -1,3 +1,4 @@
+import { entryOf } from '@gregor/base'
 import type { Schema, StructSchema, TypedValue, Value } from './schema.ts'
 
 export const isList = (value: Value): value is readonly Value[] => Array.isArray(value)
@@ -12,11 +13,7 @@ export function perSchema<Compiled, Key extends Schema = Schema>(
   compile: (schema: Key) => Compiled
 ): (schema: Key) => Compiled {
   const cache = new WeakMap<Key, Compiled>()
-  return (schema) => {
-    let compiled = cache.get(schema)
-    if (compiled === undefined) cache.set(schema, (compiled = compile(schema)))
-    return compiled
-  }
+  return (schema) => entryOf(cache, schema, () => compile(schema))
 }
 
 export const fieldIndexes = perSchema(

@@ -1,5 +1,5 @@
+import { listText } from '@gregor/base/format'
 import type { Comparison, Finding } from '../language.ts'
-import { listed } from '../lists.ts'
 import { shortName } from '../names.ts'
 import { ComparisonCache } from '../comparison-cache.ts'
 import {
@@ -101,7 +101,7 @@ class Resolution {
     const advice = readerIsNew
       ? 'Keep all symbols, or give the enum a default.'
       : 'Symbols can be added to an enum only if it already has a default.'
-    const text = `The enum ${reader.name} in ${readerName} is missing ${listed(missing)}, which ${writerName} may write. ${advice}`
+    const text = `The enum ${reader.name} in ${readerName} is missing ${listText(missing)}, which ${writerName} may write. ${advice}`
     return [{ code: 'MISSING_ENUM_SYMBOLS', text }]
   }
 }

@@ -1,3 +1,4 @@
+import { listText } from '@gregor/base/format'
 import {
   exactFloat,
   excerpt,
@@ -14,7 +15,6 @@ import {
   physicalJson,
   whyNotExact
 } from '@gregor/data'
-import { listed } from '../lists.ts'
 import { attempt, Budget, payloadMismatch } from '../refusal.ts'
 import type { EncodeOptions } from '../types.ts'
 import { type Branch, logicalSchemaOf } from './annotations.ts'
@@ -131,7 +131,7 @@ class Encoder {
     const unknown = [...json.keys()].find((key) => !names.has(key))!
     return {
       path: [unknown],
-      reason: () => `is not a field of ${type.name}, which has ${listed([...names]) || 'none'}`
+      reason: () => `is not a field of ${type.name}, which has ${listText([...names]) || 'none'}`
     }
   }
 
@@ -247,7 +247,7 @@ const wrongType = (type: AvroType, json: Json): Mismatch => ({
 
 function expected(type: AvroType): string {
   if (type.kind === 'union') return `of type ${type.branches.map(nameOf).join(' or ')}`
-  if (type.kind === 'enum') return `one of ${listed(type.symbols)}`
+  if (type.kind === 'enum') return `one of ${listText(type.symbols)}`
   if (decimalOf(type) !== undefined) return 'a number'
   if (type.kind === 'bytes') return 'base64, or a string in which each character (at most \\u00ff) represents one byte'
   if (type.kind === 'fixed')

@@ -1,6 +1,6 @@
+import { listText } from '@gregor/base/format'
 import { compareDecimals, excerpt, isJsonArray, isJsonObject, isMultiple, type Json, JsonNumber } from '@gregor/data'
 import type { Finding } from '../language.ts'
-import { listed } from '../lists.ts'
 import { type Kind, kindOf, type LimitKeyword, type Shape, typeNames } from './model.ts'
 import { matcherOf } from './patterns/pattern.ts'
 import { stricter, type Walk, type Written } from './written.ts'
@@ -46,7 +46,7 @@ export function readValues(reader: Shape, written: Written, walk: Walk): Finding
   const missing =
     written.values && [...written.values].filter(([key]) => !values.has(key)).map(([, value]) => excerpt(value))
   if (missing?.length === 0) return []
-  const demand = missing === undefined ? 'allows only listed values' : `rejects ${listed(missing)}`
+  const demand = missing === undefined ? 'allows only listed values' : `rejects ${listText(missing)}`
   return [stricter('ENUM_ARRAY_NARROWED', reader, demand, walk)]
 }
 

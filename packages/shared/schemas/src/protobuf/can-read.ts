@@ -1,6 +1,6 @@
 import { groupBy } from '@gregor/base'
+import { listText } from '@gregor/base/format'
 import type { Comparison, Finding } from '../language.ts'
-import { listed } from '../lists.ts'
 import { featureOf, isDelimited } from './features.ts'
 import type { ProtoSchema } from './link.ts'
 import { allMessages, entryNameOf, entryOf, type Field, isMapEntry, type Message } from './model.ts'
@@ -225,4 +225,4 @@ function groupOf({ kind, name }: Type): string {
 const isRequired = (field: Field): boolean =>
   field.label === 'required' || featureOf('field_presence', field) === 'LEGACY_REQUIRED'
 const byNumber = ({ fields }: Message): Map<number, Field> => new Map(fields.map((field) => [field.number, field]))
-const namesOf = (fields: readonly Field[]): string => listed(fields.map(({ name }) => name))
+const namesOf = (fields: readonly Field[]): string => listText(fields.map(({ name }) => name))

@@ -1,7 +1,7 @@
+import { listText } from '@gregor/base/format'
 import protobufjs, { type Message, type Root, type Type, type Writer } from 'protobufjs'
 import descriptors from 'protobufjs/ext/descriptor.js'
 import type { Codec } from '../language.ts'
-import { listed } from '../lists.ts'
 import { fullName } from '../names.ts'
 import { payloadMismatch, payloadJson, refusing } from '../refusal.ts'
 import { encodeDescriptor } from './descriptor.ts'
@@ -85,6 +85,6 @@ function findMessage(messages: readonly PlacedMessage[], wanted: string | undefi
   return (
     messages.find(({ name }) => name === wanted) ??
     messages.find(({ name }) => name.endsWith(`.${wanted}`)) ??
-    payloadMismatch(`The schema has no message ${wanted}. It has ${listed(messages.map(({ name }) => name))}.`)
+    payloadMismatch(`The schema has no message ${wanted}. It has ${listText(messages.map(({ name }) => name))}.`)
   )
 }

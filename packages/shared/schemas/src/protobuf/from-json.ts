@@ -1,3 +1,4 @@
+import { listText } from '@gregor/base/format'
 import protobufjs, { type Enum, type Field, type Type } from 'protobufjs'
 import protojson from 'protobufjs/ext/protojson.js'
 import {
@@ -17,7 +18,6 @@ import {
   toPlain,
   whyNotExact
 } from '@gregor/data'
-import { listed } from '../lists.ts'
 import { attempt, payloadMismatch } from '../refusal.ts'
 import { hasOwnForm, keyOf, type Members, takesNull, UNKNOWN_KEY } from './json-form.ts'
 
@@ -184,7 +184,7 @@ function enumNumber(field: Field, type: Enum, json: Json): number {
   // oxlint-disable-next-line no-underscore-dangle -- protobufjs has no public way to ask this
   const isOpen = (type as unknown as { _features: Members })._features['enum_type'] !== 'CLOSED'
   if (number !== undefined && (isOpen || number in type.valuesById)) return number
-  return wrong(field, `one of ${listed(Object.keys(type.values))}`, json)
+  return wrong(field, `one of ${listText(Object.keys(type.values))}`, json)
 }
 
 function mapKey(field: Field, key: string): string {

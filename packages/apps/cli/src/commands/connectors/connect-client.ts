@@ -1,6 +1,6 @@
 import type { AdminRequest, AdminServer, Session } from '@gregor/admin'
 import { type ConnectorConfig, type ConnectorStatus, connectPath, type Validation } from '@gregor/admin/connect'
-import { addressText } from '@gregor/base'
+import { addressText, tryParseJson } from '@gregor/base'
 import { KafkaError } from '@gregor/client'
 import { CommandError } from '../../errors.ts'
 import { printableLines } from '../../format/printable-lines.ts'
@@ -46,7 +46,7 @@ export class ConnectClient {
       const doubt = isRead ? '' : '. Check whether the change was made before you try again'
       throw new CommandError(`${where} did not respond: ${cause.message}${doubt}`, { cause })
     })
-    const parsed = parsedJson(text)
+    const parsed = tryParseJson(text || '{}') as { readonly message?: string } | undefined
     if (status < 300 && parsed !== undefined) return parsed as Body
     const { message = `${where} sent an unexpected response with HTTP status ${status}` } = parsed ?? {}
     const listing = path.startsWith('/connectors/') ? 'list' : 'plugins'
@@ -63,13 +63,5 @@ export class ConnectClient {
   validate(config: ConnectorConfig, { connects }: { readonly connects: boolean }): Promise<Validation> {
     const plugin = encodeURIComponent(config['connector.class']!.trim())
     return this.call('PUT', `/connector-plugins/${plugin}/config/validate?connect=${connects}`, config)
-  }
-}
-
-function parsedJson(text: string): { readonly message?: string } | undefined {
-  try {
-    return text === '' ? {} : (JSON.parse(text) as object)
-  } catch {
-    return undefined
   }
 }

@@ -1,7 +1,7 @@
 import type { ResultOf, Session } from '@gregor/admin'
 import { describeGroup, type GroupMember, type PartitionLag, type StreamsWithLag } from '@gregor/admin/groups'
 import { type Finding, some } from '@gregor/admin/health'
-import { count, duration } from '@gregor/base/format'
+import { count, duration, sentence } from '@gregor/base/format'
 import { partitionText } from '@gregor/client'
 import { list, table } from '../../format/table.ts'
 import type { Report } from '../../report.ts'
@@ -83,8 +83,6 @@ function membersTable(members: readonly GroupMember[]): string {
     ])
   )
 }
-
-const sentence = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`
 
 const findingText = ({ what, todo }: Finding): string => `${sentence(what)} ${sentence(todo)}`
 

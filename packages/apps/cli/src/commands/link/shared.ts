@@ -1,5 +1,5 @@
 import { asSentence } from '@gregor/admin/links'
-import { count, printable } from '@gregor/base/format'
+import { count, listText, printable } from '@gregor/base/format'
 import type { Report } from '../../report.ts'
 
 export interface ChangeOptions {
@@ -24,8 +24,6 @@ interface Result {
   readonly warnings: readonly Problem[]
 }
 
-const NAMES_MAX = 8
-
 /** Topics may be separated by spaces or by commas. */
 export const selection = (name: string, topics: readonly string[], { dryRun, exclude }: ChangeOptions) => ({
   name,
@@ -34,10 +32,7 @@ export const selection = (name: string, topics: readonly string[], { dryRun, exc
   excludedTopics: exclude
 })
 
-export function namesText(names: readonly string[]): string {
-  const more = names.length - NAMES_MAX
-  return printable(`${names.slice(0, NAMES_MAX).join(', ')}${more > 0 ? ` and ${more} more` : ''}`)
-}
+export const namesText = (names: readonly string[]): string => printable(listText(names))
 
 /** Returns text like `2 topics (orders, payments)`. */
 export const topicsText = ({ topics }: Pick<Result, 'topics'>): string =>

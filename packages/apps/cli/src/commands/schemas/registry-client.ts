@@ -1,5 +1,5 @@
 import { type AdminRequest, type AdminResponse, type AdminServer, type Session, urlWith } from '@gregor/admin'
-import { addressText } from '@gregor/base'
+import { addressText, tryParseJson } from '@gregor/base'
 import { printable } from '@gregor/base/format'
 import { KafkaError } from '@gregor/client'
 import type { SchemaType } from '@gregor/data'
@@ -81,7 +81,7 @@ export class RegistryClient {
   ): Promise<Body> {
     const url = urlWith(path, query)
     const { status, text } = await this.#send({ method, url, headers, body: body && JSON.stringify(body) })
-    const parsed = parsedJson(text)
+    const parsed = tryParseJson(text) as { readonly error_code?: number; readonly message?: string } | undefined
     if (status === 200 && parsed !== undefined) return parsed as Body
     const { error_code: code = status, message = `The schema registry responded with HTTP status ${status}.` } =
       parsed ?? {}
@@ -112,13 +112,5 @@ export class RegistryClient {
         cause
       })
     }
-  }
-}
-
-function parsedJson(text: string): { readonly error_code?: number; readonly message?: string } | undefined {
-  try {
-    return JSON.parse(text) as object
-  } catch {
-    return undefined
   }
 }

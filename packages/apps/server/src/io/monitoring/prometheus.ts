@@ -1,5 +1,5 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
-import type { Clock, MetricDefinition, Metrics } from '@gregor/base'
+import { type Clock, entryOf, type MetricDefinition, type Metrics } from '@gregor/base'
 import * as prometheus from 'prom-client'
 import { MetricFamily } from '../../metrics/metric-family.ts'
 
@@ -39,12 +39,7 @@ export function createPrometheusMetrics({ tables, clock, ofProcess }: Prometheus
   const collectors: (() => void)[] = []
   const families = new Map<string, MetricFamily>()
   const familyOf = (definition: MetricDefinition): MetricFamily => {
-    let family = families.get(definition.name)
-    if (family === undefined) {
-      family = new MetricFamily(definition)
-      families.set(definition.name, family)
-    }
-    return family
+    return entryOf(families, definition.name, () => new MetricFamily(definition))
   }
   for (const definition of tables.flatMap((table) => Object.values(table))) familyOf(definition)
   const declared = new Set(families.keys())

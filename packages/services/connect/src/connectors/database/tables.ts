@@ -1,4 +1,4 @@
-import { groupBy } from '@gregor/base'
+import { entryOf, groupBy } from '@gregor/base'
 import { RecordError } from '@gregor/data'
 import type { Settings } from './config/settings.ts'
 import { type Database, type Table, type TableName, tableText } from './database.ts'
@@ -7,7 +7,7 @@ import type { Change } from './rows/changes.ts'
 import { Mapping } from './rows/mapping.ts'
 import { type Step, TableChanges } from './rows/merge.ts'
 import { type NewColumn, newColumns } from './rows/new-columns.ts'
-import { cached, type Shape } from './rows/shapes.ts'
+import type { Shape } from './rows/shapes.ts'
 
 interface Target {
   readonly table: Table
@@ -44,7 +44,7 @@ export class Tables {
   /** Returns the statements for these changes, table by table. */
   async plan(changes: readonly Change[]): Promise<Step[]> {
     const steps: Step[] = []
-    const idOf = ({ table }: Change): string => cached(this.#ids, table, () => JSON.stringify(table))
+    const idOf = ({ table }: Change): string => entryOf(this.#ids, table, () => JSON.stringify(table))
     for (const [id, ofTable] of groupBy(changes, idOf)) {
       // If the records have a new shape, a column's type may have changed too, and the old type could round its values.
       if (ofTable.some(({ shape }) => !this.#seenShapes.has(shape))) {
@@ -94,7 +94,7 @@ export class Tables {
   }
 
   #mappingOf({ table, mappings }: Target, shape: Shape): Mapping {
-    return cached(mappings, shape, () => {
+    return entryOf(mappings, shape, () => {
       const mapping = new Mapping(this.#settings, table, shape)
       if (table.columns.length === 0 || shape.keyCount === 0) return mapping
       const absent = shape.fields[mapping.key.indexOf(-1)]

@@ -1,3 +1,4 @@
+import { entryOf } from '@gregor/base'
 import { perSchema, type Schema } from '@gregor/data'
 import { type FileFormat, type FormatSettings, openFormat, type Row } from '../../formats/write/index.ts'
 import type { SinkRecord } from '../../kit/index.ts'
@@ -77,11 +78,7 @@ export class GrowingSet implements FileSet {
   add({ record, row, directory, timeMs }: PreparedRecord): OpenFile {
     const { settings, layout, spool } = this.#parts
     const key = settings.separatesSchemas ? `${directory}\n${signatureOf(row.schema)}` : directory
-    let file = this.files.get(key)
-    if (file === undefined) {
-      file = new OpenFile(`${directory}/${layout.fileNameOf(record.origin)}`, spool)
-      this.files.set(key, file)
-    }
+    const file = entryOf(this.files, key, () => new OpenFile(`${directory}/${layout.fileNameOf(record.origin)}`, spool))
     const { offset } = record.origin
     const followsGap = offset > this.#next
     if (followsGap) this.#gaps.push(this.#next)
@@ -136,8 +133,7 @@ export class PlannedSet implements FileSet {
 
   add({ record, row }: PreparedRecord): OpenFile {
     const planned = this.#fileOf(record.origin.offset)!
-    let file = this.files.get(planned.path)
-    if (file === undefined) this.files.set(planned.path, (file = new OpenFile(planned.path, this.#spool)))
+    const file = entryOf(this.files, planned.path, () => new OpenFile(planned.path, this.#spool))
     this.sizeBytes += file.add(row)
     return file
   }

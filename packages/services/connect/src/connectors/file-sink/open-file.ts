@@ -1,3 +1,4 @@
+import { entryOf } from '@gregor/base'
 import { perSchema, type Schema } from '@gregor/data'
 import { type FileFormat, type Row, sizeOf } from '../../formats/write/index.ts'
 import type { Chunk, EncodedFile, Spool, SpoolFile } from './ports.ts'
@@ -36,8 +37,7 @@ export class OpenFile {
    */
   add({ schema, value }: Row, start?: number): number {
     const signature = signatureOf(schema)
-    let index = this.#schemaIndexes.get(signature)
-    if (index === undefined) this.#schemaIndexes.set(signature, (index = this.#schemas.push(schema) - 1))
+    const index = entryOf(this.#schemaIndexes, signature, () => this.#schemas.push(schema) - 1)
     this.#chunk ??= { schemas: [], values: [], starts: [] }
     this.#chunk.schemas.push(index)
     this.#chunk.values.push(value)

@@ -1,3 +1,4 @@
+import { listText } from '@gregor/base/format'
 import type { Config, Problem } from '../../kit/index.ts'
 import { type Database, listTables, quoted, quotedTable, select, type Table } from './catalog.ts'
 import { fullName, publicationNameOf, slotNameOf, tableFilterOf, type TableName } from './settings.ts'
@@ -32,10 +33,7 @@ export interface TablePlan {
 const commentStart = 'Created by Gregor for the slot '
 export const commentOf = (config: Config): string => commentStart + slotNameOf(config)
 
-const NAMES_SHOWN_MAX = 10
-export const abridged = (names: readonly string[]): string =>
-  names.slice(0, NAMES_SHOWN_MAX).join(', ') +
-  (names.length > NAMES_SHOWN_MAX ? ` and ${names.length - NAMES_SHOWN_MAX} more` : '')
+export const abridged = (names: readonly string[]): string => listText(names, 10)
 
 export async function readPublication(database: Database, config: Config): Promise<Publication | undefined> {
   const [publication] = await select<Publication>(

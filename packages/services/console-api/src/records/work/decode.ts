@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer'
-import type { Result } from '@gregor/base'
+import { type Result, tryParseJson } from '@gregor/base'
 import { envelopeJson, schemaHeaderOf } from '@gregor/data'
 import type { KafkaRecord } from '@gregor/protocol'
 import { guessBinary, readBinary } from '../formats/binary.ts'
@@ -99,10 +99,5 @@ const PARSED_LENGTH_MAX = 1 << 20
 function isJson(text: string): boolean {
   const trimmed = text.trim()
   if (!['{}', '[]'].includes(`${trimmed.at(0)}${trimmed.at(-1)}`)) return false
-  try {
-    if (text.length <= PARSED_LENGTH_MAX) JSON.parse(text)
-    return true
-  } catch {
-    return false
-  }
+  return text.length > PARSED_LENGTH_MAX || tryParseJson(text) !== undefined
 }

@@ -1,4 +1,4 @@
-import { durationText, plural } from '@gregor/base/format'
+import { durationText, listText, plural } from '@gregor/base/format'
 import type { GroupResponse } from '@gregor/console-api/responses'
 import { partitionName } from './offsets.ts'
 
@@ -26,10 +26,7 @@ export function diagnose(group: Observed, nowMs: number): Reason[] {
 
 const isBehind = ({ lag }: { readonly lag: string | null }): boolean => lag !== null && lag !== '0'
 
-function named(partitions: Observed['partitions']): string {
-  const first = partitions.slice(0, 3).map(partitionName).join(', ')
-  return partitions.length > 3 ? `${first} and ${partitions.length - 3} more` : first
-}
+const named = (partitions: Observed['partitions']): string => listText(partitions.map(partitionName), 3)
 
 function expired({ partitions, share }: Observed): Reason | undefined {
   const found = partitions.filter((partition) => partition.expired !== null)

@@ -1,4 +1,4 @@
-import { groupBy } from '@gregor/base'
+import { chunksOf, groupBy } from '@gregor/base'
 import { atBrokers, byTopic, checked, type Connection, KafkaError, sendCommit } from '@gregor/client'
 import { linkMemberId } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
@@ -7,7 +7,7 @@ import { FindCoordinatorApi } from '@gregor/protocol/messages/find-coordinator'
 import type { ListedGroup } from '@gregor/protocol/messages/list-groups'
 import { ShareGroupDescribeApi } from '@gregor/protocol/messages/share-group-describe'
 import type { LinkPorts } from '../../ports.ts'
-import { chunksOf, forEachConcurrently } from '../task.ts'
+import { forEachConcurrently } from '../task.ts'
 import { type GroupOffsets, listGroupsAt } from './read-offsets.ts'
 
 /** The group-related requests that a link sends to its own cluster. */

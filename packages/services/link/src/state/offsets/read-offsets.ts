@@ -1,9 +1,10 @@
+import { chunksOf } from '@gregor/base'
 import { checked, type Cluster, type CommittedOffset, type Connection, KafkaError } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import { DescribeShareGroupOffsetsApi } from '@gregor/protocol/messages/describe-share-group-offsets'
 import { type ListedGroup, ListGroupsApi } from '@gregor/protocol/messages/list-groups'
 import { OffsetFetchApi } from '@gregor/protocol/messages/offset-fetch'
-import { chunksOf, forEachConcurrently } from '../task.ts'
+import { forEachConcurrently } from '../task.ts'
 
 export interface GroupOffsets {
   readonly group: string

@@ -1,11 +1,10 @@
-import { infinityOf, type TimeLogical } from '@gregor/data'
+import { daysOf, infinityOf, type TimeLogical } from '@gregor/data'
 
 // These parsers work on bytes, because creating a string for each timestamp would double the cost of a typical record.
 
 const [DASH, COLON, PLUS, DOT, SPACE] = [0x2d, 0x3a, 0x2b, 0x2e, 0x20]
 const DATE_BYTES = 10
-const DAY_MS = 86_400_000
-const DAY_MICROS = DAY_MS * 1000
+const DAY_MICROS = 86_400_000_000
 /** DuckDB and PostgreSQL allow this TIME, so the output of a query can contain it. */
 const END_OF_DAY = Buffer.from('24:00:00')
 
@@ -26,11 +25,7 @@ export function parseDate(bytes: Uint8Array, start: number, end: number): number
   const month = twoDigits(bytes, start + 5)
   const day = twoDigits(bytes, start + 8)
   const digits = year * 10_000 + month * 100 + day
-  if (digits !== lastDate.digits) {
-    const date = new Date(0)
-    date.setUTCFullYear(year, month - 1, day)
-    lastDate = { digits, days: date.getUTCMonth() === month - 1 ? date.getTime() / DAY_MS : NaN }
-  }
+  if (digits !== lastDate.digits) lastDate = { digits, days: daysOf(year, month, day) ?? NaN }
   return lastDate.days
 }
 

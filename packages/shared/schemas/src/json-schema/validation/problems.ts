@@ -1,6 +1,6 @@
+import { listText } from '@gregor/base/format'
 import type { ErrorObject } from 'ajv'
 import { excerpt, isJsonObject, type Json } from '@gregor/data'
-import { listed } from '../../lists.ts'
 import { type Kind, kinds, type Shape, typeNames } from '../model.ts'
 import { flatten } from '../written.ts'
 
@@ -30,7 +30,7 @@ const wrongType = (allowed: readonly Kind[]): Problem => ({
 export function wrongValue(values: readonly Json[]): Problem {
   const texts = [...new Set(values.map(excerpt))]
   if (texts.length === 0) return wrongType([])
-  return { ...mismatch(`must be ${texts.length > 1 ? 'one of ' : ''}${listed(texts)}`), values }
+  return { ...mismatch(`must be ${texts.length > 1 ? 'one of ' : ''}${listText(texts)}`), values }
 }
 
 export const below = (path: string, problem: Problem): Problem => ({ ...problem, path: path + problem.path })

@@ -1,3 +1,4 @@
+import { listText } from '@gregor/base/format'
 import type { Subtopology, Topology } from '@gregor/protocol/messages/streams-group-heartbeat'
 
 export type { Subtopology, TopicInfo, Topology } from '@gregor/protocol/messages/streams-group-heartbeat'
@@ -20,9 +21,6 @@ export function requiredTopics({ subtopologies }: Topology): string[] {
 }
 
 /** Lists the first few names, so that a message stays short for a topology with hundreds of topics. */
-export function summarize(names: readonly string[]): string {
-  const listed = names.slice(0, NAMES_LISTED).join(', ')
-  return names.length > NAMES_LISTED ? `${listed} and ${names.length - NAMES_LISTED} more` : listed
-}
+export const summarize = (names: readonly string[]): string => listText(names, NAMES_LISTED)
 
 const NAMES_LISTED = 3

@@ -1,3 +1,4 @@
+import { tryParseJson } from '@gregor/base'
 import {
   bufferOf,
   debeziumTypes,
@@ -89,11 +90,7 @@ export function encoderOf(conversion: Conversion): Encoder {
 
 function isJsonText(schema: Schema | null, text: string): boolean {
   if (schema?.name === debeziumTypes.json) return true
-  try {
-    return /^\s*[[{]/.test(text) && JSON.parse(text) !== undefined
-  } catch {
-    return false
-  }
+  return /^\s*[[{]/.test(text) && tryParseJson(text) !== undefined
 }
 
 /**

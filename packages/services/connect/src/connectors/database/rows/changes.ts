@@ -1,9 +1,9 @@
-import { LruMap } from '@gregor/base'
+import { entryOf, LruMap } from '@gregor/base'
 import { fieldOf, RecordError, type Schema, type Value } from '@gregor/data'
 import type { SinkRecord } from '../../../kit/index.ts'
 import type { Settings } from '../config/settings.ts'
 import type { TableName } from '../database.ts'
-import { cached, FieldLists, type Fields, noFields, type Shape, shapeOf } from './shapes.ts'
+import { FieldLists, type Fields, noFields, type Shape, shapeOf } from './shapes.ts'
 import { sourceFieldsOf, tableNameOf } from './table-names.ts'
 
 /** What a record does to a table. `create` is a write that a change event has marked as a new row. */
@@ -98,8 +98,8 @@ export class ChangeReader {
     }
     const [keyFields, keyValues] = this.#keyOf(record)
     const { table, shapes } = this.#routeOf(record)
-    const byValue = cached(shapes[isEnvelope ? 'envelope' : 'flat'], keyFields, () => new WeakMap<Fields, Shape>())
-    const shape = cached(byValue, fields, () => shapeOf(this.#settings, record.topic, keyFields, fields, isEnvelope))
+    const byValue = entryOf(shapes[isEnvelope ? 'envelope' : 'flat'], keyFields, () => new WeakMap<Fields, Shape>())
+    const shape = entryOf(byValue, fields, () => shapeOf(this.#settings, record.topic, keyFields, fields, isEnvelope))
     const rowValues = row === null ? [] : valuesOf(row)
     const keyCount = keyValues.length
     const values = shape.positions.map((at) => (at < keyCount ? keyValues[at] : rowValues[at - keyCount]) ?? null)
@@ -122,7 +122,7 @@ export class ChangeReader {
   #routeOf(record: SinkRecord): Route {
     const source = this.#sourceFields.length === 0 ? undefined : this.#sourceOf(record)
     const id = source === undefined ? record.topic : JSON.stringify([record.topic, ...source.values()])
-    return cached(this.#routes, id, () => ({
+    return entryOf(this.#routes, id, () => ({
       table: tableNameOf(this.#settings, record.topic, source),
       shapes: { envelope: new WeakMap(), flat: new WeakMap() }
     }))

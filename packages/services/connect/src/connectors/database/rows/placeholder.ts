@@ -24,7 +24,7 @@ export function placeholderTest(placeholder: string): (value: Value) => boolean 
  * In a UUID array, the placeholder is a single element: the name-based UUID (RFC 4122 version 3) of the placeholder
  * bytes.
  */
-function uuidOf(bytes: Buffer): string {
+export function uuidOf(bytes: Buffer): string {
   const hash = createHash('md5').update(bytes).digest()
   hash[6] = (hash[6]! & 0x0f) | 0x30
   hash[8] = (hash[8]! & 0x3f) | 0x80

@@ -1,4 +1,4 @@
-import { LruMap } from '@gregor/base'
+import { entryOf, LruMap } from '@gregor/base'
 import { RecordError, type Schema, type Value } from '@gregor/data'
 import type { Settings } from '../config/settings.ts'
 
@@ -42,7 +42,7 @@ export class FieldLists {
 
   /** Describes a key that is a single value. `name` must be the same in each call. */
   single(name: string, schema: Schema | null): Fields {
-    return cached(this.#primitives, schema ?? noFields, () => [{ name, schema }])
+    return entryOf(this.#primitives, schema ?? noFields, () => [{ name, schema }])
   }
 }
 
@@ -51,16 +51,6 @@ function hasNames(object: ReadonlyMap<Value, Value>, fields: Fields): boolean {
   let index = 0
   for (const name of object.keys()) if (name !== fields[index++]!.name) return false
   return true
-}
-
-export function cached<Key, Item>(
-  cache: { get(key: Key): Item | undefined; set(key: Key, item: Item): unknown },
-  key: Key,
-  create: () => Item
-): Item {
-  let item = cache.get(key)
-  if (item === undefined) cache.set(key, (item = create()))
-  return item
 }
 
 /** Selects the key fields and applies the field filters. */

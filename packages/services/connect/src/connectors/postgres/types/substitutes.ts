@@ -1,5 +1,5 @@
-import { createHash } from 'node:crypto'
 import { debeziumTypes, decimalBytes, logicalTypes, RecordError, scaleOf, type Schema, type Value } from '@gregor/data'
+import { uuidOf } from '../../database/rows/placeholder.ts'
 import type { ColumnType } from './column-type.ts'
 import { NIL_UUID, type PostgresType } from './lookup.ts'
 
@@ -59,14 +59,6 @@ export function placeholderOf(schema: Schema, text: string): Value | undefined {
   if (schema.type === 'map') return new Map([[text, text]])
   if (schema.type !== 'array') return undefined
   if (/^(?:int|float)/.test(schema.items.type)) return [...Buffer.from(text)]
-  const item = schema.items.name === debeziumTypes.uuid ? nameUuid(text) : placeholderOf(schema.items, text)
+  const item = schema.items.name === debeziumTypes.uuid ? uuidOf(Buffer.from(text)) : placeholderOf(schema.items, text)
   return item === undefined ? undefined : [item]
-}
-
-/** Returns a version 3 UUID without a namespace, as Java's `UUID.nameUUIDFromBytes` does. */
-function nameUuid(text: string): string {
-  const bytes = createHash('md5').update(text).digest()
-  bytes[6] = (bytes[6]! & 0x0f) | 0x30
-  bytes[8] = (bytes[8]! & 0x3f) | 0x80
-  return bytes.toString('hex').replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')
 }
