@@ -3,9 +3,15 @@ import { brokerValues, ConfigResourceType, storedBatchBytesMax } from '@gregor/c
 import { type ControllerNode, createControllerNode, type TakenOver } from '@gregor/controller'
 import { createBroker, createBrokerMemory, type KafkaBroker, planMemory, prepareWithin } from '@gregor/kafka-api'
 import type { LogManager } from '@gregor/log'
-import { type MetadataDelta, type MetadataRecord, supportedFeatures, withBucketSupport } from '@gregor/metadata'
+import {
+  type MetadataDelta,
+  type MetadataImage,
+  type MetadataRecord,
+  supportedFeatures,
+  withBucketSupport
+} from '@gregor/metadata'
 import { ReplicaManager } from '@gregor/replication'
-import { FailureDetector, PeerPool, type PeerServer } from '@gregor/rpc'
+import { FailureDetector, type LogEndInput, PeerPool, type PeerServer } from '@gregor/rpc'
 import { keptEndOf } from '@gregor/share'
 import { processMetrics } from '../metrics/process-metrics.ts'
 import type { NodeConfig } from '../config/node-config.ts'
@@ -17,7 +23,6 @@ import type { DirectoryIdentities } from './storage/directory-identities.ts'
 import { type HttpParts, LazyHttp } from './admin/lazy-http.ts'
 import { logDirSettings } from './storage/log-dir-settings.ts'
 import { logDirsOf } from './storage/log-dirs-of.ts'
-import { logEndsOf } from './storage/log-ends.ts'
 import type { MetadataLog } from './storage/metadata-log.ts'
 import { checkBucketOfController } from './services/missing-bucket.ts'
 import { NodeLinks } from './services/node-links.ts'
@@ -283,4 +288,12 @@ function replication(
     },
     stop: () => replicas.shutdown()
   }
+}
+
+function logEndsOf(broker: BrokerId, image: MetadataImage, logs: LogManager): LogEndInput[] {
+  return [...image.partitionsOf(broker)].flatMap(({ topicId, partition }) => {
+    const log = logs.get(topicId, partition)
+    if (log === undefined || log.failure !== undefined) return []
+    return [{ topicId, partition, lastEpoch: log.lastEpoch, endOffset: log.logEndOffset }]
+  })
 }

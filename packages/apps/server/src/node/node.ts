@@ -1,16 +1,17 @@
-import { addressText, asError, NO_BROKER, shortageAdvice } from '@gregor/base'
+import { addressText, asError, NO_BROKER, type Random, shortageAdvice } from '@gregor/base'
 import type { TakenOver } from '@gregor/controller'
 import type { ShareStates } from '@gregor/coordinator'
 import { type KafkaBroker, planMemory } from '@gregor/kafka-api'
 import { storedBatchBytesMax } from '@gregor/config'
 import { type LogManager, openLogManager } from '@gregor/log'
-import { isInternalTopic, type MetadataDelta, type MetadataRecord } from '@gregor/metadata'
+import { isInternalTopic, kinds, type MetadataDelta, type MetadataRecord } from '@gregor/metadata'
+import { SALT_RANDOM_BYTES, saltPassword, scramKeys, scramSalt } from '@gregor/protocol'
+import type { BootstrapUser } from '../config/bootstrap-users.ts'
 import type { NodeConfig } from '../config/node-config.ts'
 import { cleanerSettings } from './storage/cleaner-settings.ts'
 import { composeNode, type NodeParts, type NodeResources } from './compose.ts'
 import type { Coordinators } from './coordinators/coordinators.ts'
 import { DirectoryIdentities, readIdentities } from './storage/directory-identities.ts'
-import { bootstrapCredential } from './bootstrap-credentials.ts'
 import type { LazyHttp } from './admin/lazy-http.ts'
 import { clientListenFailure } from './listen-problem.ts'
 import { logDirSettings } from './storage/log-dir-settings.ts'
@@ -283,4 +284,16 @@ class Node {
       (cause: unknown) => onFailure(clientListenFailure(asError(cause)))
     )
   }
+}
+
+async function bootstrapCredential(
+  { user, mechanism, iterations, secret }: BootstrapUser,
+  random: Random
+): Promise<MetadataRecord> {
+  const salt = 'salt' in secret ? secret.salt : scramSalt(random.bytes(SALT_RANDOM_BYTES))
+  const saltedPassword =
+    'saltedPassword' in secret
+      ? secret.saltedPassword
+      : await saltPassword(mechanism, secret.password, { salt, iterations })
+  return kinds.scramCredentials.record(user, mechanism, { salt, iterations, ...scramKeys(mechanism, saltedPassword) })
 }

@@ -3,18 +3,17 @@ import { operations } from '@gregor/admin/operations'
 import type { MetricDefinition } from '@gregor/base'
 import { addCommandsFor } from '@gregor/cli'
 import { allBrokerKeys, allClientMetricsKeys, allGroupKeys, allTopicKeys } from '@gregor/config'
-import { advertisedApis, neededAccess } from '@gregor/kafka-api'
+import { advertisedApis, type Need, neededAccess, resourceWords } from '@gregor/kafka-api'
 import { ERRORS } from '@gregor/protocol'
 import { gregorProgram } from '../cli.ts'
 import { openApi } from '../http/openapi.ts'
 import { metricTables } from '../metric-tables.ts'
 import { hostMetrics } from '../metrics/host-metrics.ts'
-import { accessText } from './access-text.ts'
+import { services } from '../services/table.ts'
 import { adminApiIntroduction, adminApiReference } from './admin-api-page.ts'
 import { commandReference } from './command-page.ts'
 import { configReference } from './config-page.ts'
 import { connectorsIntroduction, connectorsReference } from './connectors-page.ts'
-import { httpReference } from './http-page.ts'
 import { table } from './table.ts'
 
 export interface ReferencePage {
@@ -132,4 +131,42 @@ function metricTable(metrics: readonly MetricDefinition[]): string {
     ['metric', 'type', 'labels', 'meaning'],
     sorted.map(({ name, type, labels, help }) => [`\`${name}\``, type, (labels ?? []).join(', '), help])
   )
+}
+
+/** Lists the routes that clients can reach, with one section per service. */
+async function httpReference(): Promise<string> {
+  const sections = services.map(async (service) => {
+    if (service.operations === undefined) return []
+    const routes = await service.operations({
+      http: noNode,
+      running: noNode,
+      recorder: noNode,
+      sources: noNode,
+      metadataDir: noNode
+    })
+    const rows = routes
+      .filter(({ access }) => access !== 'brokers')
+      .map(({ method, path, doc, permission }) => [`\`${method} ${path}\``, doc, permission])
+    return `## ${service.title}\n\n${service.introduction}\n\n${table(['request', 'what it does', 'permission'], rows)}`
+  })
+  return (await Promise.all(sections)).flat().join('\n')
+}
+
+function noNode(): never {
+  throw new Error('a route may access the node only while handling a request')
+}
+
+/** Formats the ACLs that an API requires: `Write on topic; Write on transactional id (transactional batches)`. */
+function accessText(needs: readonly Need[]): string {
+  return needs
+    .map(({ permissions, when, hides = false }) => {
+      const names = new Set(permissions.map(({ name }) => name))
+      const wanted =
+        names.size === 1
+          ? `${permissions[0]!.name} on ${permissions.map(({ resource }) => resourceWords[resource]).join(' or ')}`
+          : permissions.map(({ name, resource }) => `${name} on ${resourceWords[resource]}`).join(' or ')
+      const remarks = [when, hides ? 'otherwise omitted' : undefined].filter((remark) => remark !== undefined)
+      return remarks.length === 0 ? wanted : `${wanted} (${remarks.join('; ')})`
+    })
+    .join('; ')
 }

@@ -1,3 +1,4 @@
+import { yieldToEventLoop, type Scheduler } from '@gregor/base'
 import {
   type ConfigType,
   allBrokerKeys,
@@ -25,10 +26,12 @@ import {
   type DescribeConfigsResultInput
 } from '@gregor/protocol/messages/describe-configs'
 import type { PortsOf } from '../requests/handler-ports.ts'
-import { mapInChunks } from '../requests/map-in-chunks.ts'
 import { loggerResourceProblem } from '../configs/logger-configs.ts'
 import { serve } from '../requests/api-registry.ts'
 import type { Failure } from '../requests/handler.ts'
+
+/** The number of items processed per event-loop iteration. */
+const CHUNK_ITEMS = 50
 
 type Ports = PortsOf<'nodeId' | 'metadata' | 'config' | 'loggers' | 'scheduler'>
 
@@ -251,4 +254,18 @@ function describeEntry(
     configType: CONFIG_TYPE_CODES[key.type],
     documentation: request.includeDocumentation ? key.doc : null
   }
+}
+
+/** Like `items.map`, but works in chunks, so that a request with thousands of items does not block the event loop. */
+async function mapInChunks<Item, Result>(
+  scheduler: Scheduler,
+  items: readonly Item[],
+  transform: (item: Item) => Result
+): Promise<Result[]> {
+  const results: Result[] = []
+  for (const item of items) {
+    if (results.length > 0 && results.length % CHUNK_ITEMS === 0) await yieldToEventLoop({ scheduler })
+    results.push(transform(item))
+  }
+  return results
 }

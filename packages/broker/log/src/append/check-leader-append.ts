@@ -2,18 +2,21 @@ import { err, type Offset, ok, ProducerEpoch, ProducerId, type Result } from '@g
 import {
   type BatchHeader,
   batchesOf,
+  type BatchRules,
+  CompressionCodec,
+  compressionOf,
   ErrorCode,
   hasValidCrc,
   isControl,
   isTransactional,
   validateProduceBatch
 } from '@gregor/protocol'
+import { compressionOfLog, isCompacted, type LogConfig, usesLogAppendTime } from '../log-config.ts'
 import { logName, type LogServices, type LogState } from '../log-state.ts'
 import type { ProducerBatch } from '../producers/producer-entry.ts'
 import { lossOffsetOf } from '../mirror/history.ts'
 import { producedBatch, readEndMarker } from '../producers/track-producer.ts'
 import type { AppendRefusal, LeaderAppendOptions } from '../types.ts'
-import { batchRules } from './batch-rules.ts'
 import { checkWritable } from './check-writable.ts'
 
 const NOT_PREPARED = 'the batch must be inspected before it is appended; try again'
@@ -123,4 +126,18 @@ function checkVerified(state: LogState, header: BatchHeader, guard: Offset | und
       : `a transaction ended at offset ${known.guard}`
   const message = `producer ${producerId} has no open transaction in ${logName(state)}: ${since} while this batch was in flight`
   return { code: ErrorCode.INVALID_TXN_STATE, message }
+}
+
+/** Returns what the log config requires of a client's records, in addition to being well-formed. */
+function batchRules(header: BatchHeader, config: LogConfig, wallMs: number): BatchRules {
+  const beforeMaxMs = config['message.timestamp.before.max.ms']
+  const afterMaxMs = config['message.timestamp.after.max.ms']
+  const isCompressed = compressionOf(header.attributes) !== CompressionCodec.NONE
+  return {
+    needsKeys: isCompacted(config),
+    timestamps: usesLogAppendTime(config) ? undefined : { nowMs: wallMs, beforeMaxMs, afterMaxMs },
+    compression: compressionOfLog(config),
+    // As in Kafka, the limit applies only to batches that arrive compressed.
+    recordBytesMax: isCompressed ? config['max.decompressed.message.bytes'] : undefined
+  }
 }

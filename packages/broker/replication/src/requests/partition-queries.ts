@@ -1,5 +1,5 @@
 import { err, NO_EPOCH, Offset, ok, pause, TimestampMs, type LeaderEpoch } from '@gregor/base'
-import { isTiered, type TimestampedOffset } from '@gregor/log'
+import { isTiered, type PartitionLog, type TimestampedOffset } from '@gregor/log'
 import { ErrorCode } from '@gregor/protocol'
 import type { ReplicationContext } from '../context.ts'
 import type { Led, HostedPartitions } from '../hosted-partitions.ts'
@@ -11,8 +11,8 @@ import {
   type ListOffsetOutcome,
   type Replicas
 } from '../types.ts'
+import { type ColdRecordsOf, noTierAdvice } from './cold-records.ts'
 import { readableEnd } from './fetch-entry.ts'
-import { findByTime } from './find-by-time.ts'
 import { ledLogOf } from './led-log.ts'
 
 const NO_OFFSET = Offset(-1)
@@ -158,4 +158,28 @@ function notFound({ leader, log }: Led): ListOffsetOutcome {
 
 function withoutOffset(errorCode: number): ListOffsetOutcome {
   return { errorCode, offset: NO_OFFSET, timestampMs: NO_TIMESTAMP, leaderEpoch: NO_EPOCH }
+}
+
+interface TimeQuery {
+  /** Milliseconds, or `OffsetSpec.maxTimestamp`. */
+  readonly timestamp: number
+  readonly upTo: Offset
+}
+
+/** Finds a record by timestamp, in tiered storage and in the local log. */
+async function findByTime(
+  log: PartitionLog,
+  coldRecordsOf: ColdRecordsOf | undefined,
+  wanted: TimeQuery
+): Promise<TimestampedOffset | undefined> {
+  const isMax = wanted.timestamp === OffsetSpec.maxTimestamp
+  const timestampMs = TimestampMs(wanted.timestamp)
+  // If a segment moves to tiered storage in the meantime, the second lookup finds it.
+  const local = await (isMax ? log.maxTimestampOffset(wanted.upTo) : log.offsetForTimestamp(timestampMs, wanted.upTo))
+  if (log.localStartOffset === log.logStartOffset) return local
+  const records = coldRecordsOf?.(log)
+  if (records === undefined) throw new Error(noTierAdvice)
+  const cold = await (isMax ? records.maxTimestampOffset() : records.offsetForTimestamp(timestampMs))
+  if (cold === undefined || local === undefined) return cold ?? local
+  return isMax && local.timestampMs > cold.timestampMs ? local : cold
 }

@@ -4,12 +4,11 @@ import type { CallRequestInput, CallResponse, PingResponse } from '../generated/
 import { ANY_NODE, greetingHeaders } from '../handshake.ts'
 import type { PeerLimits } from '../limits.ts'
 import { rpcMetrics } from '../metrics.ts'
-import type { PeerStream } from '../peer-stream.ts'
+import type { PeerStream, StreamEnd } from '../peer-stream.ts'
 import { PeerError, type LocalIdentity, type PeerAddress, type PeerConnection } from '../peers.ts'
 import { Channel } from './channel.ts'
 import type { ChannelSecurity } from './channel-security.ts'
 import { openStream } from './client-stream.ts'
-import { endedStream } from './ended-stream.ts'
 import type { StreamMeters } from './meters.ts'
 import {
   callMethod,
@@ -188,5 +187,15 @@ export class GrpcPeerConnection implements PeerConnection {
     if (identity.directoryId !== undefined) metadata.set(greetingHeaders.directoryId, identity.directoryId)
     if (identity.rack) metadata.set(greetingHeaders.rack, Buffer.from(identity.rack).toString('base64'))
     return metadata
+  }
+}
+
+/** Returns a placeholder for a stream that could not be opened. It only tells the listener that the stream ended. */
+function endedStream<Outgoing, Incoming>(end: StreamEnd): PeerStream<Outgoing, Incoming> {
+  return {
+    writable: false,
+    send: () => false,
+    close: () => {},
+    listen: ({ onEnd }) => queueMicrotask(() => onEnd(end))
   }
 }

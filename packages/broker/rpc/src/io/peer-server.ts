@@ -1,3 +1,4 @@
+import type { Http2Server } from 'node:http2'
 import type { Socket } from 'node:net'
 import { logVerbosity, Server, ServerCredentials, setLogVerbosity } from '@grpc/grpc-js'
 import { addressText, asError, invariant, type Logger, type Metrics } from '@gregor/base'
@@ -18,7 +19,6 @@ import {
   tlsPrefix,
   type UnexpectedClient
 } from './peer-listener.ts'
-import { openReceiveWindow } from './receive-window.ts'
 import { serveStream, serveUnary } from './serve.ts'
 
 export interface PeerServerOptions {
@@ -155,4 +155,22 @@ function explainBindError(error: Error, address: string): string {
     return `cannot listen for peers on ${address}: permission denied; use a port above 1023 in ${where}`
   }
   return `cannot listen for peers on ${address} (${where}): ${error.message}`
+}
+
+/**
+ * Sets how many bytes each peer may have in flight to this server. grpc-js servers ignore
+ * `grpc-node.flow_control_window` and keep the HTTP/2 default of 64 KiB, so a large request would take one round trip
+ * per 64 KiB.
+ *
+ * That option works only for clients, so this function accesses the HTTP/2 servers through private fields. If grpc-js
+ * renames those fields, large requests become slow and the window test fails.
+ */
+function openReceiveWindow(server: Server, windowBytes: number): void {
+  const servers = server['http2Servers'] as ReadonlyMap<Http2Server, unknown> | undefined
+  for (const http2Server of servers?.keys() ?? []) {
+    http2Server.on('session', (session) => {
+      session.settings({ initialWindowSize: windowBytes })
+      session.setLocalWindowSize(windowBytes)
+    })
+  }
 }

@@ -1,5 +1,5 @@
 import { count } from '@gregor/base/format'
-import { responseText, KafkaError } from '@gregor/client'
+import { responseText, KafkaError, unlessFailed } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import { UnregisterBrokerApi } from '@gregor/protocol/messages/unregister-broker'
 import { ConflictError } from '../errors.ts'
@@ -7,13 +7,15 @@ import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
 import { ADMIN_API } from '../route.ts'
 import type { Session } from '../session.ts'
-import { awaitFencing } from './await-fencing.ts'
 import { awaitDraining, isDraining, setDraining } from './draining.ts'
 import { brokerInput, knownBroker } from './known.ts'
 import { giveUpRecords, lossText, lostRecords, type LostRecords, lostRecordsSchema } from './lost-records.ts'
 import { poll } from './poll.ts'
 import { requestVoterRemoval } from './quorum.ts'
 import { quorumState } from './quorum-state.ts'
+
+/** Longer than the default of `broker.session.timeout.ms`. */
+const FENCING_WAIT_MS = 10_000
 
 export const removeBroker = operation({
   name: 'brokers remove',
@@ -119,4 +121,19 @@ async function votersAfterReplacement(session: Session, removed: number, remaini
     isDone: ({ members, voters }) => needsNoReplacement || voters.length > remaining || voters.length === members.length
   })
   return quorum.voters.map(({ id }) => id)
+}
+
+/**
+ * A broker that has just stopped counts as running until the controller fences it. This function waits for the fencing,
+ * unless the broker still accepts connections. Returns whether the broker is fenced.
+ */
+async function awaitFencing(session: Session, id: number): Promise<boolean> {
+  const { cluster } = session
+  if ((await unlessFailed(cluster.broker(id))) !== undefined) return false
+  const broker = await poll(session, {
+    timeoutMs: FENCING_WAIT_MS,
+    read: () => knownBroker(cluster, id),
+    isDone: ({ fenced }) => fenced
+  })
+  return broker.fenced
 }

@@ -1,10 +1,10 @@
 import { ZERO_TOPIC_ID } from '@gregor/base'
-import { responseText, type Cluster, ifAllowed, KafkaError, unknownTopic } from '@gregor/client'
+import { responseText, type Cluster, ifAllowed, KafkaError, unknownTopic, unlessFailed } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import { DeleteTopicsApi } from '@gregor/protocol/messages/delete-topics'
-import { configsOfOne } from '../configs/resources.ts'
+import { brokerValues } from '../brokers/broker-values.ts'
+import { configsOf, configsOfOne, resourceText } from '../configs/resources.ts'
 import { operation } from '../operation.ts'
-import { undeletable } from '../recovery/undelete-time.ts'
 import * as s from '../schema.ts'
 import type { Session } from '../session.ts'
 
@@ -62,4 +62,21 @@ async function settingsOf(cluster: Cluster, name: string): Promise<object> {
   const configs = await ifAllowed(configsOfOne(cluster, { kind: 'topic', name }))
   const own = configs?.filter(({ source }) => source === 'topic').map(({ name, value }) => [name, value] as const)
   return { partitions: partitions.length, configs: own && Object.fromEntries(own) }
+}
+
+/**
+ * Returns the deleted topics that can still be recovered, each with the time that remains. Returns undefined if there
+ * are none or if access is denied.
+ */
+async function undeletable(
+  cluster: Cluster,
+  names: readonly string[]
+): Promise<{ readonly topics: readonly string[]; readonly forMs: number } | undefined> {
+  const resources = names.map((name) => ({ kind: 'topic', name }) as const)
+  const configs = await unlessFailed(configsOf(cluster, resources, ['remote.storage.enable']))
+  const tiered = resources.filter((resource) => configs?.get(resourceText(resource))?.[0]?.value === 'true')
+  if (tiered.length === 0) return undefined
+  const [id = -1] = (await cluster.brokers()).keys()
+  const forMs = Number((await brokerValues(cluster, id, ['gregor.tier.undelete.ms'])).get('gregor.tier.undelete.ms'))
+  return forMs > 0 ? { topics: tiered.map(({ name }) => name), forMs } : undefined
 }

@@ -1,11 +1,11 @@
-import { isBarelyEnough } from '@gregor/base'
+import { groupBy, isBarelyEnough } from '@gregor/base'
 import { count, sizeText } from '@gregor/base/format'
+import type { KnownBroker } from '../brokers/known.ts'
 import { hasEnoughInSync, requiredReplicas } from '../moves/moves.ts'
 import * as s from '../schema.ts'
 import type { PartitionState } from '../topics/partitions.ts'
 import { bindingLimits, type Copy, explainCopy } from './copy.ts'
 import type { PartitionFacts, ReplicaFacts } from './partition-facts.ts'
-import { sharedHosts } from './shared-hosts.ts'
 import { leaderDiskRejection, type StorageTrouble, storageTroubles } from './storage-troubles.ts'
 
 const replicaVerdict = s.object({
@@ -207,4 +207,17 @@ function whatToDo(facts: PartitionFacts, replicas: readonly ReplicaVerdict[]): s
     }
   }
   return todo
+}
+
+/** Warns if several replicas share a host even though another host in the same rack has no replica. */
+function sharedHosts(replicas: readonly number[], brokers: readonly KnownBroker[]): string[] {
+  const members = brokers.filter(({ id }) => replicas.includes(id))
+  const used = new Set(members.map(({ host }) => host))
+  const free = brokers.filter(({ host, fenced }) => !fenced && !used.has(host))
+  return [...groupBy(members, ({ host }) => host)].flatMap(([host, sharing]) => {
+    const canLeave = sharing.some(({ rack }) => free.some((other) => other.rack === rack))
+    if (sharing.length < 2 || !canLeave) return []
+    const ids = sharing.map(({ id }) => id).join(' and ')
+    return `brokers ${ids} run on one host, ${host}, so a single failure can take both replicas down: \`gregor balance\` shows when one of the replicas will be moved`
+  })
 }

@@ -15,8 +15,9 @@ import { SinkTask } from './sink/sink-task.ts'
 import { runSource } from './source/run-source.ts'
 import { readStoredState, type StoredState, topicRecord } from './stored-offsets.ts'
 import { SinkCommits } from './sink/sink-commits.ts'
-import { statusReporter } from './status-reporter.ts'
 import type { TaskParts } from './task-parts.ts'
+
+const REPORT_INTERVAL_MS = 100
 
 /** The longest pause before a connector retries an unavailable target. */
 const TARGET_PAUSE_MS_MAX = 5000
@@ -126,5 +127,21 @@ function queueContext({ kafka, context, codec }: TaskParts): Omit<QueueSinkConte
       })
       return decoded[0] ?? null
     }
+  }
+}
+
+/** Returns a task's `report`, which merges the details and sends them to the broker at a limited rate. */
+function statusReporter({ report, pause }: Pick<JobContext, 'report' | 'pause'>): TaskContext['report'] {
+  let details = {}
+  let isSending = false
+  const send = async (): Promise<void> => {
+    isSending = true
+    for (let sent; sent !== details; await pause(REPORT_INTERVAL_MS))
+      report({ phase: 'running', details: (sent = details) })
+    isSending = false
+  }
+  return (more) => {
+    details = { ...details, ...more }
+    if (!isSending) void send()
   }
 }

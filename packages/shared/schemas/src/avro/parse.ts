@@ -3,6 +3,7 @@ import {
   integerOf,
   isJsonArray,
   isJsonObject,
+  isSameJson,
   type Json,
   JsonNumber,
   type JsonObject,
@@ -25,7 +26,6 @@ import {
   type RecordType
 } from './model.ts'
 import { printAvro } from './print.ts'
-import { isSameType } from './same-type.ts'
 import { validateTypes } from './validate.ts'
 
 const NAMED_KEYS = ['name', 'doc', 'aliases']
@@ -213,3 +213,26 @@ function texts(json: JsonObject, key: string): readonly string[] | undefined {
 }
 
 const missingKey = (json: JsonObject, key: string): never => invalid(`${excerpt(json)} is missing "${key}".`)
+
+/** Compares two definitions as Java's `Schema.equals` does, which ignores `doc` and `aliases`. */
+const isSameType = (a: AvroType, b: AvroType): boolean => isSameJson(contentOf(a), contentOf(b))
+
+/** Nested named types are represented by their names, because their own definitions are compared separately. */
+function contentOf(type: AvroType): Json {
+  const nested = (inner: AvroType): Json => ('name' in inner ? inner.name : contentOf(inner))
+  if (type.kind === 'union') return type.branches.map(nested)
+  const head = [type.kind, nameOf(type), type.properties]
+  if (type.kind === 'enum') return [...head, type.symbols]
+  if (type.kind === 'fixed') return [...head, String(type.size)]
+  if (type.kind !== 'record') return 'element' in type ? [...head, nested(type.element)] : head
+  return [
+    ...head,
+    type.fields.map((field) => [
+      field.name,
+      nested(field.type),
+      field.default === undefined ? [] : [field.default],
+      field.order,
+      field.properties
+    ])
+  ]
+}

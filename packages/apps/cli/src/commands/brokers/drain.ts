@@ -11,9 +11,11 @@ import {
 import { drainPreviewText } from '@gregor/admin/brokers/drain-preview-text'
 import { KafkaError } from '@gregor/client'
 import type { TerminalSession } from '../../terminal-session.ts'
-import { drainLine, drainText, stuckText } from './drain-text.ts'
-import { rateOf, type Sample } from './rate.ts'
+import { drainLine, type DrainRate, drainText, stuckText } from './drain-text.ts'
 import type { Report } from '../../report.ts'
+
+/** The rate fluctuates as replicas start and finish copying, so it is averaged over this window. */
+const AVERAGE_MS = 30_000
 
 export interface DrainOptions {
   readonly dryRun?: boolean
@@ -116,4 +118,20 @@ class DrainWatch {
     }
     return this.#reasons
   }
+}
+
+interface Sample {
+  readonly atMs: number
+  readonly bytes: number
+}
+
+function rateOf(samples: readonly Sample[]): DrainRate {
+  const last = samples.at(-1)
+  const first = samples.find(({ atMs }) => last !== undefined && last.atMs - atMs <= AVERAGE_MS)
+  const copied = (first?.bytes ?? 0) - (last?.bytes ?? 0)
+  if (first === undefined || last === undefined || copied <= 0 || last.bytes === 0) {
+    return { bytesPerSecond: null, secondsLeft: null }
+  }
+  const bytesPerSecond = (copied * 1000) / (last.atMs - first.atMs)
+  return { bytesPerSecond: Math.round(bytesPerSecond), secondsLeft: Math.round(last.bytes / bytesPerSecond) }
 }

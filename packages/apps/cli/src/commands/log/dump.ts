@@ -1,5 +1,7 @@
+import { count, time } from '@gregor/base/format'
 import { InvalidInputError } from '@gregor/client'
 import {
+  decodeProducerSnapshot,
   LOG_SUFFIX,
   OFFSET_INDEX_SUFFIX,
   parseOffsetFileName,
@@ -7,10 +9,11 @@ import {
   TIME_INDEX_SUFFIX,
   TRANSACTION_INDEX_SUFFIX
 } from '@gregor/log'
-import type { DumpedFile } from './dumped-file.ts'
+import { CommandError } from '../../errors.ts'
+import { table } from '../../format/table.ts'
+import { type DumpedFile, readAll } from './dumped-file.ts'
 import { dumpOffsetIndex, dumpTimeIndex, dumpTransactionIndex } from './dump-index.ts'
 import { dumpSegment } from './dump-segment.ts'
-import { dumpSnapshot } from './dump-snapshot.ts'
 import type { Report } from '../../report.ts'
 
 type Dump = (file: DumpedFile, baseOffset: number, options: { readonly records: boolean }) => Promise<Report>
@@ -35,5 +38,22 @@ export async function dumpFile(file: DumpedFile, options: { readonly records: bo
     )
   } finally {
     await file.file.close()
+  }
+}
+
+async function dumpSnapshot(file: DumpedFile): Promise<Report> {
+  const producers = decodeProducerSnapshot(await readAll(file))
+  if (producers === undefined)
+    throw new CommandError(
+      `${file.path} is not a valid producer snapshot: it is incomplete or damaged, or has a different format version`
+    )
+  const rows = producers.map(({ producerId, producerEpoch, batches, lastTimestampMs, transactionStartOffset }) => {
+    const { lastSequence, lastOffset } = batches.at(-1) ?? {}
+    return [producerId, producerEpoch, lastSequence, lastOffset, time(lastTimestampMs), transactionStartOffset]
+  })
+  const heads = ['producer', 'epoch', 'last sequence', 'last offset', 'last written', 'transaction from']
+  return {
+    json: { file: file.path, kind: 'producer snapshot', sizeBytes: file.sizeBytes, producers },
+    text: `${rows.length === 0 ? '' : `${table(heads, rows)}\n`}${count(producers.length, 'producer')}; the CRC is correct`
   }
 }

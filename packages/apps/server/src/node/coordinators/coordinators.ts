@@ -1,18 +1,33 @@
+import type { BrokerConfigValues } from '@gregor/config'
 import type { ControllerNode } from '@gregor/controller'
-import { GroupCoordinator, ShareCoordinator, TransactionCoordinator } from '@gregor/coordinator'
+import {
+  GroupCoordinator,
+  type GroupSettings,
+  type MarkerPorts,
+  ShareCoordinator,
+  TransactionCoordinator
+} from '@gregor/coordinator'
 import { clusterView, liveSettings, ProducerIdManager, ShareStateClient, topicLayout } from '@gregor/kafka-api'
-import { internalTopics } from '@gregor/metadata'
+import { internalTopics, type MetadataDelta, type MetadataImage } from '@gregor/metadata'
+import { WriteTxnMarkersApi } from '@gregor/protocol/messages/write-txn-markers'
 import type { ReplicaManager } from '@gregor/replication'
 import type { NodeConfig } from '../../config/node-config.ts'
 import type { BrokerRequests } from '../broker-requests.ts'
 import type { Component } from '../component.ts'
 import { coordinatorLog } from './coordinator-log.ts'
-import { groupSettings, notifyGroups } from './groups.ts'
 import { lagPorts } from './lag-ports.ts'
-import { markerPorts } from './marker-ports.ts'
 import { type Platform, platformFor } from '../platform.ts'
 import { relocationPorts } from './relocation-ports.ts'
 import type { topicSettings } from '../storage/topic-settings.ts'
+
+/** The first version that includes the transaction.version level (KIP-1228). */
+const MARKERS_VERSION = 2
+
+/** If there is no response within this time, the marker is resent to the same leader or its successor. */
+const MARKER_DEADLINE_MS = 5_000
+
+/** Matches the class names of Kafka's assignors. The config may use a class name instead of a short name. */
+const ASSIGNOR_CLASS = /^org\.apache\.kafka\.coordinator\.group\.assignor\.(\w+)Assignor$/
 
 export interface Coordinators extends Component {
   readonly groups: GroupCoordinator
@@ -92,5 +107,33 @@ export function createCoordinators(options: {
     stop() {
       for (const part of [groups, transactions, shareStates, shareCoordinator]) part.close()
     }
+  }
+}
+
+/** Returns the broker's group settings, with assignors converted to unique short names. */
+function groupSettings(values: BrokerConfigValues): GroupSettings {
+  const names = values['group.consumer.assignors'].map((name) => ASSIGNOR_CLASS.exec(name)?.[1]?.toLowerCase() ?? name)
+  return { ...values, 'group.consumer.assignors': [...new Set(names)] }
+}
+
+/** Notifies groups when ACLs change, and when a topic is created, expanded or deleted, but not of other changes. */
+function notifyGroups(groups: GroupCoordinator, { partitions, removedTopics, aclsChanged }: MetadataDelta): void {
+  if (aclsChanged) groups.onAclsChanged()
+  const removed = removedTopics.map(({ name }) => name)
+  const changed = new Set(removed)
+  for (const { before, after } of partitions) if (before === undefined) changed.add(after.topic)
+  if (changed.size > 0) groups.onTopicsChanged([...changed])
+  if (removed.length > 0) groups.onTopicsDeleted(removed)
+}
+
+function markerPorts(image: MetadataImage, brokers: BrokerRequests): MarkerPorts {
+  return {
+    leaderOf(name, index) {
+      const partition = image.topicByName(name)?.partitions[index]
+      if (partition === undefined) return 'gone'
+      return partition.leader < 0 ? 'none' : partition.leader
+    },
+    send: (broker, request) =>
+      brokers.ask(broker, WriteTxnMarkersApi, { version: MARKERS_VERSION, request, deadlineMs: MARKER_DEADLINE_MS })
   }
 }

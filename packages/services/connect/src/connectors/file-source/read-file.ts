@@ -1,9 +1,24 @@
-import { RecordError } from '@gregor/data'
-import { type FileReader, type FileRow, fileStart, type Position, UnreadableFile } from '../../formats/read/reader.ts'
-import { type ConnectRecord, DataLossError, type RejectedRecord, type TaskContext } from '../../kit/index.ts'
+import { fieldOf, RecordError } from '@gregor/data'
+import {
+  type BadRow,
+  type FileReader,
+  type FileRow,
+  fileStart,
+  type GoodRow,
+  type Position,
+  UnreadableFile
+} from '../../formats/read/reader.ts'
+import {
+  type Config,
+  type ConnectRecord,
+  DataLossError,
+  type Header,
+  type RejectedRecord,
+  type TaskContext
+} from '../../kit/index.ts'
 import type { FileEntry, Transport } from '../../transports/index.ts'
+import { plainJson } from '../../values/plain-json.ts'
 import { isSameVersion, type Progress } from './progress.ts'
-import { headersOf, recordMaker } from './records.ts'
 import { FileChanged, StableFile } from './stable-file.ts'
 
 export interface Step {
@@ -102,4 +117,27 @@ async function startOf(context: TaskContext, file: StableFile, entry: FileEntry,
     )
   )
   return fileStart
+}
+
+const headersOf = (file: string, line?: number): Header[] => [
+  { key: 'file.name', value: Buffer.from(file) },
+  ...(line === undefined ? [] : [lineHeader(line)])
+]
+
+const lineHeader = (line: number): Header => ({ key: 'file.line', value: Buffer.from(String(line)) })
+
+/** Returns a function that turns the rows of one file into records. */
+function recordMaker(config: Config, file: string): (row: GoodRow) => ConnectRecord | BadRow {
+  const topic = config.string('topic')
+  const keyField = config.optional('key.field') || undefined
+  const nameHeader = headersOf(file)[0]!
+  return ({ schema, value, line, next }) => {
+    const key = keyField === undefined ? { schema: null, value: null } : fieldOf(schema, value, keyField)
+    if (key === undefined) {
+      const problem = `line ${line} has no field ${JSON.stringify(keyField)}, which is specified in key.field`
+      return { line, next, problem, bytes: Buffer.from(plainJson(schema, value)) }
+    }
+    const headers = [nameHeader, lineHeader(line)]
+    return { topic, keySchema: key.schema, key: key.value, valueSchema: schema, value, headers }
+  }
 }

@@ -1,18 +1,21 @@
 import { err, ok, type Result } from '@gregor/base'
+import { fetchAt, KafkaError, retry } from '@gregor/client'
 import { type SchemaTag, tagName } from '@gregor/data'
-import { HttpError, type HttpRequest } from '@gregor/http'
+import { HttpError, httpErrorOf, type HttpRequest } from '@gregor/http'
 import type { TopicImage } from '@gregor/metadata'
 import { readRulesOf, registryOf } from '@gregor/registry'
 import type { Filter } from '../filter/condition.ts'
 import type { OpenedRecord, SaveFormat, ScanOrder } from '../responses.ts'
 import { type FoundSchema, tagText } from '../work/schema-decoder.ts'
 import type { Job, JobResults, RawRecord, Task } from '../work/tasks.ts'
-import { createFetcher } from './fetcher.ts'
 import type { Pacing } from './limits.ts'
 import type { Span } from './range.ts'
 import type { Sift } from './scan.ts'
 import { type Shared, shared } from './shared.ts'
-import { type Slice, SLICE_BYTES, Slicer } from './slices.ts'
+import { type FetchBatches, type Slice, SLICE_BYTES, Slicer } from './slices.ts'
+
+/** Long enough for a leader election. */
+const RETRY_TIMEOUT_MS = 4000
 
 export interface ReadOptions {
   readonly readAs: Task['readAs']
@@ -127,4 +130,28 @@ function gone(partition: number, offset: number): never {
     404,
     `Partition ${partition} has no record at offset ${offset}. It may have been deleted or compacted.`
   )
+}
+
+/** Creates a fetcher that uses the caller's permissions and quotas and follows leader changes. */
+function createFetcher({ session, signal }: HttpRequest, topic: string, readCommitted: boolean): FetchBatches {
+  const fetchOnce: FetchBatches = async (partition, offset, bytesMax) => {
+    const options = { bytesMax, readCommitted, skipDeleted: true }
+    const position = { topic, partition, offset }
+    const { records, logStartOffset, nextOffset } = await fetchAt(session.cluster, position, options)
+    if (nextOffset > offset)
+      return { bytes: records.bytes, batches: records.batches, startOffset: logStartOffset, nextOffset }
+    throw new KafkaError(
+      `${topic}-${partition} returned no records at offset ${offset} because of a quota or an open transaction`
+    )
+  }
+
+  // Stop retrying after the first timeout. Otherwise a scan would wait again for each partition of a dead broker.
+  let hasTimedOut = false
+  const retryIf = (error: unknown): boolean => !hasTimedOut && httpErrorOf(error).status === 503
+  const context = { ...session, retryTimeoutMs: RETRY_TIMEOUT_MS }
+  return (...args) =>
+    retry(context, () => fetchOnce(...args), { signal, retryIf }).catch((error: unknown) => {
+      hasTimedOut ||= retryIf(error)
+      throw error
+    })
 }
