@@ -3,7 +3,7 @@ import {
   decodeConsumerProtocolSubscription,
   encodeConsumerProtocolSubscription
 } from '../src/messages/consumer-protocol-subscription.ts'
-import { decodeGroupMetadataKey, encodeGroupMetadataKey } from '../src/messages/group-metadata-key.ts'
+import { decodeOffsetCommitKey, encodeOffsetCommitKey } from '../src/messages/offset-commit-key.ts'
 import { decodeVersioned, encodeVersioned, versionedPrefix } from '../src/versioned.ts'
 import { ProtocolError } from '../src/wire/protocol-error.ts'
 
@@ -24,9 +24,10 @@ describe('version-prefixed messages', () => {
   })
 
   test('a __consumer_offsets key starts with the record type instead of a version', () => {
-    const data = encodeVersioned(encodeGroupMetadataKey, { group: 'g' }, { version: 0, prefix: 2 })
-    expect([...data]).toEqual([0, 2, 0, 1, 0x67])
-    expect(decodeVersioned(decodeGroupMetadataKey, data, { version: 0 })).toEqual({ group: 'g' })
+    const key = { group: 'g', topic: 't', partition: 5 }
+    const data = encodeVersioned(encodeOffsetCommitKey, key, { version: 0, prefix: 1 })
+    expect([...data]).toEqual([0, 1, 0, 1, 0x67, 0, 1, 0x74, 0, 0, 0, 5])
+    expect(decodeVersioned(decodeOffsetCommitKey, data, { version: 0 })).toEqual(key)
   })
 
   test('are rejected if they are shorter than the version prefix', () => {

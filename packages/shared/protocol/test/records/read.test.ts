@@ -4,7 +4,6 @@ import * as fc from 'fast-check'
 import { CompressionCodec } from '../../src/compression/codec.ts'
 import { prepareZstd } from '../../src/compression/zstd.ts'
 import { ErrorCode } from '../../src/errors.ts'
-import { decodeGroupMetadataKey } from '../../src/messages/group-metadata-key.ts'
 import { decodeGroupMetadataValue, encodeGroupMetadataValue } from '../../src/messages/group-metadata-value.ts'
 import { decodeOffsetCommitKey } from '../../src/messages/offset-commit-key.ts'
 import { decodeOffsetCommitValue, encodeOffsetCommitValue } from '../../src/messages/offset-commit-value.ts'
@@ -67,7 +66,7 @@ describe('batches written by real clients', () => {
         expect(encodeVersioned(encodeOffsetCommitValue, commit, { version })).toEqual(value)
       } else if (versionedPrefix(key) === 2) {
         seen.groups++
-        expect(decodeVersioned(decodeGroupMetadataKey, key, { version: 0 }).group).not.toBe('')
+        expect(decodeVersioned((reader) => reader.string(), key, { version: 0 })).not.toBe('')
         const group = decodeVersioned(decodeGroupMetadataValue, value)
         expect(['consumer', '']).toContain(group.protocolType)
         expect(encodeVersioned(encodeGroupMetadataValue, group, { version })).toEqual(value)
