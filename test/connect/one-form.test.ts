@@ -86,13 +86,15 @@ const inMicroseconds = (json: string): string =>
 const withShortFloats = (json: string): string =>
   json.replaceAll(/(?<=[:,[]-?\d+)\.0(?=[,\]}])/g, '').replaceAll(/(?<=[:,[]\d\.\d+e)(?=\d)/g, '+')
 
-describe.each(topics)('the values of $name', ({ name, format, hasNanos, expected }) => {
-  test('in consume --decode', async () => {
-    const options = { environment: { GREGOR_BOOTSTRAP: cluster.bootstrap }, timeoutMs: WAIT_MS }
-    const { stdout } = await runOk(join(repository, 'node_modules/.bin/gregor'), ['consume', name, '--decode'], options)
-    expect(stdout.trimEnd().split('\n')).toEqual(expected)
-  })
+// One command reads all topics, because starting it takes longer than the other checks. Its topics can interleave.
+test('the values of all topics in consume --decode', async () => {
+  const args = ['consume', ...topics.map(({ name }) => name), '--decode']
+  const options = { environment: { GREGOR_BOOTSTRAP: cluster.bootstrap }, timeoutMs: WAIT_MS }
+  const { stdout } = await runOk(join(repository, 'node_modules/.bin/gregor'), args, options)
+  expect(stdout.trimEnd().split('\n').sort()).toEqual(topics.flatMap(({ expected }) => expected).sort())
+})
 
+describe.each(topics)('the values of $name', ({ name, format, hasNanos, expected }) => {
   test('over HTTP', async () => {
     const url = `${urlOf(cluster)}/v1/topics/${name}?from=earliest&follow=false`
     const { text } = await http(url, { headers: { accept: 'application/x-ndjson' } })

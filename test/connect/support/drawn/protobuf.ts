@@ -71,7 +71,7 @@ export function drawProtobuf(samples: Samples): DrawnSchema {
     draw: () => stored(draw(), encode)
   })
   const integers = [32, 64].flatMap((bits) => {
-    const fixed = (value: bigint) => signedBytes(value, bits / 8).reverse()
+    const fixed = (value: bigint) => Buffer.from(signedBytes(value, bits / 8).toReversed())
     const wireType = bits === 32 ? FIXED32 : FIXED64
     return [
       scalar(`int${bits}`, VARINT, '0', () => samples.integer(bits), int),
@@ -221,8 +221,8 @@ export function drawProtobuf(samples: Samples): DrawnSchema {
 
   function oneof(first: ProtoType, number: number): Declaration {
     let chosen = 0
-    const branches = [first, typeOf(0)].map(({ zero: _, ...type }, index) =>
-      single('', type, number + index, () => chosen === index)
+    const branches = [first, typeOf(0)].map((type, index) =>
+      single('', { ...type, zero: 'null' }, number + index, () => chosen === index)
     )
     return {
       text: `oneof choice_${number} { ${branches.map(({ text }) => text).join(' ')} }`,
