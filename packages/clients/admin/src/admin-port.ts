@@ -58,7 +58,7 @@ async function send(
   if (clusterId !== undefined) {
     const identity = await session.http(server, { url: '/v1/metadata/id', needsLogin: true })
     if (identity.status === UNAUTHORIZED) return identity
-    if ((clusterIdIn(parsed(identity.text)) ?? clusterId) !== clusterId)
+    if ((clusterIdIn(tryParseJson(identity.text)) ?? clusterId) !== clusterId)
       return { ...identity, status: MISDIRECTED, text: '{"message":"This broker belongs to another cluster."}' }
   }
   return session.http(server, { ...request, needsLogin: true })
