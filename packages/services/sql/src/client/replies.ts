@@ -1,4 +1,3 @@
-import { tryParseJson } from '@gregor/base'
 import { itemsOf, plural } from '@gregor/base/format'
 import type { QueryFailure, QueryProgress, ResponseLine } from '../response-lines.ts'
 
@@ -56,8 +55,15 @@ function replyOf(line: string): Reply[] {
  * only a `message`.
  */
 function rejectionOf(status: number, body: string): QueryFailure {
-  const reply = Object(tryParseJson(body)) as { readonly error?: QueryFailure; readonly message?: string }
-  const { error, message = `The server responded with HTTP status ${status}.` } = reply
+  const { error, message = `The server responded with HTTP status ${status}.` } = parsed(body)
   if (error?.message !== undefined) return error
   return { kind: status === 401 || status === 403 ? 'forbidden' : 'unavailable', message }
+}
+
+function parsed(body: string): { readonly error?: QueryFailure; readonly message?: string } {
+  try {
+    return { ...JSON.parse(body) } as object
+  } catch {
+    return {}
+  }
 }
