@@ -16,6 +16,7 @@ const hasZone = (time: string): boolean => /[Z+-]/i.test(time.slice(10))
 function timeIn(json: Json): number | undefined {
   if (json instanceof JsonNumber) return epochMs(json.value)
   if (typeof json !== 'string') return undefined
+  if (json === 'infinity' || json === '-infinity') return json === 'infinity' ? Infinity : -Infinity
   return /^-?[1-9]\d{9,18}$/.test(json) ? epochMs(Number(json)) : timeOf(json)
 }
 
