@@ -9,6 +9,7 @@ import {
   mayBeEnvelope,
   parseJson,
   type Payload,
+  printJson,
   schemaHeaderOf,
   type SchemaTag,
   type SchemaType
@@ -101,21 +102,38 @@ export class Decoder {
     return (await this.decodeOrExplain(records, field)).map((result) => (result.ok ? result.value : undefined))
   }
 
-  /** Returns, for each input line, whether its stored bytes decode to the JSON in that line. */
+  /**
+   * Returns, for each input line, whether its JSON is the value of its stored bytes. The JSON may be in the standard form,
+   * as in the lines that 0.3.0 saved.
+   */
   async areUnedited(
-    lines: readonly { readonly stored: Encoded; readonly json: Json | undefined }[],
+    lines: readonly { readonly stored: Encoded; readonly json: Json }[],
     field: Field,
-    { id, message }: Pick<SchemaNote, 'id' | 'message'>
+    {
+      schema,
+      message
+    }: { readonly schema: Pick<KnownSchema, 'id' | 'source'> | undefined; readonly message: string | undefined }
   ): Promise<boolean[]> {
     const decoded = await this.decodeExactly(
       lines.map(({ stored }) => stored),
       field
     )
-    return decoded.map((read, index) => {
-      if (read === undefined || read.schema.id !== id || read.schema.message !== message) return false
-      const parsed = parseJson(read.text)
-      return parsed.ok && isSameJson(parsed.value, lines[index]!.json)
-    })
+    const stored = decoded.map((read) =>
+      read && read.schema.id === schema?.id && read.schema.message === message ? jsonIn(read.text) : undefined
+    )
+    const areSame = lines.map(({ json }, index) => isSameJson(json, stored[index]))
+    const others = [...lines.keys()].filter((index) => !areSame[index] && stored[index] !== undefined)
+    if (schema === undefined || others.length === 0) return areSame
+    const { formats } = this.#registry()
+    const texts = others.map((index) => printJson(lines[index]!.json))
+    const encoded = unlessBusy(await formats.encode(schema.source, texts, { message, isStandardJson: true }))
+    const valid = encoded.flatMap((payload, at) => (payload.ok ? { index: others[at]!, payload: payload.value } : []))
+    const payloads = valid.map(({ payload }) => payload)
+    for (const [at, text] of unlessBusy(await formats.decode(schema.source, payloads)).entries()) {
+      const { index } = valid[at]!
+      areSame[index] = text.ok && isSameJson(stored[index]!, jsonIn(text.value))
+    }
+    return areSame
   }
 
   /** Like `decodeExactly`, but gives the reason for each failure. */
@@ -174,6 +192,11 @@ export class Decoder {
       return err(error.message)
     }
   }
+}
+
+function jsonIn(text: string): Json | undefined {
+  const parsed = parseJson(text)
+  return parsed.ok ? parsed.value : undefined
 }
 
 function unlessBusy<Value>(outcomes: Outcome<Value>[]): Outcome<Value>[] {

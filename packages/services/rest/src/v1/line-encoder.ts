@@ -94,7 +94,7 @@ export class LineEncoder {
       return { stored: { ...record, topic, [field]: original }, json }
     })
     const { message } = records[0]!.pending[field]!
-    const unedited = await this.#decoder.areUnedited(lines, field, { id: encoder?.schema.id, message })
+    const unedited = await this.#decoder.areUnedited(lines, field, { schema: encoder?.schema, message })
     return candidates.filter((_, index) => unedited[index])
   }
 

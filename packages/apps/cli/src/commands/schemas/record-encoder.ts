@@ -72,7 +72,7 @@ export class RecordEncoder {
       const { name, message } = this.#choiceOf(field, group[0])
       const encoder = name === undefined ? undefined : await this.#encoderOf(name, field)
       if (encoder?.ruleProblem === undefined)
-        for (const [record, bytes] of await this.#unedited(group, field, { id: encoder?.schema.id, message }))
+        for (const [record, bytes] of await this.#unedited(group, field, { schema: encoder?.schema, message }))
           encoded.set(record, bytes)
       const alike = group.filter((record) => !encoded.has(record))
       const items = alike.map((record) => ({
@@ -99,7 +99,7 @@ export class RecordEncoder {
   async #unedited(
     records: readonly LineRecord[],
     field: Field,
-    schema: { readonly id: number | undefined; readonly message: string | undefined }
+    choice: { readonly schema: LinkedSchema | undefined; readonly message: string | undefined }
   ): Promise<(readonly [LineRecord, Buffer])[]> {
     const lines = records.flatMap((record) => {
       const base64 = record[`${field}Schema`]?.base64
@@ -108,7 +108,7 @@ export class RecordEncoder {
       const bytes = Buffer.from(base64!, 'base64')
       return { record, bytes, stored: { ...record, topic: this.#topic, [field]: bytes }, json: parsed.value }
     })
-    const unedited = await this.#decoder.areUnedited(lines, field, schema)
+    const unedited = await this.#decoder.areUnedited(lines, field, choice)
     return lines.filter((_, index) => unedited[index]).map(({ record, bytes }) => [record, bytes])
   }
 
