@@ -57,6 +57,34 @@ test('every route round-trips a decimal that is sent as a number, and rejects a 
   expect(standard.json[0].value).toBe('09')
 })
 
+describe('Avro bytes', () => {
+  const fields = [
+    { name: 'data', type: 'bytes' },
+    { name: 'list', type: { type: 'array', items: 'int' } }
+  ]
+  const blob = { type: 'record', name: 'Blob', fields }
+
+  test('are base64 on every route but those of v2 and v3', async () => {
+    await curl.createTopic('blobs')
+    const id = await register('blobs-value', blob)
+    const replies = await writeEverywhere('blobs', id, '{"data":"YWI","list":[]}')
+    const rejected = replies.map((text) => /data must be base64.*v2 and v3/.test(text))
+    expect(rejected).toEqual([true, true, true, false, false, false, true])
+    expect((await curl.records('blobs')).map(({ value }) => value.data)).toEqual(Array(3).fill('WVdJ'))
+  })
+
+  test('are restored from a line in the standard form that has the stored bytes, unless it was edited', async () => {
+    await curl.createTopic('saved')
+    const id = await register('saved-value', blob)
+    // The array is split into two blocks, which the encoder would not do.
+    const { base64 } = asBytes(`${prefix(id)} 08 61626364 0202 0204 00`)
+    const line = (data: string, list: number[]) => ({ value: { data, list }, valueSchema: { id, base64 } })
+    await writeLines('saved?lines=records', [line('abcd', [1, 2]), line('YWJjZA==', [1, 2]), line('YWJjZA==', [1])])
+    const edited = asBytes(`${prefix(id)} 08 61626364 0202 00`).base64
+    expect((await storedIn('saved')).map(({ value }) => value)).toEqual([base64, base64, edited])
+  })
+})
+
 test('a read in an unknown format is rejected with the list of formats', async () => {
   await curl.createTopic('formats')
   const { status, json } = await curl.get('/v1/topics/formats?follow=false&format=plain')

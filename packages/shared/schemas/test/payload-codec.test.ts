@@ -84,7 +84,7 @@ describe('the JSON form', () => {
     expectForm(source, form, form)
   })
 
-  test('is not the only input: a time can be a count, and bytes that are not base64 are taken as characters', () => {
+  test('is not the only input: a time can be a count, or have an offset', () => {
     const codec = codecOf(
       avro(
         record([
@@ -94,8 +94,8 @@ describe('the JSON form', () => {
       )
     )
     const stored = (text: string) => valueOf(codec.decode(valueOf(codec.encode(text))))
-    expect(stored('{"at":1000,"b":"\\u00ff"}')).toBe('{"at":"1970-01-01T00:00:01Z","b":"/w=="}')
-    expect(stored('{"at":"1970-01-01 01:00+01:00","b":"ab"}')).toBe('{"at":"1970-01-01T00:00:00Z","b":"YWI="}')
+    expect(stored('{"at":1000,"b":"/w=="}')).toBe('{"at":"1970-01-01T00:00:01Z","b":"/w=="}')
+    expect(stored('{"at":"1970-01-01 01:00+01:00","b":"YWI="}')).toBe('{"at":"1970-01-01T00:00:00Z","b":"YWI="}')
     for (const at of ['1970-01-01T00:00:00.0001Z', '1970-02-30T00:00:00Z', '1970-01-01'])
       expect(faultOf(codec.encode(`{"at":"${at}","b":""}`)).message).toContain('must be a timestamp in ISO 8601')
   })
@@ -111,6 +111,66 @@ describe('the JSON form', () => {
     expect(bare(message('optional int32 a = 1; google.type.Date b = 2;'), '{"b":"2026-01-31"}')).toBe(
       '{"b":{"year":2026,"month":1,"day":31}}'
     )
+  })
+})
+
+describe('Avro bytes', () => {
+  const fixed = { type: 'fixed', name: 'F', size: 4 }
+  const fieldOf = (type: unknown, more = {}) => codecOf(avro(record([{ name: 'b', type, ...more }])))
+  const hexOf = (type: unknown, text: string, options = {}) =>
+    Buffer.from(valueOf(fieldOf(type).encode(`{"b":${text}}`, options)).bytes).toString('hex')
+
+  test.each(['"YWI"', '"YWJ="', '"YW I="', '"_w=="', '"\\u00ff"', '"café"'])(
+    '%s is not base64, and is rejected',
+    (text) => {
+      for (const type of ['bytes', fixed, ['null', 'bytes'], ['null', fixed]])
+        expect(faultOf(fieldOf(type).encode(`{"b":${text}}`)).message).toMatch(/at \/b must be .*base64.*v2 and v3/)
+    }
+  )
+
+  test('the same string is base64 in one form, and characters in the other', () => {
+    expect([hexOf('bytes', '"abcd"'), hexOf('bytes', '"abcd"', standard)]).toEqual(['0669b71d', '0861626364'])
+    expect(hexOf(fixed, '"abcd"', standard)).toBe('61626364')
+    expect(faultOf(fieldOf(fixed).encode('{"b":"abcd"}')).message).toContain('must be 4 bytes in base64')
+    expect(faultOf(fieldOf('bytes').encode('{"b":"€"}', standard)).message).toContain('each character')
+  })
+
+  test('a default has one character for each byte', () => {
+    const codec = fieldOf('bytes', { default: 'abcd' })
+    expect(valueOf(codec.decode(valueOf(codec.encode('{}'))))).toBe('{"b":"YWJjZA=="}')
+  })
+
+  test("a decimal that has only Kafka Connect's name is never read as base64", () => {
+    const type = {
+      type: 'bytes',
+      'connect.name': 'org.apache.kafka.connect.data.Decimal',
+      'connect.parameters': { scale: '2' }
+    }
+    expect([hexOf(type, '12.34'), hexOf(type, '"\\u0004Ò"')]).toEqual(['0404d2', '0404d2'])
+    expect(faultOf(fieldOf(type).encode('{"b":"1234"}')).message).toContain('without quotes')
+  })
+})
+
+describe('a small payload is rejected if it has', () => {
+  const many = <Item>(length: number, make: (index: number) => Item) => Array.from({ length }, (_, at) => make(at))
+  const readOf = (source: SchemaSource, hex: string) => () => codecOf(source).read({ bytes: Buffer.from(hex, 'hex') })
+
+  test('too many levels of records and arrays', () => {
+    const source = avro(record([{ name: 'next', type: { type: 'array', items: 'Order' } }]))
+    expect(readOf(source, '02'.repeat(240) + '00'.repeat(241))).not.toThrow()
+    expect(readOf(source, '02'.repeat(260) + '00'.repeat(261))).toThrow('nested deeper than 500 levels')
+  })
+
+  test('many values of a wide union', () => {
+    const items = many(1000, (at) => record([], { name: `R${at}` }))
+    // 8,192 items.
+    expect(readOf(avro({ type: 'array', items }), `808001${'00'.repeat(8193)}`)).toThrow('larger than 16 MiB')
+  })
+
+  test('many empty messages of a wide Protobuf type', () => {
+    const fields = many(1000, (at) => `optional int32 f${at} = ${at + 1};`).join('')
+    const source = proto3(`message M { repeated N n = 1; } message N { ${fields} }`)
+    expect(readOf(source, '0a00'.repeat(8192))).toThrow('larger than 16 MiB')
   })
 })
 

@@ -1,9 +1,9 @@
 import {
-  decimalText,
   isList,
   isMap,
   JsonNumber,
   logicalTypes,
+  printDecimal,
   RecordError,
   scaleOf,
   type Schema,
@@ -27,10 +27,11 @@ export function javaFloatText(value: number, bits: 32 | 64): string {
 
 /** Prints a decimal as `BigDecimal.toString` does, which uses an exponent for negative scales and tiny numbers. */
 export function javaDecimalText(bytes: Uint8Array, scale: number): string {
-  if (scale >= 0 && scale <= 6) return decimalText(bytes, scale)
-  const [, sign, first, rest] = /^(-?)(\d)(\d*)$/.exec(String(unscaledOf(bytes)))!
+  if (!Number.isInteger(scale)) throw new RecordError(`The scale ${scale} of a decimal is out of range.`)
+  const unscaled = unscaledOf(bytes)
+  const [, sign, first, rest] = /^(-?)(\d)(\d*)$/.exec(String(unscaled))!
   const exponent = rest!.length - scale
-  if (scale >= 0 && exponent >= -6) return decimalText(bytes, scale)
+  if (scale >= 0 && exponent >= -6) return printDecimal({ unscaled, scale })
   return `${sign}${first}${rest === '' ? '' : '.'}${rest}E${exponent > 0 ? '+' : ''}${exponent}`
 }
 

@@ -239,7 +239,7 @@ describe('Avro', () => {
     [AVRO, '1000001'],
     ['auto', '"1970-01-01T00:00:01.000001Z"']
   ])('reads enums, unions and microseconds with %s', async (name, at) => {
-    const { json } = await readWith(name, 'AVRO', event, '{"kind":"B","at":1000001,"either":"x","hash":"ab"}')
+    const { json } = await readWith(name, 'AVRO', event, '{"kind":"B","at":1000001,"either":"x","hash":"YWI="}')
     expect(json).toBe(`{"kind":"B","at":${at},"either":{"int":null,"string":"x"},"hash":"YWI="}`)
   })
 

@@ -60,7 +60,7 @@ test('Avro logical types, unions and recursive records', async () => {
     parent: ['null', 'R']
   })
   const json =
-    '{"id":9007199254740993,"at":-1,"day":1,"time":1500,"price":123456789012345678.91,"raw":"\\u00ff","tags":{"a":[0.1]},"either":"x","parent":null}'
+    '{"id":9007199254740993,"at":-1,"day":1,"time":1500,"price":123456789012345678.91,"raw":"/w==","tags":{"a":[0.1]},"either":"x","parent":null}'
   expect(await read([schema, json])).toEqual({
     types: [
       'id BIGINT',

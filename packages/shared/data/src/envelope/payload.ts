@@ -1,4 +1,5 @@
 import { compareDecimals } from '../json/decimal-number.ts'
+import { NOT_FINITE } from '../json/floats.ts'
 import { integerOf, type Json, JsonNumber, toPlain } from '../json/value.ts'
 import { perSchema } from '../types/access.ts'
 import { decimalBytes, scaleOf } from '../types/decimal.ts'
@@ -19,6 +20,8 @@ export interface ReadOptions {
   readonly isLossless?: boolean
   /** If set, every value may be null, and a value that does not fit is reported and read as null. */
   readonly onMismatch?: ((schema: Schema, json: string) => void) | undefined
+  /** Reports values that the text does not spell out: an absent field, or the zeros that fill a decimal's scale. */
+  readonly onFree?: (values: number) => void
 }
 
 const integerBits = { int8: 8, int16: 16, int32: 32, int64: 64 } as const
@@ -54,13 +57,10 @@ function exactNumberOf(json: unknown): JsonNumber | undefined {
  * Returns a function that provides the reader for a schema. Unlike Kafka's JsonConverter, a reader never truncates a
  * value to make it fit.
  */
-export function jsonReaders({
-  replacesNull,
-  isLossless = false,
-  onMismatch
-}: ReadOptions): (schema: Schema) => JsonReader {
+export function jsonReaders(options: ReadOptions): (schema: Schema) => JsonReader {
+  const { replacesNull, onMismatch } = options
   const readerOf = perSchema((schema): JsonReader => {
-    const read = compile(schema, readerOf, isLossless)
+    const read = compile(schema, readerOf, options)
     if (onMismatch === undefined)
       return (json) => (json === null || json === undefined ? valueForNull(schema, replacesNull) : read(json))
     return (json) => {
@@ -79,7 +79,7 @@ export function jsonReaders({
   return readerOf
 }
 
-function compile(schema: Schema, readerOf: (schema: Schema) => JsonReader, isLossless: boolean): JsonReader {
+function compile(schema: Schema, readerOf: (schema: Schema) => JsonReader, options: ReadOptions): JsonReader {
   switch (schema.type) {
     case 'string':
       return (json) => (typeof json === 'string' ? json : mismatch('must be a string'))
@@ -88,9 +88,9 @@ function compile(schema: Schema, readerOf: (schema: Schema) => JsonReader, isLos
     case 'float32':
       return (json) => Math.fround(readFloat(json))
     case 'float64':
-      return isLossless ? readExactFloat : readFloat
+      return options.isLossless ? readExactFloat : readFloat
     case 'bytes':
-      return schema.name === logicalTypes.decimal ? decimalReader(scaleOf(schema)) : readBytes
+      return schema.name === logicalTypes.decimal ? decimalReader(scaleOf(schema), options) : readBytes
     case 'array': {
       const read = readerOf(schema.items)
       return (json) => (Array.isArray(json) ? json.map((item) => read(item)) : mismatch('must be an array'))
@@ -101,7 +101,7 @@ function compile(schema: Schema, readerOf: (schema: Schema) => JsonReader, isLos
         new Map(entriesOf(json, schema.keys.type === 'string').map(([key, item]) => [readKey(key), read(item)]))
     }
     case 'struct':
-      return structReader(schema, readerOf, isLossless)
+      return structReader(schema, readerOf, options)
     default:
       return integerReader(integerBits[schema.type])
   }
@@ -123,7 +123,7 @@ function readFloat(json: unknown): number {
   if (typeof json === 'number') return json
   const number = exactNumberOf(json)
   if (number !== undefined) return number.value
-  return json === 'NaN' || json === 'Infinity' || json === '-Infinity' ? Number(json) : mismatch('must be a number')
+  return NOT_FINITE.includes(json) ? Number(json) : mismatch('must be a number')
 }
 
 function readExactFloat(json: unknown): number {
@@ -138,12 +138,15 @@ const readBytes = (json: unknown): Buffer =>
     ? Buffer.from(json, 'base64')
     : mismatch('must be a string in base64')
 
-function decimalReader(scale: number): JsonReader {
+function decimalReader(scale: number, { onFree }: ReadOptions): JsonReader {
   return (json) => {
     if (typeof json === 'number') throw new RoundedNumber()
     const number = exactNumberOf(json)
     if (number === undefined) return json === '' ? mismatch('is an empty decimal') : readBytes(json)
-    return decimalBytes(number.text, scale) ?? mismatch(`has more decimal places than its scale of ${scale} allows`)
+    const bytes =
+      decimalBytes(number.text, scale) ?? mismatch(`has more decimal places than its scale of ${scale} allows`)
+    onFree?.(Math.max(0, bytes.length - number.text.length))
+    return bytes
   }
 }
 
@@ -163,7 +166,7 @@ function integerReader(bits: number): JsonReader {
 function structReader(
   { fields }: StructSchema,
   readerOf: (schema: Schema) => JsonReader,
-  isLossless: boolean
+  { isLossless, onFree }: ReadOptions
 ): JsonReader {
   const names = fields.map(({ name }) => name)
   const readers = fields.map(({ schema }) => readerOf(schema))
@@ -174,8 +177,11 @@ function structReader(
     if (isLossless && !Object.keys(json).every((name) => declared.has(name))) mismatch('has an undeclared property')
     const values: Value[] = []
     try {
-      for (const name of names)
-        values.push(readers[values.length]!(hasInheritedName && !Object.hasOwn(json, name) ? null : json[name]))
+      for (const name of names) {
+        const member = hasInheritedName && !Object.hasOwn(json, name) ? undefined : json[name]
+        if (member === undefined) onFree?.(1)
+        values.push(readers[values.length]!(member))
+      }
     } catch (error) {
       throw Mismatch.inField(error, names[values.length]!)
     }

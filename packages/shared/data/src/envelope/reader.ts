@@ -5,7 +5,7 @@ import { parseJson } from '../json/parse.ts'
 import { printJson } from '../json/print.ts'
 import { isJsonObject, type Json, type JsonObject } from '../json/value.ts'
 import { bufferOf } from '../types/access.ts'
-import { RecordError, type Schema, type TypedValue, type Value } from '../types/schema.ts'
+import { FREE_VALUES_MAX, RecordError, type Schema, type TypedValue, type Value } from '../types/schema.ts'
 import { type JsonReader, jsonReaders, parseWithLongIntegers, RoundedNumber, withExactNumbers } from './payload.ts'
 import { parseSchema } from './schema.ts'
 
@@ -69,13 +69,18 @@ export class EnvelopeReader {
   readonly #readerOf: (schema: Schema) => JsonReader
   readonly #byText = new LruMap<KnownSchema>(CACHED_MAX)
   #latest: KnownSchema | undefined
+  #freeValues = 0
 
   constructor({ replacesNull = false, onMismatch }: EnvelopeOptions = {}) {
     const report = (schema: Schema, json: string): void => {
       const path = this.#latest && pathTo(schema, this.#latest.schema)
       if (path !== undefined) onMismatch!(path, json)
     }
-    this.#readerOf = jsonReaders({ replacesNull, onMismatch: onMismatch && report })
+    const onFree = (values: number): void => {
+      if ((this.#freeValues += values) > FREE_VALUES_MAX)
+        throw new RecordError('The data is too large once absent fields and decimal places are filled in.')
+    }
+    this.#readerOf = jsonReaders({ replacesNull, onMismatch: onMismatch && report, onFree })
   }
 
   /** Returns undefined for any other data. Throws a RecordError if the schema is invalid or the payload does not fit. */
@@ -103,9 +108,15 @@ export class EnvelopeReader {
     const text = schemaBytes.toString()
     let known = this.#byText.get(text)
     if (known === undefined) {
+      this.#freeValues = 0
       const schema = parseSchema(parseBytes(schemaBytes), this.#readerOf)
       const prefix = Buffer.concat([ENVELOPE_START, schemaBytes, PAYLOAD_START])
-      known = { schema, text, read: this.#readerOf(schema), prefix, hasLongNumbers: false }
+      const readPayload = this.#readerOf(schema)
+      const read: JsonReader = (json) => {
+        this.#freeValues = 0
+        return readPayload(json)
+      }
+      known = { schema, text, read, prefix, hasLongNumbers: false }
     }
     this.#byText.set(text, known)
     return known

@@ -2,6 +2,9 @@ import { type DecimalNumber, isSameDecimal, parseDecimal, scaledInteger } from '
 
 export type FloatKind = 'float' | 'double'
 
+/** The strings that stand for the numbers that JSON cannot write. */
+export const NOT_FINITE: readonly unknown[] = ['NaN', 'Infinity', '-Infinity']
+
 const FLOAT_DIGITS_MAX = 9
 /** The maximum number of digits that `toExponential` supports. */
 const DIGITS_MAX = 100

@@ -20,8 +20,12 @@ interface PrintOptions {
 }
 
 export function jsonPrinter({ logical = logicalJson, lengthMax = Infinity }: PrintOptions = {}) {
-  const limited = (json: string): string => {
-    if (json.length > lengthMax) throw new RecordError(`The data is larger than ${lengthMax >> 20} MiB as JSON.`)
+  /** The length of what has been printed of the current value, including the parts that enclose the current part. */
+  let length = 0
+
+  const limited = (before: number, json: string): string => {
+    length = before + json.length
+    if (length > lengthMax) throw new RecordError(`The data is larger than ${lengthMax >> 20} MiB as JSON.`)
     return json
   }
 
@@ -64,11 +68,12 @@ export function jsonPrinter({ logical = logicalJson, lengthMax = Infinity }: Pri
     const heads = fields.map(({ name }) => `${JSON.stringify(name)}:`)
     const printers = fields.map(({ schema }) => printerOf(schema))
     return (value) => {
+      const before = length
       let json = ''
       for (let index = 0; index < heads.length; index++) {
         const item = (value as Value[])[index] ?? null
         if (item === null && fields[index]!.omitsNull) continue
-        json = limited(`${json}${json === '' ? '' : ','}${heads[index]!}${printers[index]!(item)}`)
+        json = limited(before, `${json}${json === '' ? '' : ','}${heads[index]!}${printers[index]!(item)}`)
       }
       return `{${json}}`
     }
@@ -83,20 +88,20 @@ export function jsonPrinter({ logical = logicalJson, lengthMax = Infinity }: Pri
   }
 
   function list(items: readonly Value[], print: Printer): string {
-    let json = ''
-    for (const item of items) json = limited(`${json}${json === '' ? '' : ','}${print(item)}`)
-    return `[${json}]`
+    return `[${joined(items, print)}]`
   }
 
   function object(map: ReadonlyMap<Value, Value>, printKey: Printer, print: Printer): string {
-    let json = ''
-    for (const [key, item] of map) {
+    const members = joined([...map], ([key, item]) => {
       const name = printKey(key)
-      json = limited(
-        `${json}${json === '' ? '' : ','}${name.startsWith('"') ? name : JSON.stringify(name)}:${print(item)}`
-      )
-    }
-    return `{${json}}`
+      return `${name.startsWith('"') ? name : JSON.stringify(name)}:${print(item)}`
+    })
+    return `{${members}}`
+  }
+
+  /** Appending millions of items to a string would take many times the memory of the text. */
+  function joined<Item>(items: readonly Item[], print: (item: Item) => string): string {
+    return items.map((item) => limited(length + 1, print(item))).join()
   }
 
   function untyped(value: Value): string {
@@ -108,8 +113,10 @@ export function jsonPrinter({ logical = logicalJson, lengthMax = Infinity }: Pri
     return isMap(value) ? object(value, untyped, untyped) : `"${bufferOf(value).toString('base64')}"`
   }
 
-  return (schema: Schema | null, value: Value): string =>
-    limited((schema === null ? untyped : printerOf(schema))(value))
+  return (schema: Schema | null, value: Value): string => {
+    length = 0
+    return limited(0, (schema === null ? untyped : printerOf(schema))(value))
+  }
 }
 
 function logicalJson(schema: Schema): ((value: Value) => string | undefined) | undefined {

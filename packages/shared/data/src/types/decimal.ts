@@ -86,13 +86,6 @@ export function printDecimal({ unscaled, scale }: Decimal): string {
   return `${unscaled < 0n ? '-' : ''}${digits.slice(0, -scale)}.${digits.slice(-scale)}`
 }
 
-/** Returns the number without an exponent, and with exactly `scale` decimal places. */
-export function decimalText(bytes: Uint8Array, scale: number): string {
-  if (!(Math.abs(scale) <= DIGITS_MAX)) throw new RecordError(`The scale ${scale} of a decimal is out of range.`)
-  const decimal = { unscaled: unscaledOf(bytes), scale }
-  return printDecimal(scale < 0 ? rescaled(decimal, 0)! : decimal)
-}
-
 /** Returns the decimal with the scale in which it is written, or undefined if the text is not a number. */
 export function decimalOfText(text: string): Decimal | undefined {
   const number = parseDecimal(text)

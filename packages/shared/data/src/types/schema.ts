@@ -75,6 +75,9 @@ export type Value =
   | readonly Value[]
   | ReadonlyMap<Value, Value>
 
+/** Absent fields, nulls and empty records take no space, so the size of the data does not limit their number. */
+export const FREE_VALUES_MAX = 4 << 20
+
 export interface TypedValue {
   readonly schema: Schema | null
   readonly value: Value

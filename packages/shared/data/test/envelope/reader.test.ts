@@ -63,3 +63,12 @@ test('with `onMismatch`, a value that does not fit costs only its own field', ()
     [['items', 'n'], '1.5']
   ])
 })
+
+test('limits what one record can expand to, however many records it reads', () => {
+  const fields = Array.from({ length: 1000 }, (_, at) => ({ field: `f${at}`, type: 'int32', optional: true }))
+  const schema = { type: 'array', optional: false, items: { type: 'struct', fields } }
+  const empties = (length: number) => envelope(schema, `[${Array(length).fill('{}').join()}]`)
+  const reader = new EnvelopeReader()
+  for (const length of [2200, 2200]) expect(reader.read(empties(length))!.value).toHaveLength(length)
+  expect(() => reader.read(empties(4400))).toThrow('too large once absent fields')
+})

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { decimalBytes, decimalText } from '../../src/index.ts'
+import { decimalBytes, decimalIn, printDecimal, rescaled } from '../../src/index.ts'
 
 test.each([
   ['0.00', 2, '00'],
@@ -11,7 +11,7 @@ test.each([
   ['-9223372036854775809', 0, 'ff7fffffffffffffff']
 ])('converts the decimal %s with the scale %i to bytes and back', (text, scale, hex) => {
   expect(decimalBytes(text, scale)?.toString('hex')).toBe(hex)
-  expect(decimalText(Buffer.from(hex, 'hex'), scale)).toBe(text)
+  expect(printDecimal(rescaled(decimalIn(Buffer.from(hex, 'hex'), scale)!, Math.max(scale, 0))!)).toBe(text)
 })
 
 test.each(['1.234', 'NaN', '', '1e999999999'])('cannot convert %j to a decimal with the scale 2', (text) => {

@@ -28,7 +28,7 @@ export interface DecimalType {
 }
 
 /** Limits how much work it takes to process a single number. PostgreSQL has the same maximum precision. */
-const DIGITS_MAX = 1000
+export const DIGITS_MAX = 1000
 const BYTES_MAX = 512
 /** The number of digits that are preserved when a JSON parser uses doubles. */
 const DOUBLE_DIGITS = 15

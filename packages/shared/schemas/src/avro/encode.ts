@@ -12,6 +12,7 @@ import {
   JsonNumber,
   type JsonObject,
   logicalOf,
+  NOT_FINITE,
   physicalJson,
   whyNotExact
 } from '@gregor/data'
@@ -20,11 +21,9 @@ import type { EncodeOptions } from '../types.ts'
 import { type Branch, logicalSchemaOf } from './annotations.ts'
 import { ByteWriter } from './binary.ts'
 import { branchOrder, isAmbiguousWith, namedBranch } from './branches.ts'
-import { decimalBytes, decimalOf } from './decimal.ts'
+import { decimalBytes, decimalOf, type DecimalType, DIGITS_MAX } from './decimal.ts'
 import { type AvroType, DEPTH_MAX, nameOf, type RecordType, type UnionType } from './model.ts'
 
-export const NOT_FINITE: readonly Json[] = ['NaN', 'Infinity', '-Infinity']
-const DECIMAL_KINDS = new Set(['string', 'bytes', 'record'])
 const TOO_MANY_STEPS = 'The data is too large once defaults are filled in, or matches too many union branches.'
 
 /** Unions cause many mismatches, so a mismatch is not thrown and its message is formatted lazily. */
@@ -36,8 +35,9 @@ interface Mismatch {
 }
 
 /**
- * Accepts Avro's JSON encoding. Also accepts the form that `jsonOf` prints, and records that omit fields that have
- * defaults. Rejects any value that cannot be stored exactly.
+ * Accepts Avro's JSON encoding, the form that `jsonOf` prints, and records that omit fields that have defaults. Only for
+ * bytes can the two forms not be told apart, so `isStandardJson` selects one. Rejects any value that cannot be stored
+ * exactly.
  */
 export function encodeAvro(type: AvroType, json: Json, options: EncodeOptions): Uint8Array {
   const encoder = new Encoder(options)
@@ -80,12 +80,13 @@ class Encoder {
     return this.#simple(type, json)
   }
 
-  /** Converts a time, or a decimal that only Kafka Connect's annotations declare, to the JSON of its Avro type. */
+  /** Converts a time, or one of Debezium's decimals, to the JSON of its Avro type. */
   #physical(type: Branch, json: Json): Json {
     const isText = typeof json === 'string' && (type.kind === 'int' || type.kind === 'long')
-    const isNumber = json instanceof JsonNumber && !this.#isStandardJson && DECIMAL_KINDS.has(type.kind)
+    const isNumber =
+      json instanceof JsonNumber && !this.#isStandardJson && (type.kind === 'string' || type.kind === 'record')
     const schema = isText || isNumber ? logicalSchemaOf(type) : undefined
-    return (schema && decimalOf(type) === undefined && physicalJson(schema, json)) || json
+    return (schema && physicalJson(schema, json)) || json
   }
 
   default(type: AvroType, json: Json, depth: number): Mismatch | undefined {
@@ -170,7 +171,7 @@ class Encoder {
    */
   #simple(type: AvroType, json: Json): Mismatch | undefined {
     const { kind } = type
-    const decimal = this.#inDefault ? undefined : decimalOf(type)
+    const decimal = this.#inDefault ? undefined : (decimalOf(type) ?? this.#connectDecimalOf(type))
     if (decimal !== undefined && (json instanceof JsonNumber || typeof json === 'string')) {
       const bytes = decimalBytes(decimal, json, this.#isStandardJson)
       if (!bytes.ok) return specific(() => bytes.error)
@@ -189,8 +190,31 @@ class Encoder {
       this.output[kind](type.kind === 'fixed' ? Buffer.concat([bytes], type.size) : bytes)
       return undefined
     }
-    const bytes = this.#isStandardJson ? undefined : base64In(type, json)
-    return writeSimple(this.output, type, bytes?.toString('latin1') ?? json) ? undefined : wrongType(type, json)
+    if ((kind === 'bytes' || kind === 'fixed') && decimal === undefined) return this.#bytes(type, json)
+    return writeSimple(this.output, type, json) ? undefined : wrongType(type, json)
+  }
+
+  /** Describes a decimal that only Kafka Connect's annotations declare. Avro's JSON encoding does not know them. */
+  #connectDecimalOf(type: AvroType): DecimalType | undefined {
+    const schema = type.kind === 'bytes' && !this.#isStandardJson ? logicalSchemaOf(type) : undefined
+    const logical = schema && logicalOf(schema)
+    if (logical?.kind !== 'decimal') return undefined
+    return { precision: Math.min(logical.precision ?? Infinity, DIGITS_MAX), scale: logical.scale, size: undefined }
+  }
+
+  #bytes(type: AvroType, json: Json): Mismatch | undefined {
+    const size = type.kind === 'fixed' ? type.size : undefined
+    const encoding = this.#isStandardJson ? 'latin1' : 'base64'
+    const bytes = typeof json === 'string' ? Buffer.from(json, encoding) : undefined
+    // `Buffer.from` drops or replaces what it cannot read.
+    if (bytes?.toString(encoding) === json && bytes.length === (size ?? bytes.length)) {
+      this.output[size === undefined ? 'bytes' : 'fixed'](bytes)
+      return undefined
+    }
+    if (this.#isStandardJson) return wrongType(type, json)
+    const reason = () =>
+      `must be ${size === undefined ? '' : `${size} bytes in `}base64 with padding, but is ${excerpt(json)}. Only the v2 and v3 APIs take Avro's standard form, with one character for each byte`
+    return bytes === undefined ? { path: [], reason } : specific(reason)
   }
 }
 
@@ -215,8 +239,6 @@ function writeSimple(output: ByteWriter, type: AvroType, json: Json): boolean {
   else if ((kind === 'float' || kind === 'double') && json instanceof JsonNumber) output[kind](json.value)
   else if ((kind === 'float' || kind === 'double') && NOT_FINITE.includes(json)) output[kind](Number(json))
   else if (kind === 'string' && typeof json === 'string') output.bytes(Buffer.from(json))
-  else if (kind === 'bytes' && isLatin1(json)) output.bytes(Buffer.from(json, 'latin1'))
-  else if (kind === 'fixed' && isLatin1(json) && json.length === type.size) output.fixed(Buffer.from(json, 'latin1'))
   else if (kind === 'enum' && typeof json === 'string' && type.symbols.includes(json))
     output.long(type.symbols.indexOf(json))
   else return kind === 'null' && json === null
@@ -227,16 +249,6 @@ export function fitsBits(bits: number, json: Json): boolean {
   const integer = integerOf(json)
   return integer !== undefined && BigInt.asIntN(bits, integer) === integer
 }
-
-/** Any string that is not exactly what an encoder of base64 would write is left to Avro's JSON encoding. */
-function base64In(type: AvroType, json: Json): Buffer | undefined {
-  if (typeof json !== 'string' || (type.kind !== 'bytes' && type.kind !== 'fixed')) return undefined
-  const bytes = Buffer.from(json, 'base64')
-  const fits = type.kind === 'fixed' ? bytes.length === type.size : true
-  return fits && bytes.toString('base64') === json ? bytes : undefined
-}
-
-const isLatin1 = (json: Json): json is string => typeof json === 'string' && !/[\u0100-\uffff]/.test(json)
 
 const below = (key: string | number, mismatch: Mismatch): Mismatch => ({ ...mismatch, path: [key, ...mismatch.path] })
 
@@ -249,9 +261,8 @@ function expected(type: AvroType): string {
   if (type.kind === 'union') return `of type ${type.branches.map(nameOf).join(' or ')}`
   if (type.kind === 'enum') return `one of ${listText(type.symbols)}`
   if (decimalOf(type) !== undefined) return 'a number'
-  if (type.kind === 'bytes') return 'base64, or a string in which each character (at most \\u00ff) represents one byte'
-  if (type.kind === 'fixed')
-    return `${type.size} bytes in base64, or a string of ${type.size} characters (each at most \\u00ff)`
+  if (type.kind === 'bytes') return 'a string in which each character (at most \\u00ff) represents one byte'
+  if (type.kind === 'fixed') return `a string of ${type.size} characters (each at most \\u00ff)`
   const schema = logicalSchemaOf(type)
   const logical = schema && logicalOf(schema)
   if (isTime(logical)) return `a ${logical.kind} in ISO 8601 format that its unit can hold, or of type ${type.kind}`

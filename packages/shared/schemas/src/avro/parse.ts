@@ -7,13 +7,13 @@ import {
   type Json,
   JsonNumber,
   type JsonObject,
+  NOT_FINITE,
   parseDecimal
 } from '@gregor/data'
 import { firstRepeated } from '../lists.ts'
 import { fullName, scopeOf } from '../names.ts'
 import { invalid, refusing, schemaJson } from '../refusal.ts'
 import type { SchemaSource } from '../types.ts'
-import { NOT_FINITE } from './encode.ts'
 import {
   type AvroSchema,
   type AvroType,

@@ -1,4 +1,12 @@
-import { type Field, type Json, JSON_LENGTH_MAX, parseJson, type Schema, type Value } from '@gregor/data'
+import {
+  type Field,
+  FREE_VALUES_MAX,
+  type Json,
+  JSON_LENGTH_MAX,
+  parseJson,
+  type Schema,
+  type Value
+} from '@gregor/data'
 import { isConnect, type ReaderDialect, TOO_MUCH_JSON } from '../language.ts'
 import { AVRO_NAMESPACE, shortName } from '../names.ts'
 import { attempt, limitExceeded, payloadMismatch } from '../refusal.ts'
@@ -13,9 +21,6 @@ interface Mapped {
   readonly schema: Schema
   readonly read: Read
 }
-
-/** Nulls and empty records take no space, so the size of the data does not limit their number. */
-const FREE_VALUES_MAX = JSON_LENGTH_MAX / 4
 
 const string: AvroType = { kind: 'string', properties: new Map() }
 
@@ -71,21 +76,30 @@ class AvroMapper {
       const [key, item] = [this.map(entry[0]!), this.map(entry[1]!)]
       return {
         schema: { type: 'map', keys: key.schema, values: item.schema, ...common },
-        read: (input) => {
+        read: this.#nested((input) => {
           const map = new Map<Value, Value>()
           for (let left = 0; (left ||= this.#blockSize(input)) > 0; left--) map.set(key.read(input), item.read(input))
           return map
-        }
+        })
       }
     }
     const { schema, read } = this.map(type.element)
     return {
       schema: { type: 'array', items: schema, ...common },
-      read: (input) => {
+      read: this.#nested((input) => {
         const items: Value[] = []
         for (let left = 0; (left ||= this.#blockSize(input)) > 0; left--) items.push(read(input))
         return items
-      }
+      })
+    }
+  }
+
+  #nested(read: Read): Read {
+    return (input) => {
+      if (++this.#depth > DEPTH_MAX) payloadMismatch(`The data is nested deeper than ${DEPTH_MAX} levels.`)
+      const value = read(input)
+      this.#depth--
+      return value
     }
   }
 
@@ -106,13 +120,10 @@ class AvroMapper {
     const known = this.#records.get(type)
     if (known !== undefined) return known
     const readers: Read[] = []
-    const read: Read = (input) => {
-      if (++this.#depth > DEPTH_MAX) payloadMismatch(`The data is nested deeper than ${DEPTH_MAX} levels.`)
+    const read = this.#nested((input) => {
       this.#spend(readers.length)
-      const values = readers.map((readField) => readField(input))
-      this.#depth--
-      return values
-    }
+      return readers.map((readField) => readField(input))
+    })
     const fields: Field[] = []
     this.#records.set(type, { fields, read })
     for (const field of type.fields) {
@@ -151,7 +162,10 @@ class AvroMapper {
       const index = present.indexOf(branch as Branch)
       const read = members[index]?.read ?? (() => null)
       if (members.length === 1 || index < 0) return read
-      return (input) => members.map((_, at) => (at === index ? read(input) : null))
+      return (input) => {
+        this.#spend(members.length)
+        return members.map((_, at) => (at === index ? read(input) : null))
+      }
     })
     const read: Read = (input) => choose(readers, input.count(), union)(input)
     if (members.length <= 1)

@@ -1,7 +1,7 @@
-import { excerpt, isJsonArray, isJsonObject, type Json, JsonNumber } from '@gregor/data'
+import { excerpt, isJsonArray, isJsonObject, type Json, JsonNumber, NOT_FINITE } from '@gregor/data'
 import { firstRepeated } from '../lists.ts'
 import { Budget, invalid } from '../refusal.ts'
-import { fitsBits, NOT_FINITE } from './encode.ts'
+import { fitsBits } from './encode.ts'
 import { type AvroType, DEPTH_MAX, type EnumType, type Field, type NamedType, nameOf, primitives } from './model.ts'
 
 /** The specification allows only ASCII, but the Java parser accepts any letter. */

@@ -40,12 +40,14 @@ export function protoCodec(schema: ProtoSchema): Codec {
           mapper.root(typeAt(typeof message === 'object' ? message : findMessage(messages, message).indexes)).schema,
         read({ bytes, indexes }) {
           const type = typeAt(indexes)
-          const mapped = mapper.root(type)
-          return { schema: mapped.schema, value: mapped.convert(decode(type, bytes, dialect === 'exact')) }
+          return decoding(type, () => mapper.read(type, decode(type, bytes, dialect === 'exact'), bytes.length))
         }
       }
     },
-    standardJson: ({ bytes, indexes }) => messageToJson(typeAt(indexes), decode(typeAt(indexes), bytes, false)),
+    standardJson({ bytes, indexes }) {
+      const type = typeAt(indexes)
+      return decoding(type, () => messageToJson(type, decode(type, bytes, false)))
+    },
     messageOf: ({ indexes = [0] }) => (indexes.join('.') === '0' ? undefined : byIndexes.get(indexes.join('.'))),
     encode(text, options) {
       const { name, indexes } = findMessage(messages, options.message)
@@ -62,12 +64,12 @@ export function protoCodec(schema: ProtoSchema): Codec {
 function decode(type: Type, bytes: Uint8Array, keepsUnknown: boolean): Message {
   const reader = protobufjs.Reader.create(bytes)
   reader.discardUnknown = !keepsUnknown
-  try {
-    return type.decode(reader)
-  } catch (error) {
-    return payloadMismatch(`The data does not match ${type.fullName.slice(1)}: ${(error as Error).message}`)
-  }
+  return type.decode(reader)
 }
+
+/** The library throws all kinds of errors for damaged data. They must cost only that record. */
+const decoding = <Value>(type: Type, work: () => Value): Value =>
+  refusing('payload', `The data does not match ${type.fullName.slice(1)}`, work)
 
 function compile({ file, imported, symbols }: ProtoSchema): Root {
   const seen = new Set<string>()

@@ -11,6 +11,7 @@ import {
   type Json,
   JsonNumber,
   type JsonObject,
+  NOT_FINITE,
   parseDecimal,
   physicalJson,
   scaledInteger,
@@ -20,8 +21,6 @@ import {
 } from '@gregor/data'
 import { attempt, payloadMismatch } from '../refusal.ts'
 import { hasOwnForm, keyOf, type Members, takesNull, UNKNOWN_KEY } from './json-form.ts'
-
-const NOT_FINITE: readonly Json[] = ['NaN', 'Infinity', '-Infinity']
 
 /**
  * Signals that a well-known type was given as plain fields. If any well-known type in a message cannot be represented

@@ -1,18 +1,20 @@
 import {
   anySchema,
   type Field as ModelField,
+  FREE_VALUES_MAX,
   int64Value,
   logicalOf,
   logicalTypes,
   type PrimitiveType,
   type Schema,
+  type TypedValue,
   unscaledBytes,
   type Value
 } from '@gregor/data'
 import protobufjs, { type Field, type Long, type MapField, type Message, type Type } from 'protobufjs'
-import { isConnect, type ReaderDialect } from '../language.ts'
+import { isConnect, type ReaderDialect, TOO_MUCH_JSON } from '../language.ts'
 import { PROTOBUF_PARAMETER } from '../names.ts'
-import { payloadMismatch } from '../refusal.ts'
+import { Budget, payloadMismatch } from '../refusal.ts'
 import { hasOwnForm, keyOf, type Members, takesNull, UNKNOWN_KEY } from './json-form.ts'
 import { type OptionValue, optionText } from './model.ts'
 import type { Symbols } from './symbols.ts'
@@ -55,6 +57,7 @@ export class ProtoMapper {
   readonly #roots = new Map<Type, Mapped>()
   readonly #structs = new Map<Type, Mapped>()
   readonly #logicalSchemas = new Map<Field, Schema | undefined>()
+  #values = new Budget(0, TOO_MUCH_JSON)
 
   constructor(symbols: Symbols, dialect: ReaderDialect) {
     this.#symbols = symbols
@@ -67,6 +70,13 @@ export class ProtoMapper {
       this.#roots.set(type, { schema: { ...schema, optional: false }, convert })
     }
     return this.#roots.get(type)!
+  }
+
+  /** `size` is the number of bytes from which the message was decoded. */
+  read(type: Type, message: Message, size: number): TypedValue {
+    const { schema, convert } = this.root(type)
+    this.#values = new Budget(FREE_VALUES_MAX + size, TOO_MUCH_JSON)
+    return { schema, value: convert(message) }
   }
 
   /** Returns the schema of a field's values if they have a logical type. */
@@ -90,7 +100,10 @@ export class ProtoMapper {
     const [fields, converters]: [ModelField[], Mapped['convert'][]] = [[], []]
     const struct: Mapped = {
       schema: { type: 'struct', optional: true, name: type.name, fields },
-      convert: (message) => converters.map((convert) => convert(message))
+      convert: (message) => {
+        this.#values.spend(converters.length)
+        return converters.map((convert) => convert(message))
+      }
     }
     this.#structs.set(type, struct)
     try {
@@ -219,7 +232,11 @@ export class ProtoMapper {
     }
     if (WRAPPER.test(type.fullName) && dialect !== 'confluent') return this.#unwrapped(type)
     if (isConnect(dialect) || !hasOwnForm(type)) return this.#struct(type)
-    const print = (message: unknown): string => messageToJson(type, message as Message)
+    const print = (message: unknown): string => {
+      const json = messageToJson(type, message as Message)
+      this.#values.spend(json.length / 4)
+      return json
+    }
     if (!['Duration', 'FieldMask', 'Timestamp'].includes(type.name)) return { schema: anySchema, convert: print }
     return {
       schema: { type: 'string', optional: true },

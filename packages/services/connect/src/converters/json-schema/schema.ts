@@ -6,6 +6,7 @@ import {
   JsonNumber,
   type JsonObject,
   type JsonReader,
+  NOT_FINITE,
   RecordError,
   type Schema,
   withExactNumbers
@@ -13,7 +14,6 @@ import {
 import { expansionLimit, NoConnectSchema } from '../registry/format.ts'
 
 const numberTypes = ['int8', 'int16', 'int32', 'int64', 'float32', 'float64', 'bytes'] as const
-const NOT_FINITE: readonly Json[] = ['NaN', 'Infinity', '-Infinity']
 
 function inexpressible(): never {
   throw new NoConnectSchema()
