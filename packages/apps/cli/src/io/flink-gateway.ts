@@ -1,9 +1,11 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { asError } from '@gregor/base'
+import { httpRequest } from '@gregor/base/http'
 import { type Gateway, GatewayRejection } from '../commands/sql/hand-over.ts'
 import { CommandError } from '../errors.ts'
 
 const POLL_MS = 100
+const REDIRECTS_MAX = 20
 /** The timeout is long, because a single statement includes planning the Flink job and uploading its jars. */
 const STATEMENT_MS_MAX = 300_000
 
@@ -19,14 +21,16 @@ export function flinkGateway(url: string): Gateway {
     const request = {
       method,
       signal,
+      redirectsMax: REDIRECTS_MAX,
       headers: { 'content-type': 'application/json' },
-      body: body ? JSON.stringify(body) : null
+      body: body && JSON.stringify(body)
     }
     let reply: Body & { readonly errors?: readonly string[] }
     try {
-      reply = (await (await fetch(`${url.replace(/\/+$/, '')}${path}`, request)).json()) as typeof reply
+      const response = await httpRequest({ ...request, url: new URL(url.replace(/\/+$/, '') + path) })
+      reply = JSON.parse(await response.text()) as typeof reply
     } catch (cause) {
-      const { message } = asError(asError(cause).cause ?? cause)
+      const { message } = asError(signal.aborted ? signal.reason : cause)
       throw new CommandError(`no Flink SQL gateway responded at ${url}: ${message}`, { cause })
     }
     if (reply.errors !== undefined) throw new GatewayRejection(`Flink reported: ${rootCause(reply.errors.join('\n'))}`)
