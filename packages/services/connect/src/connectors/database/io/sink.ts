@@ -35,16 +35,17 @@ export const databaseSink = (flavor: Flavor): Sink => ({
   },
 
   async validate({ config, guard }) {
+    let settings: Settings | undefined
     let database: Database | undefined
     try {
-      const settings = settingsOf(config, flavor)
+      settings = settingsOf(config, flavor)
       database = await openDatabase(settings, guard)
       return await validateTarget(config, settings, database)
     } catch (error) {
       const { message } = asError(error)
       const isLogin =
+        settings !== undefined &&
         /password|Access denied for user/.test(message) &&
-        !message.includes('URL') &&
         !/[?&]password=/.test(config.string('connection.url'))
       const user = config.given.has('connection.password')
         ? 'connection.password'
