@@ -22,7 +22,7 @@ export {
   type TopicConfigValues,
   type TopicKeyName
 } from './keys/topic-keys.ts'
-export { allGroupKeys, consumerGroupKeys, type ConsumerGroupKeyName } from './keys/consumer-group-keys.ts'
+export { allGroupKeys, consumerGroupKeys } from './keys/consumer-group-keys.ts'
 export { allClientMetricsKeys } from './keys/client-metrics-keys.ts'
 export {
   parseBrokerConfig,

@@ -1,7 +1,5 @@
 import type { StoredJob } from '@gregor/jobs'
-import type { ChildContext } from '@gregor/runtime/child'
-import { SqlError } from '../sql-error.ts'
-import type { CallOutcome } from '../tables/calls.ts'
+import { asking } from '../tables/calls.ts'
 import type { QueryConfig } from './query-config.ts'
 
 export type StoredQuery = StoredJob & { readonly config: QueryConfig }
@@ -53,17 +51,7 @@ export interface StatementCalls {
   'sql.drop': (input: { readonly name: string }) => null
 }
 
-type Calls = RunCalls & StatementCalls
-
-export async function askBroker<Method extends keyof Calls>(
-  { call }: Pick<ChildContext, 'call'>,
-  method: Method,
-  input: Parameters<Calls[Method]>[0]
-): Promise<ReturnType<Calls[Method]>> {
-  const outcome = (await call(method, input)) as CallOutcome<ReturnType<Calls[Method]>>
-  if (outcome.ok) return outcome.value
-  throw new SqlError(outcome.error.kind, outcome.error.message)
-}
+export const askBroker = asking<RunCalls & StatementCalls>()
 
 /** What the broker sends to the process that serves a `follow=true` query. */
 export interface FollowRequest {

@@ -32,12 +32,17 @@ export interface TableCalls {
 
 export type CallOutcome<Value> = Result<Value, { readonly kind: SqlErrorKind; readonly message: string }>
 
-export async function ask<Method extends keyof TableCalls>(
-  { call }: Pick<ChildContext, 'call'>,
-  method: Method,
-  input: Parameters<TableCalls[Method]>[0]
-): Promise<ReturnType<TableCalls[Method]>> {
-  const outcome = (await call(method, input)) as CallOutcome<ReturnType<TableCalls[Method]>>
-  if (outcome.ok) return outcome.value
-  throw new SqlError(outcome.error.kind, outcome.error.message)
-}
+/** Returns a function that makes one of `Calls`, and throws the error that the broker reports. */
+export const asking =
+  <Calls extends Record<keyof Calls, (input: never) => unknown>>() =>
+  async <Method extends keyof Calls & string>(
+    { call }: Pick<ChildContext, 'call'>,
+    method: Method,
+    input: Parameters<Calls[Method]>[0]
+  ): Promise<ReturnType<Calls[Method]>> => {
+    const outcome = (await call(method, input)) as CallOutcome<ReturnType<Calls[Method]>>
+    if (outcome.ok) return outcome.value
+    throw new SqlError(outcome.error.kind, outcome.error.message)
+  }
+
+export const ask = asking<TableCalls>()

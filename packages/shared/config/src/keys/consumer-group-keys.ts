@@ -25,8 +25,6 @@ export const consumerGroupKeys = configKeys({
   })
 })
 
-export type ConsumerGroupKeyName = keyof typeof consumerGroupKeys
-
 /** Every config that a group may have. */
 export const allGroupKeys: ReadonlyMap<string, ConfigKey> = new Map<string, ConfigKey>([
   ...Object.entries(consumerGroupKeys),
