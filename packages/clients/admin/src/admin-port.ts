@@ -28,7 +28,7 @@ export async function callAdminPort<Body>(
     })
     if (response === undefined) continue
     const { status, text } = response
-    const body = (tryParseJson(text) ?? undefined) as Partial<Failure> | undefined
+    const body: Partial<Failure> | undefined = tryParseJson(text) ?? undefined
     if (status === 200 && body !== undefined) return { body: body as Body, server }
     const message = body?.message
     if (message === undefined || status === MISDIRECTED) {

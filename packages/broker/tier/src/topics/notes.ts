@@ -60,7 +60,7 @@ export async function readJson<Value>(
 ): Promise<Value | undefined> {
   const bytes = await getIfExists(bucket, key)
   if (bytes === undefined) return undefined
-  const value = (tryParseJson(bytes.toString()) ?? {}) as object
+  const value = tryParseJson(bytes.toString()) ?? {}
   if (isSound(value)) return value as Value
   throw new DamagedObjectError(`the object ${key} is damaged: restore its previous content, or delete it`)
 }
