@@ -1,4 +1,4 @@
-import { PartitionIndex, type TopicId } from '@gregor/base'
+import { PartitionIndex } from '@gregor/base'
 import { expect, test } from '@jest/globals'
 import { tierFacts } from '../../src/health/collect.ts'
 import { evaluate } from '../../src/health/evaluate.ts'
@@ -13,7 +13,7 @@ const findingsOf = (reports: TierReports) =>
 const atMs = 10_000_000
 const well: LeaderTier = {
   topic: 'orders',
-  topicId: 'id' as TopicId,
+  topicId: 'id',
   partition: PartitionIndex(0),
   leader: 1,
   atMs,
