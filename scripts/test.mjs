@@ -25,7 +25,7 @@ const fewSeeds = {
 /** Unit tests that use top-level `await`, or that import a package that is only available as an ES module. */
 const esModuleTests = [
   'packages/apps/cli/test/commands/export/**/*',
-  'packages/apps/server/test/io/compaction-thread',
+  'packages/apps/server/test/io/threads/compaction-thread',
   'packages/broker/kafka-api/test/{every-version,memory/every-api,access/matrix,authentication/{oauth-bearer,provider-keys}}',
   'packages/clients/client/test/io/client-file',
   'packages/services/connect/test/connectors/file-sink/**/*',

@@ -277,7 +277,7 @@ describe('records with a Kafka Connect schema', () => {
   const payloads = async (...args: Parameters<typeof load>) =>
     parsed(await load(...args)).map(({ payload, _error }) => _error ?? payload)
   /** Both amounts are 19.99. */
-  const before = textOf({ amount: 'B88=', at: 1000 }, decimal(2), time('Timestamp'))
+  const before = textOf({ amount: Buffer.of(7, 207).toString('base64'), at: 1000 }, decimal(2), time('Timestamp'))
   const after = textOf({ amount: 'Awzc', at: 1_000_000 }, decimal(4), time('MicroTimestamp'))
   const row = { amount: 19.99, at: '1970-01-01T00:00:01Z' }
 
@@ -295,7 +295,7 @@ describe('records with a Kafka Connect schema', () => {
 
   test('a value that does not fit its schema is a problem only if it has a column', async () => {
     const wrong = (payload: object) => textOf(payload, decimal(2), time('Timestamp'), { field: 'n', type: 'int32' })
-    const texts = [wrong({ amount: 'B88=', at: 1000, n: 'x' }), wrong({ at: 'x' })]
+    const texts = [wrong({ amount: Buffer.of(7, 207).toString('base64'), at: 1000, n: 'x' }), wrong({ at: 'x' })]
     expect(await payloads(db, infer(before), texts)).toEqual([row, 'payload.at must be TIMESTAMP, but is "x"'])
   })
 
