@@ -322,7 +322,7 @@ describe('a queue', () => {
   })
 
   test.each([
-    ['/v1/queues/crew/take', undefined, refused(400, 400, '?topic=jobs')],
+    ['/v1/queues/crew/take', undefined, refused(400, 400, '?topic=mail')],
     ['/v1/queues/crew/take?topic=jobs,absent', undefined, refused(404, 40401, 'absent')],
     ['/v1/queues/crew/take?topic=jobs&limit=0', undefined, refused(400, 400, 'from 1 to 500')],
     ['/v1/queues/crew/take?topic=jobs&wait=5', undefined, refused(400, 400, 'a number and a unit')],

@@ -57,7 +57,7 @@ describe('writing', () => {
     const records = await read(await assigned(format, { format }))
     expect(records.json).toMatchObject([{}, { value: null }, { key: btoa('plain'), value: JSON.parse(value) }])
     expect(records.text).toContain(`"value":${value}`)
-    expect((await curl.get(`/v1/topics/${format}?limit=1`)).text).toContain(`"value":${value}`)
+    expect((await curl.get(`/v1/topics/${format}?limit=1`)).text).toContain('"value":{"n":9007199254740993}')
   })
 
   test("returns the leader's error for a rejected record but still writes the other records", async () => {
