@@ -14,7 +14,7 @@ import { ConnectClient } from './support/connect.ts'
 import { drawAvro } from './support/drawn/avro.ts'
 import { drawEnvelope } from './support/drawn/envelope.ts'
 import { drawProtobuf } from './support/drawn/protobuf.ts'
-import { objectJson, Samples } from './support/drawn/samples.ts'
+import { objectJson, Samples, zigzag } from './support/drawn/samples.ts'
 import { closeReceivers, startReceiver } from './support/webhook-receiver.ts'
 
 const SCHEMAS_PER_FORMAT = 6
@@ -24,10 +24,9 @@ const random = seededRandom(Number(process.env['FORM_SEED'] ?? 1))
 const topics = Object.entries({ avro: drawAvro, protobuf: drawProtobuf, connect: drawEnvelope }).flatMap(
   ([format, drawSchema]) =>
     Array.from({ length: SCHEMAS_PER_FORMAT }, (_, index) => {
-      const hasNanos = index % 3 === 0
-      const { schema, draw } = drawSchema(new Samples(random, hasNanos ? 9 : 6))
+      const { schema, draw } = drawSchema(new Samples(random))
       const values = Array.from({ length: RECORDS }, draw)
-      return { name: `${format}_${index}`, format, schema, values, hasNanos, expected: values.map(({ json }) => json) }
+      return { name: `${format}_${index}`, format, schema, values, expected: values.map(({ json }) => json) }
     })
 )
 
@@ -78,9 +77,9 @@ const membersOf = (lines: string, name: string): Json[] =>
     return member === undefined ? [] : [member]
   })
 
-/** SQL's columns for times hold microseconds. */
+/** The column for Protobuf's `Timestamp` holds microseconds, because it must hold the years 1 to 9999. */
 const inMicroseconds = (json: string): string =>
-  json.replaceAll(/(?<=:\d\d:\d\d)(\.\d{6})\d+/g, (_, fraction: string) => fraction.replace(/\.?0*$/, ''))
+  json.replaceAll(/(?<=T\d\d:\d\d:\d\d)(\.\d{6})\d+/g, (_, fraction: string) => fraction.replace(/\.?0*$/, ''))
 
 /** SQL writes the floats `1` and `3.4e+38` as `1.0` and `3.4e38`. No drawn decimal has a scale of 1. */
 const withShortFloats = (json: string): string =>
@@ -94,7 +93,19 @@ test('the values of all topics in consume --decode', async () => {
   expect(stdout.trimEnd().split('\n').sort()).toEqual(topics.flatMap(({ expected }) => expected).sort())
 })
 
-describe.each(topics)('the values of $name', ({ name, format, hasNanos, expected }) => {
+test('SQL gives a ZonedTimestamp in Avro a column with nanoseconds if the records have them', async () => {
+  const type = { type: 'string', 'connect.name': 'io.debezium.time.ZonedTimestamp' }
+  const fields = ['fine', 'far'].map((name) => ({ name, type }))
+  const prefix = await register('zoned', 'avro', JSON.stringify({ type: 'record', name: 'R', fields }))
+  const texts = ['2026-01-01T02:00:00.1234567+02:00', '9999-12-31T00:00:00Z']
+  const value = Buffer.concat([prefix, ...texts.flatMap((text) => [zigzag(text.length), Buffer.from(text)])])
+  await fillTopic(cluster, 'zoned', [{ value }])
+  const { text, columns } = await sql(cluster, 'FROM zoned')
+  expect(columns.map(({ type }) => type)).toEqual(['TIMESTAMP_NS', 'TIMESTAMP'])
+  expect(membersOf(text, 'row')).toEqual([['2026-01-01T00:00:00.1234567Z', '9999-12-31T00:00:00Z']])
+})
+
+describe.each(topics)('the values of $name', ({ name, format, values, expected }) => {
   test('over HTTP', async () => {
     const url = `${urlOf(cluster)}/v1/topics/${name}?from=earliest&follow=false`
     const { text } = await http(url, { headers: { accept: 'application/x-ndjson' } })
@@ -119,8 +130,14 @@ describe.each(topics)('the values of $name', ({ name, format, hasNanos, expected
     )
     const rows = membersOf(text, 'row').filter((row) => isJsonArray(row))
     const shown = rows.map((row) => objectJson(row.map((cell, at) => [columns[at]!.name, printJson(cell)])))
-    const cut = (json: string) => (hasNanos ? inMicroseconds(json) : json)
+    const cut = (json: string) => (format === 'protobuf' ? inMicroseconds(json) : json)
     expect(shown.map(withShortFloats).map(cut)).toEqual(expected.map(cut))
+  })
+
+  test("in SQL's _value, which keeps the envelope of Kafka Connect", async () => {
+    const { text } = await sql(cluster, `SELECT _value FROM ${name} ORDER BY _offset`)
+    const shown = membersOf(text, 'row').map((row) => (row as Json[])[0])
+    expect(shown).toEqual(format === 'connect' ? values.map(({ stored }) => stored.toString()) : expected)
   })
 
   test('in a webhook', async () => {

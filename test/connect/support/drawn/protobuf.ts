@@ -139,7 +139,7 @@ export function drawProtobuf(samples: Samples): DrawnSchema {
     ),
     wellKnown(
       'google.type.Date',
-      () => samples.date(),
+      () => samples.date('0001-01-01'),
       (days) => {
         const date = new Date(Number(days) * 86_400_000)
         return integerFields(date.getUTCFullYear(), date.getUTCMonth() + 1, date.getUTCDate())

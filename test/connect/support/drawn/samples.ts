@@ -50,13 +50,10 @@ export const signedBytes = (integer: bigint, length: number): Buffer =>
 
 export class Samples {
   readonly #random: Random
-  readonly #timeDigitsMax: number
   #nameCount = 0
 
-  /** `timeDigitsMax` limits the decimal places of a second. */
-  constructor(random: Random, timeDigitsMax: number) {
+  constructor(random: Random) {
     this.#random = random
-    this.#timeDigitsMax = timeDigitsMax
   }
 
   pick<const Item>(items: readonly Item[]): Item {
@@ -110,8 +107,8 @@ export class Samples {
   }
 
   /** Returns the days since 1970. */
-  date(): Sample<bigint> {
-    const text = this.pick(['0001-01-01', '1582-10-10', '9999-12-31', this.#instant().slice(0, 10)])
+  date(first = '0000-12-31'): Sample<bigint> {
+    const text = this.pick([first, '0001-01-01', '1582-10-10', '9999-12-31', this.#instant().slice(0, 10)])
     return { stored: BigInt(Date.parse(text) / 86_400_000), json: `"${text}"` }
   }
 
@@ -123,7 +120,7 @@ export class Samples {
 
   /** Returns the units since 1970. Nanoseconds fit in 64 bits only from 1678 to 2262. */
   timestamp(digits: number): Sample<bigint> {
-    const extremes = digits < 9 ? ['0001-01-01T00:00:00', '9999-12-31T23:59:59'] : []
+    const extremes = digits < 9 ? ['0000-12-31T23:00:00', '0001-01-01T00:00:00', '9999-12-31T23:59:59'] : []
     const text = this.pick([...extremes, '1969-12-31T23:59:59', this.#instant(), this.#instant()])
     return this.#withFraction(text, Date.parse(`${text}Z`), digits, 'Z')
   }
@@ -137,7 +134,7 @@ export class Samples {
   }
 
   #withFraction(text: string, wholeMs: number, digits: number, zone: string): Sample<bigint> {
-    const fraction = this.#digits(this.pick([0, 1, Math.min(digits, this.#timeDigitsMax)]))
+    const fraction = this.#digits(this.pick([0, 1, digits]))
     return {
       stored: BigInt(wholeMs / 1000) * 10n ** BigInt(digits) + BigInt(fraction.padEnd(digits, '0')),
       json: `"${text}${`.${fraction}`.replace(/\.?0*$/, '')}${zone}"`

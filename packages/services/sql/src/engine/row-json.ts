@@ -67,11 +67,21 @@ const keyForm: Form = (value, type) => {
   return `'"' || CASE WHEN isfinite(${value}) THEN replace(${text}, ' ', 'T') || 'Z' ELSE ${text} END || '"'`
 }
 
+/** DuckDB prints the years 0 and 10000 as `0001 (BC)` and `10000`. In ISO 8601, they are `0000` and `+10000`. */
+function timeText(value: string, type: string): string {
+  const time = type === 'DATE' ? value : `${value}::TIMESTAMP${type.endsWith('_NS') ? '_NS' : ''}`
+  const usual = type === 'DATE' ? `'"' || ${time}::VARCHAR || '"'` : keyForm(time, 'TIMESTAMP')!
+  const year = `CASE WHEN year(${time}) = 0 THEN '0000' ELSE printf('%+05d', year(${time})) END`
+  const rest = String.raw`regexp_replace(${usual}, '^"\d+|.\(BC\)', '', 'g')`
+  return `CASE WHEN year(${time}) NOT BETWEEN 1 AND 9999 THEN '"' || ${year} || ${rest} ELSE ${usual} END`
+}
+
 /** Also keeps the digits of decimals and JSON values, where a key has 1.5 for 1.50. */
 const valueForm: Form = (value, type) => {
   const text = `${value}::VARCHAR`
   // If all digits are after the point, DuckDB leaves out the zero before it.
   if (type.startsWith('DECIMAL')) return /\((\d+), ?\1\)/.test(type) ? `replace(${text}, '.', '0.')` : text
+  if (/^(?:DATE$|TIMESTAMP)/.test(type)) return timeText(value, type)
   if (type !== 'JSON') return keyForm(value, type)
   // Removes white space, and the trailing commas that DuckDB allows. This is slow, and most values do not need it.
   const compact = String.raw`regexp_replace(${text}, '("(?:[^"\\]|\\.)*")|,\s*([\]}])|\s+', '\1\2', 'g')`

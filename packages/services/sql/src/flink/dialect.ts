@@ -29,8 +29,11 @@ const scalars: Readonly<Record<string, readonly [Family, string]>> = {
   VARCHAR: ['text', 'STRING'],
   DATE: ['date', 'DATE'],
   TIMESTAMP: ['timestamp', 'TIMESTAMP(6)'],
+  TIMESTAMP_NS: ['timestamp', 'TIMESTAMP(9)'],
   'TIMESTAMP WITH TIME ZONE': ['timestamp', 'TIMESTAMP(6)']
 }
+
+export const precisionOf = (type: string): number => (type === 'TIMESTAMP_NS' ? 9 : 6)
 
 export function familyOf(type: string): Family | 'list' | 'other' {
   if (type.endsWith('[]')) return 'list'

@@ -1,5 +1,5 @@
 import type { Column } from '../engine/database.ts'
-import { createTable, familyOf, flinkName, flinkType, type Options, untranslatable } from './dialect.ts'
+import { createTable, familyOf, flinkName, flinkType, type Options, precisionOf, untranslatable } from './dialect.ts'
 
 /** Flink's default of one hour exceeds the brokers' default for transaction.max.timeout.ms. */
 const TRANSACTION_TIMEOUT_MS = 900_000
@@ -13,7 +13,7 @@ export interface Sink {
 
 /** Flink's JSON format appends `Z` (UTC) only to timestamps of type TIMESTAMP_LTZ. */
 export const sinkType = (type: string): string =>
-  familyOf(type) === 'timestamp' ? 'TIMESTAMP_LTZ(6)' : flinkType(type)
+  familyOf(type) === 'timestamp' ? `TIMESTAMP_LTZ(${precisionOf(type)})` : flinkType(type)
 
 /** The table consists of `columns` followed by `__key`. A stream's table also has `__timestamp`. */
 export function sinkStatement(name: string, { topic, columns, key }: Sink, connection: Options): string {
@@ -69,5 +69,5 @@ function textOf({ sql, type }: KeyPart): string {
   if (family === 'boolean') return `LOWER(CAST(${sql} AS STRING))`
   // The engines print fractions differently, so the same row would get two keys.
   if (family !== 'timestamp') throw untranslatable(`a key column of the type ${type}`)
-  return `REGEXP_REPLACE(REPLACE(CAST(CAST(${sql} AS TIMESTAMP(6)) AS STRING), ' ', 'T'), '\\.?0*$', '') || 'Z'`
+  return `REGEXP_REPLACE(REPLACE(CAST(CAST(${sql} AS ${flinkType(type)}) AS STRING), ' ', 'T'), '\\.?0*$', '') || 'Z'`
 }

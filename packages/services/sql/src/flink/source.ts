@@ -7,6 +7,7 @@ import {
   flinkType,
   intervalLiteral,
   type Options,
+  precisionOf,
   timestampLiteral,
   untranslatable
 } from './dialect.ts'
@@ -53,7 +54,7 @@ export class Source {
   /** The key columns that all versions of a row have in common. */
   versionKey: readonly string[] = []
   readonly #stored = new Map<string, string>()
-  readonly #computed = new Map<string, (precision: number) => string>()
+  readonly #computed = new Map<string, (precision?: number) => string>()
 
   constructor(name: string, table: TableDefinition, role: 'stream' | 'table') {
     const { topic, wholeValue, envelope, schemas, fields = [] } = table
@@ -77,7 +78,7 @@ export class Source {
     }
     const parsed = flinkName(`__${name}`)
     this.#stored.set(quoted, 'STRING')
-    this.#computed.set(parsed, (precision) => parsedTimestamp(quoted, precision))
+    this.#computed.set(parsed, (precision = precisionOf(type)) => parsedTimestamp(quoted, precision))
     return parsed
   }
 
@@ -121,7 +122,7 @@ export class Source {
     if (!this.table.columns.some(({ name }) => this.#stored.has(flinkName(name)))) this.#stored.set('`__none`', 'INT')
     const lines = [
       ...[...this.#stored].map(([name, type]) => `${name} ${type}`),
-      ...[...this.#computed].map(([name, sql]) => `${name} AS ${sql(name === this.eventTime?.column ? 3 : 6)}`),
+      ...[...this.#computed].map(([name, sql]) => `${name} AS ${sql(name === this.eventTime?.column ? 3 : undefined)}`),
       ...(watermark === undefined ? [] : [`WATERMARK FOR ${watermark}`]),
       ...(isTable ? ['PRIMARY KEY (`_key`) NOT ENFORCED'] : [])
     ]

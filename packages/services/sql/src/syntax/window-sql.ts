@@ -12,6 +12,9 @@ export const plus = (time: string, micros: number): string =>
 /** Converts text to a TIMESTAMP in UTC. A direct cast would ignore a UTC offset in the text. */
 export const timestampOfText = (text: string): string => `CAST(CAST(${text} AS TIMESTAMPTZ) AS TIMESTAMP)`
 
+/** Converts a TIMESTAMP_NS to a TIMESTAMP. A direct cast would round, and could move it into the next window. */
+export const timestampOfNanos = (time: string): string => `CAST(CAST(${time} AS VARCHAR) AS TIMESTAMP)`
+
 /** Rounds down to a multiple of `step` since 1970. The remainder of a negative number is negative, hence the second `%`. */
 const floorMicros = (micros: string, step: number): string => `(${micros} - (${micros} % ${step} + ${step}) % ${step})`
 

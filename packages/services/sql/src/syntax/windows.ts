@@ -5,7 +5,7 @@ import { parseSelect, sqlOfExpression } from './parse.ts'
 import { tableArgument } from './topics.ts'
 import type { Expression, Query, TableFunction, TableRef } from './tree.ts'
 import { expressionsIn, mapExpressions, mapTableRefs, tableRefsIn } from './walk.ts'
-import { plus, sessionsOf, timestampOfText, type WindowSpec, windowStarts } from './window-sql.ts'
+import { plus, sessionsOf, timestampOfNanos, timestampOfText, type WindowSpec, windowStarts } from './window-sql.ts'
 
 const usages = new Map([
   ['tumble', 'tumble(table, time, size), such as tumble(bids, _timestamp, INTERVAL 1 MINUTE)'],
@@ -95,7 +95,7 @@ async function windowQuery(db: Database, window: WindowedTable): Promise<Query> 
   const added = ['__window_time', ...keyNames]
   // The type of the time is not known yet. DuckDB evaluates this condition when it plans the query.
   const timestamp = `CASE WHEN typeof(__argument_0) IN ('VARCHAR', 'JSON') THEN ${timestampOfText('__argument_0')}
-    ELSE CAST(__argument_0 AS TIMESTAMP) END`
+    WHEN typeof(__argument_0) = 'TIMESTAMP_NS' THEN ${timestampOfNanos('__argument_0')} ELSE CAST(__argument_0 AS TIMESTAMP) END`
   const items = ['*', `${timestamp} AS __window_time`]
   items.push(...keyNames.map((name, index) => `__argument_${index + 1} AS ${name}`))
   // EXCLUDE would fail for a table that does not have these columns.

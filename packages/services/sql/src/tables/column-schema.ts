@@ -1,6 +1,6 @@
 import { anySchema, type Field, perSchema, type Schema, type Value } from '@gregor/data'
 import type { SqlType } from '../engine/types.ts'
-import { timeLogicalOf } from './decode/times.ts'
+import { nanoTimes, timeLogicalOf } from './decode/times.ts'
 import { type FieldMapping, mappingOf, type TableDefinition } from './table.ts'
 
 /** The value of a field that the record's schema lacks. */
@@ -15,6 +15,8 @@ const scalars: readonly (readonly [RegExp, Schema])[] = [
   [/^HUGEINT$/, { type: 'int64', optional: true, logical: { kind: 'int128' } }],
   [/^FLOAT$/, { type: 'float32', optional: true }],
   [/^DOUBLE$/, { type: 'float64', optional: true }],
+  [/^TIME_NS$/, { type: 'int64', optional: true, logical: nanoTimes.time }],
+  [/^TIMESTAMP(?:TZ)?_NS$/, { type: 'int64', optional: true, logical: nanoTimes.timestamp }],
   [/^BLOB$/, { type: 'bytes', optional: true }],
   [/^(?:JSON|UHUGEINT|BIGNUM|VARIANT|"?NULL"?)$|^UNION\(/, anySchema]
 ]
@@ -59,7 +61,11 @@ function scalarSchema(name: string, { schemas }: Pick<TableDefinition, 'schemas'
     const read = (value: Value) => ({ unscaled: value as bigint, scale })
     return { ...integer, logical: { kind: 'decimal', precision, scale, read, write: ({ unscaled }) => unscaled } }
   }
-  const kind = /^(?:DATE$|TIME$|TIMESTAMP)/.exec(name)?.[0].toLowerCase() as 'date' | 'time' | 'timestamp' | undefined
+  const kind = /^(?:DATE$|TIME$|TIMESTAMP(?!.*_NS))/.exec(name)?.[0].toLowerCase() as
+    | 'date'
+    | 'time'
+    | 'timestamp'
+    | undefined
   if (kind !== undefined) return { ...integer, logical: timeLogicalOf(kind, mapping?.encoding, schemas === 'connect') }
   return scalars.find(([pattern]) => pattern.test(name))?.[1] ?? { type: 'string', optional: true }
 }

@@ -10,7 +10,7 @@ import {
   type Schema
 } from '@gregor/data'
 import type { Column } from '../engine/database.ts'
-import { containsJson, type Member, parseType, scalar, type SqlType, typeText } from '../engine/types.ts'
+import { contains, containsJson, type Member, parseType, scalar, type SqlType, typeText } from '../engine/types.ts'
 import { schemaOfColumn } from './column-schema.ts'
 import { unitNameOf } from './decode/times.ts'
 import { type FieldMapping, metadataColumns, type TableDefinition } from './table.ts'
@@ -53,8 +53,15 @@ export function declaredColumns(columns: readonly Column[]): ValueColumns {
   return columnsOf([schemaOfColumn({ kind: 'struct', members })])
 }
 
-/** Returns columns that hold the values of all these schemas, in the order in which the fields first occur. */
-export function columnsOf(versions: readonly Schema[], schemas?: TableDefinition['schemas']): ValueColumns {
+/**
+ * Returns columns that hold the values of all these schemas, in the order in which the fields first occur. `nanoFields`
+ * names the fields whose text is known to have nanoseconds.
+ */
+export function columnsOf(
+  versions: readonly Schema[],
+  schemas?: TableDefinition['schemas'],
+  nanoFields?: ReadonlySet<string>
+): ValueColumns {
   const root = versions.map(asTree).reduce((merged, next) => mergeSchemas(next, merged, anySchema))
   const fields: FieldMapping[] = []
 
@@ -65,6 +72,12 @@ export function columnsOf(versions: readonly Schema[], schemas?: TableDefinition
       if (precision <= PRECISION_MAX && scale >= 0) return scalar(`DECIMAL(${precision},${scale})`)
       // No numeric type can hold all such numbers exactly.
       return scalar(schemas === 'connect' && schema.type === 'string' && precision === Infinity ? 'DOUBLE' : 'JSON')
+    }
+    if (isTime(logical) && logical.kind !== 'date') {
+      // TIMESTAMP_NS has the range of a 64-bit count. Text and Protobuf's Timestamp can have any year.
+      const isCounted = logical.nanos === 1n && (logical.kind === 'time' || schema.type === 'int64')
+      const isSampled = (schema.type === 'string' || !schemas) && nanoFields?.has(path.at(-1)!)
+      if (isCounted || isSampled) return scalar(`${scalarTypes[logical.kind]}_NS`)
     }
     if (logical !== undefined) return scalar(scalarTypes[logical.kind])
     if (schema.type === 'array') return { kind: 'list', element: sqlTypeOf(schema.items, path) }
@@ -90,13 +103,13 @@ export function columnsOf(versions: readonly Schema[], schemas?: TableDefinition
   const members = type.kind === 'struct' ? type.members : [{ name: VALUE_COLUMN, type }]
   const hasOwnForm = ({ name, type }: Member): boolean =>
     schemas === 'connect' ? name === 'payload' && /JSON|MAP/.test(typeText(type)) : containsJson(type)
-  const needsFullModel =
-    versions.length > 1 || members.some(hasOwnForm) || fields.some(({ encoding }) => encoding === 'nanos')
+  const needsFullModel = versions.length > 1 || members.some(hasOwnForm)
   return {
     columns: members.map(({ name, type }) => ({ name, type: typeText(type) })),
     ...(type.kind !== 'struct' && { wholeValue: 'json' }),
     ...(fields.length > 0 && { fields }),
     ...(schemas && { schemas, needsFullModel }),
+    ...(contains(type, (name) => name.endsWith('_NS')) && { needsFullModel: true }),
     ...(root.name !== undefined && fields.some(({ number }) => number !== undefined) && { message: root.name })
   }
 }

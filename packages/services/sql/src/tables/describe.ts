@@ -1,4 +1,4 @@
-import { limitedJsonOf, readPayload, type Schema, type TypedValue, type Value } from '@gregor/data'
+import { debeziumTypes, limitedJsonOf, readPayload, type Schema, type TypedValue, type Value } from '@gregor/data'
 import type { ChildContext } from '@gregor/runtime/child'
 import type { SchemaSource } from '@gregor/schemas'
 import { SqlError } from '../sql-error.ts'
@@ -51,17 +51,18 @@ async function schemaColumns(
   let type = codec.ok ? codec.value.schemaOf(indexes) : codec
   if (codec.ok && !type.ok) type = codec.value.schemaOf()
   if (!type.ok) throw new SqlError('invalid', `The schema of ${ranges[0]!.topic} cannot be used: ${type.error.message}`)
-  const columns = columnsOf([type.value], schema.type === 'JSON' ? undefined : 'registry')
+  // The schema does not say how many digits such text has.
+  const hasTextTimes = schema.type !== 'JSON' && JSON.stringify(schema).includes(debeziumTypes.zonedTimestamp)
+  const nanoFields = hasTextTimes
+    ? nanoFieldsOf((await decodedSample(context, ranges[0]!.topic, ranges)).values)
+    : undefined
+  const columns = columnsOf([type.value], schema.type === 'JSON' ? undefined : 'registry', nanoFields)
   if (columns.wholeValue && columns.columns[0]!.type === 'JSON') return undefined
   const isAnnotated = schema.type === 'AVRO' && JSON.stringify(schema).includes('connect.')
   return isAnnotated || schema.type === 'PROTOBUF' ? { ...columns, needsFullModel: true } : columns
 }
 
-async function sampledColumns(
-  context: ChildContext,
-  topic: string,
-  ranges: readonly PartitionRange[]
-): Promise<ValueColumns> {
+async function decodedSample(context: ChildContext, topic: string, ranges: readonly PartitionRange[]) {
   // Records may use schemas of other subjects, for example with the record name strategy.
   const codecs = codecCacheOf(context)
   const values: Buffer[] = []
@@ -72,9 +73,27 @@ async function sampledColumns(
     values.push(decoded?.ok ? decoded.value.json! : value)
     if (decoded?.ok && decoded.value.typed) typedValues.push(decoded.value.typed)
   }
+  return { values, typedValues }
+}
+
+const NANO_FIELD = /(?<=")\w+(?=":\[?"[\d-]+T[\d:]+\.\d{7,9}Z")/g
+
+/** Returns the names of the fields in which a decoded record has a timestamp with more digits than microseconds. */
+const nanoFieldsOf = (values: readonly Buffer[]): Set<string> =>
+  new Set(values.flatMap((json) => json.toString().match(NANO_FIELD) ?? []))
+
+async function sampledColumns(
+  context: ChildContext,
+  topic: string,
+  ranges: readonly PartitionRange[]
+): Promise<ValueColumns> {
+  const { values, typedValues } = await decodedSample(context, topic, ranges)
   if (typedValues.length === 0) return inferColumns(values)
+  const nanoFields = nanoFieldsOf(values)
   const isMixed = typedValues.length < values.length
-  const columns = isMixed ? inferColumns(values) : columnsOf([...new Set(typedValues.map(branchOf))], 'registry')
+  const columns = isMixed
+    ? inferColumns(values, nanoFields)
+    : columnsOf([...new Set(typedValues.map(branchOf))], 'registry', nanoFields)
   return { ...columns, needsFullModel: true }
 }
 

@@ -28,7 +28,7 @@ const MAJORITY = 2 / 3
 const OBJECTS_MIN = 1 / 3
 
 /** Derives the columns from the values of some records. */
-export function inferColumns(values: readonly Buffer[]): ValueColumns {
+export function inferColumns(values: readonly Buffer[], nanoFields?: ReadonlySet<string>): ValueColumns {
   const parsed = values.flatMap((bytes) => {
     const json = isUtf8(bytes) ? parseJson(bytes.toString()) : undefined
     return json?.ok ? [json.value] : []
@@ -36,7 +36,7 @@ export function inferColumns(values: readonly Buffer[]): ValueColumns {
   const objects = parsed.filter((json) => isJsonObject(json))
   if (objects.length > 0 && objects.length >= values.length * OBJECTS_MIN) {
     const carried = connectSchemasOf(objects)
-    return carried ? columnsOf(carried, 'connect') : columnsOf([objectType(objects, 0)])
+    return carried ? columnsOf(carried, 'connect') : columnsOf([objectType(objects, 0)], undefined, nanoFields)
   }
   return parsed.length > 0 && parsed.length === values.length ? columnsOf([typeOf(parsed, 1)]) : textColumns
 }

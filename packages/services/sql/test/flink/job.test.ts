@@ -50,6 +50,14 @@ test('a translated top-N query includes the row number column that Gregor added 
   await expect(translate(hidden, view)).rejects.toThrow('without its row number')
 })
 
+test('a TIMESTAMP_NS is read and written with nine digits, and can be the time of a window', async () => {
+  const own = new Map([['bids', { topic: 'bids', isCompacted: false, columns: [{ name: 't', type: 'TIMESTAMP_NS' }] }]])
+  const { insert } = await translate('SELECT t FROM bids', { tables: own })
+  expect(insert).toContain('TIMESTAMP_LTZ(9)')
+  const select = 'SELECT window_start, count(*) AS n FROM tumble(bids, t, INTERVAL 1 HOUR) GROUP BY ALL'
+  expect((await translate(select, { tables: own })).insert).toContain('DESCRIPTOR(`__t`)')
+})
+
 test('rejects a query that reads keys with a registered schema', async () => {
   const keyed = new Map([['bids', { ...tables.get('bids')!, hasKeySchema: true }]])
   await expect(translate('SELECT _key AS k FROM bids', { tables: keyed })).rejects.toThrow('the keys of bids')

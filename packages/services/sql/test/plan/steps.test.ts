@@ -62,6 +62,22 @@ test('the UTC offset of a text event time is applied, including in comparisons w
   expect(await step(10_000)).toEqual([window(0, 2)])
 })
 
+test('an event time in nanoseconds is not rounded into the next window', async () => {
+  const { step } = await start('stream', perWindow.replace('a, t,', 'a, g::TIMESTAMP_NS,'))
+  expect(await step(10, ['a', 1, 0, '1970-01-01 00:00:09.999999999'])).toEqual([window(0, 1)])
+})
+
+test('ASOF JOIN keeps the later of two versions in the same microsecond', async () => {
+  const nanos = (topic: string) => `(SELECT k, g, g::TIMESTAMP_NS AS n FROM ${topic}) ${topic}`
+  const { step } = await start(
+    'stream',
+    `SELECT b.g FROM ${nanos('a')} ASOF JOIN ${nanos('b')} ON a.k = b.k AND a.n >= b.n`
+  )
+  const at = (seconds: string) => `1970-01-01 00:00:0${seconds}`
+  await step(2, ['b', 1, 0, at('1.000000001')], ['b', 1, 0, at('1.000000003')], ['b', 1, 0, at('1.000000002')])
+  expect(await step(9, ['a', 1, 0, at('5')])).toEqual([[at('1.000000003')]])
+})
+
 test('a record extends a session if its time is exactly one gap after the last record of that session', async () => {
   const { step } = await start(
     'stream',

@@ -18,6 +18,7 @@ describe('a window in a query that ends', () => {
     "'2026-01-01 10:30:00'",
     "TIMESTAMP '2026-01-01 10:30:00'",
     "TIMESTAMP_NS '2026-01-01 10:30:00'",
+    "TIMESTAMP_NS '2026-01-01 10:59:59.999999999'",
     "TIMESTAMP_S '2026-01-01 10:30:00'",
     "TIMESTAMPTZ '2026-01-01 12:30:00+02:00'"
   ])('interprets the timestamp %s in UTC', async (time) => {

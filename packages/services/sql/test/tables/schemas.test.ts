@@ -138,6 +138,52 @@ test('an Avro timestamp is infinite near the end of its range, and is bad after 
   ])
 })
 
+test('a count of nanoseconds keeps all its digits, over its whole range', async () => {
+  const schema = record({
+    at: { type: 'long', logicalType: 'timestamp-nanos' },
+    time: { type: 'long', 'connect.name': 'io.debezium.time.NanoTime' }
+  })
+  const { types, rows } = await read(
+    [schema, '{"at":1700000000123456789,"time":86399999999999}'],
+    [schema, '{"at":-9223372036854775806,"time":1}'],
+    [schema, '{"at":9223372036854775807,"time":0}'],
+    [schema, '{"at":-9223372036854775808,"time":-1}']
+  )
+  expect(types).toEqual(['at TIMESTAMP_NS', 'time TIME_NS'])
+  expect(parsed(rows)).toEqual([
+    { at: '2023-11-14T22:13:20.123456789Z', time: '23:59:59.999999999', _error: null },
+    { at: '1677-09-21T00:12:43.145224194Z', time: '00:00:00.000000001', _error: null },
+    { at: 'infinity', time: '00:00:00', _error: null },
+    { at: '-infinity', time: null, _error: 'time must be TIME_NS, but is "-00:00:00.000000001"' }
+  ])
+})
+
+test('an Avro time that its column would truncate is a bad record, except in a query that release 0.3.0 stored', async () => {
+  const nanos = record({ at: { type: 'long', logicalType: 'timestamp-nanos' } })
+  const zoned = record({ at: { type: 'string', 'connect.name': 'io.debezium.time.ZonedTimestamp' } })
+  const json = '{"at":"2026-01-01T00:00:00.123456789Z"}'
+  const bad = { at: null, _error: 'at must be TIMESTAMP, but is "2026-01-01T00:00:00.123456789Z"' }
+  expect(parsed((await read([nanos, json], [zoned, json])).rows)).toEqual([bad, bad])
+  const tables = [{ topic: 't', isCompacted: false, columns: [{ name: 'at', type: 'TIMESTAMP' }] }]
+  const stored = storedTablesOf({ version: 1, tables }).get('t')!
+  expect(parsed(await load(db, stored, [framed(1, nanos, json)], { schemas: [nanos] }))).toEqual([
+    { at: '2026-01-01T00:00:00.123456Z', _error: null }
+  ])
+})
+
+test('a Protobuf Timestamp can have any year, and has its nanoseconds only in `_value`', async () => {
+  const schema = source(
+    'PROTOBUF',
+    'syntax = "proto3"; import "google/protobuf/timestamp.proto"; message M { google.protobuf.Timestamp at = 1; }'
+  )
+  const texts = ['{"at":"0001-01-01T00:00:00Z"}', '{"at":"9999-12-31T23:59:59.999999999Z"}']
+  const values = texts.map((json) => framed(1, schema, json))
+  expect(parsed(await load(db, tableOf(schema), values, { schemas: [schema], metadata: ['_value'] }))).toEqual([
+    { at: '0001-01-01T00:00:00Z', _value: texts[0] },
+    { at: '9999-12-31T23:59:59.999999Z', _value: texts[1] }
+  ])
+})
+
 test('Protobuf fields are matched by number within one message type, and otherwise by name', async () => {
   const schema = (charge: string) =>
     source('PROTOBUF', `syntax = "proto3"; message Charge { ${charge} } message Refund { int64 id = 2; }`)
@@ -281,9 +327,11 @@ test('a schema that is not a record gives a single column named `value`', async 
 })
 
 test('the output of a query can be read back with its declared columns', async () => {
-  const select = `SELECT 1::TINYINT a, 1.25 b, 5::HUGEINT c, INTERVAL 1 DAY d, now() e, row(1, 'x') f, map {1: [now()]} g, uuid() h, 'a'::BLOB i, NULL j, {'k': 'nan'::FLOAT} k, 100::DECIMAL(10, 2) l, 0.0001::DECIMAL(9, 8) m`
+  const select = `SELECT 1::TINYINT a, 1.25 b, 5::HUGEINT c, INTERVAL 1 DAY d, now() e, row(1, 'x') f, map {1: [now()]} g, uuid() h, 'a'::BLOB i, NULL j, {'k': 'nan'::FLOAT} k, 100::DECIMAL(10, 2) l, 0.0001::DECIMAL(9, 8) m,
+    make_timestamp_ns(-1) n, '10:00:00.123456789'::TIME_NS o, 'infinity'::TIMESTAMP_NS p, make_timestamp_ns(1) AT TIME ZONE 'UTC' q, DATE '0000-01-01' r`
   const columns = await db.columnsOf(select)
   const rows = (await db.rows<[string]>(`SELECT ${jsonObjectOf(columns)} FROM (${select})`)).flat()
+  expect(declaredColumns(columns).needsFullModel).toBe(true)
   expect(parsed(await load(db, declaredColumns(columns), rows))).toEqual([{ ...parsed(rows)[0], _error: null }])
 })
 

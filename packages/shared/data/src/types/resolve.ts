@@ -10,8 +10,8 @@ import { infiniteCount, infinityOf, parseTemporal } from './times.ts'
 export interface ResolveOptions {
   /** Called for each value that the reader's type cannot hold exactly. That value becomes null. */
   onMismatch(mismatch: { readonly path: readonly string[]; readonly reader: Schema; readonly json: string }): void
-  /** Whether a time loses the digits that are finer than the reader's unit, instead of being a mismatch. */
-  readonly truncatesTimes?: boolean
+  /** Whether a time of this type loses the digits that are finer than the reader's unit, instead of being a mismatch. */
+  readonly truncatesTimes?: (writer: Schema) => boolean
   /** Whether a number becomes the nearest float, instead of being a mismatch. */
   readonly roundsFloats?: boolean
   /** Prints a value for a reader that takes any JSON. */
@@ -63,7 +63,7 @@ class Resolution {
       }
     }
     if (writer.logical?.kind === 'json') return never
-    if (isTime(logical)) return timeConverter(writer, logical, this.#options.truncatesTimes)
+    if (isTime(logical)) return timeConverter(writer, logical, this.#options.truncatesTimes?.(writer))
     if (logical?.kind === 'decimal')
       return numberConverter(writer, (decimal) => {
         const fitted = rescaled(decimal, logical.scale, logical.precision)

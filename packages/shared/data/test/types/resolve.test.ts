@@ -32,7 +32,7 @@ const either = struct({ int: of('int32'), string: of('string') }, true)
 function resolved(writer: Schema, value: Value, reader: Schema, truncatesTimes = false) {
   const mismatches: string[] = []
   const resolve = resolver(writer, reader, {
-    truncatesTimes,
+    truncatesTimes: () => truncatesTimes,
     onMismatch: ({ path, json }) => void mismatches.push(`${path.join('.')} ${json}`)
   })
   return { json: jsonOf(reader, resolve(value)), mismatches }

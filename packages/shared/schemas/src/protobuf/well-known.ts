@@ -130,7 +130,7 @@ export function asConnectType(message: Mapped, isConfluent: boolean): Mapped {
   // Java prints the fraction of a second in groups of three digits.
   const logical = { ...timestamp, write: (count: bigint) => temporalText(timestamp, count, 'Z') }
   const resolve = resolver(message.schema, schema.type === 'string' ? { ...schema, logical } : schema, {
-    truncatesTimes: true,
+    truncatesTimes: () => true,
     onMismatch({ json }) {
       throw new RecordError(`The value ${json.slice(0, 100)} does not fit its type, ${schema.name}.`)
     }

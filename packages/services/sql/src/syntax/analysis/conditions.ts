@@ -1,5 +1,6 @@
 import type { Expression } from '../tree.ts'
 import { conjunctsOf } from '../walk.ts'
+import { timestampOfNanos } from '../window-sql.ts'
 import { microsOf } from '../windows.ts'
 import type { Analyzer } from './analyzer.ts'
 import { idsIn, readsOnly } from './ids.ts'
@@ -79,7 +80,7 @@ async function shiftedTime(analyzer: Analyzer, expression: Expression): Promise<
 }
 
 export const asTimestamp = (sql: string, type: string): string =>
-  type === 'TIMESTAMP' ? sql : `CAST(${sql} AS TIMESTAMP)`
+  type === 'TIMESTAMP' ? sql : type === 'TIMESTAMP_NS' ? timestampOfNanos(sql) : `CAST(${sql} AS TIMESTAMP)`
 
 /**
  * Filters a relation. Conditions are pushed down into joins, so that a join can derive time bounds from them and keep

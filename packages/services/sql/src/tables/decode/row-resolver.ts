@@ -62,14 +62,16 @@ export class RowResolver {
   }
 
   #compile(writer: Schema): (value: Value) => Value {
-    const { fields = [], message, isBare } = this.#table
+    const { fields = [], message, isBare, schemas } = this.#table
     // The field numbers of another Protobuf message mean something else.
     const reader =
       message === undefined || message === writer.name
         ? this.#reader
         : readerOf({ ...this.#table, fields: fields.map((field) => ({ ...field, number: undefined })) })
     return resolver(writer, reader, {
-      truncatesTimes: true,
+      // Release 0.3.0 read the same times as microseconds. Any other time that would lose digits is a bad record.
+      truncatesTimes: ({ type, name }) =>
+        isBare === true || type === 'struct' || (type === 'string' && (schemas === 'connect' || name === undefined)),
       roundsFloats: true,
       jsonOf: isBare ? writtenJsonOf : limitedJsonOf,
       onMismatch: ({ path, reader, json }) => this.#report(path, json, reader)

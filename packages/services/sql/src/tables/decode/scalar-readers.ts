@@ -1,7 +1,7 @@
-import { parseDecimal, scaledInteger, type Value } from '@gregor/data'
+import { parseDecimal, parseTemporal, scaledInteger, type Value } from '@gregor/data'
 import { type ColumnPlace, ColumnReader } from './column-reader.ts'
 import { type JsonCursor, literals, QUOTE, startsNumber } from './json-cursor.ts'
-import { parseDate, parseInfinity, parseTimeOfDay, parseTimestamp } from './times.ts'
+import { nanoTimes, parseDate, parseInfinity, parseTimeOfDay, parseTimestamp } from './times.ts'
 import { StringVector, Vector } from './vector.ts'
 
 const DIGITS_MAX = 39
@@ -38,6 +38,9 @@ export function scalarReader(place: ColumnPlace): ColumnReader {
       return new TimeReader(place, new Vector(8), 'time')
     case 'TIMESTAMP':
       return new TimeReader(place, new Vector(8), 'timestamp')
+    case 'TIME_NS':
+    case 'TIMESTAMP_NS':
+      return new NanoTimeReader(place, new Vector(8), place.type === 'TIME_NS' ? 'time' : 'timestamp')
     default:
       throw new TypeError(`a record's field cannot have the type ${place.type}`)
   }
@@ -197,5 +200,16 @@ class TimeReader extends ColumnReader {
   protected store(value: Value, row: number): void {
     if (typeof value === 'number') this.vector.setInteger(row, value)
     else this.vector.setBigInteger(row, value as bigint)
+  }
+}
+
+class NanoTimeReader extends TimeReader {
+  protected override convert(cursor: JsonCursor, first: number, row: number): boolean {
+    const logical = this.place.type === 'TIME_NS' ? nanoTimes.time : nanoTimes.timestamp
+    const text = first === QUOTE ? cursor.text() : ''
+    const count = parseTemporal(logical, text) ?? parseInfinity(logical.kind, text)
+    if (count === undefined || !logical.holds!(count)) return false
+    this.store(logical.write(count), row)
+    return true
   }
 }

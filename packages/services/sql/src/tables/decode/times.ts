@@ -1,4 +1,4 @@
-import { daysOf, infinityOf, type TimeLogical } from '@gregor/data'
+import { countedTime, daysOf, infinityOf, type TimeLogical } from '@gregor/data'
 
 // These parsers work on bytes, because creating a string for each timestamp would double the cost of a typical record.
 
@@ -91,6 +91,17 @@ const infinities = { date: 2n ** 31n - 1n, timestamp: 2n ** 63n - 1n }
 export function parseInfinity(kind: TimeLogical['kind'], text: string | undefined): bigint | undefined {
   if (kind === 'time') return undefined
   return text === 'infinity' ? infinities[kind] : text === '-infinity' ? -infinities[kind] : undefined
+}
+
+/** Describes TIME_NS and TIMESTAMP_NS. DuckDB takes the ends of the 64-bit range for infinite timestamps. */
+const nanoTime = (kind: TimeLogical['kind'], min: bigint, max: bigint): TimeLogical => ({
+  ...countedTime({ kind, nanos: 1n }, true),
+  holds: (count) => count >= min && count <= max,
+  write: (count) => (count < -max ? -max : count)
+})
+export const nanoTimes = {
+  time: nanoTime('time', 0n, 1000n * DAY),
+  timestamp: nanoTime('timestamp', -(2n ** 63n), infinities.timestamp)
 }
 
 const encodings = new Map([

@@ -63,9 +63,11 @@ export function asOfJoin(plan: PlanBuilder, sides: Sides, conditionCount: number
       const isPast = `${rightTime.time} < ${watermark(delay)}`
       const justPassed = `${isPast} AND ${rightTime.time} + to_microseconds(${delay}) >= ${PREVIOUS_WATERMARK}`
       const touched = `(FROM ${versions.name} WHERE ${justPassed} UNION ALL BY NAME FROM ${added})`
+      // The event time has only the microseconds of a TIMESTAMP_NS.
+      const newestFirst = [rightTime.time, ...idsIn(rightTime.time)].map((time) => `${time} DESC`)
       const superseded = plan.table(
         `FROM ${matching(versions.name, touched, keyColumns)} WHERE ${isPast}
-        QUALIFY row_number() OVER (${partitionBy(keyColumns)} ORDER BY ${rightTime.time} DESC) > 1`
+        QUALIFY row_number() OVER (${partitionBy(keyColumns)} ORDER BY ${newestFirst.join(', ')}) > 1`
       )
       versions.remove(superseded)
       plan.shapes.add('as-of join')
