@@ -10,6 +10,8 @@ import { type PartitionRange, rangesOf, sampleValues } from './sample.ts'
 import type { TableDefinition } from './table.ts'
 
 const SAMPLE_RECORDS = 1000
+/** Matches the name of a field whose timestamp has more digits than microseconds. */
+const NANO_FIELD = /(?<=")\w+(?=":\[?"[\d-]+T[\d:]+\.\d{7,9}Z")/g
 
 export interface TopicSnapshot {
   readonly table: TableDefinition
@@ -53,9 +55,7 @@ async function schemaColumns(
   if (!type.ok) throw new SqlError('invalid', `The schema of ${ranges[0]!.topic} cannot be used: ${type.error.message}`)
   // The schema does not say how many digits such text has.
   const hasTextTimes = schema.type !== 'JSON' && JSON.stringify(schema).includes(debeziumTypes.zonedTimestamp)
-  const nanoFields = hasTextTimes
-    ? nanoFieldsOf((await decodedSample(context, ranges[0]!.topic, ranges)).values)
-    : undefined
+  const nanoFields = hasTextTimes ? (await decodedSample(context, ranges[0]!.topic, ranges)).nanoFields : undefined
   const columns = columnsOf([type.value], schema.type === 'JSON' ? undefined : 'registry', nanoFields)
   if (columns.wholeValue && columns.columns[0]!.type === 'JSON') return undefined
   const isAnnotated = schema.type === 'AVRO' && JSON.stringify(schema).includes('connect.')
@@ -73,23 +73,16 @@ async function decodedSample(context: ChildContext, topic: string, ranges: reado
     values.push(decoded?.ok ? decoded.value.json! : value)
     if (decoded?.ok && decoded.value.typed) typedValues.push(decoded.value.typed)
   }
-  return { values, typedValues }
+  return { values, typedValues, nanoFields: new Set(values.flatMap((json) => json.toString().match(NANO_FIELD) ?? [])) }
 }
-
-const NANO_FIELD = /(?<=")\w+(?=":\[?"[\d-]+T[\d:]+\.\d{7,9}Z")/g
-
-/** Returns the names of the fields in which a decoded record has a timestamp with more digits than microseconds. */
-const nanoFieldsOf = (values: readonly Buffer[]): Set<string> =>
-  new Set(values.flatMap((json) => json.toString().match(NANO_FIELD) ?? []))
 
 async function sampledColumns(
   context: ChildContext,
   topic: string,
   ranges: readonly PartitionRange[]
 ): Promise<ValueColumns> {
-  const { values, typedValues } = await decodedSample(context, topic, ranges)
+  const { values, typedValues, nanoFields } = await decodedSample(context, topic, ranges)
   if (typedValues.length === 0) return inferColumns(values)
-  const nanoFields = nanoFieldsOf(values)
   const isMixed = typedValues.length < values.length
   const columns = isMixed
     ? inferColumns(values, nanoFields)
