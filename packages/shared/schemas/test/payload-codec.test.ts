@@ -76,6 +76,15 @@ describe('the JSON form', () => {
     expectForm(message(`${field};`), `{"a":${given}}`, `{"a":${form}}`)
   )
 
+  test.each(['connect', 'confluent'] as const)(
+    'of a date without a year has the year 0 in the dialect %s',
+    (dialect) => {
+      const codec = valueOf(compileCodec(message('google.type.Date a = 1;'), { dialect }))
+      const { schema, value } = codec.read(valueOf(codec.encode('{"a":{"month":2,"day":3}}')))
+      expect(jsonOf(schema, value)).toBe('{"a":"0000-02-03"}')
+    }
+  )
+
   test('shows the fields of only those Protobuf messages that have no form of their own', () => {
     const source = message(
       'google.protobuf.Any an_any = 1; google.protobuf.Struct b = 2; google.protobuf.Timestamp c = 3; google.protobuf.Value d = 4;'

@@ -46,7 +46,7 @@ const timestamp: TimeLogical = {
   }
 }
 
-const date: Logical = {
+const date: TimeLogical = {
   kind: 'date',
   nanos: BigInt(DAY_NANOS),
   isInstant: false,
@@ -129,7 +129,9 @@ export function asConnectType(message: Mapped, isConfluent: boolean): Mapped {
   const schema = connectSchemaOf(logicalOf(message.schema)!, isConfluent)
   // Java prints the fraction of a second in groups of three digits.
   const logical = { ...timestamp, write: (count: bigint) => temporalText(timestamp, count, 'Z') }
-  const resolve = resolver(message.schema, schema.type === 'string' ? { ...schema, logical } : schema, {
+  const anyDate = { ...date, read: (value: Value) => daysOf(...(value as [number, number, number])) }
+  const writer = schema.name === logicalTypes.date ? { ...message.schema, logical: anyDate } : message.schema
+  const resolve = resolver(writer, schema.type === 'string' ? { ...schema, logical } : schema, {
     truncatesTimes: () => true,
     onMismatch({ json }) {
       throw new RecordError(`The value ${json.slice(0, 100)} does not fit its type, ${schema.name}.`)
