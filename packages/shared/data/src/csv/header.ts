@@ -1,5 +1,6 @@
 import { UnreadableText } from '../text/problem.ts'
 import { filledCount, isComment, isValue, repeatsNames, type Row, widthOf } from './rows.ts'
+import { patternOf, shapeOf } from './shapes.ts'
 
 /** Words that are far more common in a header than in data. */
 const commonName =
@@ -9,6 +10,8 @@ const measure =
   /\p{L}_\p{L}|[([]\D+[)\]]$|^(?:[%\p{Sc}]|°.|qty|total|count|value|weight|age|score|size|date|year|k?g|[ckm]?m|eur|usd)$/iu
 /** Words that start the details above an exported table. */
 const detailsLabel = /\b(?:export|generat|creat|print|download|report|source|author)|\bby:?$/i
+/** Labels of further details, which are also common as the names of columns. */
+const otherLabel = /:$|^(?:account|period|date|time|from|to|currency|company|user|owner|team|filter|version|rows)\b/i
 const placeholder = /^(?:|#?n\/?a|nan|null|none|unknown|tbd|[-–—?.]+)$/i
 const year = /^(?:19|20)\d\d$/
 const unitLabel = /^(?:|-|units?|[([].*[)\]])$/i
@@ -33,8 +36,28 @@ const textAboveValues = ({ cells }: Row, below: readonly Row[]): string[] =>
 const isSetOff = (row: Row, below: readonly Row[]): boolean =>
   row.followsGap && (below.length === 0 || below.some(({ followsGap }) => !followsGap))
 
+/** Finds a cell such as `12%` or `A-17` that is written like the cells below it. */
+function cellLikeData(row: Row, below: readonly Row[]): string | undefined {
+  const patterns = row.cells.map(patternOf)
+  const isNamed = hasSignsOfNames(row, below)
+  return row.cells.find((cell, at) => {
+    if (!patterns[at]!.includes('0') || isValue(cell)) return false
+    const column = below.map(({ cells }) => cells[at] ?? '').filter((other) => !placeholder.test(other))
+    if (column.length === 0) return !isNamed && /^(?:\$ ?0|0 ?[$%]|0-A-0)$/.test(shapeOf(cell))
+    // Names such as `Q1,Q2` resemble many codes, so they count only if the column has the same letters.
+    const isNumbered = /^\p{L}+[ _]?\d$/u.test(cell) && patterns.filter((other) => other === patterns[at]).length > 1
+    const formOf = isNamed || isNumbered ? patternOf : shapeOf
+    const form = formOf(cell)
+    return 2 * column.filter((other) => formOf(other) === form).length >= column.length
+  })
+}
+
+const hasSignsOfNames = (row: Row, below: readonly Row[]): boolean =>
+  hasCommonName(row) || textAboveValues(row, below).some((cell) => !placeholder.test(cell))
+
 /** Whether the row can be a header: it has no values, or they are a series, as in `product,2024,2025`. */
 function hasNames(row: Row, below: readonly Row[]): boolean {
+  if (cellLikeData(row, below) !== undefined) return false
   const values = row.cells.filter(isValue)
   if (values.length === 0) return true
   const steps = values.slice(1).map((value, at) => Math.sign(Number(value) - Number(values[at])))
@@ -71,6 +94,7 @@ export function headerOf(rows: readonly Row[], isField: (name: string) => boolea
   )
   const header = byFields ?? commentedHeader(rows, belowTitles(rows))
   if (hidden !== undefined && hidden.line < header.line) return hidden
+  checkSkipped(rows, header)
   if (header === byFields || header.problem !== undefined) return header
   const below = rows.filter(({ line, problem }) => line > header.line && problem === undefined)
   checkUnits(header, below)
@@ -78,10 +102,42 @@ export function headerOf(rows: readonly Row[], isField: (name: string) => boolea
     const signs = below.map((row) => signsOfHeader(row, header, below))
     if (Math.max(...signs) > 1) throw twoHeaders(header, below[signs.indexOf(Math.max(...signs))]!)
   }
-  const odd = header.cells.find((cell) => /:$|^```/.test(cell) || (isValue(cell) && !hasNames(header, below)))
+  const odd =
+    cellLikeData(header, below) ??
+    header.cells.find((cell) => /:$|^```/.test(cell) || (isValue(cell) && !hasNames(header, below)))
   if (odd === undefined) return header
   const message = `line ${header.line} does not look like a header, because it contains ${JSON.stringify(odd)}`
   throw new UnreadableText({ reason: 'no-header', message })
+}
+
+/** Throws if the rows above the header may be a table, whose records would be lost. */
+export function checkSkipped(rows: readonly Row[], header: Row): void {
+  const above = rows.filter((row) => row.line < header.line && !isComment(row))
+  const wide = above.filter((row) => filledCount(row) > 1)
+  const list = above.filter((row) => filledCount(row) === 1 && /^[^\s:]+(?: [^\s:]+)?$/.test(row.cells[0]!))
+  const isList =
+    list.length > (list[0] && hasCommonName(list[0]) ? 1 : 3) && !list.some(({ text }) => detailsLabel.test(text))
+  const isNamed = hasSignsOfNames(header, rows.slice(rows.indexOf(header) + 1))
+  const first = wide.length > 0 && !areDetails(wide, isNamed) ? wide[0] : isList ? list[0] : undefined
+  if (first !== undefined) throw twoHeaders(first, header, ', which seems to start another table,')
+}
+
+/** Unlike the rows of a table, export details have typical labels, or are a few pairs with values of different kinds. */
+function areDetails(rows: readonly Row[], isAboveNames: boolean): boolean {
+  const [first, rest] = [rows[0]!, rows.slice(1)]
+  if (commonNames(first) > 1) return false
+  const labelled = rest.filter(({ cells }) =>
+    [detailsLabel, otherLabel, commonName].some((label) => label.test(cells[0]!))
+  )
+  if (2 * labelled.length >= rest.length) return true
+  if (rows.length > 10 || rows.some((row) => widthOf(row) > 2 || isValue(row.cells[0]!))) return false
+  const hasNumber = /\d/.test(first.cells[1]!)
+  if (!hasNumber && (hasCommonName(first) || !isAboveNames)) return false
+  const values = (hasNumber ? rows : rest).map(({ cells }) => cells[1]!).filter((cell) => !placeholder.test(cell))
+  const kinds = values.map((cell) => (/\d/.test(cell) ? shapeOf(cell) : 'text'))
+  return (
+    kinds.length > 0 && kinds.every((kind) => 3 * kinds.filter((other) => other === kind).length <= 2 * kinds.length)
+  )
 }
 
 /** Skips comments, details and titles of one cell. */

@@ -103,7 +103,7 @@ class Table<Item> {
     const rows: CsvRow<Item>[] = []
     for (const row of this.#splitter.add(lines)) {
       const problem = this.#checker.closingProblem(row, this.#closing.length > 0)
-      const isNote = problem !== undefined && row.cells.length === 1 && this.#closing.length < CLOSING_ROWS_MAX
+      const isNote = problem !== undefined && this.#checker.isNote(row, true) && this.#closing.length < CLOSING_ROWS_MAX
       if (!isNote && this.#closing.length > 0)
         rows.push(...this.#closing.splice(0).map((held) => this.#rowOf(held.row)))
       if (problem === undefined) rows.push(this.#rowOf(row))

@@ -1,10 +1,14 @@
 import { count } from '@gregor/base/format'
 import { malformed, type TextProblem } from '../text/problem.ts'
 import type { Layout, LayoutOptions } from './layout.ts'
-import { isComment, isNumeric, isValue, type Row, widthOf } from './rows.ts'
+import { filledCount, isComment, isNumeric, isValue, type Row, widthOf } from './rows.ts'
 
 const totalLabel =
   /^(?:(?:grand |sub)?totals?|totale|totaal|sum|summe|somme|suma|gesamt(?:ergebnis|summe)?|итого|合計|合计):?$/i
+const noteLabel = /^(?:(?:data )?sources?|notes?|quelle|hinweis|fuente|fonte) ?:/i
+/** Matches a label with a colon, a footnote, a sentence, or a line with which programs end a report. */
+const noteWording =
+  /^\p{L}[\p{L} ]*: |^[*†©]|^# |^(?:\S+ ){4,}\S+\.$|^(?:(?:generated|exported|printed|created) (?:on|at|by)|end of (?:report|file|data)|page \d+ of|copyright|\(?\d+ (?:rows?|records?))\b/iu
 
 /** Recognizes rows below the header that are not data, or whose cells do not line up with the columns. */
 export class RowChecker {
@@ -16,6 +20,8 @@ export class RowChecker {
   readonly #cellsMax: number
   readonly #hasShortRows: boolean
   readonly #startsWithValues: boolean
+  readonly #startsWithProse: boolean
+  readonly #isDoubleSpaced: boolean
 
   constructor(layout: Layout, options: LayoutOptions) {
     const { names, sample } = layout
@@ -25,7 +31,10 @@ export class RowChecker {
     this.#unnamed = layout.header ? names.flatMap((name, index) => (name === '' ? index : [])) : []
     this.#cellsMax = lengths[(lengths.length - 1) >> 1] ?? Infinity
     this.#hasShortRows = sample.some((row) => row.hasBreak && this.#isShort(row))
-    const full = sample.filter(({ cells }) => cells.length > 1)
+    const body = sample.slice(0, sample.findLastIndex((row) => filledCount(row) > 1 && !this.#hasNoteLabel(row)) + 1)
+    const full = body.filter(({ cells }) => cells.length > 1)
+    this.#startsWithProse = body.length === 0 || body.some(({ cells }) => noteWording.test(cells[0]!))
+    this.#isDoubleSpaced = body.length > 0 && body.every(({ followsGap }) => followsGap)
     this.#startsWithValues = full.length > 0 && full.every(({ cells }) => isValue(cells[0]!))
   }
 
@@ -34,21 +43,31 @@ export class RowChecker {
    * `isBelowClosing` says whether the previous row has such a problem.
    */
   closingProblem(row: Row, isBelowClosing: boolean): TextProblem | undefined {
-    const { line, cells, followsGap, problem } = row
+    const { line, cells, problem } = row
     if (this.#trustsRows || problem !== undefined) return undefined
-    if (cells.length === 1 && this.#isShort(row)) {
-      const isNote =
-        isBelowClosing ||
-        cells[0] === '```' ||
-        (followsGap && cells[0]!.includes(' ')) ||
-        (this.#startsWithValues && !isValue(cells[0]!))
-      return isNote ? this.#notData(`line ${line} looks like a note below the table`) : undefined
-    }
+    if (this.isNote(row, isBelowClosing)) return this.#notData(`line ${line} looks like a note below the table`)
     const at = cells.findIndex((cell) => cell !== '')
     if (!this.#layout.header || !totalLabel.test(cells[at]!)) return undefined
     const amounts = cells.slice(at + 1).filter((cell) => cell !== '')
     const isTotal = amounts.length > 0 && amounts.every((cell) => isNumeric(cell.replaceAll(/[\p{Sc}%]/gu, '').trim()))
     return isTotal ? this.#notData(`line ${line} looks like a row of totals`) : undefined
+  }
+
+  /** A row of data can also have only its first cell, so a note must differ from the cells above it. */
+  isNote(row: Row, isBelowClosing: boolean): boolean {
+    const { names } = this.#layout
+    if (filledCount({ cells: names }) < 2) return false
+    if (this.#hasNoteLabel(row) && !this.#startsWithProse) return true
+    const text = row.cells[names.findIndex((name) => name !== '')] ?? ''
+    if (text === '' || filledCount(row) > 1) return false
+    if (isBelowClosing || text === '```' || (noteWording.test(text) && !this.#startsWithProse)) return true
+    if (this.#startsWithValues && !isValue(text) && (this.#isShort(row) || text.includes(' '))) return true
+    return row.followsGap && !this.#isDoubleSpaced && text.includes(' ')
+  }
+
+  /** The separator can be part of a note, as in `Source: annual report, page 3`. */
+  #hasNoteLabel(row: Row): boolean {
+    return noteLabel.test(row.cells[0]!) && widthOf(row) < widthOf({ cells: this.#layout.names })
   }
 
   problemOf(row: Row): TextProblem | undefined {

@@ -96,6 +96,107 @@ async function byCommand(file: Buffer, chunkBytes: number): Promise<{ texts: str
   }
 }
 
+/** Returns the command's records or its error, and what the source makes of the same file. */
+const byBoth = async (content: string): Promise<[string[], string[]]> => [
+  (await byCommand(Buffer.from(content), 7)).texts,
+  (await readBytes(content, { format: 'csv' })).texts
+]
+
+test.each([
+  '12%|15%|7%',
+  '12%',
+  '$5.00|-$1,200.00|n/a|€3',
+  '31-Jan-26|1-Feb-26|15-Mar-26',
+  'January 31, 2026|May 2, 2026',
+  '2 kg|500 g|1.5 kg',
+  'A-17|B-4|C-220',
+  'user17|user4',
+  '9:30 AM|12:05 PM',
+  '12 Main St|5 Old Oak Road',
+  'https://a.example/x|http://b.example',
+  '550e8400-e29b-41d4-a716-446655440000|f47ac10b-58cc-4372-a567-0e02b2c3d479'
+])('the header is missing if a column has the cells %s from its first row on', async (column) => {
+  const content = column.split('|').map((cell, at) => `${['Ann', 'Bob', 'Cy', 'Di'][at]},"${cell}"\n`)
+  for (const texts of await byBoth(content.join('')))
+    expect(texts).toEqual([expect.stringMatching(/line 1 does not look like a header.*columns/)])
+})
+
+test.each([
+  'Q1,Q2\n12%,15%\n7%,9%',
+  'Q1,Q2\nA1,B2\nC3,A1',
+  'shop,Jan-26,Feb-26\nBern,$5,$6\nGraz,$7,$8',
+  'product,2024,2025\nnails,5%,6%\nbolts,7%,8%',
+  'who,Address 2\nAnn,Suite 5\nBob,Flat 7',
+  'who,ICD10\nAnn,E11\nBob,J45',
+  'name,1st choice\nAnn,2nd floor\nBob,3rd floor',
+  'part,25%,50%\nbolt,1.5,2\nnut,3,4',
+  'name,city,n\nAnn,Bern,1\nCy,,',
+  'name,city,n\nAnn,Bern,1\nMary Ann Lee',
+  'name,city,n\nAnn,Bern,1\nBank of New York Inc,,',
+  'name,city,n\n\nAnn,Bern,1\n\nMary Ann,,',
+  'id,city,n\n1,Bern,1\n2a,,',
+  'film,year\nAlien: Covenant,2017\nDune: Part Three,',
+  'name,city,n\nSource: annual report,,\nAnn,Bern,1'
+])('%j is a header and two records', async (content) => {
+  const [names, ...rows] = content.split(/\n+/).map((line) => line.split(','))
+  const expected = rows.map((row) => Object.fromEntries(names!.map((name, at) => [name, row[at] ?? ''])))
+  for (const texts of await byBoth(`${content}\n`)) expect(texts.map((json) => JSON.parse(json))).toEqual(expected)
+})
+
+const twelveRows = Array.from({ length: 12 }, (_, at) => `shop ${'abcdefghijkl'[at]},${at}`).join('\n')
+
+test.each([
+  'name,city\nAnn,Bern\nBob,Graz',
+  'name,city',
+  'person,town\nAnn,Bern',
+  'name,score\nAnn,1\nBob,absent',
+  'Ann,1\nBob,2',
+  'fruit\napple\npear\nplum',
+  `place,sales\n${twelveRows}`,
+  `place,sales\n${twelveRows}`.replaceAll(/$/gm, ',')
+])('the table %j is not skipped as a title', async (first) => {
+  const line = first.split('\n').length + 2
+  for (const second of ['Cy,Wien,AT\nDi,Rom,IT\nEd,Oslo,NO\nFy,Riga,LV', 'sku,qty,price\nA,1,2'])
+    for (const texts of await byBoth(`${first}\n\n${second}\n`))
+      expect(texts).toEqual([expect.stringMatching(`line 1\\b.* or line ${line}; .*header.line`)])
+})
+
+test('a table is not skipped above a header that has the given names or types', async () => {
+  for (const given of [{ 'csv.columns': 'sku,qty,price' }, { 'csv.column.types': 'qty:integer,price:integer' }])
+    expect(
+      (await readBytes(`place,sales\n${twelveRows}\n\nsku,qty,price\nA,1,2\n`, { format: 'csv', ...given })).texts
+    ).toEqual([expect.stringContaining('line 1, which seems to start another table, or line 15')])
+})
+
+test.each([
+  'Account,123\nPeriod,January',
+  'Account,Main\nFrom,2026-01-01\nTo,2026-01-31',
+  'Customer,Acme\nRegion,North',
+  'Konto,123\nZeitraum,Januar',
+  'Bank,Sparkasse\nInhaber,Ann\nSaldo,12.50',
+  'Laden:,Nord\nLeitung:,Ann',
+  'Acme Ltd\nSales report\nJanuary 2026\nAll shops'
+])('the details %j are skipped', async (details) => {
+  for (const texts of await byBoth(`${details}\n\nday,shop,n\nMon,Bern,1\n`))
+    expect(texts).toEqual(['{"day":"Mon","shop":"Bern","n":"1"}'])
+})
+
+test.each([
+  'Source: annual report,,',
+  'Source: annual report',
+  'Source: annual report, page 3',
+  '* provisional,,',
+  'Generated on 2026-01-31,,',
+  'All figures are rounded to thousands.,,',
+  ',,\nMade with care,,',
+  'Source: annual report,,\nConfidential,,'
+])('the footer %j is no record', async (footer) => {
+  const [command, source] = await byBoth(`name,city,n\nAnn,Bern,1\n${footer}\n`)
+  expect(command.at(-1)).toMatch(/looks like a note below the table.*--header-line 1/)
+  expect(source.filter((json) => json.startsWith('{'))).toEqual(['{"name":"Ann","city":"Bern","n":"1"}'])
+  expect(source.at(-1)).toMatch(/looks like a note below the table.*csv.header.line=1/)
+})
+
 const numRuns = Number(process.env['CSV_ROUNDS'] ?? 400)
 
 test('the command and the file source read the table that was written, in any dialect', async () => {
