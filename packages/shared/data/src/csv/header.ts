@@ -1,6 +1,6 @@
+import { groupBy } from '@gregor/base'
 import { UnreadableText } from '../text/problem.ts'
-import { filledCount, isComment, isValue, repeatsNames, type Row, widthOf } from './rows.ts'
-import { patternOf, shapeOf } from './shapes.ts'
+import { filledCount, isComment, isValue, patternOf, repeatsNames, type Row, shapeOf, widthOf } from './rows.ts'
 
 /** Words that are far more common in a header than in data. */
 const commonName =
@@ -10,8 +10,7 @@ const measure =
   /\p{L}_\p{L}|[([]\D+[)\]]$|^(?:[%\p{Sc}]|°.|qty|total|count|value|weight|age|score|size|date|year|k?g|[ckm]?m|eur|usd)$/iu
 /** Words that start the details above an exported table. */
 const detailsLabel = /\b(?:export|generat|creat|print|download|report|source|author)|\bby:?$/i
-/** Labels of further details, which are also common as the names of columns. */
-const otherLabel = /:$|^(?:account|period|date|time|from|to|currency|company|user|owner|team|filter|version|rows)\b/i
+const otherLabel = /:$|^(?:account(?: n\w+)?|period|date|time|from|to|currency|company|user|owner|team|filter|rows)$/i
 const placeholder = /^(?:|#?n\/?a|nan|null|none|unknown|tbd|[-–—?.]+)$/i
 const year = /^(?:19|20)\d\d$/
 const unitLabel = /^(?:|-|units?|[([].*[)\]])$/i
@@ -21,6 +20,8 @@ const isPeriod = (cell: string): boolean =>
   /^(?:19|20)\d\d(?:[-/]\d\d?){0,2}$|^(?:\d\d?[./-]){1,2}(?:19|20)\d\d$|^\d\d?\/\d\d?\/\d\d$/.test(cell)
 const commonNames = ({ cells }: Row): number => cells.filter((cell) => commonName.test(cell)).length
 const hasCommonName = (row: Row): boolean => commonNames(row) > 0
+const hasLabel = ({ cells: [cell = ''] }: Row): boolean =>
+  !/\d/.test(cell) && [detailsLabel, otherLabel, commonName].some((label) => label.test(cell))
 
 /** Returns the cells that are text, while the rest of their column has only values. */
 const textAboveValues = ({ cells }: Row, below: readonly Row[]): string[] =>
@@ -38,8 +39,7 @@ const isSetOff = (row: Row, below: readonly Row[]): boolean =>
 
 /** Finds a cell such as `12%` or `A-17` that is written like the cells below it. */
 function cellLikeData(row: Row, below: readonly Row[]): string | undefined {
-  const patterns = row.cells.map(patternOf)
-  const isNamed = hasSignsOfNames(row, below)
+  const [patterns, isNamed] = [row.cells.map(patternOf), hasSignsOfNames(row, below)]
   return row.cells.find((cell, at) => {
     if (!patterns[at]!.includes('0') || isValue(cell)) return false
     const column = below.map(({ cells }) => cells[at] ?? '').filter((other) => !placeholder.test(other))
@@ -47,8 +47,7 @@ function cellLikeData(row: Row, below: readonly Row[]): string | undefined {
     // Names such as `Q1,Q2` resemble many codes, so they count only if the column has the same letters.
     const isNumbered = /^\p{L}+[ _]?\d$/u.test(cell) && patterns.filter((other) => other === patterns[at]).length > 1
     const formOf = isNamed || isNumbered ? patternOf : shapeOf
-    const form = formOf(cell)
-    return 2 * column.filter((other) => formOf(other) === form).length >= column.length
+    return 2 * column.filter((other) => formOf(other) === formOf(cell)).length >= column.length
   })
 }
 
@@ -92,9 +91,8 @@ export function headerOf(rows: readonly Row[], isField: (name: string) => boolea
   const hidden = rows.find(
     ({ line, next, problem }) => problem?.reason === 'long-line' || (problem && next.line > line)
   )
-  const header = byFields ?? commentedHeader(rows, belowTitles(rows))
+  const header = belowNoTable(rows, byFields ?? commentedHeader(rows, belowTitles(rows)))
   if (hidden !== undefined && hidden.line < header.line) return hidden
-  checkSkipped(rows, header)
   if (header === byFields || header.problem !== undefined) return header
   const below = rows.filter(({ line, problem }) => line > header.line && problem === undefined)
   checkUnits(header, below)
@@ -102,42 +100,33 @@ export function headerOf(rows: readonly Row[], isField: (name: string) => boolea
     const signs = below.map((row) => signsOfHeader(row, header, below))
     if (Math.max(...signs) > 1) throw twoHeaders(header, below[signs.indexOf(Math.max(...signs))]!)
   }
-  const odd =
-    cellLikeData(header, below) ??
-    header.cells.find((cell) => /:$|^```/.test(cell) || (isValue(cell) && !hasNames(header, below)))
+  const isOdd = (cell: string): boolean => /:$|^```/.test(cell) || (isValue(cell) && !hasNames(header, below))
+  const odd = cellLikeData(header, below) ?? header.cells.find(isOdd)
   if (odd === undefined) return header
   const message = `line ${header.line} does not look like a header, because it contains ${JSON.stringify(odd)}`
   throw new UnreadableText({ reason: 'no-header', message })
 }
 
-/** Throws if the rows above the header may be a table, whose records would be lost. */
-export function checkSkipped(rows: readonly Row[], header: Row): void {
+/** Returns the header, but throws if the rows above it may be a table, whose records would be lost. */
+export function belowNoTable(rows: readonly Row[], header: Row): Row {
   const above = rows.filter((row) => row.line < header.line && !isComment(row))
   const wide = above.filter((row) => filledCount(row) > 1)
   const list = above.filter((row) => filledCount(row) === 1 && /^[^\s:]+(?: [^\s:]+)?$/.test(row.cells[0]!))
-  const isList =
-    list.length > (list[0] && hasCommonName(list[0]) ? 1 : 3) && !list.some(({ text }) => detailsLabel.test(text))
-  const isNamed = hasSignsOfNames(header, rows.slice(rows.indexOf(header) + 1))
-  const first = wide.length > 0 && !areDetails(wide, isNamed) ? wide[0] : isList ? list[0] : undefined
-  if (first !== undefined) throw twoHeaders(first, header, ', which seems to start another table,')
+  const isList = list.length > (list[0] && hasCommonName(list[0]) ? 1 : 3) && !list.slice(1).some(hasLabel)
+  const isTable = wide.length > 0 && !areDetails(wide, hasSignsOfNames(header, rows.slice(rows.indexOf(header) + 1)))
+  if (!isTable && !isList) return header
+  throw twoHeaders((isTable ? wide : list)[0]!, header, ', which seems to start another table,')
 }
 
 /** Unlike the rows of a table, export details have typical labels, or are a few pairs with values of different kinds. */
 function areDetails(rows: readonly Row[], isAboveNames: boolean): boolean {
-  const [first, rest] = [rows[0]!, rows.slice(1)]
-  if (commonNames(first) > 1) return false
-  const labelled = rest.filter(({ cells }) =>
-    [detailsLabel, otherLabel, commonName].some((label) => label.test(cells[0]!))
-  )
-  if (2 * labelled.length >= rest.length) return true
+  const [first, rest, hasNumber] = [rows[0]!, rows.slice(1), /\d/.test(rows[0]!.cells[1]!)]
+  if (2 * groupBy(rest.filter(hasLabel), ({ cells }) => cells[0]).size >= rest.length) return commonNames(first) < 2
   if (rows.length > 10 || rows.some((row) => widthOf(row) > 2 || isValue(row.cells[0]!))) return false
-  const hasNumber = /\d/.test(first.cells[1]!)
   if (!hasNumber && (hasCommonName(first) || !isAboveNames)) return false
   const values = (hasNumber ? rows : rest).map(({ cells }) => cells[1]!).filter((cell) => !placeholder.test(cell))
-  const kinds = values.map((cell) => (/\d/.test(cell) ? shapeOf(cell) : 'text'))
-  return (
-    kinds.length > 0 && kinds.every((kind) => 3 * kinds.filter((other) => other === kind).length <= 2 * kinds.length)
-  )
+  const kinds = groupBy(values, (cell) => (/\d/.test(cell) ? shapeOf(cell) : 'text'))
+  return kinds.size > 1 && [...kinds.values()].every(({ length }) => 3 * length <= 2 * values.length)
 }
 
 /** Skips comments, details and titles of one cell. */
@@ -188,8 +177,7 @@ function commentedHeader(rows: readonly Row[], first: Row): Row {
   if (comment === undefined || other !== undefined) return first
   if (!hasNames(first, below)) return comment
   const isRepeated = repeatsNames([comment.cells[0]!.slice(2), ...comment.cells.slice(1)], first)
-  if (isRepeated || first.cells.some(isValue) || hasCommonName(first) || textAboveValues(first, below).length > 0)
-    return first
+  if (isRepeated || first.cells.some(isValue) || hasSignsOfNames(first, below)) return first
   throw twoHeaders(comment, first, ', which begins like a comment,')
 }
 

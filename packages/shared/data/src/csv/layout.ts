@@ -1,7 +1,7 @@
 import { groupBy } from '@gregor/base'
 import type { Line } from '../text/lines.ts'
 import { UnreadableText } from '../text/problem.ts'
-import { checkSkipped, headerOf } from './header.ts'
+import { belowNoTable, headerOf } from './header.ts'
 import { filledCount, isComment, isValue, repeatsNames, type Row, RowSplitter } from './rows.ts'
 
 export interface LayoutOptions {
@@ -71,10 +71,7 @@ export function layoutOf(lines: readonly Line[], options: LayoutOptions, isField
 function ownHeader(rows: readonly Row[], names: readonly string[]): Row | undefined {
   const at = rows.findIndex((row) => repeatsNames(names, row))
   const isTitle = (row: Row): boolean => isComment(row) || (filledCount(row) < names.length && !isValue(row.cells[0]!))
-  if (at >= 0 && rows.slice(0, at).every(isTitle)) {
-    checkSkipped(rows, rows[at]!)
-    return rows[at]
-  }
+  if (at >= 0 && rows.slice(0, at).every(isTitle)) return belowNoTable(rows, rows[at]!)
   const [top] = rows
   const isAlone = top?.cells.length === 1 && names.length > 1 && top.problem === undefined && isTitle(top)
   if (!isAlone && !rows[at]?.followsGap) return undefined

@@ -9,6 +9,8 @@ const noteLabel = /^(?:(?:data )?sources?|notes?|quelle|hinweis|fuente|fonte) ?:
 /** Matches a label with a colon, a footnote, a sentence, or a line with which programs end a report. */
 const noteWording =
   /^\p{L}[\p{L} ]*: |^[*†©]|^# |^(?:\S+ ){4,}\S+\.$|^(?:(?:generated|exported|printed|created) (?:on|at|by)|end of (?:report|file|data)|page \d+ of|copyright|\(?\d+ (?:rows?|records?))\b/iu
+const hasNoteLabel = (row: Row, cells: readonly string[]): boolean =>
+  noteLabel.test(row.cells[0]!) && widthOf(row) < widthOf({ cells })
 
 /** Recognizes rows below the header that are not data, or whose cells do not line up with the columns. */
 export class RowChecker {
@@ -31,7 +33,7 @@ export class RowChecker {
     this.#unnamed = layout.header ? names.flatMap((name, index) => (name === '' ? index : [])) : []
     this.#cellsMax = lengths[(lengths.length - 1) >> 1] ?? Infinity
     this.#hasShortRows = sample.some((row) => row.hasBreak && this.#isShort(row))
-    const body = sample.slice(0, sample.findLastIndex((row) => filledCount(row) > 1 && !this.#hasNoteLabel(row)) + 1)
+    const body = sample.slice(0, sample.findLastIndex((row) => filledCount(row) > 1 && !hasNoteLabel(row, names)) + 1)
     const full = body.filter(({ cells }) => cells.length > 1)
     this.#startsWithProse = body.length === 0 || body.some(({ cells }) => noteWording.test(cells[0]!))
     this.#isDoubleSpaced = body.length > 0 && body.every(({ followsGap }) => followsGap)
@@ -56,18 +58,12 @@ export class RowChecker {
   /** A row of data can also have only its first cell, so a note must differ from the cells above it. */
   isNote(row: Row, isBelowClosing: boolean): boolean {
     const { names } = this.#layout
-    if (filledCount({ cells: names }) < 2) return false
-    if (this.#hasNoteLabel(row) && !this.#startsWithProse) return true
+    if (hasNoteLabel(row, names) && !this.#startsWithProse) return true
     const text = row.cells[names.findIndex((name) => name !== '')] ?? ''
-    if (text === '' || filledCount(row) > 1) return false
+    if (text === '' || filledCount(row) > 1 || filledCount({ cells: names }) < 2) return false
     if (isBelowClosing || text === '```' || (noteWording.test(text) && !this.#startsWithProse)) return true
     if (this.#startsWithValues && !isValue(text) && (this.#isShort(row) || text.includes(' '))) return true
     return row.followsGap && !this.#isDoubleSpaced && text.includes(' ')
-  }
-
-  /** The separator can be part of a note, as in `Source: annual report, page 3`. */
-  #hasNoteLabel(row: Row): boolean {
-    return noteLabel.test(row.cells[0]!) && widthOf(row) < widthOf({ cells: this.#layout.names })
   }
 
   problemOf(row: Row): TextProblem | undefined {

@@ -156,3 +156,22 @@ export const isNumeric = (cell: string): boolean =>
 
 /** Whether a cell looks like data rather than like the name of a column. */
 export const isValue = (cell: string): boolean => isNumeric(cell) || /^[^\s@]+@\S+\.\w+$/.test(cell)
+
+const monthOrDay =
+  /(?<!\p{L})(?:jan|feb|m[aä]r|apr|ma[iy]|ju[nl]|aug|sep|o[ck]t|nov|de[cz]|mon|tue|wed|thu|fri|sat|sun)(?:uary?|ruary?|ch|il|[eiy]|ust|t?ember|ober|(?:s|nes|rs|ur)?day)?(?!\p{L})/giu
+
+/** Returns what is left of a cell without its numbers, so that `$5.00` and `-$1,200` have the same pattern. */
+export const patternOf = (cell: string): string =>
+  cell
+    .replace(/^https?:\/\/.*/, '0://')
+    .replaceAll(/\b[\da-f]{8,}(?:-[\da-f]{4,})*\b/gi, (hex) => (/\d/.test(hex) ? '0' : hex))
+    .replaceAll(/\d+(?:[.,:'’\s]\d+)*/g, '0')
+    .replaceAll(/^[-+−(]|\)$/g, '')
+    .replaceAll(monthOrDay, 'M')
+
+/** Also ignores the unit, the currency and which capitals a code has. Words remain: `Address 2` is not `Suite 5`. */
+export const shapeOf = (cell: string): string =>
+  patternOf(cell)
+    .replaceAll(/\p{Sc}/gu, '$')
+    .replaceAll(/(?<=0) ?\p{L}[\p{L} ]*/gu, 'a')
+    .replaceAll(/\p{Lu}/gu, 'A')

@@ -151,6 +151,8 @@ test.each([
   'person,town\nAnn,Bern',
   'name,score\nAnn,1\nBob,absent',
   'Ann,1\nBob,2',
+  'file,pages\nReport 1,5\nReport 2,6',
+  'role,who\nUser,Ann\nUser,Bob\nUser,Cy',
   'fruit\napple\npear\nplum',
   `place,sales\n${twelveRows}`,
   `place,sales\n${twelveRows}`.replaceAll(/$/gm, ',')
