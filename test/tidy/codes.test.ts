@@ -5,9 +5,9 @@ import { repository, sourceFiles, testFiles } from '../support/sources.ts'
 
 const page = readFileSync(join(repository, 'docs/reference/codes.md'), 'utf8')
 const defined = new Set([...page.matchAll(/^\| ([A-Z]\d+) \|/gm)].map(([, code]) => code!))
-// "S3" is excluded because it refers to the object store.
+// "S3" is excluded because it refers to the object store, and so is the hour of an ISO 8601 time.
 const named = [...sourceFiles(), ...testFiles()].flatMap(({ path, text }) =>
-  [...text.matchAll(/\b(?!S3\b)[BCEKLOPQRST]\d{1,2}\b/g)].map(([code]) => ({ path, code }))
+  [...text.matchAll(/\b(?!S3\b)[BCEKLOPQRST]\d{1,2}\b(?!:\d)/g)].map(([code]) => ({ path, code }))
 )
 
 test('docs/reference/codes.md defines every invariant code, such as P14, that appears in a comment, test or planted bug', () => {

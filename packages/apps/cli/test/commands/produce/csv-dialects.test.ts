@@ -127,7 +127,7 @@ test.each([
   'shop,Jan-26,Feb-26\nBern,$5,$6\nGraz,$7,$8',
   'product,2024,2025\nnails,5%,6%\nbolts,7%,8%',
   'who,Address 2\nAnn,Suite 5\nBob,Flat 7',
-  'who,ICD10\nAnn,E11\nBob,J45',
+  'who,ICD10\nAnn,M54\nBob,J45',
   'name,1st choice\nAnn,2nd floor\nBob,3rd floor',
   'part,25%,50%\nbolt,1.5,2\nnut,3,4',
   'name,city,n\nAnn,Bern,1\nCy,,',
