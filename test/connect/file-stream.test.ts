@@ -58,7 +58,9 @@ test("runs the source and the sink of Kafka's quick start", async () => {
   expect(await linesOf('test.sink.txt', 2)).toEqual(['foo', 'bar'])
   appendFileSync(pathOf('test.txt'), 'Another line\n')
   expect(await linesOf('test.sink.txt', 3)).toEqual(['foo', 'bar', 'Another line'])
-  expect((await valuesOf('connect-test', 3))[0]).toEqual({
+  expect(await valuesOf('connect-test', 3)).toEqual(['foo', 'bar', 'Another line'])
+  const [stored] = await gregor.read('connect-test', 'text')
+  expect(JSON.parse(stored!.value as string)).toEqual({
     schema: { type: 'string', optional: false },
     payload: 'foo'
   })

@@ -61,8 +61,8 @@ export class ConnectClient {
   }
 
   /** Returns the committed records, or none if the topic does not exist. */
-  async read(topic: string): Promise<TextRecord[]> {
-    const url = `${this.#url}/v1/topics/${topic}?from=earliest&follow=false&isolation=read_committed`
+  async read(topic: string, format = 'auto'): Promise<TextRecord[]> {
+    const url = `${this.#url}/v1/topics/${topic}?from=earliest&follow=false&isolation=read_committed&format=${format}`
     const reply = await http(url, { ...this.#login, headers: { accept: 'application/x-ndjson' } })
     const lines = reply.status === 404 ? [] : checked(topic, reply).text.split('\n')
     return lines.filter((line) => line.includes('"value"')).map((line) => JSON.parse(line) as TextRecord)
