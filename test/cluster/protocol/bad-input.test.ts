@@ -115,7 +115,7 @@ describe('bad input', () => {
     await client.closed
   })
 
-  test.each(['', '.', '../..', '../x', 'a/b', 'nul\0', 'x'.repeat(250), 'ümlaut'])(
+  test.each(['', '.', '..', '../x', 'a/b', 'nul\0', 'x'.repeat(250), 'ümlaut'])(
     'the topic name %j is rejected',
     async (name) => {
       const client = await dial()

@@ -187,7 +187,7 @@ if (toStore !== undefined) {
     await storeMore(cluster)
     // After the kill, the most recent records exist only in the journal.
     await killBroker(cluster, 1)
-    await mkdir(join(archiveOf(toStore), '../..'), { recursive: true })
+    await mkdir(join(archiveOf(toStore), '..'), { recursive: true })
     await runOk('tar', [
       '-C',
       cluster.layout.brokers[0]!.dataFolder,

@@ -80,7 +80,7 @@ export type StreamsVersion = (typeof streamsVersions)[number]
 
 /** Starts a program with the given version of Kafka Streams. */
 export function startStreamsJava(main: string, args: readonly string[], version: StreamsVersion): Program {
-  return startWith(version === '4.3' ? jars : join(directory, '../..', `streams-${version}`, 'libs', '*'), main, args)
+  return startWith(version === '4.3' ? jars : join(directory, '..', `streams-${version}`, 'libs', '*'), main, args)
 }
 
 const startWith = (libraries: string, main: string, args: readonly string[]): Program =>
