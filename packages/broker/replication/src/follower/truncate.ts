@@ -66,7 +66,11 @@ function restartAfterTier(
   )
   const log = partition.openLog
   return partition.exclusively(async () => {
-    if (!(await saveDiscarded(context, partition, { from: log.localStartOffset }))) return
+    // Two logs that have the same epoch at an offset have the same records up to that offset.
+    const last = Offset(log.logEndOffset - 1)
+    const epochInTier = epochs.findLast(({ startOffset }) => startOffset <= last)?.epoch
+    const isInTier = last < endOffset && epochInTier === log.epochForOffset(last)
+    if (!isInTier && !(await saveDiscarded(context, partition, { from: log.localStartOffset }))) return
     await log.tier.restartAfter({ endOffset, epochs, producerSnapshot }, offset)
   })
 }

@@ -118,6 +118,7 @@ test('after an automatic unclean election, the new leader and the old one both s
     ])
     expect(responses.at(-1)).toMatchObject({ logStartOffset: 0, highWatermark: 5 })
   }
+  expect(await old!.running!.logs.strayLogs()).toEqual([])
 })
 
 test('tiered storage cannot be re-enabled until the only replica has learned that tiering was disabled', async () => {
