@@ -36,6 +36,8 @@ export interface ControllerClientOptions {
   /** Returns the current epoch of this broker, or -1 if it is not registered. */
   readonly brokerEpoch: () => BrokerEpoch
   readonly leader: LeaderTracker
+  /** Returns the Raft term of this node. */
+  readonly term: () => number
   /** Returns undefined if no address is known for the controller. */
   readonly linkTo: (controller: BrokerId) => ControllerLink | undefined
   /** Called when the active controller does not respond, since the quorum may need a new leader. */
@@ -56,6 +58,9 @@ const forwardBytesMax = defaultPeerLimits.messageBytesMax - 64 * 1024
 export class RetryingControllerClient implements ControllerClient {
   readonly #options: ControllerClientOptions
   #isStopped = false
+  #givenUp = 0
+  /** The latest term that an active controller reported. This node's Raft member may not have learned it yet. */
+  #reportedTerm = 0
 
   constructor(options: ControllerClientOptions) {
     this.#options = options
@@ -83,7 +88,7 @@ export class RetryingControllerClient implements ControllerClient {
     }
     // Fail fast for DescribeQuorum, which operators use to find out what is wrong.
     const abortReason = api.key === ApiKey.DescribeQuorum ? this.#options.whyQuorumIsLost : undefined
-    const response = await this.#request(() => ({ forward }), { what: api.name, timeoutMs, onResent, abortReason })
+    const response = await this.#change({ forward }, { what: api.name, timeoutMs, onResent, abortReason })
     if (response.forward === undefined) throw rejectionError(api.name, response)
     const { body, index } = response.forward
     if (index > 0) onIndex?.(index)
@@ -115,14 +120,14 @@ export class RetryingControllerClient implements ControllerClient {
   async changeTier(change: TierChange): Promise<string | undefined> {
     const request = { tierChange: { json: JSON.stringify(change) } }
     const requestOptions = { what: 'TierChange', timeoutMs: this.#options.requestTimeoutMs }
-    const { errorCode, errorMessage } = await this.#request(() => request, requestOptions)
+    const { errorCode, errorMessage } = await this.#change(request, requestOptions)
     return errorCode === ErrorCode.NONE ? undefined : errorMessage
   }
 
   async changeLinks(change: LinkChange): Promise<number> {
     const request = { linkChange: { json: JSON.stringify(change) } }
     const requestOptions = { what: 'LinkChange', timeoutMs: this.#options.requestTimeoutMs }
-    const { linkChange, errorCode, errorMessage } = await this.#request(() => request, requestOptions)
+    const { linkChange, errorCode, errorMessage } = await this.#change(request, requestOptions)
     if (linkChange === undefined) throw new ProtocolError(errorInfo(errorCode).code, errorMessage)
     return linkChange.index
   }
@@ -130,7 +135,7 @@ export class RetryingControllerClient implements ControllerClient {
   async changeSession(change: SessionChange, timeoutMs: number): Promise<void> {
     const request = { sessionChange: { json: JSON.stringify(change) } }
     const what = 'SessionChange'
-    const response = await this.#request(() => request, { what, timeoutMs })
+    const response = await this.#change(request, { what, timeoutMs })
     if (response.errorCode !== ErrorCode.NONE) throw rejectionError(what, response)
   }
 
@@ -147,6 +152,12 @@ export class RetryingControllerClient implements ControllerClient {
       ({ peerDown }) => peerDown?.alive === true,
       () => false
     )
+  }
+
+  /** Like `#request`, for a change that no epoch protects from a late duplicate. See `AttemptFence`. */
+  #change(request: CallRequestInput, requestOptions: RequestOptions): Promise<CallResponse> {
+    const attempt = () => ({ term: Math.max(this.#options.term(), this.#reportedTerm), givenUp: this.#givenUp })
+    return this.#request(() => ({ ...request, attempt: attempt() }), requestOptions)
   }
 
   /** Sends a request to the active controller. Retries on NOT_CONTROLLER or a lost response until the timeout. */
@@ -171,6 +182,7 @@ export class RetryingControllerClient implements ControllerClient {
       else if (response.errorCode !== ErrorCode.NOT_CONTROLLER) return response
       else {
         last = `node ${controller} is not the active controller`
+        this.#reportedTerm = Math.max(this.#reportedTerm, response.term)
         if (response.leaderId !== controller) hint = BrokerId(response.leaderId)
       }
       await leader.wait(Math.min(RETRY_MS, Math.max(deadlineMs - clock.monotonicMs(), 0)))
@@ -188,15 +200,21 @@ export class RetryingControllerClient implements ControllerClient {
     if (controller === NO_BROKER) return 'the leader of the quorum is unknown'
     const link = linkTo(controller)
     if (link === undefined) return `node ${controller} is not in the quorum`
+    const sent = request()
+    const giveUp = (reason: string): string => {
+      if (sent.attempt !== undefined) this.#givenUp++
+      return reason
+    }
     const change = leader.change(deadlineMs)
     try {
       const moved = change.happened.then(() => `node ${controller} did not respond`)
-      const call = link.call(request(), { deadlineMs })
+      const call = link.call(sent, { deadlineMs })
       // The promise that loses the race may still reject. That rejection must not crash the process.
       call.catch(() => {})
-      return await Promise.race([call, moved])
+      const response = await Promise.race([call, moved])
+      return typeof response === 'string' ? giveUp(response) : response
     } catch (error) {
-      if (error instanceof PeerError) return error.message
+      if (error instanceof PeerError) return giveUp(error.message)
       throw error
     } finally {
       change.cancel()

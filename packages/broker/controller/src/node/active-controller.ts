@@ -21,6 +21,7 @@ import { ErrorCode } from '@gregor/protocol'
 import type { ControllerCore } from '../core/controller-core.ts'
 import { ENTRY_RECORDS_MAX, type Operation, refusal, type Refusal } from '../core/outcome.ts'
 import type { RaftDriver } from '../raft/raft-driver.ts'
+import { AttemptFence } from './attempt-fence.ts'
 import type { AwaitedIndexes } from './awaited-brokers.ts'
 
 export interface ActiveControllerOptions {
@@ -50,6 +51,7 @@ const SLICES_AHEAD_MAX = 100
 /** Represents one term as the quorum leader. Executes operations in order, and responds after they are committed. */
 export class ActiveController {
   readonly core: ControllerCore
+  readonly attempts: AttemptFence
   readonly #options: ActiveControllerOptions
   #timer: Timer | undefined
   #over = false
@@ -57,6 +59,7 @@ export class ActiveController {
 
   constructor(options: ActiveControllerOptions) {
     this.core = options.core
+    this.attempts = new AttemptFence(options.raft.term)
     this.#options = options
   }
 

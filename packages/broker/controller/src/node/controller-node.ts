@@ -261,6 +261,7 @@ class Node implements ControllerNode {
       nodeId,
       brokerEpoch: () => this.#session.brokerEpoch,
       leader: this.#tracker,
+      term: () => this.#raft.term,
       linkTo,
       suspectLeader: () => this.#raft.suspectLeader(),
       whyQuorumIsLost: () => this.whyQuorumIsLost,

@@ -49,6 +49,15 @@ export class ControllerService {
   async call(request: CallRequest, peer: PeerIdentity): Promise<CallResponseInput> {
     const active = this.#options.active()
     if (active === undefined) return this.refused(this.notActive())
+    const serve = (): Promise<CallResponseInput> => this.#serve(active, request, peer)
+    if (request.attempt === undefined) return serve()
+    const served = active.attempts.admit(peer.incarnationId, request.attempt, serve)
+    if (served !== undefined) return served
+    const outdated = refusal(ErrorCode.NOT_CONTROLLER, 'The attempt is outdated: send the request again')
+    return { ...this.refused(outdated), term: active.attempts.term }
+  }
+
+  async #serve(active: ActiveController, request: CallRequest, peer: PeerIdentity): Promise<CallResponseInput> {
     if (request.alterPartition !== undefined) return this.#alterPartition(active, request.alterPartition, peer)
     if (request.allocateProducerIds !== undefined) {
       return this.#allocateProducerIds(active, request.allocateProducerIds.brokerEpoch, peer)

@@ -14,6 +14,7 @@ test('a request that exceeds the inter-broker message size is rejected before it
     nodeId: BrokerId(1),
     brokerEpoch: () => BrokerEpoch(1),
     leader: new LeaderTracker({ after: never, defer: never }, () => BrokerId(2)),
+    term: never,
     linkTo: never,
     suspectLeader: never,
     random: seededRandom(),

@@ -37,6 +37,10 @@ export class MemoryNetwork {
   readonly #cut = new Set<string>()
   /** The number of upcoming forwarded requests whose responses will be lost. The requests still take effect. */
   responsesToLose = 0
+  /** Picks calls whose connection breaks while the request is still on its way. */
+  delays: (request: CallRequest) => boolean = () => false
+  /** Each function delivers one delayed request. */
+  readonly delayed: (() => Promise<unknown>)[] = []
 
   constructor(time: Scheduler) {
     this.#time = time
@@ -96,7 +100,12 @@ export class MemoryNetwork {
         const call = target()?.handlers.call
         if (call === undefined)
           return passes() ? Promise.reject(new PeerError('broken', 'nobody listens')) : this.#late(deadlineMs)
-        const asked = call(CallRequest.decode(CallRequest.encode(request)), peerOf(from))
+        const received = CallRequest.decode(CallRequest.encode(request))
+        if (this.delays(received)) {
+          this.delayed.push(() => this.#processes.get(to)!.handlers.call!(received, peerOf(from)))
+          throw new PeerError('broken', 'connection reset')
+        }
+        const asked = call(received, peerOf(from))
         const response = await Promise.race([asked, this.#late(deadlineMs)])
         // The response is also lost if the process died in the meantime.
         const isLost = request.forward !== undefined && this.responsesToLose > 0

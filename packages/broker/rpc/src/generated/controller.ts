@@ -680,6 +680,8 @@ export interface CallRequest {
   readonly linkChange: LinkChangeRequest | undefined
   /** The response contains only the error code. */
   readonly sessionChange: SessionChangeRequest | undefined
+  /** Set for changes that no epoch protects from a late duplicate. Release 0.3.0 neither sends nor reads it. */
+  readonly attempt: Attempt | undefined
 }
 export interface CallRequestInput {
   readonly alterPartition?: AlterPartitionRequestInput | undefined
@@ -695,6 +697,7 @@ export interface CallRequestInput {
   readonly keptEnds?: KeptEndsRequestInput | undefined
   readonly linkChange?: LinkChangeRequestInput | undefined
   readonly sessionChange?: SessionChangeRequestInput | undefined
+  readonly attempt?: AttemptInput | undefined
 }
 function sizeCallRequest(message: CallRequestInput): number {
   let size = 0
@@ -711,6 +714,7 @@ function sizeCallRequest(message: CallRequestInput): number {
   if (message.keptEnds !== undefined) size += 2 + sizeNested(sizeKeptEndsRequest(message.keptEnds))
   if (message.linkChange !== undefined) size += 2 + sizeNested(sizeLinkChangeRequest(message.linkChange))
   if (message.sessionChange !== undefined) size += 2 + sizeNested(sizeSessionChangeRequest(message.sessionChange))
+  if (message.attempt !== undefined) size += 2 + sizeNested(sizeAttempt(message.attempt))
   return size
 }
 function writeCallRequest(message: CallRequestInput, writer: WireWriter): void {
@@ -766,6 +770,10 @@ function writeCallRequest(message: CallRequestInput, writer: WireWriter): void {
     writer.uint32(362).uint32(sizeSessionChangeRequest(message.sessionChange))
     writeSessionChangeRequest(message.sessionChange, writer)
   }
+  if (message.attempt !== undefined) {
+    writer.uint32(370).uint32(sizeAttempt(message.attempt))
+    writeAttempt(message.attempt, writer)
+  }
 }
 function readCallRequest(reader: Reader, end: number): CallRequest {
   let alterPartition: AlterPartitionRequest | undefined
@@ -781,6 +789,7 @@ function readCallRequest(reader: Reader, end: number): CallRequest {
   let keptEnds: KeptEndsRequest | undefined
   let linkChange: LinkChangeRequest | undefined
   let sessionChange: SessionChangeRequest | undefined
+  let attempt: Attempt | undefined
   while (reader.pos < end) {
     const tag = reader.tag()
     switch (tag) {
@@ -836,20 +845,73 @@ function readCallRequest(reader: Reader, end: number): CallRequest {
         sessionChange = readSessionChangeRequest(reader, readEnd(reader))
         alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = keptEnds = linkChange = undefined
         break
+      case 370:
+        attempt = readAttempt(reader, readEnd(reader))
+        break
       default:
         reader.skipType(tag & 7)
     }
   }
   checkEnd(reader, end)
-  return { alterPartition, allocateProducerIds, forward, peerDown, quorumState, joinQuorum, brokerRequest, tierChange, misplacedState, offsetLookups, keptEnds, linkChange, sessionChange }
+  return { alterPartition, allocateProducerIds, forward, peerDown, quorumState, joinQuorum, brokerRequest, tierChange, misplacedState, offsetLookups, keptEnds, linkChange, sessionChange, attempt }
 }
 export const CallRequest: Codec<CallRequest, CallRequestInput> = codec({ size: sizeCallRequest, write: writeCallRequest, read: readCallRequest })
+
+/**
+ * The active controller responds with NOT_CONTROLLER to an attempt for another term, or with a lower `given_up` than
+ * it has seen from the same process.
+ */
+export interface Attempt {
+  readonly term: number
+  /** How many attempts the sending process has stopped waiting for. */
+  readonly givenUp: number
+}
+export interface AttemptInput {
+  readonly term?: number | undefined
+  readonly givenUp?: number | undefined
+}
+function sizeAttempt(message: AttemptInput): number {
+  let size = 0
+  if (message.term !== undefined && message.term !== 0) size += 1 + sizeSint64(message.term)
+  if (message.givenUp !== undefined && message.givenUp !== 0) size += 1 + sizeSint64(message.givenUp)
+  return size
+}
+function writeAttempt(message: AttemptInput, writer: WireWriter): void {
+  if (message.term !== undefined && message.term !== 0) {
+    writer.uint32(8).sint64(message.term)
+  }
+  if (message.givenUp !== undefined && message.givenUp !== 0) {
+    writer.uint32(16).sint64(message.givenUp)
+  }
+}
+function readAttempt(reader: Reader, end: number): Attempt {
+  let term = 0
+  let givenUp = 0
+  while (reader.pos < end) {
+    const tag = reader.tag()
+    switch (tag) {
+      case 8:
+        term = readSint64(reader)
+        break
+      case 16:
+        givenUp = readSint64(reader)
+        break
+      default:
+        reader.skipType(tag & 7)
+    }
+  }
+  checkEnd(reader, end)
+  return { term, givenUp }
+}
+export const Attempt: Codec<Attempt, AttemptInput> = codec({ size: sizeAttempt, write: writeAttempt, read: readAttempt })
 
 export interface CallResponse {
   /** Kafka error code for the entire call, or 0. After NOT_CONTROLLER (41), retry with leader_id. */
   readonly errorCode: number
   readonly errorMessage: string
   readonly leaderId: number
+  /** The term of the active controller, if it refused the `attempt`. */
+  readonly term: number
   readonly alterPartition: AlterPartitionResponse | undefined
   readonly allocateProducerIds: AllocateProducerIdsResponse | undefined
   readonly forward: ForwardResponse | undefined
@@ -866,6 +928,7 @@ export interface CallResponseInput {
   readonly errorCode?: number | undefined
   readonly errorMessage?: string | undefined
   readonly leaderId?: number | undefined
+  readonly term?: number | undefined
   readonly alterPartition?: AlterPartitionResponseInput | undefined
   readonly allocateProducerIds?: AllocateProducerIdsResponseInput | undefined
   readonly forward?: ForwardResponseInput | undefined
@@ -883,6 +946,7 @@ function sizeCallResponse(message: CallResponseInput): number {
   if (message.errorCode !== undefined && message.errorCode !== 0) size += 1 + sizeInt32(message.errorCode)
   if (message.errorMessage !== undefined && message.errorMessage !== '') size += 1 + sizeString(message.errorMessage)
   if (message.leaderId !== undefined && message.leaderId !== 0) size += 1 + sizeSint32(message.leaderId)
+  if (message.term !== undefined && message.term !== 0) size += 2 + sizeSint64(message.term)
   if (message.alterPartition !== undefined) size += 1 + sizeNested(sizeAlterPartitionResponse(message.alterPartition))
   if (message.allocateProducerIds !== undefined) size += 1 + sizeNested(sizeAllocateProducerIdsResponse(message.allocateProducerIds))
   if (message.forward !== undefined) size += 1 + sizeNested(sizeForwardResponse(message.forward))
@@ -905,6 +969,9 @@ function writeCallResponse(message: CallResponseInput, writer: WireWriter): void
   }
   if (message.leaderId !== undefined && message.leaderId !== 0) {
     writer.uint32(24).sint32(message.leaderId)
+  }
+  if (message.term !== undefined && message.term !== 0) {
+    writer.uint32(368).sint64(message.term)
   }
   if (message.alterPartition !== undefined) {
     writer.uint32(34).uint32(sizeAlterPartitionResponse(message.alterPartition))
@@ -955,6 +1022,7 @@ function readCallResponse(reader: Reader, end: number): CallResponse {
   let errorCode = 0
   let errorMessage = ''
   let leaderId = 0
+  let term = 0
   let alterPartition: AlterPartitionResponse | undefined
   let allocateProducerIds: AllocateProducerIdsResponse | undefined
   let forward: ForwardResponse | undefined
@@ -977,6 +1045,9 @@ function readCallResponse(reader: Reader, end: number): CallResponse {
         break
       case 24:
         leaderId = reader.sint32()
+        break
+      case 368:
+        term = readSint64(reader)
         break
       case 34:
         alterPartition = readAlterPartitionResponse(reader, readEnd(reader))
@@ -1027,7 +1098,7 @@ function readCallResponse(reader: Reader, end: number): CallResponse {
     }
   }
   checkEnd(reader, end)
-  return { errorCode, errorMessage, leaderId, alterPartition, allocateProducerIds, forward, quorumState, joinQuorum, peerDown, brokerResponse, misplacedState, offsetLookups, keptEnds, linkChange }
+  return { errorCode, errorMessage, leaderId, term, alterPartition, allocateProducerIds, forward, quorumState, joinQuorum, peerDown, brokerResponse, misplacedState, offsetLookups, keptEnds, linkChange }
 }
 export const CallResponse: Codec<CallResponse, CallResponseInput> = codec({ size: sizeCallResponse, write: writeCallResponse, read: readCallResponse })
 
