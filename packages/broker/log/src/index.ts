@@ -57,6 +57,7 @@ export {
   type OpenCompactionPass,
   type PassOptions
 } from './compact/compaction-pass.ts'
+export { epochAt } from './leader-epoch-cache.ts'
 export { isCompacted, isTiered, localRetention, type LogConfig } from './log-config.ts'
 export { openLogManager } from './log-manager.ts'
 export {

@@ -41,10 +41,7 @@ export class LeaderEpochCache {
 
   /** Returns the epoch of the record at `offset`, or -1 if it is unknown. */
   epochForOffset(offset: Offset): LeaderEpoch {
-    for (let index = this.#entries.length - 1; index >= 0; index--) {
-      if (this.#entries[index]!.startOffset <= offset) return this.#entries[index]!.epoch
-    }
-    return NO_EPOCH
+    return epochAt(this.#entries, offset) ?? NO_EPOCH
   }
 
   /**
@@ -85,6 +82,11 @@ export class LeaderEpochCache {
   clear(): void {
     this.#entries = []
   }
+}
+
+/** Returns the epoch of the record at `offset`, or undefined if it precedes all of the ascending `entries`. */
+export function epochAt(entries: readonly EpochStart[], offset: Offset): LeaderEpoch | undefined {
+  return entries.findLast(({ startOffset }) => startOffset <= offset)?.epoch
 }
 
 function contradicts(entry: EpochStart, epoch: LeaderEpoch, startOffset: Offset): boolean {

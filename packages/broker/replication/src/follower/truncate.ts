@@ -1,4 +1,5 @@
 import { LeaderEpoch, type Logger, Offset } from '@gregor/base'
+import { epochAt } from '@gregor/log'
 import type { Push } from '@gregor/rpc'
 import type { ReplicationContext } from '../context.ts'
 import type { Truncation } from '../core/divergence.ts'
@@ -68,8 +69,7 @@ function restartAfterTier(
   return partition.exclusively(async () => {
     // Two logs that have the same epoch at an offset have the same records up to that offset.
     const last = Offset(log.logEndOffset - 1)
-    const epochInTier = epochs.findLast(({ startOffset }) => startOffset <= last)?.epoch
-    const isInTier = last < endOffset && epochInTier === log.epochForOffset(last)
+    const isInTier = last < endOffset && epochAt(epochs, last) === log.epochForOffset(last)
     if (!isInTier && !(await saveDiscarded(context, partition, { from: log.localStartOffset }))) return
     await log.tier.restartAfter({ endOffset, epochs, producerSnapshot }, offset)
   })
