@@ -142,4 +142,6 @@ export interface Workload {
   counts(): Readonly<Record<string, number>>
   /** Called after `stop`, once the faults have ended. Throws a Violation if the final state contradicts a response. */
   check(): Promise<void>
+  /** How many records `check` has seen completed so far, if it has to work off a backlog. */
+  readonly progress?: number
 }

@@ -12,6 +12,7 @@ import { SimCluster } from '../world/sim-cluster.ts'
 import { Trace } from '../world/trace.ts'
 import { drawRun } from './draw.ts'
 import type { Draw } from './drawn.ts'
+import { runWhileProgressing } from './progress.ts'
 import { reportOf, type RunOptions, type RunReport } from './report.ts'
 
 /** How long each phase may take, in simulated time. */
@@ -20,8 +21,8 @@ const limitsMs = {
   topics: 30_000,
   heal: 90_000,
   idle: 30_000,
-  // With a distant coordinator, a queue that is ordered by key completes only a few messages a second. Q10 detects a
-  // stall.
+  // Starts again if a workload has made progress meanwhile. With a distant coordinator, a queue that is ordered by key
+  // completes only a few messages a second.
   check: 300_000
 }
 
@@ -184,11 +185,10 @@ class Run {
       () => (over = true),
       (error: unknown) => this.#cluster.watch.fail(error)
     )
-    await this.#until(
-      limitsMs.check,
-      () => over,
-      () => `the ${name} did not finish`
-    )
+    const progress = (): number => this.#workloads.reduce((sum, workload) => sum + (workload.progress ?? 0), 0)
+    if (await runWhileProgressing(() => this.#cluster.run(limitsMs.check, () => over), progress)) return
+    const message = `the ${name} did not finish, and made no progress for ${limitsMs.check / 1_000} s`
+    this.#cluster.watch.fail(new Violation('L1', message))
   }
 
   #untilSettled(when: string): Promise<void> {

@@ -37,6 +37,8 @@ class QueuesWorkload implements Workload {
   readonly #deadLetters: readonly LogCopy[]
   #running = false
   #operations = 0
+  /** The highest sum of the groups' start offsets, so that offsets that go back and forth do not count. */
+  progress = 0
 
   constructor(worldOf: WorldOf, settings: QueueSettings, environment: QueueEnvironment) {
     const { partitions, deadLetterPartitions } = settings
@@ -166,14 +168,17 @@ class QueuesWorkload implements Workload {
 
   async #whatIsLeft(): Promise<string[]> {
     const left: string[] = []
+    let completed = 0
     for (const { pool, admin } of this.#groups) {
       const responses = await admin.offsets([...this.#jobs.keys()])
       for (const [partition, { endOffset }] of this.#jobs.entries()) {
         const { startOffset, lag } = responses.find(({ partitionIndex }) => partitionIndex === partition) ?? {}
+        completed += Math.min(Math.max(startOffset ?? 0, 0), endOffset)
         if (startOffset === endOffset && lag === 0) continue
         left.push(`${pool.group.groupId} is at ${startOffset} of ${endOffset} in partition ${partition}, lag ${lag}`)
       }
     }
+    this.progress = Math.max(this.progress, completed)
     return left
   }
 
