@@ -157,7 +157,7 @@ export class RetryingControllerClient implements ControllerClient {
   /** Like `#request`, for a change that no epoch protects from a late duplicate. See `AttemptFence`. */
   #change(request: CallRequestInput, requestOptions: RequestOptions): Promise<CallResponse> {
     const attempt = () => ({ term: Math.max(this.#options.term(), this.#reportedTerm), givenUp: this.#givenUp })
-    return this.#request(() => ({ ...request, attempt: attempt() }), requestOptions)
+    return this.#request(() => ({ ...request, ...attempt() }), requestOptions)
   }
 
   /** Sends a request to the active controller. Retries on NOT_CONTROLLER or a lost response until the timeout. */
@@ -202,7 +202,7 @@ export class RetryingControllerClient implements ControllerClient {
     if (link === undefined) return `node ${controller} is not in the quorum`
     const sent = request()
     const giveUp = (reason: string): string => {
-      if (sent.attempt !== undefined) this.#givenUp++
+      if (sent.givenUp !== undefined) this.#givenUp++
       return reason
     }
     const change = leader.change(deadlineMs)

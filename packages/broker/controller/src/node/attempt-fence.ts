@@ -1,4 +1,6 @@
-import type { Attempt } from '@gregor/rpc'
+import type { CallRequest } from '@gregor/rpc'
+
+type Attempt = Pick<CallRequest, 'term' | 'givenUp'>
 
 interface Sender {
   givenUp: number

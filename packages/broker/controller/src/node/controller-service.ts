@@ -50,8 +50,8 @@ export class ControllerService {
     const active = this.#options.active()
     if (active === undefined) return this.refused(this.notActive())
     const serve = (): Promise<CallResponseInput> => this.#serve(active, request, peer)
-    if (request.attempt === undefined) return serve()
-    const served = active.attempts.admit(peer.incarnationId, request.attempt, serve)
+    if (request.term === 0) return serve()
+    const served = active.attempts.admit(peer.incarnationId, request, serve)
     if (served !== undefined) return served
     const outdated = refusal(ErrorCode.NOT_CONTROLLER, 'The attempt is outdated: send the request again')
     return { ...this.refused(outdated), term: active.attempts.term }

@@ -680,8 +680,14 @@ export interface CallRequest {
   readonly linkChange: LinkChangeRequest | undefined
   /** The response contains only the error code. */
   readonly sessionChange: SessionChangeRequest | undefined
-  /** Set for changes that no epoch protects from a late duplicate. Release 0.3.0 neither sends nor reads it. */
-  readonly attempt: Attempt | undefined
+  /**
+   * The next two fields are set for changes that no epoch protects from a late duplicate. The active controller
+   * responds with NOT_CONTROLLER to another term, or to a lower `given_up` than it has seen from the same process.
+   * A term of 0, as from release 0.3.0, is not checked.
+   */
+  readonly term: number
+  /** How many attempts the sending process has stopped waiting for. */
+  readonly givenUp: number
 }
 export interface CallRequestInput {
   readonly alterPartition?: AlterPartitionRequestInput | undefined
@@ -697,7 +703,8 @@ export interface CallRequestInput {
   readonly keptEnds?: KeptEndsRequestInput | undefined
   readonly linkChange?: LinkChangeRequestInput | undefined
   readonly sessionChange?: SessionChangeRequestInput | undefined
-  readonly attempt?: AttemptInput | undefined
+  readonly term?: number | undefined
+  readonly givenUp?: number | undefined
 }
 function sizeCallRequest(message: CallRequestInput): number {
   let size = 0
@@ -714,7 +721,8 @@ function sizeCallRequest(message: CallRequestInput): number {
   if (message.keptEnds !== undefined) size += 2 + sizeNested(sizeKeptEndsRequest(message.keptEnds))
   if (message.linkChange !== undefined) size += 2 + sizeNested(sizeLinkChangeRequest(message.linkChange))
   if (message.sessionChange !== undefined) size += 2 + sizeNested(sizeSessionChangeRequest(message.sessionChange))
-  if (message.attempt !== undefined) size += 2 + sizeNested(sizeAttempt(message.attempt))
+  if (message.term !== undefined && message.term !== 0) size += 2 + sizeSint64(message.term)
+  if (message.givenUp !== undefined && message.givenUp !== 0) size += 2 + sizeSint64(message.givenUp)
   return size
 }
 function writeCallRequest(message: CallRequestInput, writer: WireWriter): void {
@@ -770,9 +778,11 @@ function writeCallRequest(message: CallRequestInput, writer: WireWriter): void {
     writer.uint32(362).uint32(sizeSessionChangeRequest(message.sessionChange))
     writeSessionChangeRequest(message.sessionChange, writer)
   }
-  if (message.attempt !== undefined) {
-    writer.uint32(370).uint32(sizeAttempt(message.attempt))
-    writeAttempt(message.attempt, writer)
+  if (message.term !== undefined && message.term !== 0) {
+    writer.uint32(368).sint64(message.term)
+  }
+  if (message.givenUp !== undefined && message.givenUp !== 0) {
+    writer.uint32(376).sint64(message.givenUp)
   }
 }
 function readCallRequest(reader: Reader, end: number): CallRequest {
@@ -789,7 +799,8 @@ function readCallRequest(reader: Reader, end: number): CallRequest {
   let keptEnds: KeptEndsRequest | undefined
   let linkChange: LinkChangeRequest | undefined
   let sessionChange: SessionChangeRequest | undefined
-  let attempt: Attempt | undefined
+  let term = 0
+  let givenUp = 0
   while (reader.pos < end) {
     const tag = reader.tag()
     switch (tag) {
@@ -845,55 +856,10 @@ function readCallRequest(reader: Reader, end: number): CallRequest {
         sessionChange = readSessionChangeRequest(reader, readEnd(reader))
         alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = keptEnds = linkChange = undefined
         break
-      case 370:
-        attempt = readAttempt(reader, readEnd(reader))
-        break
-      default:
-        reader.skipType(tag & 7)
-    }
-  }
-  checkEnd(reader, end)
-  return { alterPartition, allocateProducerIds, forward, peerDown, quorumState, joinQuorum, brokerRequest, tierChange, misplacedState, offsetLookups, keptEnds, linkChange, sessionChange, attempt }
-}
-export const CallRequest: Codec<CallRequest, CallRequestInput> = codec({ size: sizeCallRequest, write: writeCallRequest, read: readCallRequest })
-
-/**
- * The active controller responds with NOT_CONTROLLER to an attempt for another term, or with a lower `given_up` than
- * it has seen from the same process.
- */
-export interface Attempt {
-  readonly term: number
-  /** How many attempts the sending process has stopped waiting for. */
-  readonly givenUp: number
-}
-export interface AttemptInput {
-  readonly term?: number | undefined
-  readonly givenUp?: number | undefined
-}
-function sizeAttempt(message: AttemptInput): number {
-  let size = 0
-  if (message.term !== undefined && message.term !== 0) size += 1 + sizeSint64(message.term)
-  if (message.givenUp !== undefined && message.givenUp !== 0) size += 1 + sizeSint64(message.givenUp)
-  return size
-}
-function writeAttempt(message: AttemptInput, writer: WireWriter): void {
-  if (message.term !== undefined && message.term !== 0) {
-    writer.uint32(8).sint64(message.term)
-  }
-  if (message.givenUp !== undefined && message.givenUp !== 0) {
-    writer.uint32(16).sint64(message.givenUp)
-  }
-}
-function readAttempt(reader: Reader, end: number): Attempt {
-  let term = 0
-  let givenUp = 0
-  while (reader.pos < end) {
-    const tag = reader.tag()
-    switch (tag) {
-      case 8:
+      case 368:
         term = readSint64(reader)
         break
-      case 16:
+      case 376:
         givenUp = readSint64(reader)
         break
       default:
@@ -901,16 +867,16 @@ function readAttempt(reader: Reader, end: number): Attempt {
     }
   }
   checkEnd(reader, end)
-  return { term, givenUp }
+  return { alterPartition, allocateProducerIds, forward, peerDown, quorumState, joinQuorum, brokerRequest, tierChange, misplacedState, offsetLookups, keptEnds, linkChange, sessionChange, term, givenUp }
 }
-export const Attempt: Codec<Attempt, AttemptInput> = codec({ size: sizeAttempt, write: writeAttempt, read: readAttempt })
+export const CallRequest: Codec<CallRequest, CallRequestInput> = codec({ size: sizeCallRequest, write: writeCallRequest, read: readCallRequest })
 
 export interface CallResponse {
   /** Kafka error code for the entire call, or 0. After NOT_CONTROLLER (41), retry with leader_id. */
   readonly errorCode: number
   readonly errorMessage: string
   readonly leaderId: number
-  /** The term of the active controller, if it refused the `attempt`. */
+  /** The term of the active controller, if it refused an outdated attempt. */
   readonly term: number
   readonly alterPartition: AlterPartitionResponse | undefined
   readonly allocateProducerIds: AllocateProducerIdsResponse | undefined
