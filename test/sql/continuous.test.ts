@@ -129,7 +129,7 @@ describe('statements', () => {
         expect.stringContaining('see the column _offset as _offset_1')
       ])
       await expectRows('SELECT day, _offset_1 FROM dated', ['1970-01-02', 0])
-      expect(await admin(cluster, 'GET /jobs/dated')).toMatchObject({ config: { version: 2 } })
+      expect(await admin(cluster, 'GET /jobs/dated')).toMatchObject({ config: { version: 3 } })
       const fresh = clientContext(cluster).cluster
       const { features } = await fresh.any().finally(() => fresh.close())
       expect(features['gregor.version']).toBe(6)

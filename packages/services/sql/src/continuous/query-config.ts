@@ -1,6 +1,6 @@
 import type { Column } from '../engine/database.ts'
 import type { TableDefinition } from '../tables/table.ts'
-import type { Plan, PlanInput, QueryText } from './plan/plan.ts'
+import type { PlanInput, QueryText } from './plan/plan.ts'
 
 export const SQL_JOB_KIND = 'sql'
 
@@ -42,7 +42,7 @@ interface QueryOutput {
 
 /** The `config` of a job of the kind `sql`. It is stored in the jobs topic. */
 export interface QueryConfig {
-  /** A broker refuses to run a query whose version it does not recognize. See `versionOf`. */
+  /** A broker refuses to run a query whose version it does not recognize. Release 0.3.0 stored 1 and 2. */
   readonly version: 1 | 2 | 3
   readonly kind: QueryKind
   readonly select: string
@@ -53,24 +53,8 @@ export interface QueryConfig {
   readonly output: QueryOutput
 }
 
-/** The minimum `gregor.version` level at which all brokers can run the queries of a version. */
-export const levelsOfVersions = { 2: 6, 3: 7 } as const
-
-/**
- * Version 2 adds encoded fields, `_rank`, UTC offsets in window times that are given as text, and the decoding of
- * escape sequences in keys that have a schema. Version 3 adds Protobuf's field numbers, more logical types, and the
- * common JSON form. Other queries keep version 1, so that earlier brokers can run them.
- */
-export function versionOf(tables: readonly TableDefinition[], plan: Plan): QueryConfig['version'] {
-  if (tables.some(({ needsFullModel }) => needsFullModel)) return 3
-  const hasEncodings = tables.some(
-    ({ schemas, fields }) => schemas === 'connect' && fields?.some(({ encoding }) => encoding)
-  )
-  const decodesKeys = plan.inputs.some(
-    ({ table, columns }) => table.hasKeySchema && columns.some(({ name }) => name === '_key')
-  )
-  return hasEncodings || decodesKeys || plan.output.addsRank || plan.appliesUtcOffsets ? 2 : 1
-}
+/** The version of every new or replaced query, and the level of `gregor.version` at which all brokers can run it. */
+export const currentFormat = { version: 3, level: 7 } as const
 
 export const rejectedTopicOf = (name: string): string => `${name}.rejected`
 

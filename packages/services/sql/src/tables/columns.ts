@@ -10,7 +10,7 @@ import {
   type Schema
 } from '@gregor/data'
 import type { Column } from '../engine/database.ts'
-import { contains, containsJson, type Member, parseType, scalar, type SqlType, typeText } from '../engine/types.ts'
+import { type Member, parseType, scalar, type SqlType, typeText } from '../engine/types.ts'
 import { schemaOfColumn } from './column-schema.ts'
 import { unitNameOf } from './decode/times.ts'
 import { type FieldMapping, metadataColumns, type TableDefinition } from './table.ts'
@@ -40,10 +40,7 @@ const scalarTypes = {
   json: 'JSON'
 }
 
-export type ValueColumns = Pick<
-  TableDefinition,
-  'columns' | 'fields' | 'wholeValue' | 'schemas' | 'needsFullModel' | 'message'
->
+export type ValueColumns = Pick<TableDefinition, 'columns' | 'fields' | 'wholeValue' | 'schemas' | 'message'>
 
 export const textColumns: ValueColumns = { columns: [{ name: VALUE_COLUMN, type: 'VARCHAR' }], wholeValue: 'text' }
 
@@ -101,15 +98,11 @@ export function columnsOf(
 
   const type = sqlTypeOf(root, isGroup(root) ? [] : [VALUE_COLUMN])
   const members = type.kind === 'struct' ? type.members : [{ name: VALUE_COLUMN, type }]
-  const hasOwnForm = ({ name, type }: Member): boolean =>
-    schemas === 'connect' ? name === 'payload' && /JSON|MAP/.test(typeText(type)) : containsJson(type)
-  const needsFullModel = versions.length > 1 || members.some(hasOwnForm)
   return {
     columns: members.map(({ name, type }) => ({ name, type: typeText(type) })),
     ...(type.kind !== 'struct' && { wholeValue: 'json' }),
     ...(fields.length > 0 && { fields }),
-    ...(schemas && { schemas, needsFullModel }),
-    ...(contains(type, (name) => name.endsWith('_NS')) && { needsFullModel: true }),
+    ...(schemas && { schemas }),
     ...(root.name !== undefined && fields.some(({ number }) => number !== undefined) && { message: root.name })
   }
 }

@@ -58,8 +58,7 @@ async function schemaColumns(
   const nanoFields = hasTextTimes ? (await decodedSample(context, ranges[0]!.topic, ranges)).nanoFields : undefined
   const columns = columnsOf([type.value], schema.type === 'JSON' ? undefined : 'registry', nanoFields)
   if (columns.wholeValue && columns.columns[0]!.type === 'JSON') return undefined
-  const isAnnotated = schema.type === 'AVRO' && JSON.stringify(schema).includes('connect.')
-  return isAnnotated || schema.type === 'PROTOBUF' ? { ...columns, needsFullModel: true } : columns
+  return columns
 }
 
 async function decodedSample(context: ChildContext, topic: string, ranges: readonly PartitionRange[]) {
@@ -84,10 +83,9 @@ async function sampledColumns(
   const { values, typedValues, nanoFields } = await decodedSample(context, topic, ranges)
   if (typedValues.length === 0) return inferColumns(values)
   const isMixed = typedValues.length < values.length
-  const columns = isMixed
+  return isMixed
     ? inferColumns(values, nanoFields)
     : columnsOf([...new Set(typedValues.map(branchOf))], 'registry', nanoFields)
-  return { ...columns, needsFullModel: true }
 }
 
 /** A topic with several kinds of events often has their union as its schema. */

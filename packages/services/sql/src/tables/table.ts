@@ -22,8 +22,6 @@ export interface TableDefinition {
    * form.
    */
   readonly schemas?: 'registry' | 'connect'
-  /** Set if a query of version 1 or 2 would not read the columns in the same way. See `versionOf`. */
-  readonly needsFullModel?: boolean
   /** The Protobuf message to which the field numbers belong. */
   readonly message?: string
   /** Lists only the columns and struct members that need more than a plain read of the field with the same name. */

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { framePayload } from '@gregor/data'
 import { planQuery } from '../../src/continuous/plan/plan-query.ts'
-import { storedTablesOf, storedTextOf, versionOf } from '../../src/continuous/query-config.ts'
+import { storedTablesOf, storedTextOf } from '../../src/continuous/query-config.ts'
 import { ambiguousKeys, renamedColumns } from '../../src/continuous/statements/column-warnings.ts'
 import { DuckDatabase } from '../../src/io/duckdb.ts'
 import { inferColumns } from '../../src/tables/infer.ts'
@@ -19,34 +19,6 @@ const fields = [
 const payload = { day: 1, price: 'BNI=' }
 const event = Buffer.from(JSON.stringify({ schema: { type: 'struct', optional: false, fields }, payload }))
 
-test.each([
-  ['SELECT k, count(*) FROM a GROUP BY k', 1],
-  ['SELECT k, row_number() OVER (ORDER BY v) AS place FROM a QUALIFY place <= 3', 1],
-  ['SELECT k FROM a QUALIFY row_number() OVER (ORDER BY v) <= 3', 2],
-  ['SELECT window_start, count(*) FROM tumble(a, t, INTERVAL 1 HOUR) GROUP BY ALL', 1],
-  ['SELECT window_start, count(*) FROM tumble(a, g, INTERVAL 1 HOUR) GROUP BY ALL', 2],
-  ['SELECT max(payload.day) FROM events', 2]
-])('%s is stored with version %i', async (select, version) => {
-  const table = select.endsWith('events')
-    ? { topic: 'events', isCompacted: false, ...inferColumns([event]) }
-    : tables.get('a')!
-  const plan = await planQuery(db, { kind: 'view', select }, new Map([[table.topic, table]]))
-  expect(versionOf([table], plan)).toBe(version)
-})
-
-test.each([
-  [{ type: 'int64' }, 1],
-  [{ type: 'int64', name: 'io.debezium.time.MicroTimestamp' }, 2],
-  [{ type: 'int64', name: 'io.debezium.time.NanoTimestamp' }, 3],
-  [{ type: 'map', keys: { type: 'int32' }, values: { type: 'int32' } }, 3]
-])('a query over a Kafka Connect field %j is stored with version %i', async (field, version) => {
-  const schema = { type: 'struct', optional: false, fields: [{ ...field, field: 'a' }] }
-  const columns = inferColumns([Buffer.from(JSON.stringify({ schema, payload: {} }))])
-  const table = { topic: 'events', isCompacted: false, ...columns }
-  const plan = await planQuery(db, { kind: 'stream', select: 'FROM events' }, new Map([['events', table]]))
-  expect(versionOf([table], plan)).toBe(version)
-})
-
 test('a table of version 2 names the encodings with which release 0.3.0 reads it', () => {
   expect(inferColumns([event]).fields).toEqual([
     { path: ['payload', 'day'], names: ['day'], encoding: 'days' },
@@ -62,15 +34,6 @@ test.each([
   const { inputs } = await planQuery(db, storedTextOf({ version, kind: 'view', select, options: {} }), tables)
   const record = "(SELECT '2026-01-01T12:30:00+02:00' AS g)"
   expect(await db.rows(`SELECT (${inputs[0]!.eventTime})::VARCHAR FROM ${record}`)).toEqual([[time]])
-})
-
-test.each([
-  ['stream', 'SELECT v FROM a', 2],
-  ['view', 'SELECT v FROM latest(a)', 2],
-  ['view', 'SELECT k, count(*) FROM a GROUP BY k', 1]
-] as const)('with a key schema, the %s %s is stored with version %i', async (kind, select, version) => {
-  const table = { ...tables.get('a')!, hasKeySchema: true }
-  expect(versionOf([table], await planQuery(db, { kind, select }, new Map([['a', table]])))).toBe(version)
 })
 
 test.each([

@@ -331,7 +331,6 @@ test('the output of a query can be read back with its declared columns', async (
     make_timestamp_ns(-1) n, '10:00:00.123456789'::TIME_NS o, 'infinity'::TIMESTAMP_NS p, make_timestamp_ns(1) AT TIME ZONE 'UTC' q, DATE '0000-01-01' r`
   const columns = await db.columnsOf(select)
   const rows = (await db.rows<[string]>(`SELECT ${jsonObjectOf(columns)} FROM (${select})`)).flat()
-  expect(declaredColumns(columns).needsFullModel).toBe(true)
   expect(parsed(await load(db, declaredColumns(columns), rows))).toEqual([{ ...parsed(rows)[0], _error: null }])
 })
 

@@ -60,5 +60,5 @@ export async function planQuery(
   const shape =
     [...plan.shapes].join(', ') || (stage.isUpdating ? 'filter and projection of a table' : 'filter and projection')
   const inputs = plan.inputs.all.map((input) => input.describe())
-  return { shape, inputs, state: plan.state, step: plan.step, output, appliesUtcOffsets: analyzer.appliesUtcOffsets }
+  return { shape, inputs, state: plan.state, step: plan.step, output }
 }

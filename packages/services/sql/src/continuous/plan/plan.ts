@@ -61,8 +61,6 @@ export interface Plan {
   /** The statements of one step, which create their own temporary tables. They also run without new records if the watermark has advanced. */
   readonly step: readonly string[]
   readonly output: PlanOutput
-  /** Whether the query has a window whose time is given as text, and applies the UTC offset in that text. */
-  readonly appliesUtcOffsets: boolean
 }
 
 export interface QueryText {

@@ -1,21 +1,10 @@
-import { unlessFailed } from '@gregor/client'
 import type { ChildContext } from '@gregor/runtime/child'
 import type { AppendableDatabase } from '../../engine/database.ts'
-import { SqlError } from '../../sql-error.ts'
 import { askBroker } from '../calls.ts'
-import { planQuery } from '../plan/plan-query.ts'
-import type { Plan } from '../plan/plan.ts'
-import { kindText, levelsOfVersions, type QueryConfig, queryTextOf, versionOf } from '../query-config.ts'
-import { recordsSelect } from '../run/output-rows.ts'
-import { StateTables } from '../run/state-tables.ts'
-import { Stepper } from '../run/stepper.ts'
-import { tablesOf } from '../tables-of.ts'
-import { checkOptions, checkTaskCount } from './check-options.ts'
-import { ambiguousKeys, renamedColumns } from './column-warnings.ts'
-import { inputStarts, skippedInput } from './input-starts.ts'
-import { checkExistingTopics, createTopics } from './output-topics.ts'
+import { currentFormat, kindText, type QueryConfig } from '../query-config.ts'
+import { decide, type Draft } from './decide.ts'
+import { createTopics } from './output-topics.ts'
 import type { CreateStatement } from './parse.ts'
-import { outdatedReaders } from './readers.ts'
 import { valueSchemaOf } from './value-schema.ts'
 
 export interface Done {
@@ -29,50 +18,19 @@ export async function createQuery(
   database: AppendableDatabase,
   statement: CreateStatement
 ): Promise<Done> {
-  const { name, kind, select, options } = statement
+  const decision = await decide(context, database, statement)
+  if (decision.action === 'nothing') return { message: decision.message }
+  const { name, kind } = statement
   const subject = `the ${kindText(kind)} ${name}`
-  const found = await askBroker(context, 'sql.query', { name })
-  const previous = found?.job ?? null
-  if (previous !== null) {
-    if (statement.ifExists === 'keep')
-      return { message: `The ${kindText(previous.config.kind)} ${name} already exists, and was not changed.` }
-    checkReplacing(statement, previous.config)
-  }
-  const { tables, plan } = await planned(context, database, statement)
-  checkOptions(statement, plan)
-  await askBroker(context, 'sql.checkCreate', {
-    name,
-    topics: tables.map(({ topic }) => topic),
-    owner: previous?.owner ?? null
-  })
-  await checkExistingTopics(context, statement, previous?.config)
-  const hasState = plan.state.length > 0
-  // A view is never continued in place, because its output rows are state, and the rows of the old definition must be
-  // removed.
-  const continued = kind === 'stream' && !hasState && previous?.config.hasState === false ? previous : undefined
-  const starts = await inputStarts(context, plan, options, continued?.config)
-  if (previous === null) checkTaskCount(statement, starts)
-  const version = versionOf(tables, plan)
-  if (version !== 1) await askBroker(context, 'sql.raiseLevel', { level: levelsOfVersions[version] })
-  const { columns, key } = plan.output
-  const schema = options.format === 'json_schema' && {
-    schemaId: await askBroker(context, 'sql.registerSchema', {
-      subject: `${name}-value`,
-      schema: valueSchemaOf(name, columns)
-    })
-  }
-  const output = { ...(await createTopics(context, statement, plan)), columns, key, ...schema }
-  const config: QueryConfig = { version, kind, select, options, tables, hasState, starts, output }
-  const columnWarnings = [...renamedColumns(name, plan.output), ...ambiguousKeys(plan.output)]
-  if (previous === null) {
+  const { warnings } = decision
+  const config = await prepared(context, statement, decision)
+  if (decision.action === 'create') {
     await askBroker(context, 'sql.create', { name, config })
-    return { message: `Created ${subject}.`, warnings: columnWarnings }
+    return { message: `Created ${subject}.`, warnings }
   }
-  const skipped =
-    (continued && (await unlessFailed(skippedInput(context, { ...continued, groupId: found!.groupId }, starts)))) ?? []
-  const warnings = [...skipped, ...columnWarnings, ...(await outdatedReaders(context, name, columns))]
-  await askBroker(context, 'sql.replace', { previous, config, keepState: continued !== undefined })
-  if (continued !== undefined) return { message: `Replaced ${subject}. It continues where it was.`, warnings }
+  const { previous, keepsState } = decision
+  await askBroker(context, 'sql.replace', { previous, config, keepState: keepsState })
+  if (keepsState) return { message: `Replaced ${subject}. It continues where it was.`, warnings }
   const effect =
     kind === 'view'
       ? 'Its rows are deleted and computed again'
@@ -80,51 +38,20 @@ export async function createQuery(
   return { message: `Replaced ${subject}. ${effect}.`, warnings }
 }
 
-function checkReplacing(
-  { name, kind, options, ifExists, namePosition, optionPositions }: CreateStatement,
-  previous: QueryConfig
-): void {
-  const existing = kindText(previous.kind)
-  if (ifExists === 'fail')
-    throw new SqlError(
-      'invalid',
-      `The ${existing} ${name} already exists. To change it, use CREATE OR REPLACE.`,
-      namePosition
-    )
-  if (previous.kind !== kind)
-    throw new SqlError(
-      'invalid',
-      `${name} is a ${existing}, and its topic cannot be used for a ${kindText(kind)}. Choose another name.`,
-      namePosition
-    )
-  const tasks = previous.options.tasks ?? 1
-  if ((options.tasks ?? 1) !== tasks) {
-    const message = `The number of tasks cannot change, because each task has its own offsets. Use WITH (tasks = ${tasks}).`
-    throw new SqlError('invalid', message, optionPositions.tasks ?? namePosition)
-  }
-}
-
-async function planned(context: ChildContext, database: AppendableDatabase, statement: CreateStatement) {
-  try {
-    const tables = await tablesOf(context, database, statement.select)
-    const plan = await planQuery(database, queryTextOf(statement), tables)
-    await tryOut(context, database, plan, statement.kind)
-    return { tables: [...tables.values()], plan }
-  } catch (error) {
-    if (!(error instanceof SqlError) || error.position === undefined) throw error
-    throw new SqlError(error.kind, error.message, error.position + statement.selectPosition)
-  }
-}
-
-/** Runs one step without records, so that a query that could never run fails now and not in the background. */
-async function tryOut(
+/** Creates what the query needs before its job is stored: the feature level, the schema and the topics. */
+async function prepared(
   context: ChildContext,
-  database: AppendableDatabase,
-  plan: Plan,
-  kind: QueryConfig['kind']
-): Promise<void> {
-  const stepper = new Stepper(context, database, { plan, select: recordsSelect(plan, kind), rowBytesMax: Infinity })
-  await stepper.createTables()
-  await stepper.run([], -Infinity, () => -Infinity)
-  await new StateTables(database, plan.state).changedRows()
+  statement: CreateStatement,
+  { config, plan }: Draft
+): Promise<QueryConfig> {
+  const { name, options } = statement
+  await askBroker(context, 'sql.raiseLevel', { level: currentFormat.level })
+  const { columns, key } = plan.output
+  const schema = options.format === 'json_schema' && {
+    schemaId: await askBroker(context, 'sql.registerSchema', {
+      subject: `${name}-value`,
+      schema: valueSchemaOf(name, columns)
+    })
+  }
+  return { ...config, output: { ...(await createTopics(context, statement, plan)), columns, key, ...schema } }
 }

@@ -19,8 +19,6 @@ export class Analyzer {
   volatile: { readonly name: string; readonly position: number | undefined } | undefined
   /** Whether the UTC offset is ignored when a window's time is given as text. */
   readonly ignoresUtcOffsets: boolean
-  /** Whether the query uses a timestamp string as a window's time and applies the UTC offset in that string. */
-  appliesUtcOffsets = false
 
   constructor(
     db: Database,

@@ -87,7 +87,6 @@ async function analyzeWindows(analyzer: Analyzer, call: TableFunction, subquerie
     throw new SqlError('invalid', message, time.query_location)
   }
   const appliesOffset = type === 'VARCHAR' && !analyzer.ignoresUtcOffsets
-  analyzer.appliesUtcOffsets ||= appliesOffset
   const timestamp = appliesOffset ? timestampOfText(written) : asTimestamp(written, type)
   let [input, timeId] = await analyzer.withColumn(source.relation, timestamp)
   const keyIds: Id[] = []

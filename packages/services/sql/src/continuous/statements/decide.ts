@@ -1,0 +1,119 @@
+import { unlessFailed } from '@gregor/client'
+import type { ChildContext } from '@gregor/runtime/child'
+import type { AppendableDatabase } from '../../engine/database.ts'
+import { SqlError } from '../../sql-error.ts'
+import { askBroker, type StoredQuery } from '../calls.ts'
+import { planQuery } from '../plan/plan-query.ts'
+import type { Plan } from '../plan/plan.ts'
+import { currentFormat, kindText, type QueryConfig, queryTextOf } from '../query-config.ts'
+import { recordsSelect } from '../run/output-rows.ts'
+import { StateTables } from '../run/state-tables.ts'
+import { Stepper } from '../run/stepper.ts'
+import { tablesOf } from '../tables-of.ts'
+import { checkOptions, checkTaskCount } from './check-options.ts'
+import { ambiguousKeys, renamedColumns } from './column-warnings.ts'
+import { inputStarts, skippedInput } from './input-starts.ts'
+import { checkExistingTopics } from './output-topics.ts'
+import type { CreateStatement } from './parse.ts'
+import { outdatedReaders } from './readers.ts'
+
+/** The query that a statement defines. Its output topic may not exist yet. */
+export interface Draft {
+  readonly config: Omit<QueryConfig, 'output'>
+  readonly plan: Plan
+  readonly warnings: readonly string[]
+}
+
+/** What a CREATE statement will do. */
+export type Decision =
+  | { readonly action: 'nothing'; readonly message: string }
+  | (Draft & { readonly action: 'create' })
+  | (Draft & { readonly action: 'replace'; readonly previous: StoredQuery; readonly keepsState: boolean })
+
+/** Checks a statement, and throws if it must be refused. It changes nothing in the cluster. */
+export async function decide(
+  context: ChildContext,
+  database: AppendableDatabase,
+  statement: CreateStatement
+): Promise<Decision> {
+  const { name, kind, select, options } = statement
+  const found = await askBroker(context, 'sql.query', { name })
+  const previous = found?.job ?? null
+  if (previous !== null) {
+    if (statement.ifExists === 'keep') {
+      const message = `The ${kindText(previous.config.kind)} ${name} already exists, and was not changed.`
+      return { action: 'nothing', message }
+    }
+    checkReplacing(statement, previous.config)
+  }
+  const { tables, plan } = await planned(context, database, statement)
+  checkOptions(statement, plan)
+  await askBroker(context, 'sql.checkCreate', {
+    name,
+    topics: tables.map(({ topic }) => topic),
+    owner: previous?.owner ?? null
+  })
+  await checkExistingTopics(context, statement, previous?.config)
+  const hasState = plan.state.length > 0
+  // A view is never continued in place, because its output rows are state, and the rows of the old definition must be
+  // removed.
+  const continued = kind === 'stream' && !hasState && previous?.config.hasState === false ? previous : undefined
+  const starts = await inputStarts(context, plan, options, continued?.config)
+  if (previous === null) checkTaskCount(statement, starts)
+  const config = { version: currentFormat.version, kind, select, options, tables, hasState, starts }
+  const columnWarnings = [...renamedColumns(name, plan.output), ...ambiguousKeys(plan.output)]
+  if (previous === null) return { action: 'create', config, plan, warnings: columnWarnings }
+  const skipped =
+    (continued && (await unlessFailed(skippedInput(context, { ...continued, groupId: found!.groupId }, starts)))) ?? []
+  const warnings = [...skipped, ...columnWarnings, ...(await outdatedReaders(context, name, plan.output.columns))]
+  return { action: 'replace', config, plan, warnings, previous, keepsState: continued !== undefined }
+}
+
+function checkReplacing(
+  { name, kind, options, ifExists, namePosition, optionPositions }: CreateStatement,
+  previous: QueryConfig
+): void {
+  const existing = kindText(previous.kind)
+  if (ifExists === 'fail')
+    throw new SqlError(
+      'invalid',
+      `The ${existing} ${name} already exists. To change it, use CREATE OR REPLACE.`,
+      namePosition
+    )
+  if (previous.kind !== kind)
+    throw new SqlError(
+      'invalid',
+      `${name} is a ${existing}, and its topic cannot be used for a ${kindText(kind)}. Choose another name.`,
+      namePosition
+    )
+  const tasks = previous.options.tasks ?? 1
+  if ((options.tasks ?? 1) !== tasks) {
+    const message = `The number of tasks cannot change, because each task has its own offsets. Use WITH (tasks = ${tasks}).`
+    throw new SqlError('invalid', message, optionPositions.tasks ?? namePosition)
+  }
+}
+
+async function planned(context: ChildContext, database: AppendableDatabase, statement: CreateStatement) {
+  try {
+    const tables = await tablesOf(context, database, statement.select)
+    const plan = await planQuery(database, queryTextOf(statement), tables)
+    await tryOut(context, database, plan, statement.kind)
+    return { tables: [...tables.values()], plan }
+  } catch (error) {
+    if (!(error instanceof SqlError) || error.position === undefined) throw error
+    throw new SqlError(error.kind, error.message, error.position + statement.selectPosition)
+  }
+}
+
+/** Runs one step without records, so that a query that could never run fails now and not in the background. */
+async function tryOut(
+  context: ChildContext,
+  database: AppendableDatabase,
+  plan: Plan,
+  kind: QueryConfig['kind']
+): Promise<void> {
+  const stepper = new Stepper(context, database, { plan, select: recordsSelect(plan, kind), rowBytesMax: Infinity })
+  await stepper.createTables()
+  await stepper.run([], -Infinity, () => -Infinity)
+  await new StateTables(database, plan.state).changedRows()
+}
