@@ -13,6 +13,7 @@ import type { Column } from '../engine/database.ts'
 import { type Member, parseType, scalar, type SqlType, typeText } from '../engine/types.ts'
 import { schemaOfColumn } from './column-schema.ts'
 import { unitNameOf } from './decode/times.ts'
+import { fieldId, type NanoFields } from './nano-fields.ts'
 import { type FieldMapping, metadataColumns, type TableDefinition } from './table.ts'
 
 /** A value that is nested more deeply is read as JSON. */
@@ -57,12 +58,12 @@ export function declaredColumns(columns: readonly Column[]): ValueColumns {
 export function columnsOf(
   versions: readonly Schema[],
   schemas?: TableDefinition['schemas'],
-  nanoFields?: ReadonlySet<string>
+  nanoFields?: NanoFields
 ): ValueColumns {
   const root = versions.map(asTree).reduce((merged, next) => mergeSchemas(next, merged, anySchema))
   const fields: FieldMapping[] = []
 
-  function sqlTypeOf(schema: Schema, path: readonly string[]): SqlType {
+  function sqlTypeOf(schema: Schema, path: readonly string[], source: readonly string[]): SqlType {
     const logical = logicalOf(schema)
     if (logical?.kind === 'decimal') {
       const { precision = Infinity, scale = -1 } = decimalTypeOf(logical) ?? {}
@@ -73,12 +74,13 @@ export function columnsOf(
     if (isTime(logical) && logical.kind !== 'date') {
       // TIMESTAMP_NS has the range of a 64-bit count. Text and Protobuf's Timestamp can have any year.
       const isCounted = logical.nanos === 1n && (logical.kind === 'time' || schema.type === 'int64')
-      const isSampled = (schema.type === 'string' || !schemas) && nanoFields?.has(path.at(-1)!)
+      const isSampled = (schema.type === 'string' || !schemas) && nanoFields?.has(fieldId(source))
       if (isCounted || isSampled) return scalar(`${scalarTypes[logical.kind]}_NS`)
     }
     if (logical !== undefined) return scalar(scalarTypes[logical.kind])
-    if (schema.type === 'array') return { kind: 'list', element: sqlTypeOf(schema.items, path) }
-    if (schema.type === 'map') return { kind: 'map', key: scalar('VARCHAR'), value: sqlTypeOf(schema.values, path) }
+    if (schema.type === 'array') return { kind: 'list', element: sqlTypeOf(schema.items, path, source) }
+    if (schema.type === 'map')
+      return { kind: 'map', key: scalar('VARCHAR'), value: sqlTypeOf(schema.values, path, source) }
     if (schema.type !== 'struct') return scalar(scalarTypes[schema.type])
     const members = withUniqueNames(schema.fields, path.length === 0).map(({ item: field, name }): Member => {
       const names = [field.name, ...(field.aliases ?? [])]
@@ -91,12 +93,12 @@ export function columnsOf(
       }
       if (name !== field.name || names.length > 1 || Object.keys(extras).length > 0)
         fields.push({ path: [...path, name], names, ...extras })
-      return { name, type: sqlTypeOf(field.schema, [...path, name]) }
+      return { name, type: sqlTypeOf(field.schema, [...path, name], [...source, field.name]) }
     })
     return { kind: 'struct', members }
   }
 
-  const type = sqlTypeOf(root, isGroup(root) ? [] : [VALUE_COLUMN])
+  const type = sqlTypeOf(root, isGroup(root) ? [] : [VALUE_COLUMN], [])
   const members = type.kind === 'struct' ? type.members : [{ name: VALUE_COLUMN, type }]
   return {
     columns: members.map(({ name, type }) => ({ name, type: typeText(type) })),

@@ -1,0 +1,42 @@
+import { limitedJsonOf, type Schema, type TypedValue, type Value } from '@gregor/data'
+import type { ChildContext } from '@gregor/runtime/child'
+import { columnsOf, type ValueColumns } from './columns.ts'
+import { codecCacheOf, decode } from './decode/schema-decoder.ts'
+import { inferColumns } from './infer.ts'
+import { nanoFieldsOf } from './nano-fields.ts'
+import { type PartitionRange, sampleValues } from './sample.ts'
+
+const SAMPLE_RECORDS = 1000
+
+export async function decodedSample(context: ChildContext, topic: string, ranges: readonly PartitionRange[]) {
+  // Records may use schemas of other subjects, for example with the record name strategy.
+  const codecs = codecCacheOf(context)
+  const values: Buffer[] = []
+  const typedValues: TypedValue[] = []
+  for (const { value, schemaHeader } of await sampleValues(context, ranges, SAMPLE_RECORDS)) {
+    const opened = await codecs.loadAndOpen(value, schemaHeader, `${topic}-value`)
+    const decoded = opened && decode(opened, limitedJsonOf)
+    values.push(decoded?.ok ? decoded.value.json! : value)
+    if (decoded?.ok && decoded.value.typed) typedValues.push(decoded.value.typed)
+  }
+  return { values, typedValues, nanoFields: nanoFieldsOf(typedValues) }
+}
+
+export async function sampledColumns(
+  context: ChildContext,
+  topic: string,
+  ranges: readonly PartitionRange[]
+): Promise<ValueColumns> {
+  const { values, typedValues, nanoFields } = await decodedSample(context, topic, ranges)
+  if (typedValues.length === 0) return inferColumns(values)
+  const isMixed = typedValues.length < values.length
+  return isMixed
+    ? inferColumns(values, nanoFields)
+    : columnsOf([...new Set(typedValues.map(branchOf))], 'registry', nanoFields)
+}
+
+/** A topic with several kinds of events often has their union as its schema. */
+function branchOf({ schema, value }: TypedValue): Schema {
+  if (schema?.type !== 'struct' || !schema.isUnion || value === null) return schema!
+  return schema.fields[(value as Value[]).findIndex((item) => item !== null)]!.schema
+}
