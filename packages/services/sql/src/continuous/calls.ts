@@ -8,6 +8,8 @@ export interface UpstreamProgress {
   /** Whether the query, and each query before it in a chain, is running and has read its input to the end. */
   readonly isCurrent: boolean
   readonly watermarkMs: number | null
+  /** Whether it, or a query before it, merges several partitions into one. Its output of a backlog is then out of order. */
+  readonly mergesPartitions: boolean
 }
 
 export interface QueryStatus {

@@ -52,9 +52,10 @@ const failOnBad = (values: readonly string[]) => (values.some(isBad) ? new StepE
  */
 async function run(partitions: readonly (readonly Batch[])[], failureOf = failOnBad) {
   const result = { accepted: [] as string[], rejected: [] as string[], steps: 0, pauses: 0 }
-  const context = { clock: { monotonicMs: () => 0 }, pause: async () => {} } as unknown as ChildContext
+  const context = { clock: { monotonicMs: () => 0, wallMs: () => 0 }, pause: async () => {} } as unknown as ChildContext
   const query = new RunningQuery(context, {
     plan: { inputs: [input] } as unknown as Plan,
+    kind: 'stream',
     rules: { latenessMs: 0, idleMs: 'never' },
     startOf: () => 0,
     hasState: () => false,

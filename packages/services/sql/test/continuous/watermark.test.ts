@@ -1,14 +1,27 @@
 import { describe, expect, test } from '@jest/globals'
+import { RECENT_RECORDS } from '../../src/continuous/run/event-times.ts'
 import { type TimeRules, Watermark } from '../../src/continuous/run/watermark.ts'
+
+const [MINUTE, HOUR] = [60_000, 3_600_000]
+const WALL_MS = 1000 * HOUR
 
 function twoPartitions(rules: Partial<TimeRules> = {}, savedMs?: number) {
   const watermark = new Watermark<string>({ latenessMs: 5000, idleMs: 10_000, ...rules }, savedMs)
   for (const partition of ['a', 'b']) watermark.add(partition, 0)
-  const step = (nowMs: number, newest: Record<string, number> = {}, unread: string[] = []): number => {
-    const times = new Map(Object.entries(newest))
+  const step = (
+    nowMs: number,
+    all: Record<string, number | number[]> = {},
+    unread: string[] = [],
+    leadMs = 0
+  ): number => {
+    const seenIn = (times: number[]) => ({
+      lastMs: times.slice(-RECENT_RECORDS),
+      newestMs: Math.max(...times.filter((timeMs) => timeMs <= WALL_MS)),
+      leadMs
+    })
+    const times = new Map(Object.entries(all).map(([partition, own]) => [partition, seenIn([own].flat())]))
     watermark.advance(
-      watermark.after(times, (partition) => unread.includes(partition)),
-      times,
+      watermark.after(times, (partition) => unread.includes(partition), WALL_MS + nowMs),
       nowMs
     )
     return watermark.currentMs
@@ -25,7 +38,7 @@ describe('the watermark', () => {
     const { step, watermark } = twoPartitions()
     expect(step(1, { a: 100_000 })).toBe(-Infinity)
     expect(step(2, { b: 60_000 })).toBe(55_000)
-    expect(step(3, { a: 1, b: 200_000 })).toBe(95_000)
+    expect(step(3, { a: 1, b: 110_000 })).toBe(95_000)
     watermark.add('c', 4)
     expect(step(5, { a: 300_000, c: 10 })).toBe(95_000)
   })
@@ -81,5 +94,56 @@ describe('the watermark', () => {
     expect([...watermark.runningAhead((partition) => partition === 'a')]).toEqual([])
     step(2, { b: 96_000 })
     expect([...watermark.runningAhead(() => true)]).toEqual([])
+  })
+})
+
+describe('a wrong clock', () => {
+  const series = (fromMs: number, count: number): number[] => Array.from({ length: count }, (_, n) => fromMs + 100 * n)
+  const both = (times: number | number[]) => ({ a: times, b: times })
+
+  test('does not move the watermark past the present, even if silence follows', () => {
+    const { step, silence } = twoPartitions()
+    step(0, both(WALL_MS - 1000))
+    expect(step(1000, both(WALL_MS + 30 * MINUTE), [], 30 * MINUTE)).toBe(WALL_MS + 1000 - 5000)
+    expect(silence(21_000)).toBe(WALL_MS + 21_000 - 5000)
+  })
+
+  test('that shows the future does not move the watermark of a replay', () => {
+    const { step, silence } = twoPartitions()
+    step(0, both(HOUR))
+    expect(step(1000, both(WALL_MS + 30 * MINUTE))).toBe(HOUR - 5000)
+    expect(silence(21_000)).toBe(HOUR + 20_000 - 5000)
+  })
+
+  test.each([20_000, 30 * MINUTE])('that is %i ms ahead in every fifth record of a backlog is ignored', (aheadMs) => {
+    const { step } = twoPartitions()
+    for (let round = 0; round < 20; round++) {
+      const right = series(HOUR + round * 50_100, 501)
+      const times = right.map((timeMs, index) => (index % 5 === 0 ? timeMs + aheadMs : timeMs))
+      const behindMs = right.at(-1)! - step(round, both(times), ['a', 'b'])
+      expect(behindMs).toBeGreaterThanOrEqual(5000)
+      expect(behindMs).toBeLessThan(15_000)
+    }
+  })
+
+  test('is told from a real leap by the records that follow', () => {
+    const { step } = twoPartitions()
+    step(0, both(series(HOUR, 11)))
+    expect(step(1, both(2 * HOUR))).toBe(HOUR + 1000 - 5000)
+    expect(step(2, both(HOUR + 2000))).toBe(HOUR + 2000 - 5000)
+    expect(step(3, both(series(3 * HOUR, 21)))).toBe(3 * HOUR + 2000 - 5000)
+  })
+
+  test("is not suspected for ever: a last record counts after ten seconds of silence, also with idle = 'never'", () => {
+    const { step, silence } = twoPartitions({ idleMs: 'never' })
+    step(0, both([HOUR, HOUR, 2 * HOUR]))
+    expect(silence(9999)).toBe(HOUR - 5000)
+    expect(silence(10_000)).toBe(2 * HOUR - 5000)
+  })
+
+  test('is not suspected if all records have a local time', () => {
+    const { step } = twoPartitions()
+    const watermarks = [0, 1000, 2000].map((nowMs) => step(nowMs, both(WALL_MS + 9 * HOUR + nowMs), [], 9 * HOUR))
+    expect(watermarks.at(-1)).toBe(WALL_MS + 9 * HOUR + 2000 - 5000)
   })
 })

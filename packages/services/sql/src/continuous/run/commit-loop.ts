@@ -61,6 +61,7 @@ export class CommitLoop {
     parts.committer.stateOffset = restored.end
     this.#query = new RunningQuery(context, {
       plan,
+      kind: config.kind,
       stepper,
       rules: {
         latenessMs: config.options.latenessMs ?? DEFAULT_LATENESS_MS,
@@ -168,7 +169,8 @@ export class CommitLoop {
       stateRows: this.#state.totalRows,
       watermark: Number.isNaN(watermarkDate.getTime()) ? null : watermarkDate.toISOString(),
       rejectedRecords: this.#rejectedRecords,
-      secondsBehind: Math.floor((nowMs - Math.max(caughtUpAtMs, this.#startedAtMs)) / 1000)
+      secondsBehind: Math.floor((nowMs - Math.max(caughtUpAtMs, this.#startedAtMs)) / 1000),
+      ...(caughtUpAtMs === -Infinity && { catchingUp: 'yes' })
     }
     this.#context.report({ phase: 'running', details })
   }

@@ -39,6 +39,7 @@ export async function followQuery(
   let isSettled = true
   const query = new RunningQuery(context, {
     plan,
+    kind,
     stepper,
     rules: { latenessMs: DEFAULT_LATENESS_MS, idleMs: DEFAULT_IDLE_MS },
     startOf: () => 'earliest',

@@ -3,10 +3,9 @@ import { replay } from '@gregor/runtime/replay'
 import { BACKSLASH } from '../../tables/decode/json-cursor.ts'
 import type { QueryConfig } from '../query-config.ts'
 import type { PackedRows } from './packed-rows.ts'
-import { FUTURE_MS_MAX } from './watermark.ts'
 
 /** Leaders reject timestamps that are an hour in the future. Using half of that limit allows for clock skew. */
-const TIMESTAMP_AHEAD_MS_MAX = FUTURE_MS_MAX / 2
+const TIMESTAMP_AHEAD_MS_MAX = 1_800_000
 
 /** Turns the results of steps into records of the output topic. */
 export class OutputWriter {

@@ -2,6 +2,7 @@ import { Alarm, FetchedRecords } from '@gregor/client'
 import type { ChildContext } from '@gregor/runtime/child'
 import { SqlError } from '../../sql-error.ts'
 import type { Plan } from '../plan/plan.ts'
+import type { QueryKind } from '../query-config.ts'
 import type { InputPartition, Portion } from './input-partition.ts'
 import { InputReader, type ReaderOptions } from './input-reader.ts'
 import { PackedRows } from './packed-rows.ts'
@@ -9,7 +10,7 @@ import { choosePortions, countOf, firstHalfOf, isTable, restOf, type TableBarrie
 import { SilenceWatch } from './silence.ts'
 import type { Rejection } from './step-input.ts'
 import { StepError, type Stepper } from './stepper.ts'
-import { type TimeRules, Watermark } from './watermark.ts'
+import { type Advance, type StepTimes, type TimeRules, Watermark } from './watermark.ts'
 
 const STEP_RECORDS_MAX = 50_000
 const STEP_INTERVAL_MS = 100
@@ -29,6 +30,7 @@ export interface Progress {
 
 export interface RunningOptions extends Pick<ReaderOptions, 'startOf'> {
   readonly plan: Plan
+  readonly kind: QueryKind
   readonly stepper: Pick<Stepper, 'run'>
   readonly rules: TimeRules
   readonly saved?: { readonly watermarkMs: number; readonly newestOf: (partition: InputPartition) => number }
@@ -43,7 +45,7 @@ export class RunningQuery {
   readonly #context: ChildContext
   readonly #options: RunningOptions
   readonly #alarm: Alarm
-  readonly #silence: SilenceWatch | undefined
+  readonly #silence: SilenceWatch
   #barrier: TableBarrier | undefined
   /**
    * The maximum number of records per step. It is halved when a step fails and doubled when one succeeds, so that it
@@ -64,7 +66,7 @@ export class RunningQuery {
     this.#options = options
     this.#alarm = new Alarm(context.pause)
     this.watermark = new Watermark(rules, saved?.watermarkMs)
-    this.#silence = rules.idleMs === 'never' ? undefined : new SilenceWatch(context, this.watermark)
+    this.#silence = new SilenceWatch(context, this.watermark, options.kind)
     const onPartition = (partition: InputPartition): void => {
       if (partition.input.eventTime !== undefined)
         this.watermark.add(partition, this.#nowMs(), saved?.newestOf(partition))
@@ -80,7 +82,7 @@ export class RunningQuery {
     if (this.#nextStepAtMs > this.#nowMs()) await this.#context.pause(this.#nextStepAtMs - this.#nowMs())
     this.#alarm.reset()
     this.reader.check()
-    this.#silence?.update(this.reader.partitions)
+    this.#silence.update(this.reader.partitions)
     const startedAtMs = this.#nowMs()
     const portions = this.#mustCloseWindows ? [] : await this.#choose()
     const progress = countOf(portions) > 0 ? await this.#stepWith(portions) : await this.#stepWithoutRecords(portions)
@@ -142,14 +144,14 @@ export class RunningQuery {
   async #stepWithoutRecords(portions: readonly Portion[]): Promise<Progress | undefined> {
     if (portions.length > 0) return this.#advance(portions, PackedRows.none, [])
     const nowMs = this.#nowMs()
-    const watermarkMs = this.watermark.after(new Map(), ({ hasBuffered }) => hasBuffered)
+    const advance = this.#advanceAfter([], new Map())
     const isDue = this.#mustCloseWindows || nowMs >= this.#nextEmptyStepAtMs
     if (this.#mustCloseWindows) this.#alarm.ring()
     this.#mustCloseWindows = false
-    if (!isDue || watermarkMs === this.watermark.currentMs) return undefined
+    if (!isDue || advance.watermarkMs === this.watermark.currentMs) return undefined
     this.#nextEmptyStepAtMs = nowMs + EMPTY_STEP_INTERVAL_MS
     if (this.#options.hasState()) return this.#closeWindows()
-    this.watermark.advance(watermarkMs, new Map(), nowMs)
+    this.watermark.advance(advance, nowMs)
     return undefined
   }
 
@@ -167,10 +169,17 @@ export class RunningQuery {
     const { rows, rejections, times, watermarkMs } = await this.#options.stepper.run(
       portions,
       watermark.currentMs,
-      (times) => (movesWatermark ? watermark.after(times, ({ hasBuffered }) => hasBuffered) : watermark.currentMs)
+      (times) => (movesWatermark ? this.#advanceAfter(portions, times).watermarkMs : watermark.currentMs)
     )
-    watermark.advance(watermarkMs, times, this.#nowMs())
+    watermark.advance({ ...this.#advanceAfter(portions, times), watermarkMs }, this.#nowMs())
     return this.#advance(portions, rows, rejections)
+  }
+
+  #advanceAfter(portions: readonly Portion[], times: StepTimes<InputPartition>): Advance<InputPartition> {
+    const ends = new Map(portions.map(({ partition, endOffset }) => [partition, endOffset]))
+    const hasUnread = (partition: InputPartition): boolean =>
+      partition.isCutShort || (ends.get(partition) ?? partition.position) < partition.fetchOffset
+    return this.watermark.after(times, hasUnread, this.#context.clock.wallMs())
   }
 
   #advance(portions: readonly Portion[], rows: PackedRows, rejections: readonly Rejection[]): Progress {

@@ -5,8 +5,9 @@ import { quoteName } from '../../engine/quote.ts'
 import { RecordLoader } from '../../tables/loader.ts'
 import { PREVIOUS_WATERMARK } from '../plan/fragments.ts'
 import type { PlanInput } from '../plan/plan.ts'
+import { CLOCK_ERROR_MS_MAX, RECENT_RECORDS, type SeenTimes } from './event-times.ts'
 import type { InputPartition, Portion } from './input-partition.ts'
-import { emptyTable, timestampOf } from './tables.ts'
+import { emptyTable } from './tables.ts'
 
 type RejectionCause = 'unreadable' | 'no-key' | 'no-time' | 'late' | 'expression' | 'too-large'
 
@@ -19,7 +20,7 @@ export interface Rejection {
 
 export interface Admission {
   readonly rejections: Rejection[]
-  readonly times: Map<InputPartition, number>
+  readonly times: Map<InputPartition, SeenTimes>
 }
 
 /** Fills the step table of one input with the records that the plan may see. */
@@ -55,8 +56,7 @@ export class StepInput {
     this.#cause = checks.length === 0 ? undefined : `CASE ${checks.join(' ')} END`
   }
 
-  /** Records whose event time is after `futureMs` are accepted, but do not advance the watermark. */
-  async load(all: readonly Portion[], futureMs: number, admission: Admission): Promise<void> {
+  async load(all: readonly Portion[], wallMs: number, admission: Admission): Promise<void> {
     const own = all.filter(({ partition, slices }) => partition.input === this.#input && slices.length > 0)
     if (own.length === 0) return
     const portions = new Map(own.map((portion) => [portion.partition.place.partition, portion]))
@@ -78,14 +78,19 @@ export class StepInput {
     }
     if (this.#cause === undefined) return
     const time = this.#input.eventTime ?? 'NULL::TIMESTAMP'
-    const rows = `(SELECT _partition, _offset, ${time} AS time, ${this.#cause} AS cause FROM ${this.#table})`
-    const summary = await this.#database.rows<[number, bigint | null, bigint]>(
-      `SELECT _partition, epoch_ms(max(time) FILTER (isfinite(time) AND time <= ${timestampOf(futureMs)})), count(cause)
-       FROM ${rows} GROUP BY _partition`
+    const rows = `(SELECT _partition, _offset, _timestamp, ${time} AS time, ${this.#cause} AS cause FROM ${this.#table})`
+    const summary = await this.#database.rows<[number, bigint, string | null, number | null, number | null]>(
+      `SELECT _partition, count(cause), (max_by(ms, _offset, ${RECENT_RECORDS}) FILTER (ms IS NOT NULL))::VARCHAR,
+         max(ms) FILTER (ms <= ${wallMs + CLOCK_ERROR_MS_MAX})::DOUBLE, min(ms - epoch_ms(_timestamp))::DOUBLE
+       FROM (SELECT *, CASE WHEN isfinite(time) THEN epoch_ms(time) END AS ms FROM ${rows}) GROUP BY _partition`
     )
-    for (const [partition, newestMs] of summary)
-      if (newestMs !== null) admission.times.set(portions.get(partition)!.partition, Number(newestMs))
-    if (summary.every(([, , rejected]) => rejected === 0n)) return
+    for (const [partition, , last, newestMs, leadMs] of summary) {
+      if (last === null) continue
+      const lastMs = (JSON.parse(last) as number[]).toReversed()
+      const seen = { lastMs, newestMs: newestMs ?? -Infinity, leadMs: leadMs ?? 0 }
+      admission.times.set(portions.get(partition)!.partition, seen)
+    }
+    if (summary.every(([, rejected]) => rejected === 0n)) return
     const rejected = await this.#database.rows<[number, bigint, keyof typeof messages, string, string]>(
       `SELECT _partition, _offset, cause, time::VARCHAR, ${PREVIOUS_WATERMARK}::VARCHAR FROM ${rows} WHERE cause IS NOT NULL`
     )

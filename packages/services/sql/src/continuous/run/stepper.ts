@@ -9,7 +9,7 @@ import type { InputPartition, Portion } from './input-partition.ts'
 import { PackedRows } from './packed-rows.ts'
 import { type Admission, StepInput } from './step-input.ts'
 import { emptyChangedKeys, emptyTable, timestampOf } from './tables.ts'
-import { FUTURE_MS_MAX, type StepTimes } from './watermark.ts'
+import type { StepTimes } from './watermark.ts'
 
 export interface StepOutcome extends Admission {
   readonly rows: PackedRows
@@ -79,8 +79,8 @@ export class Stepper {
     const admission: Admission = { rejections: [], times: new Map() }
     await this.#database.run(`BEGIN; ${setTimes(previousMs, previousMs)}`)
     try {
-      const futureMs = this.#context.clock.wallMs() + FUTURE_MS_MAX
-      for (const input of this.#inputs) await input.load(portions, futureMs, admission)
+      const wallMs = this.#context.clock.wallMs()
+      for (const input of this.#inputs) await input.load(portions, wallMs, admission)
       const watermarkMs = watermarkAfter(admission.times)
       const times = watermarkMs === previousMs ? [] : [setTimes(previousMs, watermarkMs)]
       if (times.length + plan.step.length > 0) await this.#database.run([...times, ...plan.step].join(';\n'))
