@@ -13,6 +13,8 @@ export interface QueryOptions {
   readonly retentionMs?: number
   readonly partitions?: number
   readonly format?: 'json' | 'json_schema'
+  /** The result columns that make up the record key, as a list of SQL names. */
+  readonly key?: string
   readonly start?: 'earliest' | 'latest'
   readonly tasks?: number
 }
@@ -32,7 +34,7 @@ export interface InputStart {
 interface QueryOutput {
   readonly topicId: string
   readonly columns: readonly Column[]
-  /** The columns that make up the record key of a view. */
+  /** The columns that make up the record key. Empty for a stream that keeps the keys of its input. */
   readonly key: readonly string[]
   /** The query ignores partitions that are added later, so that a key is always written to the same partition. */
   readonly partitions: number
@@ -61,9 +63,13 @@ export const rejectedTopicOf = (name: string): string => `${name}.rejected`
 export const queryTextOf = ({
   kind,
   select,
-  options: { retentionMs }
-}: Pick<QueryConfig, 'kind' | 'select' | 'options'>): QueryText =>
-  retentionMs === undefined ? { kind, select } : { kind, select, retentionMs }
+  options: { retentionMs, key }
+}: Pick<QueryConfig, 'kind' | 'select' | 'options'>): QueryText => ({
+  kind,
+  select,
+  ...(retentionMs !== undefined && { retentionMs }),
+  ...(key !== undefined && { key })
+})
 
 /**
  * Version 1 queries keep ignoring the UTC offset in timestamp strings, because their existing windows were computed

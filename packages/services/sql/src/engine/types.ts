@@ -29,7 +29,12 @@ export function contains(type: SqlType, test: (name: string) => boolean): boolea
   return contains(type.kind === 'list' ? type.element : type.value, test)
 }
 
-export const containsJson = (type: SqlType): boolean => contains(type, (name) => name === 'JSON')
+/** Lists the scalar types within a type, including those of map keys. */
+export function scalarsOf(type: SqlType): string[] {
+  if (type.kind === 'scalar') return [type.name]
+  if (type.kind === 'struct') return type.members.flatMap((member) => scalarsOf(member.type))
+  return type.kind === 'list' ? scalarsOf(type.element) : [...scalarsOf(type.key), ...scalarsOf(type.value)]
+}
 
 /** Parses a type as DuckDB or `typeText` prints it. Fixed-size arrays are treated as lists. */
 export function parseType(text: string): SqlType {

@@ -91,7 +91,8 @@ async function existing(
   job: { readonly groupId: string; readonly config: QueryConfig }
 ): Promise<Subject> {
   const { kind, select, options, tables, starts, output } = job.config
-  if (output.schemaId !== undefined) throw untranslatable("an output with format = 'json_schema'")
+  if (output.schemaId !== undefined) throw untranslatable(`an output with format = '${options.format}'`)
+  if (options.key !== undefined) throw untranslatable('an output with the option key')
   // If a topic is read both as a stream and as a table, the group has only one offset per partition, which may be the
   // table's.
   if (kind === 'stream' && new Set(starts.map(({ topic }) => topic)).size < starts.length)

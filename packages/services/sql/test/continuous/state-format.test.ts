@@ -57,17 +57,6 @@ describe('the record key of a view', () => {
   ])('for %s is %j', async (values, expected) => {
     expect(await keysOf(values, recordsSelect)).toEqual(expected)
   })
-
-  test('is the same for the JSON values 1 and "1", and for JSON null and SQL NULL, unless cast to text', async () => {
-    const values = `VALUES ('1'::JSON), ('"1"'), ('null'), (NULL)`
-    expect(await keysOf(values, recordsSelect)).toEqual(['1', '1', '[null]', '[null]'])
-    expect(await keysOf(`SELECT col0::VARCHAR AS k FROM (${values})`, recordsSelect)).toEqual([
-      '1',
-      '"1"',
-      'null',
-      '[null]'
-    ])
-  })
 })
 
 test.each([

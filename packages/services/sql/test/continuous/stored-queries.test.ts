@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { framePayload } from '@gregor/data'
 import { planQuery } from '../../src/continuous/plan/plan-query.ts'
 import { storedTablesOf, storedTextOf } from '../../src/continuous/query-config.ts'
-import { ambiguousKeys, renamedColumns } from '../../src/continuous/statements/column-warnings.ts'
+import { renamedColumns } from '../../src/continuous/statements/column-warnings.ts'
 import { DuckDatabase } from '../../src/io/duckdb.ts'
 import { inferColumns } from '../../src/tables/infer.ts'
 import { tables } from '../plan/tables.ts'
@@ -59,14 +59,4 @@ test.each([
 ])('the view %s gets a warning for each column that is renamed when it is read back', async (select, expected) => {
   const { output } = await planQuery(db, { kind: 'view', select }, tables)
   expect(renamedColumns('out', output)).toEqual(expected.map((text) => expect.stringContaining(text)))
-})
-
-test.each([
-  ["_value -> 'id'", 1],
-  ["{ids: [_value -> 'id']}", 1],
-  ["_value ->> 'id'", 0],
-  ["(_value -> 'id')::VARCHAR", 0]
-])('a view with the key %s gets %i warnings about keys that can collide', async (key, count) => {
-  const select = `SELECT ${key} AS id, any_value(_value::JSON) AS other FROM a GROUP BY id`
-  expect(ambiguousKeys((await planQuery(db, { kind: 'view', select }, tables)).output)).toHaveLength(count)
 })

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { jsonArrayOf, jsonObjectOf, keyArrayOf } from '../../src/engine/row-json.ts'
+import { recordKeyOf } from '../../src/engine/record-key.ts'
+import { jsonArrayOf, jsonObjectOf } from '../../src/engine/row-json.ts'
 import { DuckDatabase } from '../../src/io/duckdb.ts'
 
 let db: DuckDatabase
@@ -31,13 +32,13 @@ test.each([
   [`map {'a"': [1.50]}`, '{"a\\"":[1.50]}', '{"a\\"":[1.5]}'],
   ["row(1.50, 'x', NULL)", '[1.50,"x",null]', '[1.5,"x",null]'],
   ["{a: 1.50, b: [{c: 'nan'::FLOAT}]}", '{"a":1.50,"b":[{"c":"NaN"}]}', '{"a":1.5,"b":[{"c":"NaN"}]}'],
-  ["{a: '123456789012345678.91'::JSON}", '{"a":123456789012345678.91}', '{"a":123456789012345680.0}'],
-  [`'{ "a":\n[1.50, ], "b": " ,] \\" " }'::JSON`, '{"a":[1.50],"b":" ,] \\" "}', '{"a":[1.5],"b":" ,] \\" "}']
+  ["{a: '123456789012345678.91'::JSON}", '{"a":123456789012345678.91}', '{"a":123456789012345678.91}'],
+  [`'{ "a":\n[1.50, ], "b": " ,] \\" " }'::JSON`, '{"a":[1.50],"b":" ,] \\" "}', '{ "a":\n[1.50, ], "b": " ,] \\" " }']
 ])('%s is printed as %s, and as %s in the key of a view', async (expression, json, key) => {
   const select = `SELECT ${expression} AS "a""'"`
   const columns = await db.columnsOf(select)
-  const printed = [jsonArrayOf, jsonObjectOf, keyArrayOf].map((print) => print(columns))
+  const printed = [jsonArrayOf(columns), jsonObjectOf(columns), recordKeyOf([...columns, ...columns])]
   expect(await db.rows(`SELECT ${printed.join()} FROM (${select})`)).toEqual([
-    [`[${json}]`, `{"a\\"'":${json}}`, `[${key}]`]
+    [`[${json}]`, `{"a\\"'":${json}}`, `[${key},${key}]`]
   ])
 })

@@ -3,6 +3,7 @@ import { SqlError } from '../../sql-error.ts'
 import type { Id, NamedColumn } from '../../syntax/analysis/relation.ts'
 import type { PlanBuilder } from './builder.ts'
 import { notMatching } from './fragments.ts'
+import { chosenKey, requireUnique } from './key-option.ts'
 import { type PlanOutput, RANK_COLUMN } from './plan.ts'
 import { type Stage, union, within, without } from './stage.ts'
 
@@ -39,7 +40,7 @@ export function streamOutput(plan: PlanBuilder, stage: Stage, columns: readonly 
   const sorted = order.length > 0 ? `(FROM ${rows} ORDER BY ${order.join(', ')})` : rows
   return {
     ...described(plan, columns),
-    key: [],
+    key: plan.query.key === undefined ? [] : chosenKey(plan.query.key, columns).map(({ name }) => name),
     addsRank: false,
     select: `SELECT ${named(plan, columns)}, false AS __deleted, ${source} FROM ${sorted}`
   }
@@ -51,20 +52,25 @@ export function viewOutput(
   selected: readonly NamedColumn[],
   labelOf: (id: Id) => string
 ): PlanOutput {
-  const { columns, key, addsRank } = withKey(plan, stage, selected, labelOf)
-  const ids = union(columns.map(({ id }) => id))
+  if (stage.keys.length === 0)
+    throw new SqlError(
+      'invalid',
+      'A view keeps one row for each key, but this query only appends rows. Use CREATE STREAM. To create a view instead, add either GROUP BY or QUALIFY row_number() OVER (PARTITION BY key ORDER BY _timestamp DESC) = 1.'
+    )
+  const { columns, keyColumns, addsRank } =
+    plan.query.key === undefined
+      ? withKey(plan, stage, selected, labelOf)
+      : { columns: selected, keyColumns: chosenKey(plan.query.key, selected), addsRank: false }
+  const [ids, key] = [union(columns.map(({ id }) => id)), union(keyColumns.map(({ id }) => id))]
   const { rows } = stage.emit(ids)
-  const output = {
-    ...described(plan, columns),
-    addsRank,
-    key: columns
-      .filter(({ id }, index) => key.includes(id) && columns.findIndex((column) => column.id === id) === index)
-      .map(({ name }) => name)
-  }
+  const output = { ...described(plan, columns), addsRank, key: keyColumns.map(({ name }) => name) }
   const select = (from: string): string =>
     `SELECT ${named(plan, columns)}, __old AS __deleted, ${NO_ORIGIN} FROM ${from}`
-  if (!stage.isUpdating) return { ...output, select: select(`(SELECT *, false AS __old FROM ${rows})`) }
-  const all = plan.table(`SELECT ${ids.join(', ')}, __old FROM ${rows}`)
+  const isUnique = stage.keys.some((unique) => without(unique, key).length === 0)
+  const changes = stage.isUpdating ? rows : `(SELECT *, false AS __old FROM ${rows})`
+  if (!stage.isUpdating && isUnique) return { ...output, select: select(changes) }
+  const all = plan.table(`SELECT ${ids.join(', ')}, __old FROM ${changes}`)
+  if (!isUnique) requireUnique(plan, all, key, output.key)
   const [before, after] = [`(FROM ${all} WHERE __old)`, `(FROM ${all} WHERE NOT __old)`]
   return {
     ...output,
@@ -81,14 +87,9 @@ function withKey(
   { keys }: Stage,
   columns: readonly NamedColumn[],
   labelOf: (id: Id) => string
-): { columns: readonly NamedColumn[]; key: readonly Id[]; addsRank: boolean } {
+): { columns: readonly NamedColumn[]; keyColumns: readonly NamedColumn[]; addsRank: boolean } {
   const missingFrom = (key: readonly Id[]): Id[] => key.filter((id) => !columns.some((column) => column.id === id))
-  const [key] = keys.toSorted((a, b) => missingFrom(a).length - missingFrom(b).length)
-  if (!key)
-    throw new SqlError(
-      'invalid',
-      'A view keeps one row for each key, but this query only appends rows. Use CREATE STREAM. To create a view instead, add either GROUP BY or QUALIFY row_number() OVER (PARTITION BY key ORDER BY _timestamp DESC) = 1.'
-    )
+  const key = keys.toSorted((a, b) => missingFrom(a).length - missingFrom(b).length)[0]!
   const missing = missingFrom(key)
   const addable = (name: string, ids: readonly Id[]): NamedColumn[] =>
     ids.length === 1 && columns.every((column) => column.name.toLowerCase() !== name) ? [{ name, id: ids[0]! }] : []
@@ -101,10 +102,14 @@ function withKey(
     missing,
     [...first, ...last].map(({ id }) => id)
   )
-  if (needed.length === 0) return { columns: [...first, ...columns, ...last], key, addsRank: last.length > 0 }
+  const all = [...first, ...columns, ...last]
+  const keyColumns = all.filter(
+    (column) => key.includes(column.id) && all.find(({ id }) => id === column.id) === column
+  )
+  if (needed.length === 0) return { columns: all, keyColumns, addsRank: last.length > 0 }
   throw new SqlError(
     'invalid',
-    `The select list of a view must include the unmodified columns that identify a row. Add ${needed.map(labelOf).join(', ')}.`
+    `The select list of a view must include the unmodified columns that identify a row. Add ${needed.map(labelOf).join(', ')}. If other columns identify a row, name them in WITH (key = '…').`
   )
 }
 

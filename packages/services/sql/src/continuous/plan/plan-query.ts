@@ -14,6 +14,7 @@ import { PlanBuilder } from './builder.ts'
 import { compile } from './compile.ts'
 import { streamOutput, viewOutput } from './output.ts'
 import type { Plan, QueryText } from './plan.ts'
+import { requireStorable } from './storable.ts'
 
 /** Returns the topics that `planQuery` needs definitions for. */
 export async function referencedTopics(db: Database, select: string): Promise<string[]> {
@@ -47,6 +48,9 @@ export async function planQuery(
     query.kind === 'stream'
       ? streamOutput(plan, stage, columns)
       : viewOutput(plan, stage, columns, (id) => analyzer.readable(id))
+  requireStorable(output.columns.filter(({ name }) => output.key.includes(name)))
+  for (const { columns } of plan.state)
+    requireStorable(columns, (id) => analyzer.labels.get(id) ?? "the aggregate's argument")
   if (analyzer.volatile && plan.state.length > 0)
     throw unsupported(
       `A query that keeps state cannot use ${analyzer.volatile.name}, because its value can change even if the rows do not. To get the time of a record, use _timestamp.`,

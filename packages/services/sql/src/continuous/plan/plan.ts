@@ -39,7 +39,10 @@ export interface StateTable {
 
 export interface PlanOutput {
   readonly columns: readonly Column[]
-  /** The names of the columns that identify a row of a view. Empty for a stream, and for a view with a single row. */
+  /**
+   * The names of the columns that make up the record key. Empty for a view with a single row, and for a stream that keeps
+   * the keys of its input.
+   */
   readonly key: readonly string[]
   /** Whether the last column is a row number that was added because it is not in the select list. */
   readonly addsRank: boolean
@@ -68,6 +71,8 @@ export interface QueryText {
   readonly select: string
   /** How long a join without a time bound keeps its rows. */
   readonly retentionMs?: number
+  /** The option `key`. */
+  readonly key?: string
   /**
    * Set if the stored query has version 1. Its windows and watermark must be the same on every broker, whichever
    * release the broker runs.

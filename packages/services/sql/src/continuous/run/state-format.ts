@@ -3,17 +3,22 @@
  * JSON array with the other columns. Each scalar is saved as the text that DuckDB casts it to, because JSON numbers
  * would lose digits. Lists are arrays, structs are arrays of their members, and maps are arrays of pairs.
  */
+import { canonical } from '../../engine/canonical.ts'
 import type { Column } from '../../engine/database.ts'
 import { quoteName, quoteText } from '../../engine/quote.ts'
-import { parseType, type SqlType } from '../../engine/types.ts'
+import { parseType, scalarsOf, type SqlType } from '../../engine/types.ts'
 import type { StateTable } from '../plan/plan.ts'
-import { canonical, keyColumnsOf } from './tables.ts'
+import { keyColumnsOf } from './tables.ts'
 
-const valueColumnsOf = ({ columns, key }: StateTable): Column[] => columns.filter(({ name }) => !key.includes(name))
+/** A key with an interval is repeated at the end of the value, because the key has 30 days in place of a month. */
+const valueColumnsOf = (table: StateTable): Column[] => [
+  ...table.columns.filter(({ name }) => !table.key.includes(name)),
+  ...keyColumnsOf(table).filter(({ type }) => scalarsOf(parseType(type)).includes('INTERVAL'))
+]
 
 export function keyText(table: Omit<StateTable, 'changedKeys'>, relation: string): string {
   const parts = keyColumnsOf(table).map(({ name, type }) =>
-    encoded(canonical(`${relation}.${quoteName(name)}`, type), parseType(type), 0)
+    encoded(canonical(`${relation}.${quoteName(name)}`, parseType(type)), parseType(type), 0)
   )
   return `json_array(${[quoteText(table.name), ...parts].join(', ')})::VARCHAR`
 }
@@ -29,7 +34,9 @@ export function valueText(table: StateTable, relation: string): string {
 export function decodedRows(table: StateTable, records: string): string {
   const [keys, values] = [keyColumnsOf(table), valueColumnsOf(table)]
   const columns = table.columns.map((column) => {
-    const item = keys.includes(column) ? `k[${keys.indexOf(column) + 2}]` : `v[${values.indexOf(column) + 1}]`
+    const [inKey, inValue] = [`k[${keys.indexOf(column) + 2}]`, `v[${values.indexOf(column) + 1}]`]
+    let item = keys.includes(column) ? inKey : inValue
+    if (keys.includes(column) && values.includes(column)) item = `coalesce(${inValue}, ${inKey})`
     return `${decoded(item, parseType(column.type), 0)}::${column.type} AS ${quoteName(column.name)}`
   })
   return `SELECT ${columns.join(', ')} FROM (SELECT ${itemsOf('_key')} AS k, ${itemsOf('_value')} AS v

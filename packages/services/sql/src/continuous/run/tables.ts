@@ -34,9 +34,5 @@ export const sameKey = ({ key }: StateTable, left: string, right: string): strin
   key.map((name) => `${left}.${quoteName(name)} IS NOT DISTINCT FROM ${right}.${quoteName(name)}`).join(' AND ') ||
   'true'
 
-/** Zero and negative zero are the same key, so they must have the same text. */
-export const canonical = (value: string, type: string): string =>
-  type === 'DOUBLE' || type === 'FLOAT' ? `CASE WHEN ${value} = 0 THEN 0::${type} ELSE ${value} END` : value
-
 export const timestampOf = (timeMs: number): string =>
   timeMs === -Infinity ? "'-infinity'::TIMESTAMP" : `make_timestamp_ms(${Math.floor(timeMs)})`

@@ -1,8 +1,6 @@
-import { containsJson, parseType } from '../../engine/types.ts'
 import { declaredColumns } from '../../tables/columns.ts'
 import { metadataColumns } from '../../tables/table.ts'
 import type { PlanOutput } from '../plan/plan.ts'
-import { keyColumnsOf } from '../run/tables.ts'
 
 /** Returns a warning for each column that downstream queries will see under a different name, such as `_offset_1`. */
 export function renamedColumns(topic: string, { columns, key }: Pick<PlanOutput, 'columns' | 'key'>): string[] {
@@ -16,14 +14,4 @@ export function renamedColumns(topic: string, { columns, key }: Pick<PlanOutput,
       return []
     return `Queries over ${topic} see the column ${name} as ${read[index]!.name}, because every table has a metadata column with that name. Choose another name with AS.`
   })
-}
-
-/** Returns a warning for each key column in which different values can produce the same record key. */
-export function ambiguousKeys(output: PlanOutput): string[] {
-  return keyColumnsOf(output)
-    .filter(({ type }) => containsJson(parseType(type)))
-    .map(
-      ({ name, type }) =>
-        `The key column ${name} has the type ${type}. Different JSON values, such as 1 and "1" or null and a missing field, can get the same record key, and their rows then overwrite each other. Extract text with ->>, or cast the value to VARCHAR.`
-    )
 }

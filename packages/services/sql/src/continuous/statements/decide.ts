@@ -11,7 +11,7 @@ import { StateTables } from '../run/state-tables.ts'
 import { Stepper } from '../run/stepper.ts'
 import { tablesOf } from '../tables-of.ts'
 import { checkOptions, checkTaskCount } from './check-options.ts'
-import { ambiguousKeys, renamedColumns } from './column-warnings.ts'
+import { renamedColumns } from './column-warnings.ts'
 import { inputStarts, skippedInput } from './input-starts.ts'
 import { checkExistingTopics } from './output-topics.ts'
 import type { CreateStatement } from './parse.ts'
@@ -61,7 +61,7 @@ export async function decide(
   const starts = await inputStarts(context, plan, options, continued?.config)
   if (previous === null) checkTaskCount(statement, starts)
   const config = { version: currentFormat.version, kind, select, options, tables, hasState, starts }
-  const columnWarnings = [...renamedColumns(name, plan.output), ...ambiguousKeys(plan.output)]
+  const columnWarnings = renamedColumns(name, plan.output)
   if (previous === null) return { action: 'create', config, plan, warnings: columnWarnings }
   const skipped =
     (continued && (await unlessFailed(skippedInput(context, { ...continued, groupId: found!.groupId }, starts)))) ?? []

@@ -1,5 +1,7 @@
 import { parseSpan, spanWords } from '@gregor/base/format'
+import { asTyped, quoteText } from '../../engine/quote.ts'
 import { SqlError } from '../../sql-error.ts'
+import { keyNamesOf } from '../plan/key-option.ts'
 import type { QueryOptions } from '../query-config.ts'
 import type { Scanner } from './scanner.ts'
 
@@ -36,6 +38,11 @@ const syntaxes = {
   retention: { field: 'retentionMs', expected: `a positive duration given as ${spanWords}`, parse: positiveSpan },
   partitions: countUpTo('partitions', PARTITIONS_MAX),
   format: oneOf('format', 'json', 'json_schema'),
+  key: {
+    field: 'key',
+    expected: "columns of the result in single quotes, such as 'id' or 'country, city'",
+    parse: (text) => keyNamesOf(text)?.map(asTyped).join(', ')
+  },
   start: oneOf('start', 'earliest', 'latest'),
   tasks: countUpTo('tasks', TASKS_MAX)
 } satisfies Record<string, OptionSyntax>
@@ -86,7 +93,7 @@ export function optionsText(options: QueryOptions): string {
   const settings = Object.entries(syntaxes).flatMap(([name, { field }]) => {
     const value = options[field]
     if (value === undefined) return []
-    if (typeof value === 'string') return `${name} = '${value}'`
+    if (typeof value === 'string') return `${name} = ${quoteText(value)}`
     return field.endsWith('Ms') ? `${name} = '${spanText(value)}'` : `${name} = ${value}`
   })
   return settings.length === 0 ? '' : `(${settings.join(', ')})`
