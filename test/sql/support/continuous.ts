@@ -21,7 +21,7 @@ export interface Job {
 export interface TestRecord {
   readonly partition?: number
   readonly key?: string | Buffer
-  /** A string is written as it is, null as a tombstone, and anything else as JSON. */
+  /** A string or a Buffer is written as it is, null as a tombstone, and anything else as JSON. */
   readonly value: unknown
 }
 
@@ -41,7 +41,8 @@ export function clientContext(cluster: TestCluster, sasl?: SaslLogin): ClientCon
 export async function write(context: ClientContext, topic: string, records: readonly TestRecord[]): Promise<void> {
   const producer = new Producer(context)
   for (const { partition = 0, key, value } of records) {
-    const bytes = value === null ? null : Buffer.from(typeof value === 'string' ? value : JSON.stringify(value))
+    const isRaw = typeof value === 'string' || Buffer.isBuffer(value)
+    const bytes = value === null ? null : Buffer.from(isRaw ? value : JSON.stringify(value))
     producer.append(topic, partition, {
       key: key === undefined ? null : Buffer.from(key),
       value: bytes,
