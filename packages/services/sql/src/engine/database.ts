@@ -4,6 +4,8 @@ export interface Column {
   readonly name: string
   /** A DuckDB type, such as `BIGINT` or `STRUCT(a VARCHAR)`. */
   readonly type: string
+  /** Set if the scale of its decimals is only inferred. They are then printed without trailing zeros. */
+  readonly isTrimmed?: boolean
 }
 
 /** One connection to DuckDB. Its time zone is UTC. */

@@ -21,7 +21,7 @@ export const DEPTH_MAX = 16
 /** A struct that is used in several places is expanded in each, so a short schema can describe a huge tree. */
 const STRUCTS_MAX = 10_000
 /** The name of the only column if the values are not objects. */
-const VALUE_COLUMN = 'value'
+export const VALUE_COLUMN = 'value'
 
 const scalarTypes = {
   boolean: 'BOOLEAN',
@@ -41,7 +41,10 @@ const scalarTypes = {
   json: 'JSON'
 }
 
-export type ValueColumns = Pick<TableDefinition, 'columns' | 'fields' | 'wholeValue' | 'schemas' | 'message'>
+export type ValueColumns = Pick<
+  TableDefinition,
+  'columns' | 'fields' | 'wholeValue' | 'schemas' | 'message' | 'inferred'
+>
 
 export const textColumns: ValueColumns = { columns: [{ name: VALUE_COLUMN, type: 'VARCHAR' }], wholeValue: 'text' }
 
@@ -74,7 +77,7 @@ export function columnsOf(
     if (isTime(logical) && logical.kind !== 'date') {
       // TIMESTAMP_NS has the range of a 64-bit count. Text and Protobuf's Timestamp can have any year.
       const isCounted = logical.nanos === 1n && (logical.kind === 'time' || schema.type === 'int64')
-      const isSampled = (schema.type === 'string' || !schemas) && nanoFields?.has(fieldId(source))
+      const isSampled = schema.type === 'string' && nanoFields?.has(fieldId(source))
       if (isCounted || isSampled) return scalar(`${scalarTypes[logical.kind]}_NS`)
     }
     if (logical !== undefined) return scalar(scalarTypes[logical.kind])

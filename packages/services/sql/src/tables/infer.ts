@@ -1,111 +1,70 @@
-import { isUtf8 } from 'node:buffer'
 import { groupBy } from '@gregor/base'
-import {
-  anySchema,
-  EnvelopeReader,
-  integerOf,
-  isJsonArray,
-  isJsonObject,
-  type Json,
-  JsonNumber,
-  type JsonObject,
-  parseJson,
-  RecordError,
-  type Schema
-} from '@gregor/data'
-import { scalar } from '../engine/types.ts'
-import { schemaOfColumn, withSchemaMember } from './column-schema.ts'
-import { columnsOf, DEPTH_MAX, textColumns, type ValueColumns } from './columns.ts'
-import { nonFiniteNames } from './decode/scalar-readers.ts'
-import { isTimestamp } from './decode/times.ts'
-
-const COLUMNS_MAX = 1000
-/** A nested object that has more than this many distinct keys is treated as a map. */
-const MEMBERS_MAX = 200
-/** If at least this fraction of a field's values have the same type, the other values are considered invalid. */
-const MAJORITY = 2 / 3
-/** If at least this share of the records are JSON objects, the other records are considered bad. */
-const OBJECTS_MIN = 1 / 3
+import { EnvelopeReader, isJsonObject, type Json, RecordError, type Schema } from '@gregor/data'
+import { withSchemaMember } from './column-schema.ts'
+import { columnsOf, type ValueColumns } from './columns.ts'
+import { inferredColumns } from './inferred/inferred-columns.ts'
+import { MAJORITY, presentIn } from './inferred/kinds.ts'
+import { addRecord, emptyProfile, fieldOf, jsonIn, mergeInto, type Profile } from './inferred/profile.ts'
+import type { NanoFields } from './nano-fields.ts'
 
 /** Derives the columns from the values of some records. */
-export function inferColumns(values: readonly Buffer[], nanoFields?: ReadonlySet<string>): ValueColumns {
-  const parsed = values.flatMap((bytes) => {
-    const json = isUtf8(bytes) ? parseJson(bytes.toString()) : undefined
-    return json?.ok ? [json.value] : []
-  })
+export function inferColumns(values: readonly Buffer[]): ValueColumns {
+  const parsed = values.map(jsonIn)
   const objects = parsed.filter((json) => isJsonObject(json))
-  if (objects.length > 0 && objects.length >= values.length * OBJECTS_MIN) {
-    const carried = connectSchemasOf(objects)
-    return carried ? columnsOf(carried, 'connect') : columnsOf([objectType(objects, 0)], undefined, nanoFields)
-  }
-  return parsed.length > 0 && parsed.length === values.length ? columnsOf([typeOf(parsed, 1)]) : textColumns
+  const carried = connectSchemasOf(objects)
+  if (carried.length > 0 && carried.length >= objects.length * MAJORITY) return columnsOfMost(carried, 'connect')
+  const profile = emptyProfile()
+  for (const json of parsed) addRecord(profile, json)
+  // The rows before the deletes show at least the columns of the key.
+  const deletes = deletesIn(profile)
+  if (deletes) mergeInto(fieldOf(deletes, 'after')!, fieldOf(deletes, 'before') ?? emptyProfile(), 1)
+  return inferredColumns({ profile })
+}
+
+/** If the values are change events none of which has a row, returns the profile of the events. */
+function deletesIn(profile: Profile): Profile | undefined {
+  const event = (fieldOf(profile, 'schema') && fieldOf(profile, 'payload')) ?? profile
+  const after = fieldOf(event, 'after')
+  return fieldOf(event, 'op') && after && presentIn(after) === 0 ? event : undefined
 }
 
 /**
- * Returns undefined unless each object carries a Kafka Connect schema beside its payload. The payload alone would show a
- * date as an integer, and a decimal as a string.
+ * Returns the schema of each object that carries a Kafka Connect schema beside its payload. The payload alone would show
+ * a date as an integer, and a decimal as a string.
  */
-function connectSchemasOf(objects: readonly JsonObject[]): Schema[] | undefined {
-  const schemas = objects.map((object) => (object.size === 2 && object.has('payload') ? object.get('schema') : null))
-  if (!schemas.every((schema) => isJsonObject(schema) && schema.has('optional'))) return undefined
+function connectSchemasOf(objects: readonly ReadonlyMap<string, Json>[]): Schema[] {
   const envelopes = new EnvelopeReader({ onMismatch() {} })
-  try {
-    return [...new Set(schemas.map((schema) => withSchemaMember(envelopes.compile(schema!).schema)))]
-  } catch (error) {
-    if (!(error instanceof RecordError)) throw error
-    return undefined
-  }
+  return objects.flatMap((object) => {
+    const schema = object.size === 2 && object.has('payload') ? object.get('schema') : null
+    try {
+      return isJsonObject(schema) && schema.has('optional') ? withSchemaMember(envelopes.compile(schema).schema) : []
+    } catch (error) {
+      if (!(error instanceof RecordError)) throw error
+      return []
+    }
+  })
 }
 
-const column = (type: string): Schema => schemaOfColumn(scalar(type))
-
-function kindOf(json: Json): string {
-  if (json instanceof JsonNumber || nonFiniteNames.includes(json as string)) return 'number'
-  return isJsonArray(json) ? 'array' : typeof json
-}
-
-function typeOf(all: readonly Json[], depth: number): Schema {
-  const present = all.filter((json) => json !== null)
-  if (present.length === 0 || depth > DEPTH_MAX) return anySchema
-  const strings = present.filter((json) => typeof json === 'string')
-  const groups = strings.length === present.length ? [['string', strings] as const] : [...groupBy(present, kindOf)]
-  const [kind, values = []] = groups.find(([, own]) => own.length >= present.length * MAJORITY) ?? []
-  switch (kind) {
-    case 'boolean':
-      return column('BOOLEAN')
-    case 'string':
-      return column(strings.every(isTimestamp) ? 'TIMESTAMP' : 'VARCHAR')
-    case 'number':
-      return numberType(values)
-    case 'array':
-      return { type: 'array', optional: true, items: typeOf((values as Json[][]).flat(), depth + 1) }
-    case 'object':
-      return objectType(values as JsonObject[], depth)
-    default:
-      return anySchema
-  }
-}
-
-function numberType(values: readonly Json[]): Schema {
-  const integers = values.map((json) =>
-    json instanceof JsonNumber && !/[.e]/i.test(json.text) ? integerOf(json) : undefined
-  )
-  const fits = (bits: number): boolean =>
-    integers.every((value) => value !== undefined && BigInt.asIntN(bits, value) === value)
-  return column(fits(64) ? 'BIGINT' : fits(128) ? 'HUGEINT' : 'DOUBLE')
-}
-
-function objectType(objects: readonly JsonObject[], depth: number): Schema {
-  const entries = objects.flatMap((object) => [...object])
-  const byName = [...groupBy(entries, ([name]) => name)]
-  const valuesOf = (own: typeof entries): Json[] => own.map(([, value]) => value)
-  if (depth > 0 && byName.length > MEMBERS_MAX)
-    return { type: 'map', optional: true, keys: column('VARCHAR'), values: typeOf(valuesOf(entries), depth + 1) }
-  const frequent = new Set(byName.toSorted(([, a], [, b]) => b.length - a.length).slice(0, COLUMNS_MAX))
-  const fields = byName.filter((field) => frequent.has(field))
-  return {
-    type: 'struct',
-    optional: true,
-    fields: fields.map(([name, own]) => ({ name, schema: typeOf(valuesOf(own), depth + 1) }))
-  }
+/**
+ * Returns the columns for records that have these schemas, one for each record. A field whose schemas disagree becomes
+ * JSON. A rare schema is left out if it would do that to a field of the others, so only its own records are bad.
+ */
+export function columnsOfMost(
+  schemas: readonly Schema[],
+  source: NonNullable<ValueColumns['schemas']>,
+  nanoFields?: NanoFields
+): ValueColumns {
+  const groups = [...groupBy(schemas, (schema) => schema)]
+  const [usual] = groups.reduce((most, group) => (group[1].length > most[1].length ? group : most))
+  const jsonFieldsOf = (...versions: Schema[]): number =>
+    columnsOf(versions, source).columns.flatMap(({ type }) => type.match(/\bJSON\b(?!")/g) ?? []).length
+  // Both records of Kafka Connect's JSON have the column `schema`.
+  const shared = source === 'connect' ? 1 : 0
+  const isForeign = (schema: Schema, count: number): boolean =>
+    schema !== usual &&
+    count <= schemas.length * (1 - MAJORITY) &&
+    (jsonFieldsOf(usual, schema) > jsonFieldsOf(usual) + jsonFieldsOf(schema) - shared ||
+      columnsOf([usual, schema], source).wholeValue !== columnsOf([usual], source).wholeValue)
+  const kept = groups.filter(([schema, { length }]) => !isForeign(schema, length)).map(([schema]) => schema)
+  return columnsOf(kept, source, nanoFields)
 }

@@ -2,6 +2,7 @@ import type { ChildContext } from '@gregor/runtime/child'
 import type { Chunk } from '../engine/chunk.ts'
 import type { AppendableDatabase, Column } from '../engine/database.ts'
 import { type PartitionRecords, RecordDecoder } from './decode/record-decoder.ts'
+import type { Findings } from './inferred/findings.ts'
 import type { TableDefinition } from './table.ts'
 
 export interface LoaderOptions {
@@ -9,6 +10,7 @@ export interface LoaderOptions {
   /** An existing table that has exactly `columns`, in the same order. */
   readonly into: string
   readonly columns: readonly Column[]
+  readonly findings?: Findings | undefined
 }
 
 export interface BadRecord {
@@ -27,12 +29,13 @@ export class RecordLoader {
   constructor(
     context: Pick<ChildContext, 'call'>,
     database: AppendableDatabase,
-    { table, into, columns }: LoaderOptions
+    { table, into, columns, findings }: LoaderOptions
   ) {
     this.#database = database
     this.#into = into
     this.#decoder = new RecordDecoder(context, {
       table,
+      findings,
       columns: columns.map(({ name }) => name),
       onBadRecord: (partition, offset, problem) => this.#bad.push({ partition, offset, problem })
     })

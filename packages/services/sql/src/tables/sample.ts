@@ -44,7 +44,8 @@ export function rangesOf(context: ClientContext, topic: string, partitions: numb
 export async function sampleValues(
   context: ClientContext,
   ranges: readonly PartitionRange[],
-  count: number
+  count: number,
+  isUseful: (value: Buffer) => boolean = () => true
 ): Promise<SampledValue[]> {
   const sample: (SampledValue & Omit<FetchPosition, 'topic'>)[] = []
   let [keptBytes, fetchedBytes] = [0, 0]
@@ -64,6 +65,7 @@ export async function sampleValues(
           const isWanted = record.valueBytes >= 0 && offset >= records.fromOffset && offset < ends.get(place.partition)!
           if (!isWanted || keptBytes >= SAMPLE_BYTES_MAX) continue
           const value = Buffer.from(bytes.subarray(record.valueStart, record.valueStart + record.valueBytes))
+          if (!isUseful(value)) continue
           const schemaHeader = headerOf(bytes, record, schemaHeaderNames.value)
           sample.push({
             partition: place.partition,

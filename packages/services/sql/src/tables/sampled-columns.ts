@@ -1,12 +1,16 @@
 import { limitedJsonOf, type Schema, type TypedValue, type Value } from '@gregor/data'
 import type { ChildContext } from '@gregor/runtime/child'
-import { columnsOf, type ValueColumns } from './columns.ts'
+import type { ValueColumns } from './columns.ts'
 import { codecCacheOf, decode } from './decode/schema-decoder.ts'
-import { inferColumns } from './infer.ts'
+import { columnsOfMost, inferColumns } from './infer.ts'
+import { MAJORITY } from './inferred/kinds.ts'
 import { nanoFieldsOf } from './nano-fields.ts'
 import { type PartitionRange, sampleValues } from './sample.ts'
 
 const SAMPLE_RECORDS = 1000
+
+const isEventWithoutRow = (value: Buffer): boolean =>
+  value.includes('"op"') && /"after"\s*:\s*null/.test(value.toString('latin1'))
 
 export async function decodedSample(context: ChildContext, topic: string, ranges: readonly PartitionRange[]) {
   // Records may use schemas of other subjects, for example with the record name strategy.
@@ -28,11 +32,13 @@ export async function sampledColumns(
   ranges: readonly PartitionRange[]
 ): Promise<ValueColumns> {
   const { values, typedValues, nanoFields } = await decodedSample(context, topic, ranges)
-  if (typedValues.length === 0) return inferColumns(values)
-  const isMixed = typedValues.length < values.length
-  return isMixed
-    ? inferColumns(values, nanoFields)
-    : columnsOf([...new Set(typedValues.map(branchOf))], 'registry', nanoFields)
+  if (typedValues.length > 0 && typedValues.length >= values.length * MAJORITY)
+    return columnsOfMost(typedValues.map(branchOf), 'registry', nanoFields)
+  const columns = inferColumns(values)
+  if (columns.inferred === undefined || values.length === 0 || !values.every(isEventWithoutRow)) return columns
+  // After a bulk delete, only earlier change events show the columns.
+  const earlier = await sampleValues(context, ranges, SAMPLE_RECORDS, (value) => !isEventWithoutRow(value))
+  return inferColumns([...earlier.map(({ value }) => value), ...values])
 }
 
 /** A topic with several kinds of events often has their union as its schema. */

@@ -1,4 +1,5 @@
 import type { Column } from '../engine/database.ts'
+import type { Inference } from './inferred/inferred-columns.ts'
 
 /**
  * A topic as SQL sees it. A continuous query stores these definitions, so that its columns do not change while it runs.
@@ -22,6 +23,8 @@ export interface TableDefinition {
    * form.
    */
   readonly schemas?: 'registry' | 'connect'
+  /** Set if the columns are a guess from JSON records. They widen when a record needs it. */
+  readonly inferred?: Inference
   /** The Protobuf message to which the field numbers belong. */
   readonly message?: string
   /** Lists only the columns and struct members that need more than a plain read of the field with the same name. */
@@ -48,6 +51,8 @@ export interface FieldMapping {
    * `millis`. Only release 0.3.0 reads the forms of decimals, `text` and `unscaled`.
    */
   readonly encoding?: string
+  /** What the records have shown of an inferred field or its elements, if the type does not say it. */
+  readonly guess?: 'no-value' | 'no-members' | 'no-nanos' | 'drops-nanos' | undefined
 }
 
 export const mappingOf = (

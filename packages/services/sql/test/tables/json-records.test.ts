@@ -23,7 +23,7 @@ describe('inferred columns', () => {
       )
     ).toEqual([
       'i BIGINT',
-      'd DOUBLE',
+      'd DECIMAL(21,2)',
       'h HUGEINT',
       's VARCHAR',
       't TIMESTAMP',

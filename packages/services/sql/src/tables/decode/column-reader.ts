@@ -1,5 +1,6 @@
 import type { Value } from '@gregor/data'
 import type { VectorData } from '../../engine/chunk.ts'
+import type { GuessCheck } from './guess-checks.ts'
 import type { JsonCursor } from './json-cursor.ts'
 import type { Vector } from './vector.ts'
 
@@ -11,6 +12,7 @@ export interface ColumnPlace {
   readonly type: string
   /** If false, the values are only checked, and do not need to be stored. */
   readonly isKept: boolean
+  readonly check?: GuessCheck | undefined
 }
 
 export function wrongType(name: string, type: string, json: Buffer): string {
@@ -32,9 +34,15 @@ export abstract class ColumnReader<Own extends Vector = Vector> {
   read(cursor: JsonCursor, row: number): void {
     if (cursor.acceptNull()) return
     const start = cursor.at
-    if (this.convert(cursor, cursor.peek(), row)) return
-    cursor.at = start
-    cursor.skipValue()
+    const isRead = this.convert(cursor, cursor.peek(), row)
+    if (!isRead) {
+      cursor.at = start
+      cursor.skipValue()
+    }
+    const { check } = this.place
+    if (check === undefined ? isRead : check(cursor, start, isRead)) return
+    this.setNull(row)
+    if (this.place.isKept) cursor.isMisfit = true
     cursor.problem ??= wrongType(this.place.name, this.place.type, cursor.bytes.subarray(start, cursor.at))
   }
 

@@ -14,7 +14,7 @@ const ZERO = 0x30
 
 const DEPTH_MAX = 500
 /** A double represents every integer with this many digits exactly. */
-const EXACT_DIGITS_MAX = 15
+export const EXACT_DIGITS_MAX = 15
 const POWERS_OF_TEN = Float64Array.from({ length: EXACT_DIGITS_MAX + 1 }, (_, power) => Number(`1e${power}`))
 
 /** Thrown for invalid JSON. It is created only once, because a topic may have millions of invalid records. */
@@ -32,14 +32,18 @@ export class JsonCursor {
   problem: string | undefined
   /** Whether the last string contains an escape sequence. */
   hasEscapes = false
-  /** Whether the last number has no fraction or exponent, and is short enough to be exact. */
-  isSmallInteger = false
+  /** Whether a value may need a wider column than the inferred one. */
+  isMisfit = false
+  /** The digits of the last number, which are infinite if it has an exponent, and those of them after the point. */
+  digits = 0
+  places = 0
 
   reset(bytes: Buffer, start: number, end: number): void {
     this.bytes = bytes
     this.at = start
     this.end = end
     this.problem = undefined
+    this.isMisfit = false
   }
 
   /** Skips white space and returns the next byte, or -1 at the end. */
@@ -131,9 +135,9 @@ export class JsonCursor {
     }
     const hasExponent = at < end && (bytes[at]! | 0x20) === 0x65
     this.at = hasExponent ? this.#skipExponent(at + 1) : at
-    const isExact = !hasExponent && whole + fraction <= EXACT_DIGITS_MAX
-    this.isSmallInteger = isExact && fraction === 0
-    if (!isExact) return Number(bytes.toString('latin1', start, this.at))
+    this.digits = hasExponent ? Infinity : whole + fraction
+    this.places = fraction
+    if (this.digits > EXACT_DIGITS_MAX) return Number(bytes.toString('latin1', start, this.at))
     // Both operands are exact, so the quotient is correctly rounded.
     return (first > start ? -value : value) / POWERS_OF_TEN[fraction]!
   }

@@ -2,8 +2,10 @@ import type { Value } from '@gregor/data'
 import type { VectorData } from '../../engine/chunk.ts'
 import type { Member, SqlType } from '../../engine/types.ts'
 import { absent } from '../column-schema.ts'
+import type { Findings } from '../inferred/findings.ts'
 import { mappingOf, type TableDefinition } from '../table.ts'
 import { type ColumnPlace, ColumnReader } from './column-reader.ts'
+import { guessCheckOf } from './guess-checks.ts'
 import { CLOSE_ARRAY, CLOSE_OBJECT, JsonCursor, OPEN_ARRAY, OPEN_OBJECT } from './json-cursor.ts'
 import { scalarReader } from './scalar-readers.ts'
 import { StringVector, Vector } from './vector.ts'
@@ -13,12 +15,17 @@ const LIST_ENTRY_BYTES = 16
 interface ReaderOptions {
   readonly table: TableDefinition
   readonly isKept: (column: string) => boolean
+  readonly findings?: Findings | undefined
 }
 
 export function readerFor(type: SqlType, path: readonly string[], options: ReaderOptions): ColumnReader {
   if (type.kind === 'struct') return new StructReader(type.members, path, options)
   const place = { name: path.join('.'), isKept: options.isKept(path[0]!) }
-  if (type.kind === 'scalar') return scalarReader({ ...place, type: type.name })
+  if (type.kind === 'scalar') {
+    const { table } = options
+    const check = table.inferred && guessCheckOf(type.name, mappingOf(table, path)?.guess, place.isKept)
+    return scalarReader({ ...place, type: type.name, check })
+  }
   if (type.kind === 'list')
     return new ListReader({ ...place, type: 'an array' }, readerFor(type.element, path, options))
   return new ListReader({ ...place, type: 'an object' }, readerFor(type.value, path, options), new StringVector())
@@ -87,6 +94,8 @@ interface Field {
   /** Undefined for a field that has no column. */
   readonly reader: ColumnReader | undefined
   readonly default: Buffer | undefined
+  /** Whether the field has no column, but the query needs one. */
+  isLacking: boolean
   /** The field that followed this one in the previous object. Comparing its token is much faster than a lookup. */
   next: Field | undefined
   /** The number of the last object that had this field. */
@@ -99,6 +108,7 @@ const fieldOf = (name: string, reader?: ColumnReader, fallback?: string): Field 
   token: Buffer.from(JSON.stringify(name)),
   reader,
   default: fallback === undefined ? undefined : Buffer.from(fallback),
+  isLacking: false,
   next: undefined,
   seenIn: 0
 })
@@ -111,10 +121,13 @@ class StructReader extends ColumnReader {
   readonly #withDefault: readonly Field[]
   readonly #start = fieldOf('')
   readonly #defaults = new JsonCursor()
+  readonly #lacks: (name: string) => boolean
   #objects = 0
 
   constructor(members: readonly Member[], path: readonly string[], options: ReaderOptions) {
     super({ name: path.join('.') || 'the value', type: 'an object', isKept: true }, new Vector(0))
+    const { findings, isKept } = options
+    this.#lacks = (name) => findings !== undefined && (path.length === 0 ? findings.lacks(name) : isKept(path[0]!))
     const fields = members.map(({ name, type }) => {
       const own = [...path, name]
       const mapping = mappingOf(options.table, own)
@@ -143,6 +156,7 @@ class StructReader extends ColumnReader {
       field.seenIn = object
       if (field.reader === undefined) cursor.skipValue()
       else field.reader.read(cursor, row)
+      if (field.isLacking) cursor.isMisfit = true
       previous = field
     }
     for (const field of this.#withDefault) if (field.seenIn !== object) this.#readDefault(field, row)
@@ -168,6 +182,7 @@ class StructReader extends ColumnReader {
     const known = this.#fields.get(name)
     if (known !== undefined) return known
     const field = fieldOf(name)
+    field.isLacking = this.#lacks(name)
     if (this.#fields.size < this.members.length + UNKNOWN_FIELDS_MAX) this.#fields.set(name, field)
     return field
   }

@@ -14,6 +14,7 @@ import {
 import type { ChildContext } from '@gregor/runtime/child'
 import type { PayloadCodec } from '@gregor/schemas/engine'
 import { type Chunk, CHUNK_ROWS_MAX } from '../../engine/chunk.ts'
+import type { Findings } from '../inferred/findings.ts'
 import { escapedKeyColumn, type TableDefinition } from '../table.ts'
 import { earlierJsonOf } from './earlier-json.ts'
 import { HeadersVector } from './headers-vector.ts'
@@ -41,6 +42,8 @@ export interface DecoderOptions {
   readonly columns: readonly string[]
   /** Reports bad records even if no column needs the value. */
   readonly alwaysChecksValues?: boolean
+  /** Only for a table with inferred columns. */
+  readonly findings?: Findings | undefined
   readonly onBadRecord: (partition: number, offset: number, problem: string) => void
 }
 
@@ -76,7 +79,7 @@ export class RecordDecoder {
       has('_value') ||
       table.columns.some(({ name }) => has(name))
     this.#options = options
-    this.#rowReader = parsesValues ? new RowReader(table, has) : undefined
+    this.#rowReader = parsesValues ? new RowReader(table, has, options.findings) : undefined
     this.#codecs = codecCacheOf(context, table.isBare)
     this.#subjects = {
       key: table.hasKeySchema && has('_key') ? `${table.topic}-key` : undefined,
@@ -206,6 +209,7 @@ export class RecordDecoder {
     let problem: string | undefined
     if (isUndecodable) problem = `the value cannot be decoded: ${decoded.error}`
     else problem = typed && schemas === 'registry' ? reader.readTyped(row, typed) : reader.read(row, bytes, start, end)
+    if (!isUndecodable) this.#options.findings?.note(bytes, start, end, reader.isMisfit)
     const { _value: values } = this.#metadata
     if (values !== undefined && (isUndecodable || !reader.isDeletion)) setPrintable(values, row, bytes, start, end)
     return problem

@@ -1,6 +1,7 @@
 import type { TypedValue, Value } from '@gregor/data'
 import type { VectorData } from '../../engine/chunk.ts'
 import { absent } from '../column-schema.ts'
+import type { Findings } from '../inferred/findings.ts'
 import type { TableDefinition } from '../table.ts'
 import type { ColumnReader } from './column-reader.ts'
 import { CLOSE_OBJECT, invalidJson, JsonCursor, OPEN_OBJECT } from './json-cursor.ts'
@@ -19,13 +20,20 @@ export class RowReader {
   readonly #cursor = new JsonCursor()
   readonly #resolver: RowResolver
 
-  constructor(table: TableDefinition, isKept: (column: string) => boolean) {
+  constructor(table: TableDefinition, isKept: (column: string) => boolean, findings?: Findings) {
     const { type, path } = rowTypeOf(table)
     this.#table = table
     this.#keepsText = table.columns.some(({ name }) => isKept(name))
     this.#root =
-      table.wholeValue === 'text' && path.length > 0 ? new StringVector() : readerFor(type, path, { table, isKept })
+      table.wholeValue === 'text' && path.length > 0
+        ? new StringVector()
+        : readerFor(type, path, { table, isKept, findings })
     this.#resolver = new RowResolver(table)
+  }
+
+  /** Whether the last value may need wider columns than the inferred ones. */
+  get isMisfit(): boolean {
+    return this.#cursor.isMisfit
   }
 
   /** Like `read`, for a value that was decoded with its own schema. */

@@ -1,6 +1,7 @@
 import { parseDecimal, parseTemporal, scaledInteger, type Value } from '@gregor/data'
+import { nonFiniteNames } from '../inferred/numbers.ts'
 import { type ColumnPlace, ColumnReader } from './column-reader.ts'
-import { type JsonCursor, literals, QUOTE, startsNumber } from './json-cursor.ts'
+import { EXACT_DIGITS_MAX, type JsonCursor, literals, QUOTE, startsNumber } from './json-cursor.ts'
 import { nanoTimes, parseDate, parseInfinity, parseTimeOfDay, parseTimestamp } from './times.ts'
 import { StringVector, Vector } from './vector.ts'
 
@@ -75,27 +76,29 @@ interface Range {
 /** Reads integers and decimals. It accepts `1.0` and `1e3` as integers, but never rounds. */
 class ExactReader extends ColumnReader {
   readonly #range: Range
-  /** The integers that can be stored without using a bigint. */
+  readonly #factor: number
+  /** The unscaled values that can be stored without using a bigint. */
   readonly #smallMin: number
   readonly #smallMax: number
 
   constructor(place: ColumnPlace, vector: Vector, range: Range) {
     super(place, vector)
-    const isSimple = range.scale === 0 && (vector.width === 4 || vector.width === 8)
+    this.#factor = Number(`1e${range.scale}`)
     this.#range = range
-    this.#smallMin = isSimple ? Number(range.min) : Infinity
+    this.#smallMin = vector.width >= 4 ? Number(range.min) : Infinity
     this.#smallMax = Number(range.max)
   }
 
   protected convert(cursor: JsonCursor, first: number, row: number): boolean {
     if (!startsNumber(first)) return false
     const start = cursor.at
-    const small = cursor.number()
-    if (cursor.isSmallInteger && small >= this.#smallMin && small <= this.#smallMax) {
+    const { min, max, scale } = this.#range
+    const small = Math.round(cursor.number() * this.#factor)
+    const isExact = cursor.places <= scale && cursor.digits - cursor.places + scale <= EXACT_DIGITS_MAX
+    if (isExact && small >= this.#smallMin && small <= this.#smallMax) {
       this.vector.setInteger(row, small)
       return true
     }
-    const { min, max, scale } = this.#range
     const number = parseDecimal(cursor.bytes.toString('latin1', start, cursor.at))
     const value = number && scaledInteger(number, scale, DIGITS_MAX)
     if (value === undefined || value < min || value > max) return false
@@ -108,9 +111,6 @@ class ExactReader extends ColumnReader {
     else this.vector.setBigInteger(row, BigInt(value as number | bigint))
   }
 }
-
-/** JSON has no literals for these numbers, so Gregor's codecs print them as strings. */
-export const nonFiniteNames = ['NaN', 'Infinity', '-Infinity']
 
 class FloatReader extends ColumnReader {
   protected convert(cursor: JsonCursor, first: number, row: number): boolean {

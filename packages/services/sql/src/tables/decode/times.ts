@@ -84,6 +84,15 @@ export function isTimestamp(text: string): boolean {
   return !Number.isNaN(parseTimestamp(bytes, 0, bytes.length))
 }
 
+/** Whether an ISO 8601 timestamp has a digit other than 0 after its microseconds. */
+export function hasNanos(bytes: Uint8Array, start: number, end: number): boolean {
+  const point = start + '2026-01-31T12:00:00'.length
+  if (point + 7 >= end || bytes[point] !== DOT) return false
+  for (let at = point + 1; at < end && bytes[at]! >= 0x30 && bytes[at]! <= 0x39; at++)
+    if (at > point + 6 && bytes[at] !== 0x30) return true
+  return false
+}
+
 const DAY = BigInt(DAY_MICROS)
 const infinities = { date: 2n ** 31n - 1n, timestamp: 2n ** 63n - 1n }
 

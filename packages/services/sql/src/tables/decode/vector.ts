@@ -37,7 +37,8 @@ export class Vector {
 
   setInteger(row: number, value: number): void {
     if (this.width === 4) this.data.setInt32(row * 4, value, true)
-    else this.setInt64(row * 8, value)
+    else this.setInt64(row * this.width, value)
+    if (this.width === 16) this.setInt64(row * 16 + 8, value < 0 ? -1 : 0)
     this.setValid(row)
   }
 
