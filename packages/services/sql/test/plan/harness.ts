@@ -1,4 +1,12 @@
+import { diskTableOf, HORIZON_VARIABLE, isAging } from '../../src/continuous/plan/aging.ts'
 import { type Plan, type PlanInput, type QueryText, STEP_TIMES } from '../../src/continuous/plan/plan.ts'
+import {
+  bringingBack,
+  creatingDisk,
+  forgetting,
+  movingOut,
+  notingNewest
+} from '../../src/continuous/run/disk-tables.ts'
 import { changesOf, emptyChangedKeys, sameKey } from '../../src/continuous/run/tables.ts'
 import type { Column, Database } from '../../src/engine/database.ts'
 import { quoteName } from '../../src/engine/quote.ts'
@@ -19,6 +27,8 @@ function textOf(columns: readonly Column[]): string {
   )
   return `json_array(${values.join(', ')})::VARCHAR`
 }
+
+const WATERMARK = `(SELECT watermark FROM ${STEP_TIMES})`
 
 /** Plays the part of the task: it feeds a plan, collects its output, and saves the state that the plan reports. */
 export class PlanRunner {
@@ -47,7 +57,11 @@ export class PlanRunner {
           create(table.name, table.columns),
           create(`saved_${table.name}`, table.columns),
           emptyChangedKeys(table)
-        ])
+        ]),
+        `RESET VARIABLE ${HORIZON_VARIABLE}`,
+        ...state
+          .filter(isAging)
+          .flatMap((table) => [`DROP TABLE IF EXISTS ${diskTableOf(table.name)}`, ...creatingDisk(table)])
       ].join(';')
     )
   }
@@ -78,18 +92,44 @@ export class PlanRunner {
     }
   }
 
-  /** Saves the rows whose keys were reported, and then rebuilds the state from all the saved rows. */
-  async restart(): Promise<void> {
-    for (const table of this.#plan.state) {
+  /** Saves the rows whose keys were reported, and moves the rows that are behind the watermark to disk. */
+  async commit(): Promise<void> {
+    const { state } = this.#plan
+    for (const table of state) {
       const { name, key } = table
       const changed = `(SELECT c.* ${changesOf(table)})`
       const isSame = sameKey(table, 'a', 'b')
       await this.#db.run(`DELETE FROM saved_${name} a USING ${changed} b WHERE ${isSame};
         INSERT INTO saved_${name} SELECT DISTINCT ON (${key.join()}) * FROM ${name} a SEMI JOIN ${changed} b ON ${isSame};
-        ${emptyChangedKeys(table)}; CREATE OR REPLACE TEMP TABLE ${name} AS FROM saved_${name}`)
+        ${emptyChangedKeys(table)}`)
     }
+    for (const table of state.filter(isAging)) await this.#db.run(movingOut(table, WATERMARK).join(';'))
   }
 
+  /** Commits, and then rebuilds the state from all the saved rows. */
+  async restart(): Promise<void> {
+    await this.commit()
+    const { state } = this.#plan
+    const loading = state.flatMap((table) => {
+      const { name, columns } = table
+      if (!isAging(table)) return [`CREATE OR REPLACE TEMP TABLE ${name} AS FROM saved_${name}`]
+      return [
+        create(name, columns),
+        `CREATE OR REPLACE TABLE ${diskTableOf(name)} AS FROM saved_${name}`,
+        ...notingNewest(table)
+      ]
+    })
+    const thawing = state.filter(isAging).flatMap((table) => bringingBack(table, WATERMARK))
+    for (const statement of [...loading, ...thawing]) await this.#db.run(statement)
+  }
+
+  /** Moves the horizon of a view to a TIMESTAMP expression. */
+  async forget(horizon: string): Promise<void> {
+    const deletes = this.#plan.state.filter(isAging).flatMap((table) => forgetting(table, horizon, 1000))
+    await this.#db.run([`SET VARIABLE ${HORIZON_VARIABLE} = ${horizon}`, ...deletes].join(';'))
+  }
+
+  /** Counts the rows in memory. */
   async stateRows(): Promise<number> {
     const counts = this.#plan.state.map(({ name }) => `(SELECT count(*) FROM ${name})`)
     const [row] = await this.#db.rows<[bigint]>(`SELECT ${['0', ...counts].join(' + ')}`)

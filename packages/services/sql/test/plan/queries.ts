@@ -14,6 +14,7 @@ const loadsTablesFirst = { loadsTablesFirst: true }
 
 const tumble = (topic: string): string => `tumble(${topic}, t, INTERVAL 10 SECONDS)`
 const hop = 'hop(a, t, INTERVAL 4 SECONDS, INTERVAL 10 SECONDS)'
+const session = 'session(a, t, INTERVAL 3 SECONDS, k)'
 const near = 'b.t BETWEEN a.t - INTERVAL 3 SECONDS AND a.t + INTERVAL 8 SECONDS'
 const topBid = `SELECT a._offset AS id, a.g, b.v FROM a, b WHERE a.k = b.k AND ${near}
   QUALIFY row_number() OVER (PARTITION BY a._offset ORDER BY b.v DESC) = 1`
@@ -103,6 +104,61 @@ export const cases: readonly Case[] = [
     `SELECT window_end, sum(v) AS s FROM tumble((SELECT t, v FROM a UNION ALL SELECT t + INTERVAL 1 SECOND, k FROM b),
     t, INTERVAL 10 SECONDS) GROUP BY ALL`,
     drains
+  ),
+
+  view(`SELECT DISTINCT window_start, k FROM ${hop}`, drains),
+  view(
+    `SELECT window_end, count(*) AS n FROM (SELECT DISTINCT window_end, k FROM ${tumble('a')}) GROUP BY ALL`,
+    drains
+  ),
+  view(`SELECT DISTINCT ON (window_start, g) window_start, g, v FROM ${hop} ORDER BY v DESC`, drains),
+  view(`SELECT DISTINCT ON (window_end, k) window_end, k FROM ${tumble('a')}`, drains),
+  view(
+    `SELECT window_start, k, sum(v) AS s, rank() OVER (PARTITION BY window_start ORDER BY s) AS r,
+    sum(s) OVER (PARTITION BY window_end) AS total FROM ${hop} GROUP BY window_start, window_end, k QUALIFY r < 3`,
+    drains
+  ),
+  view(
+    `SELECT window_end, sum(v - before) AS change FROM (SELECT window_end, v,
+    lag(v) OVER (PARTITION BY window_start, k ORDER BY _offset) AS before FROM ${tumble('a')}) GROUP BY ALL`,
+    drains
+  ),
+  view(
+    `SELECT window_start, max(n) AS most FROM tumble((SELECT window_start AS s, count(*) AS n FROM ${tumble('a')} GROUP BY ALL),
+    s, INTERVAL 30 SECONDS) GROUP BY ALL`,
+    drains
+  ),
+  view(
+    `SELECT window_end, sum(n) AS n FROM hop((SELECT window_start AS s, k, count(*) AS n FROM ${tumble('a')} GROUP BY ALL),
+    s, INTERVAL 2 SECONDS, INTERVAL 4 SECONDS) GROUP BY ALL`,
+    drains
+  ),
+  view(`SELECT k, window_start, count(*) AS n, median(v) AS m FROM ${session} WHERE v > 0 GROUP BY ALL`, drains),
+  view(`SELECT window_end, count(*) AS n FROM ${session} GROUP BY ALL`, drains),
+  view(`SELECT DISTINCT ON (k, window_start) k, window_start, v FROM ${session} ORDER BY v DESC`, drains),
+  view(
+    `SELECT window_start, avg(n) AS mean FROM tumble((SELECT k, window_end AS e, count(*) AS n FROM ${session} GROUP BY ALL),
+    e, INTERVAL 10 SECONDS) GROUP BY ALL`,
+    drains
+  ),
+  view(
+    `SELECT k, window_end, sum(n) AS n FROM session((SELECT window_end AS e, k, count(*) AS n
+    FROM tumble(a, t, INTERVAL 2 SECONDS) GROUP BY ALL HAVING n % 2 = 1), e, INTERVAL 4 SECONDS, k) GROUP BY ALL`,
+    drains
+  ),
+  view(`SELECT k, max(n) AS most FROM (SELECT window_end, k, count(*) AS n FROM ${hop} GROUP BY ALL) GROUP BY k`),
+  view(`SELECT k, count(*) AS visits FROM (SELECT DISTINCT k, window_end FROM ${session}) GROUP BY k`),
+  view(
+    `SELECT window_end, count(*) AS n FROM ${tumble('a')} GROUP BY ALL QUALIFY row_number() OVER (ORDER BY n DESC, window_end) <= 2`
+  ),
+  view(
+    `SELECT window_end, x, count(*) AS n FROM (SELECT window_end, unnest(l) AS x
+    FROM (SELECT window_end, list(v) AS l FROM ${tumble('a')} GROUP BY ALL)) GROUP BY ALL`,
+    drains
+  ),
+  view(
+    `SELECT e, max(n) AS most FROM (SELECT window_end AS e, count(*) AS n FROM ${tumble('a')} GROUP BY ALL
+    UNION ALL SELECT t, v FROM b) GROUP BY e`
   ),
 
   stream(

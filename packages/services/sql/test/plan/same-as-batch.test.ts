@@ -20,7 +20,7 @@ const record = fc.record({
   g: orNull(fc.constantFrom('x', 'y', 'z')),
   v: orNull(fc.nat(5)),
   // Seconds relative to the step's clock, so that some records are late and some are far ahead.
-  t: orNull(fc.integer({ min: -6, max: 14 })),
+  t: orNull(fc.oneof({ arbitrary: fc.integer({ min: -6, max: 14 }), weight: 3 }, fc.integer({ min: -40, max: 0 }))),
   tags: orNull(fc.array(fc.record({ n: fc.nat(2) }), { maxLength: 2 })),
   key: fc.nat(5),
   isTombstone: fc.nat(4).map((value) => value === 0)
@@ -30,7 +30,7 @@ const steps = fc.array(
   fc.record({
     topics: fc.record({ a: records, b: records, c: records, d: records }),
     advance: fc.nat(9),
-    restarts: fc.boolean()
+    next: fc.constantFrom('continue', 'commit', 'restart')
   }),
   { minLength: 3, maxLength: RUNS > 10 ? 10 : 3, size: 'max' }
 )
@@ -59,33 +59,26 @@ beforeAll(async () => {
 })
 afterAll(() => db.close())
 
-test.each(chosen)(
-  'the final result of a $kind equals a batch run of its SELECT over the accepted records: $select',
-  async (query) => {
-    const plan = await planQuery(db, query, tables)
-    const property = fc.asyncProperty(steps, async (all) => {
-      const runner = new PlanRunner(db, plan, query.kind)
-      await runner.start()
-      let clock = 0
-      for (const [index, { topics, advance, restarts }] of all.entries()) {
-        const preloaded = index === 0 ? all.map((step) => step.topics) : []
-        const recordsOf = (input: PlanInput): string =>
-          recordsSql(
-            input,
-            query.loadsTablesFirst && input.role === 'table' ? preloaded : [topics],
-            clock,
-            index * 1000
-          )
-        await runner.step(recordsOf, `'${timeOf(clock + advance)}'::TIMESTAMP`)
-        clock += advance
-        if (restarts) await runner.restart()
-      }
-      await runner.step((input) => recordsSql(input, [], 0, 0), "'2000-01-01'::TIMESTAMP")
-      expect(runner.results).toEqual(await runner.expected(query.select, tables))
-      if (!query.drains) return
-      await runner.restart()
-      expect(await runner.stateRows()).toBe(0)
-    })
-    await fc.assert(property, { numRuns: RUNS, seed: 23, unbiased: true, endOnFailure: true })
-  }
-)
+test.each(chosen)('a $kind equals a batch run of its SELECT: $select', async (query) => {
+  const plan = await planQuery(db, query, tables)
+  const property = fc.asyncProperty(steps, async (all) => {
+    const runner = new PlanRunner(db, plan, query.kind)
+    await runner.start()
+    let clock = 0
+    for (const [index, { topics, advance, next }] of all.entries()) {
+      const preloaded = index === 0 ? all.map((step) => step.topics) : []
+      const recordsOf = (input: PlanInput): string =>
+        recordsSql(input, query.loadsTablesFirst && input.role === 'table' ? preloaded : [topics], clock, index * 1000)
+      await runner.step(recordsOf, `'${timeOf(clock + advance)}'::TIMESTAMP`)
+      clock += advance
+      if (query.kind === 'view') expect(runner.results).toEqual(await runner.expected(query.select, tables))
+      if (next !== 'continue') await runner[next]()
+    }
+    await runner.step((input) => recordsSql(input, [], 0, 0), "'2000-01-01'::TIMESTAMP")
+    expect(runner.results).toEqual(await runner.expected(query.select, tables))
+    if (!query.drains) return
+    await runner.restart()
+    expect(await runner.stateRows()).toBe(0)
+  })
+  await fc.assert(property, { numRuns: RUNS, seed: 23, unbiased: true, endOnFailure: true })
+})

@@ -32,7 +32,7 @@ async function start(kind: QueryText['kind'], select: string) {
     )
     return runner.results.map((row) => JSON.parse(row) as unknown)
   }
-  return { step, stateRows: () => runner.stateRows() }
+  return { step, runner, stateRows: () => runner.stateRows() }
 }
 
 const perWindow =
@@ -47,11 +47,13 @@ test('a stream emits a window when the watermark reaches the window end, and rej
   expect(await stateRows()).toBe(1)
 })
 
-test('a view shows an open window, and keeps its row after the window has been evicted from the query state', async () => {
-  const { step, stateRows } = await start('view', perWindow)
+test('a view shows an open window, and corrects it after the window has left memory', async () => {
+  const { step, stateRows, runner } = await start('view', perWindow)
   expect(await step(0, ['a', 1, 8, 'x'])).toEqual([window(0, 1)])
   expect(await step(10, ['a', 1, 9, 'x'])).toEqual([window(0, 2)])
+  await runner.commit()
   expect(await stateRows()).toBe(0)
+  expect(await step(99, ['a', 1, 0, 'late'])).toEqual([window(0, 3)])
 })
 
 test('the UTC offset of a text event time is applied, including in comparisons with the watermark', async () => {

@@ -14,7 +14,11 @@ export class PlanBuilder {
   readonly shapes = new Set<string>()
   /** The `row_number()` columns that a filter uses to keep only the top rows. */
   readonly rowNumbers: Id[] = []
+  /** The keys that stages give to rows which have none. A query cannot select them. */
+  readonly rowIds: Id[] = []
   usesRetention = false
+  /** Set if a result depends on rows of any age, so that none may be forgotten. */
+  needsAllRows = false
 
   constructor(query: QueryText, types: ColumnTypes) {
     this.query = query

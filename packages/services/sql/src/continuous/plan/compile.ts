@@ -7,14 +7,12 @@ import { sidesOf } from './stages/join-sides.ts'
 import { join } from './stages/join.ts'
 import { extend, filter, unionAll } from './stages/row-by-row.ts'
 import { lastValuesOf, recordsOf } from './stages/scan.ts'
+import { sessions } from './stages/sessions.ts'
 import { windowFunction } from './stages/top-rows.ts'
-import { fixedWindows, sessions } from './stages/windows.ts'
+import { fixedWindows } from './stages/windows.ts'
 
-/**
- * How a relation is used, ignoring filters and projections: as the query's `output`, as the `versions` (right side) of
- * an ASOF JOIN, or in some other way.
- */
-type Use = 'output' | 'versions' | 'other'
+/** How a relation is used, ignoring filters and projections: as the `versions` (right side) of an ASOF JOIN, or not. */
+type Use = 'versions' | 'other'
 
 export function compile(plan: PlanBuilder, relation: Relation, use: Use = 'other'): Stage {
   switch (relation.kind) {
@@ -23,10 +21,8 @@ export function compile(plan: PlanBuilder, relation: Relation, use: Use = 'other
       return recordsOf(plan, relation, use === 'versions' && relation.table.isCompacted ? 'table' : 'stream')
     case 'filter':
       return filter(plan, compile(plan, relation.input, use), relation.condition)
-    case 'extend': {
-      const unnests = use === 'output' && relation.items.some((item) => item.unnests)
-      return extend(compile(plan, relation.input, unnests ? 'other' : use), relation.items)
-    }
+    case 'extend':
+      return extend(compile(plan, relation.input, use), relation.items)
     case 'windows': {
       const input = compile(plan, relation.input)
       const { spec } = relation
@@ -35,7 +31,7 @@ export function compile(plan: PlanBuilder, relation: Relation, use: Use = 'other
         : fixedWindows(plan, input, relation, spec)
     }
     case 'aggregate':
-      return aggregate(plan, compile(plan, relation.input), relation, use === 'output')
+      return aggregate(plan, compile(plan, relation.input), relation)
     case 'over':
       return windowFunction(plan, compile(plan, relation.input), relation)
     case 'join': {

@@ -1,12 +1,18 @@
 import { isId } from '../../syntax/analysis/ids.ts'
 import type { Condition } from '../../syntax/analysis/relation.ts'
 import { plus } from '../../syntax/window-sql.ts'
+import { HORIZON_VARIABLE } from './aging.ts'
+import type { PlanBuilder } from './builder.ts'
 import { STEP_TIMES } from './plan.ts'
 
 export const PREVIOUS_WATERMARK = `(SELECT previous_watermark FROM ${STEP_TIMES})`
 
 /** The watermark minus `delay` microseconds, for rows whose times lag by that much. */
 export const watermark = (delay: number): string => `(SELECT ${plus('watermark', -delay)} FROM ${STEP_TIMES})`
+
+/** The event time before which a query has no state left. A view keeps its state for much longer than a stream. */
+export const lateBefore = ({ query }: Pick<PlanBuilder, 'query'>): string =>
+  query.kind === 'view' ? `coalesce(getvariable('${HORIZON_VARIABLE}'), '-infinity'::TIMESTAMP)` : PREVIOUS_WATERMARK
 
 export const isBeforeWatermark = (time: string): string => `${time} < ${PREVIOUS_WATERMARK}`
 

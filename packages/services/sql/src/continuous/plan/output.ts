@@ -52,14 +52,15 @@ export function viewOutput(
   selected: readonly NamedColumn[],
   labelOf: (id: Id) => string
 ): PlanOutput {
-  if (stage.keys.length === 0)
+  const keys = stage.keys.filter((ids) => within(ids, plan.rowIds).length === 0)
+  if (keys.length === 0)
     throw new SqlError(
       'invalid',
       'A view keeps one row for each key, but this query only appends rows. Use CREATE STREAM. To create a view instead, add either GROUP BY or QUALIFY row_number() OVER (PARTITION BY key ORDER BY _timestamp DESC) = 1.'
     )
   const { columns, keyColumns, addsRank } =
     plan.query.key === undefined
-      ? withKey(plan, stage, selected, labelOf)
+      ? withKey(plan, keys, selected, labelOf)
       : { columns: selected, keyColumns: chosenKey(plan.query.key, selected), addsRank: false }
   const [ids, key] = [union(columns.map(({ id }) => id)), union(keyColumns.map(({ id }) => id))]
   const { rows } = stage.emit(ids)
@@ -84,7 +85,7 @@ export function viewOutput(
  */
 function withKey(
   plan: PlanBuilder,
-  { keys }: Stage,
+  keys: Stage['keys'],
   columns: readonly NamedColumn[],
   labelOf: (id: Id) => string
 ): { columns: readonly NamedColumn[]; keyColumns: readonly NamedColumn[]; addsRank: boolean } {

@@ -10,6 +10,7 @@ import { topicUseOf } from '../../syntax/topics.ts'
 import { mapTableRefs } from '../../syntax/walk.ts'
 import { expandWindows } from '../../syntax/windows.ts'
 import type { TableDefinition } from '../../tables/table.ts'
+import { isAging } from './aging.ts'
 import { PlanBuilder } from './builder.ts'
 import { compile } from './compile.ts'
 import { streamOutput, viewOutput } from './output.ts'
@@ -43,7 +44,7 @@ export async function planQuery(
   const analyzer = new Analyzer(db, tables, await functionKinds(db), query)
   const { relation, columns } = await analyzeQuery(analyzer, tree)
   const plan = new PlanBuilder(query, analyzer.types)
-  const stage = compile(plan, relation, 'output')
+  const stage = compile(plan, relation)
   const output =
     query.kind === 'stream'
       ? streamOutput(plan, stage, columns)
@@ -56,13 +57,14 @@ export async function planQuery(
       `A query that keeps state cannot use ${analyzer.volatile.name}, because its value can change even if the rows do not. To get the time of a record, use _timestamp.`,
       analyzer.volatile.position
     )
-  if (query.retentionMs !== undefined && !plan.usesRetention)
+  const canForget = plan.state.some(isAging) && !plan.needsAllRows
+  if (query.retentionMs !== undefined && !plan.usesRetention && !canForget)
     throw new SqlError(
       'invalid',
-      'The option retention only applies to a join of two streams without a time bound. Remove it.'
+      'The option retention only applies to a join of two streams without a time bound, and to a view whose rows each depend on one window. Remove it.'
     )
   const shape =
     [...plan.shapes].join(', ') || (stage.isUpdating ? 'filter and projection of a table' : 'filter and projection')
   const inputs = plan.inputs.all.map((input) => input.describe())
-  return { shape, inputs, state: plan.state, step: plan.step, output }
+  return { shape, inputs, state: plan.state, step: plan.step, output, canForget }
 }

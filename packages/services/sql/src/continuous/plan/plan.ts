@@ -1,5 +1,6 @@
 import type { Column } from '../../engine/database.ts'
 import type { TableDefinition } from '../../tables/table.ts'
+import type { Aging } from './aging.ts'
 
 /** A table with one row: `previous_watermark` and `watermark`. Both are TIMESTAMPs that start at `-infinity`. */
 export const STEP_TIMES = 'step_times'
@@ -35,6 +36,8 @@ export interface StateTable {
    * `__is_new` is true only if the key had no row before that change.
    */
   readonly changedKeys: string
+  /** Set if old rows are kept on disk. The table `name` then has only the rows that are in memory. */
+  readonly aging?: Aging
 }
 
 export interface PlanOutput {
@@ -64,12 +67,14 @@ export interface Plan {
   /** The statements of one step, which create their own temporary tables. They also run without new records if the watermark has advanced. */
   readonly step: readonly string[]
   readonly output: PlanOutput
+  /** Whether the state has aging rows, and no result depends on them once their windows are no longer corrected. */
+  readonly canForget: boolean
 }
 
 export interface QueryText {
   readonly kind: 'stream' | 'view'
   readonly select: string
-  /** How long a join without a time bound keeps its rows. */
+  /** How long a join without a time bound keeps its rows, and a view the state of its past windows. */
   readonly retentionMs?: number
   /** The option `key`. */
   readonly key?: string

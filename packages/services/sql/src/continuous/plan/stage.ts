@@ -1,4 +1,5 @@
 import type { Id } from '../../syntax/analysis/relation.ts'
+import type { Span } from './aging.ts'
 
 /**
  * The SQL of a stage. Each field is a table expression for a FROM clause, and has at least the columns that were
@@ -10,8 +11,11 @@ export interface Flow {
    * result. An update is represented as an old row plus a new row.
    */
   readonly rows: string
-  /** The stage's complete result after this step. Applies only to an updating stage. */
-  readonly snapshot: string
+  /**
+   * Returns the result of an updating stage after this step: at least the rows within `span`, or else all rows. Without
+   * a span, it also reads all rows on disk, and keeps the view from forgetting any. It may add statements to the step.
+   */
+  readonly snapshot: (span?: Span) => string
 }
 
 /** A column that says which window a row belongs to. Durations are in microseconds. */
@@ -26,7 +30,7 @@ export interface WindowColumn {
   readonly toEnd: number | undefined
   /** Only for sessions: the key columns by which sessions are partitioned. */
   readonly sessionKeys?: readonly Id[]
-  /** Whether all rows of a window arrive in the same step. Any SQL within such a window needs no state. */
+  /** Only for streams: whether all rows of a window arrive in one step. Any SQL within such a window needs no state. */
   readonly isClosed: boolean
   /** Makes the task reject records for closed windows, and returns how far the rows lag behind the watermark. */
   readonly track: () => number
@@ -52,7 +56,7 @@ export interface Stage {
   /** Whether all of this stage's source topics are read as tables. */
   readonly isTable: boolean
   /**
-   * The unique keys, each of which is a set of columns that identifies a row. An updating stage has at least one key.
+   * The unique keys, each of which is a set of columns that identifies a row. A union or an `unnest` has none.
    */
   readonly keys: readonly (readonly Id[])[]
   readonly windows: readonly WindowColumn[]
@@ -72,12 +76,17 @@ export interface Stage {
 /** The defaults for a stage whose rows no longer correspond to input records. */
 export const derived = { windows: [], origin: undefined, trackTime: () => undefined } as const
 
-export const appended = (rows: string): Flow => ({ rows, snapshot: '' })
+export const appended = (rows: string): Flow => ({
+  rows,
+  snapshot: () => {
+    throw new Error('Appended rows have no snapshot')
+  }
+})
 
 /** Applies the same SQL to the changes and to the whole result. */
 export const mapFlow = ({ rows, snapshot }: Flow, select: (from: string) => string): Flow => ({
   rows: `(${select(rows)})`,
-  snapshot: snapshot && `(${select(snapshot)})`
+  snapshot: (span) => `(${select(snapshot(span))})`
 })
 
 /** Removes duplicate ids, and sorts the rest in the order in which the query introduced them. */

@@ -1,20 +1,25 @@
 import type { Id } from '../../syntax/analysis/relation.ts'
+import { type Aging, diskTableOf, newestOnDisk, type Span, spanAt, staleKeysOf, storedSpan } from './aging.ts'
 import type { PlanBuilder } from './builder.ts'
 import { changes, matching, notMatching, sameValues } from './fragments.ts'
 import { type Flow, without } from './stage.ts'
 
 /**
  * A state table. This class generates every statement that changes the table, so that each change is also reported to
- * the task.
+ * the task. If the table has an `Aging`, some of its rows are on disk. A step changes only the rows in memory, so it must
+ * `read` a row before it changes it.
  */
 export class State {
+  /** The table with the rows that are in memory. */
   readonly name: string
   readonly columns: readonly Id[]
   readonly #plan: PlanBuilder
   readonly #key: readonly Id[]
   readonly #changedKeys: string
+  readonly #aging: Aging | undefined
 
-  constructor(plan: PlanBuilder, purpose: string, key: readonly Id[], others: readonly Id[]) {
+  constructor(plan: PlanBuilder, purpose: string, key: readonly Id[], others: readonly Id[], aging?: Aging) {
+    this.#aging = aging
     this.#plan = plan
     this.#key = key
     this.name = `state_${plan.state.length}_${purpose}`
@@ -25,7 +30,17 @@ export class State {
       type: plan.types.of(name),
       isOptional: plan.types.isOptional(name)
     }))
-    plan.state.push({ name: this.name, columns, key, changedKeys: this.#changedKeys })
+    plan.state.push({ name: this.name, columns, key, changedKeys: this.#changedKeys, ...(aging && { aging }) })
+  }
+
+  /** All rows that are stored now, for use between steps. */
+  get everywhere(): string {
+    return this.#aging ? `(FROM ${this.name} UNION ALL FROM ${this.#onDisk()})` : this.name
+  }
+
+  /** See `Flow.snapshot`. */
+  rows(span?: Span): string {
+    return this.#aging ? `(FROM ${this.name} UNION ALL FROM ${this.#onDisk(this.#within(span))})` : this.name
   }
 
   /** The keys of `rows` must not exist in the state yet. */
@@ -68,7 +83,21 @@ export class State {
 
   /** Returns a table with the stored rows that match a row of `touched` on `columns`. */
   read(touched: string, columns: readonly Id[]): string {
-    return this.#plan.table(`FROM ${matching(this.name, touched, columns)}`)
+    const time = columns.find((id) => this.#aging?.times.includes(id))
+    const span = time === undefined ? undefined : spanAt(time, touched)
+    return this.readWhere(span, (stored) => `FROM ${matching(stored, touched, columns)}`)
+  }
+
+  /** Returns a table with the stored rows that `select` chooses, all of which are within `span`. */
+  readWhere(span: Span | undefined, select: (stored: string) => string): string {
+    if (this.#aging) {
+      const thawed = this.#plan.table(select(this.#onDisk(this.#within(span))))
+      this.#plan.step.push(
+        `INSERT INTO ${this.name} FROM ${thawed}`,
+        `INSERT INTO ${staleKeysOf(this.name)} SELECT ${this.#key.join(', ')} FROM ${thawed}`
+      )
+    }
+    return this.#plan.table(select(this.name))
   }
 
   /** Replaces the stored rows `before` with the result of `select`, and returns the difference. */
@@ -79,7 +108,25 @@ export class State {
     )
     const added = `(FROM ${difference} WHERE NOT __old)`
     this.write(added, notMatching(`(FROM ${difference} WHERE __old)`, added, this.#key))
-    return { rows: difference, snapshot: this.name }
+    return { rows: difference, snapshot: (span) => this.rows(span) }
+  }
+
+  #onDisk(condition = 'true'): string {
+    return notMatching(`(FROM ${diskTableOf(this.name)} WHERE ${condition})`, staleKeysOf(this.name), this.#key)
+  }
+
+  /** Returns a condition for the rows on disk. It is the constant NULL if the whole span is newer than they are. */
+  #within(span: Span | undefined): string {
+    const stored = span && storedSpan(this.#aging!, span)
+    if (!stored) {
+      this.#plan.needsAllRows = true
+      return 'true'
+    }
+    const { column, rows, lowest, highest } = stored
+    const variable = `span_${this.#plan.step.length}`
+    this.#plan.step.push(`SET VARIABLE ${variable} = (SELECT [min(${lowest}), max(${highest})] FROM ${rows}
+      WHERE ${lowest} <= getvariable('${newestOnDisk(this.name, column)}'))`)
+    return `${column} BETWEEN getvariable('${variable}')[1] AND getvariable('${variable}')[2]`
   }
 
   #report(rows: string, { isNew = false } = {}): void {

@@ -4,7 +4,9 @@ import { KafkaError } from '@gregor/client'
 import type { ChildContext } from '@gregor/runtime/child'
 import type { AppendableDatabase } from '../../engine/database.ts'
 import { SqlError } from '../../sql-error.ts'
+import { isAging } from '../plan/aging.ts'
 import { type Plan, STEP_TIMES } from '../plan/plan.ts'
+import { creatingDisk } from './disk-tables.ts'
 import type { InputPartition, Portion } from './input-partition.ts'
 import { PackedRows } from './packed-rows.ts'
 import { type Admission, StepInput } from './step-input.ts'
@@ -65,7 +67,8 @@ export class Stepper {
     const statements = [
       setTimes(-Infinity, -Infinity),
       ...this.#inputs.map(({ reset }) => reset),
-      ...state.flatMap((table) => [emptyTable(table.name, table.columns), emptyChangedKeys(table)])
+      ...state.flatMap((table) => [emptyTable(table.name, table.columns), emptyChangedKeys(table)]),
+      ...state.filter(isAging).flatMap(creatingDisk)
     ]
     await this.#database.run(statements.join(';\n'))
   }

@@ -1,22 +1,34 @@
 import { idsIn } from '../../../syntax/analysis/ids.ts'
 import { type Aggregate, type AggregateCall, type Id, unsupported } from '../../../syntax/analysis/relation.ts'
 import type { PlanBuilder } from '../builder.ts'
-import { groupBy, matching } from '../fragments.ts'
+import { groupBy } from '../fragments.ts'
 import { appended, derived, type Flow, type Stage, union } from '../stage.ts'
 import { State } from '../state.ts'
 import { keyOf, mergeAggregates, operandsOf } from './merged-aggregate.ts'
 import { isMergeable, MERGEABLE_NAMES } from './partials.ts'
-import { boundsOf, closed, keysWithOneBound, untilClosed, windowAmong } from './windows.ts'
+import {
+  agingOf,
+  boundsOf,
+  closed,
+  keysWithOneBound,
+  retainedByWindow,
+  rowsMatching,
+  untilClosed,
+  windowAmong
+} from './windows.ts'
 
-/**
- * `isLast` is true if only filters and projections follow. In that case, a view can show windows that are still open.
- */
-export function aggregate(plan: PlanBuilder, input: Stage, { groups, calls }: Aggregate, isLast: boolean): Stage {
+export function aggregate(plan: PlanBuilder, input: Stage, { groups: written, calls }: Aggregate): Stage {
+  const window = windowAmong(input, written)
+  const isView = plan.query.kind === 'view'
+  // Only its end says when a session can leave memory. The start and the keys determine the end, so no group is split.
+  const groups = isView && window && window.toEnd === undefined ? [...new Set([...written, window.twin])] : written
+  const bounds = window && closed(boundsOf(input, window).filter(({ id }) => groups.includes(id)))
   const stage = (isUpdating: boolean, emit: (used: readonly AggregateCall[]) => Flow): Stage => ({
     ...derived,
+    ...bounds,
     isUpdating,
     isTable: input.isTable,
-    keys: keysWithOneBound(input, groups),
+    keys: keysWithOneBound(input, written),
     emit: (needed) => {
       const flow = emit(calls.filter(({ id }) => needed.includes(id)))
       plan.shapes.add(calls.length > 0 ? 'aggregate' : 'distinct')
@@ -25,30 +37,31 @@ export function aggregate(plan: PlanBuilder, input: Stage, { groups, calls }: Ag
   })
   if (input.isUpdating) return stage(true, (used) => recompute(plan, input, groups, used))
 
-  const window = windowAmong(input, groups)
   const unmergeable = calls.find((call) => !isMergeable(call))
   if (!window) {
     if (unmergeable) throw unsupported(whyNotMergeable(unmergeable), unmergeable.position)
     const emits = calls.length > 0 ? 'changes' : 'new'
     return {
-      ...stage(emits === 'changes', (used) => mergeAggregates(plan, input, { groups, calls: used, window, emits })),
+      ...stage(emits === 'changes', (used) => mergeAggregates(plan, input, { groups, calls: used, emits })),
       // DISTINCT emits a new row in the same step in which the row arrives.
       trackTime: emits === 'new' ? input.trackTime : derived.trackTime
     }
   }
-  const bounds = closed(boundsOf(input, window).filter(({ id }) => groups.includes(id)))
+  if (isView && unmergeable) {
+    const source = retainedByWindow(plan, input, window)
+    return stage(true, (used) => recompute(plan, source, groups, used))
+  }
+  if (isView) {
+    const merging = { groups, aging: agingOf(input, groups), emits: calls.length > 0 ? 'changes' : 'new' } as const
+    return stage(calls.length > 0, (used) => mergeAggregates(plan, input, { ...merging, calls: used }))
+  }
   if (window.isClosed || unmergeable) {
     const source = untilClosed(plan, input, window)
-    const emit = (used: readonly AggregateCall[]): Flow =>
+    return stage(false, (used) =>
       appended(`(${groupedSql(groups, groups, used, source.emit(columnsFor(groups, used), operandsOf(used)).rows)})`)
-    return { ...stage(false, emit), ...bounds }
+    )
   }
-  if (isLast && plan.query.kind === 'view')
-    return stage(true, (used) => mergeAggregates(plan, input, { groups, calls: used, window, emits: 'changes' }))
-  return {
-    ...stage(false, (used) => mergeAggregates(plan, input, { groups, calls: used, window, emits: 'closed' })),
-    ...bounds
-  }
+  return stage(false, (used) => mergeAggregates(plan, input, { groups, calls: used, window, emits: 'closed' }))
 }
 
 const columnsFor = (groups: readonly Id[], calls: readonly AggregateCall[]): Id[] =>
@@ -67,17 +80,19 @@ const groupedSql = (
  * from its rows.
  */
 function recompute(plan: PlanBuilder, input: Stage, groups: readonly Id[], calls: readonly AggregateCall[]): Flow {
-  const { rows, snapshot } = input.emit(columnsFor(groups, calls))
+  const flow = input.emit(columnsFor(groups, calls))
   const key = keyOf(plan, groups)
   const state = new State(
     plan,
     'results',
     key.ids,
-    calls.map(({ id }) => id)
+    calls.map(({ id }) => id),
+    agingOf(input, groups)
   )
   if (groups.length === 0)
-    return state.replace(plan.table(`FROM ${state.name}`), groupedSql(key.items, groups, calls, snapshot))
-  return state.replace(state.read(rows, groups), groupedSql(groups, groups, calls, matching(snapshot, rows, groups)))
+    return state.replace(plan.table(`FROM ${state.name}`), groupedSql(key.items, groups, calls, flow.snapshot()))
+  const before = state.read(flow.rows, groups)
+  return state.replace(before, groupedSql(groups, groups, calls, rowsMatching(input, flow, flow.rows, groups)))
 }
 
 function whyNotMergeable({ name, isOrdered }: AggregateCall): string {

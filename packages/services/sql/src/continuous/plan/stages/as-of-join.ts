@@ -5,7 +5,8 @@ import { isBeforeWatermark, matching, partitionBy, PREVIOUS_WATERMARK, watermark
 import { appended, type Stage, union } from '../stage.ts'
 import { State } from '../state.ts'
 import { columnsOf, type Sides } from './join-sides.ts'
-import { storeRows, trackTime } from './windows.ts'
+import { storeRows } from './retained.ts'
+import { trackTime } from './windows.ts'
 
 /**
  * Buffers each left row until the watermark passes it. By then, the version of the right row that was valid at the left

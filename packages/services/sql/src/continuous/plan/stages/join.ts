@@ -54,7 +54,7 @@ function lookupJoin(plan: PlanBuilder, sides: Sides): Stage {
       )
       const { rows } = stream.emit(columnsOf(left, sides, needed))
       plan.shapes.add('join with a table')
-      return appended(joinSql(sides, rows, snapshot))
+      return appended(joinSql(sides, rows, snapshot()))
     }
   }
 }
@@ -80,9 +80,9 @@ function tableJoin(plan: PlanBuilder, sides: Sides): Stage {
       const constant: Id[] = key.length === 0 ? [plan.types.add('BOOLEAN')] : []
       const state = new State(plan, 'joined', [...key, ...constant], columns)
       const touched = plan.table(
-        `SELECT ${list(leftKey)} FROM ${a.rows} UNION ALL SELECT ${list(leftKey)} FROM ${a.snapshot} l SEMI JOIN ${b.rows} r ON ${on}`
+        `SELECT ${list(leftKey)} FROM ${a.rows} UNION ALL SELECT ${list(leftKey)} FROM ${a.snapshot()} l SEMI JOIN ${b.rows} r ON ${on}`
       )
-      const joined = joinSql(sides, matching(a.snapshot, touched, leftKey), b.snapshot)
+      const joined = joinSql(sides, matching(a.snapshot(), touched, leftKey), b.snapshot())
       plan.shapes.add('join of tables')
       return state.replace(
         state.read(touched, leftKey),

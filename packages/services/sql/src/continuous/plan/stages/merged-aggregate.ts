@@ -1,5 +1,6 @@
 import { idsIn } from '../../../syntax/analysis/ids.ts'
 import type { AggregateCall, Id } from '../../../syntax/analysis/relation.ts'
+import type { Aging } from '../aging.ts'
 import type { PlanBuilder } from '../builder.ts'
 import { changes, groupBy, notMatching, onlyIf, sameValues } from '../fragments.ts'
 import { appended, type Flow, mapFlow, type Stage, union, type WindowColumn } from '../stage.ts'
@@ -10,8 +11,10 @@ import { hasClosed } from './windows.ts'
 export interface Merging {
   readonly groups: readonly Id[]
   readonly calls: readonly AggregateCall[]
-  /** A group leaves the state when this window closes. */
-  readonly window: WindowColumn | undefined
+  /** In a stream, a group leaves the state when this window closes. */
+  readonly window?: WindowColumn | undefined
+  /** In a view, this says when a group leaves memory. */
+  readonly aging?: Aging | undefined
   /**
    * With `changes`, a group is emitted whenever it changes. Otherwise it is emitted once: when it first appears
    * (`new`), or when its window closes (`closed`).
@@ -21,7 +24,7 @@ export interface Merging {
 
 /** Aggregates the new rows of a step, and merges the results into the stored ones. */
 export function mergeAggregates(plan: PlanBuilder, input: Stage, merging: Merging): Flow {
-  const { groups, calls, window, emits } = merging
+  const { groups, calls, window, aging, emits } = merging
   const distinct = calls.filter(needsDistinctValues)
   const flow = input.emit(union(groups, idsIn(...calls.map(({ sql }) => sql))), operandsOf(calls))
   const rows = distinct.length > 0 ? plan.table(`FROM ${flow.rows}`) : flow.rows
@@ -55,7 +58,8 @@ export function mergeAggregates(plan: PlanBuilder, input: Stage, merging: Mergin
     plan,
     'groups',
     key.ids,
-    parts.map(({ id }) => id)
+    parts.map(({ id }) => id),
+    aging
   )
   const fresh = plan.table(partials.join(' UNION ALL BY NAME '))
   const before = state.read(fresh, groups)
@@ -68,10 +72,9 @@ export function mergeAggregates(plan: PlanBuilder, input: Stage, merging: Mergin
   else state.insert(added)
 
   const finish = (from: string): string => `SELECT ${['*', ...results].join(', ')} FROM ${from}`
-  if (window && emits === 'closed') return mapFlow(appended(state.take(hasClosed(window))), finish)
-  if (window) state.delete(hasClosed(window))
+  if (window) return mapFlow(appended(state.take(hasClosed(window))), finish)
   if (emits === 'new') return appended(added)
-  return mapFlow({ rows: changes(state.columns, before, after), snapshot: state.name }, finish)
+  return mapFlow({ rows: changes(state.columns, before, after), snapshot: (span) => state.rows(span) }, finish)
 }
 
 /** The expressions that aggregates evaluate for each row. */
@@ -95,7 +98,7 @@ export function keyOf(plan: PlanBuilder, groups: readonly Id[]): { ids: readonly
 function unseenValues(
   plan: PlanBuilder,
   rows: string,
-  { groups, window }: Merging,
+  { groups, window, aging }: Merging,
   calls: readonly AggregateCall[]
 ): { rows: string; calls: AggregateCall[] } {
   const { sql, type } = calls[0]?.operands[0] ?? { sql: '', type: '' }
@@ -109,7 +112,8 @@ function unseenValues(
     plan,
     'distinct',
     key,
-    flags.map(({ id }) => id)
+    flags.map(({ id }) => id),
+    aging
   )
   const seen = flags.map(({ id, filter = 'true' }) => `count(*) FILTER (${filter}) > 0 AS ${id}`)
   const merged = flags.map(
@@ -117,11 +121,13 @@ function unseenValues(
   )
   // As in SQL, the value is not computed for a row that is rejected by every FILTER.
   const accepted = flags.map(({ filter = 'true' }) => `(${filter})`).join(' OR ')
+  const values = plan.table(
+    `SELECT ${[...key, ...seen].join(', ')} FROM (SELECT *, ${sql} AS ${value} FROM ${rows} WHERE ${accepted})
+    WHERE ${value} IS NOT NULL${groupBy(key)}`
+  )
   const unseen = plan.table(
-    `SELECT ${[...key.map((id) => `a.${id}`), ...merged].join(', ')}
-    FROM (SELECT ${[...key, ...seen].join(', ')} FROM (SELECT *, ${sql} AS ${value} FROM ${rows} WHERE ${accepted})
-      WHERE ${value} IS NOT NULL${groupBy(key)}) a
-    LEFT JOIN ${state.name} b ON ${sameValues(key)} WHERE ${flags.map(({ id }) => `new${id}`).join(' OR ')}`
+    `SELECT ${[...key.map((id) => `a.${id}`), ...merged].join(', ')} FROM ${values} a
+    LEFT JOIN ${state.read(values, key)} b ON ${sameValues(key)} WHERE ${flags.map(({ id }) => `new${id}`).join(' OR ')}`
   )
   if (flags.length > 1) state.write(unseen)
   else state.insert(unseen)

@@ -2,7 +2,8 @@ import { idsIn, isId, substitute } from '../../../syntax/analysis/ids.ts'
 import { type Computed, type Condition, type Id, type Union, unsupported } from '../../../syntax/analysis/relation.ts'
 import type { PlanBuilder } from '../builder.ts'
 import { list, onlyIf } from '../fragments.ts'
-import { appended, mapFlow, type Stage, union, without } from '../stage.ts'
+import { type Flow, mapFlow, type Stage, union, without } from '../stage.ts'
+import { retained } from './retained.ts'
 
 export function filter(plan: PlanBuilder, input: Stage, { sql, comparison }: Condition): Stage {
   // After a filter such as `rank = 1`, the rank is not needed to identify a row.
@@ -27,9 +28,12 @@ export function filter(plan: PlanBuilder, input: Stage, { sql, comparison }: Con
   }
 }
 
+/** The rows of windows change in a view, but they can be used wherever a stream can use them. */
+const isUpdatingTable = ({ isUpdating, windows }: Stage): boolean => isUpdating && windows.length === 0
+
 export function extend(input: Stage, items: readonly Computed[]): Stage {
   const unnested = items.filter(({ unnests }) => unnests).flatMap(({ ids }) => ids)
-  if (unnested.length > 0 && input.isUpdating)
+  if (unnested.length > 0 && isUpdatingTable(input))
     throw unsupported(
       'A continuous query cannot unnest a table or an aggregate, because the resulting rows have no key. Unnest a stream, such as history(topic).'
     )
@@ -67,11 +71,13 @@ export function withColumns(input: Stage, items: readonly Computed[]): Stage {
   }
 }
 
-export function unionAll(plan: PlanBuilder, { ids, branches }: Union, inputs: readonly Stage[]): Stage {
-  if (inputs.some(({ isUpdating }) => isUpdating))
+export function unionAll(plan: PlanBuilder, { ids, branches }: Union, written: readonly Stage[]): Stage {
+  if (written.some(isUpdatingTable))
     throw unsupported(
       'UNION can only combine streams, but one side is a table or an aggregate. Write both sides to topics, and combine those with history(topic).'
     )
+  const isUpdating = written.some((input) => input.isUpdating)
+  const inputs = written.map((input) => (isUpdating && !input.isUpdating ? retained(plan, input, 'union_rows') : input))
   const origin = {
     timestamp: plan.types.add('TIMESTAMP'),
     key: plan.types.add('VARCHAR'),
@@ -86,7 +92,7 @@ export function unionAll(plan: PlanBuilder, { ids, branches }: Union, inputs: re
     return { input, valueOf: (id: Id) => values.get(id) ?? `NULL::${plan.types.of(id)}` }
   })
   return {
-    isUpdating: false,
+    isUpdating,
     isTable: false,
     keys: [],
     windows: [],
@@ -96,12 +102,19 @@ export function unionAll(plan: PlanBuilder, { ids, branches }: Union, inputs: re
       return delays.every((delay) => delay !== undefined) ? Math.max(...delays) : undefined
     },
     emit: (needed) => {
-      const selects = sides.map(({ input, valueOf }) => {
-        const { rows } = input.emit(idsIn(...needed.map(valueOf)))
-        return `SELECT ${list(needed.map((id) => `${valueOf(id)} AS ${id}`))} FROM ${rows}`
-      })
+      const flows = sides.map(({ input, valueOf }) => input.emit(idsIn(...needed.map(valueOf))))
+      const combined = (from: (flow: Flow) => string, ...others: string[]): string => {
+        const selects = sides.map(({ valueOf }, index) => {
+          const items = [...needed.map((id) => `${valueOf(id)} AS ${id}`), ...others]
+          return `SELECT ${list(items)} FROM ${from(flows[index]!)}`
+        })
+        return `(${selects.join(' UNION ALL ')})`
+      }
       plan.shapes.add('union')
-      return appended(`(${selects.join(' UNION ALL ')})`)
+      return {
+        rows: combined(({ rows }) => rows, ...(isUpdating ? ['__old'] : [])),
+        snapshot: () => combined(({ snapshot }) => snapshot())
+      }
     }
   }
 }

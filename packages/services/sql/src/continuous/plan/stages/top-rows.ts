@@ -1,10 +1,19 @@
 import { idsIn } from '../../../syntax/analysis/ids.ts'
 import { type Id, type Over, unsupported } from '../../../syntax/analysis/relation.ts'
 import type { PlanBuilder } from '../builder.ts'
-import { matching, notMatching, partitionBy } from '../fragments.ts'
+import { notMatching, partitionBy } from '../fragments.ts'
 import { appended, derived, mapFlow, type Stage, union, without } from '../stage.ts'
 import { State } from '../state.ts'
-import { boundsOf, closed, keysWithOneBound, untilClosed, windowAmong } from './windows.ts'
+import {
+  agingOf,
+  boundsOf,
+  closed,
+  keysWithOneBound,
+  retainedByWindow,
+  rowsMatching,
+  untilClosed,
+  windowAmong
+} from './windows.ts'
 
 export function windowFunction(plan: PlanBuilder, input: Stage, over: Over): Stage {
   const { id, name, partition, limit } = over
@@ -12,6 +21,12 @@ export function windowFunction(plan: PlanBuilder, input: Stage, over: Over): Sta
   const keys = [...(limit === 1 ? partitionKeys : []), ...partitionKeys.map((key) => [...key, id]), ...input.keys]
   if (name === 'row_number' && limit !== undefined) plan.rowNumbers.push(id)
   const window = windowAmong(input, partition)
+  if (window && plan.query.kind === 'view') {
+    const bounds = closed(boundsOf(input, window))
+    if (name === 'row_number' && limit !== undefined) return { ...topRows(plan, input, over, limit), ...bounds, keys }
+    const stage = recomputedOver(plan, retainedByWindow(plan, input, window), over)
+    return { ...stage, ...bounds, keys: [...keys, ...stage.keys] }
+  }
   if (window) {
     const source = untilClosed(plan, input, window)
     return {
@@ -39,6 +54,24 @@ export function windowFunction(plan: PlanBuilder, input: Stage, over: Over): Sta
   if (!input.isUpdating && limit === 1 && over.orders.length === 0 && partition.length > 0)
     return { ...firstArrivals(plan, input, over), keys }
   return { ...topRows(plan, input, over, limit), keys }
+}
+
+/** Computes a window function again for each partition that a step changes. */
+function recomputedOver(plan: PlanBuilder, input: Stage, { id, sql, partition }: Over): Stage {
+  const aging = agingOf(input, partition)
+  const key = input.keys.at(-1)
+  if (!key) throw unsupported('A window function in a view needs rows that have a key. Group them first.')
+  return {
+    ...input,
+    emit: (needed) => {
+      const columns = union(without(needed, [id]), idsIn(sql), key, aging?.times ?? [])
+      const flow = input.emit(columns)
+      const state = new State(plan, 'over', key, [...columns, id], aging)
+      const before = state.read(flow.rows, partition)
+      plan.shapes.add('window function')
+      return state.replace(before, `SELECT *, ${sql} AS ${id} FROM ${rowsMatching(input, flow, flow.rows, partition)}`)
+    }
+  }
 }
 
 /** Without an order, the first row of a key is never replaced. So the result is a stream, and only keys are stored. */
@@ -69,21 +102,22 @@ function topRows(plan: PlanBuilder, input: Stage, { id, partition, orders }: Ove
   const direction = orders[0]?.isDescending ? 'DESC' : 'ASC'
   const tieBreakers: readonly Id[] = input.origin ? [input.origin.offset] : (input.keys[0] ?? [])
   const order = [...orders.map(({ sql }) => sql), ...tieBreakers.map((column) => `${column} ${direction}`)]
+  const aging = agingOf(input, partition)
   return {
     ...derived,
     isUpdating: true,
     isTable: input.isTable,
     keys: [],
     emit: (needed) => {
-      const columns = union(without(needed, [id]), partition, idsIn(...order))
+      const columns = union(without(needed, [id]), partition, idsIn(...order), aging?.times ?? [])
       const flow = input.emit(columns)
-      const state = new State(plan, 'top', [...partition, id], columns)
+      const state = new State(plan, 'top', [...partition, id], columns, aging)
       const rows = input.isUpdating ? flow.rows : plan.table(`FROM ${flow.rows}`)
       const before = state.read(rows, partition)
       // In a stream, a row that has dropped out of the top rows can never return, so the only earlier rows to consider
       // are the stored ones.
       const candidates = input.isUpdating
-        ? matching(flow.snapshot, rows, partition)
+        ? rowsMatching(input, flow, rows, partition)
         : `(FROM ${before} UNION ALL BY NAME FROM ${rows})`
       const rank = `row_number() OVER (${partitionBy(partition)}${order.length > 0 ? ` ORDER BY ${order.join(', ')}` : ''})`
       plan.shapes.add(`top ${limit}`)

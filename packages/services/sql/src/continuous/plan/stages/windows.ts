@@ -1,10 +1,11 @@
 import { idsIn } from '../../../syntax/analysis/ids.ts'
 import { type Id, unsupported, type Windows } from '../../../syntax/analysis/relation.ts'
-import { type FixedWindowSpec, firstWindowStart, plus, sessionsOf, windowStarts } from '../../../syntax/window-sql.ts'
+import { type FixedWindowSpec, firstWindowStart, plus, windowStarts } from '../../../syntax/window-sql.ts'
+import { type Aging, agingAfter, spanAt } from '../aging.ts'
 import type { PlanBuilder } from '../builder.ts'
-import { groupBy, isBeforeWatermark, matching, PREVIOUS_WATERMARK, sameValues, watermark } from '../fragments.ts'
-import { appended, type LateRule, type Stage, union, type WindowColumn, without } from '../stage.ts'
-import { State } from '../state.ts'
+import { lateBefore, matching, watermark } from '../fragments.ts'
+import { appended, type Flow, type LateRule, type Stage, union, type WindowColumn, without } from '../stage.ts'
+import { retained, storeRows } from './retained.ts'
 import { extend, filter, withColumns } from './row-by-row.ts'
 
 export function trackTime(input: Stage, time: string, isLate: LateRule): number {
@@ -35,85 +36,26 @@ export function fixedWindows(
           [...key, end]
         ])
       : input.keys
-  if (input.isUpdating) return { ...stage, keys }
+  const hasKey = keys.some((key) => key.length > 0)
+  if (input.isUpdating && !(hasKey && input.trackTime(time, undefined) !== undefined))
+    return { ...stage, keys, windows: [] }
   const track = (): number => {
     plan.shapes.add(spec.kind === 'hop' ? 'hopping windows' : 'tumbling windows')
-    return trackTime(input, time, (sql) => `${plus(firstWindowStart(spec, sql), spec.size)} <= ${PREVIOUS_WATERMARK}`)
+    return trackTime(input, time, (sql) => `${plus(firstWindowStart(spec, sql), spec.size)} <= ${lateBefore(plan)}`)
   }
   const windows = [
     { id: start, twin: end, toEnd: spec.size, isClosed: false, track },
     { id: end, twin: start, toEnd: 0, isClosed: false, track }
   ]
-  return {
+  const windowed: Stage = {
     ...stage,
     keys,
     windows,
     trackTime: (sql, isLate) =>
       idsIn(sql).some((id) => id === start || id === end) ? undefined : input.trackTime(sql, isLate)
   }
-}
-
-/** Keeps the rows of each session until no further record can extend the session. */
-export function sessions(plan: PlanBuilder, input: Stage, { time, keys, start, end }: Windows, gap: number): Stage {
-  if (input.isUpdating)
-    throw unsupported('session() needs a stream, but its input is compacted or aggregated. Use history(topic).')
-  const delay = trackTime(input, time, isBeforeWatermark)
-  const common = { sessionKeys: keys, isClosed: true, track: () => delay }
-  const windows = [
-    { ...common, id: start, twin: end, toEnd: undefined },
-    { ...common, id: end, twin: start, toEnd: 0 }
-  ]
-  return {
-    ...input,
-    ...closed(windows),
-    origin: input.origin && { ...input.origin, isInOrder: false },
-    emit: (needed, later = []) => {
-      const columns = union(without(needed, [start, end]), keys, [time])
-      const state = storeRows(
-        plan,
-        'session_rows',
-        `(FROM ${input.emit(columns).rows} WHERE isfinite(${time}))`,
-        columns,
-        later
-      )
-      // A key's session can close in this step only if the watermark has just passed `time + gap` for one of that key's
-      // rows.
-      const gapEnd = plus(time, gap + delay)
-      const due = `(FROM ${state.name} WHERE ${gapEnd} < ${watermark(0)} AND ${gapEnd} >= ${PREVIOUS_WATERMARK})`
-      // Time is divided into slices that are one gap long. All rows in a slice share a session, so only the first and
-      // last time of each slice are sorted, which keeps a step cheap while a long session is open.
-      const slice = `${firstWindowStart({ kind: 'tumble', size: gap }, time)} AS __slice`
-      const sliceKey = [...keys, '__slice']
-      const edges = `(SELECT ${[...keys, slice].join(', ')}, unnest(list_distinct([min(${time}), max(${time})])) AS __edge
-        FROM ${matching(state.name, due, keys)}${groupBy(sliceKey)})`
-      const all = sessionsOf(edges, gap, { time: '__edge', keys, start, end })
-      const ended = plan.table(
-        `SELECT DISTINCT ${sliceKey.join(', ')}, ${start}, ${end} FROM (${all}) WHERE ${end} < ${watermark(delay)}`
-      )
-      const rows = plan.table(
-        `SELECT a.* EXCLUDE (__slice), ${start}, ${end} FROM (SELECT *, ${slice} FROM ${state.name}) a JOIN ${ended} b ON ${sameValues(sliceKey)}`
-      )
-      state.remove(rows)
-      plan.shapes.add('session windows')
-      return appended(rows)
-    }
-  }
-}
-
-/** Declares a state table for rows that have no key of their own, and adds `rows` to it. */
-export function storeRows(
-  plan: PlanBuilder,
-  purpose: string,
-  rows: string,
-  columns: readonly Id[],
-  later: readonly string[]
-): State {
-  const rowId = plan.types.add('UUID')
-  const state = new State(plan, purpose, [rowId], columns)
-  const arrivals = plan.table(`SELECT uuid() AS ${rowId}, ${columns.join(', ')} FROM ${rows}`)
-  plan.check(arrivals, columns, later)
-  state.insert(arrivals)
-  return state
+  // The input forgets its rows by its own windows, which may be shorter than these.
+  return input.isUpdating ? retained(plan, windowed, 'window_rows', agingOf(windowed, [start])) : windowed
 }
 
 /** Returns the window that `columns` identify, if there is one. */
@@ -143,7 +85,30 @@ export function closed(windows: readonly WindowColumn[]): Pick<Stage, 'windows' 
 export const boundsOf = (stage: Stage, { id, twin }: WindowColumn): WindowColumn[] =>
   stage.windows.filter((window) => window.id === id || window.id === twin)
 
-/** Holds rows back until their window closes. */
+/** In a view, state that is kept by `columns` leaves memory with the window that they identify, if there is one. */
+export function agingOf(stage: Stage, columns: readonly Id[]): Aging | undefined {
+  const window = windowAmong(stage, columns)
+  if (!window) return undefined
+  const { id, twin, toEnd, sessionKeys, track } = window
+  if (toEnd === undefined) return { ...agingAfter(twin, track()), times: [twin, id] }
+  const other = stage.windows.find((bound) => bound.id === twin)
+  if (sessionKeys) return { ...agingAfter(id, track()), times: other && columns.includes(twin) ? [id, twin] : [id] }
+  // A record can extend a session at its very end, whereas the end of these windows is exclusive.
+  const aging = agingAfter(id, track() + toEnd - 1)
+  return other ? { ...aging, twin: { id: twin, micros: other.toEnd! - toEnd } } : aging
+}
+
+/** Selects the rows of an updating stage that match a row of `touched` on `columns`. */
+export function rowsMatching(stage: Stage, flow: Flow, touched: string, columns: readonly Id[]): string {
+  const window = windowAmong(stage, columns)
+  return matching(flow.snapshot(window && spanAt(window.id, touched)), touched, columns)
+}
+
+/** In a view, keeps the rows of a window so that its result can be computed again. */
+export const retainedByWindow = (plan: PlanBuilder, input: Stage, window: WindowColumn): Stage =>
+  input.isUpdating ? input : retained(plan, input, 'window_rows', agingOf(input, [window.id]))
+
+/** In a stream, holds rows back until their window closes. */
 export function untilClosed(plan: PlanBuilder, input: Stage, window: WindowColumn): Stage {
   if (window.isClosed) return input
   return {

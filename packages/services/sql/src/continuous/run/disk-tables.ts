@@ -1,0 +1,59 @@
+/**
+ * The SQL for the rows of a view's state that have left memory. A row on disk is never changed in place. A step copies
+ * it back and notes its key as stale, and the next move replaces it.
+ */
+import { type AgingTable, diskTableOf, newestOnDisk, staleKeysOf } from '../plan/aging.ts'
+import { emptyTable, keyColumnsOf, sameKey } from './tables.ts'
+
+const emptyStaleKeys = (table: AgingTable): string => emptyTable(staleKeysOf(table.name), keyColumnsOf(table))
+
+/** Keeps the rows that the file already has. The state table must exist. */
+export const creatingDisk = (table: AgingTable): string[] => [
+  `CREATE TABLE IF NOT EXISTS ${diskTableOf(table.name)} AS FROM ${table.name} LIMIT 0`,
+  emptyStaleKeys(table),
+  ...notingNewest(table)
+]
+
+export const notingNewest = ({ name, aging }: AgingTable): string[] =>
+  aging.times.map(
+    (time) => `SET VARIABLE ${newestOnDisk(name, time)} = (SELECT max(${time}) FROM ${diskTableOf(name)})`
+  )
+
+/** Selects the rows on disk that meet the condition and are not stale. */
+export const rowsOnDisk = (table: AgingTable, condition: string): string =>
+  `SELECT d.* FROM (FROM ${diskTableOf(table.name)} WHERE ${condition}) d
+  ANTI JOIN ${staleKeysOf(table.name)} s ON ${sameKey(table, 'd', 's')}`
+
+/** Brings the file up to date, and moves the rows that are behind the watermark into it. */
+export function movingOut(table: AgingTable, watermark: string): string[] {
+  const { name, aging } = table
+  const isBehind = aging.isBehind(watermark)
+  return [
+    `DELETE FROM ${diskTableOf(name)} d USING ${staleKeysOf(name)} s WHERE ${sameKey(table, 'd', 's')}`,
+    emptyStaleKeys(table),
+    `INSERT INTO ${diskTableOf(name)} FROM ${name} WHERE ${isBehind} ORDER BY ${aging.times[0]}`,
+    `CREATE OR REPLACE TEMP TABLE ${name} AS FROM ${name} WHERE (${isBehind}) IS NOT TRUE`,
+    ...notingNewest(table)
+  ]
+}
+
+/** Copies the rows that are not behind the watermark to memory. */
+export const bringingBack = (table: AgingTable, watermark: string): string[] => [
+  `CREATE OR REPLACE TEMP TABLE chosen_rows AS ${rowsOnDisk(table, `(${table.aging.isBehind(watermark)}) IS NOT TRUE`)}`,
+  `INSERT INTO ${table.name} FROM chosen_rows`,
+  `INSERT INTO ${staleKeysOf(table.name)} SELECT ${table.key.join(', ')} FROM chosen_rows`,
+  'DROP TABLE chosen_rows'
+]
+
+/** Deletes the rows that are behind the horizon, but at most `rowsMax` of those on disk, and reports their keys. */
+export function forgetting(table: AgingTable, horizon: string, rowsMax: number): string[] {
+  const { name, changedKeys, aging } = table
+  const [key, isBehind] = [table.key.join(', '), aging.isBehind(horizon)]
+  return [
+    `CREATE OR REPLACE TEMP TABLE chosen_rows AS SELECT ${key} FROM (${rowsOnDisk(table, isBehind)}) LIMIT ${rowsMax}`,
+    `INSERT INTO ${staleKeysOf(name)} FROM chosen_rows`,
+    `INSERT INTO ${changedKeys} SELECT *, false FROM (FROM chosen_rows UNION ALL SELECT ${key} FROM ${name} WHERE ${isBehind})`,
+    `DELETE FROM ${name} WHERE ${isBehind}`,
+    'DROP TABLE chosen_rows'
+  ]
+}
