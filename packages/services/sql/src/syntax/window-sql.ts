@@ -16,12 +16,12 @@ export const timestampOfText = (text: string): string => `CAST(CAST(${text} AS T
 export const timestampOfNanos = (time: string): string => `CAST(CAST(${time} AS VARCHAR) AS TIMESTAMP)`
 
 /** Rounds down to a multiple of `step` since 1970. The remainder of a negative number is negative, hence the second `%`. */
-const floorMicros = (micros: string, step: number): string => `(${micros} - (${micros} % ${step} + ${step}) % ${step})`
+const roundedDown = (count: string, step: number): string => `(${count} - (${count} % ${step} + ${step}) % ${step})`
 
 /** The start of the earliest window that contains `time`. */
 export function firstWindowStart(spec: FixedWindowSpec, time: string): string {
-  if (spec.kind === 'tumble') return `make_timestamp(${floorMicros(`epoch_us(${time})`, spec.size)})`
-  return `make_timestamp(${floorMicros(`(epoch_us(${time}) - ${spec.size})`, spec.slide)} + ${spec.slide})`
+  if (spec.kind === 'tumble') return `make_timestamp(${roundedDown(`epoch_us(${time})`, spec.size)})`
+  return `make_timestamp(${roundedDown(`(epoch_us(${time}) - ${spec.size})`, spec.slide)} + ${spec.slide})`
 }
 
 /**
@@ -31,6 +31,16 @@ export function firstWindowStart(spec: FixedWindowSpec, time: string): string {
 export function windowStarts(spec: FixedWindowSpec, time: string): string {
   const first = firstWindowStart(spec, time)
   return spec.kind === 'tumble' ? first : `unnest(generate_series(${first}, ${time}, to_microseconds(${spec.slide})))`
+}
+
+export const plusMonths = (time: string, months: number | string): string => `(${time} + to_months((${months})::INTEGER))`
+
+/** Like `windowStarts`, for durations in calendar months. */
+export function monthWindowStarts(spec: FixedWindowSpec, time: string): string {
+  const slide = spec.kind === 'hop' ? spec.slide : spec.size
+  const month = `(12 * (year(${time}) - 1970) + month(${time}) - 1)`
+  const first = `${roundedDown(`(${month} - ${spec.size})`, slide)} + ${slide}`
+  return plusMonths("TIMESTAMP '1970-01-01'", `unnest(generate_series(${first}, ${month}, ${slide}))`)
 }
 
 export interface SessionColumns {

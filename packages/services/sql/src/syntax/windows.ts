@@ -5,7 +5,7 @@ import { parseSelect, sqlOfExpression } from './parse.ts'
 import { tableArgument } from './topics.ts'
 import type { Expression, Query, TableFunction, TableRef } from './tree.ts'
 import { expressionsIn, mapExpressions, mapTableRefs, tableRefsIn } from './walk.ts'
-import { plus, sessionsOf, timestampOfNanos, timestampOfText, type WindowSpec, windowStarts } from './window-sql.ts'
+import { monthWindowStarts, plus, plusMonths, sessionsOf, timestampOfNanos, timestampOfText, type WindowSpec, windowStarts } from './window-sql.ts'
 
 const usages = new Map([
   ['tumble', 'tumble(table, time, size), such as tumble(bids, _timestamp, INTERVAL 1 MINUTE)'],
@@ -25,6 +25,8 @@ export interface WindowedTable {
   /** Only sessions have keys. */
   readonly keys: readonly Expression[]
   readonly spec: WindowSpec
+  /** If true, the durations of `spec` count calendar months instead of microseconds. */
+  readonly isInMonths: boolean
   /** The name that qualifies the columns: the alias of the call, or else the name of its table. */
   readonly alias: string
 }
@@ -45,13 +47,16 @@ export async function readWindow(db: Database, call: TableFunction): Promise<Win
   if (call.with_ordinality === 'WITH_ORDINALITY' || call.column_name_alias.length > 0)
     fail(`${kind} takes neither WITH ORDINALITY nor a list of column names.`)
   const table = tableArgument(source) ?? fail(`The first argument of ${kind} must be a topic or a subquery.`)
+  const isInMonths = kind !== 'session' && (await monthsOf(db, first)) !== undefined
   const duration = async (expression: Expression): Promise<number> => {
-    const micros = await microsOf(db, expression)
-    if (micros !== undefined && micros > 0) return micros
-    return fail(`Each duration argument of ${kind}() must be a constant, positive INTERVAL without months or years.`)
+    const length = await (isInMonths ? monthsOf : microsOf)(db, expression)
+    if (length !== undefined && length > 0) return length
+    const months = kind === 'session' ? 'without months or years' : 'and months cannot be mixed with shorter units'
+    return fail(`Each duration argument of ${kind}() must be a constant, positive INTERVAL ${months}.`)
   }
   const length = await duration(first)
-  const windowed = { table, time, alias: call.alias || (table.type === 'BASE_TABLE' ? table.table_name : kind) }
+  const alias = call.alias || (table.type === 'BASE_TABLE' ? table.table_name : kind)
+  const windowed = { table, time, alias, isInMonths }
   if (kind === 'session') return { ...windowed, keys: rest, spec: { kind, gap: length } }
   if (!rest[0]) return { ...windowed, keys: [], spec: { kind: 'tumble', size: length } }
   const size = await duration(rest[0])
@@ -62,10 +67,19 @@ export async function readWindow(db: Database, call: TableFunction): Promise<Win
 }
 
 /** Returns the length of a constant interval. An interval with months has no fixed length. */
-export async function microsOf(db: Database, interval: Expression): Promise<number | undefined> {
+export const microsOf = (db: Database, interval: Expression): Promise<number | undefined> =>
+  lengthOf(db, interval, `if(${MONTHS} = 0, epoch_us(i), NULL)`)
+
+const MONTHS = "(12 * datepart('year', i) + datepart('month', i))"
+
+const monthsOf = (db: Database, interval: Expression): Promise<number | undefined> =>
+  lengthOf(db, interval, `if(i = to_months(${MONTHS}::INTEGER), nullif(${MONTHS}, 0), NULL)`)
+
+/** `length` is an expression over the interval `i`. */
+async function lengthOf(db: Database, interval: Expression, length: string): Promise<number | undefined> {
   if (expressionsIn(interval).some((part) => part.class === 'COLUMN_REF' || part.class === 'SUBQUERY')) return undefined
-  const select = `SELECT epoch_us(i) FROM (SELECT try_cast(${await sqlOfExpression(db, interval)} AS INTERVAL) AS i)
-    WHERE datepart('month', i) = 0 AND datepart('year', i) = 0`
+  const select = `SELECT ${length} AS length FROM (SELECT try_cast(${await sqlOfExpression(db, interval)} AS INTERVAL) AS i)
+    WHERE length IS NOT NULL`
   // If DuckDB cannot evaluate the expression as an interval, it is not a duration. The caller reports the error.
   const [row] = await db.rows<[bigint]>(select).catch(() => [])
   return row && Number.isSafeInteger(Number(row[0])) ? Number(row[0]) : undefined
@@ -90,7 +104,7 @@ export async function expandWindows(db: Database, query: Query): Promise<Query> 
 }
 
 async function windowQuery(db: Database, window: WindowedTable): Promise<Query> {
-  const { table, time, keys, spec } = window
+  const { table, time, keys, spec, isInMonths } = window
   const keyNames = keys.map((_, index) => `__window_key_${index}`)
   const added = ['__window_time', ...keyNames]
   // The type of the time is not known yet. DuckDB evaluates this condition when it plans the query.
@@ -104,8 +118,8 @@ async function windowQuery(db: Database, window: WindowedTable): Promise<Query> 
   const windows =
     spec.kind === 'session'
       ? sessionsOf(rows, spec.gap, { time: '__window_time', keys: keyNames, start: 'window_start', end: 'window_end' })
-      : `SELECT *, ${plus('window_start', spec.size)} AS window_end
-        FROM (SELECT *, ${windowStarts(spec, '__window_time')} AS window_start FROM ${rows})`
+      : `SELECT *, ${(isInMonths ? plusMonths : plus)('window_start', spec.size)} AS window_end
+        FROM (SELECT *, ${(isInMonths ? monthWindowStarts : windowStarts)(spec, '__window_time')} AS window_start FROM ${rows})`
   const template = await parseSelect(db, `SELECT * EXCLUDE (${added.join(', ')}) FROM (${windows})`)
   const values = new Map([time, ...keys].map((expression, index) => [`__argument_${index}`, expression]))
   const filled = mapExpressions(template, (expression) => {

@@ -36,6 +36,7 @@ test.each([
   ['SELECT g COLLATE nocase AS g, count(*) FROM a GROUP BY 1', 'COLLATE'],
   ['SELECT a.v FROM a JOIN b USING (k)', 'Add a time bound'],
   ['SELECT a.v FROM a JOIN b ON a.t::DATE = b.t::DATE', 'Add a time bound'],
+  ['FROM tumble(a, t, INTERVAL 1 MONTH)', 'date_trunc'],
   ['SELECT a.v FROM a JOIN b ON b.t BETWEEN a.t AND a.t + INTERVAL 1 MONTH', 'Add a time bound'],
   ['SELECT a.v FROM a FULL JOIN c ON a.k = c.k', 'FULL JOIN'],
   ['SELECT a.v FROM a NATURAL JOIN c', 'NATURAL'],
@@ -55,10 +56,10 @@ test.each([
     'joined table'
   ],
   ['SELECT x.v FROM a x JOIN a y ON y._timestamp BETWEEN x.t AND x.t + INTERVAL 1 HOUR', 'as the event time of a']
-])('%s is rejected with the reason and a suggestion to use Flink', async (select, reason) => {
+])('%s is rejected with the reason and points to the option refresh', async (select, reason) => {
   const failure = await failureOf({ kind: 'view', select })
   expect(failure).toMatchObject({ kind: 'unsupported', message: expect.stringContaining(reason) })
-  expect(failure).toMatchObject({ message: expect.stringContaining('gregor sql flink') })
+  expect(failure).toMatchObject({ message: expect.stringContaining('WITH (refresh') })
 })
 
 test.each<[QueryText['kind'], string, string]>([
@@ -85,7 +86,8 @@ test.each<[QueryText['kind'], string, string]>([
   ['stream', 'SELECT t FROM a UNION ALL SELECT tags FROM b WHERE v + t', 'No function matches'],
   ['stream', 'SELECT 1', 'must read a topic'],
   ['stream', 'FROM tumble(a, v, INTERVAL 1 HOUR)', 'epoch_ms(v)'],
-  ['stream', 'FROM tumble(a, t, INTERVAL 1 MONTH)', 'without months'],
+  ['stream', 'FROM session(a, t, INTERVAL 1 MONTH)', 'without months'],
+  ['stream', 'FROM hop(a, t, INTERVAL 1 DAY, INTERVAL 1 MONTH)', 'cannot be mixed'],
   ['stream', 'FROM tumble(a, t, 60)', 'positive INTERVAL'],
   ['stream', 'FROM tumble(a, t)', 'wrong number of arguments'],
   ['stream', 'FROM hop(a, t, INTERVAL 1 HOUR, INTERVAL 1 MINUTE)', 'longer than its window size']

@@ -40,6 +40,16 @@ describe('a window in a query that ends', () => {
     expect(await db.rows(await sqlOf(db, await expandWindows(db, query)))).toEqual([[at('10:00')]])
   })
 
+  test.each([
+    ['tumble', '2024-02-29 23:59:59', 'INTERVAL 1 MONTH', ['2024-02-01 2024-03-01']],
+    ['tumble', '1969-11-05', 'INTERVAL 3 MONTHS', ['1969-10-01 1970-01-01']],
+    ['tumble', '2026-01-01', "'1 year'", ['2026-01-01 2027-01-01']],
+    ['hop', '2026-01-31', 'INTERVAL 1 MONTH, INTERVAL 2 MONTHS', ['2025-12-01 2026-02-01', '2026-01-01 2026-03-01']]
+  ])('%s puts %s into calendar windows of %s', async (kind, time, durations, windows) => {
+    const from = `${kind}((SELECT TIMESTAMP '${time}' AS t), t, ${durations})`
+    expect((await rows(`SELECT window_start::DATE || ' ' || window_end::DATE FROM ${from}`)).flat()).toEqual(windows)
+  })
+
   test('does not apply the time zone of one timestamp string to the next', async () => {
     const times = "(SELECT unnest(['2026-01-01 19:30:00 Asia/Tokyo', '2026-01-01 10:30:00']) AS t)"
     const select = `SELECT window_start FROM tumble(${times}, t, INTERVAL 1 HOUR)`

@@ -35,7 +35,7 @@ export async function analyzeFrom(analyzer: Analyzer, from: TableRef, subqueries
       position
     )
   if (from.type === 'BASE_TABLE' && from.at_clause)
-    throw unsupported('Topics do not support the AT clause. Use ASOF JOIN.', position)
+    throw new SqlError('unsupported', 'Topics do not support the AT clause. Use ASOF JOIN.', position)
   const use = topicUseOf(from, subqueries.commonTables)
   if (use) return scan(analyzer, use, from)
   if (from.type === 'TABLE_FUNCTION') {
@@ -69,7 +69,12 @@ function scan(
 }
 
 async function analyzeWindows(analyzer: Analyzer, call: TableFunction, subqueries: Subqueries): Promise<Source> {
-  const { table, time, keys, spec, alias } = await readWindow(analyzer.db, call)
+  const { table, time, keys, spec, alias, isInMonths } = await readWindow(analyzer.db, call)
+  if (isInMonths)
+    throw unsupported(
+      "The windows of a continuous query must have a fixed length, and months do not. Group by date_trunc('month', …).",
+      call.query_location
+    )
   const source = await analyzeFrom(analyzer, table, subqueries)
   const taken = source.scope.find(({ name }) => /^window_(?:start|end)$/i.test(name))
   if (taken)

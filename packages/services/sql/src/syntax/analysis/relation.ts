@@ -149,6 +149,9 @@ export function idsOf(relation: Relation): Id[] {
   }
 }
 
-/** The error for a valid SELECT whose result Gregor cannot keep up to date. */
+export const REFRESH_ADVICE =
+  "A materialized view WITH (refresh = '10s') can have this SELECT, because it computes the whole result at that interval."
+
+/** The error for a valid SELECT whose result Gregor cannot update record by record. */
 export const unsupported = (reason: string, position?: number): SqlError =>
-  new SqlError('unsupported', `${reason} To run the query on Apache Flink, see gregor sql flink --help.`, position)
+  new SqlError('unsupported', `${reason} ${REFRESH_ADVICE}`, position)
