@@ -33,7 +33,8 @@ export function windowStarts(spec: FixedWindowSpec, time: string): string {
   return spec.kind === 'tumble' ? first : `unnest(generate_series(${first}, ${time}, to_microseconds(${spec.slide})))`
 }
 
-export const plusMonths = (time: string, months: number | string): string => `(${time} + to_months((${months})::INTEGER))`
+export const plusMonths = (time: string, months: number | string): string =>
+  `(${time} + to_months((${months})::INTEGER))`
 
 /** Like `windowStarts`, for durations in calendar months. */
 export function monthWindowStarts(spec: FixedWindowSpec, time: string): string {

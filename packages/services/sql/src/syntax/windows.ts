@@ -5,7 +5,16 @@ import { parseSelect, sqlOfExpression } from './parse.ts'
 import { tableArgument } from './topics.ts'
 import type { Expression, Query, TableFunction, TableRef } from './tree.ts'
 import { expressionsIn, mapExpressions, mapTableRefs, tableRefsIn } from './walk.ts'
-import { monthWindowStarts, plus, plusMonths, sessionsOf, timestampOfNanos, timestampOfText, type WindowSpec, windowStarts } from './window-sql.ts'
+import {
+  monthWindowStarts,
+  plus,
+  plusMonths,
+  sessionsOf,
+  timestampOfNanos,
+  timestampOfText,
+  type WindowSpec,
+  windowStarts
+} from './window-sql.ts'
 
 const usages = new Map([
   ['tumble', 'tumble(table, time, size), such as tumble(bids, _timestamp, INTERVAL 1 MINUTE)'],
