@@ -79,9 +79,29 @@ test('a value must have the schema id of the view', async () => {
 })
 
 test('two wanted rows with one key are an error', async () => {
-  await expect(compare("VALUES ('a', '1'), ('a', '2')", [])).rejects.toThrow(
-    'Several rows of the result have the key a'
-  )
+  await expect(compare("VALUES ('a', '1'), ('a', '2')", [])).rejects.toThrow('Two rows of the view have the same value')
+})
+
+test('where the order of the input decides, any value of the query is right, but a foreign one is not', async () => {
+  const row = (n: number, x: number): string => JSON.stringify({ n, x })
+  const table = (x: number): string => `SELECT unnest(['a', 'b', 'c', 'd', 'e']) AS key, '${row(1, x)}' AS value`
+  await db.run(`CREATE OR REPLACE TABLE wanted AS ${table(1)}; CREATE OR REPLACE TABLE reversed AS ${table(2)}`)
+  const differences = await compareView(db, {
+    view: { select: 'SELECT any_value(x)', output: { topicId: '', columns, key: [], partitions: 1 } },
+    wanted: 'wanted',
+    alternative: 'reversed',
+    held: [
+      piece(0, ['a', row(1, 2)], ['b', row(1, 3)], ['c', row(2, 1)]),
+      {
+        partition: 0,
+        isForeign: true,
+        records: piece(0, ['', ''], ['', ''], ['', ''], ['d', row(1, 3)], ['e', null]).records.slice(3)
+      }
+    ],
+    purpose: 'check'
+  })
+  expect(differences).toMatchObject({ undecided: 1, changed: 2, missing: 1, extra: 0, foreign: 2 })
+  expect(differences.examples.map(({ key }) => key).sort()).toEqual(['c', 'd', 'e'])
 })
 
 test('a long topic is folded while it is read, and the corrections come in pages', async () => {

@@ -23,6 +23,10 @@ export interface Example {
 export interface Differences extends Readonly<Record<DifferenceKind, number>> {
   /** The number of wanted rows. */
   readonly rows: number
+  /** How many of the differences are records that the query has certainly not written. */
+  readonly foreign: number
+  /** The rows that differ only where the SELECT has several right results. They do not count as differences. */
+  readonly undecided: number
   /** The first few of each kind. */
   readonly examples: readonly Example[]
 }

@@ -1,5 +1,5 @@
-import { type ClientContext, partitionOfKey, retry } from '@gregor/client'
-import type { KafkaRecord } from '@gregor/protocol'
+import { type ClientContext, FetchedRecords, partitionOfKey, retry } from '@gregor/client'
+import { isTransactional, type KafkaRecord } from '@gregor/protocol'
 import { replay } from '@gregor/runtime/replay'
 import { CHUNK_ROWS_MAX } from '../../engine/chunk.ts'
 import type { AppendableDatabase } from '../../engine/database.ts'
@@ -15,6 +15,8 @@ const ROW_BYTES = 64
 export interface PartitionPiece {
   readonly partition: number
   readonly records: Iterable<Pick<KafkaRecord, 'offset' | 'timestamp' | 'key' | 'value'>>
+  /** A query writes only in transactions, so other records cannot be its own. */
+  readonly isForeign?: boolean
   /** The records from this offset on are ignored. */
   readonly end?: number | undefined
 }
@@ -29,14 +31,20 @@ export async function* readView(
   for (let partition = 0; partition < count; partition++) {
     const end = ends?.[partition]
     for await (const { records } of replay(context, { topic, partition }, end === undefined ? {} : { end }))
-      yield { partition, records, end }
+      for (const batch of records.batches)
+        yield {
+          partition,
+          records: new FetchedRecords(records.bytes, [batch], records.fromOffset),
+          isForeign: !isTransactional(batch.attributes),
+          end
+        }
   }
 }
 
-/** A tombstone is kept only in a wrong partition, where it can hide the row from readers that compare timestamps. */
+/** A tombstone in a wrong partition is kept, because it can hide the row from readers that compare timestamps. */
 const FOLD = `CREATE OR REPLACE TEMP TABLE ${HELD} AS FROM ${HELD}
   SEMI JOIN (SELECT partition, max(position) AS position FROM ${HELD} GROUP BY partition, key) USING (partition, position)
-  WHERE value IS NOT NULL OR partition <> home`
+  WHERE value IS NOT NULL OR partition <> home OR is_foreign = 1`
 
 /** Fills `HELD`. Its size depends on the number of keys, and not on how much of the topic has been compacted. */
 export async function loadHeld(
@@ -45,8 +53,8 @@ export async function loadHeld(
   partitions: number
 ): Promise<void> {
   await database.run(`CREATE OR REPLACE TEMP TABLE ${HELD}
-    (partition INTEGER, home INTEGER, position BIGINT, time BIGINT, key BLOB, value BLOB)`)
-  const numbers = [4, 4, 8, 8].map((width) => new Vector(width)) as [Vector, Vector, Vector, Vector]
+    (partition INTEGER, home INTEGER, position BIGINT, time BIGINT, is_foreign INTEGER, key BLOB, value BLOB)`)
+  const numbers = [4, 4, 8, 8, 4].map((width) => new Vector(width)) as [Vector, Vector, Vector, Vector, Vector]
   const [keys, values] = [new StringVector(), new StringVector()]
   let [rows, chunkBytes, unfoldedBytes, keptBytes] = [0, 0, 0, 0]
   const flush = async (): Promise<void> => {
@@ -59,13 +67,14 @@ export async function loadHeld(
     keptBytes = (await database.rows<[number | null]>(size))[0]![0] ?? 0
     unfoldedBytes = 0
   }
-  for await (const { partition, records, end = Infinity } of pieces) {
+  for await (const { partition, records, isForeign = false, end = Infinity } of pieces) {
     for (const { offset, timestamp, key, value } of records) {
       if (key === null || offset >= end) continue
       numbers[0].setInteger(rows, partition)
       numbers[1].setInteger(rows, partitions === 1 ? 0 : partitionOfKey(key, partitions))
       numbers[2].setInteger(rows, offset)
       numbers[3].setInteger(rows, timestamp)
+      numbers[4].setInteger(rows, Number(isForeign))
       keys.setBytes(rows, key, 0, key.length)
       if (value !== null) values.setBytes(rows, value, 0, value.length)
       chunkBytes += ROW_BYTES + key.length + (value?.length ?? 0)

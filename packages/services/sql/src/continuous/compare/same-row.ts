@@ -1,3 +1,4 @@
+import { itemsOf } from '@gregor/base/format'
 import type { Column } from '../../engine/database.ts'
 import { contains, parseType } from '../../engine/types.ts'
 
@@ -22,35 +23,37 @@ const isNear: Record<Purpose, (a: number, b: number) => boolean> = {
 const withoutLastZeros = (number: string): string =>
   /^-?\d+\.\d+$/.test(number) ? number.replace(/\.?0*$/, '') : number
 
-/** Returns a function that tells whether two JSON objects are the same row of a SELECT's result. */
-export function rowMatcher(
-  select: string,
-  columns: readonly Column[],
-  purpose: Purpose
-): (wanted: string, actual: string) => boolean {
-  const floats = columns.filter(({ type }) => contains(parseType(type), (name) => /^(?:DOUBLE|FLOAT)$/.test(name)))
-  const inexact = new Set(ADDS.test(select) ? floats.map(({ name }) => JSON.stringify(name)) : [])
+/** Tells whether two JSON objects are the same row. `other` excuses the columns in which it differs from `wanted`. */
+export type RowMatcher = (wanted: string, actual: string, other?: string) => boolean
+
+export function rowMatcher(select: string, columns: readonly Column[], purpose: Purpose): RowMatcher {
+  const inexact = new Set(ADDS.test(select) ? columns.filter(hasFloats).map(({ name }) => JSON.stringify(name)) : [])
   const isSameNumber = (wanted: string, actual: string, column: string): boolean => {
+    if (!NUMBER.test(wanted) || !NUMBER.test(actual)) return false
     if (purpose === 'check' && withoutLastZeros(wanted) === withoutLastZeros(actual)) return true
     const [a, b] = [Number(wanted), Number(actual)]
     // Whole numbers add up exactly in any order.
     const areWhole = Number.isSafeInteger(a) && Number.isSafeInteger(b)
     return inexact.has(column) && !areWhole && isNear[purpose](a, b)
   }
-  return (wanted, actual) => {
-    if (wanted === actual) return true
-    if (purpose === 'write' && inexact.size === 0) return false
-    // JSON.parse would round long integers and decimals.
+  // JSON.parse would round long integers and decimals.
+  const isSameMember = (wanted: string, actual: string): boolean => {
     const [left, right] = [wanted.match(TOKEN) ?? [], actual.match(TOKEN) ?? []]
-    let depth = 0
-    let column = ''
-    const isSameToken = (token: string, index: number): boolean => {
-      if (token === '{') depth++
-      else if (token === '}') depth--
-      else if (token === ':' && depth === 1) column = left[index - 1]!
-      const other = right[index]!
-      return token === other || (NUMBER.test(token) && NUMBER.test(other) && isSameNumber(token, other, column))
-    }
-    return left.length === right.length && left.every(isSameToken)
+    return (
+      left.length === right.length &&
+      left.every((token, index) => token === right[index] || isSameNumber(token, right[index]!, left[0]!))
+    )
+  }
+  return (wanted, actual, other = wanted) => {
+    if (wanted === actual) return true
+    if ((purpose === 'write' && inexact.size === 0) || !actual.startsWith('{') || !actual.endsWith('}')) return false
+    const [left, right, others] = [itemsOf(wanted), itemsOf(actual), itemsOf(other)]
+    return (
+      left.length === right.length &&
+      left.every((member, index) => isSameMember(member, right[index]!) || !isSameMember(member, others[index]!))
+    )
   }
 }
+
+export const hasFloats = ({ type }: Column): boolean =>
+  contains(parseType(type), (name) => name === 'DOUBLE' || name === 'FLOAT')
