@@ -5,7 +5,7 @@
 import { canonical } from './canonical.ts'
 import type { Column } from './database.ts'
 import { quoteName } from './quote.ts'
-import { type Form, jsonTextOf, plainForm, valueForm } from './row-json.ts'
+import { type Form, jsonTextOf, plainForm, trimmed, valueForm } from './row-json.ts'
 import { parseType } from './types.ts'
 
 /** Returns a VARCHAR expression: the text of a single column, or else a JSON array. It is never NULL. */
@@ -16,9 +16,9 @@ export function recordKeyOf(columns: readonly Column[]): string {
   return `concat('[', ${columns.map((column) => itemOf(column, form)).join(", ',', ")}, ']')`
 }
 
-function itemOf({ name, type }: Column, form: Form): string {
+function itemOf({ name, type, isTrimmed }: Column, form: Form): string {
   const parsed = parseType(type)
-  return jsonTextOf(canonical(quoteName(name), parsed), parsed, form)
+  return jsonTextOf(canonical(quoteName(name), parsed), parsed, isTrimmed ? trimmed(form) : form)
 }
 
 function singleKey(column: Column): string {

@@ -6,6 +6,7 @@ interface Item {
   readonly name: string
   readonly value: string
   readonly type: SqlType
+  readonly isTrimmed?: boolean | undefined
 }
 
 /** Returns a VARCHAR expression that prints a scalar, or undefined if DuckDB's own JSON is right for the type. */
@@ -18,13 +19,13 @@ export const jsonObjectOf = (columns: readonly Column[]): string => itemsText(it
 export const jsonArrayOf = (columns: readonly Column[]): string => itemsText(itemsOf(columns), false, valueForm, 0)
 
 const itemsOf = (columns: readonly Column[]): Item[] =>
-  columns.map(({ name, type }) => ({ name, value: quoteName(name), type: parseType(type) }))
+  columns.map(({ name, type, isTrimmed }) => ({ name, value: quoteName(name), type: parseType(type), isTrimmed }))
 
 /** The text is joined by hand, because DuckDB's JSON functions would pass the numbers in it through a double. */
 function itemsText(items: readonly Item[], isObject: boolean, form: Form, depth: number): string {
-  const parts = items.flatMap(({ name, value, type }, index) => [
+  const parts = items.flatMap(({ name, value, type, isTrimmed }, index) => [
     quoteText(`${index > 0 ? ',' : ''}${isObject ? `${JSON.stringify(name)}:` : ''}`),
-    jsonTextOf(value, type, form, depth)
+    jsonTextOf(value, type, isTrimmed ? trimmed(form) : form, depth)
   ])
   return `concat(${(isObject ? ["'{'", ...parts, "'}'"] : ["'['", ...parts, "']'"]).join(', ')})`
 }
@@ -74,6 +75,15 @@ function timeText(value: string, type: string): string {
   const rest = String.raw`regexp_replace(${usual}, '^"\d+|.\(BC\)', '', 'g')`
   return `CASE WHEN year(${time}) NOT BETWEEN 1 AND 9999 THEN '"' || ${year} || ${rest} ELSE ${usual} END`
 }
+
+/** Prints the decimal 10.00 as 10, so that its text stays the same when its column widens. */
+export const trimmed =
+  (form: Form): Form =>
+  (value, type) => {
+    if (!type.startsWith('DECIMAL')) return form(value, type)
+    const text = valueForm(value, type)!
+    return /, ?0\)/.test(type) ? text : `rtrim(rtrim(${text}, '0'), '.')`
+  }
 
 /** Also keeps the digits of decimals and JSON values, where a key has 1.5 for 1.50. */
 export const valueForm: Form = (value, type) => {

@@ -36,6 +36,11 @@ export class EngineThread {
       run: (sql) => call('run', sql),
       rows: (sql, values) => call('rows', sql, values) as Promise<never[]>,
       columnsOf: (select) => call('columnsOf', select),
+      reset: async () => {
+        await this.#endPasses()
+        await call('close')
+        await this.open(options)
+      },
       setSources: (sources) =>
         call(
           'setSources',
@@ -46,8 +51,7 @@ export class EngineThread {
         for (let rows; (rows = await call('next')) !== undefined;) yield rows
       },
       close: () => {
-        for (const { chunks } of this.#passes.values()) chunks.return?.().catch(() => {})
-        this.#passes.clear()
+        void this.#endPasses()
         this.#sources = []
         void call('close')
       }
@@ -57,6 +61,12 @@ export class EngineThread {
   async terminate(): Promise<void> {
     this.#channel.port1.close()
     await this.#worker.terminate()
+  }
+
+  async #endPasses(): Promise<void> {
+    const passes = [...this.#passes.values()]
+    this.#passes.clear()
+    await Promise.allSettled(passes.map(async ({ chunks }) => chunks.return?.()))
   }
 
   async #call<Method extends keyof EngineCalls>(

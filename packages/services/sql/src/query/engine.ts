@@ -18,6 +18,8 @@ export interface TextRows {
 
 /** A database that can pull rows from asynchronous sources while a query runs. */
 export interface QueryEngine extends Database {
+  /** Abandons a running query, and starts again with an empty database. */
+  reset(): Promise<void>
   setSources(sources: readonly ScanSource[]): Promise<void>
   /** Runs a SELECT with one VARCHAR column. The query advances only as fast as the caller iterates. */
   stream(select: string): AsyncIterable<TextRows>

@@ -7,6 +7,8 @@ import type { TextRows } from './engine.ts'
  * rows are.
  */
 const PIECE_BYTES_MAX = 256 << 10
+/** While the columns may still change, the first progress lines are left out, so that few responses list them twice. */
+const QUIET_PROGRESS_CALLS = 6
 
 export const lineOf = (line: ResponseLine): string => `${JSON.stringify(line)}\n`
 
@@ -17,6 +19,9 @@ export const lineOf = (line: ResponseLine): string => `${JSON.stringify(line)}\n
 export class ResultWriter {
   rows = 0
   readonly #send: (bytes: Buffer) => Promise<unknown>
+  #isGuess = false
+  #progressCalls = 0
+  #columns: string | undefined
   #held: string | undefined
   #sending: Promise<unknown> = Promise.resolve()
 
@@ -25,8 +30,11 @@ export class ResultWriter {
     this.#send = send
   }
 
-  setColumns(columns: readonly Column[]): void {
-    this.#held = lineOf({ columns })
+  /** Until the first row, other columns may follow. They are sent even if the earlier ones were. */
+  setColumns(columns: readonly Column[], { isGuess = false } = {}): void {
+    this.#isGuess = isGuess
+    const line = lineOf({ columns: columns.map(({ name, type }) => ({ name, type })) })
+    if (line !== this.#columns) this.#held = this.#columns = line
   }
 
   writeValues(rows: readonly (readonly unknown[])[]): Promise<void> {
@@ -40,6 +48,7 @@ export class ResultWriter {
 
   /** Does nothing until the columns are known, because the first line of output must list the columns. */
   async writeProgress(progress: QueryProgress): Promise<void> {
+    if (++this.#progressCalls <= QUIET_PROGRESS_CALLS && this.#isGuess && this.#held !== '') return
     if (this.#held !== undefined) await this.write(lineOf({ progress }))
   }
 

@@ -36,6 +36,12 @@ export class ScanReport implements QueryProgress {
     return [...bad, ...this.#warnings]
   }
 
+  /** Forgets a run of the query that has to be repeated. */
+  reset(): void {
+    this.recordsRead = this.bytesRead = this.recordsTotal = 0
+    for (const collection of [this.#spans, this.#bad, this.#warnings]) collection.clear()
+  }
+
   warn(text: string): void {
     if (this.#warnings.size < WARNINGS_MAX) this.#warnings.add(text)
   }

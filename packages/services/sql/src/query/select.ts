@@ -9,14 +9,26 @@ import { engineFailureOf, explainFailure } from '../syntax/engine-errors.ts'
 import { parseSelect, sqlOf } from '../syntax/parse.ts'
 import { inspectionOf, replaceTopics } from '../syntax/topic-refs.ts'
 import type { Query } from '../syntax/tree.ts'
+import { wantedFieldsOf } from '../syntax/wanted-fields.ts'
 import { expandWindows } from '../syntax/windows.ts'
 import { ask } from '../tables/calls.ts'
 import { metadataColumns } from '../tables/table.ts'
 import type { QueryEngine } from './engine.ts'
+import { fitTables, trimmedFor } from './fit-tables.ts'
+import { ColumnsChanged, guardedRows } from './guarded-rows.ts'
+import { Guesses } from './guesses.ts'
 import { limitErrors, type QueryLimits } from './limits.ts'
 import type { ResultWriter } from './result-writer.ts'
 import type { ScanReport } from './scan-report.ts'
-import { connectScans, createViews, describeTopics, type TopicView } from './topic-views.ts'
+import {
+  connectScans,
+  createViews,
+  mentionedMetadata,
+  type ScanParts,
+  snapshotTopics,
+  type TopicView,
+  viewsOf
+} from './topic-views.ts'
 
 export interface SelectOptions {
   readonly context: ChildContext
@@ -26,6 +38,9 @@ export interface SelectOptions {
   readonly writer: ResultWriter
   readonly usesPushdown: boolean
 }
+
+/** A second run is usually the last, but other types can make a query read other records. */
+const RUNS_MAX = 20
 
 const varchars = (...names: string[]): Column[] => names.map((name) => ({ name, type: 'VARCHAR' }))
 
@@ -44,39 +59,57 @@ export async function runSelect(options: SelectOptions, text: string): Promise<v
     ])
     return writer.writeValues(topics.map(({ name, partitions, isCompacted }) => [name, partitions, isCompacted]))
   }
-  // Metadata columns that the query does not mention are left out, so that PIVOT and NATURAL JOIN do not use them.
-  const metadata = metadataColumns.map(({ name }) => name).filter((name) => new RegExp(`\\b${name}\\b`, 'i').test(text))
+  const metadata = mentionedMetadata(text)
   const { query, refs } = replaceTopics(original, metadata)
-  const views = await describeTopics(context, refs)
-  await createViews(db, views, metadata)
-  const select = await sqlOf(db, await expandWindows(db, query))
-  const run = { ...options, original, views }
-  if (inspection === undefined) return streamRows(run, select)
-  const described = await explained(run, select, () => db.rows<[string, string]>(select))
-  const hidden = inspection.isTopic ? metadataColumns.map(({ name, type }) => [name, type]) : []
-  writer.setColumns(varchars('name', 'type'))
-  await writer.writeValues([...described.map((row) => row.slice(0, 2)), ...hidden])
+  const snapshots = await snapshotTopics(context, refs)
+  const guesses = new Guesses(options, snapshots, { refs, wanted: wantedFieldsOf(original) })
+  for (let runs = 0; runs < RUNS_MAX; runs++) {
+    guesses.begin(await fitTables(db, text, guesses.tables))
+    const run = { ...options, original, snapshots, guesses, views: viewsOf(refs, guesses.tables) }
+    try {
+      await createViews(db, run.views, metadata)
+      const select = await sqlOf(db, await expandWindows(db, query))
+      return await (inspection === undefined ? streamRows(run, select) : describe(run, select, inspection.isTopic))
+    } catch (error) {
+      // A query that has read records has already checked the columns against them.
+      const isUnchecked = error instanceof SqlError && options.report.recordsRead === 0 && writer.rows === 0
+      if (!(error instanceof ColumnsChanged || (isUnchecked && (await guesses.search(error.message))))) throw error
+    }
+    await db.reset()
+    options.report.reset()
+  }
+  throw new SqlError('invalid', 'The records fit no single set of columns. Declare the columns with CREATE TABLE.')
 }
 
-interface Run extends SelectOptions {
+interface Run extends SelectOptions, ScanParts {
   readonly original: Query
   readonly views: readonly TopicView[]
+  readonly guesses: Guesses
+}
+
+async function describe(run: Run, select: string, isTopic: boolean): Promise<void> {
+  const described = await explained(run, select, () => run.db.rows<[string, string]>(select))
+  const hidden = isTopic ? metadataColumns.map(({ name, type }) => [name, type]) : []
+  run.writer.setColumns(varchars('name', 'type'))
+  await run.writer.writeValues([...described.map((row) => row.slice(0, 2)), ...hidden])
 }
 
 async function streamRows(run: Run, select: string): Promise<void> {
-  const { db, writer } = run
+  const { db, writer, guesses } = run
   const columns = await explained(run, `DESCRIBE ${select}`, () => db.columnsOf(select))
   // The result may have several columns with the same name.
-  const numbered = columns.map(({ type }, index) => ({ name: `c${index}`, type }))
+  const numbered = trimmedFor(guesses.tables, columns).map((column, index) => ({ ...column, name: `c${index}` }))
   const lines = `SELECT '{"row":' || ${jsonArrayOf(numbered)} || ${quoteText('}\n')}
     FROM (${select}) AS __result(${numbered.map(({ name }) => name).join(', ')})`
   await explained(run, lines, async () => {
     // now() is the start of the transaction, so it is the same when the bounds are computed and when the query runs.
     await db.run('BEGIN')
     await connectScans(db, run.views, run, run.usesPushdown ? select : undefined)
-    writer.setColumns(columns)
-    for await (const rows of db.stream(lines)) await writer.writeRows(rows)
+    writer.setColumns(columns, { isGuess: guesses.isWatching })
+    const stream = guesses.isWatching ? guardedRows(db.stream(lines), guesses, run.original) : db.stream(lines)
+    for await (const rows of stream) await writer.writeRows(rows)
   })
+  for (const warning of guesses.warnings) run.report.warn(warning)
 }
 
 async function explained<Value>(
@@ -91,17 +124,15 @@ async function explained<Value>(
     if (failure === undefined) throw error
     if (failure.exception_message.includes('max_temp_directory_size')) throw limitErrors.spill(limits)
     if (failure.exception_type === 'Out of Memory') throw limitErrors.memory(limits)
-    const columns = [...views.flatMap(({ snapshot }) => snapshot.table.columns), ...metadataColumns].map(
-      ({ name }) => name
-    )
+    const columns = [...views.flatMap(({ table }) => table.columns), ...metadataColumns].map(({ name }) => name)
     throw explainFailure(failure, { original, rewritten, columns, columnAdvice: columnAdviceFor(views) })
   }
 }
 
 function columnAdviceFor(views: readonly TopicView[]): string {
-  const plain = views.find(({ snapshot }) => snapshot.table.wholeValue === 'text')?.snapshot.table
+  const plain = views.find(({ table }) => table.wholeValue === 'text')
   if (plain !== undefined) return `Topic ${plain.topic} has no schema and no JSON records, so its only column is value.`
-  return views.length === 0 ? '' : `DESCRIBE ${asTyped(views[0]!.snapshot.table.topic)} lists the columns.`
+  return views.length === 0 ? '' : `DESCRIBE ${asTyped(views[0]!.topic)} lists the columns.`
 }
 
 /** Hints for queries that use ksqlDB or Flink syntax. */

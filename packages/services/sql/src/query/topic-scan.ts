@@ -13,6 +13,7 @@ import type { Chunk, VectorData } from '../engine/chunk.ts'
 import { hullOf, type ScanBounds } from '../syntax/scan-bounds.ts'
 import { RecordDecoder } from '../tables/decode/record-decoder.ts'
 import type { TopicSnapshot } from '../tables/describe.ts'
+import type { Findings } from '../tables/inferred/findings.ts'
 import type { PartitionRange } from '../tables/sample.ts'
 import { limitErrors, type QueryLimits } from './limits.ts'
 import type { ScanReport } from './scan-report.ts'
@@ -27,6 +28,7 @@ export interface ScanOptions {
   readonly bounds: ScanBounds
   /** Whether the query keeps only the last record of each key. */
   readonly isByKey: boolean
+  readonly findings?: Findings | undefined
 }
 
 /** Returns the offset ranges that may contain records within the bounds. */
@@ -60,14 +62,14 @@ export async function* scanTopic(
   ranges: readonly PartitionRange[],
   columns: readonly string[]
 ): AsyncGenerator<Chunk, void> {
-  const { context, limits, report, snapshot, bounds } = options
+  const { context, limits, report, snapshot, bounds, findings } = options
   const { table } = snapshot
   const ends = new Map(ranges.map(({ partition, end }) => [partition, end]))
   const counters = new Map(
     ranges.map(({ partition, start }) => [partition, report.badRecordCounter(table.topic, partition, start)])
   )
   const onBadRecord = (partition: number, offset: number, problem: string) => counters.get(partition)!(offset, problem)
-  const decoder = new RecordDecoder(context, { table, columns, onBadRecord, alwaysChecksValues: true })
+  const decoder = new RecordDecoder(context, { table, columns, findings, onBadRecord, alwaysChecksValues: true })
   const counted = (chunk: Chunk): Chunk => {
     report.recordsRead += chunk.rows
     if (options.isByKey && hasNull(chunk.columns[columns.indexOf('_key')]))

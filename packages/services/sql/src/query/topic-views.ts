@@ -1,48 +1,60 @@
 import type { ChildContext } from '@gregor/runtime/child'
-import type { Column } from '../engine/database.ts'
+import type { Column, Database } from '../engine/database.ts'
 import { quoteName } from '../engine/quote.ts'
 import { SqlError } from '../sql-error.ts'
 import { scanBoundsOf, unbounded } from '../syntax/scan-bounds.ts'
 import type { TopicRef } from '../syntax/topic-refs.ts'
 import { snapshotTopic, type TopicSnapshot } from '../tables/describe.ts'
 import { latestOf } from '../tables/latest.ts'
-import { metadataColumns } from '../tables/table.ts'
+import { metadataColumns, type TableDefinition } from '../tables/table.ts'
 import { type QueryEngine, SCAN_FUNCTION, type ScanSource } from './engine.ts'
+import type { Guesses } from './guesses.ts'
 import { narrowRanges, type ScanOptions, scanTopic } from './topic-scan.ts'
 
 /** A view over a table of records. The table is empty while the query is planned, and is then replaced by a scan. */
-export interface TopicView extends Pick<ScanOptions, 'snapshot' | 'isByKey'> {
+export interface TopicView extends Pick<ScanOptions, 'isByKey'> {
   readonly name: string
+  readonly topic: string
+  readonly table: TableDefinition
 }
 
 const recordsOf = ({ name }: TopicView): string => `${name}_records`
-const columnsOf = ({ snapshot }: TopicView): Column[] => [...snapshot.table.columns, ...metadataColumns]
+const columnsOf = ({ table }: TopicView): Column[] => [...table.columns, ...metadataColumns]
+
+/** Metadata columns that the query does not mention are left out, so that PIVOT and NATURAL JOIN do not use them. */
+export const mentionedMetadata = (select: string): string[] =>
+  metadataColumns.map(({ name }) => name).filter((name) => new RegExp(`\\b${name}\\b`, 'i').test(select))
 
 /** Looks up each topic once, so that all its scans have the same columns and end offsets. */
-export async function describeTopics(context: ChildContext, refs: readonly TopicRef[]): Promise<TopicView[]> {
+export async function snapshotTopics(
+  context: ChildContext,
+  refs: readonly TopicRef[]
+): Promise<Map<string, TopicSnapshot>> {
   const snapshots = new Map<string, TopicSnapshot>()
-  const views: TopicView[] = []
-  for (const { topic, mode, view: name, position } of refs) {
+  for (const { topic, position } of refs) {
     const located = (error: unknown): never => {
       throw error instanceof SqlError ? new SqlError(error.kind, error.message, position) : error
     }
-    const found = snapshots.get(topic) ?? (await snapshotTopic(context, topic).catch(located))
-    snapshots.set(topic, found)
-    const snapshot = mode === 'latest' ? { ...found, table: latestOf(found.table) } : found
-    views.push({ name, snapshot, isByKey: mode !== 'history' && snapshot.table.isCompacted })
+    if (!snapshots.has(topic)) snapshots.set(topic, await snapshotTopic(context, topic).catch(located))
   }
-  return views
+  return snapshots
 }
+
+export const viewsOf = (refs: readonly TopicRef[], tables: ReadonlyMap<string, TableDefinition>): TopicView[] =>
+  refs.map(({ topic, mode, view: name }) => {
+    const table = mode === 'latest' ? latestOf(tables.get(topic)!) : tables.get(topic)!
+    return { name, topic, table, isByKey: mode !== 'history' && table.isCompacted }
+  })
 
 /** `metadata` lists the metadata columns that the views have. */
 export async function createViews(
-  db: QueryEngine,
+  db: Database,
   views: readonly TopicView[],
   metadata: readonly string[]
 ): Promise<void> {
   for (const view of views) {
     const definitions = columnsOf(view).map(({ name, type }) => `${quoteName(name)} ${type}`)
-    const names = [...view.snapshot.table.columns.map(({ name }) => name), ...metadata].map(quoteName)
+    const names = [...view.table.columns.map(({ name }) => name), ...metadata].map(quoteName)
     const source = view.isByKey ? lastOfEachKey(recordsOf(view)) : recordsOf(view)
     await db.run(`CREATE TABLE ${recordsOf(view)} (${definitions.join(', ')});
       CREATE VIEW ${view.name} AS SELECT ${names.join(', ')} FROM ${source}`)
@@ -62,11 +74,17 @@ const lastOfEachKey = (records: string): string => `(
   ) WHERE NOT __is_tombstone
 )`
 
+export interface ScanParts extends Pick<ScanOptions, 'context' | 'limits' | 'report'> {
+  readonly snapshots: ReadonlyMap<string, TopicSnapshot>
+  /** Without this, inferred columns are not checked. */
+  readonly guesses?: Pick<Guesses, 'scanner'>
+}
+
 /** Replaces the empty tables with scans of their topics. If `select` is given, its filters narrow the scans. */
 export async function connectScans(
   db: QueryEngine,
   views: readonly TopicView[],
-  shared: Pick<ScanOptions, 'context' | 'limits' | 'report'>,
+  { context, limits, report, snapshots, guesses }: ScanParts,
   select: string | undefined
 ): Promise<void> {
   const allBounds = select === undefined || views.length === 0 ? undefined : await scanBoundsOf(db, select)
@@ -75,10 +93,12 @@ export async function connectScans(
       // Ignore the bounds when reading the last value of each key, because a record outside them may replace or delete
       // a record within them.
       const bounds = (view.isByKey ? undefined : allBounds?.get(recordsOf(view))) ?? unbounded
-      const options = { ...shared, ...view, bounds }
+      const snapshot = { ...snapshots.get(view.topic)!, table: view.table }
+      const options = { context, limits, report, snapshot, isByKey: view.isByKey, bounds }
       const ranges = await narrowRanges(options)
-      for (const { start, end } of ranges) shared.report.recordsTotal += end - start
-      return { columns: columnsOf(view), open: (columns) => scanTopic(options, ranges, columns) }
+      for (const { start, end } of ranges) report.recordsTotal += end - start
+      const open = guesses?.scanner(view, options, ranges)
+      return { columns: columnsOf(view), open: open ?? ((columns) => scanTopic(options, ranges, columns)) }
     })
   )
   await db.setSources(sources)

@@ -143,7 +143,7 @@ function scannedColumn(operator: object, index: number | undefined): string | un
 }
 
 /** A plan with a NaN or an infinite constant is not valid JSON. */
-const parsePlan = (text: string): unknown =>
+export const parsePlan = (text: string): unknown =>
   JSON.parse(
     text.replaceAll(/"[^"\\]*(?:\\.[^"\\]*)*"|(-?(?:nan|inf(?:inity)?))/gi, (token, name?: string) =>
       name ? 'null' : token

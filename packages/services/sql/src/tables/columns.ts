@@ -51,7 +51,11 @@ export const textColumns: ValueColumns = { columns: [{ name: VALUE_COLUMN, type:
 /** Returns the column definitions for reading a continuous query's result in the form that `jsonObjectOf` prints. */
 export function declaredColumns(columns: readonly Column[]): ValueColumns {
   const members = columns.map(({ name, type }) => ({ name, type: parseType(type) }))
-  return columnsOf([schemaOfColumn({ kind: 'struct', members })])
+  const read = columnsOf([schemaOfColumn({ kind: 'struct', members })])
+  const marked = read.columns.map((column, index) =>
+    columns[index]?.isTrimmed ? { ...column, isTrimmed: true } : column
+  )
+  return { ...read, columns: marked }
 }
 
 /**

@@ -20,10 +20,9 @@ export async function describeTable(context: ChildContext, topic: string): Promi
 
 export async function snapshotTopic(context: ChildContext, topic: string): Promise<TopicSnapshot> {
   const facts = await ask(context, 'sql.topic', { topic })
-  const [ranges, { value, hasKeySchema, declared }] = await Promise.all([
-    rangesOf(context, topic, facts.partitions),
-    ask(context, 'sql.schemas', { topic })
-  ])
+  const ranges = await rangesOf(context, topic, facts.partitions)
+  // A query stores wider columns before it writes rows that need them, so the columns are looked up after the offsets.
+  const { value, hasKeySchema, declared } = await ask(context, 'sql.schemas', { topic })
   const known = declared ? declaredColumns(declared) : value && (await schemaColumns(context, value, ranges))
   const columns = known ?? (await sampledColumns(context, topic, ranges))
   return {

@@ -1,4 +1,5 @@
 import type { Database } from '../../engine/database.ts'
+import { trimmedFor } from '../../query/fit-tables.ts'
 import { SqlError } from '../../sql-error.ts'
 import { Analyzer } from '../../syntax/analysis/analyzer.ts'
 import { functionKinds } from '../../syntax/analysis/functions.ts'
@@ -66,5 +67,12 @@ export async function planQuery(
   const shape =
     [...plan.shapes].join(', ') || (stage.isUpdating ? 'filter and projection of a table' : 'filter and projection')
   const inputs = plan.inputs.all.map((input) => input.describe())
-  return { shape, inputs, state: plan.state, step: plan.step, output, canForget }
+  return {
+    shape,
+    inputs,
+    state: plan.state,
+    step: plan.step,
+    output: { ...output, columns: trimmedFor(tables, output.columns) },
+    canForget
+  }
 }

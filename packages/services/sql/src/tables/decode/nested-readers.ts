@@ -23,7 +23,8 @@ export function readerFor(type: SqlType, path: readonly string[], options: Reade
   const place = { name: path.join('.'), isKept: options.isKept(path[0]!) }
   if (type.kind === 'scalar') {
     const { table } = options
-    const check = table.inferred && guessCheckOf(type.name, mappingOf(table, path)?.guess, place.isKept)
+    const isGuess = table.inferred ?? table.columns.some(({ name, isTrimmed }) => isTrimmed && name === path[0])
+    const check = isGuess ? guessCheckOf(type.name, mappingOf(table, path)?.guess, place.isKept) : undefined
     return scalarReader({ ...place, type: type.name, check })
   }
   if (type.kind === 'list')

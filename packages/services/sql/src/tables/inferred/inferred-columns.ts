@@ -20,14 +20,14 @@ export interface Choices {
 export interface Inference extends Choices {
   readonly profile: Profile
   /** Whether the records have more fields than a table can have columns. */
-  readonly lacksFields?: boolean
+  readonly lacksFields?: boolean | undefined
 }
 
 /** Settles the kinds in the profile, which therefore must not belong to another table. */
 export function inferredColumns(inference: Inference): ValueColumns {
   const { profile, fractions, dropsNanos, nullTypes = {} } = inference
   const lacksFields = keepFrequentFields(profile) || inference.lacksFields
-  const inferred = { ...inference, profile: settle(profile), ...(lacksFields && { lacksFields }) }
+  const inferred = { ...inference, profile: settle(profile), lacksFields }
   if ((profile.kind ?? 'text') === 'text') return { ...textColumns, inferred }
   const fields: FieldMapping[] = []
 
@@ -103,7 +103,3 @@ export function reinferred(table: TableDefinition, change: (inference: Inference
 /** Returns the table with room for the values in `found`. Values of the wrong kind change nothing. */
 export const widened = (table: TableDefinition, found: Profile): TableDefinition =>
   reinferred(table, (inference) => ({ ...inference, profile: merged(inference.profile, found) }))
-
-/** Whether two definitions of a table read every record in the same way. */
-export const readsAlike = (a: TableDefinition, b: TableDefinition): boolean =>
-  JSON.stringify([a.columns, a.fields, a.wholeValue]) === JSON.stringify([b.columns, b.fields, b.wholeValue])

@@ -5,7 +5,7 @@ export const DOUBLE_DIGITS = 15
 /** The integer digits of a BIGINT. An inferred DECIMAL has as many, so that it holds every earlier value. */
 const BIGINT_DIGITS = 19
 /** A number that a double holds is taken as a measurement, not an amount, if it has more places than this. */
-const AMOUNT_PLACES_MAX = 9
+export const AMOUNT_PLACES_MAX = 9
 
 /** JSON has no literals for these numbers, so Gregor's codecs print them as strings. */
 export const nonFiniteNames = ['NaN', 'Infinity', '-Infinity']

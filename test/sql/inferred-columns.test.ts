@@ -1,0 +1,120 @@
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import type { ClientContext } from '@gregor/client'
+import { startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
+import { clientContext, write } from './support/continuous.ts'
+import { patientQueries, TEST_MS } from './support/patience.ts'
+import { sql, trySql } from './support/sql.ts'
+import { fillTopic, type TopicOptions } from './support/topics.ts'
+
+let cluster: TestCluster
+let context: ClientContext
+
+beforeAll(async () => {
+  cluster = await startTestCluster({ brokers: 1, settings: { ...patientQueries } })
+  context = clientContext(cluster)
+})
+
+afterAll(async () => {
+  context.cluster.close()
+  await cluster.dispose()
+})
+
+const times = (count: number, value: unknown): unknown[] => Array.from({ length: count }, () => value)
+/** More records than the sample has. */
+const usual = (value: unknown): unknown[] => times(1200, value)
+
+async function topicWith(topic: string, values: readonly unknown[], options?: TopicOptions): Promise<void> {
+  await fillTopic(cluster, topic, [], options)
+  await write(
+    context,
+    topic,
+    values.map((value) => ({ value }))
+  )
+}
+
+/** Parsing the rows would round their numbers. */
+const rowTexts = async (select: string): Promise<string[]> =>
+  Array.from((await sql(cluster, select)).text.matchAll(/^\{"row":(.*)\}$/gm), ([, row]) => row!)
+
+describe('a one-time query gets the columns of all records that it reads', () => {
+  test(
+    'fractions, rare fields and fields that were always null',
+    async () => {
+      const rare = { tip: 0.1, buyer: { name: 'x', vat: 'CH' }, code: 'A', off: 2, tags: [7], refund: 40 }
+      await topicWith('tips', [
+        ...times(3, rare),
+        ...usual({ tip: 2, buyer: { name: 'y' }, code: null, off: null, tags: [] })
+      ])
+      const summed = await sql(cluster, 'SELECT sum(tip) FROM tips')
+      expect([summed.rows, summed.end]).toMatchObject([[[2400.3]], { badRecords: 0, recordsRead: 1203, warnings: [] }])
+      expect(await rowTexts('FROM tips LIMIT 1')).toEqual(['[0.1,{"name":"x","vat":"CH"},"A",2,[7],40]'])
+      expect(await rowTexts('SELECT sum(refund), max(buyer.vat) FROM tips')).toEqual(['[120,"CH"]'])
+      expect(await rowTexts("SELECT sum(off), count(*) FILTER (code = 'A'), sum(tags[1]) FROM tips")).toEqual([
+        '[6,3,21]'
+      ])
+      expect((await trySql(cluster, 'SELECT refnud FROM tips')).error?.message).toMatch(/^Column refnud does not exist/)
+    },
+    TEST_MS
+  )
+
+  test(
+    'odd values are bad records, even if the sample has only those',
+    async () => {
+      const login = { ts: '2026-03-01T13:00:00+02:00', n: 9 }
+      await topicWith('logins', [...times(5000, login), ...usual({ ts: 'n/a', n: 'n/a' })])
+      const { rows, end } = await sql(cluster, "SELECT count(*) FROM logins WHERE ts < '2026-03-01 12:00:00'")
+      expect([rows, end.badRecords]).toEqual([[[5000]], 1200])
+      expect(await rowTexts('SELECT sum(n) FROM logins')).toEqual(['[45000]'])
+    },
+    TEST_MS
+  )
+
+  test(
+    'a result that is too long to hold has the right columns from its first row',
+    async () => {
+      const row = { n: 1, text: 'x'.repeat(500) }
+      await topicWith('long', [...times(20_000, row), { n: 1.5, rare: true }, ...usual(row)])
+      const { columns, rows, end } = await sql(cluster, 'FROM long')
+      expect(columns.map(({ name }) => name)).toEqual(['n', 'text', 'rare'])
+      expect([rows.length, rows[0]!.length, rows[20_000], end.badRecords]).toEqual([21_201, 3, [1.5, null, true], 0])
+    },
+    TEST_MS
+  )
+
+  test(
+    'numbers keep their digits, and calculations that would round a DECIMAL use a DOUBLE',
+    async () => {
+      const amounts = ['1.123456789012345678', '883406386745030.3', '9007199254740993', '10']
+      await topicWith(
+        'amounts',
+        amounts.map((amount) => `{"amount":${amount}}`)
+      )
+      expect(await rowTexts('FROM amounts')).toEqual(amounts.map((amount) => `[${amount}]`))
+      expect(await rowTexts('SELECT sum(amount) FROM amounts')).toEqual(['[9890605641486034.423456789012345678]'])
+      await topicWith('prices', [
+        { p: 1.25, q: 1, x: 0.123_456_789_012_345_6 },
+        { p: 1.5, q: 3, x: 123.456_789_012_345_67 }
+      ])
+      expect(await rowTexts('SELECT median(p) FROM prices')).toEqual(['[1.375]'])
+      expect(await rowTexts("SELECT '$' || p FROM prices")).toEqual(['["$1.25"]', '["$1.5"]'])
+      expect(await rowTexts('SELECT if(q > 1, p * q, p * q * 0.5) FROM prices')).toEqual(['[0.625]', '[4.5]'])
+      expect(await rowTexts('SELECT round(x * x * x) FROM prices')).toEqual(['[0.0]', '[1881676.0]'])
+      expect(await rowTexts('SELECT x::DECIMAL(38, 22) FROM prices')).toEqual([
+        '[0.1234567890123456]',
+        '[123.45678901234567]'
+      ])
+    },
+    TEST_MS
+  )
+
+  test(
+    'a time keeps its nanoseconds, or a warning says why not',
+    async () => {
+      await topicWith('ticks', [{ t: '2026-01-01T00:00:00.123456789Z' }, ...usual({ t: '2026-01-02T00:00:00Z' })])
+      expect(await rowTexts('SELECT min(t) FROM ticks')).toEqual(['["2026-01-01T00:00:00.123456789Z"]'])
+      const { rows, end } = await sql(cluster, 'SELECT count(*) FROM ticks WHERE t < now() + INTERVAL 99 YEARS')
+      expect([rows, end.warnings]).toEqual([[[1201]], [expect.stringContaining('without its nanoseconds')]])
+    },
+    TEST_MS
+  )
+})
