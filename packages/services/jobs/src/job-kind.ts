@@ -15,6 +15,15 @@ export interface JobRun {
 export interface JobKind extends Pick<ChildProgram, 'entry' | 'environment'> {
   /** The broker's handlers for `context.call`. They must check the permissions of `owner`. */
   readonly handlers?: (run: JobRun) => CallHandlers
+  /** The least that a new state topic of the job gets. */
+  readonly stateSettings?: (node: HttpNode, job: JobDefinition) => StateSettings
+  /** Called at intervals by the job's broker, also while the job is paused or failed. */
+  readonly maintain?: (node: HttpNode, job: JobDefinition) => Promise<void>
+}
+
+export interface StateSettings {
+  readonly replicas: number
+  readonly configs: Readonly<Record<string, string>>
 }
 
 /** Each kind is loaded when this broker first runs a job of that kind. */

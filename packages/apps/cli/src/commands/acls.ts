@@ -65,12 +65,12 @@ export async function check(
   options: AclOptions
 ): Promise<Report> {
   const access = entryFor(principal, operation, options)
-  const { allowed, rule } = await checkAccess.run(session, access)
+  const { allowed, rule, requiredTopic } = await checkAccess.run(session, access)
   if (rule === 'no authorizer') return { json: { allowed, rule }, text: `Yes. ${withoutAuthorizer}` }
   const sentence = `${access.principal} ${allowed ? 'may' : 'may not'} ${access.operation} on ${resourceText(aclOf(access))}`
   return {
-    json: { allowed, rule: typeof rule === 'string' ? rule : aclJson(rule) },
-    text: `${allowed ? 'Yes' : 'No'}: ${sentence}. ${reasonOf({ rule: typeof rule === 'string' ? rule : aclOf(rule) })}`,
+    json: { allowed, rule: typeof rule === 'string' ? rule : aclJson(rule), requiredTopic },
+    text: `${allowed ? 'Yes' : 'No'}: ${sentence}. ${reasonOf({ rule: typeof rule === 'string' ? rule : aclOf(rule), requiredTopic })}`,
     healthy: allowed
   }
 }

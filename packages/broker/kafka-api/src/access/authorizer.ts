@@ -1,6 +1,13 @@
 import type { Clock, Logger } from '@gregor/base'
-import type { BrokerConfigValues } from '@gregor/config'
-import { type AclDefaults, AclRules, hostProblem, superUsersOf } from '@gregor/metadata'
+import { type BrokerConfigValues, ConfigResourceType } from '@gregor/config'
+import {
+  type AclDefaults,
+  AclRules,
+  hostProblem,
+  READ_REQUIRES,
+  requiredTopicsOf,
+  superUsersOf
+} from '@gregor/metadata'
 import type { AuditLog } from '../audit/audit-log.ts'
 import type { MetadataSource } from '../ports.ts'
 import type { ClientConnection } from '../requests/request-context.ts'
@@ -19,7 +26,8 @@ export class Authorizer {
   readonly #clients = new WeakMap<ClientConnection, ClientPermissions>()
   readonly #logger: Pick<Logger, 'warn'>
   #checkedHosts: ReadonlySet<string> = new Set()
-  /** Cleared when ACLs change, and rebuilt on the next request. */
+  #readRequires = new Map<string, readonly string[]>()
+  /** Cleared when ACLs or the topics' `gregor.read.requires` change, and rebuilt on the next request. */
   #rules: AclRules | undefined
 
   constructor(options: {
@@ -38,8 +46,11 @@ export class Authorizer {
       superUsers: superUsersOf(options.settings['super.users']),
       allowsWithoutAcl: options.settings['allow.everyone.if.no.acl.found']
     }
-    options.metadata.onDelta(({ aclsChanged }) => {
-      if (aclsChanged) this.#rules = undefined
+    options.metadata.onDelta(({ aclsChanged, configs, removedTopics }) => {
+      const topics = [...configs.filter(({ type }) => type === ConfigResourceType.topic), ...removedTopics]
+      const isChanged = ({ name }: { name: string }): boolean =>
+        this.#requiredFor(name).join() !== (this.#readRequires.get(name)?.join() ?? '')
+      if (aclsChanged || topics.some(isChanged)) this.#rules = undefined
     })
   }
 
@@ -67,6 +78,15 @@ export class Authorizer {
         this.#logger.warn({ host }, `Found an ACL that can never match. ${problem}. See: gregor acls list`)
     }
     this.#checkedHosts = hosts
-    return new AclRules(acls, this.#defaults)
+    this.#readRequires = new Map()
+    for (const { name } of this.#metadata.image.topics.values()) {
+      const required = this.#requiredFor(name)
+      if (required.length > 0) this.#readRequires.set(name, required)
+    }
+    return new AclRules(acls, this.#defaults, this.#readRequires)
+  }
+
+  #requiredFor(topic: string): string[] {
+    return requiredTopicsOf(this.#metadata.image.configOverrides(ConfigResourceType.topic, topic).get(READ_REQUIRES))
   }
 }

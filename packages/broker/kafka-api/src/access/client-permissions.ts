@@ -93,10 +93,14 @@ export class ClientPermissions {
   /** Builds the error for a missing permission. `name` is the resource as the client identified it. */
   refusal(permission: Permission, name = clusterResourceName): Failure {
     const what = permission.resource === 'cluster' ? 'the cluster' : `${resourceWords[permission.resource]} ${name}`
-    const isReserved = this.#decide(permission, name).rule === 'reserved for jobs'
+    const { rule, requiredTopic } = this.#decide(permission, name)
+    const remedy =
+      requiredTopic === undefined
+        ? 'An administrator can grant it with kafka-acls'
+        : 'It also requires Read on each topic in its config gregor.read.requires'
     return {
       errorCode: permission.errorCode,
-      errorMessage: `${this.principal} does not have ${permission.name} permission on ${what}. ${isReserved ? reservedText : 'An administrator can grant it with kafka-acls'}`
+      errorMessage: `${this.principal} does not have ${permission.name} permission on ${what}. ${rule === 'reserved for jobs' ? reservedText : remedy}`
     }
   }
 
@@ -121,10 +125,11 @@ export class ClientPermissions {
     return this.rules.decide({ principal: this.principal, host: this.#host, jobResources }, permission, name)
   }
 
-  #logDenial(permission: Permission, name: string, { rule }: AclDecision): void {
+  #logDenial(permission: Permission, name: string, { rule, requiredTopic }: AclDecision): void {
     const { principal } = this
     const resource = `${permission.resource} ${name}`
-    const allowing = rule === 'reserved for jobs' ? reservedText : allowCommand(principal, permission, name)
+    const allowing =
+      rule === 'reserved for jobs' ? reservedText : allowCommand(principal, permission, requiredTopic ?? name)
     const remedy = typeof rule === 'string' ? allowing : denyingText(rule)
     this.#audit.refused(
       `${principal} ${permission.name} ${resource}`,

@@ -25,6 +25,11 @@ export function superUsersOf(text: string): ReadonlySet<string> {
   return new Set(users.filter((user) => user !== ''))
 }
 
+export const READ_REQUIRES = 'gregor.read.requires'
+
+/** Parses the topic config `gregor.read.requires`. */
+export const requiredTopicsOf = (text: string | null | undefined): string[] => text?.match(/[^\s,]+/g) ?? []
+
 export interface Actor {
   readonly principal: string
   /** The client's normalized address. */
@@ -44,6 +49,8 @@ type DecidingRule = Acl | 'super user' | 'no ACL is about the resource' | 'no AC
 export interface AclDecision {
   readonly allowed: boolean
   readonly rule: DecidingRule
+  /** Set if the rule is about this other topic, which `gregor.read.requires` lists. */
+  readonly requiredTopic?: string | undefined
 }
 
 interface Rule extends Acl {
@@ -99,9 +106,16 @@ class TypeRules {
  */
 export class AclRules {
   readonly #defaults: AclDefaults
+  readonly #readRequires: ReadonlyMap<string, readonly string[]>
   readonly #types = new Map<number, TypeRules>()
 
-  constructor(acls: Iterable<Acl>, defaults: AclDefaults) {
+  /** `readRequires` has the config `gregor.read.requires` of each topic that sets it. */
+  constructor(
+    acls: Iterable<Acl>,
+    defaults: AclDefaults,
+    readRequires: ReadonlyMap<string, readonly string[]> = new Map()
+  ) {
+    this.#readRequires = readRequires
     this.#defaults = defaults
     const matchers = new Map<string, Rule['matchesHost']>()
     for (const acl of acls) {
@@ -111,6 +125,17 @@ export class AclRules {
   }
 
   decide(actor: Actor, action: Action, resourceName: string): AclDecision {
+    const own = this.#decideFor(actor, action, resourceName)
+    if (!own.allowed || action.operation !== AclOperation.read || action.resourceType !== AclResourceType.topic)
+      return own
+    for (const requiredTopic of this.#readRequires.get(resourceName) ?? []) {
+      const other = this.#decideFor(actor, action, requiredTopic)
+      if (!other.allowed) return { ...other, requiredTopic }
+    }
+    return own
+  }
+
+  #decideFor(actor: Actor, action: Action, resourceName: string): AclDecision {
     if (this.#defaults.superUsers.has(actor.principal)) return { allowed: true, rule: 'super user' }
     if (isJobResource(resourceName) && jobResourceTypes.has(action.resourceType)) {
       const allowed = actor.jobResources?.includes(resourceName) === true && jobOperations.has(action.operation)

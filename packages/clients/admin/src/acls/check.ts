@@ -1,5 +1,13 @@
-import { InvalidInputError } from '@gregor/client'
-import { type AclDecision, AclRules, hostProblem, normalHost, superUsersOf } from '@gregor/metadata/acls'
+import { InvalidInputError, unlessFailed } from '@gregor/client'
+import {
+  type AclDecision,
+  AclRules,
+  hostProblem,
+  normalHost,
+  READ_REQUIRES,
+  requiredTopicsOf,
+  superUsersOf
+} from '@gregor/metadata/acls'
 import { configsOfOne } from '../configs/resources.ts'
 import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
@@ -30,6 +38,11 @@ export const checkAccess = operation({
         aclEntry
       ],
       'The ACL that determined the result. If there is no such ACL, this is the reason for the result.'
+    ),
+    requiredTopic: s.optional(
+      s.string(
+        'Set if the rule is about this other topic, which the config gregor.read.requires lists. The config is considered only if you have DescribeConfigs on the topic.'
+      )
     )
   }),
   async run(session, { host = '127.0.0.1', ...access }) {
@@ -42,17 +55,23 @@ export const checkAccess = operation({
     const broker = { kind: 'broker', name: String(id) } as const
     const configs = await configsOfOne(session.cluster, broker, [superUsers, openByDefault])
     const settings = new Map(configs.map(({ name, value }) => [name, value]))
-    const rules = new AclRules(acls, {
+    const topic = { kind: 'topic', name: resourceName } as const
+    const own =
+      access.resource === 'topic' ? await unlessFailed(configsOfOne(session.cluster, topic, [READ_REQUIRES])) : []
+    const defaults = {
       superUsers: superUsersOf(settings.get(superUsers) ?? ''),
       allowsWithoutAcl: settings.get(openByDefault) === 'true'
-    })
+    }
+    const rules = new AclRules(acls, defaults, new Map([[resourceName, requiredTopicsOf(own?.[0]?.value)]]))
     const client = { principal, host: normalHost(host) }
-    const { allowed, rule } = rules.decide(client, { operation, resourceType }, resourceName)
-    return { allowed, rule: typeof rule === 'string' ? rule : entryOf(rule) }
+    const { rule, ...decision } = rules.decide(client, { operation, resourceType }, resourceName)
+    return { ...decision, rule: typeof rule === 'string' ? rule : entryOf(rule) }
   }
 })
 
-export function reasonOf({ rule }: Pick<AclDecision, 'rule'>): string {
+export function reasonOf({ rule, requiredTopic }: Omit<AclDecision, 'allowed'>): string {
+  if (requiredTopic !== undefined)
+    return `${READ_REQUIRES} also asks for Read on ${requiredTopic}. ${reasonOf({ rule })}`
   switch (rule) {
     case 'super user':
       return `The principal is listed in ${superUsers}.`

@@ -10,6 +10,7 @@ import type { RunnerPorts } from './ports.ts'
  * `running`.
  */
 const RECOVERED_MS = 10_000
+const MAINTAIN_INTERVAL_MS = 10_000
 const ERROR_CHARACTERS_MAX = 2000
 
 /** Keeps one revision of a job in its target state on this broker, until `stop` is called. */
@@ -34,6 +35,7 @@ export class Assignment {
     this.#ports = ports
     this.settled = this.#settle(previous)
     this.done = this.settled.then(() => (job.target === 'running' ? this.#repeat(() => this.#runProcess()) : undefined))
+    void this.#maintain()
   }
 
   get isStopped(): boolean {
@@ -75,6 +77,21 @@ export class Assignment {
     // Fence the predecessor here only if the job will not run. A running job does its own fencing.
     if (this.job.target !== 'running') await this.#repeat(() => this.#ports.resources.fence(this.job))
     this.#isSettled = true
+  }
+
+  async #maintain(): Promise<void> {
+    const { node, kinds } = this.#ports
+    while (!this.isStopped && Object.hasOwn(kinds, this.job.kind)) {
+      try {
+        const { maintain } = await kinds[this.job.kind]!()
+        if (maintain === undefined) return
+        await maintain(node, this.job)
+      } catch (error) {
+        if (this.#stop.signal.aborted) return
+        node.logger.warn({ job: this.job.name }, `cannot update the topics of a job yet: ${asError(error).message}`)
+      }
+      await pause(node.scheduler, MAINTAIN_INTERVAL_MS, this.#stop.signal)
+    }
   }
 
   async #runProcess(): Promise<void> {

@@ -84,10 +84,10 @@ export class JobProcess {
     if (!Object.hasOwn(kinds, job.kind)) {
       throw new Error(`Broker ${node.nodeId} cannot run jobs of kind ${job.kind}. Upgrade it, or delete the job.`)
     }
-    const { handlers, ...program } = await kinds[job.kind]!()
+    const { handlers, stateSettings, maintain: _, ...program } = await kinds[job.kind]!()
     const owner = node.actForJob(job, [stateTopicOf(job), groupIdOf(job), ...transactionalIdsOf(job)])
     const own = {
-      createStateTopic: () => resources.createStateTopic(job),
+      createStateTopic: () => resources.createStateTopic(job, stateSettings?.(node, job)),
       report: ({ task, phase, details }: ReportCall) => {
         const masked = Object.entries(details).map(
           ([key, of]) => [key, typeof of === 'string' ? this.#mask(of) : of] as const

@@ -10,6 +10,7 @@ import { OffsetFetchApi } from '@gregor/protocol/messages/offset-fetch'
 import { UpdateFeaturesApi } from '@gregor/protocol/messages/update-features'
 import { asBroker, InternalTopic } from '@gregor/runtime'
 import { groupIdOf, stateTopicOf, transactionalIdsOf } from '../core/names.ts'
+import type { StateSettings } from '../job-kind.ts'
 import type { JobDefinition } from '../job.ts'
 
 const clientId = 'job-runner'
@@ -48,8 +49,9 @@ export class JobResources {
     return create(openJobsTopic(this.#node))
   }
 
-  async createStateTopic(job: Pick<JobDefinition, 'name' | 'id' | 'connector'>): Promise<void> {
-    const topic = openStateTopic(this.#node, job)
+  async createStateTopic(job: Pick<JobDefinition, 'name' | 'id' | 'connector'>, least?: StateSettings): Promise<void> {
+    const definition = { name: stateTopicOf(job), configs: { ...least?.configs, ...configs }, clientId }
+    const topic = new InternalTopic(this.#node, { ...definition, replicasMin: least?.replicas })
     if (!topic.exists) await create(topic)
   }
 

@@ -19,6 +19,8 @@ interface TopicDefinition {
   /** Defaults to 1. Records are written to partition 0. */
   readonly partitions?: number
   readonly configs: Readonly<Record<string, string>>
+  /** Applies if the offsets topic has fewer replicas. */
+  readonly replicasMin?: number | undefined
   readonly clientId?: string
 }
 
@@ -62,8 +64,8 @@ export class InternalTopic {
   /** Succeeds if the topic already exists. By default, it gets as many replicas as the offsets topic. */
   create(replicationFactor?: number): Promise<void> {
     const { config, metadata, stopping } = this.#node
-    const replicas =
-      replicationFactor ?? Math.min(config.values['offsets.topic.replication.factor'], metadata.image.brokers.size)
+    const usual = Math.min(config.values['offsets.topic.replication.factor'], metadata.image.brokers.size)
+    const replicas = replicationFactor ?? Math.max(usual, this.#definition.replicasMin ?? 1)
     const attempt = async (cluster: Cluster): Promise<void> => {
       const { errorCode: code, errorMessage } = await this.#requestCreation(cluster, replicas, false)
       // This message is a whole sentence that says what to upgrade or delete first.

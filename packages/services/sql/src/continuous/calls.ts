@@ -1,6 +1,7 @@
 import type { StoredJob } from '@gregor/jobs'
 import { asking } from '../tables/calls.ts'
 import type { QueryConfig } from './query-config.ts'
+import type { Safety } from './statements/inherited.ts'
 
 export type StoredQuery = StoredJob & { readonly config: QueryConfig }
 
@@ -43,6 +44,13 @@ export interface StatementCalls {
   }) => null
   /** Throws if a broker runs a version that does not support this level of `gregor.version`. */
   'sql.raiseLevel': (input: { readonly level: number }) => null
+  /** How safe these topics are, and a new topic with the cluster's defaults. */
+  'sql.safety': (input: { readonly topics: readonly string[] }) => {
+    readonly topics: Safety[]
+    readonly defaults: Safety
+  }
+  /** Makes Read on the query's rejected records depend on Read on these topics. */
+  'sql.guardRejected': (input: { readonly name: string; readonly topics: readonly string[] }) => null
   'sql.registerSchema': (input: { readonly subject: string; readonly schema: string }) => number
   'sql.create': (input: { readonly name: string; readonly config: QueryConfig }) => null
   'sql.replace': (input: {

@@ -161,6 +161,11 @@ export const topicKeys = configKeys({
     own: true,
     doc: 'If true, only super.users can write to the topic, add partitions, and delete the topic or its records. ACLs cannot grant these operations to anyone else. The schema registry sets this config on _schemas.'
   }),
+  'gregor.read.requires': listKey({
+    defaultValue: [],
+    own: true,
+    doc: 'Topics on which a client needs Read permission too, in order to read this topic. A continuous query lists its inputs here on its topic for rejected records.'
+  }),
   'gregor.leader.racks': listKey({
     defaultValue: [],
     own: true,

@@ -13,7 +13,7 @@ import { tablesOf } from '../tables-of.ts'
 import { checkOptions, checkTaskCount } from './check-options.ts'
 import { renamedColumns } from './column-warnings.ts'
 import { inputStarts, skippedInput } from './input-starts.ts'
-import { checkExistingTopics } from './output-topics.ts'
+import { checkExistingTopics, weakerTopics } from './output-topics.ts'
 import type { CreateStatement } from './parse.ts'
 import { outdatedReaders } from './readers.ts'
 
@@ -61,11 +61,11 @@ export async function decide(
   const starts = await inputStarts(context, plan, options, continued?.config)
   if (previous === null) checkTaskCount(statement, starts)
   const config = { version: currentFormat.version, kind, select, options, tables, hasState, starts }
-  const columnWarnings = renamedColumns(name, plan.output)
-  if (previous === null) return { action: 'create', config, plan, warnings: columnWarnings }
+  const outputWarnings = [...renamedColumns(name, plan.output), ...(await weakerTopics(context, name, plan))]
+  if (previous === null) return { action: 'create', config, plan, warnings: outputWarnings }
   const skipped =
     (continued && (await unlessFailed(skippedInput(context, { ...continued, groupId: found!.groupId }, starts)))) ?? []
-  const warnings = [...skipped, ...columnWarnings, ...(await outdatedReaders(context, name, plan.output.columns))]
+  const warnings = [...skipped, ...outputWarnings, ...(await outdatedReaders(context, name, plan.output.columns))]
   return { action: 'replace', config, plan, warnings, previous, keepsState: continued !== undefined }
 }
 

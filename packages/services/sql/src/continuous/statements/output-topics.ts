@@ -10,6 +10,7 @@ import { askBroker } from '../calls.ts'
 import type { Plan } from '../plan/plan.ts'
 import { kindText, type QueryConfig, rejectedTopicOf } from '../query-config.ts'
 import { CAUSE_HEADER } from '../run/rejected.ts'
+import { inheritedSettings, type Origins, weaknessesOf } from './inherited.ts'
 import type { CreateStatement } from './parse.ts'
 
 /** Space for the headers that are added to a rejected record. */
@@ -66,10 +67,14 @@ export async function createTopics(
   )
   const inputBytesMax = Math.max(...sizes)
   const partitions = options.partitions ?? (await defaultPartitions(context, kind, plan))
-  const create = async (topic: string, count: number, config: Record<string, string>): Promise<OutputTopic> => {
+  const origins = await originsOf(context, plan)
+  const create = async (topic: string, count: number, own: Record<string, string>): Promise<OutputTopic> => {
     const existing = await topicOf(context, topic)
     if (existing !== undefined) return existing
-    const created = createTopic.run(context as ChildContext & Session, { topic, partitions: count, config })
+    const isCompacted = own['cleanup.policy'] === 'compact'
+    const { replicas, configs } = inheritedSettings(origins, { isCompacted, partitions: count })
+    const settings = { topic, partitions: count, replicationFactor: replicas, config: { ...configs, ...own } }
+    const created = createTopic.run(context as ChildContext & Session, settings)
     await unlessCode(ErrorCode.TOPIC_ALREADY_EXISTS, created)
     const { topicId, partitions } = await retry(context, () => context.cluster.topic(topic))
     return { topicId, partitions: partitions.length }
@@ -84,7 +89,31 @@ export async function createTopics(
       'max.message.bytes': String(Math.min(inputBytesMax + REJECTION_BYTES, 2 ** 31 - 1))
     })
   ])
+  await askBroker(context, 'sql.guardRejected', { name, topics: plan.inputs.map(({ table }) => table.topic) })
   return output
+}
+
+/** Returns a warning for each of the two topics that exists already, and is less safe than the inputs. */
+export async function weakerTopics(context: ChildContext, name: string, plan: Pick<Plan, 'inputs'>): Promise<string[]> {
+  const { inputs } = await originsOf(context, plan)
+  const names = [name, rejectedTopicOf(name)]
+  const { topics } = await askBroker(context, 'sql.safety', { topics: names })
+  return topics.flatMap((topic, index) => {
+    const weaknesses = topic.partitions === 0 ? [] : weaknessesOf(topic, inputs)
+    if (weaknesses.length === 0) return []
+    return `Topic ${names[index]} exists already, and can lose records that the input still has: it has ${weaknesses.join(', ')}. A topic that the query creates gets the settings of its input.`
+  })
+}
+
+async function originsOf(context: ChildContext, { inputs }: Pick<Plan, 'inputs'>): Promise<Origins> {
+  const { topics, defaults } = await askBroker(context, 'sql.safety', {
+    topics: inputs.map(({ table }) => table.topic)
+  })
+  const hasStream = inputs.some(({ role }) => role === 'stream')
+  return {
+    defaults,
+    inputs: topics.map((topic, index) => ({ ...topic, isSource: !hasStream || inputs[index]!.role === 'stream' }))
+  }
 }
 
 /** A stream without windows gets as many partitions as its input, so that each record keeps its partition number. */

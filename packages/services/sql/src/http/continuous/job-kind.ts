@@ -1,6 +1,8 @@
 import { entryFile } from '@gregor/base'
 import type { JobKind } from '@gregor/jobs'
+import { type QueryConfig, rejectedTopicOf } from '../../continuous/query-config.ts'
 import { tableHandlers } from '../table-handlers.ts'
+import { guardRejected, stateSettings } from './query-topics.ts'
 import { runHandlers } from './run-handlers.ts'
 
 export const sqlJobKind: JobKind = {
@@ -8,5 +10,15 @@ export const sqlJobKind: JobKind = {
   // Steps can run on any thread in Node's pool. With one malloc arena per thread, every arena would retain a step's
   // worth of memory.
   environment: { MALLOC_ARENA_MAX: '1', DUCKDB_JE_MALLOC_CONF: 'narenas:1,dirty_decay_ms:500,muzzy_decay_ms:0' },
-  handlers: ({ node, owner }) => ({ ...tableHandlers(node, owner), ...runHandlers(node, owner) })
+  handlers: ({ node, owner }) => ({ ...tableHandlers(node, owner), ...runHandlers(node, owner) }),
+  stateSettings: (node, { name, config }) => stateSettings(node, name, config as QueryConfig),
+  // A statement sets this up itself, but release 0.3.0 did not, and a tool may replace all configs of a topic.
+  async maintain(node, { name, config }) {
+    if (node.metadata.image.topicByName(rejectedTopicOf(name)) === undefined) return
+    await guardRejected(
+      node,
+      name,
+      (config as QueryConfig).tables.map(({ topic }) => topic)
+    )
+  }
 }

@@ -6,6 +6,7 @@ import { rejectedTopicOf, SQL_JOB_KIND } from '../../continuous/query-config.ts'
 import { cycleOf } from '../../continuous/statements/cycles.ts'
 import { SqlError } from '../../sql-error.ts'
 import { type HandlersOf, type OutcomeHandlers, withOutcomes } from '../outcomes.ts'
+import { guardRejected, safetyOf } from './query-topics.ts'
 import { runHandlers } from './run-handlers.ts'
 import { queryStatuses } from './stored-queries.ts'
 
@@ -30,6 +31,15 @@ export function statementHandlers(node: HttpNode, caller: Caller): OutcomeHandle
     },
     async 'sql.raiseLevel'({ level }) {
       await jobsOf(node).raiseLevel(level, 'This query')
+      return null
+    },
+    async 'sql.safety'({ topics }) {
+      for (const topic of topics) caller.require(permissions.topic.describe, topic)
+      return { topics: topics.map((topic) => safetyOf(node, topic)), defaults: safetyOf(node, '') }
+    },
+    async 'sql.guardRejected'({ name, topics }) {
+      caller.require(permissions.topic.write, rejectedTopicOf(name))
+      await guardRejected(node, name, topics)
       return null
     },
     'sql.registerSchema': async ({ subject, schema }) =>
