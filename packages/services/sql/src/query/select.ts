@@ -27,7 +27,8 @@ import {
   type ScanParts,
   snapshotTopics,
   type TopicView,
-  viewsOf
+  viewsOf,
+  warnOfUnknownValues
 } from './topic-views.ts'
 
 export interface SelectOptions {
@@ -109,6 +110,7 @@ async function streamRows(run: Run, select: string): Promise<void> {
     const stream = guesses.isWatching ? guardedRows(db.stream(lines), guesses, run.original) : db.stream(lines)
     for await (const rows of stream) await writer.writeRows(rows)
   })
+  await warnOfUnknownValues(db, run.views, run.report)
   for (const warning of guesses.warnings) run.report.warn(warning)
 }
 

@@ -11,6 +11,7 @@ import { hasLogAppendTime } from '@gregor/protocol'
 import type { ChildContext } from '@gregor/runtime/child'
 import type { Chunk, VectorData } from '../engine/chunk.ts'
 import { hullOf, type ScanBounds } from '../syntax/scan-bounds.ts'
+import { changeColumns } from '../tables/change-events.ts'
 import { RecordDecoder } from '../tables/decode/record-decoder.ts'
 import type { TopicSnapshot } from '../tables/describe.ts'
 import type { Findings } from '../tables/inferred/findings.ts'
@@ -72,7 +73,8 @@ export async function* scanTopic(
   const decoder = new RecordDecoder(context, { table, columns, findings, onBadRecord, alwaysChecksValues: true })
   const counted = (chunk: Chunk): Chunk => {
     report.recordsRead += chunk.rows
-    if (options.isByKey && hasNull(chunk.columns[columns.indexOf('_key')]))
+    const vectorOf = (name: string) => chunk.columns[columns.indexOf(name)]
+    if (options.isByKey && hasNull(vectorOf('_key'), vectorOf(changeColumns.isTruncation.name)))
       report.warn(`Records of topic ${table.topic} that have no key were left out. history(…) includes them.`)
     return chunk
   }
@@ -119,9 +121,10 @@ function skipDeleted(
   }
 }
 
-function hasNull(vector: VectorData | undefined): boolean {
-  if (vector === undefined) return false
-  const bits = new Uint8Array(vector.validity)
-  for (let row = 0; row < vector.count; row++) if ((bits[row >> 3]! & (1 << (row & 7))) === 0) return true
+/** Whether some row is NULL in all these vectors. */
+function hasNull(...vectors: readonly (VectorData | undefined)[]): boolean {
+  const masks = vectors.flatMap((vector) => (vector ? [new Uint8Array(vector.validity)] : []))
+  for (let row = 0; row < (vectors[0]?.count ?? 0); row++)
+    if (masks.every((bits) => (bits[row >> 3]! & (1 << (row & 7))) === 0)) return true
   return false
 }

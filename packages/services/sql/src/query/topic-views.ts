@@ -4,11 +4,13 @@ import { quoteName } from '../engine/quote.ts'
 import { SqlError } from '../sql-error.ts'
 import { scanBoundsOf, unbounded } from '../syntax/scan-bounds.ts'
 import type { TopicRef } from '../syntax/topic-refs.ts'
+import { changeColumnsOf } from '../tables/change-events.ts'
 import { snapshotTopic, type TopicSnapshot } from '../tables/describe.ts'
 import { latestOf } from '../tables/latest.ts'
 import { metadataColumns, type TableDefinition } from '../tables/table.ts'
 import { type QueryEngine, SCAN_FUNCTION, type ScanSource } from './engine.ts'
 import type { Guesses } from './guesses.ts'
+import { createCounter, lastRowsOf, unknownValuesWarning } from './last-rows.ts'
 import { narrowRanges, type ScanOptions, scanTopic } from './topic-scan.ts'
 
 /** A view over a table of records. The table is empty while the query is planned, and is then replaced by a scan. */
@@ -19,7 +21,7 @@ export interface TopicView extends Pick<ScanOptions, 'isByKey'> {
 }
 
 const recordsOf = ({ name }: TopicView): string => `${name}_records`
-const columnsOf = ({ table }: TopicView): Column[] => [...table.columns, ...metadataColumns]
+const columnsOf = ({ table }: TopicView): Column[] => [...table.columns, ...metadataColumns, ...changeColumnsOf(table)]
 
 /** Metadata columns that the query does not mention are left out, so that PIVOT and NATURAL JOIN do not use them. */
 export const mentionedMetadata = (select: string): string[] =>
@@ -54,25 +56,25 @@ export async function createViews(
 ): Promise<void> {
   for (const view of views) {
     const definitions = columnsOf(view).map(({ name, type }) => `${quoteName(name)} ${type}`)
-    const names = [...view.table.columns.map(({ name }) => name), ...metadata].map(quoteName)
-    const source = view.isByKey ? lastOfEachKey(recordsOf(view)) : recordsOf(view)
+    const names = [...view.table.columns.map(({ name }) => name), ...metadata]
+    const source = view.isByKey ? lastRowsOf(recordsOf(view), view.table, names) : recordsOf(view)
+    if (view.table.envelope) await db.run(createCounter(recordsOf(view)))
     await db.run(`CREATE TABLE ${recordsOf(view)} (${definitions.join(', ')});
-      CREATE VIEW ${view.name} AS SELECT ${names.join(', ')} FROM ${source}`)
+      CREATE VIEW ${view.name} AS SELECT ${names.map(quoteName).join(', ')} FROM ${source}`)
   }
 }
 
-/**
- * A key can be in several partitions if partitions were added. Offsets cannot be compared across partitions, but
- * timestamps can.
- */
-const lastOfEachKey = (records: string): string => `(
-  FROM (
-    FROM (
-      SELECT *, _value IS NULL AS __is_tombstone FROM ${records} WHERE _key IS NOT NULL
-      QUALIFY row_number() OVER (PARTITION BY _key, _partition ORDER BY _offset DESC) = 1
-    ) QUALIFY row_number() OVER (PARTITION BY _key ORDER BY _timestamp DESC, _partition DESC) = 1
-  ) WHERE NOT __is_tombstone
-)`
+/** Call this after the query has run. */
+export async function warnOfUnknownValues(
+  db: Database,
+  views: readonly TopicView[],
+  report: ScanParts['report']
+): Promise<void> {
+  for (const view of views.filter(({ table }) => table.envelope)) {
+    const warning = await unknownValuesWarning(db, recordsOf(view), view.topic)
+    if (warning !== undefined) report.warn(warning)
+  }
+}
 
 export interface ScanParts extends Pick<ScanOptions, 'context' | 'limits' | 'report'> {
   readonly snapshots: ReadonlyMap<string, TopicSnapshot>

@@ -1,6 +1,6 @@
 import { type Member, parseType, typeText } from '../engine/types.ts'
 import { withUniqueNames } from './columns.ts'
-import type { FieldMapping, TableDefinition } from './table.ts'
+import { type FieldMapping, mappingOf, type TableDefinition } from './table.ts'
 
 /**
  * Returns the table that `latest(topic)` reads. If the values are Debezium change events, its columns are those of the
@@ -9,9 +9,18 @@ import type { FieldMapping, TableDefinition } from './table.ts'
 export function latestOf(table: TableDefinition): TableDefinition {
   const found = table.wholeValue === undefined && table.envelope === undefined ? findRow(table) : undefined
   if (found === undefined) return { ...table, isCompacted: true }
-  const { envelope, members } = found
+  const { envelope, described, members } = found
+  if (members === undefined)
+    return {
+      ...table,
+      isCompacted: true,
+      columns: [{ name: 'after', type: 'JSON' }],
+      wholeValue: 'json',
+      envelope,
+      fields: [{ path: ['after'], names: ['after'], guess: 'no-value' }]
+    }
   const inner = (table.fields ?? [])
-    .filter(({ path }) => path.length > envelope.length && envelope.every((name, index) => path[index] === name))
+    .filter(({ path }) => path.length > described.length && described.every((name, index) => path[index] === name))
     .map((field) => ({ ...field, path: field.path.slice(envelope.length) }))
   // A member's name may collide with the name of a metadata column.
   const named = withUniqueNames(members, true)
@@ -26,14 +35,27 @@ export function latestOf(table: TableDefinition): TableDefinition {
   return { ...table, isCompacted: true, columns, envelope, fields }
 }
 
+interface Row {
+  readonly envelope: readonly string[]
+  /** The path of the field that has `members`. */
+  readonly described: readonly string[]
+  /** Undefined if no event has shown a row yet. */
+  readonly members: readonly Member[] | undefined
+}
+
 /** Kafka Connect's JSON converter may wrap the event in an object with `schema` and `payload`. */
-function findRow({ columns }: TableDefinition): { envelope: string[]; members: readonly Member[] } | undefined {
-  const outer = columns.map(({ name, type }) => ({ name, type: parseType(type) }))
+function findRow(table: TableDefinition): Row | undefined {
+  const outer = table.columns.map(({ name, type }) => ({ name, type: parseType(type) }))
   const payload = outer.some(({ name }) => name === 'schema') ? membersOf(outer, 'payload') : undefined
   const event = payload ?? outer
   const has = (wanted: string): boolean => event.some(({ name }) => name === wanted)
-  const members = has('op') && (has('before') || has('source')) ? membersOf(event, 'after') : undefined
-  return members && { envelope: payload ? ['payload', 'after'] : ['after'], members }
+  if (!has('op') || !(has('before') || has('source'))) return undefined
+  const prefix = payload ? ['payload'] : []
+  const envelope = [...prefix, 'after']
+  // Retention or compaction may have left only delete events.
+  const field = mappingOf(table, envelope)?.guess === 'no-value' ? 'before' : 'after'
+  const members = membersOf(event, field)
+  return members || field === 'before' ? { envelope, described: [...prefix, field], members } : undefined
 }
 
 function membersOf(members: readonly Member[], wanted: string): readonly Member[] | undefined {

@@ -1,3 +1,4 @@
+import { DEFAULT_PLACEHOLDER } from '@gregor/data/debezium'
 import type { ConfigKey } from '../../kit/index.ts'
 import { sslModes } from './ssl-modes.ts'
 
@@ -106,7 +107,7 @@ export function postgresKeys(isDebezium: boolean): ConfigKey[] {
       flag(!isDebezium)
     ),
     records('unavailable.value.placeholder', 'The placeholder for a large value that an update did not change.', {
-      default: '__debezium_unavailable_value'
+      default: DEFAULT_PLACEHOLDER
     })
   ]
 }

@@ -1,4 +1,5 @@
 import { unsupported } from '../../syntax/analysis/relation.ts'
+import { changeColumnsOf } from '../../tables/change-events.ts'
 import { escapedKeyColumn, metadataColumns, type TableDefinition } from '../../tables/table.ts'
 import type { PlanInput } from './plan.ts'
 
@@ -8,6 +9,7 @@ export class Input {
   readonly role: PlanInput['role']
   readonly stepTable: string
   readonly used = new Set(['_partition', '_offset', '_timestamp'])
+  readonly incomplete: string[] = []
   readonly #lateConditions = new Set<string>()
   #eventTime: string | undefined
 
@@ -33,7 +35,10 @@ export class Input {
       table,
       role,
       stepTable,
-      columns: [...table.columns, ...metadataColumns, escapedKeyColumn].filter(({ name }) => this.used.has(name)),
+      columns: [...table.columns, ...metadataColumns, escapedKeyColumn, ...changeColumnsOf(table)].filter(({ name }) =>
+        this.used.has(name)
+      ),
+      ...(this.incomplete.length > 0 && { incomplete: this.incomplete.join(' UNION ') }),
       ...(this.#eventTime !== undefined && { eventTime: this.#eventTime }),
       ...(this.#lateConditions.size > 0 && { isLate: `(${[...this.#lateConditions].join(' OR ')})` })
     }

@@ -19,6 +19,11 @@ export interface PlanInput {
   readonly eventTime?: string
   /** A condition over `columns` and the previous watermark. The task rejects the matching records as late. */
   readonly isLate?: string
+  /**
+   * Selects, after a step, the partition and offset of each update whose row lacks large values, and the names of those
+   * columns. The task reports these records, although the plan has used them.
+   */
+  readonly incomplete?: string
 }
 
 export interface StateTable {

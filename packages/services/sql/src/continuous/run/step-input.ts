@@ -2,6 +2,7 @@ import { groupBy } from '@gregor/base'
 import type { ChildContext } from '@gregor/runtime/child'
 import type { AppendableDatabase } from '../../engine/database.ts'
 import { quoteName } from '../../engine/quote.ts'
+import { hasKeySql, leftOutAdvice } from '../../tables/change-events.ts'
 import { RecordLoader } from '../../tables/loader.ts'
 import { PREVIOUS_WATERMARK } from '../plan/fragments.ts'
 import type { PlanInput } from '../plan/plan.ts'
@@ -9,7 +10,7 @@ import { CLOCK_ERROR_MS_MAX, RECENT_RECORDS, type SeenTimes } from './event-time
 import type { InputPartition, Portion } from './input-partition.ts'
 import { emptyTable } from './tables.ts'
 
-type RejectionCause = 'unreadable' | 'no-key' | 'no-time' | 'late' | 'expression' | 'too-large'
+type RejectionCause = 'unreadable' | 'no-key' | 'no-time' | 'late' | 'expression' | 'too-large' | 'incomplete'
 
 export interface Rejection {
   readonly portion: Portion
@@ -48,7 +49,7 @@ export class StepInput {
     this.#table = quoteName(stepTable)
     this.reset = emptyTable(stepTable, columns)
     const checks = [
-      role === 'table' && reads('_key') && "WHEN _key IS NULL THEN 'no-key'",
+      role === 'table' && reads('_key') && `WHEN ${hasKeySql(table)} IS NOT TRUE THEN 'no-key'`,
       role === 'table' && reads('_value') && 'WHEN _value IS NULL THEN NULL',
       eventTime !== undefined && `WHEN NOT coalesce(isfinite(${eventTime}), false) THEN 'no-time'`,
       isLate !== undefined && `WHEN ${isLate} THEN 'late'`
@@ -99,6 +100,20 @@ export class StepInput {
       admission.rejections.push({ portion: portions.get(partition)!, offset: Number(offset), cause, message })
     }
     await this.#database.run(`DELETE FROM ${this.#table} WHERE ${this.#cause} IS NOT NULL`)
+  }
+
+  /** Call this after the plan's statements. */
+  async reportIncomplete(all: readonly Portion[], { rejections }: Admission): Promise<void> {
+    const { incomplete } = this.#input
+    const own = all.filter(({ partition }) => partition.input === this.#input)
+    if (incomplete === undefined || own.length === 0) return
+    for (const [partition, offset, names] of await this.#database.rows<[number, bigint, string]>(incomplete))
+      rejections.push({
+        portion: own.find((portion) => portion.partition.place.partition === partition)!,
+        offset: Number(offset),
+        cause: 'incomplete',
+        message: `the update was applied with NULL for ${names}, because neither it nor an earlier record has the value. ${leftOutAdvice}`
+      })
   }
 }
 

@@ -87,6 +87,7 @@ export class Stepper {
       const watermarkMs = watermarkAfter(admission.times)
       const times = watermarkMs === previousMs ? [] : [setTimes(previousMs, watermarkMs)]
       if (times.length + plan.step.length > 0) await this.#database.run([...times, ...plan.step].join(';\n'))
+      for (const input of this.#inputs) await input.reportIncomplete(portions, admission)
       const rows = await PackedRows.read(this.#database, select)
       if (rows.bytesMax > rowBytesMax) {
         const sizes = `${sizeText(rows.bytesMax)}, which is more than max.message.bytes of the output topic allows`

@@ -16,6 +16,7 @@ import type { PayloadCodec } from '@gregor/schemas/engine'
 import { type Chunk, CHUNK_ROWS_MAX } from '../../engine/chunk.ts'
 import type { Findings } from '../inferred/findings.ts'
 import { escapedKeyColumn, type TableDefinition } from '../table.ts'
+import { ChangeReader } from './change-reader.ts'
 import { earlierJsonOf } from './earlier-json.ts'
 import { HeadersVector } from './headers-vector.ts'
 import { BACKSLASH, QUOTE } from './json-cursor.ts'
@@ -61,6 +62,7 @@ export function skimBatch(place: TopicPartition, bytes: Buffer, header: BatchHea
 export class RecordDecoder {
   readonly #options: DecoderOptions
   readonly #rowReader: RowReader | undefined
+  readonly #changes: ChangeReader | undefined
   readonly #codecs: CodecCache<PayloadCodec>
   /** The subjects of the keys and the values, if they are decoded. */
   readonly #subjects: Readonly<Record<'key' | 'value', string | undefined>>
@@ -75,11 +77,13 @@ export class RecordDecoder {
       has(name) ? vector : undefined
     const parsesValues =
       options.alwaysChecksValues === true ||
+      table.envelope !== undefined ||
       has('_error') ||
       has('_value') ||
       table.columns.some(({ name }) => has(name))
     this.#options = options
     this.#rowReader = parsesValues ? new RowReader(table, has, options.findings) : undefined
+    this.#changes = table.envelope && new ChangeReader(table)
     this.#codecs = codecCacheOf(context, table.isBare)
     this.#subjects = {
       key: table.hasKeySchema && has('_key') ? `${table.topic}-key` : undefined,
@@ -121,9 +125,12 @@ export class RecordDecoder {
     this.#rows = this.#bytes = 0
     const { table, columns } = this.#options
     const values = this.#rowReader?.take(rows)
+    const changes = this.#changes?.take(rows)
     const metadata: Record<string, Vector | undefined> = this.#metadata
     const vectorOf = (name: string) =>
-      values?.[table.columns.findIndex((column) => column.name === name)] ?? metadata[name]!.take(rows)
+      values?.[table.columns.findIndex((column) => column.name === name)] ??
+      changes?.get(name) ??
+      metadata[name]!.take(rows)
     return { rows, columns: columns.map(vectorOf) }
   }
 
@@ -141,7 +148,7 @@ export class RecordDecoder {
     const { _partition: partitions, _offset: offsets, _timestamp: timestamps, _headers: headers } = this.#metadata
     const { isBare, schemas } = this.#options.table
     const print = isBare ? earlierJsonOf : limitedJsonOf
-    const needsJson = schemas !== 'registry' || this.#options.columns.includes('_value')
+    const needsJson = schemas !== 'registry' || this.#changes !== undefined || this.#options.columns.includes('_value')
     const isAppendTime = hasLogAppendTime(header.attributes)
     for (; range.index < records.length && !this.#isFull(); range.index++) {
       const record = records[range.index]!
@@ -206,12 +213,25 @@ export class RecordDecoder {
     const start = json ? 0 : record.valueStart
     const end = json ? json.length : start + record.valueBytes
     const isUndecodable = decoded?.ok === false && wholeValue !== 'text'
+    const op = isUndecodable ? undefined : this.#changes?.read(row, bytes, start, end)
+    if (op === 't') this.#metadata._key?.setNull(row)
+    if (op === 't' || op === 'd') return undefined
     let problem: string | undefined
     if (isUndecodable) problem = `the value cannot be decoded: ${decoded.error}`
-    else problem = typed && schemas === 'registry' ? reader.readTyped(row, typed) : reader.read(row, bytes, start, end)
-    if (!isUndecodable) this.#options.findings?.note(bytes, start, end, reader.isMisfit)
+    else if (typed && schemas === 'registry') problem = reader.readTyped(row, typed)
+    else {
+      // In Kafka Connect's JSON, a placeholder has the type of its field, which may not allow null.
+      const blanked = schemas === 'connect' ? undefined : this.#changes?.withoutPlaceholders(start, end)
+      problem = blanked ? this.#readJson(row, blanked, 0, blanked.length) : this.#readJson(row, bytes, start, end)
+    }
     const { _value: values } = this.#metadata
     if (values !== undefined && (isUndecodable || !reader.isDeletion)) setPrintable(values, row, bytes, start, end)
+    return problem
+  }
+
+  #readJson(row: number, bytes: Buffer, start: number, end: number): string | undefined {
+    const problem = this.#rowReader!.read(row, bytes, start, end)
+    this.#options.findings?.note(bytes, start, end, this.#rowReader!.isMisfit)
     return problem
   }
 }

@@ -1,3 +1,4 @@
+import { DEFAULT_PLACEHOLDER } from '@gregor/data/debezium'
 import type { ConfigKey } from '../../../kit/index.ts'
 
 type Options = Partial<Omit<ConfigKey, 'name' | 'group' | 'doc'>>
@@ -39,7 +40,7 @@ const UNSET = 'If false, such records are skipped. If not set, they are treated 
 const placeholder = writes(
   'unavailable.value.placeholder',
   'The text that the source writes for a large value that has not changed. The sink does not update such a column.',
-  { default: '__debezium_unavailable_value' }
+  { default: DEFAULT_PLACEHOLDER }
 )
 const fieldLists = [
   writes(

@@ -1,9 +1,9 @@
 import { RecordError, type Value } from '@gregor/data'
+import { placeholderTest } from '@gregor/data/debezium'
 import type { Settings } from '../config/settings.ts'
 import { type Column, type Row, type Table, tableText } from '../database.ts'
 import { encoderOf } from './cells.ts'
 import type { Change } from './changes.ts'
-import { placeholderTest } from './placeholder.ts'
 import type { Shape } from './shapes.ts'
 import { foldName } from './table-names.ts'
 

@@ -1,10 +1,10 @@
 import { RecordError, type Value } from '@gregor/data'
+import { placeholderTest } from '@gregor/data/debezium'
 import type { Settings } from '../config/settings.ts'
 import { type Table, tableText } from '../database.ts'
 import type { Change } from './changes.ts'
 import { columnType } from './column-types.ts'
 import { columnIndex } from './mapping.ts'
-import { placeholderTest } from './placeholder.ts'
 import type { RowField, Shape } from './shapes.ts'
 import { foldName, nameProblem } from './table-names.ts'
 

@@ -1,5 +1,5 @@
 import { debeziumTypes, decimalBytes, logicalTypes, RecordError, scaleOf, type Schema, type Value } from '@gregor/data'
-import { uuidOf } from '../../database/rows/placeholder.ts'
+import { uuidOf } from '@gregor/data/debezium'
 import type { ColumnType } from './column-type.ts'
 import { NIL_UUID, type PostgresType } from './lookup.ts'
 

@@ -1,5 +1,9 @@
 import { createHash } from 'node:crypto'
-import { isList, isMap, JsonNumber, type Value } from '@gregor/data'
+import { JsonNumber } from '../json/value.ts'
+import { isList, isMap } from '../types/access.ts'
+import type { Value } from '../types/schema.ts'
+
+export const DEFAULT_PLACEHOLDER = '__debezium_unavailable_value'
 
 /** Recognizes the forms in which Debezium marks a large value that Postgres left out of an update (TOAST). */
 export function placeholderTest(placeholder: string): (value: Value) => boolean {

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
-import { JsonNumber, type Value } from '@gregor/data'
-import { placeholderTest } from '../../../../src/connectors/database/rows/placeholder.ts'
+import { JsonNumber, type Value } from '../../src/index.ts'
+import { placeholderTest } from '../../src/debezium/placeholder.ts'
 
 const text = '__debezium_unavailable_value'
 const bytes = Buffer.from(text)
