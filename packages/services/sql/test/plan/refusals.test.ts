@@ -26,7 +26,7 @@ test.each([
   ['FROM a QUALIFY row_number() OVER (PARTITION BY k ORDER BY t) <= 2 OR v > 1', 'would number all rows'],
   ['SELECT k, median(v) FROM a GROUP BY k', 'median() needs all rows'],
   ['SELECT k, max(v, 3) FROM a GROUP BY k', 'max() needs all rows'],
-  ['SELECT k, last(v) FROM a GROUP BY k', 'arg_max(value, _timestamp)'],
+  ['SELECT k, last(v ORDER BY g, t DESC) FROM a GROUP BY k', 'arg_max(value, order)'],
   ['SELECT geomean(v) FROM a', 'geomean() needs all rows'],
   ['SELECT wavg(v, k) FROM a', 'wavg() needs all rows'],
   ['SELECT k, count(*) FROM a WHERE t > now() - INTERVAL 1 HOUR GROUP BY k', 'cannot use now()'],

@@ -7,6 +7,7 @@ import { analyzeQuery } from '../../syntax/analysis/query.ts'
 import { unsupported } from '../../syntax/analysis/relation.ts'
 import { checkSelect } from '../../syntax/check-select.ts'
 import { parseSelect } from '../../syntax/parse.ts'
+import { inRecordOrder } from '../../syntax/record-order.ts'
 import { topicUseOf } from '../../syntax/topics.ts'
 import { mapTableRefs } from '../../syntax/walk.ts'
 import { expandWindows } from '../../syntax/windows.ts'
@@ -43,7 +44,7 @@ export async function planQuery(
   const tree = await parseSelect(db, query.select)
   checkSelect(tree)
   const analyzer = new Analyzer(db, tables, await functionKinds(db), query)
-  const { relation, columns } = await analyzeQuery(analyzer, tree)
+  const { relation, columns } = await analyzeQuery(analyzer, await inRecordOrder(db, tree))
   const plan = new PlanBuilder(query, analyzer.types)
   const stage = compile(plan, relation)
   const output =

@@ -98,7 +98,7 @@ function recompute(plan: PlanBuilder, input: Stage, groups: readonly Id[], calls
 function whyNotMergeable({ name, isOrdered }: AggregateCall): string {
   const what = `This call of ${name}()${isOrdered ? ' with ORDER BY' : ''} needs all rows of a group, and a stream never ends.`
   if (name === 'first' || name === 'last')
-    return `${what} Use arg_min(value, _timestamp) or arg_max(value, _timestamp).`
+    return `${what} It works without a window if its rows are the records of a topic, and its ORDER BY has one direction. Otherwise use arg_min(value, order) or arg_max(value, order).`
   if (name === 'approx_count_distinct') return `${what} Use count(DISTINCT value).`
   return `${what} Group by the window_start of tumble or hop, or by the window_end of session. These aggregates work without a window: ${MERGEABLE_NAMES}.`
 }
