@@ -88,6 +88,46 @@ test('the editor completes names, marks an error, and cancels a query', async ()
   await sees(page, 'Cancelled.')
 })
 
+test('a result goes with its query, typed text stays, and the CSV has the order of the table', async () => {
+  const page = await browser.open(consoleUrl(cluster, '/sql'))
+  const editor = field(page, 'Statements')
+  await run(page, "SELECT 'first' AS word")
+  await cellsOf(page, 'first')
+  await run(page, 'SELECT unnest([2, 3, 1]) AS n')
+  await page.getByRole('columnheader').getByRole('button', { name: 'n' }).click()
+  const [download] = await Promise.all([page.waitForEvent('download'), press(page, 'Save 3 rows as CSV')])
+  expect(await readFile(await download.path(), 'utf8')).toBe('\uFEFFn\r\n3\r\n2\r\n1\r\n')
+
+  await page.goBack()
+  await page.getByRole('table', { name: 'Result' }).waitFor({ state: 'detached' })
+  expect(await editor.inputValue()).toBe("SELECT 'first' AS word")
+
+  const slow = 'SELECT sum(hash(range)) FROM range(1000000000000)'
+  await editor.fill(slow)
+  await follow(page, 'Topics')
+  await page.getByRole('heading', { name: 'Topics' }).waitFor()
+  await follow(page, 'SQL')
+  expect(await editor.inputValue()).toBe(slow)
+  await page.reload()
+  expect(await editor.inputValue()).toBe(slow)
+
+  await page.getByRole('button', { name: 'Run' }).dblclick({ delay: 50 })
+  await press(page, 'Cancel')
+  await sees(page, 'Cancelled.')
+})
+
+test('the chart has gaps where windows have no rows', async () => {
+  const page = await browser.open(consoleUrl(cluster, '/sql'))
+  await run(
+    page,
+    "SELECT TIMESTAMP '2026-01-01' + to_seconds(5 * n) AS t, 10 + n % 3 AS hits FROM range(40) AS r(n) WHERE n < 10 OR n = 15 OR n > 30"
+  )
+  const chart = page.getByRole('img', { name: 'hits at most 12' })
+  await chart.locator('.u-over').hover()
+  await sees(page.getByRole('region', { name: 'Chart' }).getByRole('listitem').first(), /–$/)
+  await checkPage(page, 'sql-gaps')
+})
+
 test("the tutorial's live query keeps its table and chart up to date", async () => {
   const tutorial = blocksOf(await readFile(join(repository, 'docs/start/sql-tutorial.md'), 'utf8'))
   const page = await browser.open(consoleUrl(cluster, '/sql'))

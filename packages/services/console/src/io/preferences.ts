@@ -1,15 +1,24 @@
 import { signal, type Signal } from '@preact/signals'
 
+type StorageArea = 'localStorage' | 'sessionStorage'
+
 const preferences = new Map<string, Signal<string>>()
 
-/** A preference stored in the browser. Calls with the same name return the same signal. */
-export function preference<Value extends string>(name: string, initial: NoInfer<Value>): Signal<Value> {
+/**
+ * A preference stored in the browser. Calls with the same name return the same signal. With `sessionStorage`, it belongs
+ * to the tab and ends with it.
+ */
+export function preference<Value extends string>(
+  name: string,
+  initial: NoInfer<Value>,
+  area: StorageArea = 'localStorage'
+): Signal<Value> {
   const key = `gregor.${name}`
   let choice = preferences.get(key)
   if (choice === undefined) {
-    choice = signal(withStorage((storage) => storage.getItem(key)) ?? initial)
+    choice = signal(withStorage(area, (storage) => storage.getItem(key)) ?? initial)
     choice.subscribe((value) =>
-      withStorage((storage) => (value === initial ? storage.removeItem(key) : storage.setItem(key, value)))
+      withStorage(area, (storage) => (value === initial ? storage.removeItem(key) : storage.setItem(key, value)))
     )
     preferences.set(key, choice)
   }
@@ -17,9 +26,9 @@ export function preference<Value extends string>(name: string, initial: NoInfer<
 }
 
 /** Browser storage may be blocked or full. In that case, preferences last only until the page is closed. */
-function withStorage<T>(use: (storage: Storage) => T): T | undefined {
+function withStorage<T>(area: StorageArea, use: (storage: Storage) => T): T | undefined {
   try {
-    return use(localStorage)
+    return use(window[area])
   } catch {
     return undefined
   }

@@ -29,19 +29,26 @@ interface TableProps<Row> {
   /** Renders the content below an expanded row. Returns nothing for other rows. */
   readonly detail?: (row: Row) => ComponentChildren
   readonly pageSize?: number
+  /** Pass this if something outside the table must follow its order. */
+  readonly order?: Signal<Order>
 }
 
-type Order = { readonly title: string; readonly isDescending: boolean } | undefined
+export type Order = { readonly title: string; readonly isDescending: boolean } | undefined
+
+export function inOrder<Row>(rows: readonly Row[], columns: readonly Column<Row>[], order: Order): readonly Row[] {
+  const sortBy = columns.find(({ title }) => title === order?.title)?.sortBy
+  return sortBy === undefined ? rows : sortRows(rows, sortBy, order?.isDescending === true)
+}
 
 /** On a phone, rows are shown as cards. `j` and `k` focus the first link or button in the next or previous row. */
-export function Table<Row>({ label, columns, rows, rowKey, empty, detail, pageSize = 200 }: TableProps<Row>) {
-  const order = useSignal<Order>(undefined)
+export function Table<Row>(props: TableProps<Row>) {
+  const ownOrder = useSignal<Order>(undefined)
+  const { label, columns, rows, rowKey, empty, detail, pageSize = 200, order = ownOrder } = props
   const page = useSignal(0)
   const box = useRef<HTMLDivElement>(null)
   if (rows.length === 0) return <>{empty ?? <p class="empty">Nothing to show.</p>}</>
 
-  const sortBy = columns.find(({ title }) => title === order.value?.title)?.sortBy
-  const sorted = sortBy === undefined ? rows : sortRows(rows, sortBy, order.value?.isDescending === true)
+  const sorted = inOrder(rows, columns, order.value)
   const first = Math.min(page.value, Math.ceil(rows.length / pageSize) - 1) * pageSize
   const shown = sorted.slice(first, first + pageSize)
   function turn(step: number): void {

@@ -1,12 +1,16 @@
 import { cellText, type Column, isNumeric, isTime, type Row } from '@gregor/sql/client'
+import { joinedMsMax } from './time-steps.ts'
 
 export const LINES_MAX = 5
 export const BARS_MAX = 20
 
+/** Null interrupts a line. Undefined is the time of another line's point, which this line passes. */
+export type Amount = number | null | undefined
+
 export interface Lines {
   readonly timesMs: readonly number[]
   /** The lines with the highest values, ordered by their labels. */
-  readonly lines: readonly { readonly label: string; readonly values: readonly (number | null)[] }[]
+  readonly lines: readonly { readonly label: string; readonly values: readonly Amount[] }[]
   readonly lineCount: number
   /** True if several rows fall on the same point. The chart shows one of them. */
   readonly overlaps: boolean
@@ -39,7 +43,7 @@ export function linesOf(columns: readonly Column[], rows: readonly Row[], value:
   const points = new Map<string, Map<number, number>>()
   let overlaps = false
   for (const row of rows) {
-    const [label, ms, amount] = [labelOf(row), Date.parse(cellText(row[time]!) ?? ''), Number(row[value])]
+    const [label, ms, amount] = [labelOf(row), timeOf(row, time), Number(row[value])]
     if (!Number.isFinite(ms) || !Number.isFinite(amount)) continue
     const line = points.get(label) ?? new Map<number, number>()
     overlaps ||= line.has(ms)
@@ -49,12 +53,45 @@ export function linesOf(columns: readonly Column[], rows: readonly Row[], value:
     .sort((a, b) => b.peak - a.peak)
     .slice(0, LINES_MAX)
     .sort((a, b) => a.label.localeCompare(b.label))
-  const timesMs = [...new Set(highest.flatMap(({ line }) => [...line.keys()]))].sort((a, b) => a - b)
-  const lines = highest.map(({ label, line }) => ({ label, values: timesMs.map((ms) => line.get(ms) ?? null) }))
+  const reachMs = joinedMsMax(ascending(rows.map((row) => timeOf(row, time))), windowMsOf(columns, rows))
+  // A gap needs a time of its own, at which no line has a value.
+  const timesMs = ascending(highest.flatMap(({ line }) => [...line.keys()])).flatMap((ms, index, all) => {
+    const nextMs = all[index + 1] ?? ms
+    return nextMs - ms > reachMs ? [ms, (ms + nextMs) / 2] : ms
+  })
+  const lines = highest.map(({ label, line }) => ({ label, values: amountsOf(line, timesMs, reachMs) }))
   return { timesMs, lines, lineCount: points.size, overlaps }
 }
 
-export const peakOf = (values: readonly (number | null)[]): number =>
+const timeOf = (row: Row, column: number): number => Date.parse(cellText(row[column]!) ?? '')
+const ascending = (timesMs: readonly number[]): number[] =>
+  [...new Set(timesMs)].filter(Number.isFinite).sort((a, b) => a - b)
+
+/** Returns the length of the windows, if the result has both of their bounds and they all have the same length. */
+function windowMsOf(columns: readonly Column[], rows: readonly Row[]): number | undefined {
+  const [start, end] = indexesOf(columns, isTime)
+  if (end === undefined) return undefined
+  const [lengthMs = 0, other] = new Set(rows.map((row) => Math.abs(timeOf(row, end) - timeOf(row, start!))))
+  return other === undefined && lengthMs > 0 ? lengthMs : undefined
+}
+
+function amountsOf(line: ReadonlyMap<number, number>, timesMs: readonly number[], reachMs: number): Amount[] {
+  const own = ascending([...line.keys()])
+  let next = 0
+  return timesMs.map((ms) => {
+    if (ms === own[next]) return line.get(own[next++]!)
+    return (own[next] ?? Infinity) - (own[next - 1] ?? -Infinity) <= reachMs ? undefined : null
+  })
+}
+
+/** Returns the indexes of the points that no line reaches. */
+export function lonePoints(values: readonly Amount[]): number[] {
+  const indexes = values.flatMap((value, index) => (value === undefined ? [] : index))
+  const hasPoint = (at: number): boolean => typeof values[indexes[at] ?? -1] === 'number'
+  return indexes.filter((_, at) => hasPoint(at) && !hasPoint(at - 1) && !hasPoint(at + 1))
+}
+
+export const peakOf = (values: readonly Amount[]): number =>
   values.reduce<number>((most, value) => Math.max(most, value ?? -Infinity), -Infinity)
 
 /**

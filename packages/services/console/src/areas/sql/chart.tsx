@@ -6,7 +6,7 @@ import { countText, Meter, Select, Text, visible } from '../../ui/index.ts'
 import { LineSample } from '../charts/line-sample.tsx'
 import { plotOptions } from '../charts/plot-options.ts'
 import { usePlot } from '../charts/use-plot.ts'
-import { BARS_MAX, barsOf, indexesOf, type Lines, LINES_MAX, linesOf, peakOf } from './chart-data.ts'
+import { BARS_MAX, barsOf, indexesOf, type Lines, LINES_MAX, linesOf, lonePoints, peakOf } from './chart-data.ts'
 import type { Result } from './script-run.ts'
 
 interface Data {
@@ -108,9 +108,8 @@ const timeSteps = [
   ...[1, 2, 7, 14, 30, 90, 365, 1826, 7305, 36_525].map((days) => days * DAY_MS)
 ]
 
-/** A line with a single point would be invisible without its dot. */
-const hasFewPoints = ({ data }: UPlot, line: number): boolean =>
-  Array.from<number | null | undefined>(data[line]!).filter((value) => value !== null).length < 3
+/** A point between two gaps would be invisible without its dot. */
+const dots: UPlot.Series.Points = { show: false, filter: ({ data }, line) => lonePoints(Array.from(data[line]!)) }
 
 function optionsFor(box: HTMLElement, lines: number, onPoint: (index: number | null) => void): UPlot.Options {
   const options = plotOptions(box, { measure: { title: '', text: tickText, least: 0 }, lines, onPoint })
@@ -123,7 +122,7 @@ function optionsFor(box: HTMLElement, lines: number, onPoint: (index: number | n
     ...options,
     height: 220,
     padding: [8, 32, 0, 0],
-    series: options.series.map((series) => ({ ...series, spanGaps: true, points: { show: hasFewPoints } })),
+    series: options.series.map((series) => ({ ...series, spanGaps: false, points: dots })),
     scales: {
       x: { time: false, range: (_, first, last) => [Math.min(first, last - 5 * SECOND_MS), last] },
       y: { range: (_, least, most) => [Math.min(0, least * 1.1), Math.max(0, most * 1.1) || (least < 0 ? 0 : 1)] }

@@ -1,7 +1,7 @@
 import { changesCluster, rejectionText } from '@gregor/sql/client'
 import { Callout, countText, durationText, Message, Meter, plural, Sentence, sizeText, Status } from '../../ui/index.ts'
 import { ResultView } from './result.tsx'
-import type { RunState } from './script-run.ts'
+import type { Result, RunState } from './script-run.ts'
 
 export function Outcome({ state }: { readonly state: RunState }) {
   const { phase, result, summaries, failure, isLive = false } = state
@@ -32,7 +32,7 @@ export function Outcome({ state }: { readonly state: RunState }) {
         </Callout>
       )}
       {rejections && <Message tone="warn" value={rejections} />}
-      {result?.isCut === true && <Message tone="warn" value={cutText(result.rows.length, isLive)} />}
+      {result?.isCut === true && <Message tone="warn" value={cutText(result, isLive)} />}
       {isRunning && !isLive && <Progress state={state} />}
       {result && (result.rows.length > 0 || phase === 'done' || (isLive && isRunning)) && (
         <div class={isLive && !isRunning ? 'stack stale' : 'stack'}>
@@ -43,10 +43,14 @@ export function Outcome({ state }: { readonly state: RunState }) {
   )
 }
 
-const cutText = (rows: number, isLive: boolean): string =>
-  isLive
-    ? `This page keeps only the newest ${plural(rows, 'row')}. Older rows are missing from the table and the chart.`
-    : `The query was stopped after ${plural(rows, 'row')}, which is all that this page can hold. To get every row, use \`gregor sql --csv\`.`
+function cutText({ rows, timeColumn }: Result, isLive: boolean): string {
+  const kept = plural(rows.length, 'row')
+  if (!isLive)
+    return `The query was stopped after ${kept}, which is all that this page can hold. To get every row, use \`gregor sql --csv\`.`
+  const which =
+    timeColumn === undefined ? `${kept} that arrived or changed last` : `newest ${kept} by ${timeColumn.name}`
+  return `This page keeps only the ${which}. The others are missing from the table and the chart.`
+}
 
 function Progress({ state: { progress } }: { readonly state: RunState }) {
   if (progress === undefined || progress.recordsTotal === 0) return null

@@ -11,6 +11,7 @@ import { useSignal } from '@preact/signals'
 import { saveFile } from '../../io/save-file.ts'
 import { Button, Checkbox, type Column, plural, preference, Table, Text, visible } from '../../ui/index.ts'
 import type { SortValue } from '../../ui/sort-rows.ts'
+import { inOrder, type Order } from '../../ui/table.tsx'
 import { ResultChart } from './chart.tsx'
 import type { KeyedRow } from './result-rows.ts'
 import type { Result } from './script-run.ts'
@@ -18,6 +19,8 @@ import type { Result } from './script-run.ts'
 export function ResultView({ result, empty }: { readonly result: Result; readonly empty: string }) {
   const { columns, rows } = result
   const chart = preference<'on' | 'off'>('sql-chart', 'on')
+  const order = useSignal<Order>(undefined)
+  const shown = distinctNames(columns).map((name, index) => tableColumn(name, columns[index]!, index))
   const canChart = columns.some(isNumeric) && columns.length > 1 && rows.length > 0
   return (
     <>
@@ -26,7 +29,11 @@ export function ResultView({ result, empty }: { readonly result: Result; readonl
           <Checkbox label="Chart" value={chart.value === 'on'} onChange={(is) => (chart.value = is ? 'on' : 'off')} />
         )}
         <span class="push">
-          <Button icon="download" disabled={rows.length === 0} onClick={() => saveCsv(result)}>
+          <Button
+            icon="download"
+            disabled={rows.length === 0}
+            onClick={() => saveCsv(columns, inOrder(rows, shown, order.value))}
+          >
             Save {plural(rows.length, 'row')} as CSV
           </Button>
         </span>
@@ -34,7 +41,8 @@ export function ResultView({ result, empty }: { readonly result: Result; readonl
       {canChart && chart.value === 'on' && <ResultChart result={result} />}
       <Table
         label="Result"
-        columns={distinctNames(columns).map((name, index) => tableColumn(name, columns[index]!, index))}
+        columns={shown}
+        order={order}
         rows={rows}
         rowKey={({ id }) => id}
         pageSize={100}
@@ -76,7 +84,7 @@ function Cell({ text }: { readonly text: string | null }) {
 }
 
 /** Excel reads a CSV file as UTF-8 only if the file starts with a byte order mark. */
-function saveCsv({ columns, rows }: Result): void {
+function saveCsv(columns: readonly SqlColumn[], rows: readonly KeyedRow[]): void {
   const line = csvRows(columns)
   const lines = [csvHeader(columns), ...rows.map(({ cells }) => line(cells))]
   saveFile('result.csv', new Blob(['\uFEFF', lines.join('\r\n'), '\r\n']))

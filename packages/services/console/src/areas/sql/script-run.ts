@@ -14,12 +14,13 @@ import {
 import { signal } from '@preact/signals'
 import { after, asApiError } from '../../ui/index.ts'
 import { runSql } from './requests.ts'
-import { type KeyedRow, ResultRows } from './result-rows.ts'
+import { type Change, type KeyedRow, ResultRows } from './result-rows.ts'
 
 export interface Result {
   readonly columns: readonly Column[]
   readonly rows: readonly KeyedRow[]
   readonly isCut: boolean
+  readonly timeColumn: Column | undefined
 }
 
 export interface RunState {
@@ -38,12 +39,15 @@ const REDRAW_MS = 200
 /** Runs the statements of the editor in order until one fails, and keeps the result of the last one that ran. */
 export class ScriptRun {
   readonly script: string
+  /** Applies to the last statement, if it is a query. */
+  readonly isLive: boolean
   readonly state = signal<RunState>({ phase: 'running', summaries: [] })
   readonly #stop = new AbortController()
   #rows: ResultRows | undefined
   #isRedrawDue = false
 
-  constructor(script: string) {
+  constructor(script: string, isLive: boolean) {
+    this.isLive = isLive
     this.script = script
   }
 
@@ -52,13 +56,12 @@ export class ScriptRun {
     this.#stop.abort()
   }
 
-  /** `isLive` applies to the last statement, if it is a query. */
-  async run(isLive: boolean): Promise<void> {
+  async run(): Promise<void> {
     const statements = splitStatements(this.script)
     for (const statement of statements) {
       const failure = await this.#runOne(
         statement,
-        isLive && statement === statements.at(-1) && canBeFollowed(statement)
+        this.isLive && statement === statements.at(-1) && canBeFollowed(statement)
       )
       this.#showRows()
       if (this.#stop.signal.aborted) return this.#change({ phase: 'cancelled' })
@@ -86,12 +89,16 @@ export class ScriptRun {
   }
 
   #take(replies: readonly Reply[], isLive: boolean): void {
+    const changes: Change[] = []
     for (const reply of replies) {
-      if ('columns' in reply && reply.columns.length > 0) this.#rows = new ResultRows(reply, isLive)
-      else if ('progress' in reply) this.#change({ progress: reply.progress })
+      if ('row' in reply) changes.push(reply)
+      else if ('columns' in reply && reply.columns.length > 0) {
+        this.#rows?.apply(changes.splice(0))
+        this.#rows = this.#rows?.withHead(reply) ?? new ResultRows(reply, isLive)
+      } else if ('progress' in reply) this.#change({ progress: reply.progress })
       else if ('end' in reply) this.#change({ summaries: [...this.state.peek().summaries, reply.end] })
     }
-    this.#rows?.apply(replies.filter((reply) => 'row' in reply))
+    this.#rows?.apply(changes)
     if (this.#rows?.isCut === true && !isLive) this.cancel()
     if (this.#isRedrawDue) return
     this.#isRedrawDue = true
@@ -101,7 +108,9 @@ export class ScriptRun {
   #showRows(): void {
     const rows = this.#rows
     this.#isRedrawDue = false
-    this.#change({ result: rows && { columns: rows.columns, rows: rows.list(), isCut: rows.isCut } })
+    this.#change({
+      result: rows && { columns: rows.columns, rows: rows.list(), isCut: rows.isCut, timeColumn: rows.timeColumn }
+    })
   }
 
   #change(change: Partial<RunState>): void {
