@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto'
 import { crc32, deflateRawSync } from 'node:zlib'
-import { AvroWriter } from '@gregor/schemas'
+import { avroTypeOf, AvroWriter } from '@gregor/schemas'
 import { snappyCompress } from 'hyparquet-writer/src/snappy.js'
-import { avroTypeOf } from './avro-types.ts'
+import { storageOf } from './columns.ts'
 import type { Compression, FileFormat } from './format.ts'
 import { tableOf, typedRow } from './table.ts'
 
@@ -26,7 +26,7 @@ export const avroFormat = (compression: Compression): FileFormat => ({
   prepare: typedRow,
   async *encode(rows) {
     const { schema, chunks } = await tableOf(rows)
-    const { json, write } = avroTypeOf({ ...schema, optional: false })
+    const { json, write } = avroTypeOf({ ...schema, optional: false }, storageOf)
     const codec = codecs[compression]
     const schemaText = JSON.stringify(json)
     // The sync marker is usually random. Deriving it from the schema gives an identical file when the same rows are

@@ -4,10 +4,10 @@ import { SqlError } from '../../sql-error.ts'
 import { keyConflictText } from '../plan/key-option.ts'
 import type { QueryConfig } from '../query-config.ts'
 import { textOf } from '../run/packed-rows.ts'
+import { decoderOf, encoderOf } from '../run/stored-form.ts'
 import type { Correction, DifferenceKind, Differences, Example } from './differences.ts'
 import { HELD, loadHeld, type PartitionPiece } from './held-records.ts'
 import { type Purpose, rowMatcher } from './same-row.ts'
-import { storedFormOf } from './stored-form.ts'
 
 const SUSPECTS = '__suspects'
 const PAGE_BYTES = 4 << 20
@@ -48,11 +48,11 @@ type Suspect = [
 export async function compareView(database: AppendableDatabase, options: CompareOptions): Promise<Differences> {
   const { view, wanted, alternative, held, purpose, correct } = options
   const { partitions, columns } = view.output
-  const form = storedFormOf(view.output)
+  const [encode, decode] = [encoderOf(view.output), await decoderOf(view.output)]
   const isSameRow = rowMatcher(view.select, columns, purpose)
   const rows = await countRows(database, wanted, view.output.key)
   await loadHeld(database, held, partitions)
-  await database.run(`${findSuspects(wanted, alternative, form.isPlain)}; DROP TABLE ${HELD}`)
+  await database.run(`${findSuspects(wanted, alternative, encode === undefined)}; DROP TABLE ${HELD}`)
   const counts = { missing: 0, changed: 0, extra: 0, foreign: 0, undecided: 0 }
   const examples: Example[] = []
   /** Null stands for no row. */
@@ -60,12 +60,12 @@ export async function compareView(database: AppendableDatabase, options: Compare
     if (value === null || other === null) return value !== other || actual === null
     if (actual === null) return false
     if (Buffer.compare(value, actual) === 0) return true
-    const text = form.decode(actual)
-    return text !== undefined && isSameRow(form.decode(value)!, text, other === value ? undefined : form.decode(other))
+    const text = decode(actual)
+    return text !== undefined && isSameRow(decode(value)!, text, other === value ? undefined : decode(other))
   }
   const correctionOf = ([key, json, actual, stray, isHidden, isForeign, otherJson]: Suspect): Correction[] => {
     const partition = stray ?? partitionOfKey(key, partitions)
-    const [value, other] = [json && form.encode(json), otherJson && form.encode(otherJson)]
+    const [value, other] = [json && (encode?.(json) ?? json), otherJson && (encode?.(otherJson) ?? otherJson)]
     const correction = [{ partition, key, value }]
     // A wrong partition counts once, for the record that is in it.
     if (stray === null && matches(value, actual)) return isHidden && value !== null ? correction : []
@@ -81,7 +81,7 @@ export async function compareView(database: AppendableDatabase, options: Compare
         partition,
         key: shortened(textOf(key)),
         wanted: json && shortened(textOf(json)),
-        actual: actual && shortened(form.decode(actual) ?? textOf(actual))
+        actual: actual && shortened(decode(actual) ?? textOf(actual))
       })
     return correction
   }

@@ -9,8 +9,7 @@ import {
   unscaledBytes,
   type Value
 } from '@gregor/data'
-import type { AvroWriter } from '@gregor/schemas'
-import { storageOf } from './columns.ts'
+import type { ByteWriter as AvroWriter } from './binary.ts'
 
 interface AvroType {
   /** The type as it appears in a schema. */
@@ -18,14 +17,20 @@ interface AvroType {
   readonly write: (output: AvroWriter, value: Value) => void
 }
 
+/**
+ * Returns the schema with which a value without nested columns is stored, and the conversion to it. A decimal becomes its
+ * unscaled bigint, and a time its count of units.
+ */
+type StorageOf = (schema: Schema) => { readonly stored: Schema; readonly convert: (value: Value) => Value }
+
 const primitiveNames = ['null', 'boolean', 'int', 'long', 'float', 'double', 'bytes', 'string']
 
 /**
  * `taken` holds the names of the record types that the schema already defines. Avro allows one definition for each
  * name.
  */
-export function avroTypeOf(schema: Schema, taken = new Set(primitiveNames)): AvroType {
-  const present = presentTypeOf(schema, taken)
+export function avroTypeOf(schema: Schema, storageOf: StorageOf, taken = new Set(primitiveNames)): AvroType {
+  const present = presentTypeOf(schema, storageOf, taken)
   if (!schema.optional) return present
   return {
     json: ['null', present.json],
@@ -36,18 +41,18 @@ export function avroTypeOf(schema: Schema, taken = new Set(primitiveNames)): Avr
   }
 }
 
-function presentTypeOf(schema: Schema, taken: Set<string>): AvroType {
-  if (isGroup(schema)) return recordOf(schema, taken)
+function presentTypeOf(schema: Schema, storageOf: StorageOf, taken: Set<string>): AvroType {
+  if (isGroup(schema)) return recordOf(schema, storageOf, taken)
   if (schema.type === 'array') {
-    const item = avroTypeOf(schema.items, taken)
+    const item = avroTypeOf(schema.items, storageOf, taken)
     return { json: { type: 'array', items: item.json }, write: (output, it) => writeAll(output, item, it as Value[]) }
   }
-  if (schema.type !== 'map') return scalarTypeOf(schema)
+  if (schema.type !== 'map') return scalarTypeOf(schema, storageOf)
   const fields = [
     { name: 'key', schema: { ...schema.keys, optional: false } },
     { name: 'value', schema: schema.values }
   ]
-  const entry = recordOf({ type: 'struct', optional: false, name: 'MapEntry', fields }, taken)
+  const entry = recordOf({ type: 'struct', optional: false, name: 'MapEntry', fields }, storageOf, taken)
   // Avro maps only allow string keys. For other key types, use an array of entries, which has the same encoding.
   const isMap = entry.json.fields[0]!.type === 'string'
   return {
@@ -62,12 +67,16 @@ function writeAll(output: AvroWriter, { write }: AvroType, items: readonly Value
   output.long(0)
 }
 
-function recordOf(schema: StructSchema, taken: Set<string>): AvroType & { json: { fields: { type: unknown }[] } } {
+function recordOf(
+  schema: StructSchema,
+  storageOf: StorageOf,
+  taken: Set<string>
+): AvroType & { json: { fields: { type: unknown }[] } } {
   // A name without a namespace would inherit the namespace of the enclosing record, and could then be a duplicate.
   const parts = (schema.name ?? 'Record').split('.').map(validName)
   const last = parts.pop()!
   const name = unique([...parts, primitiveNames.includes(last) ? `${last}_` : last].join('.'), taken)
-  const types = schema.fields.map((field) => avroTypeOf(field.schema, taken))
+  const types = schema.fields.map((field) => avroTypeOf(field.schema, storageOf, taken))
   const fieldNames = new Set(schema.fields.map((field) => field.name))
   const fields = schema.fields.map((field, at) => ({
     name: validName(field.name) === field.name ? field.name : unique(validName(field.name), fieldNames),
@@ -87,7 +96,7 @@ function unique(wanted: string, taken: Set<string>): string {
   return name
 }
 
-function scalarTypeOf(schema: Schema): AvroType {
+function scalarTypeOf(schema: Schema, storageOf: StorageOf): AvroType {
   const { stored, convert } = storageOf(schema)
   const logical = logicalOf(stored)
   const integer: AvroType['write'] = (output, value) => output.long(convert(value) as number)
