@@ -11,6 +11,7 @@ export interface EngineCalls {
   run(sql: string): Promise<void>
   rows(sql: string, values?: readonly (string | number | bigint)[]): Promise<(readonly unknown[])[]>
   columnsOf(select: string): Promise<Column[]>
+  append(table: string, chunks: readonly Chunk[]): Promise<void>
   setSources(sources: readonly (readonly Column[])[]): Promise<void>
   start(select: string): Promise<void>
   next(): Promise<TextRows | undefined>

@@ -36,6 +36,7 @@ export class EngineThread {
       run: (sql) => call('run', sql),
       rows: (sql, values) => call('rows', sql, values) as Promise<never[]>,
       columnsOf: (select) => call('columnsOf', select),
+      append: (table, chunks) => call('append', table, chunks),
       reset: async () => {
         await this.#endPasses()
         await call('close')
@@ -77,7 +78,8 @@ export class EngineThread {
     this.#worker.postMessage({ id, method, input })
     const { value, error } = await new Promise<EngineReply>((resolve) => this.#calls.set(id, resolve))
     this.#calls.delete(id)
-    if (this.#scanFailure !== undefined && (method === 'start' || method === 'next')) throw this.#scanFailure
+    if (this.#scanFailure !== undefined && (method === 'start' || method === 'next' || error !== undefined))
+      throw this.#scanFailure
     if (error !== undefined) throw new Error(error)
     return value as Awaited<ReturnType<EngineCalls[Method]>>
   }

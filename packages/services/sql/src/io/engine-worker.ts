@@ -49,6 +49,7 @@ const calls: EngineCalls = {
   run: (sql) => db.run(sql),
   rows: (sql, values) => db.rows(sql, values),
   columnsOf: (select) => db.columnsOf(select),
+  append: (table, chunks) => db.append(table, chunks),
   async setSources(sources) {
     const types: DuckDBType[][] = []
     for (const columns of sources) types.push(await typesOf(columns))

@@ -1,5 +1,5 @@
 import type { Chunk } from '../engine/chunk.ts'
-import type { Column, Database } from '../engine/database.ts'
+import type { AppendableDatabase, Column } from '../engine/database.ts'
 
 /** `SCAN_FUNCTION(n)` returns the rows of the nth source. */
 export const SCAN_FUNCTION = '__scan'
@@ -17,7 +17,7 @@ export interface TextRows {
 }
 
 /** A database that can pull rows from asynchronous sources while a query runs. */
-export interface QueryEngine extends Database {
+export interface QueryEngine extends AppendableDatabase {
   /** Abandons a running query, and starts again with an empty database. */
   reset(): Promise<void>
   setSources(sources: readonly ScanSource[]): Promise<void>

@@ -3,15 +3,13 @@ import type { Column, Database } from '../engine/database.ts'
 import { contains, parseType } from '../engine/types.ts'
 import { SqlError } from '../sql-error.ts'
 import { type BoundCall, boundCallsOf } from '../syntax/bound-calls.ts'
-import { parseSelect, sqlOf } from '../syntax/parse.ts'
-import { replaceTopics } from '../syntax/topic-refs.ts'
+import { parseSelect } from '../syntax/parse.ts'
 import { wantedFieldsOf } from '../syntax/wanted-fields.ts'
-import { expandWindows } from '../syntax/windows.ts'
 import { type Choices, reinferred } from '../tables/inferred/inferred-columns.ts'
 import { isWideDecimal } from '../tables/inferred/numbers.ts'
 import { decimalDrawbacksOf, exposesDoubles } from '../tables/inferred/type-effects.ts'
 import type { TableDefinition } from '../tables/table.ts'
-import { createViews, mentionedMetadata, viewsOf } from './topic-views.ts'
+import { bindSelect } from './bound-select.ts'
 
 export type Tables = ReadonlyMap<string, TableDefinition>
 
@@ -64,12 +62,9 @@ export async function fitTables(db: Database, select: string, described: Tables)
 
 /** Returns the calls that the query makes if its topics have these columns, or why it is not valid then. */
 export async function callsWith(db: Database, select: string, tables: Tables): Promise<Result<BoundCall[], string>> {
-  const metadata = mentionedMetadata(select)
   await db.run('BEGIN')
   try {
-    const { query, refs } = replaceTopics(await parseSelect(db, select), metadata)
-    await createViews(db, viewsOf(refs, tables), metadata)
-    return await boundCallsOf(db, await sqlOf(db, await expandWindows(db, query)))
+    return await boundCallsOf(db, (await bindSelect(db, select, tables)).select)
   } catch (error) {
     if (error instanceof SqlError) return err(error.message)
     throw error

@@ -4,6 +4,8 @@ import { SqlError } from '../sql-error.ts'
 export interface QueryLimits {
   readonly readBytes: number
   readonly memoryBytes: number
+  /** The config that sets `memoryBytes`, if it is not the one for one-time queries. */
+  readonly memoryConfig?: string
   /** The query's share of the free disk space. */
   readonly diskBytes: number
 }
@@ -34,10 +36,13 @@ export const limitErrors = {
         ? `The query needs more than ${sizeText(limits.diskBytes)} of temporary files, which is all that the broker's disk can spare. Sort or group fewer rows, use another broker, or free some disk space.`
         : `The query needs more than ${sizeText(spillBytesOf(limits))} of temporary files, which is twice sql.query.max.bytes. Sort or group fewer rows, or raise that setting.`
     ),
-  memory: ({ memoryBytes }: Pick<QueryLimits, 'memoryBytes'>) =>
+  memory: ({
+    memoryBytes,
+    memoryConfig = 'sql.query.memory.max.bytes'
+  }: Pick<QueryLimits, 'memoryBytes' | 'memoryConfig'>) =>
     new SqlError(
       'limit',
-      `The query needs more than ${sizeText(memoryBytes)} of memory. Select fewer rows or columns, or raise sql.query.memory.max.bytes.`
+      `The query needs more than ${sizeText(memoryBytes)} of memory. Select fewer rows or columns, or raise ${memoryConfig}.`
     ),
   time: (timeoutMs: number) =>
     new SqlError(

@@ -1,35 +1,23 @@
-import { asError } from '@gregor/base'
 import type { ChildContext } from '@gregor/runtime/child'
 import type { Column } from '../engine/database.ts'
-import { asTyped, quoteText } from '../engine/quote.ts'
+import { quoteText } from '../engine/quote.ts'
 import { jsonArrayOf } from '../engine/row-json.ts'
 import { SqlError } from '../sql-error.ts'
 import { checkSelect } from '../syntax/check-select.ts'
-import { engineFailureOf, explainFailure } from '../syntax/engine-errors.ts'
-import { parseSelect, sqlOf } from '../syntax/parse.ts'
+import { parseSelect } from '../syntax/parse.ts'
 import { inspectionOf, replaceTopics } from '../syntax/topic-refs.ts'
-import type { Query } from '../syntax/tree.ts'
 import { wantedFieldsOf } from '../syntax/wanted-fields.ts'
-import { expandWindows } from '../syntax/windows.ts'
 import { ask } from '../tables/calls.ts'
 import { metadataColumns } from '../tables/table.ts'
+import { bindSelect, type BoundSelect, explained } from './bound-select.ts'
 import type { QueryEngine } from './engine.ts'
 import { fitTables, trimmedFor } from './fit-tables.ts'
 import { ColumnsChanged, guardedRows } from './guarded-rows.ts'
 import { Guesses } from './guesses.ts'
-import { limitErrors, type QueryLimits } from './limits.ts'
+import type { QueryLimits } from './limits.ts'
 import type { ResultWriter } from './result-writer.ts'
 import type { ScanReport } from './scan-report.ts'
-import {
-  connectScans,
-  createViews,
-  mentionedMetadata,
-  type ScanParts,
-  snapshotTopics,
-  type TopicView,
-  viewsOf,
-  warnOfUnknownValues
-} from './topic-views.ts'
+import { connectScans, mentionedMetadata, type ScanParts, snapshotTopics, warnOfUnknownValues } from './topic-views.ts'
 
 export interface SelectOptions {
   readonly context: ChildContext
@@ -60,17 +48,14 @@ export async function runSelect(options: SelectOptions, text: string): Promise<v
     ])
     return writer.writeValues(topics.map(({ name, partitions, isCompacted }) => [name, partitions, isCompacted]))
   }
-  const metadata = mentionedMetadata(text)
-  const { query, refs } = replaceTopics(original, metadata)
+  const { refs } = replaceTopics(original, mentionedMetadata(text))
   const snapshots = await snapshotTopics(context, refs)
   const guesses = new Guesses(options, snapshots, { refs, wanted: wantedFieldsOf(original) })
   for (let runs = 0; runs < RUNS_MAX; runs++) {
     guesses.begin(await fitTables(db, text, guesses.tables))
-    const run = { ...options, original, snapshots, guesses, views: viewsOf(refs, guesses.tables) }
     try {
-      await createViews(db, run.views, metadata)
-      const select = await sqlOf(db, await expandWindows(db, query))
-      return await (inspection === undefined ? streamRows(run, select) : describe(run, select, inspection.isTopic))
+      const run = { ...options, ...(await bindSelect(db, text, guesses.tables)), snapshots, guesses }
+      return await (inspection === undefined ? streamRows(run) : describe(run, inspection.isTopic))
     } catch (error) {
       // A query that has read records has already checked the columns against them.
       const isUnchecked = error instanceof SqlError && options.report.recordsRead === 0 && writer.rows === 0
@@ -82,21 +67,19 @@ export async function runSelect(options: SelectOptions, text: string): Promise<v
   throw new SqlError('invalid', 'The records fit no single set of columns. Declare the columns with CREATE TABLE.')
 }
 
-interface Run extends SelectOptions, ScanParts {
-  readonly original: Query
-  readonly views: readonly TopicView[]
+interface Run extends SelectOptions, ScanParts, BoundSelect {
   readonly guesses: Guesses
 }
 
-async function describe(run: Run, select: string, isTopic: boolean): Promise<void> {
-  const described = await explained(run, select, () => run.db.rows<[string, string]>(select))
+async function describe(run: Run, isTopic: boolean): Promise<void> {
+  const described = await explained(run, run.select, () => run.db.rows<[string, string]>(run.select))
   const hidden = isTopic ? metadataColumns.map(({ name, type }) => [name, type]) : []
   run.writer.setColumns(varchars('name', 'type'))
   await run.writer.writeValues([...described.map((row) => row.slice(0, 2)), ...hidden])
 }
 
-async function streamRows(run: Run, select: string): Promise<void> {
-  const { db, writer, guesses } = run
+async function streamRows(run: Run): Promise<void> {
+  const { db, writer, guesses, select } = run
   const columns = await explained(run, `DESCRIBE ${select}`, () => db.columnsOf(select))
   // The result may have several columns with the same name.
   const numbered = trimmedFor(guesses.tables, columns).map((column, index) => ({ ...column, name: `c${index}` }))
@@ -112,29 +95,6 @@ async function streamRows(run: Run, select: string): Promise<void> {
   })
   await warnOfUnknownValues(db, run.views, run.report)
   for (const warning of guesses.warnings) run.report.warn(warning)
-}
-
-async function explained<Value>(
-  { original, views, limits }: Run,
-  rewritten: string,
-  work: () => Promise<Value>
-): Promise<Value> {
-  try {
-    return await work()
-  } catch (error) {
-    const failure = engineFailureOf(asError(error))
-    if (failure === undefined) throw error
-    if (failure.exception_message.includes('max_temp_directory_size')) throw limitErrors.spill(limits)
-    if (failure.exception_type === 'Out of Memory') throw limitErrors.memory(limits)
-    const columns = [...views.flatMap(({ table }) => table.columns), ...metadataColumns].map(({ name }) => name)
-    throw explainFailure(failure, { original, rewritten, columns, columnAdvice: columnAdviceFor(views) })
-  }
-}
-
-function columnAdviceFor(views: readonly TopicView[]): string {
-  const plain = views.find(({ table }) => table.wholeValue === 'text')
-  if (plain !== undefined) return `Topic ${plain.topic} has no schema and no JSON records, so its only column is value.`
-  return views.length === 0 ? '' : `DESCRIBE ${asTyped(views[0]!.topic)} lists the columns.`
 }
 
 /** Hints for queries that use ksqlDB or Flink syntax. */

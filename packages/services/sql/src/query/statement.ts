@@ -25,6 +25,13 @@ export interface StatementRequest {
   readonly usesPushdown: boolean
 }
 
+export const engineOptionsOf = (limits: QueryLimits, spillDirectory: string): EngineOptions => ({
+  memoryBytes: limits.memoryBytes * ENGINE_MEMORY_SHARE,
+  spillDirectory,
+  spillBytesMax: spillBytesOf(limits),
+  settings: { errors_as_json: 'true', disabled_optimizers: DISABLED_OPTIMIZERS, streaming_buffer_size: '256KB' }
+})
+
 /**
  * Runs one statement in a new database, and sends the response through the broker's `lines` handler. If the statement
  * fails, the failure is returned instead of sent, so that the broker can choose the HTTP status.
@@ -37,12 +44,7 @@ export async function runStatement(
   const startMs = context.clock.monotonicMs()
   const report = new ScanReport()
   const writer = new ResultWriter((bytes) => context.call('lines', bytes))
-  const db = await openEngine({
-    memoryBytes: limits.memoryBytes * ENGINE_MEMORY_SHARE,
-    spillDirectory,
-    spillBytesMax: spillBytesOf(limits),
-    settings: { errors_as_json: 'true', disabled_optimizers: DISABLED_OPTIMIZERS, streaming_buffer_size: '256KB' }
-  })
+  const db = await openEngine(engineOptionsOf(limits, spillDirectory))
   try {
     await withProgress(
       context,

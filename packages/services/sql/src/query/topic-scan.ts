@@ -29,6 +29,8 @@ export interface ScanOptions {
   readonly bounds: ScanBounds
   /** Whether the query keeps only the last record of each key. */
   readonly isByKey: boolean
+  /** If true, the partitions are read one after another. That is slower, but the rows always have the same order. */
+  readonly isInOrder?: boolean | undefined
   readonly findings?: Findings | undefined
 }
 
@@ -81,22 +83,24 @@ export async function* scanTopic(
   // The scan can stop early only with LogAppendTime. Producers can choose any timestamp, so later records could still
   // be in range.
   const untilMs = snapshot.facts.hasLogAppendTime ? hullOf(bounds.timestamps).max / 1000 : Infinity
-  const consumer = new Consumer(context, {
-    readCommitted: true,
-    prefetch: true,
-    fetchBytesMax: FETCH_BYTES_MAX,
-    endOf: ({ partition }) => ends.get(partition)!,
-    outOfRange: skipDeleted(report, ends)
-  })
-  for await (const { place, records } of consumer.readToEnd(
-    ranges.map((range) => ({ ...range, offset: range.start }))
-  )) {
-    const tooNew = records.batches.find((batch) => hasLogAppendTime(batch.attributes) && batch.maxTimestamp > untilMs)
-    const endOffset = Math.min(ends.get(place.partition)!, tooNew?.baseOffset ?? Infinity)
-    if (tooNew !== undefined) consumer.unassign([place])
-    for (const batch of records.batches) if (batch.baseOffset < endOffset) report.bytesRead += batch.sizeBytes
-    if (report.bytesRead > limits.readBytes) throw limitErrors.read(limits)
-    for await (const chunk of decoder.decode({ place, records, endOffset })) yield counted(chunk)
+  for (const together of options.isInOrder ? ranges.map((range) => [range]) : [ranges]) {
+    const consumer = new Consumer(context, {
+      readCommitted: true,
+      prefetch: true,
+      fetchBytesMax: FETCH_BYTES_MAX,
+      endOf: ({ partition }) => ends.get(partition)!,
+      outOfRange: skipDeleted(report, ends)
+    })
+    for await (const { place, records } of consumer.readToEnd(
+      together.map((range) => ({ ...range, offset: range.start }))
+    )) {
+      const tooNew = records.batches.find((batch) => hasLogAppendTime(batch.attributes) && batch.maxTimestamp > untilMs)
+      const endOffset = Math.min(ends.get(place.partition)!, tooNew?.baseOffset ?? Infinity)
+      if (tooNew !== undefined) consumer.unassign([place])
+      for (const batch of records.batches) if (batch.baseOffset < endOffset) report.bytesRead += batch.sizeBytes
+      if (report.bytesRead > limits.readBytes) throw limitErrors.read(limits)
+      for await (const chunk of decoder.decode({ place, records, endOffset })) yield counted(chunk)
+    }
   }
   context.stopping.throwIfAborted()
   const rest = decoder.flush()

@@ -18,6 +18,8 @@ export interface TopicView extends Pick<ScanOptions, 'isByKey'> {
   readonly name: string
   readonly topic: string
   readonly table: TableDefinition
+  /** Set if the view has its rows in the opposite order. */
+  readonly isReversed?: boolean
 }
 
 const recordsOf = ({ name }: TopicView): string => `${name}_records`
@@ -59,9 +61,15 @@ export async function createViews(
     const names = [...view.table.columns.map(({ name }) => name), ...metadata]
     const source = view.isByKey ? lastRowsOf(recordsOf(view), view.table, names) : recordsOf(view)
     if (view.table.envelope) await db.run(createCounter(recordsOf(view)))
+    const order = view.isReversed ? ' ORDER BY row_number() OVER () DESC' : ''
     await db.run(`CREATE TABLE ${recordsOf(view)} (${definitions.join(', ')});
-      CREATE VIEW ${view.name} AS SELECT ${names.map(quoteName).join(', ')} FROM ${source}`)
+      CREATE VIEW ${view.name} AS SELECT ${names.map(quoteName).join(', ')} FROM ${source}${order}`)
   }
+}
+
+/** Removes the views after `connectScans`, so that the database can run another query. */
+export async function dropViews(db: Database, views: readonly TopicView[]): Promise<void> {
+  for (const view of views) await db.run(`DROP VIEW ${view.name}; DROP VIEW ${recordsOf(view)}`)
 }
 
 /** Call this after the query has run. */
@@ -76,7 +84,7 @@ export async function warnOfUnknownValues(
   }
 }
 
-export interface ScanParts extends Pick<ScanOptions, 'context' | 'limits' | 'report'> {
+export interface ScanParts extends Pick<ScanOptions, 'context' | 'limits' | 'report' | 'isInOrder'> {
   readonly snapshots: ReadonlyMap<string, TopicSnapshot>
   /** Without this, inferred columns are not checked. */
   readonly guesses?: Pick<Guesses, 'scanner'>
@@ -86,7 +94,7 @@ export interface ScanParts extends Pick<ScanOptions, 'context' | 'limits' | 'rep
 export async function connectScans(
   db: QueryEngine,
   views: readonly TopicView[],
-  { context, limits, report, snapshots, guesses }: ScanParts,
+  { context, limits, report, snapshots, guesses, isInOrder }: ScanParts,
   select: string | undefined
 ): Promise<void> {
   const allBounds = select === undefined || views.length === 0 ? undefined : await scanBoundsOf(db, select)
@@ -96,7 +104,7 @@ export async function connectScans(
       // a record within them.
       const bounds = (view.isByKey ? undefined : allBounds?.get(recordsOf(view))) ?? unbounded
       const snapshot = { ...snapshots.get(view.topic)!, table: view.table }
-      const options = { context, limits, report, snapshot, isByKey: view.isByKey, bounds }
+      const options = { context, limits, report, snapshot, isByKey: view.isByKey, isInOrder, bounds }
       const ranges = await narrowRanges(options)
       for (const { start, end } of ranges) report.recordsTotal += end - start
       const open = guesses?.scanner(view, options, ranges)

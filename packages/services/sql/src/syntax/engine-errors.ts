@@ -14,7 +14,10 @@ export interface EngineFailure {
 
 export function engineFailureOf({ message }: Error): EngineFailure | undefined {
   const start = message.indexOf('{"exception_type"')
-  return start < 0 ? undefined : (tryParseJson(message.slice(start)) as EngineFailure | undefined)
+  if (start >= 0) return tryParseJson(message.slice(start)) as EngineFailure | undefined
+  // The database in which a continuous query is planned does not have that setting.
+  const [, type, text] = /^(?:Failed to [\w ]+: )?([A-Z][\w ]*) Error: (.*)/s.exec(message) ?? []
+  return type === undefined ? undefined : { exception_type: type, exception_message: text! }
 }
 
 export interface FailedQuery {

@@ -134,6 +134,8 @@ test.each([
   ['sum(x)', '{"n":1,"x":0.6}', '{"n":1,"x":"0.6"}', false, false],
   ['max(x)', '{"n":1,"x":0.6}', '{"n":1,"x":0.6000000000000001}', false, false],
   ['max(x)', '{"n":1.50}', '{"n":1.5}', false, true],
+  ['max(x)', '{"n":null,"x":{"a":1,"b":null}}', '{"x":{"a":1}}', false, true],
+  ['max(x)', '{"n":1,"x":null}', '{"x":null}', false, false],
   ['max(x)', '{"n":100}', '{"n":1}', false, false]
 ])('with %s, %s and %s are the same for a write: %s, and for a check: %s', (select, wanted, actual, ...expected) => {
   const purposes = ['write', 'check'] as const

@@ -16,7 +16,10 @@ const clockFunctions = {
 /** Returns SQL that hides DuckDB's clock behind macros, so that a result can be computed again for the same time. */
 export const fixedClock = (nowMs: number): string =>
   Object.entries(clockFunctions)
-    .map(([name, cast]) => `CREATE MACRO "${name}"() AS make_timestamp_ms(${Math.floor(nowMs)})::TIMESTAMPTZ${cast}`)
+    .map(
+      ([name, cast]) =>
+        `CREATE OR REPLACE MACRO "${name}"() AS make_timestamp_ms(${Math.floor(nowMs)})::TIMESTAMPTZ${cast}`
+    )
     .join(';\n')
 
 export interface Volatility {

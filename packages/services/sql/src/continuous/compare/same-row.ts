@@ -11,7 +11,8 @@ export type Purpose = 'write' | 'check'
 /** The functions whose last digits depend on the order in which they add floating-point numbers. */
 const ADDS =
   /\b(?:\w*(?:sum|avg|mean)\w*|product|var_\w+|variance|stddev\w*|sem|corr|covar_\w+|regr_\w+|skewness|kurtosis\w*|entropy)"?\s*\(/i
-const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[^\s",:[\]{}]+|\S/g
+const STRING = String.raw`"[^"\\]*(?:\\.[^"\\]*)*"`
+const TOKEN = new RegExp(String.raw`${STRING}|[^\s",:[\]{}]+|\S`, 'g')
 const NUMBER = /^-?\d/
 
 const isNear: Record<Purpose, (a: number, b: number) => boolean> = {
@@ -22,6 +23,11 @@ const isNear: Record<Purpose, (a: number, b: number) => boolean> = {
 
 const withoutLastZeros = (number: string): string =>
   /^-?\d+\.\d+$/.test(number) ? number.replace(/\.?0*$/, '') : number
+
+const withoutNulls = (json: string): string =>
+  json
+    .replaceAll(new RegExp(`${STRING}(:null,?)?`, 'g'), (text, isNull?: string) => (isNull === undefined ? text : ''))
+    .replaceAll(new RegExp(`${STRING}|,(?=})`, 'g'), (text) => (text === ',' ? '' : text))
 
 /** Tells whether two JSON objects are the same row. `other` excuses the columns in which it differs from `wanted`. */
 export type RowMatcher = (wanted: string, actual: string, other?: string) => boolean
@@ -37,20 +43,20 @@ export function rowMatcher(select: string, columns: readonly Column[], purpose: 
     return inexact.has(column) && !areWhole && isNear[purpose](a, b)
   }
   // JSON.parse would round long integers and decimals.
-  const isSameMember = (wanted: string, actual: string): boolean => {
-    const [left, right] = [wanted.match(TOKEN) ?? [], actual.match(TOKEN) ?? []]
-    return (
-      left.length === right.length &&
-      left.every((token, index) => token === right[index] || isSameNumber(token, right[index]!, left[0]!))
-    )
+  const membersOf = (row: string): Map<string, string[]> => {
+    // A row that was written before its view got another column lacks that column.
+    const members = itemsOf(purpose === 'check' ? withoutNulls(row) : row).map((member) => member.match(TOKEN) ?? [''])
+    return new Map(members.map((tokens) => [tokens[0]!, tokens]))
   }
+  const isSameMember = (left: readonly string[] = [], right: readonly string[] = []): boolean =>
+    left.length === right.length &&
+    left.every((token, index) => token === right[index] || isSameNumber(token, right[index]!, left[0]!))
   return (wanted, actual, other = wanted) => {
     if (wanted === actual) return true
     if ((purpose === 'write' && inexact.size === 0) || !actual.startsWith('{') || !actual.endsWith('}')) return false
-    const [left, right, others] = [itemsOf(wanted), itemsOf(actual), itemsOf(other)]
-    return (
-      left.length === right.length &&
-      left.every((member, index) => isSameMember(member, right[index]!) || !isSameMember(member, others[index]!))
+    const [left, right, others] = [membersOf(wanted), membersOf(actual), membersOf(other)]
+    return [...new Set([...left.keys(), ...right.keys()])].every(
+      (name) => isSameMember(left.get(name), right.get(name)) || !isSameMember(left.get(name), others.get(name))
     )
   }
 }
