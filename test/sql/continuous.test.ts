@@ -209,7 +209,7 @@ describe('a chain of queries', () => {
       await run('CREATE STREAM dear AS FROM priced WHERE cents > 100')
       expect(await replace('item, cents, 1 AS added')).toEqual([])
       expect(await replace('cents / 100 AS cents')).toEqual([
-        expect.stringMatching(/^The query dear .*: item, cents\./)
+        expect.stringMatching(/^The query dear .* removed: item\./)
       ])
       await run('DROP STREAM dear')
       await run('DROP STREAM priced')
@@ -364,13 +364,15 @@ describe('a query that cannot continue', () => {
       await admin(cluster, 'POST /jobs/kept/resume')
       const { error } = await untilJob(cluster, 'kept', (job) => job.state === 'failed')
       expect(error).toMatch(/offsets 1 to 2 of brief-0 were deleted .* CREATE OR REPLACE/)
-      expect((await run(create)).warnings).toEqual([expect.stringContaining('skips the offsets 1 to 2 of brief-0')])
+      expect((await failureOf(create))?.message).toContain('accept_loss')
+      const accepting = create.replace(' AS ', ' WITH (accept_loss = true) AS ')
+      expect((await run(accepting)).warnings).toEqual([expect.stringContaining('offsets 1 to 2 of brief-0')])
       await expectRows('FROM kept', [1], [4])
 
       await admin(cluster, 'DELETE /topics/brief')
       await topic('brief', values(...[5, 6, 7, 8, 9].map((n) => ({ n }))))
       await untilJob(cluster, 'kept', (job) => job.error?.includes('brief was deleted or recreated') === true)
-      await run(create)
+      await run(accepting)
       await expectRows('SELECT count(*) FROM kept', [7])
       await run('DROP STREAM kept')
     },

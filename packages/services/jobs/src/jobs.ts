@@ -90,15 +90,18 @@ export class Jobs {
     return this.#change(caller, 'CreateJob', null, next)
   }
 
-  /** The caller becomes the owner. If `keepState` is false, the job starts with no state and no offsets. */
+  /**
+   * The caller becomes the owner. If `keepState` is false, the job starts with no state and no offsets. A new owner gets
+   * the state only with `outlivesOwner`, which says that it reveals nothing that the new owner may not read.
+   */
   async replace(
     caller: Caller,
     previous: StoredJob,
-    job: Program & { readonly keepState: boolean; readonly isStateOnlyOffsets?: boolean }
+    job: Program & { readonly keepState: boolean; readonly outlivesOwner?: boolean }
   ): Promise<StoredJob> {
     requireChange(caller, previous)
     // The state holds data that the new owner may have no permission to read.
-    const holdsData = job.isStateOnlyOffsets !== true && this.#resources.hasState(previous)
+    const holdsData = job.outlivesOwner !== true && this.#resources.hasState(previous)
     const keepsState = job.keepState && (caller.principal === previous.owner || !holdsData)
     const next = { ...previous, id: keepsState ? previous.id : this.#newId(), ...this.#programOf(caller, job) }
     const stored = await this.#change(caller, 'ReplaceJob', previous, next)
@@ -107,6 +110,26 @@ export class Jobs {
     await this.#resources.fence(previous, next.taskCount)
     if (!keepsState) await this.#removeResources(previous)
     return stored
+  }
+
+  /**
+   * Changes only the config of a job. It does not wait for the job's process to end, so that process may be the one that
+   * asks.
+   */
+  async amend(
+    caller: Caller,
+    { name, revision }: Pick<StoredJob, 'name' | 'revision'>,
+    config: unknown
+  ): Promise<void> {
+    const job = await this.#find(caller, name)
+    requireChange(caller, job)
+    checkSize(config)
+    await this.#commit({ name, expectedRevision: revision, next: { ...job, config, revision: this.#newId() } })
+    caller.changed({
+      operation: 'ReplaceJob',
+      resource: `job ${name}`,
+      details: `kind ${job.kind}, owner ${job.owner}`
+    })
   }
 
   /** Gives a stopped connector a new id, so that the positions that a sink has stored elsewhere no longer apply. */
@@ -152,9 +175,7 @@ export class Jobs {
 
   #programOf({ principal, address }: Caller, program: Program) {
     const { config, taskCount = 1, target = 'running', connector, broker } = program
-    if (Buffer.byteLength(JSON.stringify(config)) > CONFIG_BYTES_MAX) {
-      throw new HttpError(413, `A job's definition can have at most ${CONFIG_BYTES_MAX / 1024} KiB. Make it shorter.`)
-    }
+    checkSize(config)
     return { owner: principal, ownerAddress: address, target, taskCount, config, connector, broker }
   }
 
@@ -224,6 +245,11 @@ export class Jobs {
 }
 
 export const jobsOf = (node: HttpNode): Jobs => new Jobs(node)
+
+function checkSize(config: unknown): void {
+  if (Buffer.byteLength(JSON.stringify(config)) <= CONFIG_BYTES_MAX) return
+  throw new HttpError(413, `A job's definition can have at most ${CONFIG_BYTES_MAX / 1024} KiB. Make it shorter.`)
+}
 
 const maySee = (caller: Caller, { owner }: StoredJob): boolean =>
   caller.principal === owner || caller.may(permissions.cluster.describe)

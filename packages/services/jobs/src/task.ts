@@ -2,7 +2,8 @@ import type { ChildContext } from '@gregor/runtime/child'
 import type { JobDefinition } from './job.ts'
 
 export interface TaskReport {
-  readonly phase: 'restoring' | 'running'
+  /** A task is `building` while it computes a result that will replace the present one. */
+  readonly phase: 'restoring' | 'building' | 'running'
   /** Values to show in the job's status, such as the size of its state. */
   readonly details: Readonly<Record<string, string | number | null>>
 }

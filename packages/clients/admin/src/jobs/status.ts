@@ -7,7 +7,7 @@ export const jobStatus = s.object({
   kind: s.string('The program that runs the job, such as `sql`.'),
   owner: s.string('The principal whose permissions and quotas apply to the job.'),
   state: s.oneOf(
-    ['starting', 'restoring', 'running', 'failed', 'stopping', 'paused', 'stopped', 'unknown'],
+    ['starting', 'restoring', 'building', 'running', 'failed', 'stopping', 'paused', 'stopped', 'unknown'],
     'A failed job is started again after a pause. The state is `unknown` if the broker or the process did not respond.'
   ),
   broker: s.nullable(s.integer('The broker that runs the job. Null if there is none at present.')),
@@ -17,7 +17,7 @@ export const jobStatus = s.object({
   memoryBytes: s.nullable(s.integer("The resident memory of the job's process.")),
   details,
   tasks: s.array(
-    s.object({ task: s.integer(), phase: s.oneOf(['restoring', 'running']), details }),
+    s.object({ task: s.integer(), phase: s.oneOf(['restoring', 'building', 'running']), details }),
     'The tasks that have started.'
   ),
   groupId: s.string("The group that holds the job's input offsets."),

@@ -69,7 +69,7 @@ async function store(
     return jobs.create(caller, { ...program, name: config.string('name'), kind: CONNECTOR_JOB_KIND })
   // Deployment tools keep resending the config, because the masked config that they read never equals their own copy.
   if (previous.owner === caller.principal && isSame(previous.config.config, validated.config)) return previous
-  return jobs.replace(caller, previous, { ...program, keepState: true, isStateOnlyOffsets: true })
+  return jobs.replace(caller, previous, { ...program, keepState: true, outlivesOwner: true })
 }
 
 const isSame = (a: ConnectorConfig, b: ConnectorConfig): boolean =>

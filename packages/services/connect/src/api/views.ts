@@ -9,6 +9,7 @@ import type { Connector } from './stored-connectors.ts'
 const states: Readonly<Record<JobStatus['state'], ConnectState>> = {
   starting: 'UNASSIGNED',
   restoring: 'UNASSIGNED',
+  building: 'RUNNING',
   running: 'RUNNING',
   failed: 'FAILED',
   stopping: 'UNASSIGNED',

@@ -24,5 +24,5 @@ export function combineReports(
     details[key] = typeof before === 'number' && typeof value === 'number' ? before + value : (before ?? value)
   }
   if (reports.length < taskCount) return { state: 'starting', details }
-  return { state: reports.every(({ phase }) => phase === 'running') ? 'running' : 'restoring', details }
+  return { state: reports.find(({ phase }) => phase !== 'running')?.phase ?? 'running', details }
 }

@@ -1,9 +1,18 @@
 import type { StoredJob } from '@gregor/jobs'
+import type { Column } from '../engine/database.ts'
 import { asking } from '../tables/calls.ts'
 import type { QueryConfig } from './query-config.ts'
+import type { Checkpoint } from './run/checkpoint.ts'
 import type { Safety } from './statements/inherited.ts'
 
 export type StoredQuery = StoredJob & { readonly config: QueryConfig }
+
+export interface FoundQuery {
+  readonly job: StoredQuery
+  readonly groupId: string
+  /** Whether the caller is the query's owner. */
+  readonly isOwn: boolean
+}
 
 export interface UpstreamProgress {
   /** Whether the query, and each query before it in a chain, is running and has read its input to the end. */
@@ -27,13 +36,22 @@ export interface RunCalls {
   'sql.stateBytesMax': (input: null) => number
   /** Returns null if the topic is not the output of a query. */
   'sql.upstream': (input: { readonly topic: string }) => UpstreamProgress | null
+  /** The result columns of the query that writes a topic. The response waits for a switch that is under way. */
+  'sql.writtenColumns': (input: { readonly topic: string }) => readonly Column[] | null
+  'sql.deleteRetentionMs': (input: { readonly topic: string }) => number
+  'sql.timeLimits': (input: null) => { readonly transactionMsMax: number; readonly statementMsMax: number }
+  /** The last checkpoint of each task that has one. */
+  'sql.checkpoints': (input: { readonly name: string }) => Checkpoint[]
+  /** Changes the config of a query that still has this revision. The query keeps its owner and state, and restarts. */
+  'sql.amend': (input: { readonly name: string; readonly revision: string; readonly config: QueryConfig }) => null
   /** The topic's max.message.bytes. */
   'sql.messageBytesMax': (input: { readonly topic: string }) => number
 }
 
 /** The requests that a statement can make to its broker. The broker checks the caller's permissions. */
 export interface StatementCalls {
-  'sql.query': (input: { readonly name: string }) => { readonly job: StoredQuery; readonly groupId: string } | null
+  'sql.query': (input: { readonly name: string }) => FoundQuery | null
+  'sql.status': (input: { readonly name: string }) => QueryStatus | null
   'sql.queries': (input: null) => QueryStatus[]
   /** Throws unless the caller may create a query with this name and these inputs. */
   'sql.checkCreate': (input: {
@@ -53,11 +71,7 @@ export interface StatementCalls {
   'sql.guardRejected': (input: { readonly name: string; readonly topics: readonly string[] }) => null
   'sql.registerSchema': (input: { readonly subject: string; readonly schema: string }) => number
   'sql.create': (input: { readonly name: string; readonly config: QueryConfig }) => null
-  'sql.replace': (input: {
-    readonly previous: StoredQuery
-    readonly config: QueryConfig
-    readonly keepState: boolean
-  }) => null
+  'sql.replace': (input: { readonly previous: StoredQuery; readonly config: QueryConfig }) => null
   'sql.drop': (input: { readonly name: string }) => null
 }
 

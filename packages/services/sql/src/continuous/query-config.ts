@@ -29,6 +29,10 @@ export interface InputStart {
   readonly topicId: string
   /** The query reads nothing before these offsets, which are indexed by partition. */
   readonly offsets: readonly number[]
+  /** Whether the offsets were the ends of the partitions. Otherwise a query that has not started yet skips any gap. */
+  readonly isLatest?: boolean
+  /** A stream whose saved position is `from` in this `epoch` goes back to `to`, where its input was truncated. */
+  readonly rewinds?: readonly { partition: number; from: number; epoch: number | undefined; to: number }[]
 }
 
 interface QueryOutput {
@@ -38,6 +42,8 @@ interface QueryOutput {
   readonly key: readonly string[]
   /** The query ignores partitions that are added later, so that a key is always written to the same partition. */
   readonly partitions: number
+  /** The first offset of each partition when the view was last written in full. */
+  readonly logStarts?: readonly number[]
   /** Set if the values are framed with the id of a registered schema. */
   readonly schemaId?: number
 }
@@ -53,7 +59,28 @@ export interface QueryConfig {
   readonly hasState: boolean
   readonly starts: readonly InputStart[]
   readonly output: QueryOutput
+  /** Identifies the build that produced the state. Absent until the query is first rebuilt. */
+  readonly build?: string | undefined
+  /** What the switch to that build wrote to a view. */
+  readonly rebuilt?: string | undefined
+  readonly next?: NextQuery | undefined
 }
+
+/** A definition that is being built. It becomes the job's config when its result is served. */
+export interface NextQuery {
+  readonly config: QueryConfig
+  /** With `state`, the state is kept, and the rows of the view are computed from it. */
+  readonly source: 'log' | 'state'
+  readonly acceptsLoss: boolean
+  /** Whether it has the SELECT of the served definition, and was not stored by a statement. */
+  readonly isRepair: boolean
+  readonly reason: string
+}
+
+/** The topics that a query reads, including those of a definition that is being built. */
+export const inputTopicsOf = ({ tables, next }: QueryConfig): string[] => [
+  ...new Set([...tables, ...(next?.config.tables ?? [])].map(({ topic }) => topic))
+]
 
 /** The version of every new or replaced query, and the level of `gregor.version` at which all brokers can run it. */
 export const currentFormat = { version: 3, level: 7 } as const

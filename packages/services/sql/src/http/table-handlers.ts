@@ -2,7 +2,7 @@ import { err, ok } from '@gregor/base'
 import { nearestName } from '@gregor/config'
 import { type Caller, HttpError, type HttpNode, permissions, topicConfigOf } from '@gregor/http'
 import { readRulesOf, registryOf, type ResolvedSchema } from '@gregor/registry'
-import { declaredColumns } from './continuous/stored-queries.ts'
+import { writerOf } from './continuous/stored-queries.ts'
 import { sqlErrorOf } from './failures.ts'
 import { type HandlersOf, type OutcomeHandlers, withOutcomes } from './outcomes.ts'
 import { asTyped } from '../engine/quote.ts'
@@ -38,11 +38,16 @@ function handlersFor(node: HttpNode, caller: Caller): HandlersOf<TableCalls> {
       throw new SqlError('not-found', `Topic ${topic} does not exist. ${hint}`)
     },
     async 'sql.schemas'({ topic }) {
-      const declared = caller.may(permissions.topic.read, topic) ? await declaredColumns(node, topic) : undefined
+      const writer = caller.may(permissions.topic.read, topic) ? await writerOf(node, topic) : undefined
       const [value, key] = await Promise.all(
         ['value', 'key'].map((field) => newestSchema(node, caller, `${topic}-${field}`))
       )
-      return { value: value?.source ?? null, hasKeySchema: key !== undefined, declared }
+      return {
+        value: value?.source ?? null,
+        hasKeySchema: key !== undefined,
+        declared: writer?.output.columns,
+        build: writer?.build
+      }
     },
     async 'sql.schema'({ tag, subject }) {
       try {

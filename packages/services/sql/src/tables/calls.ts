@@ -17,6 +17,8 @@ interface TopicSchemas {
   readonly hasKeySchema: boolean
   /** The result columns of the continuous query that writes the topic, if there is one. */
   readonly declared?: readonly Column[] | undefined
+  /** Changes when that query switches to a new result. */
+  readonly build?: string | undefined
 }
 
 /**

@@ -20,14 +20,23 @@ export async function describeTable(context: ChildContext, topic: string): Promi
 
 export async function snapshotTopic(context: ChildContext, topic: string): Promise<TopicSnapshot> {
   const facts = await ask(context, 'sql.topic', { topic })
-  const ranges = await rangesOf(context, topic, facts.partitions)
-  // A query stores wider columns before it writes rows that need them, so the columns are looked up after the offsets.
-  const { value, hasKeySchema, declared } = await ask(context, 'sql.schemas', { topic })
+  const { ranges, value, hasKeySchema, declared } = await rangesAndSchemas(context, topic, facts)
   const known = declared ? declaredColumns(declared) : value && (await schemaColumns(context, value, ranges))
   const columns = known ?? (await sampledColumns(context, topic, ranges))
   return {
     facts,
     ranges,
     table: { topic, isCompacted: facts.isCompacted, ...columns, ...(hasKeySchema && { hasKeySchema }) }
+  }
+}
+
+async function rangesAndSchemas(context: ChildContext, topic: string, { partitions }: TopicFacts) {
+  for (let build: string | undefined; ;) {
+    const ranges = await rangesOf(context, topic, partitions)
+    // A query stores wider columns before it writes rows that need them, so the columns are looked up after the offsets.
+    const schemas = await ask(context, 'sql.schemas', { topic })
+    // If it has switched to a new result in between, the offsets are those of the old rows.
+    if (schemas.build === build) return { ranges, ...schemas }
+    build = schemas.build
   }
 }

@@ -10,6 +10,7 @@ interface Props {
 const tones: Readonly<Record<JobStatus['state'], Tone>> = {
   starting: 'info',
   restoring: 'info',
+  building: 'info',
   running: 'ok',
   failed: 'bad',
   stopping: 'info',
@@ -25,11 +26,11 @@ export function figureOf({ details }: Props['job'], name: string): number | unde
 }
 
 export function State({ job }: Props) {
-  const percent = figureOf(job, 'restoredPercent')
+  const percent = figureOf(job, job.state === 'building' ? 'builtPercent' : 'restoredPercent')
   return (
     <Status tone={tones[job.state]}>
       {capitalized(job.state)}
-      {job.state === 'restoring' && percent !== undefined && `, ${percent} %`}
+      {(job.state === 'restoring' || job.state === 'building') && percent !== undefined && `, ${percent} %`}
     </Status>
   )
 }

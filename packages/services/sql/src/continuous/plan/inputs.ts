@@ -10,6 +10,7 @@ export class Input {
   readonly stepTable: string
   readonly used = new Set(['_partition', '_offset', '_timestamp'])
   readonly incomplete: string[] = []
+  readsVersions = false
   readonly #lateConditions = new Set<string>()
   #eventTime: string | undefined
 
@@ -38,6 +39,7 @@ export class Input {
       columns: [...table.columns, ...metadataColumns, escapedKeyColumn, ...changeColumnsOf(table)].filter(({ name }) =>
         this.used.has(name)
       ),
+      ...(this.readsVersions && { readsVersions: true }),
       ...(this.incomplete.length > 0 && { incomplete: this.incomplete.join(' UNION ') }),
       ...(this.#eventTime !== undefined && { eventTime: this.#eventTime }),
       ...(this.#lateConditions.size > 0 && { isLate: `(${[...this.#lateConditions].join(' OR ')})` })

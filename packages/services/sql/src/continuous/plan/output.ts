@@ -63,8 +63,9 @@ export function viewOutput(
       ? withKey(plan, keys, selected, labelOf)
       : { columns: selected, keyColumns: chosenKey(plan.query.key, selected), addsRank: false }
   const [ids, key] = [union(columns.map(({ id }) => id)), union(keyColumns.map(({ id }) => id))]
-  const { rows } = stage.emit(ids)
-  const output = { ...described(plan, columns), addsRank, key: keyColumns.map(({ name }) => name) }
+  const { rows, snapshot } = stage.emit(ids)
+  const { isUpdating } = stage
+  const output = { ...described(plan, columns), addsRank, isUpdating, key: keyColumns.map(({ name }) => name) }
   const select = (from: string): string =>
     `SELECT ${named(plan, columns)}, __old AS __deleted, ${NO_ORIGIN} FROM ${from}`
   const isUnique = stage.keys.some((unique) => without(unique, key).length === 0)
@@ -72,6 +73,8 @@ export function viewOutput(
   if (!stage.isUpdating && isUnique) return { ...output, select: select(changes) }
   const all = plan.table(`SELECT ${ids.join(', ')}, __old FROM ${changes}`)
   if (!isUnique) requireUnique(plan, all, key, output.key)
+  if (plan.query.emitsAll)
+    return { ...output, select: select(`(SELECT ${ids.join(', ')}, false AS __old FROM ${snapshot()})`) }
   const [before, after] = [`(FROM ${all} WHERE __old)`, `(FROM ${all} WHERE NOT __old)`]
   return {
     ...output,

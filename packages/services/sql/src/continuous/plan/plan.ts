@@ -15,6 +15,8 @@ export interface PlanInput {
   readonly columns: readonly Column[]
   /** An input with the role `table` also gets tombstones, and is read to its end before any stream begins. */
   readonly role: 'stream' | 'table'
+  /** Set if a `table` is needed with its earlier values too, as by an ASOF JOIN. */
+  readonly readsVersions?: boolean
   /** A TIMESTAMP expression over `columns`. Only inputs that have one determine the watermark. */
   readonly eventTime?: string
   /** A condition over `columns` and the previous watermark. The task rejects the matching records as late. */
@@ -54,6 +56,8 @@ export interface PlanOutput {
   readonly key: readonly string[]
   /** Whether the last column is a row number that was added because it is not in the select list. */
   readonly addsRank: boolean
+  /** Whether a view's rows can change. They then follow from its state, which `emitsAll` needs. */
+  readonly isUpdating?: boolean
   /**
    * Selects the results of the step that has just run: `columns`, followed by `__deleted` (BOOLEAN), `__timestamp`
    * (TIMESTAMP), `__key` (VARCHAR) and `__partition` (INTEGER). The last three describe the source record, and are NULL
@@ -81,6 +85,8 @@ export interface QueryText {
   readonly select: string
   /** How long a join without a time bound keeps its rows, and a view the state of its past windows. */
   readonly retentionMs?: number
+  /** Makes a step of a view select all of its rows, instead of the changed ones. */
+  readonly emitsAll?: boolean
   /** The option `key`. */
   readonly key?: string
   /**

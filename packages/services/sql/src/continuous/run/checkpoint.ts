@@ -1,9 +1,10 @@
 import type { PlanInput, StateTable } from '../plan/plan.ts'
+import type { ReadTrail } from './read-trail.ts'
 
 /** State rows have JSON arrays as keys, so a checkpoint key cannot collide with them. */
 export const checkpointKey = (task: number): string => `checkpoint ${task}`
 
-export interface SavedPartition {
+export interface SavedPartition extends Partial<ReadTrail> {
   readonly topic: string
   readonly role: PlanInput['role']
   readonly topicId: string
@@ -16,6 +17,12 @@ export interface SavedPartition {
 export interface Checkpoint {
   /** The version of this record and of the state rows. */
   readonly version: 1
+  /** The `build` of the definition to which the state belongs. */
+  readonly build?: string | undefined
+  /** The records of the state topic before this offset belong to earlier definitions. */
+  readonly stateFrom?: number | undefined
+  /** Only in the checkpoint that switches a view to a new build: what the switch wrote. */
+  readonly rebuilt?: string | undefined
   readonly partitions: readonly SavedPartition[]
   readonly watermarkMs: number | null
   readonly rejectedRecords: number

@@ -3,10 +3,11 @@ import type { Database } from '../../engine/database.ts'
 import type { Plan } from '../plan/plan.ts'
 import { DEFAULT_IDLE_MS, DEFAULT_LATENESS_MS, type QueryConfig } from '../query-config.ts'
 import { type Checkpoint, finiteOrNull, layoutOf } from './checkpoint.ts'
-import type { Committer } from './committer.ts'
+import type { StepSink } from './committer.ts'
+import type { InputReader, ReaderGuard, ReaderOptions } from './input-reader.ts'
 import type { PackedRows } from './packed-rows.ts'
 import type { Restored } from './restore.ts'
-import { RunningQuery } from './running-query.ts'
+import { type Progress, RunningQuery } from './running-query.ts'
 import { savedPartition, startOffset } from './start-offsets.ts'
 import { saveCache } from './state-cache.ts'
 import { StateTables } from './state-tables.ts'
@@ -19,15 +20,25 @@ const CACHE_INTERVAL_MS = 30_000
 /** The local cache file is rewritten only if a restore would otherwise have to read at least this many records. */
 const UNCACHED_RECORDS_MIN = 50_000
 
+/** Ends a loop before its context stops. */
+export interface Goal extends Pick<ReaderOptions, 'limitOf'> {
+  readonly isReached: (reader: InputReader) => boolean | Promise<boolean>
+  readonly watermarkMsMax?: number | undefined
+  /** The last step moves the watermark at least to this time. */
+  readonly lastWatermarkMs?: () => Promise<number>
+}
+
 export interface LoopParts {
   readonly plan: Plan
   readonly database: Database
   readonly stepper: Stepper
-  readonly committer: Committer
+  readonly committer: StepSink
   readonly restored: Restored
+  readonly guard: ReaderGuard
+  readonly goal?: Goal | undefined
   /** These two checks throw if the query must not continue. */
   readonly checkState: (bytes: number) => void
-  readonly checkOutput: () => Promise<void>
+  readonly checkCommit: () => Promise<void>
 }
 
 /** Runs steps and commits them. */
@@ -44,7 +55,6 @@ export class CommitLoop {
   #hasMoved = false
   #cache: { readonly offset: number; readonly atMs: number }
   #reportedAtMs = -Infinity
-  #outputCheckedAtMs = 0
   readonly #startedAtMs: number
 
   constructor(context: TaskContext<QueryConfig>, parts: LoopParts) {
@@ -70,25 +80,35 @@ export class CommitLoop {
       saved: {
         watermarkMs: checkpoint?.watermarkMs ?? -Infinity,
         newestOf: ({ input, topicId, place: { partition } }) =>
-          savedPartition(checkpoint, { input, topicId, partition })?.newestMs ?? -Infinity
+          savedPartition(config, checkpoint, { input, topicId, partition })?.newestMs ?? -Infinity
       },
       startOf: (input, topicId, partition) =>
         partition % taskCount === context.task
           ? startOffset(config, checkpoint, { input, topicId, partition })
           : undefined,
+      trailOf: (input, topicId, partition) => savedPartition(config, checkpoint, { input, topicId, partition }),
+      guard: parts.guard,
+      limitOf: parts.goal?.limitOf,
+      watermarkMsMax: parts.goal?.watermarkMsMax,
       hasState: () => this.#state.totalRows > 0 || this.#uncommittedSinceMs !== undefined
     })
   }
 
   async run(): Promise<void> {
+    const { goal } = this.#parts
     try {
       await this.#state.settle()
       this.#parts.checkState(this.#state.bytes)
       await this.#query.reader.start()
       // The first commit records the start offsets, so that the group's lag can be measured.
       if (this.#checkpoint === undefined) await this.#commit({ isForced: true })
-      while (!this.#context.stopping.aborted) await this.#turn()
-      await this.#commit({ isForced: finiteOrNull(this.#query.watermark.currentMs) !== this.#checkpoint!.watermarkMs })
+      do await this.#turn()
+      while (!this.#context.stopping.aborted && !(await goal?.isReached(this.#query.reader)))
+      const lastMs = (await goal?.lastWatermarkMs?.()) ?? -Infinity
+      if (lastMs > this.#query.watermark.currentMs) await this.#take(await this.#query.moveWatermarkTo(lastMs))
+      await this.#commit({
+        isForced: goal !== undefined || finiteOrNull(this.#query.watermark.currentMs) !== this.#checkpoint!.watermarkMs
+      })
       await this.#saveCache()
     } finally {
       this.#query.reader.close()
@@ -97,12 +117,7 @@ export class CommitLoop {
 
   async #turn(): Promise<void> {
     const progress = await this.#query.next()
-    if (progress !== undefined) {
-      this.#rejectedRecords += await this.#parts.committer.write(progress)
-      this.#uncommittedSinceMs ??= this.#nowMs()
-      this.#hasOutput ||= progress.rows.count + progress.rejections.length > 0
-      this.#hasMoved ||= progress.portions.length > 0
-    }
+    if (progress !== undefined) await this.#take(progress)
     const isUrgent = this.#hasOutput && progress?.hasBacklog !== true
     if (isUrgent || this.#nowMs() - (this.#uncommittedSinceMs ?? Infinity) >= COMMIT_INTERVAL_MS) await this.#commit()
     if (!this.#hasOutput) this.#report()
@@ -111,6 +126,13 @@ export class CommitLoop {
       uncached >= Math.max(UNCACHED_RECORDS_MIN, this.#state.totalRows) &&
       this.#nowMs() - this.#cache.atMs >= CACHE_INTERVAL_MS
     if (isCacheDue && this.#uncommittedSinceMs === undefined) await this.#saveCache()
+  }
+
+  async #take(progress: Progress): Promise<void> {
+    this.#rejectedRecords += await this.#parts.committer.write(progress)
+    this.#uncommittedSinceMs ??= this.#nowMs()
+    this.#hasOutput ||= progress.rows.count + progress.rejections.length > 0
+    this.#hasMoved ||= progress.portions.length > 0
   }
 
   async #commit({ isForced = false } = {}): Promise<void> {
@@ -123,20 +145,21 @@ export class CommitLoop {
   }
 
   async #write(changes: PackedRows): Promise<void> {
-    const { plan, committer, checkState, checkOutput } = this.#parts
+    const { plan, committer, checkState, checkCommit } = this.#parts
     const { reader, watermark } = this.#query
     if (changes.count > 0 || this.#hasMoved) await this.#state.settle()
-    if (this.#nowMs() - this.#outputCheckedAtMs >= COMMIT_INTERVAL_MS) {
-      await checkOutput()
-      this.#outputCheckedAtMs = this.#nowMs()
-    }
+    await checkCommit()
+    const wallOffsetMs = this.#context.clock.wallMs() - this.#nowMs()
     const checkpoint: Checkpoint = {
       version: 1,
+      build: this.#context.job.config.build,
+      stateFrom: this.#checkpoint?.stateFrom,
       partitions: reader.partitions.map((partition) => ({
         ...partition.place,
         role: partition.input.role,
         topicId: partition.topicId,
         offset: partition.position,
+        ...partition.trail(wallOffsetMs),
         newestMs: finiteOrNull(watermark.newestOf(partition))
       })),
       watermarkMs: finiteOrNull(watermark.currentMs),
@@ -163,7 +186,9 @@ export class CommitLoop {
     this.#reportedAtMs = nowMs
     const caughtUpAtMs = reader.partitions.reduce((least, partition) => Math.min(least, partition.caughtUpAtMs), nowMs)
     const watermarkDate = new Date(watermark.currentMs)
+    const { rebuilt } = this.#context.job.config
     const details = {
+      ...(rebuilt !== undefined && { rebuilt }),
       shape: this.#parts.plan.shape,
       stateBytes: this.#state.bytes,
       stateRows: this.#state.totalRows,

@@ -1,11 +1,26 @@
-import { type CommittedOffset, partitionText, Producer, unlessFailed } from '@gregor/client'
+import { type CommittedOffset, endOffsets, partitionText, Producer, retry, unlessFailed } from '@gregor/client'
 import type { TaskContext } from '@gregor/jobs'
+import type { NewRecord } from '@gregor/protocol'
+import { replay } from '@gregor/runtime/replay'
+import { type Correction, writeCorrections } from '../compare/differences.ts'
 import { type QueryConfig, rejectedTopicOf } from '../query-config.ts'
 import { type Checkpoint, checkpointKey } from './checkpoint.ts'
 import { OutputWriter } from './output-writer.ts'
 import type { PackedRows } from './packed-rows.ts'
 import { rejectedRecords } from './rejected.ts'
 import type { Progress } from './running-query.ts'
+
+/** Deleting a key twice does no harm, so the memory for avoiding it can be limited. */
+const DELETED_KEYS_MAX = 500_000
+
+/** Takes what the steps of a query produce. */
+export type StepSink = Pick<Committer, 'stateOffset' | 'write' | 'commit'>
+
+export interface CommitterOptions {
+  readonly rejectedBytesMax: number
+  /** The switch to a new build is one transaction, which may take much longer than the usual ones. */
+  readonly timeoutMs?: number | undefined
+}
 
 /** Writes results, state and offsets in Kafka transactions. After any failure, the task must start again. */
 export class Committer {
@@ -17,12 +32,12 @@ export class Committer {
   readonly #rejectedBytesMax: number
   #isOpen = false
 
-  constructor(context: TaskContext<QueryConfig>, rejectedBytesMax: number) {
+  constructor(context: TaskContext<QueryConfig>, { rejectedBytesMax, timeoutMs }: CommitterOptions) {
     const { transactionalId, stateTopic, job } = context
     this.#context = context
     this.#rejectedBytesMax = rejectedBytesMax
     this.#producer = new Producer(context, {
-      transaction: { transactionalId },
+      transaction: { transactionalId, ...(timeoutMs !== undefined && { timeoutMs }) },
       onWritten: ({ topic }, records, baseOffset) => {
         if (topic === stateTopic && baseOffset >= 0) this.stateOffset = baseOffset + records
       }
@@ -35,31 +50,60 @@ export class Committer {
     return this.#producer.initTransactions()
   }
 
-  /** Removes the rows of an earlier definition of the view, as part of the next commit. */
-  async clearView(): Promise<void> {
-    const keys = await this.#output.liveKeys()
-    this.#begin()
-    this.#output.deleteKeys(keys)
-  }
-
   /** Starts writing the results of a step. Returns the number of rejected records. */
   async write({ rows, rejections }: Progress): Promise<number> {
     if (rows.count + rejections.length === 0) return 0
-    const { clock, job } = this.#context
+    const { clock } = this.#context
     this.#begin()
     this.#output.write(rows)
     const rejected = rejectedRecords(rejections, { timestamp: clock.wallMs(), bytesMax: this.#rejectedBytesMax })
-    for (const record of rejected) this.#producer.append(rejectedTopicOf(job.name), 0, record)
-    await this.#producer.ready()
+    await this.reject(rejected)
     return rejected.length
+  }
+
+  reject(records: readonly NewRecord[]): Promise<void> {
+    this.#begin()
+    for (const record of records) this.#producer.append(rejectedTopicOf(this.#context.job.name), 0, record)
+    return this.#producer.ready()
+  }
+
+  correct(corrections: readonly Correction[]): Promise<void> {
+    const { job, clock } = this.#context
+    this.#begin()
+    return writeCorrections(this.#producer, { topic: job.name, nowMs: clock.wallMs() }, corrections)
+  }
+
+  /** Deletes all saved state rows, whatever their layout. Returns the `stateFrom` for the rows that follow. */
+  async deleteState(): Promise<number> {
+    const { cluster, clock, stateTopic: topic } = this.#context
+    const place = { topic, partition: 0 }
+    const end = (await retry(this.#context, () => endOffsets(cluster, [place])))[0]!.offset
+    const [deleted, timestamp] = [new Set<string>(), clock.wallMs()]
+    this.#begin()
+    for await (const { records } of replay(this.#context, place, { end })) {
+      if (deleted.size > DELETED_KEYS_MAX) deleted.clear()
+      for (const { key, value } of records) {
+        const text = key!.toString('latin1')
+        if (value === null || deleted.has(text)) continue
+        deleted.add(text)
+        this.#producer.append(topic, 0, { key, value: null, timestamp })
+      }
+      await this.#producer.ready()
+    }
+    await this.#producer.flush()
+    return Math.max(end, this.stateOffset)
+  }
+
+  writeState(state: PackedRows): Promise<void> {
+    this.#appendState(state)
+    return this.#producer.ready()
   }
 
   async commit(state: PackedRows, checkpoint: Checkpoint): Promise<void> {
     const { clock, stateTopic, groupId, task } = this.#context
     const producer = this.#producer
     const timestamp = clock.wallMs()
-    this.#begin()
-    state.forEach(({ key, value }) => producer.append(stateTopic, 0, { key, value, timestamp }))
+    this.#appendState(state)
     const [key, value] = [Buffer.from(checkpointKey(task)), Buffer.from(JSON.stringify(checkpoint))]
     producer.append(stateTopic, 0, { key, value, timestamp })
     await Promise.all([producer.flush(), producer.sendOffsets(groupId, groupOffsets(checkpoint))])
@@ -71,6 +115,14 @@ export class Committer {
   /** An open transaction would block the readers of the output until the next task starts. */
   async abort(): Promise<void> {
     if (this.#isOpen) await unlessFailed(this.#producer.abortTransaction())
+    this.#isOpen = false
+  }
+
+  #appendState(state: PackedRows): void {
+    const { clock, stateTopic } = this.#context
+    const timestamp = clock.wallMs()
+    this.#begin()
+    state.forEach(({ key, value }) => this.#producer.append(stateTopic, 0, { key, value, timestamp }))
   }
 
   #begin(): void {

@@ -1,21 +1,41 @@
 import { countText } from '@gregor/base/format'
-import { type FetchPosition, partitionText } from '@gregor/client'
+import { type FetchPosition, partitionText, type TopicPartition } from '@gregor/client'
 import { SqlError } from '../../sql-error.ts'
+import type { RebuildRequest } from '../rebuild/request.ts'
 
-/** The query needs records that no longer exist, so it cannot continue by itself. */
-export class InputLostError extends SqlError {
-  constructor(message: string) {
-    super('invalid', message)
+/** Makes a task ask for its query to be rebuilt. If that is refused, the query stops with this message and the remedy. */
+export class RebuildNeeded extends SqlError {
+  readonly request: Omit<RebuildRequest, 'reason'>
+
+  constructor(reason: string, request: RebuildNeeded['request'] = {}) {
+    super('invalid', reason)
+    this.request = request
   }
 }
 
-export const topicReplaced = (topic: string): InputLostError =>
-  new InputLostError(`Topic ${topic} was deleted or recreated. Any records that the query had not read yet are lost.`)
-
-export function outOfRange({ offset, ...place }: FetchPosition, start: number): InputLostError {
-  const name = partitionText(place)
-  if (offset >= start)
-    return new InputLostError(`${name} now ends before offset ${countText(offset)}, which the query had reached.`)
-  const range = `${countText(offset)} to ${countText(start - 1)}`
-  return new InputLostError(`The offsets ${range} of ${name} were deleted before the query read them.`)
+/** An input no longer has the records that the query needs next, or that its state was computed from. */
+export class InputLostError extends RebuildNeeded {
+  constructor(message: string) {
+    super(message, { fromLog: true })
+  }
 }
+
+/** A compacted table has lost records that the query has read. */
+export class TableTrimmed extends InputLostError {}
+
+export const replacedText = (topic: string): string =>
+  `Topic ${topic} was deleted or recreated, and its records are gone.`
+
+export const truncatedText = (place: TopicPartition, cut: number): string =>
+  `${partitionText(place)} was truncated at offset ${countText(cut)}, and has lost records that the query had read.`
+
+export const offsetsText = (place: TopicPartition, from: number, end: number): string =>
+  `The offsets ${countText(from)} to ${countText(end - 1)} of ${partitionText(place)}`
+
+export const unreadText = (position: FetchPosition, logStart: number): string =>
+  `${offsetsText(position, position.offset, logStart)} were deleted before the query read them.`
+
+export const topicReplaced = (topic: string): InputLostError => new InputLostError(replacedText(topic))
+
+export const outOfRange = (position: FetchPosition, log: { start: number; end: number }): InputLostError =>
+  new InputLostError(position.offset < log.start ? unreadText(position, log.start) : truncatedText(position, log.end))

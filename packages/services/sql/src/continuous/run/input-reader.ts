@@ -3,6 +3,7 @@ import {
   type ClientContext,
   Consumer,
   endOffsets,
+  type Fetched,
   KafkaError,
   logPlace,
   offsetsAt,
@@ -13,6 +14,7 @@ import { ErrorCode } from '@gregor/protocol'
 import type { PlanInput } from '../plan/plan.ts'
 import { outOfRange, topicReplaced } from './input-errors.ts'
 import { InputPartition } from './input-partition.ts'
+import type { ReadTrail } from './read-trail.ts'
 
 const BUFFER_BYTES = 16 << 20
 /** An idle partition is confirmed to be at its end this often. */
@@ -20,11 +22,24 @@ const FETCH_WAIT_MS = 500
 /** When tailing a busy partition, fetching each batch as it arrives would cost more CPU time than the query. */
 const FETCH_GAP_MS = 25
 const METADATA_AGE_MS = 1000
+const GUARD_INTERVAL_MS = 3000
+
+/** Both checks throw if the query must not continue. */
+export interface ReaderGuard {
+  /** Is called before the records of a fetch are used. */
+  checkFetch(partition: InputPartition, fetched: Fetched): Promise<void>
+  /** Is called before the first fetch, and then regularly. */
+  check(partitions: readonly InputPartition[]): Promise<void>
+}
 
 export interface ReaderOptions {
   readonly inputs: readonly PlanInput[]
   /** Returns the first offset, or undefined if another task reads the partition. Throws if the topic was recreated. */
   readonly startOf: (input: PlanInput, topicId: string, partition: number) => number | 'earliest' | undefined
+  readonly trailOf?: (input: PlanInput, topicId: string, partition: number) => ReadTrail | undefined
+  /** Returns the offset at which reading stops. */
+  readonly limitOf?: ((input: PlanInput, partition: number) => number) | undefined
+  readonly guard?: ReaderGuard
   readonly onPartition: (partition: InputPartition) => void
   /** Called when a fetch has returned, and after a failure. */
   readonly onChange: () => void
@@ -56,10 +71,12 @@ export class InputReader {
 
   async start(): Promise<void> {
     await retry(this.#context, () => this.#readMetadata())
+    await this.#startGuard()
     for (const source of this.#sources.values()) void this.#repeat(() => this.#poll(source))
     void this.#repeat(async () => {
       await this.#context.pause(METADATA_AGE_MS, this.#closing.signal)
       if (!this.#closing.signal.aborted) await this.#readMetadata()
+      for (const partition of this.partitions) partition.noteLimit(this.#context.clock.monotonicMs())
     })
   }
 
@@ -92,6 +109,17 @@ export class InputReader {
     return Math.ceil(BUFFER_BYTES / this.partitions.length)
   }
 
+  async #startGuard(): Promise<void> {
+    const { guard } = this.#options
+    if (guard === undefined) return
+    const check = () => guard.check([...this.partitions])
+    await retry(this.#context, check)
+    void this.#repeat(async () => {
+      await this.#context.pause(GUARD_INTERVAL_MS, this.#closing.signal)
+      if (!this.#closing.signal.aborted) await check()
+    })
+  }
+
   async #repeat(work: () => Promise<void>): Promise<void> {
     const { signal } = this.#closing
     while (!signal.aborted) {
@@ -112,6 +140,7 @@ export class InputReader {
     const all = await consumer.poll({ signal: this.#closing.signal })
     for (const fetched of all) {
       const partition = own.get(fetched.place.partition)!
+      await this.#options.guard?.checkFetch(partition, fetched)
       partition.accept(fetched)
       this.bytesRead += fetched.records.bytes.length
       if (partition.bufferedBytes >= this.#shareBytes) consumer.pause(partition.place)
@@ -136,12 +165,14 @@ export class InputReader {
   #addSource(input: PlanInput, topicId: string): Source {
     // The query waits for a partition that is unavailable, however long that takes.
     const context = { ...this.#context, retryTimeoutMs: Infinity }
+    const { limitOf } = this.#options
     const consumer = new Consumer(context, {
       readCommitted: true,
       topicIds: new Map([[input.table.topic, topicId]]),
-      outOfRange: (position, { start }) => {
-        throw outOfRange(position, start)
+      outOfRange: (position, log) => {
+        throw outOfRange(position, log)
       },
+      ...(limitOf && { endOf: ({ partition }) => limitOf(input, partition) }),
       returnsEmpty: true,
       partitionBytesMax: () => Math.ceil(this.#shareBytes / 2),
       fetchWaitMs: FETCH_WAIT_MS,
@@ -165,7 +196,11 @@ export class InputReader {
       start === undefined ? [] : { ...places[index]!, offset: start === 'earliest' ? earliest[index]!.offset : start }
     )
     for (const position of positions) {
-      const partition = new InputPartition(input, { ...position, topicId })
+      const limit = this.#options.limitOf?.(input, position.partition)
+      const saved = this.#options.trailOf?.(input, topicId, position.partition)
+      const trail = saved ?? { first: position.offset, records: 0, safeSinceMs: this.#context.clock.wallMs() }
+      const partition = new InputPartition(input, { ...position, topicId, limit, trail })
+      partition.noteLimit(this.#context.clock.monotonicMs())
       own.set(position.partition, partition)
       this.partitions.push(partition)
       this.#options.onPartition(partition)

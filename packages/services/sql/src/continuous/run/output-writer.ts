@@ -1,5 +1,4 @@
 import { type ClientContext, partitionOfKey, type Producer } from '@gregor/client'
-import { replay } from '@gregor/runtime/replay'
 import { BACKSLASH } from '../../tables/decode/json-cursor.ts'
 import type { QueryConfig } from '../query-config.ts'
 import type { PackedRows } from './packed-rows.ts'
@@ -40,27 +39,6 @@ export class OutputWriter {
         timestamp: timestamp < 0 || timestamp > nowMs + TIMESTAMP_AHEAD_MS_MAX ? nowMs : timestamp
       })
     })
-  }
-
-  /** For each partition of the output topic, returns the keys that currently have a value. */
-  async liveKeys(): Promise<Set<string>[]> {
-    const topic = this.#topic
-    const all: Set<string>[] = []
-    for (let partition = 0; partition < this.#config.output.partitions; partition++) {
-      const keys = new Set<string>()
-      for await (const { records } of replay(this.#context, { topic, partition }))
-        for (const { key, value } of records)
-          if (key !== null) keys[value === null ? 'delete' : 'add'](key.toString('latin1'))
-      all.push(keys)
-    }
-    return all
-  }
-
-  deleteKeys(all: readonly ReadonlySet<string>[]): void {
-    const timestamp = this.#context.clock.wallMs()
-    for (const [partition, keys] of all.entries())
-      for (const key of keys)
-        this.#producer.append(this.#topic, partition, { key: Buffer.from(key, 'latin1'), value: null, timestamp })
   }
 }
 

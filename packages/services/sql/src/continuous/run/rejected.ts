@@ -37,3 +37,10 @@ function copyOf(record: KafkaRecord, { portion, offset, cause, message }: Reject
   const detail = { key: `${PREFIX}detail`, value: Buffer.from('the record is too large to be copied') }
   return { ...record, key: null, value: null, headers: [...added, detail] }
 }
+
+/** Names the record of which a rejected record is a copy. */
+export function originOf({ headers = [] }: Pick<NewRecord, 'headers'>): string {
+  const textOf = (name: string): string | undefined =>
+    headers.findLast(({ key }) => key === PREFIX + name)?.value?.toString()
+  return `offset ${textOf('offset')} of ${textOf('topic')}-${textOf('partition')}`
+}

@@ -3,11 +3,11 @@ import type { ChildContext } from '@gregor/runtime/child'
 import { replay } from '@gregor/runtime/replay'
 import type { AppendableDatabase } from '../../engine/database.ts'
 import { quoteName } from '../../engine/quote.ts'
-import { SqlError } from '../../sql-error.ts'
 import { RecordLoader } from '../../tables/loader.ts'
 import { metadataColumns } from '../../tables/table.ts'
 import type { StateTable } from '../plan/plan.ts'
 import { type Checkpoint, checkpointKey, hasLayout, parseCheckpoint } from './checkpoint.ts'
+import { RebuildNeeded } from './input-errors.ts'
 import { type CacheNote, loadCache } from './state-cache.ts'
 import { decodedRows } from './state-format.ts'
 import { emptyTable, sameKey } from './tables.ts'
@@ -21,6 +21,8 @@ export interface RestoreOptions {
   readonly topic: string
   readonly task: number
   readonly state: readonly StateTable[]
+  /** The `stateFrom` of the last checkpoint. */
+  readonly from?: number | undefined
   readonly onProgress: (percent: number) => void
 }
 
@@ -43,7 +45,7 @@ export async function restore(
   const { topicId } = await retry(context, () => context.cluster.topic(topic), { retryIf: () => true })
   const end = (await retry(context, () => endOffsets(context.cluster, [{ topic, partition: 0 }])))[0]!.offset
   const cache = state.length === 0 ? undefined : await loadCache(database, state, { topicId, end })
-  for (const start of cache === undefined ? [undefined] : [cache, undefined]) {
+  for (const start of cache === undefined || cache.offset <= (options.from ?? 0) ? [undefined] : [cache, undefined]) {
     if (start === undefined) for (const { name, columns } of state) await database.run(emptyTable(name, columns))
     const checkpoint = await applyRecords(context, database, { ...options, start, end })
     // Compaction removes old tombstones, so a restore from an old cache file can miss deletions. The state then has
@@ -57,11 +59,19 @@ export async function restore(
 async function applyRecords(
   context: ChildContext,
   database: AppendableDatabase,
-  { topic, task, state, onProgress, start, end }: RestoreOptions & { start: CacheNote | undefined; end: number }
+  {
+    topic,
+    task,
+    state,
+    from: first = 0,
+    onProgress,
+    start,
+    end
+  }: RestoreOptions & { start: CacheNote | undefined; end: number }
 ): Promise<Checkpoint | undefined> {
   const table = { topic, columns: [], isCompacted: true, wholeValue: 'text' } as const
   const loader = new RecordLoader(context, database, { table, into: RECORDS, columns })
-  const from = start?.offset ?? 0
+  const from = start?.offset ?? first
   let checkpoint = start?.checkpoint
   let bytes = 0
   await database.run(emptyTable(RECORDS, columns))
@@ -102,8 +112,4 @@ async function hasRowsOf(
   return true
 }
 
-const unusable = (reason: string): SqlError =>
-  new SqlError(
-    'invalid',
-    `The query's state ${reason}. To rebuild the state, run the statement again with CREATE OR REPLACE.`
-  )
+const unusable = (reason: string): RebuildNeeded => new RebuildNeeded(`The query's state ${reason}.`, { fromLog: true })

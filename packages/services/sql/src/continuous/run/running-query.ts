@@ -28,11 +28,12 @@ export interface Progress {
   readonly hasBacklog: boolean
 }
 
-export interface RunningOptions extends Pick<ReaderOptions, 'startOf'> {
+export interface RunningOptions extends Pick<ReaderOptions, 'startOf' | 'trailOf' | 'limitOf' | 'guard'> {
   readonly plan: Plan
   readonly kind: QueryKind
   readonly stepper: Pick<Stepper, 'run'>
   readonly rules: TimeRules
+  readonly watermarkMsMax?: number | undefined
   readonly saved?: { readonly watermarkMs: number; readonly newestOf: (partition: InputPartition) => number }
   /** If the query has no state, no window can close, so the watermark can advance without running a step. */
   readonly hasState: () => boolean
@@ -61,7 +62,7 @@ export class RunningQuery {
   #mustCloseWindows = false
 
   constructor(context: ChildContext, options: RunningOptions) {
-    const { plan, rules, saved, startOf } = options
+    const { plan, rules, saved } = options
     this.#context = context
     this.#options = options
     this.#alarm = new Alarm(context.pause)
@@ -71,7 +72,7 @@ export class RunningQuery {
       if (partition.input.eventTime !== undefined)
         this.watermark.add(partition, this.#nowMs(), saved?.newestOf(partition))
     }
-    this.reader = new InputReader(context, { inputs: plan.inputs, startOf, onPartition, onChange: this.#alarm.ring })
+    this.reader = new InputReader(context, { ...options, inputs: plan.inputs, onPartition, onChange: this.#alarm.ring })
   }
 
   /** Runs the next step when it is due. Returns undefined after a short wait if there is nothing to do. */
@@ -92,6 +93,13 @@ export class RunningQuery {
       this.#nextStepAtMs = startedAtMs + Math.max(STEP_INTERVAL_MS, intervalMs)
     }
     return progress
+  }
+
+  /** Runs a step without records that moves the watermark to a given time. */
+  async moveWatermarkTo(watermarkMs: number): Promise<Progress> {
+    const { rows } = await this.#options.stepper.run([], this.watermark.currentMs, () => watermarkMs)
+    this.watermark.advance({ ...this.#advanceAfter([], new Map()), watermarkMs }, this.#nowMs())
+    return this.#advance([], rows, [])
   }
 
   async #choose(): Promise<readonly Portion[]> {
@@ -179,7 +187,8 @@ export class RunningQuery {
     const ends = new Map(portions.map(({ partition, endOffset }) => [partition, endOffset]))
     const hasUnread = (partition: InputPartition): boolean =>
       partition.isCutShort || (ends.get(partition) ?? partition.position) < partition.fetchOffset
-    return this.watermark.after(times, hasUnread, this.#context.clock.wallMs())
+    const advance = this.watermark.after(times, hasUnread, this.#context.clock.wallMs())
+    return { ...advance, watermarkMs: Math.min(advance.watermarkMs, this.#options.watermarkMsMax ?? Infinity) }
   }
 
   #advance(portions: readonly Portion[], rows: PackedRows, rejections: readonly Rejection[]): Progress {

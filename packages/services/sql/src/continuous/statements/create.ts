@@ -2,7 +2,11 @@ import type { ChildContext } from '@gregor/runtime/child'
 import type { AppendableDatabase } from '../../engine/database.ts'
 import { askBroker } from '../calls.ts'
 import { currentFormat, kindText, type QueryConfig } from '../query-config.ts'
-import { decide, type Draft } from './decide.ts'
+import { configAfter } from '../rebuild/change.ts'
+import { LossRefused, lossText } from '../rebuild/loss.ts'
+import { awaitBuild } from '../rebuild/request.ts'
+import { currentOutput } from '../run/output-checks.ts'
+import { decide, type Decision, type Draft } from './decide.ts'
 import { createTopics } from './output-topics.ts'
 import type { CreateStatement } from './parse.ts'
 import { valueSchemaOf } from './value-schema.ts'
@@ -12,30 +16,53 @@ export interface Done {
   readonly warnings?: readonly string[]
 }
 
-/** Creates or replaces a query. It returns after the job is stored. */
+/** Creates or replaces a query. It returns after the job is stored, and waits a short time for a build. */
 export async function createQuery(
   context: ChildContext,
   database: AppendableDatabase,
   statement: CreateStatement
 ): Promise<Done> {
+  const { name, kind } = statement
   const decision = await decide(context, database, statement)
   if (decision.action === 'nothing') return { message: decision.message }
-  const { name, kind } = statement
-  const subject = `the ${kindText(kind)} ${name}`
-  const { warnings } = decision
-  const config = await prepared(context, statement, decision)
   if (decision.action === 'create') {
-    await askBroker(context, 'sql.create', { name, config })
-    return { message: `Created ${subject}.`, warnings }
+    await askBroker(context, 'sql.create', { name, config: await prepared(context, statement, decision) })
+    return { message: `Created the ${kindText(kind)} ${name}.`, warnings: decision.warnings }
   }
-  const { previous, keepsState } = decision
-  await askBroker(context, 'sql.replace', { previous, config, keepState: keepsState })
-  if (keepsState) return { message: `Replaced ${subject}. It continues where it was.`, warnings }
-  const effect =
-    kind === 'view'
-      ? 'Its rows are deleted and computed again'
-      : 'Its results are computed again, and appended to the topic after the earlier results'
-  return { message: `Replaced ${subject}. ${effect}.`, warnings }
+  // The query changes its own config when a build begins or ends, and the decision is then out of date.
+  return (await replace(context, statement, decision)) ?? createQuery(context, database, statement)
+}
+
+/** Returns undefined if the job has changed since the decision. */
+async function replace(
+  context: ChildContext,
+  statement: CreateStatement,
+  decision: Decision & { readonly action: 'replace' }
+): Promise<Done | undefined> {
+  const { name, kind, acceptsLoss = false } = statement
+  const { previous, source, losses } = decision
+  if (losses.length > 0 && !acceptsLoss) throw new LossRefused(kind, losses)
+  const build = { id: context.newId(), source, acceptsLoss, isRepair: false, reason: 'The definition has changed.' }
+  const config = configAfter(previous.config, await prepared(context, statement, decision), build)
+  try {
+    await askBroker(context, 'sql.replace', { previous, config })
+  } catch (error) {
+    const job = (await askBroker(context, 'sql.query', { name }))?.job
+    if (job === undefined || job.revision === previous.revision) throw error
+    const isStored = [job.config, job.config.next?.config].some((stored) => stored?.build === build.id)
+    if (!isStored) return undefined
+  }
+  const warnings = [...(losses.length > 0 ? [lossText(losses)] : []), ...decision.warnings]
+  const subject = `the ${kindText(kind)} ${name}`
+  if (source !== undefined && !(await awaitBuild(context, name, build.id))) {
+    const meanwhile = kind === 'view' ? 'Its old rows are served until then' : 'It then continues where it was'
+    return { message: `Replacing ${subject}. SHOW QUERIES shows when the build ends. ${meanwhile}.`, warnings }
+  }
+  const rebuilt = source && (await askBroker(context, 'sql.query', { name }))?.job.config.rebuilt
+  return {
+    message: rebuilt ? `Replaced ${subject}: ${rebuilt}.` : `Replaced ${subject}. It continues where it was.`,
+    warnings
+  }
 }
 
 /** Creates what the query needs before its job is stored: the feature level, the schema and the topics. */
@@ -53,5 +80,7 @@ async function prepared(
       schema: valueSchemaOf(name, columns)
     })
   }
-  return { ...config, output: { ...(await createTopics(context, statement, plan)), columns, key, ...schema } }
+  const topic = await createTopics(context, statement, plan)
+  const place = await currentOutput(context, name, { kind: statement.kind, output: topic })
+  return { ...config, output: { ...topic, ...place, columns, key, ...schema } }
 }

@@ -1,4 +1,3 @@
-import { unlessFailed } from '@gregor/client'
 import type { ChildContext } from '@gregor/runtime/child'
 import type { AppendableDatabase } from '../../engine/database.ts'
 import { SqlError } from '../../sql-error.ts'
@@ -6,16 +5,18 @@ import { askBroker, type StoredQuery } from '../calls.ts'
 import { planQuery } from '../plan/plan-query.ts'
 import type { Plan } from '../plan/plan.ts'
 import { currentFormat, kindText, type QueryConfig, queryTextOf } from '../query-config.ts'
+import type { Change } from '../rebuild/change.ts'
+import { surveyInputs } from '../rebuild/survey.ts'
 import { recordsSelect } from '../run/output-rows.ts'
 import { StateTables } from '../run/state-tables.ts'
 import { Stepper } from '../run/stepper.ts'
 import { tablesOf } from '../tables-of.ts'
 import { checkOptions, checkTaskCount } from './check-options.ts'
 import { renamedColumns } from './column-warnings.ts'
-import { inputStarts, skippedInput } from './input-starts.ts'
 import { checkExistingTopics, weakerTopics } from './output-topics.ts'
 import type { CreateStatement } from './parse.ts'
 import { outdatedReaders } from './readers.ts'
+import { changeOf, isSettled, replacedBy, unchangedText } from './replacing.ts'
 
 /** The query that a statement defines. Its output topic may not exist yet. */
 export interface Draft {
@@ -28,9 +29,9 @@ export interface Draft {
 export type Decision =
   | { readonly action: 'nothing'; readonly message: string }
   | (Draft & { readonly action: 'create' })
-  | (Draft & { readonly action: 'replace'; readonly previous: StoredQuery; readonly keepsState: boolean })
+  | (Draft & Pick<Change, 'source' | 'losses'> & { readonly action: 'replace'; readonly previous: StoredQuery })
 
-/** Checks a statement, and throws if it must be refused. It changes nothing in the cluster. */
+/** Checks a statement, and throws if it must be refused for any reason but `losses`. It changes nothing in the cluster. */
 export async function decide(
   context: ChildContext,
   database: AppendableDatabase,
@@ -46,27 +47,33 @@ export async function decide(
     }
     checkReplacing(statement, previous.config)
   }
-  const { tables, plan } = await planned(context, database, statement)
+  const replaced = found === null ? undefined : await replacedBy(context, database, statement, found)
+  const outcome = await planned(context, database, statement).catch((error: unknown) => {
+    // For example, the records that showed a field have expired. The query still has its columns.
+    if (!(error instanceof SqlError && error.kind === 'invalid' && replaced && isSettled(replaced))) throw error
+  })
+  if (outcome === undefined) return { action: 'nothing', message: unchangedText(replaced!) }
+  const { tables, plan } = outcome
   checkOptions(statement, plan)
   await askBroker(context, 'sql.checkCreate', {
     name,
     topics: tables.map(({ topic }) => topic),
     owner: previous?.owner ?? null
   })
-  await checkExistingTopics(context, statement, previous?.config)
-  const hasState = plan.state.length > 0
-  // A view is never continued in place, because its output rows are state, and the rows of the old definition must be
-  // removed.
-  const continued = kind === 'stream' && !hasState && previous?.config.hasState === false ? previous : undefined
-  const starts = await inputStarts(context, plan, options, continued?.config)
-  if (previous === null) checkTaskCount(statement, starts)
-  const config = { version: currentFormat.version, kind, select, options, tables, hasState, starts }
-  const outputWarnings = [...renamedColumns(name, plan.output), ...(await weakerTopics(context, name, plan))]
-  if (previous === null) return { action: 'create', config, plan, warnings: outputWarnings }
-  const skipped =
-    (continued && (await unlessFailed(skippedInput(context, { ...continued, groupId: found!.groupId }, starts)))) ?? []
-  const warnings = [...skipped, ...outputWarnings, ...(await outdatedReaders(context, name, plan.output.columns))]
-  return { action: 'replace', config, plan, warnings, previous, keepsState: continued !== undefined }
+  const topic = await checkExistingTopics(context, statement, previous?.config)
+  const config = { version: currentFormat.version, kind, select, options, tables, hasState: plan.state.length > 0 }
+  const warnings = [...renamedColumns(name, plan.output), ...(await weakerTopics(context, name, plan))]
+  if (replaced === undefined) {
+    const starts = (await surveyInputs(context, config, plan.inputs)).map(({ fresh }) => fresh)
+    checkTaskCount(statement, starts)
+    return { action: 'create', config: { ...config, starts }, plan, warnings }
+  }
+  const hasOwnTopic = topic?.topicId === replaced.job.config.output.topicId
+  const change = await changeOf(context, database, replaced, { config, plan, hasOwnTopic })
+  if (change === undefined) return { action: 'nothing', message: unchangedText(replaced) }
+  const { source, losses, starts } = change
+  warnings.push(...(await outdatedReaders(context, database, name, plan.output.columns)))
+  return { action: 'replace', config: { ...config, starts }, plan, warnings, previous: replaced.job, source, losses }
 }
 
 function checkReplacing(

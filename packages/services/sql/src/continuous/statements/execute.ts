@@ -36,7 +36,10 @@ export async function executeStatement(
   const { name, namePosition } = statement
   const job = (await askBroker(context, 'sql.query', { name }))?.job
   if (job === undefined) throw unknownQuery(name, namePosition)
-  return { columns: [{ name: 'statement', type: 'VARCHAR' }], rows: [[createText(name, job.config)]] }
+  return {
+    columns: [{ name: 'statement', type: 'VARCHAR' }],
+    rows: [[createText(name, job.config.next?.config ?? job.config)]]
+  }
 }
 
 const queryColumns: readonly (readonly [name: string, type: string, valueOf: (query: QueryStatus) => unknown])[] = [

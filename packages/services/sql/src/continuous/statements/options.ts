@@ -9,14 +9,14 @@ const TASKS_MAX = 64
 const PARTITIONS_MAX = 10_000
 
 interface OptionSyntax {
-  readonly field: keyof QueryOptions
+  readonly field: keyof QueryOptions | 'acceptLoss'
   readonly expected: string
   readonly parse: (text: string) => string | number | undefined
 }
 
 const positiveSpan = (text: string): number | undefined => parseSpan(text) || undefined
 
-const oneOf = (field: keyof QueryOptions, ...values: string[]): OptionSyntax => ({
+const oneOf = (field: OptionSyntax['field'], ...values: string[]): OptionSyntax => ({
   field,
   expected: values.map((value) => `'${value}'`).join(' or '),
   parse: (text) => values.find((value) => value === text.toLowerCase())
@@ -44,13 +44,16 @@ const syntaxes = {
     parse: (text) => keyNamesOf(text)?.map(asTyped).join(', ')
   },
   start: oneOf('start', 'earliest', 'latest'),
-  tasks: countUpTo('tasks', TASKS_MAX)
+  tasks: countUpTo('tasks', TASKS_MAX),
+  accept_loss: { ...oneOf('acceptLoss', 'true', 'false'), expected: 'true or false' }
 } satisfies Record<string, OptionSyntax>
 
 export type OptionName = keyof typeof syntaxes
 
 export interface ParsedOptions {
   readonly options: QueryOptions
+  /** This option applies only to the statement, and is not stored. */
+  readonly acceptsLoss?: boolean
   /** The position of each option in the statement. */
   readonly optionPositions: Partial<Record<OptionName, number>>
 }
@@ -78,7 +81,8 @@ export function parseOptions(scanner: Scanner): ParsedOptions {
     optionPositions[name] = position
   } while (scanner.accept(','))
   scanner.expect(')', '"," or ")"')
-  return { options, optionPositions }
+  const { acceptLoss, ...stored } = options
+  return { options: stored, optionPositions, ...(acceptLoss === 'true' && { acceptsLoss: true }) }
 }
 
 const units = Object.entries({ d: 86_400_000, h: 3_600_000, m: 60_000, s: 1000, ms: 1 })
@@ -91,7 +95,7 @@ function spanText(ms: number): string {
 /** The inverse of `parseOptions`. Returns an empty string if no option is set. */
 export function optionsText(options: QueryOptions): string {
   const settings = Object.entries(syntaxes).flatMap(([name, { field }]) => {
-    const value = options[field]
+    const value = field === 'acceptLoss' ? undefined : options[field]
     if (value === undefined) return []
     if (typeof value === 'string') return `${name} = ${quoteText(value)}`
     return field.endsWith('Ms') ? `${name} = '${spanText(value)}'` : `${name} = ${value}`

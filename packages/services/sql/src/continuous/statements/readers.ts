@@ -1,25 +1,35 @@
 import type { ChildContext } from '@gregor/runtime/child'
-import type { Column } from '../../engine/database.ts'
+import type { Column, Database } from '../../engine/database.ts'
 import { declaredColumns } from '../../tables/columns.ts'
 import { askBroker } from '../calls.ts'
+import { planStored } from '../rebuild/change.ts'
+import { changedColumns } from '../run/upstream-columns.ts'
 
-/** Returns the continuous queries that read a topic, each with the columns that it was created with. */
+/** Returns the continuous queries that read a topic, each with its definition of that table. */
 export async function readersOf(context: ChildContext, topic: string) {
   return (await askBroker(context, 'sql.queries', null)).flatMap(({ name, config }) =>
-    config.tables.filter((table) => table.topic === topic).map(({ columns }) => ({ name, columns }))
+    config.tables.filter((table) => table.topic === topic).map((table) => ({ name, config, table }))
   )
 }
 
-/** Returns a warning for each downstream query that expects a column that was removed or has changed type. */
+/** Returns a warning for each downstream query that reads a column that goes or changes its type. */
 export async function outdatedReaders(
   context: ChildContext,
+  database: Database,
   topic: string,
   written: readonly Column[]
 ): Promise<string[]> {
-  const types = new Map(declaredColumns(written).columns.map(({ name, type }) => [name, type]))
-  return (await readersOf(context, topic)).flatMap((reader) => {
-    const changed = reader.columns.filter(({ name, type }) => types.get(name) !== type).map(({ name }) => name)
-    if (changed.length === 0) return []
-    return `The query ${reader.name} reads ${topic}, in which these columns were removed or changed: ${changed.join(', ')}. If that query uses these columns, replace the query too.`
-  })
+  const warnings: string[] = []
+  for (const { name, config, table } of await readersOf(context, topic)) {
+    const plan = await planStored(database, config).catch(() => undefined)
+    if (plan === undefined) continue
+    const { gone, retyped } = changedColumns(plan, table, declaredColumns(written))
+    const subject = `The query ${name} reads columns of ${topic} that`
+    if (gone.length > 0) warnings.push(`${subject} are removed: ${gone.join(', ')}. It stops until you replace it too.`)
+    else if (retyped.length > 0)
+      warnings.push(
+        `${subject} get another type: ${retyped.join(', ')}. It adopts the new types, or stops if it cannot.`
+      )
+  }
+  return warnings
 }

@@ -1,6 +1,6 @@
 import { entryFile } from '@gregor/base'
 import type { JobKind } from '@gregor/jobs'
-import { type QueryConfig, rejectedTopicOf } from '../../continuous/query-config.ts'
+import { inputTopicsOf, type QueryConfig, rejectedTopicOf } from '../../continuous/query-config.ts'
 import { tableHandlers } from '../table-handlers.ts'
 import { guardRejected, stateSettings } from './query-topics.ts'
 import { runHandlers } from './run-handlers.ts'
@@ -15,10 +15,6 @@ export const sqlJobKind: JobKind = {
   // A statement sets this up itself, but release 0.3.0 did not, and a tool may replace all configs of a topic.
   async maintain(node, { name, config }) {
     if (node.metadata.image.topicByName(rejectedTopicOf(name)) === undefined) return
-    await guardRejected(
-      node,
-      name,
-      (config as QueryConfig).tables.map(({ topic }) => topic)
-    )
+    await guardRejected(node, name, inputTopicsOf(config as QueryConfig))
   }
 }

@@ -1,8 +1,10 @@
 import { type Caller, type HttpNode, permissions, topicConfigOf } from '@gregor/http'
+import { jobsOf } from '@gregor/jobs'
 import type { RunCalls } from '../../continuous/calls.ts'
+import { currentFormat, SQL_JOB_KIND } from '../../continuous/query-config.ts'
 import { upstreamProgress } from '../../continuous/upstream.ts'
 import { type HandlersOf, type OutcomeHandlers, withOutcomes } from '../outcomes.ts'
-import { declaredColumns, queryStatuses } from './stored-queries.ts'
+import { checkpointsOf, queryStatuses, writerOf } from './stored-queries.ts'
 
 /** Returns the broker's side of `RunCalls`. */
 export function runHandlers(node: HttpNode, caller: Caller): OutcomeHandlers {
@@ -12,9 +14,30 @@ export function runHandlers(node: HttpNode, caller: Caller): OutcomeHandlers {
       caller.require(permissions.topic.describe, topic)
       return topicConfigOf(node, topic)['max.message.bytes']
     },
+    async 'sql.deleteRetentionMs'({ topic }) {
+      caller.require(permissions.topic.describe, topic)
+      return topicConfigOf(node, topic)['delete.retention.ms']
+    },
+    'sql.timeLimits': async () => ({
+      transactionMsMax: node.config.values['transaction.max.timeout.ms'],
+      statementMsMax: node.config.values['sql.query.timeout.ms']
+    }),
+    async 'sql.writtenColumns'({ topic }) {
+      caller.require(permissions.topic.read, topic)
+      return (await writerOf(node, topic, { readCommitted: false }))?.output.columns ?? null
+    },
+    async 'sql.checkpoints'({ name }) {
+      const job = await jobsOf(node).get(caller, name)
+      return job?.kind === SQL_JOB_KIND ? checkpointsOf(node, job) : []
+    },
+    async 'sql.amend'({ config, ...job }) {
+      await jobsOf(node).raiseLevel(currentFormat.level, 'Rebuilding a query')
+      await jobsOf(node).amend(caller, job, config)
+      return null
+    },
     async 'sql.upstream'({ topic }) {
       caller.require(permissions.topic.read, topic)
-      if ((await declaredColumns(node, topic)) === undefined) return null
+      if ((await writerOf(node, topic)) === undefined) return null
       return upstreamProgress(topic, await queryStatuses(node, node.self))
     }
   } satisfies HandlersOf<RunCalls>)

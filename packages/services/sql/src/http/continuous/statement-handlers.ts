@@ -2,13 +2,13 @@ import { type Caller, type HttpNode, permissions } from '@gregor/http'
 import { groupIdOf, jobsOf, requireChange } from '@gregor/jobs'
 import { registryOf } from '@gregor/registry'
 import type { StatementCalls, StoredQuery } from '../../continuous/calls.ts'
-import { rejectedTopicOf, SQL_JOB_KIND } from '../../continuous/query-config.ts'
+import { inputTopicsOf, type QueryConfig, rejectedTopicOf, SQL_JOB_KIND } from '../../continuous/query-config.ts'
 import { cycleOf } from '../../continuous/statements/cycles.ts'
 import { SqlError } from '../../sql-error.ts'
 import { type HandlersOf, type OutcomeHandlers, withOutcomes } from '../outcomes.ts'
 import { guardRejected, safetyOf } from './query-topics.ts'
 import { runHandlers } from './run-handlers.ts'
-import { queryStatuses } from './stored-queries.ts'
+import { configInEffect, queryStatuses } from './stored-queries.ts'
 
 /** Returns the broker-side handlers for `StatementCalls` and `RunCalls`. */
 export function statementHandlers(node: HttpNode, caller: Caller): OutcomeHandlers {
@@ -17,7 +17,13 @@ export function statementHandlers(node: HttpNode, caller: Caller): OutcomeHandle
       const job = await jobsOf(node).get(caller, name)
       if (job === undefined) return null
       if (job.kind !== SQL_JOB_KIND) throw new SqlError('invalid', `${name} is the name of a job that is not a query.`)
-      return { job: job as StoredQuery, groupId: groupIdOf(job) }
+      const config = await configInEffect(node, job as StoredQuery)
+      return { job: { ...job, config }, groupId: groupIdOf(job), isOwn: job.owner === caller.principal }
+    },
+    async 'sql.status'({ name }) {
+      const job = await jobsOf(node).get(caller, name)
+      if (job?.kind !== SQL_JOB_KIND) return null
+      return { ...(await jobsOf(node).statuses([job]))[0]!, config: job.config as QueryConfig }
     },
     'sql.queries': () => queryStatuses(node, caller),
     async 'sql.checkCreate'({ name, topics, owner }) {
@@ -48,12 +54,13 @@ export function statementHandlers(node: HttpNode, caller: Caller): OutcomeHandle
       await jobsOf(node).create(caller, { name, kind: SQL_JOB_KIND, config, taskCount: config.options.tasks ?? 1 })
       return null
     },
-    async 'sql.replace'({ previous, config, keepState }) {
+    async 'sql.replace'({ previous, config }) {
+      // The state reaches the output only through a definition whose inputs its owner may read.
       await jobsOf(node).replace(caller, previous, {
         config,
         taskCount: previous.taskCount,
-        keepState,
-        isStateOnlyOffsets: !previous.config.hasState
+        keepState: true,
+        outlivesOwner: true
       })
       return null
     },
@@ -67,7 +74,7 @@ export function statementHandlers(node: HttpNode, caller: Caller): OutcomeHandle
 
 async function checkCycles(node: HttpNode, name: string, topics: readonly string[]): Promise<void> {
   const queries = await queryStatuses(node, node.self)
-  const inputs = new Map(queries.map((query) => [query.name, query.config.tables.map(({ topic }) => topic)]))
+  const inputs = new Map(queries.map((query) => [query.name, inputTopicsOf(query.config)]))
   const cycle = cycleOf(name, topics, (query) => inputs.get(query))
   if (cycle === undefined) return
   // The other queries in the cycle may belong to other users, so the message does not name them.

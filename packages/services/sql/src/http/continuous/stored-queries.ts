@@ -1,8 +1,12 @@
+import type { Isolation } from '@gregor/client'
 import type { Caller, HttpNode } from '@gregor/http'
-import { type JobDefinition, jobsOf } from '@gregor/jobs'
+import { type JobDefinition, jobsOf, stateTopicOf } from '@gregor/jobs'
+import { asBroker } from '@gregor/runtime'
 import type { QueryStatus } from '../../continuous/calls.ts'
 import { type QueryConfig, rejectedTopicOf, SQL_JOB_KIND } from '../../continuous/query-config.ts'
-import type { Column } from '../../engine/database.ts'
+import { servedConfig } from '../../continuous/rebuild/served-config.ts'
+import type { Checkpoint } from '../../continuous/run/checkpoint.ts'
+import { lastCheckpoint } from '../../continuous/run/last-checkpoint.ts'
 
 /** Looks up a query without checking the caller's permissions. */
 async function storedQuery(node: HttpNode, name: string): Promise<JobDefinition<QueryConfig> | undefined> {
@@ -17,11 +21,37 @@ export async function queryStatuses(node: HttpNode, caller: Caller): Promise<Que
     .map((job) => ({ ...job, config: job.config as unknown as QueryConfig }))
 }
 
+const withoutWaiting = { readCommitted: true }
+
+export async function checkpointsOf(
+  node: HttpNode,
+  job: JobDefinition,
+  isolation: Isolation = withoutWaiting
+): Promise<Checkpoint[]> {
+  const topic = stateTopicOf(job)
+  if (node.metadata.image.topicByName(topic) === undefined) return []
+  const all = await asBroker(node, (session) =>
+    Promise.all(Array.from({ length: job.taskCount }, (_, task) => lastCheckpoint(session, { topic, task }, isolation)))
+  )
+  return all.filter((checkpoint) => checkpoint !== undefined)
+}
+
+export async function configInEffect(
+  node: HttpNode,
+  job: JobDefinition<QueryConfig>,
+  isolation?: Isolation
+): Promise<QueryConfig> {
+  const { config } = job
+  return config.next === undefined ? config : servedConfig(config, (await checkpointsOf(node, job, isolation))[0])
+}
+
 /**
- * Returns the columns of a query's output topic. They are exact, and are known even before the topic has any records.
+ * Returns the query that writes a topic. Its output columns are exact, and are known even before the topic has any
+ * records.
  */
-export async function declaredColumns(node: HttpNode, topic: string): Promise<readonly Column[] | undefined> {
+export async function writerOf(node: HttpNode, topic: string, isolation?: Isolation): Promise<QueryConfig | undefined> {
   // Every query has a rejected-records topic, so checking for it avoids reading the job definitions in most lookups.
   if (node.metadata.image.topicByName(rejectedTopicOf(topic)) === undefined) return undefined
-  return (await storedQuery(node, topic))?.config.output.columns
+  const job = await storedQuery(node, topic)
+  return job && configInEffect(node, job, isolation)
 }

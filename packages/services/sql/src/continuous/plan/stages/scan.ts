@@ -26,6 +26,7 @@ export function recordsOf(plan: PlanBuilder, topic: Scan, role: Input['role']): 
   const isKeyEscaped = plan.types.addOptional(escapedKeyColumn.type)
   const scan = { ...topic, columns: [...topic.columns, { name: escapedKeyColumn.name, id: isKeyEscaped }] }
   const input = plan.inputs.of(scan.table, role)
+  input.readsVersions ||= role === 'table'
   const [timestamp, key, partition, offset] = [
     idOf(scan, '_timestamp'),
     idOf(scan, '_key'),

@@ -1,0 +1,92 @@
+import type { TaskReport } from '@gregor/jobs'
+import type { AppendableDatabase } from '../../engine/database.ts'
+import { compareView } from '../compare/compare.ts'
+import { writesText } from '../compare/differences.ts'
+import { readView } from '../compare/held-records.ts'
+import type { NewRecord } from '@gregor/protocol'
+import type { Checkpoint } from '../run/checkpoint.ts'
+import { InputLostError } from '../run/input-errors.ts'
+import { lastCheckpoint } from '../run/last-checkpoint.ts'
+import { PackedRows } from '../run/packed-rows.ts'
+import type { QueryContext, TaskParts } from '../run/serve.ts'
+import { buildFromLog } from './from-log.ts'
+import { buildFromState } from './from-state.ts'
+import type { HeldRows } from './held-rows.ts'
+
+/** Input can be deleted while it is read. The next attempt finds out whether that loses anything. */
+const ATTEMPTS_MAX = 3
+
+export interface Beside {
+  /** The served definition. It must be stopped before the switch. */
+  readonly old: { start(): void; stop(): Promise<void> }
+  /** Adds details to the job's status. */
+  readonly note: (details: TaskReport['details']) => void
+}
+
+export interface Building extends Beside {
+  /** A context whose job has the new definition. */
+  readonly context: QueryContext
+  readonly database: AppendableDatabase
+  readonly served: QueryContext['job']['config']
+  readonly servedCheckpoint: () => Promise<Checkpoint | undefined>
+}
+
+/** The result of a build. Nothing of it has been written yet. */
+export interface Built {
+  readonly checkpoint: Checkpoint
+  /** For a view, the name of a table with the `key` and `value` of each row. */
+  readonly rows: string | undefined
+  /** Undefined if the saved state stays. */
+  readonly state: HeldRows | undefined
+  readonly rejected: readonly NewRecord[]
+}
+
+/** Computes the result of the job's next definition, and switches to it in one transaction. */
+export async function build(task: QueryContext, parts: TaskParts, beside: Beside): Promise<void> {
+  const served = task.job.config
+  const next = served.next!
+  const context = { ...task, job: { ...task.job, config: next.config }, report: () => {} }
+  const servedCheckpoint = () => lastCheckpoint(task, { topic: task.stateTopic, task: 0 })
+  const attempt = async (source: (building: Building) => Promise<Built | undefined>): Promise<boolean> => {
+    const database = await parts.openDatabase('build')
+    try {
+      const building = { ...beside, context, database, served, servedCheckpoint }
+      const built = await source(building)
+      task.stopping.throwIfAborted()
+      if (built !== undefined) await switchTo(building, parts, built)
+      return built !== undefined
+    } finally {
+      database.close()
+    }
+  }
+  if (next.source === 'state' && (await attempt(buildFromState))) return
+  for (let attempts = 1; ; attempts++) {
+    try {
+      await attempt(buildFromLog)
+      return
+    } catch (error) {
+      if (!(error instanceof InputLostError) || attempts === ATTEMPTS_MAX) throw error
+    }
+  }
+}
+
+async function switchTo({ context, database }: Building, { committer }: TaskParts, built: Built): Promise<void> {
+  const { name, config } = context.job
+  const differences =
+    built.rows === undefined
+      ? undefined
+      : await compareView(database, {
+          view: config,
+          wanted: built.rows,
+          held: readView(context, name),
+          purpose: 'write',
+          correct: (corrections) => committer.correct(corrections)
+        })
+  await committer.reject(built.rejected)
+  const stateFrom = built.state === undefined ? built.checkpoint.stateFrom : await committer.deleteState()
+  for await (const page of built.state?.pages() ?? []) await committer.writeState(page)
+  // A statement that has stopped this task expects the old definition to be the served one.
+  context.stopping.throwIfAborted()
+  const rebuilt = differences && writesText(differences)
+  await committer.commit(PackedRows.none, { ...built.checkpoint, build: config.build, stateFrom, rebuilt })
+}

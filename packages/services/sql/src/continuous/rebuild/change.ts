@@ -1,0 +1,105 @@
+import { isDeepStrictEqual } from 'node:util'
+import type { ChildContext } from '@gregor/runtime/child'
+import type { Database } from '../../engine/database.ts'
+import { SqlError } from '../../sql-error.ts'
+import { planQuery } from '../plan/plan-query.ts'
+import type { Plan } from '../plan/plan.ts'
+import { type InputStart, type NextQuery, type QueryConfig, storedTablesOf, storedTextOf } from '../query-config.ts'
+import { type InputFacts, isInterrupted, lossesOf, startOf } from './loss.ts'
+import { feedsState, stateMeaningOf, wholeMeaningOf } from './meaning.ts'
+import { compactionLosses, type Served, surveyInputs } from './survey.ts'
+
+/** A statement must not take long. The build reads everything before it switches. */
+const SCAN_BYTES_MAX = 256 << 20
+
+export type Definition = Omit<QueryConfig, 'starts' | 'output'>
+
+export interface Wanted {
+  readonly config: Definition
+  readonly plan: Plan
+  /** Set if the state is known to be wrong. */
+  readonly fromLog?: boolean | undefined
+  /** Set if a view's topic may lack rows. */
+  readonly rewritesRows?: boolean | undefined
+}
+
+/** How a query gets from one definition to another. */
+export interface Change {
+  /** Undefined if the query can simply continue. */
+  readonly source: NextQuery['source'] | undefined
+  /** Whether both definitions do the same with the same input, and nothing has interrupted the query. */
+  readonly isSame: boolean
+  readonly starts: readonly InputStart[]
+  /** Sentences about the input that the result would lack. */
+  readonly losses: readonly string[]
+}
+
+export const planStored = (database: Database, config: Definition): Promise<Plan> =>
+  planQuery(database, storedTextOf(config), storedTablesOf(config))
+
+export const isReplayed = ({ kind }: Pick<QueryConfig, 'kind'>, plan: Plan, { input }: InputFacts): boolean =>
+  kind === 'view' || feedsState(plan, input)
+
+/** Chooses the cheapest way that gives the right result. It changes nothing in the cluster. */
+export async function planChange(
+  context: ChildContext,
+  database: Database,
+  served: Served,
+  wanted: Wanted
+): Promise<Change> {
+  const { config, plan } = wanted
+  const old = served.config
+  const oldPlan = await planStored(database, old).catch((error: unknown) => {
+    if (!(error instanceof SqlError)) throw error
+  })
+  const inputs = await surveyInputs(context, config, plan.inputs, served)
+  const isView = config.kind === 'view'
+  const movesStart = isView && (config.options.start ?? 'earliest') !== (old.options.start ?? 'earliest')
+  // A stream's state is not made wrong by records that it never read, and computing it again would not bring them back.
+  const spoilsState = (facts: InputFacts): boolean =>
+    isReplayed(config, plan, facts) &&
+    (isView || facts.input.role === 'table'
+      ? isInterrupted(facts)
+      : facts.partitions.some(({ cut }) => cut !== undefined))
+  const keepsState =
+    oldPlan !== undefined &&
+    stateMeaningOf(oldPlan) === stateMeaningOf(plan) &&
+    !(wanted.fromLog && (isView || (config.hasState && !inputs.some(isInterrupted)))) &&
+    !movesStart &&
+    !inputs.some(spoilsState)
+  const isSamePlan = keepsState && wholeMeaningOf(oldPlan) === wholeMeaningOf(plan)
+  const keepsRows = !isView || (isSamePlan && config.options.format === old.options.format && !wanted.rewritesRows)
+  const source = keepsState && keepsRows ? undefined : keepsState && hasAllRows(plan, served) ? 'state' : 'log'
+  const replayed = inputs.filter((facts) => source === 'log' && isReplayed(config, plan, facts))
+  return {
+    source,
+    isSame:
+      isSamePlan &&
+      source === undefined &&
+      isDeepStrictEqual(config.options, old.options) &&
+      !inputs.some(isInterrupted),
+    starts: inputs.map((facts) =>
+      isView && (movesStart || facts.earlier?.role !== facts.input.role) ? facts.fresh : startOf(facts, config.kind)
+    ),
+    losses: [
+      ...inputs.flatMap((facts) => lossesOf(facts, { kind: config.kind, isReplayed: replayed.includes(facts) })),
+      ...(await compactionLosses(context, replayed, SCAN_BYTES_MAX))
+    ]
+  }
+}
+
+/** Whether all rows of a view follow from its state. */
+const hasAllRows = (plan: Plan, { checkpoints }: Served): boolean =>
+  checkpoints.length > 0 &&
+  plan.output.isUpdating === true &&
+  plan.inputs.every(({ eventTime }) => eventTime === undefined)
+
+/** Returns the job's config for a change: the new definition, or the old one with the new one as `next`. */
+export function configAfter(
+  old: QueryConfig,
+  config: QueryConfig,
+  { source, id, ...build }: Omit<NextQuery, 'config' | 'source'> & Pick<Change, 'source'> & { readonly id: string }
+): QueryConfig {
+  if (source === undefined) return { ...config, build: old.build, next: undefined }
+  return { ...old, next: { config: { ...config, build: id, next: undefined }, source, ...build } }
+}

@@ -1,0 +1,35 @@
+import { KafkaError } from '@gregor/client'
+import { planQuery } from '../plan/plan-query.ts'
+import { storedTablesOf, storedTextOf } from '../query-config.ts'
+import { recordsSelect } from '../run/output-rows.ts'
+import { restore } from '../run/restore.ts'
+import { Stepper } from '../run/stepper.ts'
+import type { Building, Built } from './build.ts'
+
+const ROWS = 'built_rows'
+
+/** Computes all rows of a view from the saved state. Returns undefined if they must be computed from the log. */
+export async function buildFromState(building: Building): Promise<Built | undefined> {
+  const { context, database, served, old } = building
+  const { job, task, stateTopic: topic } = context
+  await old.stop()
+  const checkpoint = await building.servedCheckpoint()
+  if (checkpoint === undefined || checkpoint.build !== served.build) return undefined
+  try {
+    const plan = await planQuery(database, { ...storedTextOf(job.config), emitsAll: true }, storedTablesOf(job.config))
+    const select = 'SELECT NULL::VARCHAR, NULL::VARCHAR, NULL, NULL LIMIT 0'
+    const stepper = new Stepper(context, database, { plan, select, rowBytesMax: Infinity })
+    await stepper.createTables()
+    await restore(context, database, { topic, task, state: plan.state, from: checkpoint.stateFrom, onProgress() {} })
+    const watermarkMs = checkpoint.watermarkMs ?? -Infinity
+    await stepper.run([], watermarkMs, () => watermarkMs)
+    await database.run(
+      `CREATE TEMP TABLE ${ROWS} AS SELECT key, value FROM (${recordsSelect(plan, 'view')}) AS records(key, value)`
+    )
+    return { checkpoint, rows: ROWS, state: undefined, rejected: [] }
+  } catch (error) {
+    // A build from the log handles the failing rows as the running view will, or reports why it cannot.
+    if (error instanceof KafkaError) throw error
+    return undefined
+  }
+}

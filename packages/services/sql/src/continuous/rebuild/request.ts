@@ -1,0 +1,72 @@
+import type { ChildContext } from '@gregor/runtime/child'
+import type { Database } from '../../engine/database.ts'
+import { SqlError } from '../../sql-error.ts'
+import type { TableDefinition } from '../../tables/table.ts'
+import { askBroker, type StoredQuery } from '../calls.ts'
+import type { QueryConfig } from '../query-config.ts'
+import { currentOutput } from '../run/output-checks.ts'
+import { configAfter, planChange, planStored } from './change.ts'
+import { LossRefused } from './loss.ts'
+
+const POLL_MS = 100
+/** Most builds end within this time, so the next statement of a script can use the new columns. */
+const WAIT_MS_MAX = 10_000
+
+export interface RebuildRequest {
+  /** A sentence that the job's status shows during the build. */
+  readonly reason: string
+  /** New definitions for some of the inputs. */
+  readonly tables?: readonly TableDefinition[] | undefined
+  /** Set if the state is wrong. Otherwise it is kept if it means the same with the new tables. */
+  readonly fromLog?: boolean | undefined
+  /** Set if a view's topic may lack rows. */
+  readonly rewritesRows?: boolean | undefined
+  readonly acceptsLoss?: boolean | undefined
+}
+
+/**
+ * Makes a query compute its SELECT again, while its present result is served. Returns the id of the build, or undefined
+ * if the query can continue without one. Throws `LossRefused` if the result would lack input that has been deleted.
+ */
+export async function requestRebuild(
+  context: ChildContext,
+  database: Database,
+  { name, revision, config: old }: Pick<StoredQuery, 'name' | 'revision'> & { readonly config: QueryConfig },
+  { reason, tables: changed = [], acceptsLoss = false, ...flags }: RebuildRequest
+): Promise<string | undefined> {
+  if (old.next !== undefined && !old.next.isRepair)
+    throw new SqlError('invalid', `A new definition of ${name} is being built. SHOW QUERIES shows its state.`)
+  const tables = old.tables.map((table) => changed.find(({ topic }) => topic === table.topic) ?? table)
+  const plan = await planStored(database, { ...old, tables })
+  const checkpoints = await askBroker(context, 'sql.checkpoints', { name })
+  const wanted = { config: { ...old, tables, hasState: plan.state.length > 0 }, plan, ...flags }
+  const { source, starts, losses } = await planChange(context, database, { config: old, checkpoints }, wanted)
+  if (losses.length > 0 && !acceptsLoss) throw new LossRefused(old.kind, losses)
+  const { columns, key } = plan.output
+  const output = { ...old.output, ...(await currentOutput(context, name, old)), columns, key }
+  if (output.schemaId !== undefined && JSON.stringify(columns) !== JSON.stringify(old.output.columns))
+    throw new SqlError('invalid', 'The result needs a new schema. Run its statement again with CREATE OR REPLACE.')
+  const id = context.newId()
+  const build = { id, source, reason, acceptsLoss, isRepair: true }
+  const config = configAfter(old, { ...wanted.config, starts, output }, build)
+  // Storing the same config again would restart the query without a pause, only to fail in the same way.
+  if (JSON.stringify(config) === JSON.stringify(old))
+    throw new SqlError('invalid', 'Computing the query again would change nothing.')
+  await askBroker(context, 'sql.amend', { name, revision, config })
+  return source && id
+}
+
+/** Waits for a build, but not for long. Returns whether its result is served. Throws if it has failed. */
+export async function awaitBuild(context: ChildContext, name: string, id: string): Promise<boolean> {
+  const { statementMsMax } = await askBroker(context, 'sql.timeLimits', null)
+  const deadlineMs = context.clock.monotonicMs() + Math.min(WAIT_MS_MAX, statementMsMax / 3)
+  while (context.clock.monotonicMs() < deadlineMs && !context.stopping.aborted) {
+    await context.pause(POLL_MS)
+    const status = await askBroker(context, 'sql.status', { name })
+    if (status?.config.build === id) return true
+    if (status?.config.next?.config.build !== id)
+      throw new SqlError('invalid', `Another statement has changed or dropped ${name} in the meantime.`)
+    if (typeof status.details['error'] === 'string') throw new SqlError('invalid', status.details['error'])
+  }
+  return false
+}

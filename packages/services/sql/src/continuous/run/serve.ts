@@ -1,0 +1,111 @@
+import { sizeText } from '@gregor/base/format'
+import { endOffsets, KafkaError, retry, selectPartitions } from '@gregor/client'
+import type { TaskContext } from '@gregor/jobs'
+import type { AppendableDatabase } from '../../engine/database.ts'
+import { SqlError } from '../../sql-error.ts'
+import { askBroker } from '../calls.ts'
+import { type QueryConfig, rejectedTopicOf } from '../query-config.ts'
+import { planStored } from '../rebuild/change.ts'
+import { CommitLoop, type Goal } from './commit-loop.ts'
+import type { Committer } from './committer.ts'
+import { RebuildNeeded } from './input-errors.ts'
+import { InputGuard } from './input-guard.ts'
+import { lastCheckpoint } from './last-checkpoint.ts'
+import { checkViewTopic, deletedOutput } from './output-checks.ts'
+import { recordsSelect } from './output-rows.ts'
+import { restore } from './restore.ts'
+import { Stepper } from './stepper.ts'
+import { UpstreamColumns } from './upstream-columns.ts'
+
+/** The batch header, the record's own fields, and a schema id. */
+const RECORD_OVERHEAD_BYTES = 128
+const OUTPUT_CHECK_INTERVAL_MS = 1000
+
+export type QueryContext = TaskContext<QueryConfig>
+
+/** What the served query and a build share. */
+export interface TaskParts {
+  readonly committer: Committer
+  /** The database for a `build` starts empty. */
+  readonly openDatabase: (use: 'state' | 'build') => Promise<AppendableDatabase>
+}
+
+export const recordBytesMaxOf = async (context: QueryContext, topic: string): Promise<number> =>
+  (await askBroker(context, 'sql.messageBytesMax', { topic })) - RECORD_OVERHEAD_BYTES
+
+/** Plans the job's query, and creates its empty tables. */
+export async function openQuery(context: QueryContext, database: AppendableDatabase) {
+  const { name, config } = context.job
+  const plan = await planStored(database, config)
+  const rowBytesMax = await recordBytesMaxOf(context, name)
+  const stepper = new Stepper(context, database, { plan, select: recordsSelect(plan, config.kind), rowBytesMax })
+  await stepper.createTables()
+  const stateBytesMax = await askBroker(context, 'sql.stateBytesMax', null)
+  const checkState = (bytes: number): void => {
+    if (bytes <= stateBytesMax) return
+    const sizes = `${sizeText(bytes)}, and sql.state.max.bytes allows ${sizeText(stateBytesMax)}`
+    const ways = `Raise that setting, limit the state with a window or the retention option, or move the query to Flink with \`gregor sql flink ${name}\`.`
+    throw new SqlError('limit', `The query's state has grown to ${sizes}. ${ways}`)
+  }
+  return { plan, database, stepper, checkState }
+}
+
+export interface ServeOptions {
+  readonly keepsTrimmed: boolean
+  readonly goal?: Goal
+}
+
+/** Keeps the output of the job's query current, until the context stops or the goal is reached. */
+export async function serve(
+  context: QueryContext,
+  { committer, openDatabase }: TaskParts,
+  { keepsTrimmed, goal }: ServeOptions
+): Promise<void> {
+  const { job, task, stateTopic: topic, clock } = context
+  const { name, config } = job
+  const last = await lastCheckpoint(context, { topic, task })
+  if (last === undefined ? config.kind === 'view' && (await hasRecords(context)) : last.build !== config.build)
+    throw new RebuildNeeded("The query's state does not belong to its definition.", { fromLog: true })
+  const database = await openDatabase('state')
+  try {
+    const query = await openQuery(context, database)
+    const { plan } = query
+    const onProgress = (restoredPercent: number) => context.report({ phase: 'restoring', details: { restoredPercent } })
+    const restored = await restore(context, database, {
+      topic,
+      task,
+      state: plan.state,
+      from: last?.stateFrom,
+      onProgress
+    })
+    const checkOutput = async (): Promise<void> => {
+      const deleted = await deletedOutput(context, [name])
+      if (deleted !== undefined) throw deleted
+      if (config.kind === 'view') await checkViewTopic(context, name, config.output)
+    }
+    const upstream = new UpstreamColumns(context, plan, config.tables)
+    await upstream.check()
+    let outputCheckedAtMs = clock.monotonicMs()
+    const checkCommit = async (): Promise<void> => {
+      await upstream.check()
+      if (config.kind === 'stream' || clock.monotonicMs() - outputCheckedAtMs < OUTPUT_CHECK_INTERVAL_MS) return
+      await retry(context, checkOutput)
+      outputCheckedAtMs = clock.monotonicMs()
+    }
+    const guard = new InputGuard(context, { config, keepsTrimmed, checkOutput })
+    await new CommitLoop(context, { ...query, committer, restored, guard, goal, checkCommit }).run()
+  } catch (error) {
+    await committer.abort()
+    throw error instanceof KafkaError ? ((await deletedOutput(context, [name, rejectedTopicOf(name)])) ?? error) : error
+  } finally {
+    database.close()
+  }
+}
+
+function hasRecords(context: QueryContext): Promise<boolean> {
+  const { cluster, job } = context
+  return retry(context, async () => {
+    const ends = await endOffsets(cluster, selectPartitions(job.name, await cluster.topic(job.name)))
+    return ends.some(({ partition, offset }) => offset > (job.config.output.logStarts?.[partition] ?? 0))
+  })
+}

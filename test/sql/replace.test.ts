@@ -1,0 +1,221 @@
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import { type ClientContext, endOffsets } from '@gregor/client'
+import { startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
+import {
+  admin,
+  caughtUp,
+  clientContext,
+  eventualRows,
+  sorted,
+  type TestRecord,
+  untilJob,
+  write
+} from './support/continuous.ts'
+import { patientQueries, TEST_MS, until } from './support/patience.ts'
+import { sql, trySql } from './support/sql.ts'
+import { fillTopic, type TopicOptions } from './support/topics.ts'
+
+let cluster: TestCluster
+let context: ClientContext
+
+beforeAll(async () => {
+  cluster = await startTestCluster({
+    brokers: 1,
+    settings: { ...patientQueries, 'log.cleaner.backoff.ms': '200', 'sql.max.concurrent.queries': '6' }
+  })
+  context = clientContext(cluster)
+})
+
+afterAll(async () => {
+  context.cluster.close()
+  await cluster.dispose()
+})
+
+const table = { configs: { 'cleanup.policy': 'compact,delete' } }
+const quicklyCompacted = {
+  configs: {
+    'cleanup.policy': 'compact',
+    'delete.retention.ms': '200',
+    'segment.ms': '200',
+    'min.cleanable.dirty.ratio': '0.01'
+  }
+}
+const values = (...all: unknown[]): TestRecord[] => all.map((value) => ({ value }))
+const at = (seconds: number): string =>
+  new Date(Date.UTC(2024, 0, 1) + seconds * 1000).toISOString().replace('.000', '')
+const run = async (statement: string) => (await sql(cluster, statement)).end.message
+const failureOf = async (statement: string) => (await trySql(cluster, statement)).error?.message
+const trim = (name: string, before: number) => admin(cluster, `POST /topics/${name}/trim`, { json: { before } })
+const errorOf = async (name: string) => (await untilJob(cluster, name, ({ state }) => state === 'failed')).error
+const endOf = async (name: string): Promise<number> =>
+  (await endOffsets(context.cluster, [{ topic: name, partition: 0 }]))[0]!.offset
+
+async function topic(name: string, records: readonly TestRecord[], options?: TopicOptions): Promise<void> {
+  await fillTopic(cluster, name, [], options)
+  await write(context, name, records)
+}
+
+async function expectRows(select: string, ...rows: unknown[][]): Promise<void> {
+  expect(await eventualRows(cluster, select, rows)).toEqual(sorted(rows))
+}
+
+/** Writes to another key, which lets segments roll, until compaction has removed the records that meet a condition. */
+const untilCompacted = (name: string, condition: string) =>
+  until(`${name} is compacted`, async () => {
+    await write(context, name, [{ key: 'other', value: { v: 0 } }])
+    return (await sql(cluster, `FROM history(${name}) WHERE ${condition}`)).rows.length === 0
+  })
+
+const scenario = (name: string, body: () => Promise<void>) => test.concurrent(name, body, TEST_MS)
+
+describe('replacing a view', () => {
+  scenario('keeps totals whose input has expired, unless the statement accepts the loss', async () => {
+    await topic('payments', values(...Array.from({ length: 10 }, () => ({ account: 'a', amount: 10 }))))
+    const view = (more: string, options = '') =>
+      `CREATE OR REPLACE MATERIALIZED VIEW lifetime ${options} AS SELECT account, sum(amount) AS n${more} FROM payments GROUP BY account`
+    const accepting = 'WITH (accept_loss = true)'
+    await run(view(''))
+    await expectRows('FROM lifetime', ['a', 100])
+    await trim('payments', 8)
+    expect(await run(view(' -- again\n').replace('SELECT', 'select'))).toContain('was not changed')
+    await run(view(', sum(amount) > 50 AS is_large'))
+    await expectRows('FROM lifetime', ['a', 100, true])
+    expect(await failureOf(view(', count(*) AS c'))).toMatch(/offsets 0 to 7 of payments-0.*accept_loss/)
+    await run(view(', count(*) AS c', accepting))
+    await expectRows('FROM lifetime', ['a', 20, 2])
+    await trim('payments', 9)
+    expect(await run(view(', count(*) AS c', accepting))).toContain('was not changed')
+    expect(await failureOf(view(', max(amount) AS c'))).toContain('offsets 8 to 8 of payments-0')
+    await write(context, 'payments', values({ account: 'a', amount: 1 }))
+    await expectRows('FROM lifetime', ['a', 21, 3])
+    await run('DROP MATERIALIZED VIEW lifetime')
+  })
+
+  scenario('writes only the rows that differ, and a failed build leaves the old view current', async () => {
+    await topic('sold', values({ k: 'a', v: 1 }, { k: 'b', v: 2 }, { k: 'b', v: 9 }, { k: 'c', v: 8 }))
+    const view = (list: string, where: string) =>
+      `CREATE OR REPLACE MATERIALIZED VIEW sums AS SELECT k, ${list} AS n FROM sold WHERE ${where} GROUP BY k`
+    await run(view('sum(v)', 'true'))
+    await expectRows('FROM sums', ['a', 1], ['b', 11], ['c', 8])
+    const before = await endOf('sums')
+    await run(view('sum(v)', 'v < 5'))
+    await expectRows('FROM sums', ['a', 1], ['b', 2])
+    await expectRows(`SELECT _key, n FROM history(sums) WHERE _offset >= ${before}`, ['b', 2], ['c', null])
+
+    await write(
+      context,
+      'sold',
+      values(...Array.from({ length: 80 }, () => ({ k: 'z', v: 7, pad: 'x'.repeat(900_000) })))
+    )
+    await trySql(cluster, view('sum(k::INTEGER)', 'true'))
+    expect(await errorOf('sums')).toMatch(/new definition has failed.*rejects more than/)
+    await write(context, 'sold', values({ k: 'a', v: 3 }))
+    await expectRows('FROM sums', ['a', 4], ['b', 2])
+    await run(view('sum(v)', 'v < 5'))
+    await caughtUp(cluster, 'sums')
+    expect(await endOf('sums.rejected')).toBe(0)
+    await run('DROP MATERIALIZED VIEW sums')
+  })
+
+  scenario('is refused if compaction has removed history that the view has counted', async () => {
+    await topic(
+      'edits',
+      [1, 2].map((v) => ({ key: 'a', value: { v } })),
+      { configs: { 'cleanup.policy': 'compact' } }
+    )
+    const view = (list: string) =>
+      `CREATE OR REPLACE MATERIALIZED VIEW edited AS SELECT ${list} AS n FROM history(edits) WHERE _key = 'a'`
+    await run(view('count(*)'))
+    await expectRows('FROM edited', [2])
+    await run(view('sum(v)'))
+    await expectRows('FROM edited', [3])
+    await admin(cluster, 'PATCH /topics/edits', { json: { config: quicklyCompacted.configs } })
+    await untilCompacted('edits', 'v = 1')
+    expect(await failureOf(view('max(v)'))).toContain('Compaction has removed records of edits-0')
+    await run('DROP MATERIALIZED VIEW edited')
+  })
+
+  scenario('lets a downstream view follow a new type, and stops it if a column goes', async () => {
+    await topic('items', values({ k: 'a', cents: 150 }))
+    const view = (list: string) =>
+      `CREATE OR REPLACE MATERIALIZED VIEW priced AS SELECT k, ${list} FROM items GROUP BY k`
+    await run(view('sum(cents) AS price'))
+    await run('CREATE MATERIALIZED VIEW dearest AS SELECT max(price) AS price FROM priced')
+    await expectRows('FROM dearest', [150])
+    await run(view('sum(cents) / 100 AS price'))
+    await expectRows('FROM dearest', [1.5])
+    await run(view('sum(cents) AS cents'))
+    expect(await errorOf('dearest')).toContain('priced no longer writes price')
+    await expectRows('FROM dearest', [1.5])
+    await run('DROP MATERIALIZED VIEW dearest')
+    await run('DROP MATERIALIZED VIEW priced')
+  })
+})
+
+describe('replacing a stream repeats nothing', () => {
+  scenario('after a join with a table, whose stream has expired', async () => {
+    await topic('shops', [{ key: '1', value: { name: 'north', city: 'Bern' } }], table)
+    await topic('sales', values({ id: 1, shop: '1' }, { id: 2, shop: '1' }))
+    const stream = (column: string) =>
+      `CREATE OR REPLACE STREAM named AS SELECT s.id, p.${column} AS place FROM sales s JOIN shops p ON p._key = s.shop`
+    await run(stream('name'))
+    await expectRows('FROM named', [1, 'north'], [2, 'north'])
+    await trim('sales', 1)
+    await run(stream('city'))
+    await write(context, 'sales', values({ id: 3, shop: '1' }))
+    await expectRows('FROM named', [1, 'north'], [2, 'north'], [3, 'Bern'])
+    await run('DROP STREAM named')
+  })
+
+  scenario('with open windows and a backlog', async () => {
+    await topic('ticks', values({ t: at(1), v: 1 }, { t: at(11), v: 2 }))
+    const stream = (total: string) => `CREATE OR REPLACE STREAM tens WITH (lateness = '0s', idle = 'never') AS
+      SELECT window_start, ${total}::BIGINT AS n FROM tumble(ticks, t, INTERVAL 10 SECONDS) GROUP BY ALL`
+    await run(stream('count(*)'))
+    await expectRows('FROM tens', [at(0), 1])
+    await admin(cluster, 'POST /jobs/tens/pause')
+    await write(context, 'ticks', values({ t: at(12), v: 4 }, { t: at(21), v: 8 }))
+    await run(stream('sum(v)'))
+    await expectRows('FROM tens', [at(0), 1], [at(10), 6])
+    await run('DROP STREAM tens')
+  })
+})
+
+describe('a view repairs itself', () => {
+  scenario('after it has missed a tombstone', async () => {
+    await topic(
+      'people',
+      ['a', 'b'].map((key) => ({ key, value: { v: 1 } })),
+      quicklyCompacted
+    )
+    await run('CREATE MATERIALIZED VIEW mailing AS SELECT _key AS id FROM people WHERE v = 1')
+    await expectRows('FROM mailing', ['a'], ['b'])
+    await admin(cluster, 'POST /jobs/mailing/pause')
+    await write(context, 'people', [{ key: 'a', value: null }])
+    await untilCompacted('people', "_key = 'a'")
+    await admin(cluster, 'POST /jobs/mailing/resume')
+    await caughtUp(cluster, 'mailing')
+    expect((await sql(cluster, 'FROM mailing')).rows).toEqual([['b']])
+    await run('DROP MATERIALIZED VIEW mailing')
+  })
+
+  scenario('after its table was trimmed or recreated, and after its own topic was recreated', async () => {
+    const row = (key: string) => ({ key, value: { v: 1 } })
+    await topic('stock', [row('a'), row('b')], table)
+    await run('CREATE MATERIALIZED VIEW stocked AS SELECT _key AS id FROM stock WHERE v = 1')
+    await expectRows('FROM stocked', ['a'], ['b'])
+    await trim('stock', 1)
+    await expectRows('FROM stocked', ['b'])
+    await admin(cluster, 'POST /jobs/stocked/pause')
+    await admin(cluster, 'DELETE /topics/stock')
+    await topic('stock', [row('c')], table)
+    await admin(cluster, 'POST /jobs/stocked/resume')
+    await expectRows('FROM stocked', ['c'])
+    await admin(cluster, 'POST /jobs/stocked/pause')
+    await admin(cluster, 'DELETE /topics/stocked')
+    await topic('stocked', [], table)
+    await admin(cluster, 'POST /jobs/stocked/resume')
+    await expectRows('FROM stocked', ['c'])
+    await run('DROP MATERIALIZED VIEW stocked')
+  })
+})
