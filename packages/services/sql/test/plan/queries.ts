@@ -1,4 +1,5 @@
 import type { QueryText } from '../../src/continuous/plan/plan.ts'
+import { joinViews } from './join-queries.ts'
 
 export interface Case extends QueryText {
   /** Whether the state must be empty once the watermark has passed all records. */
@@ -226,5 +227,7 @@ export const cases: readonly Case[] = [
   view(
     'SELECT c.g, sum(n) AS n FROM (SELECT k, count(*) AS n FROM a GROUP BY k) s JOIN c ON c._key = s.k::VARCHAR GROUP BY ALL'
   ),
-  view('SELECT x.n, y.n AS m FROM (SELECT count(*) AS n FROM a) x, (SELECT count(*) AS n FROM b) y')
+  view('SELECT x.n, y.n AS m FROM (SELECT count(*) AS n FROM a) x, (SELECT count(*) AS n FROM b) y'),
+
+  ...joinViews.map((select) => view(select))
 ]

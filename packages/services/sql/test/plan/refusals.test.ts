@@ -34,14 +34,8 @@ test.each([
   ['FROM c WHERE t > current_date', 'cannot use current_date'],
   ['SELECT k, sum(random()) FROM a GROUP BY k', 'cannot use random()'],
   ['SELECT g COLLATE nocase AS g, count(*) FROM a GROUP BY 1', 'COLLATE'],
-  ['SELECT a.v FROM a JOIN b USING (k)', 'Add a time bound'],
-  ['SELECT a.v FROM a JOIN b ON a.t::DATE = b.t::DATE', 'Add a time bound'],
   ['FROM tumble(a, t, INTERVAL 1 MONTH)', 'date_trunc'],
-  ['SELECT a.v FROM a JOIN b ON b.t BETWEEN a.t AND a.t + INTERVAL 1 MONTH', 'Add a time bound'],
-  ['SELECT a.v FROM a FULL JOIN c ON a.k = c.k', 'FULL JOIN'],
   ['SELECT a.v FROM a NATURAL JOIN c', 'NATURAL'],
-  ['SELECT a.v FROM c LEFT JOIN a USING (k)', 'Put the stream on the left'],
-  [`SELECT v, n FROM a JOIN ${counts} USING (k)`, 'running aggregate'],
   ['SELECT a.v FROM a ASOF JOIN c USING (k, t)', 'history(topic)'],
   ['SELECT a.v FROM a ASOF JOIN b ON a.t <= b.t', 'ASOF JOIN must be'],
   ['SELECT k FROM a EXCEPT SELECT k FROM b', 'EXCEPT'],
@@ -51,10 +45,6 @@ test.each([
   ['FROM a, range(3)', 'range()'],
   ['WITH RECURSIVE r AS (SELECT k FROM a UNION SELECT k FROM r) FROM r', 'recursive'],
   ['FROM session(c, t, INTERVAL 1 SECOND)', 'session() needs a stream'],
-  [
-    'SELECT window_end, count(*) FROM tumble((SELECT c.t FROM a JOIN c USING (k)), t, INTERVAL 1 HOUR) GROUP BY 1',
-    'joined table'
-  ],
   ['SELECT x.v FROM a x JOIN a y ON y._timestamp BETWEEN x.t AND x.t + INTERVAL 1 HOUR', 'as the event time of a']
 ])('%s is rejected with the reason and points to the option refresh', async (select, reason) => {
   const failure = await failureOf({ kind: 'view', select })
@@ -62,11 +52,29 @@ test.each([
   expect(failure).toMatchObject({ message: expect.stringContaining('WITH (refresh') })
 })
 
+test.each([
+  ['SELECT a.v FROM a JOIN b USING (k)', 'Add a time bound'],
+  ['SELECT a.v FROM a JOIN b ON a.t::DATE = b.t::DATE', 'Add a time bound'],
+  ['SELECT a.v FROM a JOIN b ON b.t BETWEEN a.t AND a.t + INTERVAL 1 MONTH', 'Add a time bound'],
+  ['SELECT a.v FROM a FULL JOIN c ON a.k = c.k', 'FULL JOIN'],
+  ['SELECT a.v FROM c LEFT JOIN a USING (k)', 'Put the stream on the left'],
+  [`SELECT v, n FROM a JOIN ${counts} USING (k)`, 'running aggregate'],
+  [
+    'SELECT window_end, count(*) FROM tumble((SELECT c.t FROM a JOIN c USING (k)), t, INTERVAL 1 HOUR) GROUP BY 1',
+    'joined table'
+  ]
+])('%s is rejected as a stream, which cannot take a row back', async (select, reason) => {
+  const failure = await failureOf({ kind: 'stream', select })
+  expect(failure).toMatchObject({ kind: 'unsupported', message: expect.stringContaining(reason) })
+})
+
 test.each<[QueryText['kind'], string, string]>([
   ['stream', `FROM ${counts}`, 'Use CREATE MATERIALIZED VIEW'],
   ['stream', 'FROM c', 'history(topic)'],
   ['stream', 'FROM a QUALIFY row_number() OVER (PARTITION BY k ORDER BY t) = 1', 'DISTINCT ON (key)'],
   ['view', 'FROM a', 'Use CREATE STREAM'],
+  ['view', 'SELECT a.v FROM a JOIN c USING (k)', 'Use CREATE STREAM'],
+  ['view', 'SELECT a.v FROM a LEFT JOIN b USING (k)', 'Use CREATE STREAM'],
   ['view', 'SELECT count(*) FROM a GROUP BY k, lower(g)', 'Add k, lower(g).'],
   [
     'view',

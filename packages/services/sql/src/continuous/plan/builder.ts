@@ -34,6 +34,21 @@ export class PlanBuilder {
     if (own.length > 0) this.step.push(`SELECT ${own.map((sql) => `max(hash(${sql}))`).join(', ')} FROM ${rows}`)
   }
 
+  /**
+   * Evaluates a SELECT of one value at this point in the step, and returns an expression for the value. DuckDB plans
+   * later statements with it as a constant.
+   */
+  constant(select: string): string {
+    const name = `value_${this.step.length}`
+    this.step.push(`SET VARIABLE ${name} = (${select})`)
+    return `getvariable('${name}')`
+  }
+
+  /** Returns a constant condition. If it is false, DuckDB does not even begin to compute the rows that it filters. */
+  hasRows(rows: string): string {
+    return this.constant(`SELECT count(*) > 0 FROM ${rows}`)
+  }
+
   /** Evaluates a SELECT at this point in the step, and returns the name of the table that holds the result. */
   table(select: string): string {
     const name = `work_${this.step.length}`

@@ -1,5 +1,6 @@
 import type { Relation } from '../../syntax/analysis/relation.ts'
 import type { PlanBuilder } from './builder.ts'
+import { preAggregated } from './pre-aggregate.ts'
 import type { Stage } from './stage.ts'
 import { aggregate } from './stages/aggregate.ts'
 import { asOfJoin } from './stages/as-of-join.ts'
@@ -9,6 +10,7 @@ import { lastValuesOf } from './stages/last-values.ts'
 import { extend, filter, unionAll } from './stages/row-by-row.ts'
 import { recordsOf } from './stages/scan.ts'
 import { sessions } from './stages/sessions.ts'
+import { streamPartials } from './stages/stream-partials.ts'
 import { windowFunction } from './stages/top-rows.ts'
 import { fixedWindows } from './stages/windows.ts'
 
@@ -31,8 +33,12 @@ export function compile(plan: PlanBuilder, relation: Relation, use: Use = 'other
         ? sessions(plan, input, relation, spec.gap)
         : fixedWindows(plan, input, relation, spec)
     }
-    case 'aggregate':
-      return aggregate(plan, compile(plan, relation.input), relation)
+    case 'aggregate': {
+      const rewritten = (plan.query.kind === 'view' ? preAggregated(plan, relation) : undefined) ?? relation
+      return aggregate(plan, compile(plan, rewritten.input), rewritten)
+    }
+    case 'partials':
+      return streamPartials(plan, compile(plan, relation.input), relation)
     case 'over':
       return windowFunction(plan, compile(plan, relation.input), relation)
     case 'join': {

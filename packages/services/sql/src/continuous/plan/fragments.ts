@@ -22,9 +22,11 @@ export const list = (items: readonly string[]): string => (items.length > 0 ? it
 export const allTrue = (conditions: readonly Condition[]): string =>
   conditions.length > 0 ? conditions.map(({ sql }) => `(${sql})`).join(' AND ') : 'true'
 
-/** Compares the columns of the tables `a` and `b`. NULL is a key like any other. */
-export const sameValues = (columns: readonly string[]): string =>
-  columns.length > 0 ? columns.map((column) => `a.${column} IS NOT DISTINCT FROM b.${column}`).join(' AND ') : 'true'
+/** Compares the columns of the table `a` with those of `other`. NULL is a key like any other. */
+export const sameValues = (columns: readonly string[], other = 'b'): string =>
+  columns.length > 0
+    ? columns.map((column) => `a.${column} IS NOT DISTINCT FROM ${other}.${column}`).join(' AND ')
+    : 'true'
 
 /** Selects the rows in `rows` that match some row in `others` on `columns`. */
 export const matching = (rows: string, others: string, columns: readonly string[]): string =>

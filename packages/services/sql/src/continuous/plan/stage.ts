@@ -55,6 +55,8 @@ export interface Stage {
   readonly isUpdating: boolean
   /** Whether all of this stage's source topics are read as tables. */
   readonly isTable: boolean
+  /** Whether the snapshot is joined from a retained stream. It is then large, and a step should avoid reading it. */
+  readonly joinsStream?: true
   /**
    * The unique keys, each of which is a set of columns that identifies a row. A union or an `unnest` has none.
    */

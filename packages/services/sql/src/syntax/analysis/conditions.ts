@@ -55,8 +55,8 @@ async function conditionOf(analyzer: Analyzer, part: Expression): Promise<Condit
   const operator = operators[part.type]
   if (part.class !== 'COMPARISON' || !operator) return { sql }
   const operands = { left: await analyzer.print(part.left), right: await analyzer.print(part.right) }
-  const hasSameTypes = (await analyzer.typeOf(operands.left)) === (await analyzer.typeOf(operands.right))
-  const comparison = { operator, ...operands, hasSameTypes }
+  const types = [await analyzer.typeOf(operands.left), await analyzer.typeOf(operands.right)] as const
+  const comparison = { operator, ...operands, types }
   if (idsIn(sql).length < 2) return { sql, comparison }
   const left = await shiftedTime(analyzer, part.left)
   const right = left && (await shiftedTime(analyzer, part.right))

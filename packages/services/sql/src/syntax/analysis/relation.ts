@@ -26,7 +26,7 @@ export interface Condition {
     readonly operator: '=' | '<' | '<=' | '>' | '>='
     readonly left: string
     readonly right: string
-    readonly hasSameTypes: boolean
+    readonly types: readonly [string, string]
     /** Set if both sides are timestamps. */
     readonly times?: readonly [ShiftedTime, ShiftedTime]
   }
@@ -120,7 +120,14 @@ export interface Union {
   readonly branches: readonly { readonly input: Relation; readonly values: readonly string[] }[]
 }
 
-export type Relation = Scan | Filter | Extend | Windows | Aggregate | Over | JoinOf | Union
+/** Only the planner makes this. It adds the partial results of a later aggregate, and may merge rows that are equal otherwise. */
+export interface Partials {
+  readonly kind: 'partials'
+  readonly input: Relation
+  readonly parts: readonly { readonly id: Id; readonly partial: string; readonly merge: string }[]
+}
+
+export type Relation = Scan | Filter | Extend | Windows | Aggregate | Over | JoinOf | Union | Partials
 
 /** A relation, and the columns that the query selects from it. */
 export interface Selection {
@@ -140,6 +147,8 @@ export function idsOf(relation: Relation): Id[] {
       return [...idsOf(relation.input), relation.start, relation.end]
     case 'aggregate':
       return [...relation.groups, ...relation.calls.map(({ id }) => id)]
+    case 'partials':
+      return [...idsOf(relation.input), ...relation.parts.map(({ id }) => id)]
     case 'over':
       return [...idsOf(relation.input), relation.id]
     case 'join':

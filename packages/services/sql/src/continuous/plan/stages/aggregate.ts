@@ -4,6 +4,7 @@ import type { PlanBuilder } from '../builder.ts'
 import { groupBy } from '../fragments.ts'
 import { appended, derived, type Flow, type Stage, union } from '../stage.ts'
 import { State } from '../state.ts'
+import { changingAggregate, isIncremental, type Prepared } from './changing-aggregate.ts'
 import { keyOf, mergeAggregates, operandsOf } from './merged-aggregate.ts'
 import { isMergeable, MERGEABLE_NAMES } from './partials.ts'
 import {
@@ -17,7 +18,11 @@ import {
   windowAmong
 } from './windows.ts'
 
-export function aggregate(plan: PlanBuilder, input: Stage, { groups: written, calls }: Aggregate): Stage {
+export function aggregate(
+  plan: PlanBuilder,
+  input: Stage,
+  { groups: written, calls, prepared }: Aggregate & { readonly prepared?: Prepared }
+): Stage {
   const window = windowAmong(input, written)
   const isView = plan.query.kind === 'view'
   // Only its end says when a session can leave memory. The start and the keys determine the end, so no group is split.
@@ -35,7 +40,12 @@ export function aggregate(plan: PlanBuilder, input: Stage, { groups: written, ca
       return flow
     }
   })
-  if (input.isUpdating) return stage(true, (used) => recompute(plan, input, groups, used))
+  if (input.isUpdating)
+    return stage(true, (used) =>
+      used.every((call) => isIncremental(input, call))
+        ? changingAggregate(plan, input, { groups, calls: used, prepared })
+        : recompute(plan, input, groups, used)
+    )
 
   const unmergeable = calls.find((call) => !isMergeable(call))
   if (!window) {
@@ -75,10 +85,7 @@ const groupedSql = (
 ): string =>
   `SELECT ${[...keyItems, ...calls.map(({ id, sql }) => `${sql} AS ${id}`), 'count(*) AS __count'].join(', ')} FROM ${from}${groupBy(groups)}`
 
-/**
- * An aggregate such as min cannot be updated incrementally when a row changes, so each affected group is recomputed
- * from its rows.
- */
+/** An aggregate such as median has no partial results, so each affected group is recomputed from its rows. */
 function recompute(plan: PlanBuilder, input: Stage, groups: readonly Id[], calls: readonly AggregateCall[]): Flow {
   const flow = input.emit(columnsFor(groups, calls))
   const key = keyOf(plan, groups)

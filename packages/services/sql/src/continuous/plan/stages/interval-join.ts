@@ -5,24 +5,17 @@ import type { PlanBuilder } from '../builder.ts'
 import { isBeforeWatermark, list, watermark } from '../fragments.ts'
 import { appended, type Stage, union } from '../stage.ts'
 import { State } from '../state.ts'
-import { columnsOf, joinSql, type Side, type Sides } from './join-sides.ts'
+import { type Bound, columnsOf, type Comparison, joinSql, type Side, type Sides } from './join-sides.ts'
 import { trackTime } from './windows.ts'
-
-/** Rows can only match if `right - left` is between `lower` and `upper` microseconds. */
-interface Bound {
-  readonly left: string
-  readonly right: string
-  readonly lower: number
-  readonly upper: number
-}
 
 /** Joins two streams. Each side keeps a row until the watermark shows that no matching row can still arrive. */
 export function intervalJoin(plan: PlanBuilder, written: Sides): Stage {
   if (written.type !== 'INNER' && written.type !== 'LEFT')
     throw unsupported(
-      `A ${written.type} JOIN between two streams is not supported. Use JOIN, or LEFT JOIN and a test for NULL.`
+      `A ${written.type} JOIN between two streams works only in a view. In a stream, use JOIN, or LEFT JOIN and a test for NULL.`
     )
-  const { sides, bound } = boundedJoin(plan, written)
+  const sides = withRetention(plan, written)
+  const bound = boundOf(sides) ?? unbounded(sides)
   const { left, right } = sides
   const leftDelay = trackTime(left.stage, bound.left, isBeforeWatermark)
   const rightDelay = trackTime(right.stage, bound.right, isBeforeWatermark)
@@ -33,10 +26,7 @@ export function intervalJoin(plan: PlanBuilder, written: Sides): Stage {
     keys: [],
     windows: [],
     origin: left.stage.origin && { ...left.stage.origin, isInOrder: false },
-    trackTime: (time) => {
-      if (time === bound.left) return Math.max(leftDelay, rightDelay + bound.upper)
-      return time === bound.right && !isOuter ? Math.max(rightDelay, leftDelay - bound.lower) : undefined
-    },
+    trackTime: (time) => delayAfter(sides, bound, [leftDelay, rightDelay], time),
     emit: (needed, later = []) => {
       const arrivals = (
         side: Side,
@@ -78,11 +68,19 @@ export function intervalJoin(plan: PlanBuilder, written: Sides): Stage {
   }
 }
 
-/**
- * Finds the time bound in the join condition. If there is none, the `retention` option limits the difference between
- * the records' timestamps.
- */
-function boundedJoin(plan: PlanBuilder, sides: Sides): { sides: Sides; bound: Bound } {
+/** Returns how far a time of the joined rows can be behind the watermark, given the delays of the two sides. */
+export function delayAfter(
+  { type }: Sides,
+  bound: Bound,
+  [leftDelay, rightDelay]: readonly [number, number],
+  time: string
+): number | undefined {
+  if (time === bound.left && type !== 'FULL') return Math.max(leftDelay, rightDelay + bound.upper)
+  return time === bound.right && type === 'INNER' ? Math.max(rightDelay, leftDelay - bound.lower) : undefined
+}
+
+/** Finds the time bound in the join condition. */
+export function boundOf(sides: Sides): Bound | undefined {
   const bounds = new Map<string, Bound>()
   const isWindowBound = (sql: string): boolean =>
     [...sides.left.stage.windows, ...sides.right.stage.windows].some(({ id }) => id === sql)
@@ -99,15 +97,29 @@ function boundedJoin(plan: PlanBuilder, sides: Sides): { sides: Sides; bound: Bo
       upper: operator.startsWith('<') ? known.upper : Math.min(known.upper, difference)
     })
   }
-  const bound = [...bounds.values()].find(({ lower, upper }) => Number.isFinite(upper - lower))
-  if (bound) return { sides, bound }
+  return [...bounds.values()].find(({ lower, upper }) => Number.isFinite(upper - lower))
+}
+
+/** If a join of two streams has no time bound, the `retention` option limits the difference between their timestamps. */
+export function withRetention(plan: PlanBuilder, sides: Sides): Sides {
   const [left, right] = [sides.left.stage.origin?.timestamp, sides.right.stage.origin?.timestamp]
-  if (plan.query.retentionMs === undefined || left === undefined || right === undefined)
-    throw unsupported(
-      `A join of two streams would keep all their records. Add a time bound, such as b.time BETWEEN a.time AND a.time + INTERVAL 1 HOUR${left && right ? ", or set WITH (retention = '1h')" : ''}. To look up the last value of each key instead, join latest(topic).`
-    )
+  const { retentionMs } = plan.query
+  if (retentionMs === undefined || left === undefined || right === undefined || boundOf(sides)) return sides
   plan.usesRetention = true
-  const upper = plan.query.retentionMs * 1000
-  const on = `${sides.on} AND ${right} BETWEEN ${plus(left, -upper)} AND ${plus(left, upper)}`
-  return { sides: { ...sides, on }, bound: { left, right, lower: -upper, upper } }
+  const bounds = (['<=', '>='] as const).map((operator): Comparison => {
+    const offset = (operator === '<=' ? -1000 : 1000) * retentionMs
+    const times = [
+      { time: left, offset },
+      { time: right, offset: 0 }
+    ] as const
+    return { operator, left: plus(left, offset), right, types: ['TIMESTAMP', 'TIMESTAMP'], times }
+  })
+  const on = [sides.on, ...bounds.map((bound) => `${bound.left} ${bound.operator} ${right}`)].join(' AND ')
+  return { ...sides, on, comparisons: [...sides.comparisons, ...bounds] }
+}
+
+function unbounded({ left, right }: Sides): never {
+  throw unsupported(
+    `A join of two streams would keep all their records. Add a time bound, such as b.time BETWEEN a.time AND a.time + INTERVAL 1 HOUR${left.stage.origin && right.stage.origin ? ", or set WITH (retention = '1h')" : ''}. To look up the last value of each key instead, join latest(topic).`
+  )
 }

@@ -1,24 +1,25 @@
 import { readsOnly } from '../../../syntax/analysis/ids.ts'
-import { type Id, unsupported } from '../../../syntax/analysis/relation.ts'
+import { unsupported } from '../../../syntax/analysis/relation.ts'
 import type { PlanBuilder } from '../builder.ts'
-import { list, matching } from '../fragments.ts'
-import { appended, derived, type Stage, union, type WindowColumn } from '../stage.ts'
-import { State } from '../state.ts'
+import { appended, type Stage, type WindowColumn } from '../stage.ts'
 import { intervalJoin } from './interval-join.ts'
+import { kindOf } from './join-kinds.ts'
 import { columnsOf, joinKeys, joinSql, type Sides, swapped } from './join-sides.ts'
+import { viewJoin } from './view-join.ts'
 import { boundsOf, closed, untilClosed } from './windows.ts'
 
 /** Chooses the join strategy, depending on the kind of input on each side. */
 export function join(plan: PlanBuilder, sides: Sides): Stage {
   const { type, left, right } = sides
   const windows = sharedWindow(sides)
+  const ofTables = left.stage.isUpdating && right.stage.isUpdating
+  if (plan.query.kind === 'view' || ofTables) return viewJoin(plan, kindOf(plan, sides, windows))
   if (windows) return windowJoin(plan, sides, windows)
   if (type === 'FULL')
     throw unsupported(
-      'A continuous query supports FULL JOIN only between windows with the same window_end. Use JOIN or LEFT JOIN.'
+      'A stream supports FULL JOIN only between windows with the same window_end. Use JOIN or LEFT JOIN, or create a view.'
     )
   if (!left.stage.isUpdating && !right.stage.isUpdating) return intervalJoin(plan, sides)
-  if (left.stage.isUpdating && right.stage.isUpdating) return tableJoin(plan, sides)
   if (!(left.stage.isUpdating ? left : right).stage.isTable)
     throw unsupported(
       'A stream cannot be joined with a running aggregate of a stream, because each change would alter rows that were already written. Create a view for the aggregate, and join that view to look up its current rows.'
@@ -55,39 +56,6 @@ function lookupJoin(plan: PlanBuilder, sides: Sides): Stage {
       const { rows } = stream.emit(columnsOf(left, sides, needed))
       plan.shapes.add('join with a table')
       return appended(joinSql(sides, rows, snapshot()))
-    }
-  }
-}
-
-/**
- * Recomputes the join for each left row that has changed, or that matches the old or new version of a changed right
- * row.
- */
-function tableJoin(plan: PlanBuilder, sides: Sides): Stage {
-  const { left, right, on } = sides
-  const keys = joinKeys(sides)
-  const [leftKey = []] = left.stage.keys
-  const [key = []] = keys
-  return {
-    ...derived,
-    isUpdating: true,
-    isTable: left.stage.isTable && right.stage.isTable,
-    keys,
-    emit: (needed) => {
-      const columns = union(needed, leftKey, key)
-      const a = left.stage.emit(columnsOf(left, sides, columns))
-      const b = right.stage.emit(columnsOf(right, sides, columns))
-      const constant: Id[] = key.length === 0 ? [plan.types.add('BOOLEAN')] : []
-      const state = new State(plan, 'joined', [...key, ...constant], columns)
-      const touched = plan.table(
-        `SELECT ${list(leftKey)} FROM ${a.rows} UNION ALL SELECT ${list(leftKey)} FROM ${a.snapshot()} l SEMI JOIN ${b.rows} r ON ${on}`
-      )
-      const joined = joinSql(sides, matching(a.snapshot(), touched, leftKey), b.snapshot())
-      plan.shapes.add('join of tables')
-      return state.replace(
-        state.read(touched, leftKey),
-        `SELECT ${['*', ...constant.map((id) => `true AS ${id}`)].join(', ')} FROM ${joined}`
-      )
     }
   }
 }

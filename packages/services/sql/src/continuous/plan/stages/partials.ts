@@ -46,7 +46,10 @@ export function isMergeable(call: AggregateCall): boolean {
 }
 
 /** Splits an aggregate for which `isMergeable` holds. The caller removes repeated values for DISTINCT. */
-export function splitAggregate(types: ColumnTypes, { id, name, operands, filter }: AggregateCall): Mergeable {
+export function splitAggregate(
+  types: Pick<ColumnTypes, 'add' | 'of'>,
+  { id, name, operands, filter }: AggregateCall
+): Mergeable {
   const [value = '', order = ''] = operands.map(({ sql }) => sql)
   const over = (call: string, extra?: string): string => {
     const conditions = [filter, extra].filter((condition) => condition !== undefined)
@@ -79,8 +82,14 @@ export function splitAggregate(types: ColumnTypes, { id, name, operands, filter 
   // This is Chan's formula for merging two variances. A sum of squares would lose precision if the variance is small.
   const n = count.id
   const mean = part('DOUBLE', over(`avg(${value})`), (own) => `sum(${own} * ${n}) / nullif(sum(${n}), 0)`)
-  const between = `pow(max(${mean.id}) - min(${mean.id}), 2) * product(${n}) FILTER (${n} > 0) / nullif(sum(${n}), 0)`
-  const squares = part('DOUBLE', `${over(`var_pop(${value})`)} * ${count.partial}`, (own) => `sum(${own}) + ${between}`)
+  const between = `pow(x.mean - y.mean, 2) * x.n * y.n / (x.n + y.n)`
+  const both = `{n: x.n + y.n, mean: (x.mean * x.n + y.mean * y.n) / (x.n + y.n), squares: x.squares + y.squares + ${between}}`
+  const squares = part(
+    'DOUBLE',
+    `${over(`var_pop(${value})`)} * ${count.partial}`,
+    (own) =>
+      `list_reduce(list({n: ${n}::DOUBLE, mean: ${mean.id}, squares: ${own}}) FILTER (${n} > 0), lambda x, y: ${both}).squares`
+  )
   const variance = `(${squares.id} / nullif(greatest(${n} - ${name.endsWith('_pop') ? 0 : 1}, 0), 0))`
   return { parts: [count, mean, squares], result: name.startsWith('stddev') ? `sqrt(${variance})` : variance }
 }

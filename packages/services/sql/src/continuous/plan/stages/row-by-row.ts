@@ -28,8 +28,9 @@ export function filter(plan: PlanBuilder, input: Stage, { sql, comparison }: Con
   }
 }
 
-/** The rows of windows change in a view, but they can be used wherever a stream can use them. */
-const isUpdatingTable = ({ isUpdating, windows }: Stage): boolean => isUpdating && windows.length === 0
+/** The rows of windows and joins change in a view, but they can be used wherever a stream can use them. */
+const isUpdatingTable = ({ isUpdating, windows, joinsStream }: Stage): boolean =>
+  isUpdating && windows.length === 0 && !joinsStream
 
 export function extend(input: Stage, items: readonly Computed[]): Stage {
   const unnested = items.filter(({ unnests }) => unnests).flatMap(({ ids }) => ids)
@@ -94,6 +95,7 @@ export function unionAll(plan: PlanBuilder, { ids, branches }: Union, written: r
   return {
     isUpdating,
     isTable: false,
+    ...(inputs.some((input) => input.joinsStream) && { joinsStream: true }),
     keys: [],
     windows: [],
     origin: { ...origin, isInOrder: inputs.every((input) => input.origin?.isInOrder !== false) },

@@ -4,6 +4,7 @@ import type { PlanBuilder } from '../builder.ts'
 import { notMatching, partitionBy } from '../fragments.ts'
 import { appended, derived, mapFlow, type Stage, union, without } from '../stage.ts'
 import { State } from '../state.ts'
+import { changingTop } from './changing-top.ts'
 import {
   agingOf,
   boundsOf,
@@ -110,17 +111,16 @@ function topRows(plan: PlanBuilder, input: Stage, { id, partition, orders }: Ove
     keys: [],
     emit: (needed) => {
       const columns = union(without(needed, [id]), partition, idsIn(...order), aging?.times ?? [])
+      plan.shapes.add(`top ${limit}`)
+      if (input.isUpdating) return changingTop(plan, input, { id, partition, order, limit, columns, aging })
       const flow = input.emit(columns)
       const state = new State(plan, 'top', [...partition, id], columns, aging)
-      const rows = input.isUpdating ? flow.rows : plan.table(`FROM ${flow.rows}`)
+      const rows = plan.table(`FROM ${flow.rows}`)
       const before = state.read(rows, partition)
       // In a stream, a row that has dropped out of the top rows can never return, so the only earlier rows to consider
       // are the stored ones.
-      const candidates = input.isUpdating
-        ? rowsMatching(input, flow, rows, partition)
-        : `(FROM ${before} UNION ALL BY NAME FROM ${rows})`
+      const candidates = `(FROM ${before} UNION ALL BY NAME FROM ${rows})`
       const rank = `row_number() OVER (${partitionBy(partition)}${order.length > 0 ? ` ORDER BY ${order.join(', ')}` : ''})`
-      plan.shapes.add(`top ${limit}`)
       return state.replace(
         before,
         `FROM (SELECT ${[...columns, `${rank} AS ${id}`].join(', ')} FROM ${candidates}) WHERE ${id} <= ${limit}`

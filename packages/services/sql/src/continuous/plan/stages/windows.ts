@@ -1,7 +1,7 @@
 import { idsIn } from '../../../syntax/analysis/ids.ts'
 import { type Id, unsupported, type Windows } from '../../../syntax/analysis/relation.ts'
 import { type FixedWindowSpec, firstWindowStart, plus, windowStarts } from '../../../syntax/window-sql.ts'
-import { type Aging, agingAfter, spanAt } from '../aging.ts'
+import { type Aging, agingAfter, type Span, spanAt } from '../aging.ts'
 import type { PlanBuilder } from '../builder.ts'
 import { lateBefore, matching, watermark } from '../fragments.ts'
 import { appended, type Flow, type LateRule, type Stage, union, type WindowColumn, without } from '../stage.ts'
@@ -98,11 +98,15 @@ export function agingOf(stage: Stage, columns: readonly Id[]): Aging | undefined
   return other ? { ...aging, twin: { id: twin, micros: other.toEnd! - toEnd } } : aging
 }
 
-/** Selects the rows of an updating stage that match a row of `touched` on `columns`. */
-export function rowsMatching(stage: Stage, flow: Flow, touched: string, columns: readonly Id[]): string {
+/** Returns the span of the windows that `columns` identify in the rows of `touched`, if they identify any. */
+export function spanOver(stage: Stage, touched: string, columns: readonly Id[]): Span | undefined {
   const window = windowAmong(stage, columns)
-  return matching(flow.snapshot(window && spanAt(window.id, touched)), touched, columns)
+  return window && spanAt(window.id, touched)
 }
+
+/** Selects the rows of an updating stage that match a row of `touched` on `columns`. */
+export const rowsMatching = (stage: Stage, flow: Flow, touched: string, columns: readonly Id[]): string =>
+  matching(flow.snapshot(spanOver(stage, touched, columns)), touched, columns)
 
 /** In a view, keeps the rows of a window so that its result can be computed again. */
 export const retainedByWindow = (plan: PlanBuilder, input: Stage, window: WindowColumn): Stage =>

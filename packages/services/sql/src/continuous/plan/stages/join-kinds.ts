@@ -1,0 +1,94 @@
+/** The kinds of join in a view. They differ in which earlier rows a new row can meet. */
+import { isId, readsOnly } from '../../../syntax/analysis/ids.ts'
+import { type Aging, agingAfter } from '../aging.ts'
+import type { PlanBuilder } from '../builder.ts'
+import { lateBefore } from '../fragments.ts'
+import type { LateRule, Stage, WindowColumn } from '../stage.ts'
+import { boundOf, delayAfter, withRetention } from './interval-join.ts'
+import type { Bound, Side, Sides } from './join-sides.ts'
+import { extend } from './row-by-row.ts'
+import type { JoinKind } from './view-join.ts'
+import { agingOf, boundsOf, closed } from './windows.ts'
+
+/** A record is late for a view only if the rows that it could meet have been forgotten. */
+export const isForgotten =
+  (plan: PlanBuilder): LateRule =>
+  (time) =>
+    `${time} < ${lateBefore(plan)}`
+
+/** Rows are found on disk by a column, so a time that is an expression becomes one. */
+export function withTimeColumn(plan: PlanBuilder, side: Side, time: string): [Side, string] {
+  if (isId(time)) return [side, time]
+  const id = plan.types.add('TIMESTAMP')
+  return [{ stage: extend(side.stage, [{ ids: [id], sql: time }]), ids: [...side.ids, id] }, id]
+}
+
+/** Returns the sides that have a row of their own in each row of the result. The others may be padded with NULLs. */
+const wholeSides = ({ type, left, right }: Sides): Side[] =>
+  type === 'INNER' ? [left, right] : type === 'FULL' ? [] : [left]
+
+/** A row meets only those of its own window, and leaves memory with them. */
+export function withinWindows(sides: Sides, [a, b]: readonly [WindowColumn, WindowColumn]): JoinKind {
+  const { left, right } = sides
+  const [own, others] = [boundsOf(left.stage, a), boundsOf(right.stage, b)]
+  const pairs = a.sessionKeys ? [] : own.flatMap((x) => others.map((y) => [x, y] as const))
+  const bounds = [[a, b] as const, ...pairs].map(([x, y]): Bound => {
+    const difference = x.toEnd! - a.toEnd! - (y.toEnd! - b.toEnd!)
+    return { left: x.id, right: y.id, lower: difference, upper: difference }
+  })
+  return {
+    shape: 'join of windows',
+    sides: { ...sides, bounds },
+    agings: [agingOf(left.stage, [a.id]), agingOf(right.stage, [b.id])],
+    ...closed(wholeSides(sides).flatMap((side) => (side === left ? own : others)))
+  }
+}
+
+/** A row meets only those within the time bound. Returns undefined if there is none, or the watermark ignores it. */
+export function withinBound(plan: PlanBuilder, written: Sides): JoinKind | undefined {
+  const bound = boundOf(written)
+  if (!bound || written.left.stage.isTable || written.right.stage.isTable) return undefined
+  const leftDelay = written.left.stage.trackTime(bound.left, isForgotten(plan))
+  const rightDelay = written.right.stage.trackTime(bound.right, isForgotten(plan))
+  if (leftDelay === undefined || rightDelay === undefined) return undefined
+  const [left, leftTime] = withTimeColumn(plan, written.left, bound.left)
+  const [right, rightTime] = withTimeColumn(plan, written.right, bound.right)
+  // A side that is not retained here would forget its rows without regard to this join.
+  plan.needsAllRows ||= left.stage.isUpdating || right.stage.isUpdating
+  return {
+    shape: 'join of streams',
+    sides: { ...written, left, right, bounds: [{ ...bound, left: leftTime, right: rightTime }] },
+    agings: [agingAfter(leftTime, rightDelay + bound.upper), agingAfter(rightTime, leftDelay - bound.lower)],
+    windows: [],
+    trackTime: (time) => delayAfter(written, bound, [leftDelay, rightDelay], time)
+  }
+}
+
+/** A row can meet rows of any age, as when a table row changes. So none is forgotten, but they can be on disk. */
+export function atAnyTime(plan: PlanBuilder, sides: Sides): JoinKind {
+  const { left, right } = sides
+  const streams = [left, right].filter(({ stage }) => !stage.isUpdating || stage.joinsStream)
+  plan.needsAllRows = true
+  const agingOfRows = ({ origin }: Stage): Aging | undefined =>
+    origin && { times: [origin.timestamp], isBehind: () => 'true' }
+  return {
+    shape: ['join of tables', 'join with a table', 'join of streams'][streams.length]!,
+    sides,
+    agings: [agingOfRows(left.stage), agingOfRows(right.stage)],
+    windows: wholeSides(sides).flatMap(({ stage }) => stage.windows),
+    trackTime: (time, isLate) =>
+      wholeSides(sides)
+        .find(({ ids }) => readsOnly(time, ids))
+        ?.stage.trackTime(time, isLate)
+  }
+}
+
+export function kindOf(
+  plan: PlanBuilder,
+  written: Sides,
+  windows: readonly [WindowColumn, WindowColumn] | undefined
+): JoinKind {
+  if (windows) return withinWindows(written, windows)
+  const sides = withRetention(plan, written)
+  return withinBound(plan, sides) ?? atAnyTime(plan, sides)
+}
