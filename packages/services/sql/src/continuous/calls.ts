@@ -44,6 +44,8 @@ export interface RunCalls {
   'sql.checkpoints': (input: { readonly name: string }) => Checkpoint[]
   /** Changes the config of a query that still has this revision. The query keeps its owner and state, and restarts. */
   'sql.amend': (input: { readonly name: string; readonly revision: string; readonly config: QueryConfig }) => null
+  /** How long the topic keeps its records. Null means for ever. */
+  'sql.retentionMs': (input: { readonly topic: string }) => number | null
   /** The topic's max.message.bytes. */
   'sql.messageBytesMax': (input: { readonly topic: string }) => number
 }
@@ -81,4 +83,6 @@ export const askBroker = asking<RunCalls & StatementCalls>()
 export interface FollowRequest {
   readonly sql: string
   readonly memoryBytes: number
+  readonly spillDirectory: string
+  readonly spillBytesMax: number
 }

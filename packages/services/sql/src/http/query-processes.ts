@@ -90,12 +90,18 @@ class QueryProcesses {
   async follow({ caller, sql, signal, write }: QueryRun): Promise<QueryFailure> {
     const node = this.#node
     const handlers = { ...tableHandlers(node, caller), ...runHandlers(node, caller), lines: write }
-    const request: FollowRequest = { sql, memoryBytes: this.#memoryBytes }
+    const { values } = node.config
+    const countMax = values['sql.max.followed.queries']
+    const { path: spillDirectory, freeBytes } = await this.#spills.next()
+    const spillBytesMax = diskShareOf(freeBytes, values['log.dir.reserved.bytes'], countMax)
+    const request: FollowRequest = { sql, memoryBytes: this.#memoryBytes, spillDirectory, spillBytesMax }
     try {
       const use = { caller, handlers, signal }
       return (await this.#followed.run(use, (child) => child.call('follow', request))) as QueryFailure
     } catch (error) {
-      throw this.#explained(error, signal, limitErrors.followed(node.config.values['sql.max.followed.queries']))
+      throw this.#explained(error, signal, limitErrors.followed(countMax))
+    } finally {
+      await this.#spills.remove(spillDirectory)
     }
   }
 

@@ -13,13 +13,19 @@ import { DuckDatabase } from './duckdb.ts'
 const ENGINE_MEMORY_SHARE = 0.5
 
 const bridge = connectToBroker({
-  async follow({ sql, memoryBytes }: FollowRequest) {
+  async follow({ sql, memoryBytes, spillDirectory, spillBytesMax }: FollowRequest) {
     const writer = new ResultWriter((bytes) => bridge.call('lines', bytes))
     try {
-      const database = await DuckDatabase.open({ memoryBytes: memoryBytes * ENGINE_MEMORY_SHARE })
+      // There is no file, so the past windows of a view leave memory by spilling.
+      const database = await DuckDatabase.open({
+        memoryBytes: memoryBytes * ENGINE_MEMORY_SHARE,
+        spillDirectory,
+        spillBytesMax
+      })
       return await followQuery(bridge, database, sql, (lines) => writer.write(lines))
     } catch (error) {
-      return failureOf(isOutOfMemory(error) ? limitErrors.memory({ memoryBytes }) : error, sql)
+      const failure = failureOf(isOutOfMemory(error) ? limitErrors.memory({ memoryBytes }) : error, sql)
+      return { ...failure, message: failure.message.replaceAll(spillDirectory, '(temporary directory)') }
     }
   }
 })

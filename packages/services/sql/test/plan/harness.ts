@@ -1,12 +1,6 @@
 import { diskTableOf, HORIZON_VARIABLE, isAging } from '../../src/continuous/plan/aging.ts'
 import { type Plan, type PlanInput, type QueryText, STEP_TIMES } from '../../src/continuous/plan/plan.ts'
-import {
-  bringingBack,
-  creatingDisk,
-  forgetting,
-  movingOut,
-  notingNewest
-} from '../../src/continuous/run/disk-tables.ts'
+import { bringingBack, creatingDisk, forgetting, movingOut } from '../../src/continuous/run/disk-tables.ts'
 import { changesOf, emptyChangedKeys, sameKey } from '../../src/continuous/run/tables.ts'
 import type { Column, Database } from '../../src/engine/database.ts'
 import { quoteName } from '../../src/engine/quote.ts'
@@ -113,11 +107,7 @@ export class PlanRunner {
     const loading = state.flatMap((table) => {
       const { name, columns } = table
       if (!isAging(table)) return [`CREATE OR REPLACE TEMP TABLE ${name} AS FROM saved_${name}`]
-      return [
-        create(name, columns),
-        `CREATE OR REPLACE TABLE ${diskTableOf(name)} AS FROM saved_${name}`,
-        ...notingNewest(table)
-      ]
+      return [create(name, columns), `CREATE OR REPLACE TABLE ${diskTableOf(name)} AS FROM saved_${name}`]
     })
     const thawing = state.filter(isAging).flatMap((table) => bringingBack(table, WATERMARK))
     for (const statement of [...loading, ...thawing]) await this.#db.run(statement)

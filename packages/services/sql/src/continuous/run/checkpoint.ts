@@ -1,4 +1,5 @@
 import type { PlanInput, StateTable } from '../plan/plan.ts'
+import type { Horizon } from './horizon.ts'
 import type { ReadTrail } from './read-trail.ts'
 
 /** State rows have JSON arrays as keys, so a checkpoint key cannot collide with them. */
@@ -25,6 +26,8 @@ export interface Checkpoint {
   readonly rebuilt?: string | undefined
   readonly partitions: readonly SavedPartition[]
   readonly watermarkMs: number | null
+  /** Only for a view whose state ages. See `horizonOf`. */
+  readonly horizon?: Horizon
   readonly rejectedRecords: number
   readonly state: readonly (TableLayout & { readonly rows: number })[]
 }
@@ -52,5 +55,9 @@ export function hasLayout(checkpoint: Checkpoint, state: readonly StateTable[]):
   const saved = checkpoint.state.map(({ name, types, key }) => ({ name, types, key }))
   return JSON.stringify(saved) === JSON.stringify(state.map(layoutOf))
 }
+
+/** Release 0.3.0 saved no horizon, and deleted the state of each window that the watermark had passed. */
+export const horizonOf = (checkpoint: Checkpoint | undefined): Horizon =>
+  checkpoint?.horizon ?? { timeMs: checkpoint?.watermarkMs ?? null, marks: [] }
 
 export const finiteOrNull = (timeMs: number): number | null => (Number.isFinite(timeMs) ? timeMs : null)

@@ -1,15 +1,17 @@
 import type { TaskContext } from '@gregor/jobs'
 import type { Database } from '../../engine/database.ts'
+import { isAging } from '../plan/aging.ts'
 import type { Plan } from '../plan/plan.ts'
 import { DEFAULT_IDLE_MS, DEFAULT_LATENESS_MS, type QueryConfig } from '../query-config.ts'
-import { type Checkpoint, finiteOrNull, layoutOf } from './checkpoint.ts'
+import { type Checkpoint, finiteOrNull, horizonOf, layoutOf } from './checkpoint.ts'
 import type { StepSink } from './committer.ts'
 import type { InputReader, ReaderGuard, ReaderOptions } from './input-reader.ts'
+import { Forgetter } from './forgetter.ts'
 import type { PackedRows } from './packed-rows.ts'
 import type { Restored } from './restore.ts'
 import { type Progress, RunningQuery } from './running-query.ts'
 import { savedPartition, startOffset } from './start-offsets.ts'
-import { saveCache } from './state-cache.ts'
+import { savingCache } from './state-cache.ts'
 import { StateTables } from './state-tables.ts'
 import type { Stepper } from './stepper.ts'
 
@@ -46,6 +48,7 @@ export class CommitLoop {
   readonly #context: TaskContext<QueryConfig>
   readonly #parts: LoopParts
   readonly #state: StateTables
+  readonly #forgetter: Forgetter
   readonly #query: RunningQuery
   #checkpoint: Checkpoint | undefined
   #rejectedRecords: number
@@ -68,6 +71,8 @@ export class CommitLoop {
     this.#rejectedRecords = checkpoint?.rejectedRecords ?? 0
     this.#cache = { offset: restored.cachedOffset, atMs: this.#nowMs() }
     this.#state = new StateTables(database, plan.state)
+    const { retentionMs } = config.options
+    this.#forgetter = new Forgetter(context, database, { plan, horizon: horizonOf(checkpoint), retentionMs })
     parts.committer.stateOffset = restored.end
     this.#query = new RunningQuery(context, {
       plan,
@@ -97,7 +102,8 @@ export class CommitLoop {
   async run(): Promise<void> {
     const { goal } = this.#parts
     try {
-      await this.#state.settle()
+      await this.#forgetter.apply()
+      await this.#state.settle(this.#query.watermark.currentMs)
       this.#parts.checkState(this.#state.bytes)
       await this.#query.reader.start()
       // The first commit records the start offsets, so that the group's lag can be measured.
@@ -109,7 +115,7 @@ export class CommitLoop {
       await this.#commit({
         isForced: goal !== undefined || finiteOrNull(this.#query.watermark.currentMs) !== this.#checkpoint!.watermarkMs
       })
-      await this.#saveCache()
+      if (this.#parts.committer.stateOffset !== this.#cache.offset) await this.#saveCache()
     } finally {
       this.#query.reader.close()
     }
@@ -121,11 +127,17 @@ export class CommitLoop {
     const isUrgent = this.#hasOutput && progress?.hasBacklog !== true
     if (isUrgent || this.#nowMs() - (this.#uncommittedSinceMs ?? Infinity) >= COMMIT_INTERVAL_MS) await this.#commit()
     if (!this.#hasOutput) this.#report()
+    if (this.#uncommittedSinceMs === undefined) await this.#tidy()
+  }
+
+  /** Runs while everything is committed. */
+  async #tidy(): Promise<void> {
+    const watermarkMs = this.#query.watermark.currentMs
+    if (await this.#forgetter.forget(watermarkMs)) await this.#commit({ isForced: true })
+    const isTime = this.#nowMs() - this.#cache.atMs >= CACHE_INTERVAL_MS
     const uncached = this.#parts.committer.stateOffset - this.#cache.offset
-    const isCacheDue =
-      uncached >= Math.max(UNCACHED_RECORDS_MIN, this.#state.totalRows) &&
-      this.#nowMs() - this.#cache.atMs >= CACHE_INTERVAL_MS
-    if (isCacheDue && this.#uncommittedSinceMs === undefined) await this.#saveCache()
+    const isCacheDue = isTime && uncached >= Math.max(UNCACHED_RECORDS_MIN, this.#state.totalRows)
+    if (isCacheDue || (await this.#state.isMoveDue(watermarkMs, isTime))) await this.#saveCache()
   }
 
   async #take(progress: Progress): Promise<void> {
@@ -133,6 +145,7 @@ export class CommitLoop {
     this.#uncommittedSinceMs ??= this.#nowMs()
     this.#hasOutput ||= progress.rows.count + progress.rejections.length > 0
     this.#hasMoved ||= progress.portions.length > 0
+    if (this.#hasMoved) this.#forgetter.noteRecords()
   }
 
   async #commit({ isForced = false } = {}): Promise<void> {
@@ -147,7 +160,7 @@ export class CommitLoop {
   async #write(changes: PackedRows): Promise<void> {
     const { plan, committer, checkState, checkCommit } = this.#parts
     const { reader, watermark } = this.#query
-    if (changes.count > 0 || this.#hasMoved) await this.#state.settle()
+    if (changes.count > 0 || this.#hasMoved) await this.#state.settle(watermark.currentMs)
     await checkCommit()
     const wallOffsetMs = this.#context.clock.wallMs() - this.#nowMs()
     const checkpoint: Checkpoint = {
@@ -163,6 +176,7 @@ export class CommitLoop {
         newestMs: finiteOrNull(watermark.newestOf(partition))
       })),
       watermarkMs: finiteOrNull(watermark.currentMs),
+      ...(plan.state.some(isAging) && { horizon: this.#forgetter.horizon }),
       rejectedRecords: this.#rejectedRecords,
       state: plan.state.map((table, index) => ({ ...layoutOf(table), rows: this.#state.rows[index]! }))
     }
@@ -172,10 +186,12 @@ export class CommitLoop {
   }
 
   async #saveCache(): Promise<void> {
-    const { plan, database, committer, restored } = this.#parts
+    const { plan, committer, restored } = this.#parts
     const offset = committer.stateOffset
-    if (plan.state.length === 0 || offset === this.#cache.offset) return
-    await saveCache(database, plan.state, { topicId: restored.topicId, offset, checkpoint: this.#checkpoint! })
+    if (plan.state.length === 0) return
+    await this.#state.move(
+      savingCache(plan.state, { topicId: restored.topicId, offset, checkpoint: this.#checkpoint! })
+    )
     this.#cache = { offset, atMs: this.#nowMs() }
   }
 
@@ -185,14 +201,18 @@ export class CommitLoop {
     if (nowMs - this.#reportedAtMs < REPORT_INTERVAL_MS) return
     this.#reportedAtMs = nowMs
     const caughtUpAtMs = reader.partitions.reduce((least, partition) => Math.min(least, partition.caughtUpAtMs), nowMs)
-    const watermarkDate = new Date(watermark.currentMs)
     const { rebuilt } = this.#context.job.config
     const details = {
       ...(rebuilt !== undefined && { rebuilt }),
       shape: this.#parts.plan.shape,
       stateBytes: this.#state.bytes,
       stateRows: this.#state.totalRows,
-      watermark: Number.isNaN(watermarkDate.getTime()) ? null : watermarkDate.toISOString(),
+      watermark: new Date(watermark.currentMs).toJSON(),
+      ...(this.#parts.plan.state.some(isAging) && {
+        stateDiskBytes: this.#state.diskBytes,
+        stateDiskRows: this.#state.diskRows,
+        horizon: new Date(this.#forgetter.horizon.timeMs ?? NaN).toJSON()
+      }),
       rejectedRecords: this.#rejectedRecords,
       secondsBehind: Math.floor((nowMs - Math.max(caughtUpAtMs, this.#startedAtMs)) / 1000),
       ...(caughtUpAtMs === -Infinity && { catchingUp: 'yes' })

@@ -10,11 +10,10 @@ const emptyStaleKeys = (table: AgingTable): string => emptyTable(staleKeysOf(tab
 /** Keeps the rows that the file already has. The state table must exist. */
 export const creatingDisk = (table: AgingTable): string[] => [
   `CREATE TABLE IF NOT EXISTS ${diskTableOf(table.name)} AS FROM ${table.name} LIMIT 0`,
-  emptyStaleKeys(table),
-  ...notingNewest(table)
+  emptyStaleKeys(table)
 ]
 
-export const notingNewest = ({ name, aging }: AgingTable): string[] =>
+const notingNewest = ({ name, aging }: AgingTable): string[] =>
   aging.times.map(
     (time) => `SET VARIABLE ${newestOnDisk(name, time)} = (SELECT max(${time}) FROM ${diskTableOf(name)})`
   )
@@ -37,8 +36,9 @@ export function movingOut(table: AgingTable, watermark: string): string[] {
   ]
 }
 
-/** Copies the rows that are not behind the watermark to memory. */
+/** Takes a restored table into use, and copies the rows that are not behind the watermark to memory. */
 export const bringingBack = (table: AgingTable, watermark: string): string[] => [
+  ...notingNewest(table),
   `CREATE OR REPLACE TEMP TABLE chosen_rows AS ${rowsOnDisk(table, `(${table.aging.isBehind(watermark)}) IS NOT TRUE`)}`,
   `INSERT INTO ${table.name} FROM chosen_rows`,
   `INSERT INTO ${staleKeysOf(table.name)} SELECT ${table.key.join(', ')} FROM chosen_rows`,

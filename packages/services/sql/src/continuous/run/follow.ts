@@ -9,6 +9,8 @@ import { planQuery } from '../plan/plan-query.ts'
 import type { Plan } from '../plan/plan.ts'
 import { DEFAULT_IDLE_MS, DEFAULT_LATENESS_MS, type QueryKind } from '../query-config.ts'
 import { tablesOf } from '../tables-of.ts'
+import { horizonOf } from './checkpoint.ts'
+import { Forgetter } from './forgetter.ts'
 import { linesSelect } from './output-rows.ts'
 import { type PackedRows, textOf } from './packed-rows.ts'
 import { countOf } from './portions.ts'
@@ -36,6 +38,7 @@ export async function followQuery(
   const stepper = new Stepper(context, database, { plan, select: linesSelect(plan, kind), rowBytesMax: Infinity })
   await stepper.createTables()
   const state = new StateTables(database, plan.state)
+  const forgetter = new Forgetter(context, database, { plan, horizon: horizonOf(undefined), retentionMs: undefined })
   let isSettled = true
   const query = new RunningQuery(context, {
     plan,
@@ -59,6 +62,7 @@ export async function followQuery(
       let lines = ''
       if (progress !== undefined) {
         isSettled = false
+        if (progress.portions.length > 0) forgetter.noteRecords()
         counts.recordsRead += countOf(progress.portions)
         counts.rejectedRecords += progress.rejections.length
         const last = progress.rejections.at(-1)
@@ -83,7 +87,10 @@ export async function followQuery(
       }
       if (lines !== '') await send(lines)
       if (isSettled || nowMs - settledAtMs < SETTLE_INTERVAL_MS) continue
-      await state.settle()
+      const watermarkMs = query.watermark.currentMs
+      await forgetter.forget(watermarkMs)
+      await state.settle(watermarkMs)
+      if (await state.isMoveDue(watermarkMs, false)) await state.move()
       ;[isSettled, settledAtMs] = [true, nowMs]
       if (state.bytes > stateBytesMax)
         throw new SqlError(

@@ -2,15 +2,16 @@ import { endOffsets, retry } from '@gregor/client'
 import type { ChildContext } from '@gregor/runtime/child'
 import { replay } from '@gregor/runtime/replay'
 import type { AppendableDatabase } from '../../engine/database.ts'
-import { quoteName } from '../../engine/quote.ts'
 import { RecordLoader } from '../../tables/loader.ts'
 import { metadataColumns } from '../../tables/table.ts'
+import { diskTableOf, isAging } from '../plan/aging.ts'
 import type { StateTable } from '../plan/plan.ts'
 import { type Checkpoint, checkpointKey, hasLayout, parseCheckpoint } from './checkpoint.ts'
 import { RebuildNeeded } from './input-errors.ts'
-import { type CacheNote, loadCache } from './state-cache.ts'
+import { bringingBack } from './disk-tables.ts'
+import { type CacheNote, clearState, loadCache } from './state-cache.ts'
 import { decodedRows } from './state-format.ts'
-import { emptyTable, sameKey } from './tables.ts'
+import { emptyTable, sameKey, timestampOf } from './tables.ts'
 
 const RECORDS = 'restored_records'
 /** Records are applied in pieces of this size, which limits the memory that a restore needs. */
@@ -46,12 +47,14 @@ export async function restore(
   const end = (await retry(context, () => endOffsets(context.cluster, [{ topic, partition: 0 }])))[0]!.offset
   const cache = state.length === 0 ? undefined : await loadCache(database, state, { topicId, end })
   for (const start of cache === undefined || cache.offset <= (options.from ?? 0) ? [undefined] : [cache, undefined]) {
-    if (start === undefined) for (const { name, columns } of state) await database.run(emptyTable(name, columns))
+    if (start === undefined) await clearState(database, state)
     const checkpoint = await applyRecords(context, database, { ...options, start, end })
     // Compaction removes old tombstones, so a restore from an old cache file can miss deletions. The state then has
     // more rows than the checkpoint says.
-    if (await hasRowsOf(database, state, checkpoint))
-      return { checkpoint, topicId, end, cachedOffset: start?.offset ?? 0 }
+    if (!(await hasRowsOf(database, state, checkpoint))) continue
+    const watermark = timestampOf(checkpoint?.watermarkMs ?? -Infinity)
+    for (const table of state.filter(isAging)) await database.run(bringingBack(table, watermark).join(';\n'))
+    return { checkpoint, topicId, end, cachedOffset: start?.offset ?? 0 }
   }
   throw unusable(`is incomplete, because records of ${topic} are missing`)
 }
@@ -92,11 +95,21 @@ async function applyRecords(
   return checkpoint
 }
 
+/** Returns the tables that hold the rows of a state table. */
+const placesOf = (table: StateTable): string[] => [table.name, ...(table.aging ? [diskTableOf(table.name)] : [])]
+
+/**
+ * Rows that can age go to disk, because the watermark is known only at the end. The file is then ahead of its note,
+ * which is harmless: these records are committed, and the next restore applies them again.
+ */
 const applying = (state: readonly StateTable[]): string[] => [
   `CREATE OR REPLACE TEMP TABLE ${RECORDS} AS FROM ${RECORDS} WHERE _offset IN (SELECT max(_offset) FROM ${RECORDS} GROUP BY _key)`,
   ...state.flatMap((table) => [
-    `DELETE FROM ${quoteName(table.name)} s USING (${decodedRows(table, RECORDS)}) r WHERE ${sameKey(table, 's', 'r')}`,
-    `INSERT INTO ${quoteName(table.name)} ${decodedRows(table, `(FROM ${RECORDS} WHERE _value IS NOT NULL)`)}`
+    ...placesOf(table).map(
+      (place) => `DELETE FROM ${place} s USING (${decodedRows(table, RECORDS)}) r WHERE ${sameKey(table, 's', 'r')}`
+    ),
+    `INSERT INTO ${placesOf(table).at(-1)} ${decodedRows(table, `(FROM ${RECORDS} WHERE _value IS NOT NULL)`)}
+    ${table.aging ? `ORDER BY ${table.aging.times[0]}` : ''}`
   ])
 ]
 
@@ -105,8 +118,9 @@ async function hasRowsOf(
   state: readonly StateTable[],
   checkpoint: Checkpoint | undefined
 ): Promise<boolean> {
-  for (const [index, { name }] of state.entries()) {
-    const [rows] = (await database.rows<[bigint]>(`SELECT count(*) FROM ${quoteName(name)}`))[0]!
+  for (const [index, table] of state.entries()) {
+    const counts = placesOf(table).map((place) => `(SELECT count(*) FROM ${place})`)
+    const [rows] = (await database.rows<[bigint]>(`SELECT ${counts.join(' + ')}`))[0]!
     if (Number(rows) !== (checkpoint?.state[index]!.rows ?? 0)) return false
   }
   return true

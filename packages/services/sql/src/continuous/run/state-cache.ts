@@ -1,7 +1,10 @@
 import type { Database } from '../../engine/database.ts'
 import { quoteName, quoteText } from '../../engine/quote.ts'
+import { diskTableOf, isAging } from '../plan/aging.ts'
 import type { StateTable } from '../plan/plan.ts'
 import { type Checkpoint, hasLayout } from './checkpoint.ts'
+import { creatingDisk } from './disk-tables.ts'
+import { emptyTable } from './tables.ts'
 
 const NOTE_TABLE = 'cache_note'
 
@@ -15,13 +18,24 @@ export interface CacheNote {
 const copyOf = ({ name }: StateTable): string => quoteName(`cached_${name}`)
 
 /**
- * Copies the state into the database file. Steps only change temporary tables, and the copy is made in one DuckDB
- * transaction after Kafka has confirmed a commit. So the file never contains state that might have been aborted.
+ * Returns the statements that copy the state in memory into the database file. Steps only change temporary tables, and
+ * these statements run in one DuckDB transaction after Kafka has confirmed a commit. So the file never contains state
+ * that might have been aborted.
  */
-export async function saveCache(database: Database, state: readonly StateTable[], note: CacheNote): Promise<void> {
-  const copies = state.map((table) => `CREATE OR REPLACE TABLE ${copyOf(table)} AS FROM ${quoteName(table.name)}`)
-  const noting = `CREATE OR REPLACE TABLE ${NOTE_TABLE} AS SELECT ${quoteText(JSON.stringify(note))} AS note`
-  await database.run(['BEGIN', ...copies, noting, 'COMMIT', 'CHECKPOINT'].join(';\n'))
+export const savingCache = (state: readonly StateTable[], note: CacheNote): string[] => [
+  ...state.map((table) => `CREATE OR REPLACE TABLE ${copyOf(table)} AS FROM ${quoteName(table.name)}`),
+  `CREATE OR REPLACE TABLE ${NOTE_TABLE} AS SELECT ${quoteText(JSON.stringify(note))} AS note`
+]
+
+/** Empties the state tables and the file, which may also have the tables of an earlier definition of the query. */
+export async function clearState(database: Database, state: readonly StateTable[]): Promise<void> {
+  const tables = await database.rows<[string]>('SELECT table_name FROM duckdb_tables() WHERE NOT temporary')
+  const statements = [
+    ...tables.map(([name]) => `DROP TABLE ${quoteName(name)}`),
+    ...state.map(({ name, columns }) => emptyTable(name, columns)),
+    ...state.filter(isAging).flatMap(creatingDisk)
+  ]
+  await database.run(['BEGIN', ...statements, 'COMMIT'].join(';\n'))
 }
 
 /**
@@ -37,6 +51,11 @@ export async function loadCache(
     const { topicId, offset, checkpoint } = note
     if (topicId !== topic.topicId || offset > topic.end || checkpoint.version !== 1 || !hasLayout(checkpoint, state))
       return undefined
+    // Steps read these tables by the names of their columns, which another release may choose differently.
+    for (const { name, columns } of state.filter(isAging)) {
+      const stored = await database.columnsOf(`FROM ${diskTableOf(name)}`)
+      if (stored.map((column) => column.name).join() !== columns.map((column) => column.name).join()) return undefined
+    }
     await database.run(state.map((table) => `INSERT INTO ${quoteName(table.name)} FROM ${copyOf(table)}`).join(';\n'))
     return note
   } catch {

@@ -35,6 +35,11 @@ export function runHandlers(node: HttpNode, caller: Caller): OutcomeHandlers {
       await jobsOf(node).amend(caller, job, config)
       return null
     },
+    async 'sql.retentionMs'({ topic }) {
+      caller.require(permissions.topic.describe, topic)
+      const { 'cleanup.policy': policy, 'retention.ms': retentionMs } = topicConfigOf(node, topic)
+      return policy.includes('delete') && retentionMs >= 0 ? retentionMs : null
+    },
     async 'sql.upstream'({ topic }) {
       caller.require(permissions.topic.read, topic)
       if ((await writerOf(node, topic)) === undefined) return null
