@@ -16,7 +16,7 @@ import { describeStarts } from './groups/positions.ts'
 import { resetOffsets } from './groups/reset-offsets.ts'
 import { describeInternalFacts } from './health/collect.ts'
 import { checkHealth } from './health/doctor.ts'
-import { deleteJob, describeJob, listJobs, pauseJob, restartJob, resumeJob } from './jobs/operations.ts'
+import { deleteJob, describeJob, listJobs, listReaders, pauseJob, restartJob, resumeJob } from './jobs/operations.ts'
 import { failOverLink, promoteLink, reverseLink } from './links/change-sides.ts'
 import { acknowledgeIncidents, createLink, deleteLink, pauseLink, resumeLink } from './links/manage.ts'
 import { describeLinks } from './links/status.ts'
@@ -70,5 +70,6 @@ export const privateOperations: readonly Operation[] = [
   describeDeliveries,
   describeStarts,
   describeRoundTrips,
-  describeInternalFacts
+  describeInternalFacts,
+  listReaders
 ]

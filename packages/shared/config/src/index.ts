@@ -20,7 +20,8 @@ export {
   defaultTopicConfig,
   topicKeys,
   type TopicConfigValues,
-  type TopicKeyName
+  type TopicKeyName,
+  SQL_TABLE_KEY
 } from './keys/topic-keys.ts'
 export { allGroupKeys, consumerGroupKeys } from './keys/consumer-group-keys.ts'
 export { allClientMetricsKeys } from './keys/client-metrics-keys.ts'

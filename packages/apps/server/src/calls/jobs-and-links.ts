@@ -1,9 +1,9 @@
 import type { Call } from '@gregor/admin'
-import { deleteJob, describeJob, listJobs, pauseJob, restartJob, resumeJob } from '@gregor/admin/jobs'
+import { deleteJob, describeJob, listJobs, listReaders, pauseJob, restartJob, resumeJob } from '@gregor/admin/jobs'
 import * as links from '@gregor/admin/links'
 import { asError } from '@gregor/base'
 import type { CallContext, Caller, HttpNode } from '@gregor/http'
-import type { Jobs } from '@gregor/jobs'
+import type { Jobs, StoredJob } from '@gregor/jobs'
 import type { CommandKind, LinkCommand } from '@gregor/link'
 import { hasJobs, hasLinks } from '@gregor/metadata'
 import { nodeCall } from '@gregor/runtime/calls'
@@ -17,6 +17,17 @@ export const calls = (wiring: Wiring): Calls => [
     run: async ({ node, caller }) => ({
       jobs: hasJobs(node.metadata.image) ? await (await jobsOf(node)).list(caller) : []
     })
+  }),
+  nodeCall({
+    ...listReaders,
+    async run({ node, caller }, { topics }) {
+      const readers = []
+      for (const job of hasJobs(node.metadata.image) ? await (await jobsOf(node)).definitions(caller) : []) {
+        const reads = await inputsOf(job)
+        readers.push(...topics.filter(reads).map((topic) => ({ topic, job: job.name, kind: job.kind })))
+      }
+      return { readers }
+    }
   }),
   jobCall(describeJob, async () => {}),
   jobCall(pauseJob, (jobs, caller, job) => jobs.setTarget(caller, job, 'paused')),
@@ -40,6 +51,9 @@ export const calls = (wiring: Wiring): Calls => [
 ]
 
 const jobsOf = async (node: HttpNode): Promise<Jobs> => (await import('@gregor/jobs')).jobsOf(node)
+
+const inputsOf = async (job: StoredJob): Promise<(topic: string) => boolean> =>
+  job.connector ? (await import('@gregor/connect')).inputsOf(job) : (await import('@gregor/sql')).inputsOf(job)
 
 /** The result is the job's status after the change. */
 const jobCall = (

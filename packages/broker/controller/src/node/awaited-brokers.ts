@@ -1,4 +1,5 @@
 import { NO_BROKER, type BrokerId } from '@gregor/base'
+import { SQL_TABLE_KEY } from '@gregor/config'
 import { type AnyKind, kindOf, kinds, type MetadataRecord } from '@gregor/metadata'
 import { lastIndexOf, type Operation } from '../core/outcome.ts'
 import type { ControllerState } from '../core/state.ts'
@@ -12,7 +13,7 @@ export type AwaitedIndexes = ReadonlyMap<BrokerId, number>
 /**
  * Wraps an operation in order to track which brokers must apply the operation's changes before the response is sent. If
  * the operation creates partitions, their leaders must know about them. If it changes users, sessions, ACLs, quotas,
- * mirrors or reassignments, all live brokers must know about the change.
+ * mirrors, reassignments or SQL tables, all live brokers must know about the change.
  */
 export function notingBrokers<Response>(operation: Operation<Response>): {
   readonly operation: Operation<Response>
@@ -54,4 +55,5 @@ function concerned({ image }: ControllerState, record: MetadataRecord): readonly
 }
 
 /** Whether the controller waits for every live broker to apply this record before it responds. */
-export const affectsAllBrokers = (record: MetadataRecord): boolean => awaitedKinds.has(kindOf(record))
+export const affectsAllBrokers = (record: MetadataRecord): boolean =>
+  awaitedKinds.has(kindOf(record)) || (record.type === 'config' && record.key === SQL_TABLE_KEY)

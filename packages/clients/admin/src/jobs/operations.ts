@@ -57,3 +57,21 @@ export const deleteJob = nodeOperation({
   route: 'DELETE /jobs/{job}',
   result: s.object({ deleted: s.string('The name of the job.') })
 })
+
+export const jobReader = s.object({
+  topic: s.string(),
+  job: s.string(),
+  kind: s.string('`sql` for a continuous query, or `connector`.')
+})
+
+export const listReaders = nodeOperation({
+  ...common,
+  name: 'readers of topics',
+  summary: 'Returns the jobs that read the topics, among those that the caller may see.',
+  route: 'POST /private/topic-readers',
+  isNew: true,
+  isReadOnly: true,
+  timeoutMs: 5000,
+  input: s.object({ topics: s.array(s.string()) }),
+  result: s.object({ readers: s.array(jobReader) })
+})

@@ -1,9 +1,11 @@
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import { responseText, type Cluster, ifAllowed, KafkaError, unknownTopic, unlessFailed } from '@gregor/client'
+import { gregorVersion, JOBS_LEVEL } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { DeleteTopicsApi } from '@gregor/protocol/messages/delete-topics'
 import { brokerValues } from '../brokers/broker-values.ts'
 import { configsOf, configsOfOne, resourceText } from '../configs/resources.ts'
+import { jobReader, listReaders } from '../jobs/operations.ts'
 import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
 import type { Session } from '../session.ts'
@@ -12,6 +14,14 @@ const DELETION_MS = 15_000
 
 const result = s.object({
   deleted: s.array(s.string()),
+  readers: s.optional(
+    s.nullable(
+      s.array(
+        jobReader,
+        'The queries and connectors that read the topics, if the caller may see them. Null if that could not be checked.'
+      )
+    )
+  ),
   undeletable: s.optional(
     s.object(
       { topics: s.array(s.string()), forMs: s.integer('How long the topics can still be restored.') },
@@ -37,7 +47,8 @@ export const deleteTopic = operation({
 })
 
 /** Deletes as many topics as possible in one request, and fails if any of them could not be deleted. */
-export async function deleteTopics({ cluster }: Session, names: readonly string[]): Promise<s.Infer<typeof result>> {
+export async function deleteTopics(session: Session, names: readonly string[]): Promise<s.Infer<typeof result>> {
+  const { cluster } = session
   const kept = await undeletable(cluster, names)
   const { responses } = await cluster.request(
     DeleteTopicsApi,
@@ -46,7 +57,7 @@ export async function deleteTopics({ cluster }: Session, names: readonly string[
   )
   const deleted = responses.filter(({ errorCode }) => errorCode === ErrorCode.NONE).map(({ name }) => name ?? '')
   const failed = responses.filter(({ errorCode }) => errorCode !== ErrorCode.NONE)
-  if (failed.length === 0) return { deleted, undeletable: kept }
+  if (failed.length === 0) return { deleted, readers: await readersOf(session, deleted), undeletable: kept }
   const failures = failed.map(({ name, errorCode, errorMessage }) =>
     errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
       ? unknownTopic(name ?? '').message
@@ -54,6 +65,14 @@ export async function deleteTopics({ cluster }: Session, names: readonly string[
   )
   const done = deleted.length === 0 ? '' : ` (deleted: ${deleted.join(', ')})`
   throw new KafkaError(`${failures.join('; ')}${done}`, { code: failed[0]!.errorCode })
+}
+
+/** Returns undefined if there are none. A cluster whose feature level is too low for jobs needs no admin port. */
+async function readersOf(session: Session, topics: readonly string[]): Promise<s.Infer<typeof result>['readers']> {
+  const broker = await unlessFailed(session.cluster.any())
+  if (broker !== undefined && (broker.features[gregorVersion.name] ?? 0) < JOBS_LEVEL) return undefined
+  const readers = (await unlessFailed(listReaders.run(session, { topics })))?.readers ?? null
+  return readers?.length === 0 ? undefined : readers
 }
 
 /** Returns the settings needed to recreate the topic. Configs are omitted if the caller is not allowed to read them. */

@@ -7,6 +7,7 @@ import { checkSelect } from '../syntax/check-select.ts'
 import { parseSelect } from '../syntax/parse.ts'
 import { replaceTopics } from '../syntax/topic-refs.ts'
 import { wantedFieldsOf } from '../syntax/wanted-fields.ts'
+import { knownSchemasOf } from '../tables/known-schemas.ts'
 import type { TableDefinition } from '../tables/table.ts'
 
 /** The search for a field that the sample lacks only reads records. */
@@ -22,6 +23,10 @@ export async function tablesOf(
   checkSelect(query)
   const { refs } = replaceTopics(query, [])
   const snapshots = await snapshotTopics(context, refs)
+  for (const [topic, snapshot] of snapshots) {
+    const knownSchemas = await knownSchemasOf(context, snapshot, select)
+    if (knownSchemas) snapshots.set(topic, { ...snapshot, table: { ...snapshot.table, knownSchemas } })
+  }
   const guesses = new Guesses({ context, limits: searchLimits }, snapshots, { refs, wanted: wantedFieldsOf(query) })
   const tables = await fitTables(database, select, guesses.tables)
   if ([...tables.values()].every(({ inferred }) => inferred === undefined)) return tables

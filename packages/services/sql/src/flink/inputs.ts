@@ -6,6 +6,7 @@ import type { AppendableDatabase } from '../engine/database.ts'
 import { quoteName } from '../engine/quote.ts'
 import { SqlError } from '../sql-error.ts'
 import type { Progress } from '../syntax/flink/relation.ts'
+import { isPayloadRow } from '../tables/column-schema.ts'
 import { RecordLoader } from '../tables/loader.ts'
 import { type PartitionRange, rangesOf } from '../tables/sample.ts'
 import { metadataColumns, type TableDefinition } from '../tables/table.ts'
@@ -25,7 +26,8 @@ export async function rangesIn(context: ClientContext, topic: string): Promise<P
  * Checks that the most recent records are plain JSON, and returns the columns that equal the record key in all of those
  * records.
  */
-export async function keyColumnsOf(context: ClientContext, { topic, columns }: TableDefinition): Promise<string[]> {
+export async function keyColumnsOf(context: ClientContext, table: TableDefinition): Promise<string[]> {
+  const { topic, columns } = table
   const ranges = await rangesIn(context, topic)
   const consumer = new Consumer(context, { readCommitted: true, endOf: ({ partition }) => ranges[partition]!.end })
   const starts = ranges.map((range) => ({ ...range, offset: Math.max(range.start, range.end - SAMPLE_OFFSETS) }))
@@ -37,6 +39,8 @@ export async function keyColumnsOf(context: ClientContext, { topic, columns }: T
       if (value[0] === 0 || headers.some((header) => header.key === '__value_schema_id'))
         throw untranslatable(`the values of ${topic}, which use the schema registry,`)
       const row = objectIn(value)
+      if (isPayloadRow(table) && row && 'schema' in row && 'payload' in row)
+        throw untranslatable(`the values of ${topic}, which carry a Kafka Connect schema,`)
       if (row !== undefined)
         names = (names ?? columns.map(({ name }) => name)).filter((name) => String(row[name]) === key?.toString())
     }

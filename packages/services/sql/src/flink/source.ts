@@ -15,7 +15,6 @@ import {
 const ROW_TIME = '`__time`'
 
 const metadata: Readonly<Record<string, string>> = {
-  _key: 'STRING',
   _partition: "INT METADATA FROM 'partition' VIRTUAL",
   _offset: "BIGINT METADATA FROM 'offset' VIRTUAL",
   _timestamp: "TIMESTAMP(3) METADATA FROM 'timestamp' VIRTUAL"
@@ -60,12 +59,19 @@ export class Source {
     const { topic, wholeValue, envelope, schemas, fields = [] } = table
     if (wholeValue !== undefined) throw untranslatable(`the values of ${topic}, which are not JSON objects,`)
     if (envelope !== undefined) throw untranslatable(`the Debezium events of ${topic}`)
-    if (schemas === 'registry') throw untranslatable(`the values of ${topic}, which use the schema registry,`)
+    if (schemas === 'registry' && !table.isDeclared)
+      throw untranslatable(`the values of ${topic}, which use the schema registry,`)
+    if (table.keyType === 'UUID') throw untranslatable(`the UUID keys of ${topic}`)
     if (fields.length > 0)
       throw untranslatable(`the renamed, defaulted or encoded field ${fields[0]!.names[0]} of ${topic}`)
     this.name = name
     this.table = table
     this.role = role
+  }
+
+  /** Flink's raw format reads numbers as Kafka's serializers write them. */
+  get keyType(): string {
+    return flinkType(this.table.keyType ?? 'VARCHAR')
   }
 
   /** Declares a column, and returns its quoted name. */
@@ -83,8 +89,8 @@ export class Source {
   }
 
   useMetadata(name: string): string {
-    if (!Object.hasOwn(metadata, name)) throw untranslatable(`the column ${name}`)
-    this.#stored.set(flinkName(name), metadata[name]!)
+    if (name !== '_key' && !Object.hasOwn(metadata, name)) throw untranslatable(`the column ${name}`)
+    this.#stored.set(flinkName(name), metadata[name] ?? this.keyType)
     return flinkName(name)
   }
 
@@ -114,7 +120,7 @@ export class Source {
   statements(settings: SourceSettings): string[] {
     const isTable = this.role === 'table'
     const watermark = this.#watermark(settings)
-    if (isTable) this.#stored.set('`_key`', 'STRING')
+    if (isTable) this.useMetadata('_key')
     // Flink would read the encoded bytes as the key, whereas Gregor decodes them.
     if (this.table.hasKeySchema === true && this.#stored.has('`_key`'))
       throw untranslatable(`the keys of ${this.table.topic}, which use the schema registry,`)

@@ -1,5 +1,5 @@
 import { err, ok } from '@gregor/base'
-import { nearestName } from '@gregor/config'
+import { nearestName, SQL_TABLE_KEY } from '@gregor/config'
 import { type Caller, HttpError, type HttpNode, permissions, topicConfigOf } from '@gregor/http'
 import { readRulesOf, registryOf, type ResolvedSchema } from '@gregor/registry'
 import { writerOf } from './continuous/stored-queries.ts'
@@ -44,10 +44,19 @@ function handlersFor(node: HttpNode, caller: Caller): HandlersOf<TableCalls> {
       )
       return {
         value: value?.source ?? null,
+        versions: value
+          ? registryOf(node)
+              .store.reader.state.versionsOf(value.subject)
+              .flatMap(({ id, guid }) => [id, guid])
+          : [],
         hasKeySchema: key !== undefined,
         declared: writer?.output.columns,
         build: writer?.build
       }
+    },
+    async 'sql.declaration'({ topic }) {
+      const isReadable = caller.may(permissions.topic.read, topic) && factsOf(node, topic) !== undefined
+      return (isReadable && topicConfigOf(node, topic)[SQL_TABLE_KEY]) || null
     },
     async 'sql.schema'({ tag, subject }) {
       try {

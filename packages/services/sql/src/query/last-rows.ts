@@ -2,7 +2,7 @@ import type { Database } from '../engine/database.ts'
 import { quoteName, quoteText } from '../engine/quote.ts'
 import { canBeLeftOut, changeColumns, hasKeySql, isLeftOutSql, leftOutAdvice } from '../tables/change-events.ts'
 import { isUnknown, type KeyedRecords, lastOfPartitions, newestOfKeys } from '../tables/last-values.ts'
-import type { TableDefinition } from '../tables/table.ts'
+import { keyColumnOf, type TableDefinition } from '../tables/table.ts'
 
 /** Each unknown value that a query reads advances this sequence. SQL has no other way to report besides its result. */
 const counterOf = (records: string): string => `${records}_unknown_values`
@@ -17,7 +17,7 @@ export function lastRowsOf(records: string, table: TableDefinition, names: reado
     isLeftOut: `__is_left_out_${index}`
   }))
   const keyed: KeyedRecords = {
-    key: '_key',
+    key: quoteName(keyColumnOf(table)),
     partition: '_partition',
     offset: '_offset',
     timestamp: '_timestamp',

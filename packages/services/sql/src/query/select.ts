@@ -8,7 +8,7 @@ import { parseSelect } from '../syntax/parse.ts'
 import { inspectionOf, replaceTopics } from '../syntax/topic-refs.ts'
 import { wantedFieldsOf } from '../syntax/wanted-fields.ts'
 import { ask } from '../tables/calls.ts'
-import { metadataColumns } from '../tables/table.ts'
+import { visibleMetadataOf } from '../tables/table.ts'
 import { bindSelect, type BoundSelect, explained } from './bound-select.ts'
 import type { QueryEngine } from './engine.ts'
 import { fitTables, trimmedFor } from './fit-tables.ts'
@@ -73,7 +73,7 @@ interface Run extends SelectOptions, ScanParts, BoundSelect {
 
 async function describe(run: Run, isTopic: boolean): Promise<void> {
   const described = await explained(run, run.select, () => run.db.rows<[string, string]>(run.select))
-  const hidden = isTopic ? metadataColumns.map(({ name, type }) => [name, type]) : []
+  const hidden = isTopic ? visibleMetadataOf(run.views[0]!.table).map(({ name, type }) => [name, type]) : []
   run.writer.setColumns(varchars('name', 'type'))
   await run.writer.writeValues([...described.map((row) => row.slice(0, 2)), ...hidden])
 }

@@ -16,6 +16,7 @@ import { RecordDecoder } from '../tables/decode/record-decoder.ts'
 import type { TopicSnapshot } from '../tables/describe.ts'
 import type { Findings } from '../tables/inferred/findings.ts'
 import type { PartitionRange } from '../tables/sample.ts'
+import { keyColumnOf } from '../tables/table.ts'
 import { limitErrors, type QueryLimits } from './limits.ts'
 import type { ScanReport } from './scan-report.ts'
 
@@ -76,7 +77,7 @@ export async function* scanTopic(
   const counted = (chunk: Chunk): Chunk => {
     report.recordsRead += chunk.rows
     const vectorOf = (name: string) => chunk.columns[columns.indexOf(name)]
-    if (options.isByKey && hasNull(vectorOf('_key'), vectorOf(changeColumns.isTruncation.name)))
+    if (options.isByKey && hasNull(vectorOf(keyColumnOf(table)), vectorOf(changeColumns.isTruncation.name)))
       report.warn(`Records of topic ${table.topic} that have no key were left out. history(…) includes them.`)
     return chunk
   }

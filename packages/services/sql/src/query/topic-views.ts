@@ -4,10 +4,10 @@ import { quoteName } from '../engine/quote.ts'
 import { SqlError } from '../sql-error.ts'
 import { scanBoundsOf, unbounded } from '../syntax/scan-bounds.ts'
 import type { TopicRef } from '../syntax/topic-refs.ts'
-import { changeColumnsOf } from '../tables/change-events.ts'
+import { hiddenColumnsOf } from '../tables/change-events.ts'
 import { snapshotTopic, type TopicSnapshot } from '../tables/describe.ts'
-import { latestOf } from '../tables/latest.ts'
-import { metadataColumns, type TableDefinition } from '../tables/table.ts'
+import { tableAs } from '../tables/latest.ts'
+import { metadataColumns, type TableDefinition, visibleMetadataOf } from '../tables/table.ts'
 import { type QueryEngine, SCAN_FUNCTION, type ScanSource } from './engine.ts'
 import type { Guesses } from './guesses.ts'
 import { createCounter, lastRowsOf, unknownValuesWarning } from './last-rows.ts'
@@ -23,7 +23,7 @@ export interface TopicView extends Pick<ScanOptions, 'isByKey'> {
 }
 
 const recordsOf = ({ name }: TopicView): string => `${name}_records`
-const columnsOf = ({ table }: TopicView): Column[] => [...table.columns, ...metadataColumns, ...changeColumnsOf(table)]
+const columnsOf = ({ table }: TopicView): Column[] => [...table.columns, ...metadataColumns, ...hiddenColumnsOf(table)]
 
 /** Metadata columns that the query does not mention are left out, so that PIVOT and NATURAL JOIN do not use them. */
 export const mentionedMetadata = (select: string): string[] =>
@@ -46,7 +46,7 @@ export async function snapshotTopics(
 
 export const viewsOf = (refs: readonly TopicRef[], tables: ReadonlyMap<string, TableDefinition>): TopicView[] =>
   refs.map(({ topic, mode, view: name }) => {
-    const table = mode === 'latest' ? latestOf(tables.get(topic)!) : tables.get(topic)!
+    const table = tableAs(tables.get(topic)!, mode)
     return { name, topic, table, isByKey: mode !== 'history' && table.isCompacted }
   })
 
@@ -58,12 +58,17 @@ export async function createViews(
 ): Promise<void> {
   for (const view of views) {
     const definitions = columnsOf(view).map(({ name, type }) => `${quoteName(name)} ${type}`)
-    const names = [...view.table.columns.map(({ name }) => name), ...metadata]
+    const visible = [
+      ...view.table.columns.map(({ name }) => ({ name, source: name })),
+      ...visibleMetadataOf(view.table).filter(({ name }) => metadata.includes(name))
+    ]
+    const names = [...new Set(visible.map(({ source }) => source))]
+    const items = visible.map(({ name, source }) => `${quoteName(source)} AS ${quoteName(name)}`)
     const source = view.isByKey ? lastRowsOf(recordsOf(view), view.table, names) : recordsOf(view)
     if (view.table.envelope) await db.run(createCounter(recordsOf(view)))
     const order = view.isReversed ? ' ORDER BY row_number() OVER () DESC' : ''
     await db.run(`CREATE TABLE ${recordsOf(view)} (${definitions.join(', ')});
-      CREATE VIEW ${view.name} AS SELECT ${names.map(quoteName).join(', ')} FROM ${source}${order}`)
+      CREATE VIEW ${view.name} AS SELECT ${items.join(', ')} FROM ${source}${order}`)
   }
 }
 

@@ -14,6 +14,8 @@ export interface TopicFacts {
 interface TopicSchemas {
   /** The newest version of the subject `TOPIC-value`. */
   readonly value: SchemaSource | null
+  /** The ids and GUIDs of all versions of that subject. */
+  readonly versions: readonly (number | string)[]
   readonly hasKeySchema: boolean
   /** The result columns of the continuous query that writes the topic, if there is one. */
   readonly declared?: readonly Column[] | undefined
@@ -28,6 +30,8 @@ export interface TableCalls {
   'sql.topics': (input: null) => (TopicFacts & { readonly name: string })[]
   'sql.topic': (input: { readonly topic: string }) => TopicFacts
   'sql.schemas': (input: { readonly topic: string }) => TopicSchemas
+  /** Returns the text of the topic's `Declaration`, if it has one and the caller may read the topic. */
+  'sql.declaration': (input: { readonly topic: string }) => string | null
   /** Returns the schema that a record refers to, or the reason why such a record cannot be decoded. */
   'sql.schema': (input: { readonly tag: SchemaTag; readonly subject: string }) => Result<SchemaSource, string>
 }

@@ -1,6 +1,6 @@
 import type { Column } from '../engine/database.ts'
 import { quoteName, quoteText } from '../engine/quote.ts'
-import type { TableDefinition } from './table.ts'
+import { keyColumnOf, type TableDefinition, typedKeyColumnsOf } from './table.ts'
 
 /** What a change event says besides its row. Queries cannot name these columns, because their names have a tab. */
 export const changeColumns = {
@@ -15,8 +15,11 @@ export const changeColumns = {
   leftOut: { name: '_change\tleft out', type: 'VARCHAR' }
 } as const
 
-export const changeColumnsOf = ({ envelope }: TableDefinition): Column[] =>
-  envelope === undefined ? [] : Object.values(changeColumns)
+/** The decoded columns of a table that queries cannot name. */
+export const hiddenColumnsOf = (table: TableDefinition): Column[] => [
+  ...typedKeyColumnsOf(table),
+  ...(table.envelope === undefined ? [] : Object.values(changeColumns))
+]
 
 /** Whether the values can be so large that PostgreSQL leaves them out of an update that does not change them. */
 export const canBeLeftOut = ({ type }: Column): boolean => /^(?:VARCHAR|BLOB|JSON|STRUCT|MAP)|]$/.test(type)
@@ -25,7 +28,7 @@ export const isLeftOutSql = (column: string): string =>
   `coalesce(contains(${quoteName(changeColumns.leftOut.name)}, ${quoteText(`\t${column}\t`)}), false)`
 
 /** The records that count for the last value of a key. */
-export const hasKeySql = ({ envelope }: TableDefinition): string =>
-  envelope === undefined ? '(_key IS NOT NULL)' : `(_key IS NOT NULL OR ${quoteName(changeColumns.isTruncation.name)})`
+export const hasKeySql = (table: TableDefinition): string =>
+  `(${quoteName(keyColumnOf(table))} IS NOT NULL${table.envelope ? ` OR ${quoteName(changeColumns.isTruncation.name)}` : ''})`
 
 export const leftOutAdvice = 'Set REPLICA IDENTITY FULL on the table, so that every update has all values.'

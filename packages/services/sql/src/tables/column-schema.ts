@@ -74,8 +74,13 @@ function scalarSchema(name: string, { schemas }: Pick<TableDefinition, 'schemas'
 export const withSchemaMember = perSchema((payload): Schema => ({
   type: 'struct',
   optional: false,
+  ...(payload.name !== undefined && { name: payload.name }),
   fields: [
     { name: 'schema', schema: anySchema },
     { name: 'payload', schema: payload }
   ]
 }))
+
+/** A declared table describes the payload of such a record, unless it has a column for it. */
+export const isPayloadRow = ({ isDeclared, columns }: TableDefinition): boolean =>
+  isDeclared === true && !columns.some(({ name }) => name === 'payload')

@@ -1,6 +1,8 @@
 import type { ChildContext } from '@gregor/runtime/child'
 import { ask, type TopicFacts } from './calls.ts'
 import { declaredColumns } from './columns.ts'
+import { storedDeclaration } from './declared/declaration.ts'
+import { declaredTable } from './declared/declared-table.ts'
 import { type PartitionRange, rangesOf } from './sample.ts'
 import { sampledColumns } from './sampled-columns.ts'
 import { schemaColumns } from './schema-columns.ts'
@@ -13,20 +15,29 @@ export interface TopicSnapshot {
   readonly ranges: readonly PartitionRange[]
 }
 
-/** Derives a topic's columns from its newest schema, or else from its last records. */
 export async function describeTable(context: ChildContext, topic: string): Promise<TableDefinition> {
   return (await snapshotTopic(context, topic)).table
 }
 
-export async function snapshotTopic(context: ChildContext, topic: string): Promise<TopicSnapshot> {
+/** The columns come from the query that writes the topic, its declaration, its newest schema, or its last records. */
+export async function snapshotTopic(
+  context: ChildContext,
+  topic: string,
+  { ignoresDeclaration = false } = {}
+): Promise<TopicSnapshot> {
   const facts = await ask(context, 'sql.topic', { topic })
   const { ranges, value, hasKeySchema, declared } = await rangesAndSchemas(context, topic, facts)
-  const known = declared ? declaredColumns(declared) : value && (await schemaColumns(context, value, ranges))
-  const columns = known ?? (await sampledColumns(context, topic, ranges))
+  const text = declared || ignoresDeclaration ? null : await ask(context, 'sql.declaration', { topic })
+  const declaration = text === null ? undefined : storedDeclaration(topic, text)
+  const known = declared ? declaredColumns(declared) : value ? await schemaColumns(context, value, ranges) : undefined
+  const columns = declaration
+    ? declaredTable(declaration, known)
+    : (known ?? (await sampledColumns(context, topic, ranges)))
+  const decodesKeys = hasKeySchema && declaration?.keyType === undefined
   return {
     facts,
     ranges,
-    table: { topic, isCompacted: facts.isCompacted, ...columns, ...(hasKeySchema && { hasKeySchema }) }
+    table: { topic, isCompacted: facts.isCompacted, ...columns, ...(decodesKeys && { hasKeySchema }) }
   }
 }
 

@@ -2,6 +2,10 @@ import { type Member, parseType, typeText } from '../engine/types.ts'
 import { withUniqueNames } from './columns.ts'
 import { type FieldMapping, mappingOf, type TableDefinition } from './table.ts'
 
+/** Returns the table that a query reads by `topic`, `latest(topic)` or `history(topic)`. */
+export const tableAs = (table: TableDefinition, mode: 'latest' | 'history' | undefined): TableDefinition =>
+  mode === 'latest' || (mode === undefined && table.isChangeLog === true) ? latestOf(table) : table
+
 /**
  * Returns the table that `latest(topic)` reads. If the values are Debezium change events, its columns are those of the
  * changed row, and a delete event counts as a tombstone.
@@ -9,7 +13,7 @@ import { type FieldMapping, mappingOf, type TableDefinition } from './table.ts'
 export function latestOf(table: TableDefinition): TableDefinition {
   const found = table.wholeValue === undefined && table.envelope === undefined ? findRow(table) : undefined
   if (found === undefined) return { ...table, isCompacted: true }
-  const { envelope, described, members } = found
+  const { envelope, members } = found
   if (members === undefined)
     return {
       ...table,
@@ -20,7 +24,7 @@ export function latestOf(table: TableDefinition): TableDefinition {
       fields: [{ path: ['after'], names: ['after'], guess: 'no-value' }]
     }
   const inner = (table.fields ?? [])
-    .filter(({ path }) => path.length > described.length && described.every((name, index) => path[index] === name))
+    .filter(({ path }) => path.length > envelope.length && envelope.every((name, index) => path[index] === name))
     .map((field) => ({ ...field, path: field.path.slice(envelope.length) }))
   // A member's name may collide with the name of a metadata column.
   const named = withUniqueNames(members, true)
@@ -37,8 +41,6 @@ export function latestOf(table: TableDefinition): TableDefinition {
 
 interface Row {
   readonly envelope: readonly string[]
-  /** The path of the field that has `members`. */
-  readonly described: readonly string[]
   /** Undefined if no event has shown a row yet. */
   readonly members: readonly Member[] | undefined
 }
@@ -50,12 +52,10 @@ function findRow(table: TableDefinition): Row | undefined {
   const event = payload ?? outer
   const has = (wanted: string): boolean => event.some(({ name }) => name === wanted)
   if (!has('op') || !(has('before') || has('source'))) return undefined
-  const prefix = payload ? ['payload'] : []
-  const envelope = [...prefix, 'after']
+  const envelope = payload ? ['payload', 'after'] : ['after']
+  const members = membersOf(event, 'after')
   // Retention or compaction may have left only delete events.
-  const field = mappingOf(table, envelope)?.guess === 'no-value' ? 'before' : 'after'
-  const members = membersOf(event, field)
-  return members || field === 'before' ? { envelope, described: [...prefix, field], members } : undefined
+  return members || mappingOf(table, envelope)?.guess === 'no-value' ? { envelope, members } : undefined
 }
 
 function membersOf(members: readonly Member[], wanted: string): readonly Member[] | undefined {

@@ -22,6 +22,7 @@ export interface PartitionRange {
 }
 
 export interface SampledValue {
+  readonly partition: number
   readonly value: Buffer
   readonly schemaHeader: Buffer | null | undefined
 }

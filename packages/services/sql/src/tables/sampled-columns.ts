@@ -1,7 +1,7 @@
-import { limitedJsonOf, type Schema, type TypedValue, type Value } from '@gregor/data'
+import { limitedJsonOf, type TypedValue } from '@gregor/data'
 import type { ChildContext } from '@gregor/runtime/child'
 import type { ValueColumns } from './columns.ts'
-import { codecCacheOf, decode } from './decode/schema-decoder.ts'
+import { branchOf, codecCacheOf, decode } from './decode/schema-decoder.ts'
 import { columnsOfMost, inferColumns } from './infer.ts'
 import { MAJORITY } from './inferred/kinds.ts'
 import { nanoFieldsOf } from './nano-fields.ts'
@@ -39,10 +39,4 @@ export async function sampledColumns(
   // After a bulk delete, only earlier change events show the columns.
   const earlier = await sampleValues(context, ranges, SAMPLE_RECORDS, (value) => !isEventWithoutRow(value))
   return inferColumns([...earlier.map(({ value }) => value), ...values])
-}
-
-/** A topic with several kinds of events often has their union as its schema. */
-function branchOf({ schema, value }: TypedValue): Schema {
-  if (schema?.type !== 'struct' || !schema.isUnion || value === null) return schema!
-  return schema.fields[(value as Value[]).findIndex((item) => item !== null)]!.schema
 }

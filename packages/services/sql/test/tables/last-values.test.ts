@@ -6,7 +6,7 @@ import { emptyTable } from '../../src/continuous/run/tables.ts'
 import { jsonObjectOf } from '../../src/engine/row-json.ts'
 import { DuckDatabase } from '../../src/io/duckdb.ts'
 import { createCounter, lastRowsOf, unknownValuesWarning } from '../../src/query/last-rows.ts'
-import { changeColumnsOf } from '../../src/tables/change-events.ts'
+import { hiddenColumnsOf } from '../../src/tables/change-events.ts'
 import { columnsOf } from '../../src/tables/columns.ts'
 import { inferColumns } from '../../src/tables/infer.ts'
 import { latestOf } from '../../src/tables/latest.ts'
@@ -34,7 +34,7 @@ const inferred = (...values: string[]): TableDefinition => ({
 
 async function queried(found: TableDefinition, list: string, records: readonly Stored[], schemas?: Schemas) {
   const table = latestOf(found)
-  const columns = [...table.columns, ...metadataColumns, ...changeColumnsOf(table)]
+  const columns = [...table.columns, ...metadataColumns, ...hiddenColumnsOf(table)]
   await db.run(`${emptyTable('records', columns)}; ${createCounter('records')}`)
   await new RecordLoader(contextOf(schemas), db, { table, into: 'records', columns }).load(records.map(sliceOf))
   const names = [...table.columns.map(({ name }) => name), '_key']

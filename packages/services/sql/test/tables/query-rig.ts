@@ -48,6 +48,8 @@ export async function viewOf(
   select: string,
   schemas?: readonly SchemaSource[]
 ) {
+  // A query that has stopped leaves its transaction open.
+  await db.run('ROLLBACK').catch(() => {})
   const plan = await planQuery(db, { kind: 'view', select }, new Map([[table.topic, table]]))
   const stepper = new Stepper(contextOf(schemas), db, {
     plan,

@@ -12,6 +12,8 @@ import {
   LONG_MAX
 } from '../config-key.ts'
 
+export const SQL_TABLE_KEY = 'gregor.sql.table'
+
 /** A list of replicas, in the format that kafka-reassign-partitions writes (KIP-73). */
 const throttledReplicas = (what: string): ReturnType<typeof listKey> =>
   listKey({
@@ -165,6 +167,11 @@ export const topicKeys = configKeys({
     defaultValue: [],
     own: true,
     doc: 'Topics on which a client needs Read permission too, in order to read this topic. A continuous query lists its inputs here on its topic for rejected records.'
+  }),
+  'gregor.sql.table': stringKey({
+    defaultValue: '',
+    own: true,
+    doc: 'The columns and options that CREATE TABLE has given the topic. Empty = SQL takes the columns from a schema or from the records.'
   }),
   'gregor.leader.racks': listKey({
     defaultValue: [],

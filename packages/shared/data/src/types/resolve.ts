@@ -91,7 +91,7 @@ class Resolution {
 
   #struct(writer: StructSchema, reader: StructSchema, path: readonly string[]): Convert {
     const getters = reader.fields.map((field): ((row: readonly Value[]) => Value) => {
-      const index = indexOf(field, writer.fields, reader.fields)
+      const index = fieldIndexIn(writer.fields, field, reader.fields)
       const source = index < 0 ? field.schema : writer.fields[index]!.schema
       const convert = this.resolve(source, field.schema, [...path, field.name])
       if (index >= 0) return (row) => convert(row[index] ?? null)
@@ -119,14 +119,20 @@ class Resolution {
   }
 }
 
-function indexOf({ name, aliases = [], number }: Field, written: readonly Field[], read: readonly Field[]): number {
+/** Finds the written field for one of the fields in `read`. Returns -1 if there is none. */
+export function fieldIndexIn(
+  written: readonly Field[],
+  { name, aliases = [], number }: Field,
+  read: readonly Field[]
+): number {
   const byNumber = number === undefined ? -1 : written.findIndex((field) => field.number === number)
   if (byNumber >= 0) return byNumber
   // A field that has moved to another number keeps its values, unless its old number belongs to another field now.
   const isTaken = (field: Field): boolean =>
     field.number !== undefined && read.some((one) => one.number === field.number)
   const indexes = [name, ...aliases].map((one) => written.findIndex((field) => field.name === one && !isTaken(field)))
-  return indexes.find((index) => index >= 0) ?? -1
+  // If the reader is older than the writer, only the writer knows that the field was renamed.
+  return indexes.find((index) => index >= 0) ?? written.findIndex((field) => field.aliases?.includes(name))
 }
 
 /** Returns the text that names an entry in the JSON of a map. */

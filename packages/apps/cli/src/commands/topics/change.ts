@@ -37,5 +37,11 @@ export async function remove(session: Session, names: readonly string[]): Promis
     (name) =>
       `For the next ${duration(forMs)}, \`gregor topics undelete ${name}\` can restore the records that are in the bucket.`
   )
-  return { json, text: [`deleted: ${json.deleted.join(', ')}`, ...hints].join('\n') }
+  const readers = json.readers?.map(
+    ({ topic, job, kind }) =>
+      `The ${kind === 'sql' ? 'continuous query' : kind} ${job} reads ${topic}. Check it with: gregor jobs describe ${job}`
+  )
+  const unchecked = 'Could not check whether queries or connectors read these topics. See: gregor jobs list'
+  const notes = json.readers === null ? [unchecked] : (readers ?? [])
+  return { json, text: [`deleted: ${json.deleted.join(', ')}`, ...notes, ...hints].join('\n') }
 }

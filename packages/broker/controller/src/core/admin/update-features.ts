@@ -22,6 +22,7 @@ import type { Outcome } from '../outcome.ts'
 import { SITES_LEVEL, whatNeedsSites } from '../sites/site-configs.ts'
 import type { ControllerState } from '../state.ts'
 import { LEFT_OUT_LEVEL, TIER_LEVEL, whatNeedsLeftOut, whatNeedsTier } from '../tier/tier-configs.ts'
+import { DECLARED_TABLES_LEVEL, whatNeedsDeclaredTables } from './declared-tables.ts'
 import { whatNeedsShareLimits } from './share-limits.ts'
 
 /** Kafka's FeatureUpdate.UpgradeType codes. */
@@ -120,6 +121,9 @@ function changeOf(state: ControllerState, update: FeatureUpdateKey): readonly Me
   if (needed !== undefined) return needed
   const leftOut = feature === gregorVersion && level < LEFT_OUT_LEVEL ? whatNeedsLeftOut(state) : undefined
   if (leftOut !== undefined) return leftOut
+  const declared =
+    feature === gregorVersion && level < DECLARED_TABLES_LEVEL ? whatNeedsDeclaredTables(state) : undefined
+  if (declared !== undefined) return declared
   const linked = feature === gregorVersion && level < LINK_LEVEL ? whatNeedsLinks(state) : undefined
   if (linked !== undefined) return linked
   const ofSites = feature === gregorVersion && level < SITES_LEVEL ? whatNeedsSites(state) : undefined

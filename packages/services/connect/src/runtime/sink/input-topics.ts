@@ -6,6 +6,19 @@ import type { AssignedPartition, TaskContext } from '../../kit/index.ts'
 
 type Topic = Pick<MetadataResponseTopic, 'name' | 'topicId' | 'errorCode'> & { readonly partitions: readonly unknown[] }
 
+/** Returns a test for the topics that a sink reads, or what is wrong with `regex`. */
+export function selectionOf(
+  names: readonly string[],
+  regex: string,
+  deadLetters: string | undefined
+): ((name: string) => boolean) | string {
+  if (names.length > 0) return (name) => names.includes(name)
+  const pattern = compilePattern(regex)
+  return typeof pattern === 'string'
+    ? pattern
+    : (name) => pattern(name) && name !== deadLetters && !name.startsWith('__')
+}
+
 /**
  * Decides which partitions a sink's task reads. Adding topics or partitions never moves a partition to another task.
  */
@@ -20,13 +33,13 @@ export class InputTopics {
 
   constructor({ config, task, taskCount }: Pick<TaskContext, 'config' | 'task' | 'taskCount'>) {
     const names = [...new Set(config.list('topics'))]
-    const pattern = names.length > 0 ? undefined : compilePattern(config.string('topics.regex'))
-    if (typeof pattern === 'string') throw new Error(`topics.regex is not valid: ${pattern}.`)
     const deadLetters = config.optional('errors.deadletterqueue.topic.name')
-    this.names = pattern === undefined ? names : null
+    const selects = selectionOf(names, config.optional('topics.regex') ?? '', deadLetters)
+    if (typeof selects === 'string') throw new Error(`topics.regex is not valid: ${selects}.`)
+    this.names = names.length > 0 ? names : null
     this.#nameIndexes = new Map(names.map((name, index) => [name, index]))
     this.#task = { task, taskCount }
-    this.#selects = (name) => pattern === undefined || (pattern(name) && name !== deadLetters && !name.startsWith('__'))
+    this.#selects = selects
   }
 
   /** The listed topics that do not exist yet. */

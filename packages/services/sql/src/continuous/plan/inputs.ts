@@ -1,6 +1,6 @@
 import { unsupported } from '../../syntax/analysis/relation.ts'
-import { changeColumnsOf } from '../../tables/change-events.ts'
-import { escapedKeyColumn, metadataColumns, type TableDefinition } from '../../tables/table.ts'
+import { hiddenColumnsOf } from '../../tables/change-events.ts'
+import { escapedKeyColumn, keyColumnOf, metadataColumns, type TableDefinition } from '../../tables/table.ts'
 import type { PlanInput } from './plan.ts'
 
 /** What the stages require of one topic. */
@@ -18,7 +18,7 @@ export class Input {
     this.table = table
     this.role = role
     this.stepTable = stepTable
-    if (role === 'table') this.used.add('_key').add('_value')
+    if (role === 'table') this.used.add('_key').add(keyColumnOf(table)).add('_value')
   }
 
   setEventTime(time: string, isLate: string | undefined): void {
@@ -36,7 +36,7 @@ export class Input {
       table,
       role,
       stepTable,
-      columns: [...table.columns, ...metadataColumns, escapedKeyColumn, ...changeColumnsOf(table)].filter(({ name }) =>
+      columns: [...table.columns, ...metadataColumns, escapedKeyColumn, ...hiddenColumnsOf(table)].filter(({ name }) =>
         this.used.has(name)
       ),
       ...(this.readsVersions && { readsVersions: true }),

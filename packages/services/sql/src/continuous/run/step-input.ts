@@ -4,6 +4,7 @@ import type { AppendableDatabase } from '../../engine/database.ts'
 import { quoteName } from '../../engine/quote.ts'
 import { hasKeySql, leftOutAdvice } from '../../tables/change-events.ts'
 import { RecordLoader } from '../../tables/loader.ts'
+import { typedKeyColumnsOf } from '../../tables/table.ts'
 import { PREVIOUS_WATERMARK } from '../plan/fragments.ts'
 import type { PlanInput } from '../plan/plan.ts'
 import { CLOCK_ERROR_MS_MAX, RECENT_RECORDS, type SeenTimes } from './event-times.ts'
@@ -41,7 +42,8 @@ export class StepInput {
     const reads = (wanted: string): boolean => columns.some(({ name }) => name === wanted)
     const used = table.columns.filter(({ name }) => reads(name))
     // A query that reads `_error` handles bad records itself. Otherwise only the columns that it reads must be valid.
-    this.#rejectsUnreadable = used.length > 0 && !reads('_error')
+    this.#rejectsUnreadable =
+      (used.length > 0 || typedKeyColumnsOf(table).some(({ name }) => reads(name))) && !reads('_error')
     const checkedTable = this.#rejectsUnreadable ? { ...table, columns: used } : table
     this.#loader = new RecordLoader(context, database, { table: checkedTable, into: stepTable, columns })
     this.#database = database

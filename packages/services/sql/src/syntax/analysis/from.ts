@@ -1,6 +1,6 @@
 import { SqlError } from '../../sql-error.ts'
-import { latestOf } from '../../tables/latest.ts'
-import { metadataColumns } from '../../tables/table.ts'
+import { tableAs } from '../../tables/latest.ts'
+import { metadataColumns, typedKeyColumnsOf, visibleMetadataOf } from '../../tables/table.ts'
 import { columnRef } from '../build.ts'
 import { type TopicUse, topicUseOf } from '../topics.ts'
 import type { Join, Query, TableFunction, TableRef } from '../tree.ts'
@@ -58,14 +58,21 @@ function scan(
 ): Source {
   const found = analyzer.tables.get(topic)
   if (!found) throw new SqlError('not-found', `The topic ${topic} does not exist.`, from.query_location)
-  const table = mode === 'latest' ? latestOf(found) : found
-  const columns = [...table.columns, ...metadataColumns].map(({ name, type }, index) => ({
-    name,
-    id: analyzer.addColumn(type, name),
-    isHidden: index >= table.columns.length
-  }))
+  const table = tableAs(found, mode)
+  const columns = [
+    ...[...table.columns, ...metadataColumns].map(({ name, type }) => ({ name, id: analyzer.addColumn(type, name) })),
+    ...typedKeyColumnsOf(table).map(({ name, type }) => ({ name, id: analyzer.addColumn(type, '_key') }))
+  ]
+  const visible = [
+    ...columns.slice(0, table.columns.length).map((column) => ({ ...column, isHidden: false })),
+    ...visibleMetadataOf(table).map(({ name, source }) => ({
+      name,
+      id: columns.find((column) => column.name === source)!.id,
+      isHidden: true
+    }))
+  ]
   const relation = { kind: 'scan', table, isLatest: table.isCompacted && mode !== 'history', columns } as const
-  return { relation, scope: scopeOf(from.alias || topic, columns, from.column_name_alias) }
+  return { relation, scope: scopeOf(from.alias || topic, visible, from.column_name_alias) }
 }
 
 async function analyzeWindows(analyzer: Analyzer, call: TableFunction, subqueries: Subqueries): Promise<Source> {

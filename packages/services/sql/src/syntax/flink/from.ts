@@ -11,7 +11,7 @@ import {
 import { Source, windowTimestamp } from '../../flink/source.ts'
 import { SqlError } from '../../sql-error.ts'
 import { latestOf } from '../../tables/latest.ts'
-import { metadataColumns } from '../../tables/table.ts'
+import { visibleMetadataOf } from '../../tables/table.ts'
 import { sqlOfExpression } from '../parse.ts'
 import type { Expression, FunctionCall } from '../tree.ts'
 import { timestampOfText } from '../window-sql.ts'
@@ -28,21 +28,26 @@ export function topicRelation(context: Context, topic: string, label: string, re
     context.tables.get(topic) ??
     [...context.tables.values()].find((table) => table.topic.toLowerCase() === topic.toLowerCase())
   if (described === undefined) throw new SqlError('not-found', `There is no topic ${topic}.`)
-  const isTable = reading === 'latest' || (reading === 'default' && described.isCompacted)
+  const isTable =
+    reading === 'latest' || (reading === 'default' && (described.isCompacted || described.isChangeLog === true))
   const table = isTable ? latestOf(described) : described
   const { sources } = context.findings
   const source = new Source(`${table.topic}_${sources.length + 1}`, table, isTable ? 'table' : 'stream')
   sources.push(source)
   const alias = newAlias(context)
-  const fields = [...table.columns, ...metadataColumns].map(({ name, type }, index): Field => ({
-    table: label,
-    name,
-    isHidden: index >= table.columns.length,
-    value: () => {
-      const column = source.use({ name, type })
-      return { sql: `${alias}.${column}`, type, origin: { source, name, column, shiftMs: 0 } }
-    }
-  }))
+  const own = table.columns.map((column) => ({ ...column, source: column.name }))
+  const fields = [...own, ...visibleMetadataOf(table)].map(
+    ({ name: visible, type, source: decoded }, index): Field => ({
+      table: label,
+      name: visible,
+      isHidden: index >= table.columns.length,
+      value: () => {
+        const name = visible === '_timestamp' ? decoded : visible
+        const column = source.use({ name, type })
+        return { sql: `${alias}.${column}`, type, origin: { source, name, column, shiftMs: 0 } }
+      }
+    })
+  )
   const carried = isTable ? {} : recordColumns(context, source, alias)
   return {
     sql: `${flinkName(source.name)} AS ${alias}`,
@@ -58,6 +63,7 @@ export function topicRelation(context: Context, topic: string, label: string, re
 function recordColumns({ kind, progress }: Context, source: Source, alias: string): Carried {
   const column = (name: string): string => `${alias}.${source.useMetadata(name)}`
   if (kind === 'view') return { timestamp: column('_timestamp') }
+  if (source.keyType !== 'STRING') throw untranslatable(`a stream that copies the binary keys of ${source.table.topic}`)
   const offsets = progress?.offsets.get(source.table.topic)
   const isNew = offsets && { is_new: `(${column('_offset')} >= ${source.offsetIn(offsets, `${alias}.`)})` }
   return { key: column('_key'), timestamp: column('_timestamp'), ...isNew }

@@ -154,7 +154,7 @@ function lookupJoin(sides: Sides): Joined {
     )
   }
   table.isInLookup = true
-  const byKey = `CAST(${link.left.sql} AS STRING) = ${right.alias}.${table.useMetadata('_key')}`
+  const byKey = `CAST(${link.left.sql} AS ${table.keyType}) = ${right.alias}.${table.useMetadata('_key')}`
   markEventTime(time, 'a lookup')
   return { sql: temporalJoin(sides, table, time.sql, [byKey, ...conditions]), carried: left.carried }
 }

@@ -67,8 +67,9 @@ export class ChangeReader {
    * columns. Returns undefined if it had none.
    */
   withoutPlaceholders(start: number, end: number): Buffer | undefined {
-    const { placeholders } = this.#event
-    if (placeholders.length === 0) return undefined
+    const { placeholders, hasSchema } = this.#event
+    // Beside a Kafka Connect schema, a placeholder has the type of its field, which may not allow null.
+    if (placeholders.length === 0 || hasSchema) return undefined
     const copy = Buffer.from(this.#cursor.bytes.subarray(start, end))
     for (const found of placeholders)
       copy.fill(' ', found.start - start, found.end - start).write('null', found.start - start)
@@ -101,6 +102,7 @@ export class ChangeReader {
     const event = this.#event
     if (name === 'payload') this.#fields(this.#readEventField)
     else if (name === 'after' && this.#columns.size > 0) this.#fields(this.#readRowField)
+    else if (name === 'schema') event.hasSchema = this.#cursor.peek() === OPEN_OBJECT
     else if (name === 'source') this.#fields(this.#readSourceField)
     else if (name === 'op' && this.#cursor.peek() === QUOTE) event.op = this.#cursor.text()
     else if (name === 'ts_ms') event.timeMs = this.#count()
@@ -132,6 +134,7 @@ export class ChangeReader {
 
 interface Event {
   op?: string
+  hasSchema?: boolean
   timeMs?: number | undefined
   micros?: number | undefined
   position?: number | undefined

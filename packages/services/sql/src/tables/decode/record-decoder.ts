@@ -15,14 +15,16 @@ import type { ChildContext } from '@gregor/runtime/child'
 import type { PayloadCodec } from '@gregor/schemas/engine'
 import { type Chunk, CHUNK_ROWS_MAX } from '../../engine/chunk.ts'
 import type { Findings } from '../inferred/findings.ts'
-import { escapedKeyColumn, type TableDefinition } from '../table.ts'
+import { escapedKeyColumn, keyColumnOf, type TableDefinition } from '../table.ts'
 import { ChangeReader } from './change-reader.ts'
 import { earlierJsonOf } from './earlier-json.ts'
 import { HeadersVector } from './headers-vector.ts'
 import { BACKSLASH, QUOTE } from './json-cursor.ts'
 import { setPrintable } from './printable.ts'
 import { RowReader } from './row-reader.ts'
-import { codecCacheOf, decode, type Decoded, schemaHeaderNames } from './schema-decoder.ts'
+import { codecCacheOf, decode, type Decoded, schemaHeaderNames, writerOf } from './schema-decoder.ts'
+import { readsOf, SchemaGuard } from './schema-guard.ts'
+import { TypedKeys } from './typed-keys.ts'
 import { StringVector, Vector } from './vector.ts'
 
 const CHUNK_BYTES_MAX = 2 << 20
@@ -63,6 +65,8 @@ export class RecordDecoder {
   readonly #options: DecoderOptions
   readonly #rowReader: RowReader | undefined
   readonly #changes: ChangeReader | undefined
+  readonly #guard: SchemaGuard | undefined
+  readonly #typedKeys: TypedKeys | undefined
   readonly #codecs: CodecCache<PayloadCodec>
   /** The subjects of the keys and the values, if they are decoded. */
   readonly #subjects: Readonly<Record<'key' | 'value', string | undefined>>
@@ -71,7 +75,7 @@ export class RecordDecoder {
   #bytes = 0
 
   constructor(context: Pick<ChildContext, 'call'>, options: DecoderOptions) {
-    const { table, columns } = options
+    const { table, columns, findings } = options
     const has = (name: string): boolean => columns.includes(name)
     const ifUsed = <Kind extends Vector>(name: string, vector: Kind): Kind | undefined =>
       has(name) ? vector : undefined
@@ -81,9 +85,14 @@ export class RecordDecoder {
       has('_error') ||
       has('_value') ||
       table.columns.some(({ name }) => has(name))
+    const { knownSchemas } = table
+    const reads = knownSchemas && readsOf(knownSchemas, has)
     this.#options = options
-    this.#rowReader = parsesValues ? new RowReader(table, has, options.findings) : undefined
+    this.#rowReader = parsesValues ? new RowReader(table, has, findings, reads) : undefined
     this.#changes = table.envelope && new ChangeReader(table)
+    this.#guard = reads && new SchemaGuard(table, knownSchemas, reads)
+    const { keyType = 'VARCHAR' } = table
+    this.#typedKeys = keyType === 'VARCHAR' ? undefined : ifUsed(keyColumnOf(table), new TypedKeys(keyType))
     this.#codecs = codecCacheOf(context, table.isBare)
     this.#subjects = {
       key: table.hasKeySchema && has('_key') ? `${table.topic}-key` : undefined,
@@ -126,7 +135,7 @@ export class RecordDecoder {
     const { table, columns } = this.#options
     const values = this.#rowReader?.take(rows)
     const changes = this.#changes?.take(rows)
-    const metadata: Record<string, Vector | undefined> = this.#metadata
+    const metadata: Record<string, Vector | undefined> = { [keyColumnOf(table)]: this.#typedKeys, ...this.#metadata }
     const vectorOf = (name: string) =>
       values?.[table.columns.findIndex((column) => column.name === name)] ??
       changes?.get(name) ??
@@ -168,7 +177,16 @@ export class RecordDecoder {
         setTimestamp(timestamps, row, isAppendTime ? header.maxTimestamp : header.baseTimestamp + record.timestampDelta)
       headers?.setHeaders(row, bytes, record)
       this.#setKey(row, bytes, record, key)
-      const problem = this.#setValue(row, bytes, record, value)
+      const { keyStart, keyBytes } = record
+      const keyProblem =
+        keyBytes < 0 ? undefined : this.#typedKeys?.setKey(row, bytes.subarray(keyStart, keyStart + keyBytes))
+      let problem = this.#setValue(row, bytes, record, value)
+      if (this.#guard !== undefined && record.valueBytes >= 0) {
+        const writer = value?.ok ? writerOf(opened!, value.value) : opened ? undefined : this.#rowReader?.carried
+        problem =
+          (writer && this.#guard.check(writer, { partition: range.partition, offset, opened, problem })) ?? problem
+      }
+      problem ??= keyProblem
       if (problem === undefined) continue
       errors?.setText(row, problem)
       this.#options.onBadRecord(range.partition, offset, problem)
@@ -214,14 +232,13 @@ export class RecordDecoder {
     const end = json ? json.length : start + record.valueBytes
     const isUndecodable = decoded?.ok === false && wholeValue !== 'text'
     const op = isUndecodable ? undefined : this.#changes?.read(row, bytes, start, end)
-    if (op === 't') this.#metadata._key?.setNull(row)
+    if (op === 't') for (const keys of [this.#metadata._key, this.#typedKeys]) keys?.setNull(row)
     if (op === 't' || op === 'd') return undefined
     let problem: string | undefined
     if (isUndecodable) problem = `the value cannot be decoded: ${decoded.error}`
     else if (typed && schemas === 'registry') problem = reader.readTyped(row, typed)
     else {
-      // In Kafka Connect's JSON, a placeholder has the type of its field, which may not allow null.
-      const blanked = schemas === 'connect' ? undefined : this.#changes?.withoutPlaceholders(start, end)
+      const blanked = this.#changes?.withoutPlaceholders(start, end)
       problem = blanked ? this.#readJson(row, blanked, 0, blanked.length) : this.#readJson(row, bytes, start, end)
     }
     const { _value: values } = this.#metadata

@@ -1,8 +1,8 @@
-import type { TypedValue, Value } from '@gregor/data'
+import { mayBeEnvelope, type Schema, type TypedValue, type Value } from '@gregor/data'
 import type { VectorData } from '../../engine/chunk.ts'
 import { absent } from '../column-schema.ts'
 import type { Findings } from '../inferred/findings.ts'
-import type { TableDefinition } from '../table.ts'
+import type { Reads, TableDefinition } from '../table.ts'
 import type { ColumnReader } from './column-reader.ts'
 import { CLOSE_OBJECT, invalidJson, JsonCursor, OPEN_OBJECT } from './json-cursor.ts'
 import { readerFor } from './nested-readers.ts'
@@ -20,7 +20,7 @@ export class RowReader {
   readonly #cursor = new JsonCursor()
   readonly #resolver: RowResolver
 
-  constructor(table: TableDefinition, isKept: (column: string) => boolean, findings?: Findings) {
+  constructor(table: TableDefinition, isKept: (column: string) => boolean, findings?: Findings, reads?: Reads) {
     const { type, path } = rowTypeOf(table)
     this.#table = table
     this.#keepsText = table.columns.some(({ name }) => isKept(name))
@@ -28,12 +28,17 @@ export class RowReader {
       table.wholeValue === 'text' && path.length > 0
         ? new StringVector()
         : readerFor(type, path, { table, isKept, findings })
-    this.#resolver = new RowResolver(table)
+    this.#resolver = new RowResolver(table, reads)
   }
 
   /** Whether the last value may need wider columns than the inferred ones. */
   get isMisfit(): boolean {
     return this.#cursor.isMisfit
+  }
+
+  /** The type of the value that `read` got last, if it carried one. */
+  get carried(): Schema | undefined {
+    return this.#resolver.carried
   }
 
   /** Like `read`, for a value that was decoded with its own schema. */
@@ -53,8 +58,10 @@ export class RowReader {
       return undefined
     }
     if (this.#table.wholeValue !== undefined && this.#table.columns.length === 0) return undefined
-    const resolved =
-      this.#table.schemas === 'connect' ? this.#resolver.resolveJson(bytes.subarray(start, end)) : undefined
+    this.#resolver.carried = undefined
+    const { schemas, isDeclared } = this.#table
+    const mayHaveSchema = schemas === 'connect' || (isDeclared === true && mayBeEnvelope(bytes.subarray(start, end)))
+    const resolved = mayHaveSchema ? this.#resolver.resolveJson(bytes.subarray(start, end)) : undefined
     if (resolved !== undefined) return this.#write(row, resolved)
     cursor.reset(bytes, start, end)
     try {

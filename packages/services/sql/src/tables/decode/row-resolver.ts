@@ -10,8 +10,8 @@ import {
   type Value
 } from '@gregor/data'
 import { parseType, type SqlType } from '../../engine/types.ts'
-import { absent, schemaOfColumn, withSchemaMember } from '../column-schema.ts'
-import type { TableDefinition } from '../table.ts'
+import { absent, isPayloadRow, schemaOfColumn, withSchemaMember } from '../column-schema.ts'
+import { forMessage, type Reads, type TableDefinition } from '../table.ts'
 import { wrongType } from './column-reader.ts'
 import { writtenJsonOf } from './earlier-json.ts'
 
@@ -19,12 +19,20 @@ import { writtenJsonOf } from './earlier-json.ts'
 export class RowResolver {
   /** Describes the first field of the last value that did not fit its column. */
   problem: string | undefined
+  /** The type of the last value that carried a Kafka Connect schema. */
+  carried: Schema | undefined
   readonly #table: TableDefinition
   readonly #reader: Schema
+  readonly #reads: Reads
+  readonly #isPayloadRow: boolean
   readonly #resolverOf = perSchema((writer) => this.#compile(writer))
-  readonly #envelopes = new EnvelopeReader({ onMismatch: (path, json) => this.#report(['payload', ...path], json) })
+  readonly #envelopes = new EnvelopeReader({
+    onMismatch: (path, json) => this.#report(this.#isPayloadRow ? path : ['payload', ...path], json)
+  })
 
-  constructor(table: TableDefinition) {
+  constructor(table: TableDefinition, reads: Reads = () => true) {
+    this.#reads = reads
+    this.#isPayloadRow = isPayloadRow(table)
     this.#table = table
     this.#reader = readerOf(table)
   }
@@ -40,7 +48,9 @@ export class RowResolver {
     this.problem = undefined
     try {
       const { schema, value, schemaText } = this.#envelopes.read(bytes) ?? {}
-      return schema ? this.#rowOf(withSchemaMember(schema), [schemaText!, value!]) : undefined
+      if (!schema) return undefined
+      this.carried = this.#isPayloadRow ? schema : withSchemaMember(schema)
+      return this.#rowOf(this.carried, this.#isPayloadRow ? value! : [schemaText!, value!])
     } catch (error) {
       if (!(error instanceof RecordError)) throw error
       return undefined
@@ -62,13 +72,8 @@ export class RowResolver {
   }
 
   #compile(writer: Schema): (value: Value) => Value {
-    const { fields = [], message, isBare, schemas } = this.#table
-    // The field numbers of another Protobuf message mean something else.
-    const reader =
-      message === undefined || message === writer.name
-        ? this.#reader
-        : readerOf({ ...this.#table, fields: fields.map((field) => ({ ...field, number: undefined })) })
-    return resolver(writer, reader, {
+    const { isBare, schemas } = this.#table
+    return resolver(writer, readerOf(forMessage(this.#table, writer.name)), {
       // Release 0.3.0 read the same times as microseconds. Any other time that would lose digits is a bad record.
       truncatesTimes: ({ type, name }) =>
         isBare === true || type === 'struct' || (type === 'string' && (schemas === 'connect' || name === undefined)),
@@ -78,10 +83,15 @@ export class RowResolver {
     })
   }
 
-  /** A field that has no column is not a problem. */
+  /** A field that has no column, or that the query does not read, is not a problem. */
   #report(path: readonly string[], json: string, reader = schemaAt(this.#reader, path)): void {
-    if (reader === undefined) return
-    const name = path.slice(this.#table.envelope?.length ?? 0).join('.')
+    const own = path.slice(this.#table.envelope?.length ?? 0)
+    // `own` has the names of fields, which are not always those of the columns.
+    const isRenamed =
+      this.#table.wholeValue !== undefined ||
+      this.#table.fields?.some(({ path, names }) => names[0] !== path.at(-1) && own.includes(names[0]!))
+    if (reader === undefined || (own.length > 0 && isRenamed !== true && !this.#reads(own))) return
+    const name = own.join('.')
     this.problem ??= wrongType(name || (this.#table.wholeValue ? 'value' : 'the value'), reader.doc!, Buffer.from(json))
   }
 }

@@ -5,9 +5,11 @@ import {
   type jsonOf,
   type Opened,
   RecordError,
+  type Schema,
   schemaHeaders,
   tagName,
-  type TypedValue
+  type TypedValue,
+  type Value
 } from '@gregor/data'
 import type { ChildContext } from '@gregor/runtime/child'
 import type { PayloadCodec } from '@gregor/schemas/engine'
@@ -48,4 +50,23 @@ export function decode(opened: Opened<PayloadCodec>, print: typeof jsonOf | unde
     if (!(error instanceof RecordError)) throw error
     return err(`it does not match schema ${tagName(tag)}: ${error.message}`)
   }
+}
+
+/** A topic with several kinds of events often has their union as its schema. */
+export function branchOf({ schema, value }: TypedValue): Schema {
+  if (schema?.type !== 'struct' || !schema.isUnion || value === null) return schema!
+  return schema.fields[(value as Value[]).findIndex((item) => item !== null)]!.schema
+}
+
+const jsonSchemas = new WeakMap<PayloadCodec, Schema | undefined>()
+
+/** Returns the type that a value was written with. */
+export function writerOf(opened: Opened<PayloadCodec>, { typed }: Decoded): Schema | undefined {
+  if (typed !== undefined || opened.kind === 'failed') return typed && branchOf(typed)
+  const { codec } = opened
+  if (!jsonSchemas.has(codec)) {
+    const found = codec.schemaOf()
+    jsonSchemas.set(codec, found.ok ? found.value : undefined)
+  }
+  return jsonSchemas.get(codec)
 }

@@ -2,6 +2,7 @@ import { quoteName, quoteText } from '../../../engine/quote.ts'
 import type { Id, Scan } from '../../../syntax/analysis/relation.ts'
 import { canBeLeftOut, changeColumns, hasKeySql, isLeftOutSql } from '../../../tables/change-events.ts'
 import { isUnknown, type KeyedRecords, lastOfPartitions, newestOfKeys } from '../../../tables/last-values.ts'
+import { keyColumnOf } from '../../../tables/table.ts'
 import type { PlanBuilder } from '../builder.ts'
 import type { Input } from '../inputs.ts'
 import { derived, mapFlow, type Stage, union, without } from '../stage.ts'
@@ -15,7 +16,11 @@ import { idOf, select } from './scan.ts'
  */
 export function lastValuesOf(plan: PlanBuilder, scan: Scan): Stage {
   const input = plan.inputs.of(scan.table, 'table')
-  const [timestamp, key, partition] = [idOf(scan, '_timestamp'), idOf(scan, '_key'), idOf(scan, '_partition')]
+  const [timestamp, key, partition] = [
+    idOf(scan, '_timestamp'),
+    idOf(scan, keyColumnOf(scan.table)),
+    idOf(scan, '_partition')
+  ]
   return {
     ...derived,
     isUpdating: true,

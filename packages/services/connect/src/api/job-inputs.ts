@@ -1,0 +1,15 @@
+import type { StoredJob } from '@gregor/jobs'
+import type { ConnectorJob } from '../config/index.ts'
+import { selectionOf } from '../runtime/sink/input-topics.ts'
+
+/** Returns a test for the topics that a connector reads. */
+export function inputsOf({ connector, config }: StoredJob): (topic: string) => boolean {
+  if (connector?.type !== 'sink') return () => false
+  const {
+    topics = '',
+    'topics.regex': regex = '',
+    'errors.deadletterqueue.topic.name': deadLetters
+  } = (config as ConnectorJob).config
+  const selects = selectionOf(topics.match(/[^\s,]+/g) ?? [], regex, deadLetters)
+  return typeof selects === 'string' ? () => false : selects
+}
