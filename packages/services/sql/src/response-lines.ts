@@ -14,6 +14,12 @@ export interface QueryProgress {
   readonly lastRejection?: string
 }
 
+/**
+ * The outcome of VERIFY. A view is `unconfirmed` if rows differ but may be right, for example because input has expired.
+ * It is `repairing` if the repair had not finished when the statement returned.
+ */
+export type Verdict = 'equal' | 'different' | 'unconfirmed' | 'repairing' | 'repaired'
+
 export interface QuerySummary {
   readonly rows: number
   readonly recordsRead: number
@@ -24,6 +30,11 @@ export interface QuerySummary {
   readonly warnings: readonly string[]
   /** The outcome of a statement that returns no rows, such as "Created the stream big_bids." */
   readonly message?: string
+  /** For VERIFY and a dry run: the number of rows of the SELECT, and how the view differs from them. */
+  readonly differences?: Readonly<Record<'rows' | 'missing' | 'changed' | 'extra', number>>
+  /** These two are only for VERIFY. */
+  readonly verdict?: Verdict
+  readonly rejectedRecords?: number
   readonly elapsedMs: number
 }
 

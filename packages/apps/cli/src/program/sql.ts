@@ -19,6 +19,12 @@ export function addSql(program: Command): void {
     .option('--file <file>', 'read the statements from this file')
     .addOption(new Option('--csv', 'print CSV with a header line').conflicts('json'))
     .option('-f, --follow', 'keep updating the result of the last statement until Ctrl-C')
+    .addOption(
+      new Option(
+        '--dry-run',
+        'change nothing, and show what each CREATE would do, including the rows that it would write'
+      ).conflicts('follow')
+    )
     .addOption(adminOption())
     .action(
       clusterAction(async () => {
@@ -30,6 +36,16 @@ export function addSql(program: Command): void {
       })
     )
   acceptLeadingComment(run)
+  clusterCommand(
+    sql,
+    'verify',
+    'compare a materialized view with its SELECT; exits with 1 unless they are equal or repaired'
+  )
+    .argument('<name>', 'the materialized view')
+    .option('--repair', 'if rows differ, compute the view again and write those rows')
+    .option('--accept-loss', 'with --repair: repair even if the view loses what it has counted from expired input')
+    .addOption(adminOption())
+    .action(clusterAction(async () => (await import('../commands/sql/verify.ts')).verify))
   clusterCommand(sql, 'flink', 'print a continuous query as Flink SQL, or hand it over to Apache Flink')
     .argument('<name>', 'the continuous query; with --select, the output topic')
     .option('--gateway <url>', "pause the query, and submit the job to Flink's SQL gateway at this URL")

@@ -1,5 +1,5 @@
 import { itemsOf, plural } from '@gregor/base/format'
-import type { QueryFailure, QueryProgress, ResponseLine } from '../response-lines.ts'
+import type { QueryFailure, QueryProgress, QuerySummary, ResponseLine } from '../response-lines.ts'
 
 /** The JSON text of each value. Parsing the values would round 64-bit integers and decimals. */
 export type Row = readonly string[]
@@ -37,6 +37,9 @@ export function rejectionText({ rejectedRecords = 0, lastRejection = '' }: Query
   if (rejectedRecords === 0) return undefined
   return `The result leaves out ${plural(rejectedRecords, 'late or bad record')}. The last one is at ${lastRejection}`
 }
+
+/** False if VERIFY has left a view that is not known to equal its SELECT. */
+export const isSound = ({ verdict = 'equal' }: QuerySummary): boolean => verdict === 'equal' || verdict === 'repaired'
 
 const endedEarly: QueryFailure = {
   kind: 'unavailable',

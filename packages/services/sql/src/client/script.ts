@@ -46,7 +46,7 @@ export function onOneLine(script: string): string {
 export const changesCluster = ({ verb }: Statement): boolean => verb === 'CREATE' || verb === 'DROP'
 
 export const canBeFollowed = (statement: Statement): boolean =>
-  !changesCluster(statement) && !['SHOW', 'DESCRIBE', 'DESC', 'EXPLAIN'].includes(statement.verb)
+  !changesCluster(statement) && !['SHOW', 'DESCRIBE', 'DESC', 'EXPLAIN', 'VERIFY'].includes(statement.verb)
 
 export interface ScriptPosition {
   /** The character offset in the script. */

@@ -11,6 +11,8 @@ export interface QueryOptions {
   readonly latenessMs?: number
   readonly idleMs?: number | 'never'
   readonly retentionMs?: number
+  /** If set, the whole SELECT runs at this interval, instead of a step for new records. */
+  readonly refreshMs?: number
   readonly partitions?: number
   readonly format?: 'json' | 'json_schema'
   /** The result columns that make up the record key, as a list of SQL names. */
@@ -90,11 +92,12 @@ export const rejectedTopicOf = (name: string): string => `${name}.rejected`
 export const queryTextOf = ({
   kind,
   select,
-  options: { retentionMs, key }
+  options: { retentionMs, refreshMs, key }
 }: Pick<QueryConfig, 'kind' | 'select' | 'options'>): QueryText => ({
   kind,
   select,
   ...(retentionMs !== undefined && { retentionMs }),
+  ...(refreshMs !== undefined && { refreshMs }),
   ...(key !== undefined && { key })
 })
 

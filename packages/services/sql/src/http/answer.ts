@@ -15,6 +15,8 @@ export interface SqlRequest {
   readonly follow?: boolean
   /** If false, every scan reads its whole topic. */
   readonly usesPushdown?: boolean
+  /** If true, a statement that would change something only says so. */
+  readonly isDryRun?: boolean
 }
 
 export const failureResponse = (error: QueryFailure): HttpResponse =>
@@ -68,9 +70,11 @@ async function run(
   statement: SqlRequest,
   write: QueryRun['write']
 ): Promise<QueryFailure | undefined> {
-  const { sql, follow = false, usesPushdown = true } = statement
+  const { sql, follow = false, usesPushdown = true, isDryRun = false } = statement
   // Callers that may describe the broker's configs can already see host paths in those configs.
   requireEngine({ showsPath: caller.may(permissions.cluster.describeConfigs) })
   const [processes, query] = [node.part(queryProcesses), { caller, signal, sql, write }]
-  return follow && !isContinuousStatement(sql) ? processes.follow(query) : processes.run(query, usesPushdown)
+  return follow && !isContinuousStatement(sql)
+    ? processes.follow(query)
+    : processes.run(query, { usesPushdown, isDryRun })
 }

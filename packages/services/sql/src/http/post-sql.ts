@@ -17,13 +17,14 @@ export function postSql(request: HttpRequest): Promise<HttpResponse> {
 async function statementOf(request: HttpRequest): Promise<SqlRequest> {
   const { query } = request
   for (const [name, value] of query) {
-    if (name !== 'follow' && name !== 'pushdown')
-      throw new SqlError('invalid', `The parameter ${name} is unknown. The parameters are follow and pushdown.`)
+    if (!['follow', 'pushdown', 'dryRun'].includes(name))
+      throw new SqlError('invalid', `The parameter ${name} is unknown. The parameters are follow, pushdown and dryRun.`)
     if (value !== 'true' && value !== 'false') throw new SqlError('invalid', `${name} must be true or false.`)
   }
   return {
     sql: await textOf(request),
     follow: query.get('follow') === 'true',
+    isDryRun: query.get('dryRun') === 'true',
     usesPushdown: query.get('pushdown') !== 'false'
   }
 }

@@ -61,7 +61,10 @@ class QueryProcesses {
     onAbort(node.stopping, () => void this.#followed.close())
   }
 
-  async run({ caller, sql, signal, write }: QueryRun, usesPushdown: boolean): Promise<QueryFailure | undefined> {
+  async run(
+    { caller, sql, signal, write }: QueryRun,
+    flags: Pick<StatementRequest, 'usesPushdown' | 'isDryRun'>
+  ): Promise<QueryFailure | undefined> {
     const node = this.#node
     const { values } = node.config
     const [countMax, memoryBytes] = [values['sql.max.concurrent.queries'], this.#memoryBytes]
@@ -74,7 +77,7 @@ class QueryProcesses {
         const diskBytes = diskShareOf(freeBytes, values['log.dir.reserved.bytes'], countMax)
         const limits = { readBytes: values['sql.query.max.bytes'], memoryBytes, diskBytes }
         spillDirectory = path
-        const request: StatementRequest = { sql, limits, spillDirectory, usesPushdown }
+        const request: StatementRequest = { sql, limits, spillDirectory, ...flags }
         const failure = (await child.call('run', request)) as QueryFailure | undefined
         if (failure?.kind === 'limit' || child.residentBytes > memoryBytes * REUSE_MEMORY_SHARE) await child.kill()
         return failure

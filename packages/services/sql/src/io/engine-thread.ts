@@ -85,6 +85,8 @@ export class EngineThread {
   }
 
   async #serve({ source, pass: id, columns }: ScanRequest): Promise<void> {
+    // The database is being closed.
+    if (this.#sources.length === 0) return this.#reply('failed')
     const pass = this.#passes.get(id) ?? startPass(this.#sources[source]!.open(columns))
     this.#passes.set(id, pass)
     const next = await pass.next

@@ -93,6 +93,8 @@ const calls: EngineCalls = {
 
 let queue = Promise.resolve()
 parentPort!.on('message', ({ id, method, input }: EngineCall) => {
+  // The query that is given up may be far from its end.
+  if (method === 'close') db.connection.interrupt()
   queue = queue
     .then(() => (calls[method] as (...input: unknown[]) => Promise<unknown>)(...input))
     .then(

@@ -1,17 +1,45 @@
 // The entry point of the process that runs the tasks of one continuous query.
 import { createHash } from 'node:crypto'
-import { mkdir, readdir, rm } from 'node:fs/promises'
+import { mkdir, readdir, rm, statfs } from 'node:fs/promises'
 import { join } from 'node:path'
+import { entryFile } from '@gregor/base'
 import type { TaskContext } from '@gregor/jobs'
 import { serveJob } from '@gregor/jobs/child'
+import { askToCompare } from '../continuous/compare/calls.ts'
 import type { QueryConfig } from '../continuous/query-config.ts'
+import type { TaskParts } from '../continuous/run/serve.ts'
 import { runQueryTask } from '../continuous/run/task.ts'
+import { diskShareOf } from '../query/limits.ts'
+import { engineOptionsOf } from '../query/statement.ts'
 import { DuckDatabase } from './duckdb.ts'
+import { EngineThread } from './engine-thread.ts'
 
 /** The rest of the limit is for Node, fetched records, results and the allocations that DuckDB does not count. */
 const ENGINE_MEMORY_SHARE = 0.45
 
-serveJob<QueryConfig>((context) => runQueryTask(context, (use) => openDatabase(context, use)))
+const SPILL_DIRECTORY = 'refresh'
+
+/** Only refreshed views need this thread, and they have one task. */
+let engineThread: EngineThread | undefined
+
+serveJob<QueryConfig>((context) =>
+  runQueryTask(context, { openDatabase: (use) => openDatabase(context, use), openEngine: () => openEngine(context) })
+)
+
+async function openEngine(context: TaskContext<QueryConfig>): ReturnType<TaskParts['openEngine']> {
+  const { readBytes, timeoutMs, reservedBytes, queriesMax } = await askToCompare(context, 'sql.refreshLimits', null)
+  const spillDirectory = join(context.directory, SPILL_DIRECTORY)
+  await rm(spillDirectory, { recursive: true, force: true })
+  const { bavail, bsize } = await statfs(context.directory)
+  const limits = {
+    readBytes,
+    memoryBytes: context.memoryBytes,
+    memoryConfig: 'gregor.jobs.memory.max.bytes',
+    diskBytes: diskShareOf(bavail * bsize, reservedBytes, queriesMax)
+  }
+  engineThread ??= new EngineThread(entryFile(import.meta.url, 'engine-worker'))
+  return { engine: await engineThread.open(engineOptionsOf(limits, spillDirectory)), limits, timeoutMs }
+}
 
 async function openDatabase(
   { job, directory: parent, memoryBytes: processBytes }: TaskContext<QueryConfig>,
@@ -25,7 +53,7 @@ async function openDatabase(
     .update(JSON.stringify([build, select, tables]))
     .digest('hex')
     .slice(0, 16)}`
-  const kept = use === 'state' && next !== undefined ? [state, 'build'] : [state]
+  const kept = use === 'state' && next !== undefined ? [state, 'build'] : [state, SPILL_DIRECTORY]
   for (const name of await readdir(parent))
     if (!kept.includes(name)) await rm(join(parent, name), { recursive: true, force: true })
   if (use === 'state' && !hasState) return DuckDatabase.open({ memoryBytes })

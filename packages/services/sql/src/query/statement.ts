@@ -23,6 +23,7 @@ export interface StatementRequest {
   /** This directory belongs to this statement alone. The broker removes it afterward. */
   readonly spillDirectory: string
   readonly usesPushdown: boolean
+  readonly isDryRun: boolean
 }
 
 export const engineOptionsOf = (limits: QueryLimits, spillDirectory: string): EngineOptions => ({

@@ -1,6 +1,7 @@
 import { duration, plural, sizeText } from '@gregor/base/format'
 import {
   type Column,
+  isSound,
   type QueryFailure,
   type QueryProgress,
   type QuerySummary,
@@ -57,7 +58,7 @@ export async function runStatement(
     await print(result.finish(last.end))
     for (const warning of last.end.warnings) session.remark(`warning: ${printableLines(warning)}`)
     if (session.terminal && last.end.message === undefined) session.remark(summaryText(last.end))
-    return 'done'
+    return isSound(last.end) ? 'done' : { kind: 'invalid', message: 'The view was not found equal to its SELECT.' }
   }
   await print(result.heldRows())
   return last !== undefined && 'error' in last ? last.error : 'cancelled'

@@ -15,16 +15,18 @@ export interface RunOptions {
 /** Runs statements on the admin port of a broker, using the same credentials as the Kafka connections. */
 export class SqlClient {
   readonly #session: TerminalSession
+  readonly #isDryRun: boolean
   #server: AdminServer | undefined
 
-  constructor(session: TerminalSession) {
+  constructor(session: TerminalSession, { isDryRun = false } = {}) {
     this.#session = session
+    this.#isDryRun = isDryRun
   }
 
   /** The last reply is `end` or `error`. Throws if no broker responds. */
   async *run(sql: string, { follow = false, signal }: RunOptions): AsyncGenerator<readonly Reply[]> {
     const server = (this.#server ??= await findAdminServer(this.#session, 'the SQL service'))
-    const url = follow ? '/v1/sql?follow=true' : '/v1/sql'
+    const url = `/v1/sql${this.#isDryRun ? '?dryRun=true' : follow ? '?follow=true' : ''}`
     const headers = { 'content-type': 'application/json' }
     const request = { method: 'POST', url, headers, body: JSON.stringify({ sql }), needsLogin: true } as const
     const watch = new BrokerWatch(this.#session, server)

@@ -12,18 +12,19 @@ export interface SqlOptions {
   readonly csv?: boolean
   readonly json?: boolean
   readonly follow?: boolean
+  readonly dryRun?: boolean
 }
 
 export async function sql(
   terminal: SqlTerminal,
   session: TerminalSession,
   statements: string | undefined,
-  { file, csv = false, json = false, follow = false }: SqlOptions
+  { file, csv = false, json = false, follow = false, dryRun = false }: SqlOptions
 ): Promise<void> {
   if (statements !== undefined && file !== undefined)
     throw new InvalidInputError('give the statements either as an argument or with --file, not both')
   const format = json ? 'json' : csv ? 'csv' : 'table'
-  const context = { session, terminal, client: new SqlClient(session), format } as const
+  const context = { session, terminal, client: new SqlClient(session, { isDryRun: dryRun }), format } as const
   if (statements === undefined && file === undefined && terminal.isInteractive) return runPrompt(context, follow)
   const path = file === '-' ? undefined : file
   const script = statements ?? new TextDecoder().decode(await buffer(session.input(path)))

@@ -65,7 +65,8 @@ export function viewOutput(
   const [ids, key] = [union(columns.map(({ id }) => id)), union(keyColumns.map(({ id }) => id))]
   const { rows, snapshot } = stage.emit(ids)
   const { isUpdating } = stage
-  const output = { ...described(plan, columns), addsRank, isUpdating, key: keyColumns.map(({ name }) => name) }
+  const addsKey = columns[0] !== selected[0]
+  const output = { ...described(plan, columns), addsRank, addsKey, isUpdating, key: keyColumns.map(({ name }) => name) }
   const select = (from: string): string =>
     `SELECT ${named(plan, columns)}, __old AS __deleted, ${NO_ORIGIN} FROM ${from}`
   const isUnique = stage.keys.some((unique) => without(unique, key).length === 0)
@@ -118,6 +119,11 @@ function withKey(
 }
 
 function described(plan: PlanBuilder, columns: readonly NamedColumn[]): Pick<PlanOutput, 'columns'> {
+  checkColumnNames(columns)
+  return { columns: columns.map(({ name, id }) => ({ name, type: plan.types.of(id) })) }
+}
+
+export function checkColumnNames(columns: readonly { readonly name: string }[]): void {
   if (columns.length === 0)
     throw new SqlError('invalid', 'The query selects no columns. Name at least one, such as _value.')
   const seen = new Set<string>()
@@ -131,7 +137,6 @@ function described(plan: PlanBuilder, columns: readonly NamedColumn[]): Pick<Pla
       throw new SqlError('invalid', `The result has two columns named ${name}. Rename one with AS.`)
     seen.add(name.toLowerCase())
   }
-  return { columns: columns.map(({ name, id }) => ({ name, type: plan.types.of(id) })) }
 }
 
 const named = (plan: PlanBuilder, columns: readonly NamedColumn[]): string =>

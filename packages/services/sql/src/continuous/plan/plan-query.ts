@@ -12,6 +12,7 @@ import { topicUseOf } from '../../syntax/topics.ts'
 import { mapTableRefs } from '../../syntax/walk.ts'
 import { expandWindows } from '../../syntax/windows.ts'
 import type { TableDefinition } from '../../tables/table.ts'
+import { planRefresh } from '../refresh/plan.ts'
 import { isAging } from './aging.ts'
 import { PlanBuilder } from './builder.ts'
 import { compile } from './compile.ts'
@@ -41,6 +42,7 @@ export async function planQuery(
   query: QueryText,
   tables: ReadonlyMap<string, TableDefinition>
 ): Promise<Plan> {
+  if (query.refreshMs !== undefined) return planRefresh(db, query, tables)
   const tree = await parseSelect(db, query.select)
   checkSelect(tree)
   const analyzer = new Analyzer(db, tables, await functionKinds(db), query)

@@ -56,6 +56,10 @@ export interface PlanOutput {
   readonly key: readonly string[]
   /** Whether the last column is a row number that was added because it is not in the select list. */
   readonly addsRank: boolean
+  /** Whether the first column is a `_key` that was added in the same way. */
+  readonly addsKey?: boolean
+  /** Set if several rows may agree in `key`. A number after it then tells them apart. Only a refreshed view needs this. */
+  readonly isNumbered?: boolean
   /** Whether a view's rows can change. They then follow from its state, which `emitsAll` needs. */
   readonly isUpdating?: boolean
   /**
@@ -87,6 +91,7 @@ export interface QueryText {
   readonly retentionMs?: number
   /** Makes a step of a view select all of its rows, instead of the changed ones. */
   readonly emitsAll?: boolean
+  readonly refreshMs?: number
   /** The option `key`. */
   readonly key?: string
   /**

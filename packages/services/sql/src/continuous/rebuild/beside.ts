@@ -15,7 +15,7 @@ class OldQuery {
   #isStopped = false
 
   constructor(context: QueryContext, parts: TaskParts) {
-    this.#serve = (isReached) => serve(context, parts, { keepsTrimmed: true, goal: { isReached } })
+    this.#serve = (isDone) => serve(context, parts, { keepsTrimmed: true, isDone })
   }
 
   start(): void {

@@ -4,6 +4,7 @@ import { compareView } from '../compare/compare.ts'
 import { writesText } from '../compare/differences.ts'
 import { readView } from '../compare/held-records.ts'
 import type { NewRecord } from '@gregor/protocol'
+import { switchByRefresh } from '../refresh/refresh-loop.ts'
 import type { Checkpoint } from '../run/checkpoint.ts'
 import { InputLostError } from '../run/input-errors.ts'
 import { lastCheckpoint } from '../run/last-checkpoint.ts'
@@ -46,6 +47,10 @@ export async function build(task: QueryContext, parts: TaskParts, beside: Beside
   const served = task.job.config
   const next = served.next!
   const context = { ...task, job: { ...task.job, config: next.config }, report: () => {} }
+  if (next.config.options.refreshMs !== undefined) {
+    await beside.old.stop()
+    return switchByRefresh(context, parts)
+  }
   const servedCheckpoint = () => lastCheckpoint(task, { topic: task.stateTopic, task: 0 })
   const attempt = async (source: (building: Building) => Promise<Built | undefined>): Promise<boolean> => {
     const database = await parts.openDatabase('build')

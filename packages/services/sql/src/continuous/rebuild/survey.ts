@@ -58,7 +58,9 @@ async function survey(context: ChildContext, wanted: Wanted, input: PlanInput, s
     return { read, logStart: logStarts[partition]!, cut }
   })
   const [{ isCompacted }, ...facts] = await Promise.all([ask(context, 'sql.topic', { topic }), ...partitions])
-  return { input, dependence: dependenceOf(wanted, input), isCompacted, logStarts, fresh, earlier, partitions: facts }
+  // A refreshed view has counted only what its input still has.
+  const dependence = served?.config.options.refreshMs === undefined ? dependenceOf(wanted, input) : 'contents'
+  return { input, dependence, isCompacted, logStarts, fresh, earlier, partitions: facts }
 }
 
 function readOf({ checkpoints }: Served, start: InputStart, partition: number): PartitionFacts['read'] {

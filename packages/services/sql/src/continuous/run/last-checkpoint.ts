@@ -15,15 +15,25 @@ export async function lastCheckpoint(
   isolation: Isolation = {}
 ): Promise<Checkpoint | undefined> {
   const place = { topic, partition: 0 }
-  const wanted = Buffer.from(checkpointKey(task))
   // This broker may not know a new topic yet.
   const [{ offset } = { offset: 0 }] = await retry(context, () => endOffsets(context.cluster, [place], isolation), {
     retryIf: () => true
   })
+  return checkpointBefore(context, { topic, task }, offset)
+}
+
+export async function checkpointBefore(
+  context: ClientContext,
+  { topic, task }: { readonly topic: string; readonly task: number },
+  offset: number
+): Promise<Checkpoint | undefined> {
+  const place = { topic, partition: 0 }
+  const wanted = Buffer.from(checkpointKey(task))
   for (let end = offset, span = FIRST_SPAN; end > 0; end -= span, span *= SPAN_GROWTH) {
     let text: string | undefined
     for await (const { records } of replay(context, place, { from: Math.max(0, end - span), end }))
-      for (const { key, value } of records) if (key !== null && wanted.equals(key)) text = value?.toString()
+      for (const { key, value, offset } of records)
+        if (offset < end && key !== null && wanted.equals(key)) text = value?.toString()
     if (text !== undefined) return parseCheckpoint(text)
   }
   return undefined

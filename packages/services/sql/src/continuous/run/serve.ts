@@ -2,23 +2,25 @@ import { sizeText } from '@gregor/base/format'
 import { endOffsets, KafkaError, retry, selectPartitions } from '@gregor/client'
 import type { TaskContext } from '@gregor/jobs'
 import type { AppendableDatabase } from '../../engine/database.ts'
+import type { QueryEngine } from '../../query/engine.ts'
+import type { QueryLimits } from '../../query/limits.ts'
 import { SqlError } from '../../sql-error.ts'
 import { askBroker } from '../calls.ts'
 import { type QueryConfig, rejectedTopicOf } from '../query-config.ts'
 import { planStored } from '../rebuild/change.ts'
-import { CommitLoop, type Goal } from './commit-loop.ts'
+import { refreshRegularly } from '../refresh/refresh-loop.ts'
+import { CommitLoop } from './commit-loop.ts'
 import type { Committer } from './committer.ts'
 import { RebuildNeeded } from './input-errors.ts'
 import { InputGuard } from './input-guard.ts'
 import { lastCheckpoint } from './last-checkpoint.ts'
 import { checkViewTopic, deletedOutput } from './output-checks.ts'
 import { recordsSelect } from './output-rows.ts'
+import { recordBytesMaxOf } from './record-size.ts'
 import { restore } from './restore.ts'
 import { Stepper } from './stepper.ts'
 import { UpstreamColumns } from './upstream-columns.ts'
 
-/** The batch header, the record's own fields, and a schema id. */
-const RECORD_OVERHEAD_BYTES = 128
 const OUTPUT_CHECK_INTERVAL_MS = 1000
 
 export type QueryContext = TaskContext<QueryConfig>
@@ -28,10 +30,9 @@ export interface TaskParts {
   readonly committer: Committer
   /** The database for a `build` starts empty. */
   readonly openDatabase: (use: 'state' | 'build') => Promise<AppendableDatabase>
+  /** Opens an empty database for one-time queries. Only one can be open. */
+  readonly openEngine: () => Promise<{ engine: QueryEngine; limits: QueryLimits; timeoutMs: number }>
 }
-
-export const recordBytesMaxOf = async (context: QueryContext, topic: string): Promise<number> =>
-  (await askBroker(context, 'sql.messageBytesMax', { topic })) - RECORD_OVERHEAD_BYTES
 
 /** Plans the job's query, and creates its empty tables. */
 export async function openQuery(context: QueryContext, database: AppendableDatabase) {
@@ -52,20 +53,27 @@ export async function openQuery(context: QueryContext, database: AppendableDatab
 
 export interface ServeOptions {
   readonly keepsTrimmed: boolean
-  readonly goal?: Goal
+  readonly isDone?: () => boolean
 }
 
-/** Keeps the output of the job's query current, until the context stops or the goal is reached. */
+/** Keeps the output of the job's query current, until the context stops or `isDone`. */
 export async function serve(
   context: QueryContext,
-  { committer, openDatabase }: TaskParts,
-  { keepsTrimmed, goal }: ServeOptions
+  parts: TaskParts,
+  { keepsTrimmed, isDone }: ServeOptions
 ): Promise<void> {
   const { job, task, stateTopic: topic, clock } = context
   const { name, config } = job
+  const { committer, openDatabase } = parts
   const last = await lastCheckpoint(context, { topic, task })
   if (last === undefined ? config.kind === 'view' && (await hasRecords(context)) : last.build !== config.build)
     throw new RebuildNeeded("The query's state does not belong to its definition.", { fromLog: true })
+  const checkOutput = async (): Promise<void> => {
+    const deleted = await deletedOutput(context, [name])
+    if (deleted !== undefined) throw deleted
+    if (config.kind === 'view') await checkViewTopic(context, name, config.output)
+  }
+  if (config.options.refreshMs !== undefined) return refreshRegularly(context, parts, { last, checkOutput, isDone })
   const database = await openDatabase('state')
   try {
     const query = await openQuery(context, database)
@@ -78,11 +86,6 @@ export async function serve(
       from: last?.stateFrom,
       onProgress
     })
-    const checkOutput = async (): Promise<void> => {
-      const deleted = await deletedOutput(context, [name])
-      if (deleted !== undefined) throw deleted
-      if (config.kind === 'view') await checkViewTopic(context, name, config.output)
-    }
     const upstream = new UpstreamColumns(context, plan, config.tables)
     await upstream.check()
     let outputCheckedAtMs = clock.monotonicMs()
@@ -93,6 +96,7 @@ export async function serve(
       outputCheckedAtMs = clock.monotonicMs()
     }
     const guard = new InputGuard(context, { config, keepsTrimmed, checkOutput })
+    const goal = isDone && { isReached: isDone }
     await new CommitLoop(context, { ...query, committer, restored, guard, goal, checkCommit }).run()
   } catch (error) {
     await committer.abort()

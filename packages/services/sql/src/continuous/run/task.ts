@@ -10,13 +10,14 @@ import { Committer } from './committer.ts'
 import { failureText } from './failure-text.ts'
 import { RebuildNeeded, TableTrimmed } from './input-errors.ts'
 import { lastCheckpoint } from './last-checkpoint.ts'
-import { type QueryContext, recordBytesMaxOf, serve, type TaskParts } from './serve.ts'
+import { recordBytesMaxOf } from './record-size.ts'
+import { type QueryContext, serve, type TaskParts } from './serve.ts'
 
 /** A changed job is restarted by its broker. If that has not happened after this time, the task ends by itself. */
 const RESTART_MS_MAX = 30_000
 
 /** Runs one task of a continuous query until the context stops. */
-export async function runQueryTask(context: QueryContext, openDatabase: TaskParts['openDatabase']): Promise<void> {
+export async function runQueryTask(context: QueryContext, databases: Omit<TaskParts, 'committer'>): Promise<void> {
   const { name, config } = context.job
   if (config.version > 3) throw new Error('The query was created by a newer version of Gregor. Upgrade this broker.')
   try {
@@ -25,7 +26,7 @@ export async function runQueryTask(context: QueryContext, openDatabase: TaskPart
       timeoutMs: config.next && (await askBroker(context, 'sql.timeLimits', null)).transactionMsMax
     })
     await Promise.all([committer.fence(), context.createStateTopic()])
-    await (config.next === undefined ? serveOrRepair : replace)(context, { committer, openDatabase })
+    await (config.next === undefined ? serveOrRepair : replace)(context, { committer, ...databases })
     await context.pause(RESTART_MS_MAX)
   } catch (error) {
     if (error !== context.stopping.reason) throw new Error(failureText(error, context.stateTopic), { cause: error })

@@ -10,6 +10,9 @@ export function checkOptions({ kind, optionPositions, options }: CreateStatement
     const position = optionPositions[name]
     if (position !== undefined) throw new SqlError('invalid', `The option ${name} ${reason}. Remove it.`, position)
   }
+  if (options.refreshMs !== undefined)
+    for (const name of ['lateness', 'idle', 'retention', 'start'] as const)
+      refuse(name, 'has no effect with refresh, because each refresh reads all records that the SELECT asks for')
   if (plan.inputs.every(({ eventTime }) => eventTime === undefined))
     for (const name of ['lateness', 'idle'] as const)
       refuse(name, 'has no effect, because this query does not use event time')

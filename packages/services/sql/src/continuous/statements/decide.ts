@@ -7,6 +7,7 @@ import type { Plan } from '../plan/plan.ts'
 import { currentFormat, kindText, type QueryConfig, queryTextOf } from '../query-config.ts'
 import type { Change } from '../rebuild/change.ts'
 import { surveyInputs } from '../rebuild/survey.ts'
+import { withRefreshAdvice } from '../refresh/plan.ts'
 import { recordsSelect } from '../run/output-rows.ts'
 import { StateTables } from '../run/state-tables.ts'
 import { Stepper } from '../run/stepper.ts'
@@ -103,8 +104,11 @@ function checkReplacing(
 async function planned(context: ChildContext, database: AppendableDatabase, statement: CreateStatement) {
   try {
     const tables = await tablesOf(context, database, statement.select)
-    const plan = await planQuery(database, queryTextOf(statement), tables)
-    await tryOut(context, database, plan, statement.kind)
+    const query = queryTextOf(statement)
+    const plan = await planQuery(database, query, tables).catch(async (error: unknown) => {
+      throw await withRefreshAdvice(database, error, query, tables)
+    })
+    if (query.refreshMs === undefined) await tryOut(context, database, plan, statement.kind)
     return { tables: [...tables.values()], plan }
   } catch (error) {
     if (!(error instanceof SqlError) || error.position === undefined) throw error

@@ -1,29 +1,46 @@
 import type { ChildContext } from '@gregor/runtime/child'
 import type { AppendableDatabase, Column } from '../../engine/database.ts'
 import { isFlinkStatement, showFlinkJob } from '../../flink/statement.ts'
+import type { QuerySummary } from '../../response-lines.ts'
 import { SqlError } from '../../sql-error.ts'
 import { askBroker, type QueryStatus } from '../calls.ts'
+import type { Computing } from '../compare/check-view.ts'
 import { kindText, rejectedTopicOf } from '../query-config.ts'
 import { createQuery, type Done } from './create.ts'
+import { DRY_RUN, previewCreate } from './dry-run.ts'
 import { createText, type DropStatement, parseStatement } from './parse.ts'
 import { readersOf } from './readers.ts'
+import { isChange } from './scanner.ts'
+import { verifyStatement } from './verify.ts'
 
 export interface Listing {
   readonly columns: readonly Column[]
   readonly rows: readonly (readonly unknown[])[]
 }
 
+/** A statement responds with rows, with fields of the last line, or with both. */
+export type Answer = Partial<Listing & Done & Pick<QuerySummary, 'differences' | 'verdict' | 'rejectedRecords'>>
+
+export interface Means extends Computing {
+  readonly isDryRun: boolean
+}
+
 /** Runs a statement for which `isContinuousStatement` is true. */
 export async function executeStatement(
   context: ChildContext,
   database: AppendableDatabase,
-  text: string
-): Promise<Done | Listing> {
+  text: string,
+  means: Means
+): Promise<Answer> {
   if (isFlinkStatement(text)) {
     const statements = await showFlinkJob(context, database, text)
     return { columns: [{ name: 'statement', type: 'VARCHAR' }], rows: statements.map((statement) => [statement]) }
   }
   const statement = parseStatement(text)
+  if (statement.type === 'verify')
+    return verifyStatement(context, database, means, { ...statement, repairs: statement.repairs && !means.isDryRun })
+  if (means.isDryRun && statement.type === 'create') return previewCreate(context, database, means, statement)
+  if (means.isDryRun && isChange(text)) return { message: `The statement was not run. ${DRY_RUN}` }
   if (statement.type === 'create') return createQuery(context, database, statement)
   if (statement.type === 'drop') return dropQuery(context, statement)
   if (statement.type === 'show-queries') {
@@ -49,7 +66,7 @@ const queryColumns: readonly (readonly [name: string, type: string, valueOf: (qu
   ['lag', 'BIGINT', ({ lag }) => lag],
   ['watermark', 'TIMESTAMP', ({ details }) => details['watermark']],
   ['state_bytes', 'BIGINT', ({ details }) => details['stateBytes']],
-  ['rejected', 'BIGINT', ({ details }) => details['rejectedRecords']],
+  ['rejected', 'BIGINT', ({ details }) => details['badRecords'] ?? details['rejectedRecords']],
   // A job remembers its last error after it has recovered.
   ['error', 'VARCHAR', ({ state, error }) => (state === 'running' ? null : error)]
 ]

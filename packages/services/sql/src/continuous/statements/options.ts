@@ -36,6 +36,7 @@ const syntaxes = {
     parse: (text) => (text.toLowerCase() === 'never' ? 'never' : positiveSpan(text))
   },
   retention: { field: 'retentionMs', expected: `a positive duration given as ${spanWords}`, parse: positiveSpan },
+  refresh: { field: 'refreshMs', expected: `a positive duration given as ${spanWords}`, parse: positiveSpan },
   partitions: countUpTo('partitions', PARTITIONS_MAX),
   format: oneOf('format', 'json', 'json_schema'),
   key: {

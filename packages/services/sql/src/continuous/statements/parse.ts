@@ -23,7 +23,14 @@ export interface DropStatement extends Named {
   readonly mayBeMissing: boolean
 }
 
+export interface VerifyStatement extends Named {
+  readonly type: 'verify'
+  readonly repairs: boolean
+  readonly acceptsLoss: boolean
+}
+
 export type Statement =
+  | VerifyStatement
   | CreateStatement
   | DropStatement
   | { readonly type: 'show-queries' }
@@ -35,7 +42,7 @@ const NAME_LENGTH_MAX = 180
 /** Whether the statement manages continuous queries. All other statements are parsed by DuckDB. */
 export function isContinuousStatement(text: string): boolean {
   const scanner = new Scanner(text)
-  return [['CREATE'], ['DROP'], ['SHOW', 'QUERIES'], ['SHOW', 'CREATE'], ['SHOW', 'FLINK']].some((words) =>
+  return [['CREATE'], ['DROP'], ['VERIFY'], ['SHOW', 'QUERIES'], ['SHOW', 'CREATE'], ['SHOW', 'FLINK']].some((words) =>
     scanner.accept(...words)
   )
 }
@@ -52,6 +59,10 @@ export function parseStatement(text: string): Statement {
 function parseOther(scanner: Scanner): Statement {
   if (scanner.accept('SHOW', 'QUERIES')) return { type: 'show-queries' }
   if (scanner.accept('SHOW', 'CREATE')) return { type: 'show-create', ...parseName(scanner) }
+  if (scanner.accept('VERIFY')) {
+    const [named, repairs] = [parseName(scanner), scanner.accept('REPAIR')]
+    return { type: 'verify', ...named, repairs, acceptsLoss: repairs && scanner.accept('ACCEPT', 'LOSS') }
+  }
   scanner.expect('DROP', 'CREATE, DROP or SHOW')
   const kind = parseKind(scanner)
   return { type: 'drop', kind, mayBeMissing: scanner.accept('IF', 'EXISTS'), ...parseName(scanner) }

@@ -70,5 +70,9 @@ export class Scanner {
 /** Whether the statement changes the cluster. */
 export function isChange(text: string): boolean {
   const scanner = new Scanner(text)
+  if (scanner.accept('VERIFY')) {
+    scanner.take()
+    return scanner.accept('REPAIR')
+  }
   return scanner.accept('CREATE') || scanner.accept('DROP')
 }

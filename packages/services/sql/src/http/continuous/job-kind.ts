@@ -2,6 +2,7 @@ import { entryFile } from '@gregor/base'
 import type { JobKind } from '@gregor/jobs'
 import { inputTopicsOf, type QueryConfig, rejectedTopicOf } from '../../continuous/query-config.ts'
 import { tableHandlers } from '../table-handlers.ts'
+import { compareHandlers } from './compare-handlers.ts'
 import { guardRejected, stateSettings } from './query-topics.ts'
 import { runHandlers } from './run-handlers.ts'
 
@@ -10,7 +11,11 @@ export const sqlJobKind: JobKind = {
   // Steps can run on any thread in Node's pool. With one malloc arena per thread, every arena would retain a step's
   // worth of memory.
   environment: { MALLOC_ARENA_MAX: '1', DUCKDB_JE_MALLOC_CONF: 'narenas:1,dirty_decay_ms:500,muzzy_decay_ms:0' },
-  handlers: ({ node, owner }) => ({ ...tableHandlers(node, owner), ...runHandlers(node, owner) }),
+  handlers: ({ node, owner }) => ({
+    ...tableHandlers(node, owner),
+    ...runHandlers(node, owner),
+    ...compareHandlers(node, owner)
+  }),
   stateSettings: (node, { name, config }) => stateSettings(node, name, config as QueryConfig),
   // A statement sets this up itself, but release 0.3.0 did not, and a tool may replace all configs of a topic.
   async maintain(node, { name, config }) {

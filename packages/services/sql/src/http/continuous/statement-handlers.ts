@@ -6,6 +6,7 @@ import { inputTopicsOf, type QueryConfig, rejectedTopicOf, SQL_JOB_KIND } from '
 import { cycleOf } from '../../continuous/statements/cycles.ts'
 import { SqlError } from '../../sql-error.ts'
 import { type HandlersOf, type OutcomeHandlers, withOutcomes } from '../outcomes.ts'
+import { compareHandlers } from './compare-handlers.ts'
 import { guardRejected, safetyOf } from './query-topics.ts'
 import { runHandlers } from './run-handlers.ts'
 import { configInEffect, queryStatuses } from './stored-queries.ts'
@@ -69,7 +70,7 @@ export function statementHandlers(node: HttpNode, caller: Caller): OutcomeHandle
       return null
     }
   } satisfies HandlersOf<StatementCalls>)
-  return { ...runHandlers(node, caller), ...handlers }
+  return { ...runHandlers(node, caller), ...compareHandlers(node, caller), ...handlers }
 }
 
 async function checkCycles(node: HttpNode, name: string, topics: readonly string[]): Promise<void> {

@@ -1,0 +1,57 @@
+import type { ChildContext } from '@gregor/runtime/child'
+import type { AppendableDatabase } from '../../engine/database.ts'
+import type { Plan, PlanInput } from '../plan/plan.ts'
+import { DEFAULT_LATENESS_MS } from '../query-config.ts'
+import { HeldRows } from '../rebuild/held-rows.ts'
+import { recordsSelect } from '../run/output-rows.ts'
+import { RunningQuery } from '../run/running-query.ts'
+import { StateTables } from '../run/state-tables.ts'
+import { Stepper } from '../run/stepper.ts'
+import type { Reach } from './reach.ts'
+
+export interface Replay {
+  readonly plan: Plan
+  readonly reach: readonly Reach[]
+  readonly rowBytesMax: number
+  /** The name of the table to create. It has the columns that `compareView` wants. */
+  readonly into: string
+}
+
+/**
+ * Computes a view's rows as a new query would. Unlike a one-time query, this rejects the same records, breaks ties in
+ * the same way, and adds the same key columns. Returns the number of rejected records.
+ */
+export async function replayRows(context: ChildContext, database: AppendableDatabase, replay: Replay): Promise<number> {
+  const { plan, reach, rowBytesMax } = replay
+  const stepper = new Stepper(context, database, { plan, select: recordsSelect(plan, 'view'), rowBytesMax })
+  await stepper.createTables()
+  const state = new StateTables(database, plan.state)
+  const rows = await HeldRows.create(database, replay.into)
+  const rangeOf = (input: PlanInput, partition: number) => reach.find((one) => one.input === input)!.ranges[partition]
+  const query = new RunningQuery(context, {
+    plan,
+    kind: 'view',
+    stepper,
+    rules: { latenessMs: DEFAULT_LATENESS_MS, idleMs: 'never' },
+    startOf: (input, _, partition) => rangeOf(input, partition)?.start,
+    limitOf: (input, partition) => rangeOf(input, partition)?.end ?? 0,
+    hasState: () => true
+  })
+  let rejected = 0
+  try {
+    await query.reader.start()
+    do {
+      context.stopping.throwIfAborted()
+      const progress = await query.next()
+      if (progress === undefined) continue
+      rejected += progress.rejections.length
+      await rows.add(progress.rows)
+      await state.settle(query.watermark.currentMs)
+      if (await state.isMoveDue(query.watermark.currentMs, false)) await state.move()
+    } while (query.reader.partitions.some(({ position, limit }) => position < limit))
+  } finally {
+    query.reader.close()
+  }
+  await rows.fold()
+  return rejected
+}

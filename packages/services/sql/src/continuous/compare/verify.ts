@@ -1,0 +1,141 @@
+import { isDeepStrictEqual } from 'node:util'
+import { plural } from '@gregor/base/format'
+import type { ChildContext } from '@gregor/runtime/child'
+import type { Database } from '../../engine/database.ts'
+import { SqlError } from '../../sql-error.ts'
+import { functionKinds } from '../../syntax/analysis/functions.ts'
+import { parseSelect } from '../../syntax/parse.ts'
+import type { Query } from '../../syntax/tree.ts'
+import { walk } from '../../syntax/walk.ts'
+import type { Plan } from '../plan/plan.ts'
+import { rejectedTopicOf } from '../query-config.ts'
+import { planStored } from '../rebuild/change.ts'
+import { dependenceOf, lossesOf, lossText } from '../rebuild/loss.ts'
+import { compactionLosses, surveyInputs } from '../rebuild/survey.ts'
+import type { RefreshCheckpoint } from '../refresh/refresh.ts'
+import type { Checkpoint } from '../run/checkpoint.ts'
+import { recordBytesMaxOf } from '../run/record-size.ts'
+import { askToCompare, type ViewAtPoint } from './calls.ts'
+import { type Check, type Checked, checkView, type Computing, undecidedText } from './check-view.ts'
+import { volatilityOf } from './clock.ts'
+import { differenceCount, type Differences } from './differences.ts'
+import { readView } from './held-records.ts'
+import { narrowed, presentReach } from './reach.ts'
+
+export interface Verified extends Differences {
+  readonly job: ViewAtPoint['job']
+  /** The reasons why the rows could differ from the SELECT although the view is right. Empty if none differs. */
+  readonly doubts: readonly string[]
+  /** What a reader must know about the extent of the check. */
+  readonly warnings: readonly string[]
+  readonly rejected: number
+}
+
+interface Attempt extends ViewAtPoint, Checked {
+  readonly checkpoint: Checkpoint
+  readonly plan: Plan
+  readonly method: Check['method']
+  readonly isBehindTable: boolean
+}
+
+/** Compares a view with its SELECT over the input that the view had read at one moment. */
+export async function verifyView(
+  context: ChildContext,
+  database: Database,
+  computing: Computing,
+  name: string
+): Promise<Verified> {
+  const attempt = (isFirst: boolean) => attemptAt(context, database, computing, { name, isFirst })
+  const first = await attempt(true)
+  // Compaction may have removed a record that was current at the first point. The second attempt also allows for ties.
+  const last = differenceCount(first) === 0 ? first : await attempt(false)
+  const { job, checkpoint, state, undecided } = last
+  const { rejectedRecords: rejected } = checkpoint
+  const isStalled = isDeepStrictEqual(first.checkpoint.partitions, checkpoint.partitions)
+  const warnings = [
+    state !== 'running' &&
+      `The query is ${state}. It was checked against the input that it had read by its last commit.`,
+    rejected > 0 &&
+      `The view leaves out ${plural(rejected, 'rejected record')}, and so did the check. They are in the topic ${rejectedTopicOf(name)}.`,
+    undecided > 0 && undecidedText(undecided),
+    ...last.warnings
+  ].filter((text) => text !== false)
+  const doubts = differenceCount(last) === 0 ? [] : await doubtsAbout(context, last, isStalled)
+  return { ...last, job, doubts, warnings, rejected }
+}
+
+async function attemptAt(
+  context: ChildContext,
+  database: Database,
+  computing: Computing,
+  { name, isFirst }: { readonly name: string; readonly isFirst: boolean }
+): Promise<Attempt> {
+  const point = await askToCompare(context, 'sql.viewPoint', { name })
+  const { config } = point.job
+  const plan = await planStored(database, config)
+  const present = await presentReach(context, plan.inputs)
+  const { checkpoint } = point
+  if (checkpoint === undefined || checkpoint.build !== config.build)
+    throw new SqlError('unavailable', `The view ${name} has no result yet. SHOW QUERIES shows its state.`)
+  const query = await parseSelect(database, config.select)
+  const { unrepeatable } = volatilityOf(query, await functionKinds(database))
+  if (unrepeatable !== undefined)
+    throw new SqlError('invalid', `${name} cannot be verified, because ${unrepeatable} gives another result each time.`)
+  const reach = present.map((one) => narrowed(one, config.starts, checkpoint))
+  const rowBytesMax = await recordBytesMaxOf(context, name)
+  const isBehindTable = reach.some(
+    ({ facts, ranges }, index) =>
+      facts.isCompacted && ranges.some(({ end }, at) => end < present[index]!.ranges[at]!.end)
+  )
+  const run = async (method: Check['method']): Promise<Attempt> => {
+    const nowMs = (checkpoint as Partial<RefreshCheckpoint>).refreshedAtMs ?? context.clock.wallMs()
+    const held = readView(context, name, point.ends)
+    const check = { config, plan, reach, method, held, rowBytesMax, nowMs, purpose: 'check' } as const
+    return { ...point, ...(await checkView(context, computing, check)), checkpoint, plan, method, isBehindTable }
+  }
+  if (config.options.refreshMs !== undefined) return run('select')
+  // A one-time query has no rejected records, no added columns, no retention, and one position in each partition.
+  const isOneTime =
+    checkpoint.rejectedRecords === 0 &&
+    !plan.output.addsRank &&
+    !plan.output.addsKey &&
+    config.options.retentionMs === undefined &&
+    new Set(plan.inputs.map(({ table }) => table.topic)).size === plan.inputs.length
+  if (!isOneTime || (!isFirst && picksRows(query))) return run('plan')
+  return run(isFirst ? 'select' : 'both').catch(async (error: unknown) => {
+    if (!(error instanceof SqlError) || error.kind !== 'invalid') throw error
+    const warning = `As a one-time query, the SELECT fails: ${error.message} The view leaves out what fails, and so did the check.`
+    return { ...(await run('plan')), warnings: [warning] }
+  })
+}
+
+/** Whether the query chooses among rows that may tie. A continuous query has rules for that, and a one-time query has none. */
+function picksRows(query: Query): boolean {
+  let picks = false
+  walk(query, (node) => {
+    const fields = node as { class?: string; ref_type?: string; distinct_on_targets?: unknown[] }
+    picks ||= fields.class === 'WINDOW' || fields.ref_type === 'ASOF' || (fields.distinct_on_targets?.length ?? 0) > 0
+  })
+  return picks
+}
+
+async function doubtsAbout(context: ChildContext, attempt: Attempt, isStalled: boolean): Promise<string[]> {
+  const { job, plan, checkpoint, method, rejected } = attempt
+  const { config } = job
+  const surveyed = await surveyInputs(context, config, plan.inputs, { config, checkpoints: [checkpoint] })
+  const inputs = surveyed.map((facts) => ({ ...facts, dependence: dependenceOf(config, facts.input) }))
+  const losses = [
+    ...inputs.flatMap((facts) => lossesOf(facts, { kind: 'view', isReplayed: true })),
+    ...(await compactionLosses(context, inputs))
+  ]
+  if (losses.length > 0)
+    return [`Input has expired, so the SELECT cannot confirm what the view has counted. ${lossText(losses)}`]
+  return [
+    method === 'plan' &&
+      rejected !== checkpoint.rejectedRecords &&
+      `The view has rejected ${plural(checkpoint.rejectedRecords, 'record')}, but a new query would reject ${rejected}.`,
+    isStalled &&
+      attempt.isBehindTable &&
+      'The view is behind a compacted input, so compaction may have removed values that the view still has.'
+  ].filter((text) => text !== false)
+}
