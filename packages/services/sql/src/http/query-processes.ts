@@ -10,6 +10,7 @@ import type { QueryFailure } from '../response-lines.ts'
 import { SqlError } from '../sql-error.ts'
 import { runHandlers } from './continuous/run-handlers.ts'
 import { statementHandlers } from './continuous/statement-handlers.ts'
+import { declarationHandlers } from './declaration-handlers.ts'
 import { tableHandlers } from './table-handlers.ts'
 
 const IDLE_MS = 30_000
@@ -68,7 +69,12 @@ class QueryProcesses {
     const node = this.#node
     const { values } = node.config
     const [countMax, memoryBytes] = [values['sql.max.concurrent.queries'], this.#memoryBytes]
-    const handlers = { ...tableHandlers(node, caller), ...statementHandlers(node, caller), lines: write }
+    const handlers = {
+      ...tableHandlers(node, caller),
+      ...statementHandlers(node, caller),
+      ...declarationHandlers(node, caller),
+      lines: write
+    }
     const owner = `${caller.principal} ${caller.address}`
     let spillDirectory: string | undefined
     try {

@@ -6,6 +6,7 @@ import { buildBeside } from '../rebuild/beside.ts'
 import { servedConfig } from '../rebuild/served-config.ts'
 import { LossRefused } from '../rebuild/loss.ts'
 import { requestRebuild } from '../rebuild/request.ts'
+import { checkDeclarations } from './check-declarations.ts'
 import { Committer } from './committer.ts'
 import { failureText } from './failure-text.ts'
 import { RebuildNeeded, TableTrimmed } from './input-errors.ts'
@@ -26,6 +27,7 @@ export async function runQueryTask(context: QueryContext, databases: Omit<TaskPa
       timeoutMs: config.next && (await askBroker(context, 'sql.timeLimits', null)).transactionMsMax
     })
     await Promise.all([committer.fence(), context.createStateTopic()])
+    await checkDeclarations(context, config.next?.config ?? config)
     await (config.next === undefined ? serveOrRepair : replace)(context, { committer, ...databases })
     await context.pause(RESTART_MS_MAX)
   } catch (error) {

@@ -3,6 +3,7 @@ import type { AppendableDatabase, Column } from '../../engine/database.ts'
 import { isFlinkStatement, showFlinkJob } from '../../flink/statement.ts'
 import type { QuerySummary } from '../../response-lines.ts'
 import { SqlError } from '../../sql-error.ts'
+import { createTableText, isTableStatement, runTableStatement } from '../../tables/declared/statements.ts'
 import { askBroker, type QueryStatus } from '../calls.ts'
 import type { Computing } from '../compare/check-view.ts'
 import { kindText, rejectedTopicOf } from '../query-config.ts'
@@ -32,15 +33,16 @@ export async function executeStatement(
   text: string,
   means: Means
 ): Promise<Answer> {
-  if (isFlinkStatement(text)) {
-    const statements = await showFlinkJob(context, database, text)
-    return { columns: [{ name: 'statement', type: 'VARCHAR' }], rows: statements.map((statement) => [statement]) }
+  if (isFlinkStatement(text)) return listingOf(await showFlinkJob(context, database, text))
+  if (isTableStatement(text)) {
+    const result = means.isDryRun && isChange(text) ? notRun : await runTableStatement(context, text)
+    return typeof result === 'string' ? listingOf([result]) : result
   }
   const statement = parseStatement(text)
   if (statement.type === 'verify')
     return verifyStatement(context, database, means, { ...statement, repairs: statement.repairs && !means.isDryRun })
   if (means.isDryRun && statement.type === 'create') return previewCreate(context, database, means, statement)
-  if (means.isDryRun && isChange(text)) return { message: `The statement was not run. ${DRY_RUN}` }
+  if (means.isDryRun && isChange(text)) return notRun
   if (statement.type === 'create') return createQuery(context, database, statement)
   if (statement.type === 'drop') return dropQuery(context, statement)
   if (statement.type === 'show-queries') {
@@ -52,12 +54,17 @@ export async function executeStatement(
   }
   const { name, namePosition } = statement
   const job = (await askBroker(context, 'sql.query', { name }))?.job
-  if (job === undefined) throw unknownQuery(name, namePosition)
-  return {
-    columns: [{ name: 'statement', type: 'VARCHAR' }],
-    rows: [[createText(name, job.config.next?.config ?? job.config)]]
-  }
+  const created = job ? createText(name, job.config.next?.config ?? job.config) : await createTableText(context, name)
+  if (created === undefined) throw unknownQuery(name, namePosition)
+  return listingOf([created])
 }
+
+const notRun = { message: `The statement was not run. ${DRY_RUN}` }
+
+const listingOf = (statements: readonly string[]): Listing => ({
+  columns: [{ name: 'statement', type: 'VARCHAR' }],
+  rows: statements.map((statement) => [statement])
+})
 
 const queryColumns: readonly (readonly [name: string, type: string, valueOf: (query: QueryStatus) => unknown])[] = [
   ['name', 'VARCHAR', ({ name }) => name],
