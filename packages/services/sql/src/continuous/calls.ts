@@ -71,7 +71,11 @@ export interface StatementCalls {
   }
   /** Makes Read on the query's rejected records depend on Read on these topics. */
   'sql.guardRejected': (input: { readonly name: string; readonly topics: readonly string[] }) => null
-  'sql.registerSchema': (input: { readonly subject: string; readonly schema: string }) => number
+  'sql.registerSchema': (input: {
+    readonly subject: string
+    readonly schema: string
+    readonly schemaType: 'JSON' | 'AVRO'
+  }) => number
   'sql.create': (input: { readonly name: string; readonly config: QueryConfig }) => null
   'sql.replace': (input: { readonly previous: StoredQuery; readonly config: QueryConfig }) => null
   'sql.drop': (input: { readonly name: string }) => null

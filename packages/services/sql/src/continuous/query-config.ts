@@ -14,7 +14,7 @@ export interface QueryOptions {
   /** If set, the whole SELECT runs at this interval, instead of a step for new records. */
   readonly refreshMs?: number
   readonly partitions?: number
-  readonly format?: 'json' | 'json_schema'
+  readonly format?: 'json' | 'json_schema' | 'avro'
   /** The result columns that make up the record key, as a list of SQL names. */
   readonly key?: string
   readonly start?: 'earliest' | 'latest'
@@ -48,6 +48,8 @@ interface QueryOutput {
   readonly logStarts?: readonly number[]
   /** Set if the values are framed with the id of a registered schema. */
   readonly schemaId?: number
+  /** Set if that schema is an Avro schema. Otherwise the values are JSON. */
+  readonly isAvro?: true
 }
 
 /** The `config` of a job of the kind `sql`. It is stored in the jobs topic. */

@@ -50,7 +50,8 @@ function handlersFor(node: HttpNode, caller: Caller): HandlersOf<TableCalls> {
               .flatMap(({ id, guid }) => [id, guid])
           : [],
         hasKeySchema: key !== undefined,
-        declared: writer?.output.columns,
+        // An Avro schema has names and types of its own.
+        declared: writer?.output.isAvro ? undefined : writer?.output.columns,
         build: writer?.build
       }
     },

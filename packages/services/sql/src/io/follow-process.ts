@@ -3,7 +3,7 @@
 import { connectToBroker } from '@gregor/runtime/child'
 import type { FollowRequest } from '../continuous/calls.ts'
 import { followQuery } from '../continuous/run/follow.ts'
-import { isOutOfMemory } from '../continuous/run/stepper.ts'
+import { isOutOfMemory } from '../continuous/run/step-error.ts'
 import { limitErrors } from '../query/limits.ts'
 import { ResultWriter } from '../query/result-writer.ts'
 import { failureOf } from '../query/statement.ts'

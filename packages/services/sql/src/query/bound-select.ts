@@ -4,7 +4,10 @@ import { asTyped } from '../engine/quote.ts'
 import { engineFailureOf, explainFailure } from '../syntax/engine-errors.ts'
 import { checkSelect } from '../syntax/check-select.ts'
 import { parseSelect, sqlOf } from '../syntax/parse.ts'
+import { inRecordOrder } from '../syntax/record-order.ts'
+import { POSITION_COLUMNS } from '../syntax/record-position.ts'
 import { replaceTopics, type TopicRef } from '../syntax/topic-refs.ts'
+import type { TopicUse } from '../syntax/topics.ts'
 import type { Query } from '../syntax/tree.ts'
 import { expandWindows } from '../syntax/windows.ts'
 import { metadataColumns, type TableDefinition } from '../tables/table.ts'
@@ -29,8 +32,11 @@ export async function bindSelect(
 ): Promise<BoundSelect> {
   const original = await parseSelect(db, text)
   checkSelect(original)
-  const metadata = mentionedMetadata(text)
-  const { query, refs } = replaceTopics(original, metadata)
+  const isTable = ({ topic, mode }: TopicUse): boolean =>
+    mode ? mode === 'latest' : tables.get(topic)?.isCompacted === true
+  const ordered = await inRecordOrder(db, original, isTable)
+  const metadata = mentionedMetadata(ordered === original ? text : [text, ...POSITION_COLUMNS].join(' '))
+  const { query, refs } = replaceTopics(ordered, metadata)
   const views = viewsOf(refs, tables).map((view) => ({ ...view, isReversed }))
   await createViews(db, views, metadata)
   return { original, refs, views, select: await sqlOf(db, await expandWindows(db, query)) }

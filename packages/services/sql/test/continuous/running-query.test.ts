@@ -8,7 +8,7 @@ import { InputPartition, type Portion } from '../../src/continuous/run/input-par
 import { PackedRows } from '../../src/continuous/run/packed-rows.ts'
 import { rejectedRecords } from '../../src/continuous/run/rejected.ts'
 import { RunningQuery } from '../../src/continuous/run/running-query.ts'
-import { StepError } from '../../src/continuous/run/stepper.ts'
+import { StepError } from '../../src/continuous/run/step-error.ts'
 
 /** The values at consecutive offsets. A null represents a record that compaction has removed. */
 type Batch = readonly (string | null)[]

@@ -80,12 +80,14 @@ test.each<[QueryText['kind'], string, string[]]>([
   ]
 ])('the state of the %s %s keeps its layout', async (kind, select, expected) => {
   const { state } = await planQuery(db, { kind, select }, tables)
-  const layouts = state.map((table) => {
-    const { name, columns, key } = table
-    const listed = columns
-      .slice(0, layoutOf(table).types.length)
-      .map((column) => `${key.includes(column.name) ? 'key ' : ''}${column.name.replace('__c', '#')} ${column.type}`)
-    return `${name}: ${listed.join(', ')}`
-  })
+  const layouts = state
+    .filter(({ isOptional }) => !isOptional)
+    .map((table) => {
+      const { name, columns, key } = table
+      const listed = columns
+        .slice(0, layoutOf(table).types.length)
+        .map((column) => `${key.includes(column.name) ? 'key ' : ''}${column.name.replace('__c', '#')} ${column.type}`)
+      return `${name}: ${listed.join(', ')}`
+    })
   expect(layouts).toEqual(expected)
 })

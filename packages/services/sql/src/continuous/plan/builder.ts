@@ -1,5 +1,6 @@
 import { type ColumnTypes, idsIn, isId, readsOnly } from '../../syntax/analysis/ids.ts'
 import type { Id } from '../../syntax/analysis/relation.ts'
+import type { FailureSite } from './failures.ts'
 import { Inputs } from './inputs.ts'
 import type { QueryText, StateTable } from './plan.ts'
 
@@ -16,6 +17,7 @@ export class PlanBuilder {
   readonly rowNumbers: Id[] = []
   /** The keys that stages give to rows which have none. A query cannot select them. */
   readonly rowIds: Id[] = []
+  readonly failureSites: FailureSite[] = []
   usesRetention = false
   /** Set if a result depends on rows of any age, so that none may be forgotten. */
   needsAllRows = false

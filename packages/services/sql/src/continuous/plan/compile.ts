@@ -1,5 +1,6 @@
 import type { Relation } from '../../syntax/analysis/relation.ts'
 import type { PlanBuilder } from './builder.ts'
+import { isolating } from './failures.ts'
 import { preAggregated } from './pre-aggregate.ts'
 import type { Stage } from './stage.ts'
 import { aggregate } from './stages/aggregate.ts'
@@ -17,17 +18,23 @@ import { fixedWindows } from './stages/windows.ts'
 /** How a relation is used, ignoring filters and projections: as the `versions` (right side) of an ASOF JOIN, or not. */
 type Use = 'versions' | 'other'
 
-export function compile(plan: PlanBuilder, relation: Relation, use: Use = 'other'): Stage {
+/** `reader` is the operator that takes the rows. */
+export function compile(plan: PlanBuilder, relation: Relation, use: Use = 'other', reader?: Relation): Stage {
+  return isolating(plan, operatorOf(plan, relation, use), relation, reader)
+}
+
+function operatorOf(plan: PlanBuilder, relation: Relation, use: Use): Stage {
+  const inputOf = (input: Relation, as: Use = 'other', reader = relation): Stage => compile(plan, input, as, reader)
   switch (relation.kind) {
     case 'scan':
       if (relation.isLatest) return lastValuesOf(plan, relation)
       return recordsOf(plan, relation, use === 'versions' && relation.table.isCompacted ? 'table' : 'stream')
     case 'filter':
-      return filter(plan, compile(plan, relation.input, use), relation.condition)
+      return filter(plan, inputOf(relation.input, use), relation.condition)
     case 'extend':
-      return extend(compile(plan, relation.input, use), relation.items)
+      return extend(inputOf(relation.input, use), relation.items)
     case 'windows': {
-      const input = compile(plan, relation.input)
+      const input = inputOf(relation.input)
       const { spec } = relation
       return spec.kind === 'session'
         ? sessions(plan, input, relation, spec.gap)
@@ -35,22 +42,22 @@ export function compile(plan: PlanBuilder, relation: Relation, use: Use = 'other
     }
     case 'aggregate': {
       const rewritten = (plan.query.kind === 'view' ? preAggregated(plan, relation) : undefined) ?? relation
-      return aggregate(plan, compile(plan, rewritten.input), rewritten)
+      return aggregate(plan, inputOf(rewritten.input, 'other', rewritten), rewritten)
     }
     case 'partials':
-      return streamPartials(plan, compile(plan, relation.input), relation)
+      return streamPartials(plan, inputOf(relation.input), relation)
     case 'over':
-      return windowFunction(plan, compile(plan, relation.input), relation)
+      return windowFunction(plan, inputOf(relation.input), relation)
     case 'join': {
-      const left = compile(plan, relation.left)
-      const sides = sidesOf(relation, left, compile(plan, relation.right, relation.isAsOf ? 'versions' : 'other'))
+      const left = inputOf(relation.left)
+      const sides = sidesOf(relation, left, inputOf(relation.right, relation.isAsOf ? 'versions' : 'other'))
       return relation.isAsOf ? asOfJoin(plan, sides, relation.conditions.length) : join(plan, sides)
     }
     case 'union':
       return unionAll(
         plan,
         relation,
-        relation.branches.map(({ input }) => compile(plan, input))
+        relation.branches.map(({ input }) => inputOf(input))
       )
   }
 }

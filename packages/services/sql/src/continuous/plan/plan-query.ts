@@ -16,6 +16,7 @@ import { planRefresh } from '../refresh/plan.ts'
 import { isAging } from './aging.ts'
 import { PlanBuilder } from './builder.ts'
 import { compile } from './compile.ts'
+import { withFailures } from './failures.ts'
 import { streamOutput, viewOutput } from './output.ts'
 import type { Plan, QueryText } from './plan.ts'
 import { requireStorable } from './storable.ts'
@@ -70,7 +71,7 @@ export async function planQuery(
   const shape =
     [...plan.shapes].join(', ') || (stage.isUpdating ? 'filter and projection of a table' : 'filter and projection')
   const inputs = plan.inputs.all.map((input) => input.describe())
-  return {
+  const marked = {
     shape,
     inputs,
     state: plan.state,
@@ -78,4 +79,5 @@ export async function planQuery(
     output: { ...output, columns: trimmedFor(tables, output.columns) },
     canForget
   }
+  return withFailures(marked, plan, { stage, relation, readable: (sql) => analyzer.readable(sql) })
 }

@@ -1,6 +1,7 @@
 import type { Column } from '../../engine/database.ts'
 import type { TableDefinition } from '../../tables/table.ts'
 import type { Aging } from './aging.ts'
+import type { Failures } from './failures.ts'
 
 /** A table with one row: `previous_watermark` and `watermark`. Both are TIMESTAMPs that start at `-infinity`. */
 export const STEP_TIMES = 'step_times'
@@ -43,6 +44,8 @@ export interface StateTable {
    * `__is_new` is true only if the key had no row before that change.
    */
   readonly changedKeys: string
+  /** Set for the last table, if saved state may lack it. */
+  readonly isOptional?: boolean
   /** Set if old rows are kept on disk. The table `name` then has only the rows that are in memory. */
   readonly aging?: Aging
 }
@@ -80,6 +83,8 @@ export interface Plan {
   /** The statements of one step, which create their own temporary tables. They also run without new records if the watermark has advanced. */
   readonly step: readonly string[]
   readonly output: PlanOutput
+  /** Set if the query has rows for which no single record is to blame. */
+  readonly failures?: Failures
   /** Whether the state has aging rows, and no result depends on them once their windows are no longer corrected. */
   readonly canForget: boolean
 }

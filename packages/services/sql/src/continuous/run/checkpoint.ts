@@ -53,7 +53,10 @@ export function parseCheckpoint(text: string): Checkpoint {
 
 export function hasLayout(checkpoint: Checkpoint, state: readonly StateTable[]): boolean {
   const saved = checkpoint.state.map(({ name, types, key }) => ({ name, types, key }))
-  return JSON.stringify(saved) === JSON.stringify(state.map(layoutOf))
+  return (
+    JSON.stringify(saved) ===
+    JSON.stringify(state.filter((table, index) => !table.isOptional || index < saved.length).map(layoutOf))
+  )
 }
 
 /** Release 0.3.0 saved no horizon, and deleted the state of each window that the watermark had passed. */

@@ -143,7 +143,7 @@ export class CommitLoop {
   async #take(progress: Progress): Promise<void> {
     this.#rejectedRecords += await this.#parts.committer.write(progress)
     this.#uncommittedSinceMs ??= this.#nowMs()
-    this.#hasOutput ||= progress.rows.count + progress.rejections.length > 0
+    this.#hasOutput ||= progress.rows.count + progress.rejections.length + (progress.failedRows?.length ?? 0) > 0
     this.#hasMoved ||= progress.portions.length > 0
     if (this.#hasMoved) this.#forgetter.noteRecords()
   }
@@ -205,6 +205,7 @@ export class CommitLoop {
     const details = {
       ...(rebuilt !== undefined && { rebuilt }),
       shape: this.#parts.plan.shape,
+      ...this.#parts.stepper.missingRows,
       stateBytes: this.#state.bytes,
       stateRows: this.#state.totalRows,
       watermark: new Date(watermark.currentMs).toJSON(),

@@ -7,7 +7,7 @@ import { type QueryConfig, rejectedTopicOf } from '../query-config.ts'
 import { type Checkpoint, checkpointKey } from './checkpoint.ts'
 import { OutputWriter } from './output-writer.ts'
 import type { PackedRows } from './packed-rows.ts'
-import { rejectedRecords } from './rejected.ts'
+import { rejectedRecords, rejectedRow } from './rejected.ts'
 import type { Progress } from './running-query.ts'
 
 /** Deleting a key twice does no harm, so the memory for avoiding it can be limited. */
@@ -51,12 +51,13 @@ export class Committer {
   }
 
   /** Starts writing the results of a step. Returns the number of rejected records. */
-  async write({ rows, rejections }: Progress): Promise<number> {
-    if (rows.count + rejections.length === 0) return 0
+  async write({ rows, rejections, failedRows = [] }: Progress): Promise<number> {
+    if (rows.count + rejections.length + failedRows.length === 0) return 0
     const { clock } = this.#context
     this.#begin()
     this.#output.write(rows)
-    const rejected = rejectedRecords(rejections, { timestamp: clock.wallMs(), bytesMax: this.#rejectedBytesMax })
+    const options = { timestamp: clock.wallMs(), bytesMax: this.#rejectedBytesMax }
+    const rejected = [...rejectedRecords(rejections, options), ...failedRows.map((row) => rejectedRow(row, options))]
     await this.reject(rejected)
     return rejected.length
   }

@@ -64,7 +64,8 @@ export async function followQuery(
         isSettled = false
         if (progress.portions.length > 0) forgetter.noteRecords()
         counts.recordsRead += countOf(progress.portions)
-        counts.rejectedRecords += progress.rejections.length
+        counts.rejectedRecords += progress.rejections.length + (progress.failedRows?.length ?? 0)
+        lastRejection = progress.failedRows?.at(-1)?.message ?? lastRejection
         const last = progress.rejections.at(-1)
         if (last)
           lastRejection = `offset ${last.offset} of ${partitionText(last.portion.partition.place)}: ${last.message}`
@@ -77,12 +78,15 @@ export async function followQuery(
       }
       const nowMs = context.clock.monotonicMs()
       if (nowMs - reportedAtMs >= PROGRESS_INTERVAL_MS) {
+        const { failedRows = 0, failedRowError } = stepper.missingRows ?? {}
+        const reason = failedRowError ? `a row is missing: ${failedRowError}` : lastRejection
         const figures = {
           ...counts,
+          rejectedRecords: counts.rejectedRecords + failedRows,
           bytesRead: query.reader.bytesRead,
           recordsTotal: Math.max(recordsTotal, counts.recordsRead)
         }
-        lines += lineOf({ progress: { ...figures, ...(lastRejection !== undefined && { lastRejection }) } })
+        lines += lineOf({ progress: { ...figures, ...(reason !== undefined && { lastRejection: reason }) } })
         reportedAtMs = nowMs
       }
       if (lines !== '') await send(lines)

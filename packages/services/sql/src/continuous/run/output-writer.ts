@@ -2,6 +2,7 @@ import { type ClientContext, partitionOfKey, type Producer } from '@gregor/clien
 import { BACKSLASH } from '../../tables/decode/json-cursor.ts'
 import type { QueryConfig } from '../query-config.ts'
 import type { PackedRows } from './packed-rows.ts'
+import { type Encode, encoderOf } from './stored-form.ts'
 
 /** Leaders reject timestamps that are an hour in the future. Using half of that limit allows for clock skew. */
 const TIMESTAMP_AHEAD_MS_MAX = 1_800_000
@@ -12,6 +13,7 @@ export class OutputWriter {
   readonly #producer: Producer
   readonly #topic: string
   readonly #config: QueryConfig
+  readonly #encode: Encode | undefined
   #writes = 0
 
   constructor(context: ClientContext, producer: Producer, topic: string, config: QueryConfig) {
@@ -19,23 +21,24 @@ export class OutputWriter {
     this.#producer = producer
     this.#topic = topic
     this.#config = config
+    this.#encode = encoderOf(config.output)
   }
 
   write(rows: PackedRows): void {
-    const { partitions, schemaId } = this.#config.output
+    const { partitions } = this.#config.output
     // Keeping the source partition number preserves the event-time order, which downstream windowed queries depend on.
     const keepsPartitions = this.#config.options.partitions === undefined
     const nowMs = this.#context.clock.wallMs()
     const keyless = this.#writes++ % partitions
     const isStream = this.#config.kind === 'stream'
-    rows.forEach(({ key: keyText, value, timestamp, partition: source }) => {
+    rows.forEach(({ key: keyText, value, stored, timestamp, partition: source }) => {
       const key = isStream && keyText !== null ? unescaped(keyText) : keyText
       let partition = keyless
       if (keepsPartitions && source >= 0) partition = source % partitions
       else if (key !== null && partitions > 1) partition = partitionOfKey(key, partitions)
       this.#producer.append(this.#topic, partition, {
         key,
-        value: schemaId === undefined || value === null ? value : framed(schemaId, value),
+        value: value && (stored ?? this.#encode?.(value) ?? value),
         timestamp: timestamp < 0 || timestamp > nowMs + TIMESTAMP_AHEAD_MS_MAX ? nowMs : timestamp
       })
     })
@@ -51,12 +54,4 @@ function unescaped(key: Uint8Array): Uint8Array {
       .replaceAll(/\\x(..)/g, byteOf),
     'latin1'
   )
-}
-
-function framed(schemaId: number, value: Uint8Array): Buffer {
-  const bytes = Buffer.allocUnsafe(5 + value.length)
-  bytes[0] = 0
-  bytes.writeInt32BE(schemaId, 1)
-  bytes.set(value, 5)
-  return bytes
 }

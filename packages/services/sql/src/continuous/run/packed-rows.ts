@@ -6,6 +6,8 @@ const ZERO = 0x30
 export interface PackedRow {
   readonly key: Uint8Array | null
   readonly value: Uint8Array | null
+  /** The value in the output's format, if it has already been encoded. */
+  readonly stored?: Uint8Array
   /** In `timestamp` and `partition`, -1 means NULL. */
   readonly timestamp: number
   readonly partition: number
@@ -21,6 +23,7 @@ export class PackedRows {
   /** The size of the largest row's key and value. */
   readonly bytesMax: number
   readonly #bytes: Uint8Array
+  #unpacked: readonly PackedRow[] = []
 
   private constructor(bytes: Uint8Array, count: number, bytesMax: number) {
     // Creating subarrays is faster on a plain Uint8Array than on a Buffer.
@@ -39,7 +42,16 @@ export class PackedRows {
     return bytes === null ? PackedRows.none : new PackedRows(bytes, Number(count), Number(bytesMax))
   }
 
+  /** Holds rows that were changed after they were read. */
+  static of(rows: readonly PackedRow[]): PackedRows {
+    const bytesMax = rows.reduce((most, { key, value }) => Math.max(most, (key?.length ?? 0) + (value?.length ?? 0)), 0)
+    const result = new PackedRows(new Uint8Array(0), rows.length, bytesMax)
+    result.#unpacked = rows
+    return result
+  }
+
   forEach(visit: (row: PackedRow) => void): void {
+    for (const row of this.#unpacked) visit(row)
     const bytes = this.#bytes
     let at = 0
     const readNumber = (): number => {

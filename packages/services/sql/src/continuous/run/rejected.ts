@@ -1,7 +1,9 @@
 import { groupBy } from '@gregor/base'
 import { FetchedRecords, recordSize } from '@gregor/client'
 import type { KafkaRecord, NewRecord } from '@gregor/protocol'
+import type { FailedRow } from './failed-rows.ts'
 import type { Rejection } from './step-input.ts'
+import { shortMembersOf } from './unwritable-rows.ts'
 
 /** Share groups use the same header names for their dead letters. */
 const PREFIX = '__dlq.errors.'
@@ -23,6 +25,25 @@ export function rejectedRecords(
     }
   }
   return records
+}
+
+/** A row of the result has no single source record, so the headers only give the reason. */
+export function rejectedRow(
+  { key, value, cause, message }: FailedRow,
+  { timestamp, bytesMax }: { readonly timestamp: number; readonly bytesMax: number }
+): NewRecord {
+  const headers = Object.entries({ cause, message }).map(([name, text]) => ({
+    key: PREFIX + name,
+    value: Buffer.from(text)
+  }))
+  const record = { key: key && Buffer.from(key), value: shortMembersOf(value), headers, timestamp, offset: 0 }
+  return (
+    [record, { ...record, value: null }].find((one) => recordSize(one) <= bytesMax) ?? {
+      ...record,
+      key: null,
+      value: null
+    }
+  )
 }
 
 function copyOf(record: KafkaRecord, { portion, offset, cause, message }: Rejection, bytesMax: number): KafkaRecord {

@@ -121,7 +121,7 @@ async function hasRowsOf(
   for (const [index, table] of state.entries()) {
     const counts = placesOf(table).map((place) => `(SELECT count(*) FROM ${place})`)
     const [rows] = (await database.rows<[bigint]>(`SELECT ${counts.join(' + ')}`))[0]!
-    if (Number(rows) !== (checkpoint?.state[index]!.rows ?? 0)) return false
+    if (Number(rows) !== (checkpoint?.state[index]?.rows ?? 0)) return false
   }
   return true
 }

@@ -3,13 +3,15 @@ import type { ChildContext } from '@gregor/runtime/child'
 import { SqlError } from '../../sql-error.ts'
 import type { Plan } from '../plan/plan.ts'
 import type { QueryKind } from '../query-config.ts'
+import type { FailedRow } from './failed-rows.ts'
 import type { InputPartition, Portion } from './input-partition.ts'
 import { InputReader, type ReaderOptions } from './input-reader.ts'
 import { PackedRows } from './packed-rows.ts'
 import { choosePortions, countOf, firstHalfOf, isTable, restOf, type TableBarrier } from './portions.ts'
 import { SilenceWatch } from './silence.ts'
 import type { Rejection } from './step-input.ts'
-import { StepError, type Stepper } from './stepper.ts'
+import { StepError, withoutValues } from './step-error.ts'
+import type { Stepper } from './stepper.ts'
 import { type Advance, type StepTimes, type TimeRules, Watermark } from './watermark.ts'
 
 const STEP_RECORDS_MAX = 50_000
@@ -22,6 +24,8 @@ const POLL_MS = 250
 export interface Progress {
   readonly rows: PackedRows
   readonly rejections: readonly Rejection[]
+  /** The rows of a stream that cannot be computed or written, such as a closed window. */
+  readonly failedRows?: readonly FailedRow[] | undefined
   /** The input that this step consumed. Each partition's position has advanced to the end of its portion. */
   readonly portions: readonly Portion[]
   /** Whether the next step can start immediately. */
@@ -168,19 +172,19 @@ export class RunningQuery {
       if (!(error instanceof StepError)) throw error
       const advice =
         error.blame === 'expression' ? ' Wrap the expression in TRY(…), so that it gives NULL instead.' : ''
-      throw new SqlError(error.kind, `The query cannot close a window: ${error.message}.${advice}`)
+      throw new SqlError(error.kind, `The query cannot close a window: ${withoutValues(error.message)}.${advice}`)
     })
   }
 
   async #run(portions: readonly Portion[], { movesWatermark }: { movesWatermark: boolean }): Promise<Progress> {
     const { watermark } = this
-    const { rows, rejections, times, watermarkMs } = await this.#options.stepper.run(
+    const { rows, rejections, failedRows, times, watermarkMs } = await this.#options.stepper.run(
       portions,
       watermark.currentMs,
       (times) => (movesWatermark ? this.#advanceAfter(portions, times).watermarkMs : watermark.currentMs)
     )
     watermark.advance({ ...this.#advanceAfter(portions, times), watermarkMs }, this.#nowMs())
-    return this.#advance(portions, rows, rejections)
+    return { ...this.#advance(portions, rows, rejections), failedRows }
   }
 
   #advanceAfter(portions: readonly Portion[], times: StepTimes<InputPartition>): Advance<InputPartition> {

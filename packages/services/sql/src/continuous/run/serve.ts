@@ -19,6 +19,7 @@ import { recordsSelect } from './output-rows.ts'
 import { recordBytesMaxOf } from './record-size.ts'
 import { restore } from './restore.ts'
 import { Stepper } from './stepper.ts'
+import { encoderOf } from './stored-form.ts'
 import { UpstreamColumns } from './upstream-columns.ts'
 
 const OUTPUT_CHECK_INTERVAL_MS = 1000
@@ -39,7 +40,13 @@ export async function openQuery(context: QueryContext, database: AppendableDatab
   const { name, config } = context.job
   const plan = await planStored(database, config)
   const rowBytesMax = await recordBytesMaxOf(context, name)
-  const stepper = new Stepper(context, database, { plan, select: recordsSelect(plan, config.kind), rowBytesMax })
+  const encode = config.output.isAvro && encoderOf(config.output)
+  const stepper = new Stepper(context, database, {
+    plan,
+    select: recordsSelect(plan, config.kind),
+    rowBytesMax,
+    encode
+  })
   await stepper.createTables()
   const stateBytesMax = await askBroker(context, 'sql.stateBytesMax', null)
   const checkState = (bytes: number): void => {

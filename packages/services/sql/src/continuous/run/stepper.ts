@@ -1,52 +1,36 @@
-import { asError } from '@gregor/base'
-import { sizeText } from '@gregor/base/format'
-import { KafkaError } from '@gregor/client'
 import type { ChildContext } from '@gregor/runtime/child'
 import type { AppendableDatabase } from '../../engine/database.ts'
-import { SqlError } from '../../sql-error.ts'
 import { isAging } from '../plan/aging.ts'
+import { failedRowsTable } from '../plan/failures.ts'
 import { type Plan, STEP_TIMES } from '../plan/plan.ts'
 import { creatingDisk } from './disk-tables.ts'
+import { type FailedRow, MissingRows, rowsSetAside } from './failed-rows.ts'
 import type { InputPartition, Portion } from './input-partition.ts'
 import { PackedRows } from './packed-rows.ts'
+import { classified, StepError } from './step-error.ts'
 import { type Admission, StepInput } from './step-input.ts'
 import { emptyChangedKeys, emptyTable, timestampOf } from './tables.ts'
+import { type OutputLimits, splitUnwritable } from './unwritable-rows.ts'
 import type { StepTimes } from './watermark.ts'
 
 export interface StepOutcome extends Admission {
   readonly rows: PackedRows
+  /** Only for a stream. A view has `missingRows`. */
+  readonly failedRows?: readonly FailedRow[]
   readonly watermarkMs: number
 }
 
-/** A step failed, possibly because of its records. The step has left no changes behind. */
-export class StepError extends SqlError {
-  /** Undefined if a smaller step may help, but no single record is to blame. */
-  readonly blame: 'expression' | 'too-large' | undefined
-
-  constructor(blame: StepError['blame'], message: string) {
-    super(blame === 'expression' ? 'invalid' : 'limit', message)
-    this.blame = blame
-  }
-}
-
-export interface StepperOptions {
+export interface StepperOptions extends OutputLimits {
   readonly plan: Plan
-  /** The SELECT for `PackedRows` that reads the results of a step. */
+  /** The SELECT for `PackedRows` that reads the results of a step. It has the plan's own SELECT as a subquery. */
   readonly select: string
-  readonly rowBytesMax: number
 }
 
-/** Matches engine errors that are not caused by a particular record. */
-const ENGINE_FAILURE = /\b(?:IO|INTERNAL|FATAL|INTERRUPT|Binder|Catalog|Parser|TransactionContext) Error:/
-
-/**
- * DuckDB's errors quote the offending value. Ignore the quoted part, because it may itself be an error message, such as
- * a log line.
- */
-const beforeQuotes = (message: string): string => message.split(/['"]/, 1)[0]!
-
-export const isOutOfMemory = (error: unknown): boolean =>
-  beforeQuotes(asError(error).message).includes('Out of Memory Error:')
+interface Step {
+  readonly portions: readonly Portion[]
+  readonly previousMs: number
+  readonly watermarkAfter: (times: StepTimes<InputPartition>) => number
+}
 
 /** Runs the steps of a plan. Each step is one DuckDB transaction. */
 export class Stepper {
@@ -54,12 +38,21 @@ export class Stepper {
   readonly #database: AppendableDatabase
   readonly #options: StepperOptions
   readonly #inputs: readonly StepInput[]
+  readonly #missing: MissingRows | undefined
+  #isLoaded = false
 
   constructor(context: Pick<ChildContext, 'call' | 'clock'>, database: AppendableDatabase, options: StepperOptions) {
     this.#context = context
     this.#database = database
     this.#options = options
     this.#inputs = options.plan.inputs.map((input) => new StepInput(context, database, input))
+    const { state, failures } = options.plan
+    if (failures && state.includes(failedRowsTable)) this.#missing = new MissingRows(database, failures)
+  }
+
+  /** How many rows a view lacks because they cannot be computed or written, and why. */
+  get missingRows(): { failedRows: number; failedRowError: string | null } | undefined {
+    return this.#missing && { failedRows: this.#missing.count, failedRowError: this.#missing.error }
   }
 
   async createTables(): Promise<void> {
@@ -74,11 +67,43 @@ export class Stepper {
   }
 
   async run(
-    portions: readonly Portion[],
+    portions: Step['portions'],
     previousMs: number,
-    watermarkAfter: (times: StepTimes<InputPartition>) => number
+    watermarkAfter: Step['watermarkAfter']
   ): Promise<StepOutcome> {
-    const { plan, select, rowBytesMax } = this.#options
+    const { plan, select } = this.#options
+    const { failures } = plan
+    const step = { portions, previousMs, watermarkAfter }
+    if (!this.#isLoaded) await this.#missing?.load()
+    this.#isLoaded = true
+    if (failures === undefined || failures.sites.length === 0)
+      return this.#noted(await this.#attempt(step, plan.step, select))
+    // Only the version that sets rows aside notices when a missing row leaves the result.
+    if (!this.#missing?.count) {
+      const usual = await this.#attempt(step, plan.step, select).catch(unlessExpression)
+      if (usual !== undefined) return this.#noted(usual)
+    }
+    const outcome = await this.#attempt(
+      step,
+      failures.step,
+      select.replace(plan.output.select, () => failures.select)
+    )
+    await this.#missing?.noteSetAside()
+    const setAside = this.#missing ? [] : await rowsSetAside(this.#database, failures)
+    return this.#noted({ ...outcome, failedRows: [...setAside, ...outcome.failedRows] })
+  }
+
+  async #noted(outcome: Required<StepOutcome>): Promise<StepOutcome> {
+    await this.#missing?.noteWritten(outcome.rows, outcome.failedRows)
+    return this.#missing ? { ...outcome, failedRows: [] } : outcome
+  }
+
+  async #attempt(
+    { portions, previousMs, watermarkAfter }: Step,
+    statements: readonly string[],
+    select: string
+  ): Promise<Required<StepOutcome>> {
+    const blamesRecords = this.#options.plan.failures?.blamesRecords ?? true
     const admission: Admission = { rejections: [], times: new Map() }
     await this.#database.run(`BEGIN; ${setTimes(previousMs, previousMs)}`)
     try {
@@ -86,15 +111,13 @@ export class Stepper {
       for (const input of this.#inputs) await input.load(portions, wallMs, admission)
       const watermarkMs = watermarkAfter(admission.times)
       const times = watermarkMs === previousMs ? [] : [setTimes(previousMs, watermarkMs)]
-      if (times.length + plan.step.length > 0) await this.#database.run([...times, ...plan.step].join(';\n'))
+      if (times.length + statements.length > 0) await this.#database.run([...times, ...statements].join(';\n'))
       for (const input of this.#inputs) await input.reportIncomplete(portions, admission)
-      const rows = await PackedRows.read(this.#database, select)
-      if (rows.bytesMax > rowBytesMax) {
-        const sizes = `${sizeText(rows.bytesMax)}, which is more than max.message.bytes of the output topic allows`
-        throw new StepError('too-large', `a row of the result has ${sizes}`)
-      }
+      const all = await PackedRows.read(this.#database, select)
+      const { rows, failed: failedRows } = splitUnwritable(all, this.#options, { deletes: this.#missing !== undefined })
+      if (blamesRecords && failedRows[0]) throw new StepError(failedRows[0].cause, failedRows[0].message)
       await this.#database.run([...this.#inputs.map(({ reset }) => reset), 'COMMIT'].join(';\n'))
-      return { ...admission, rows, watermarkMs }
+      return { ...admission, rows, failedRows, watermarkMs }
     } catch (error) {
       const failure = classified(error)
       if (failure instanceof StepError) await this.#database.run('ROLLBACK')
@@ -103,21 +126,10 @@ export class Stepper {
   }
 }
 
-function classified(error: unknown): unknown {
-  const [line = ''] = asError(error).message.split('\n')
-  if (error instanceof SqlError || error instanceof KafkaError || ENGINE_FAILURE.test(beforeQuotes(line))) return error
-  const message = /[A-Z][\w ]* Error: .*/.exec(line)?.[0]
-  if (message === undefined) return error
-  return new StepError(isOutOfMemory(error) ? undefined : 'expression', userText(message))
+function unlessExpression(error: unknown): undefined {
+  if (error instanceof StepError && error.blame === 'expression') return undefined
+  throw error
 }
-
-/** Removes generated column names from an error message, as well as advice about settings that users cannot change. */
-const userText = (message: string): string =>
-  message
-    .replace(/ when casting from source column __c\d+/, '')
-    .replace(/,? or SET \w+.*/, '')
-    .replaceAll(/\b__c\d+\b/g, '…')
-    .slice(0, 500)
 
 const setTimes = (previousMs: number, watermarkMs: number): string =>
   `CREATE OR REPLACE TEMP TABLE ${STEP_TIMES} AS

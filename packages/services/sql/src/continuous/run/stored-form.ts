@@ -4,7 +4,7 @@ import type { QueryConfig } from '../query-config.ts'
 import { avroRowsOf } from './avro-rows.ts'
 import { textOf } from './packed-rows.ts'
 
-type Output = Pick<QueryConfig['output'], 'schemaId' | 'columns'> & { readonly isAvro?: true }
+type Output = Pick<QueryConfig['output'], 'schemaId' | 'isAvro' | 'columns'>
 
 /** Turns the JSON of a row into the value of a record. Throws a RecordError if the format cannot hold the row. */
 export type Encode = (json: Uint8Array) => Uint8Array

@@ -1,6 +1,15 @@
 import { declaredColumns } from '../../tables/columns.ts'
 import { metadataColumns } from '../../tables/table.ts'
 import type { PlanOutput } from '../plan/plan.ts'
+import { avroRowsOf } from '../run/avro-rows.ts'
+
+/** Returns a warning for each column whose name Avro does not allow. */
+export const renamedFields = ({ columns }: Pick<PlanOutput, 'columns'>): string[] =>
+  avroRowsOf(columns).fields.flatMap((field, index) =>
+    field === columns[index]!.name
+      ? []
+      : `The column ${columns[index]!.name} is written as ${field}, because Avro does not allow its name. Choose another name with AS.`
+  )
 
 /** Returns a warning for each column that downstream queries will see under a different name, such as `_offset_1`. */
 export function renamedColumns(topic: string, { columns, key }: Pick<PlanOutput, 'columns' | 'key'>): string[] {

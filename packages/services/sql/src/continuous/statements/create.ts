@@ -9,7 +9,7 @@ import { currentOutput } from '../run/output-checks.ts'
 import { decide, type Decision, type Draft } from './decide.ts'
 import { createTopics } from './output-topics.ts'
 import type { CreateStatement } from './parse.ts'
-import { valueSchemaOf } from './value-schema.ts'
+import { registeredSchema } from './value-schema.ts'
 
 export interface Done {
   readonly message: string
@@ -74,12 +74,7 @@ async function prepared(
   const { name, options } = statement
   await askBroker(context, 'sql.raiseLevel', { level: currentFormat.level })
   const { columns, key } = plan.output
-  const schema = options.format === 'json_schema' && {
-    schemaId: await askBroker(context, 'sql.registerSchema', {
-      subject: `${name}-value`,
-      schema: valueSchemaOf(name, columns)
-    })
-  }
+  const schema = await registeredSchema(context, name, options, columns)
   const topic = await createTopics(context, statement, plan)
   const place = await currentOutput(context, name, { kind: statement.kind, output: topic })
   return { ...config, output: { ...topic, ...place, columns, key, ...schema } }

@@ -13,7 +13,7 @@ import { StateTables } from '../run/state-tables.ts'
 import { Stepper } from '../run/stepper.ts'
 import { tablesOf } from '../tables-of.ts'
 import { checkOptions, checkTaskCount } from './check-options.ts'
-import { renamedColumns } from './column-warnings.ts'
+import { renamedColumns, renamedFields } from './column-warnings.ts'
 import { checkExistingTopics, weakerTopics } from './output-topics.ts'
 import type { CreateStatement } from './parse.ts'
 import { outdatedReaders } from './readers.ts'
@@ -63,7 +63,11 @@ export async function decide(
   })
   const topic = await checkExistingTopics(context, statement, previous?.config)
   const config = { version: currentFormat.version, kind, select, options, tables, hasState: plan.state.length > 0 }
-  const warnings = [...renamedColumns(name, plan.output), ...(await weakerTopics(context, name, plan))]
+  const warnings = [
+    ...renamedColumns(name, plan.output),
+    ...(options.format === 'avro' ? renamedFields(plan.output) : []),
+    ...(await weakerTopics(context, name, plan))
+  ]
   if (replaced === undefined) {
     const starts = (await surveyInputs(context, config, plan.inputs)).map(({ fresh }) => fresh)
     checkTaskCount(statement, starts)

@@ -38,7 +38,7 @@ const syntaxes = {
   retention: { field: 'retentionMs', expected: `a positive duration given as ${spanWords}`, parse: positiveSpan },
   refresh: { field: 'refreshMs', expected: `a positive duration given as ${spanWords}`, parse: positiveSpan },
   partitions: countUpTo('partitions', PARTITIONS_MAX),
-  format: oneOf('format', 'json', 'json_schema'),
+  format: oneOf('format', 'json', 'json_schema', 'avro'),
   key: {
     field: 'key',
     expected: "columns of the result in single quotes, such as 'id' or 'country, city'",

@@ -1,8 +1,26 @@
+import type { ChildContext } from '@gregor/runtime/child'
 import type { Column } from '../../engine/database.ts'
 import { type Member, parseType, type SqlType } from '../../engine/types.ts'
+import { askBroker } from '../calls.ts'
+import type { QueryConfig, QueryOptions } from '../query-config.ts'
+import { avroRowsOf } from '../run/avro-rows.ts'
+
+/** Registers the schema of the values, if the format has one. */
+export async function registeredSchema(
+  context: ChildContext,
+  name: string,
+  { format = 'json' }: QueryOptions,
+  columns: readonly Column[]
+): Promise<Pick<QueryConfig['output'], 'schemaId' | 'isAvro'>> {
+  if (format === 'json') return {}
+  const register = (schemaType: 'JSON' | 'AVRO', schema: string): Promise<number> =>
+    askBroker(context, 'sql.registerSchema', { subject: `${name}-value`, schema, schemaType })
+  if (format === 'json_schema') return { schemaId: await register('JSON', valueSchemaOf(name, columns)) }
+  return { schemaId: await register('AVRO', avroRowsOf(columns, name).schema), isAvro: true }
+}
 
 /** Returns the JSON Schema of the values that a query writes. Every column may be null. */
-export function valueSchemaOf(name: string, columns: readonly Column[]): string {
+function valueSchemaOf(name: string, columns: readonly Column[]): string {
   const properties = propertiesOf(columns.map(({ name, type }) => ({ name, type: parseType(type) })))
   const head = { $schema: 'http://json-schema.org/draft-07/schema#', title: name }
   // With `additionalProperties: false`, adding a column later is a compatible schema change.

@@ -49,8 +49,8 @@ export function statementHandlers(node: HttpNode, caller: Caller): OutcomeHandle
       await guardRejected(node, name, topics)
       return null
     },
-    'sql.registerSchema': async ({ subject, schema }) =>
-      (await registryOf(node).register(caller, subject, { schema, schemaType: 'JSON' })).id,
+    'sql.registerSchema': async ({ subject, ...schema }) =>
+      (await registryOf(node).register(caller, subject, schema)).id,
     async 'sql.create'({ name, config }) {
       await jobsOf(node).create(caller, { name, kind: SQL_JOB_KIND, config, taskCount: config.options.tasks ?? 1 })
       return null
