@@ -14,8 +14,8 @@ beforeAll(async () => {
 })
 afterAll(() => cluster.dispose())
 
-async function setAcl(change: 'grant' | 'withdraw', operation: string, name: string): Promise<void> {
-  const acls = [{ principal: 'User:alice', operation, resource: 'topic', name, prefixed: true }]
+async function setAcl(change: 'grant' | 'withdraw', operation: string, name: string, user = 'alice'): Promise<void> {
+  const acls = [{ principal: `User:${user}`, operation, resource: 'topic', name, prefixed: true }]
   await admin(cluster, change === 'grant' ? 'POST /acls' : 'POST /acls/remove', { ...root, json: { acls } })
 }
 
@@ -60,4 +60,16 @@ test("a query needs its owner's permissions, and loses nothing while they are re
     expect(await eventualRows(cluster, 'FROM total', [[total]], alice)).toEqual(sorted([[total]]))
     await untilJob(cluster, 'total', ({ state }) => state === 'running', root)
   }
+})
+
+test('verifying a view needs Read on it and on its input, and a repair needs the right to change it', async () => {
+  await admin(cluster, 'POST /topics', { ...root, json: { topic: 'visits', partitions: 1 } })
+  await sql(cluster, 'CREATE MATERIALIZED VIEW counted AS SELECT count(*) AS n FROM visits', root)
+  expect(await eventualRows(cluster, 'FROM counted', [[0]], root)).toEqual(sorted([[0]]))
+  for (const topic of ['counted', 'visits']) {
+    expect((await trySql(cluster, 'VERIFY counted', bob)).status).toBe(403)
+    await setAcl('grant', 'Read', topic, 'bob')
+  }
+  expect((await sql(cluster, 'VERIFY counted', bob)).end.verdict).toBe('equal')
+  expect((await trySql(cluster, 'VERIFY counted REPAIR', bob)).status).toBe(403)
 })

@@ -91,6 +91,7 @@ async function existing(
   job: { readonly groupId: string; readonly config: QueryConfig }
 ): Promise<Subject> {
   const { kind, select, options, tables, starts, output } = job.config
+  if (options.refreshMs !== undefined) throw untranslatable('a view with the option refresh')
   if (output.schemaId !== undefined) throw untranslatable(`an output with format = '${options.format}'`)
   if (options.key !== undefined) throw untranslatable('an output with the option key')
   // If a topic is read both as a stream and as a table, the group has only one offset per partition, which may be the

@@ -20,6 +20,16 @@ export function engineFailureOf({ message }: Error): EngineFailure | undefined {
   return type === undefined ? undefined : { exception_type: type, exception_message: text! }
 }
 
+/** A SELECT that DuckDB cannot compute. The message may quote a record, but `failureType` never does. */
+export class SelectFailed extends SqlError {
+  readonly failureType: string
+
+  constructor({ exception_type }: EngineFailure, message: string, position: number | undefined) {
+    super('invalid', message, position)
+    this.failureType = exception_type
+  }
+}
+
 export interface FailedQuery {
   /** The syntax tree of the query as the user wrote it. */
   readonly original: Query
@@ -44,17 +54,17 @@ export function explainFailure(failure: EngineFailure, query: FailedQuery): SqlE
     .trim()
   const column = UNKNOWN_COLUMN.exec(message)?.[1]
   if (column === undefined)
-    return new SqlError('invalid', message, positionOf(query.original, nameAt(query.rewritten, failure)))
+    return new SelectFailed(failure, message, positionOf(query.original, nameAt(query.rewritten, failure)))
   const listed = /Candidate (?:bindings|Entries):(.*)/.exec(message)?.[1] ?? ''
   const candidates = Array.from(listed.matchAll(/"(.+?)"/g), ([, name]) => name!)
   const known = [...(message.includes(' in struct') ? [] : query.columns), ...candidates]
   const lowercase = known.map((name) => name.toLowerCase())
   const position = positionOf(query.original, column)
   // The column exists, but not in this part of the query.
-  if (lowercase.includes(column.toLowerCase())) return new SqlError('invalid', message, position)
+  if (lowercase.includes(column.toLowerCase())) return new SelectFailed(failure, message, position)
   const nearest = known[lowercase.indexOf(nearestName(column.toLowerCase(), lowercase) ?? '')]
   const advice = nearest === undefined ? query.columnAdvice : `Did you mean ${asTyped(nearest)}?`
-  return new SqlError('invalid', `Column ${asTyped(column)} does not exist. ${advice}`.trim(), position)
+  return new SelectFailed(failure, `Column ${asTyped(column)} does not exist. ${advice}`.trim(), position)
 }
 
 function nameAt(text: string, { position }: EngineFailure): string | undefined {

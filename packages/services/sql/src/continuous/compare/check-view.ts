@@ -33,6 +33,8 @@ export interface Check extends Pick<CompareOptions, 'held' | 'purpose'> {
 export interface Checked extends Differences {
   /** The records that the plan has rejected. A one-time query rejects none. */
   readonly rejected: number
+  /** The records that a one-time query has read with NULL columns. */
+  readonly badRecords: number
   readonly warnings: readonly string[]
 }
 
@@ -46,13 +48,18 @@ export async function checkView(context: ChildContext, computing: Computing, che
   try {
     if (engine === undefined) {
       const rejected = await replayRows(context, database, { ...check, into: options.wanted })
-      return { ...(await compareView(database, options)), rejected, warnings: [] }
+      return { ...(await compareView(database, options)), rejected, badRecords: 0, warnings: [] }
     }
     const run = { ...check, select: config.select, tables: storedTablesOf(config), output: plan.output, limits }
     const { report } = await selectRows(context, engine, { ...run, into: options.wanted })
     const alternative = method === 'both' ? '__reversed' : undefined
     if (alternative !== undefined) await selectRows(context, engine, { ...run, into: alternative, isReversed: true })
-    return { ...(await compareView(engine, { ...options, alternative })), rejected: 0, warnings: report.warnings }
+    return {
+      ...(await compareView(engine, { ...options, alternative })),
+      rejected: 0,
+      badRecords: report.badRecords,
+      warnings: report.warnings
+    }
   } catch (error) {
     throw exceededLimit(error, limits) ?? (isOutOfMemory(error) ? limitErrors.memory(limits) : error)
   } finally {

@@ -4,6 +4,7 @@ import type { ChildContext } from '@gregor/runtime/child'
 import type { Database } from '../../engine/database.ts'
 import { SqlError } from '../../sql-error.ts'
 import { functionKinds } from '../../syntax/analysis/functions.ts'
+import { SelectFailed } from '../../syntax/engine-errors.ts'
 import { parseSelect } from '../../syntax/parse.ts'
 import type { Query } from '../../syntax/tree.ts'
 import { walk } from '../../syntax/walk.ts'
@@ -45,18 +46,18 @@ export async function verifyView(
   computing: Computing,
   name: string
 ): Promise<Verified> {
-  const attempt = (isFirst: boolean) => attemptAt(context, database, computing, { name, isFirst })
-  const first = await attempt(true)
+  const attempt = (first?: Attempt) => attemptAt(context, database, computing, { name, first })
+  const first = await attempt()
   // Compaction may have removed a record that was current at the first point. The second attempt also allows for ties.
-  const last = differenceCount(first) === 0 ? first : await attempt(false)
+  const last = differenceCount(first) === 0 ? first : await attempt(first)
   const { job, checkpoint, state, undecided } = last
-  const { rejectedRecords: rejected } = checkpoint
+  const rejected = Math.max(checkpoint.rejectedRecords, last.rejected)
   const isStalled = isDeepStrictEqual(first.checkpoint.partitions, checkpoint.partitions)
   const warnings = [
     state !== 'running' &&
       `The query is ${state}. It was checked against the input that it had read by its last commit.`,
     rejected > 0 &&
-      `The view leaves out ${plural(rejected, 'rejected record')}, and so did the check. They are in the topic ${rejectedTopicOf(name)}.`,
+      `The view leaves out ${plural(rejected, 'rejected record')}, and so did the check. See the topic ${rejectedTopicOf(name)}.`,
     undecided > 0 && undecidedText(undecided),
     ...last.warnings
   ].filter((text) => text !== false)
@@ -68,7 +69,7 @@ async function attemptAt(
   context: ChildContext,
   database: Database,
   computing: Computing,
-  { name, isFirst }: { readonly name: string; readonly isFirst: boolean }
+  { name, first }: { readonly name: string; readonly first: Attempt | undefined }
 ): Promise<Attempt> {
   const point = await askToCompare(context, 'sql.viewPoint', { name })
   const { config } = point.job
@@ -101,9 +102,9 @@ async function attemptAt(
     !plan.output.addsKey &&
     config.options.retentionMs === undefined &&
     new Set(plan.inputs.map(({ table }) => table.topic)).size === plan.inputs.length
-  if (!isOneTime || (!isFirst && picksRows(query))) return run('plan')
-  return run(isFirst ? 'select' : 'both').catch(async (error: unknown) => {
-    if (!(error instanceof SqlError) || error.kind !== 'invalid') throw error
+  if (!isOneTime || (first !== undefined && (first.badRecords > 0 || picksRows(query)))) return run('plan')
+  return run(first === undefined ? 'select' : 'both').catch(async (error: unknown) => {
+    if (!(error instanceof SelectFailed)) throw error
     const warning = `As a one-time query, the SELECT fails: ${error.message} The view leaves out what fails, and so did the check.`
     return { ...(await run('plan')), warnings: [warning] }
   })

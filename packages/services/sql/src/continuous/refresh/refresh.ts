@@ -5,6 +5,7 @@ import type { QueryEngine } from '../../query/engine.ts'
 import { fitTables } from '../../query/fit-tables.ts'
 import { limitErrors, type QueryLimits } from '../../query/limits.ts'
 import { SqlError } from '../../sql-error.ts'
+import { SelectFailed } from '../../syntax/engine-errors.ts'
 import { compareView } from '../compare/compare.ts'
 import type { Differences } from '../compare/differences.ts'
 import { readView } from '../compare/held-records.ts'
@@ -80,11 +81,11 @@ async function compute(
     into: WANTED,
     checksGuesses: true
   }).catch((error: unknown) => {
-    if (!(error instanceof SqlError) || error.kind !== 'invalid') throw error
+    if (!(error instanceof SelectFailed)) throw error
     // More people may see the status of a job than its input.
     throw new SqlError(
       'invalid',
-      `The SELECT fails on the present input, so the view is not refreshed. To see why, run the SELECT as a one-time query. TRY(…) makes a failing expression NULL.`
+      `The SELECT fails on the present input (${error.failureType} Error), so the view is not refreshed. To see why, run the SELECT as a one-time query. TRY(…) makes a failing expression NULL.`
     )
   })
   if (widerTables === undefined) return report.badRecords
