@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto'
 import { mkdir, readdir, rm, statfs } from 'node:fs/promises'
 import { join } from 'node:path'
-import { entryFile } from '@gregor/base'
+import { asError, entryFile } from '@gregor/base'
 import type { TaskContext } from '@gregor/jobs'
 import { serveJob } from '@gregor/jobs/child'
 import { askToCompare } from '../continuous/compare/calls.ts'
@@ -22,9 +22,23 @@ const SPILL_DIRECTORY = 'refresh'
 /** Only refreshed views need this thread, and they have one task. */
 let engineThread: EngineThread | undefined
 
-serveJob<QueryConfig>((context) =>
-  runQueryTask(context, { openDatabase: (use) => openDatabase(context, use), openEngine: () => openEngine(context) })
-)
+serveJob<QueryConfig>(async (context) => {
+  try {
+    await runQueryTask(context, {
+      openDatabase: (use) => openDatabase(context, use),
+      openEngine: () => openEngine(context)
+    })
+  } catch (error) {
+    // Damage to the rows on disk shows only when they are read. The next task restores them from the state topic.
+    if (asError(error).message.includes('Corrupt database file')) await removeAllBut(context.directory, [])
+    throw error
+  }
+})
+
+async function removeAllBut(directory: string, kept: readonly string[]): Promise<void> {
+  for (const name of await readdir(directory))
+    if (!kept.includes(name)) await rm(join(directory, name), { recursive: true, force: true })
+}
 
 async function openEngine(context: TaskContext<QueryConfig>): ReturnType<TaskParts['openEngine']> {
   const { readBytes, timeoutMs, reservedBytes, queriesMax } = await askToCompare(context, 'sql.refreshLimits', null)
@@ -54,8 +68,7 @@ async function openDatabase(
     .digest('hex')
     .slice(0, 16)}`
   const kept = use === 'state' && next !== undefined ? [state, 'build'] : [state, SPILL_DIRECTORY]
-  for (const name of await readdir(parent))
-    if (!kept.includes(name)) await rm(join(parent, name), { recursive: true, force: true })
+  await removeAllBut(parent, kept)
   if (use === 'state' && !hasState) return DuckDatabase.open({ memoryBytes })
   const directory = join(parent, use === 'state' ? state : use)
   const open = async (): Promise<DuckDatabase> => {

@@ -1,4 +1,5 @@
 import { diskTableOf, HORIZON_VARIABLE, isAging } from '../../src/continuous/plan/aging.ts'
+import { lateBefore } from '../../src/continuous/plan/fragments.ts'
 import { type Plan, type PlanInput, type QueryText, STEP_TIMES } from '../../src/continuous/plan/plan.ts'
 import { bringingBack, creatingDisk, forgetting, movingOut } from '../../src/continuous/run/disk-tables.ts'
 import { changesOf, emptyChangedKeys, sameKey } from '../../src/continuous/run/tables.ts'
@@ -30,6 +31,7 @@ export class PlanRunner {
   readonly #plan: Plan
   readonly #kind: QueryText['kind']
   readonly #results = new Map<string | number, string>()
+  #hasForgotten = false
 
   constructor(db: Database, plan: Plan, kind: QueryText['kind']) {
     this.#db = db
@@ -46,7 +48,13 @@ export class PlanRunner {
     await this.#db.run(
       [
         `CREATE OR REPLACE TEMP TABLE ${STEP_TIMES} AS SELECT '-infinity'::TIMESTAMP AS previous_watermark, '-infinity'::TIMESTAMP AS watermark`,
-        ...inputs.map(({ table }) => create(`accepted_${table.topic}`, [...table.columns, ...metadataColumns])),
+        ...inputs.map(({ table }) =>
+          create(`accepted_${table.topic}`, [
+            ...table.columns,
+            ...metadataColumns,
+            { name: '_limit', type: 'TIMESTAMP' }
+          ])
+        ),
         ...state.flatMap((table) => [
           create(table.name, table.columns),
           create(`saved_${table.name}`, table.columns),
@@ -63,11 +71,15 @@ export class PlanRunner {
   /** `recordsOf` returns a SELECT of the new records, and `watermark` is a TIMESTAMP expression. */
   async step(recordsOf: (input: PlanInput) => string, watermark: string): Promise<void> {
     const { inputs, step, output } = this.#plan
+    const limit = lateBefore({ query: { kind: this.#kind, select: '' } })
+    // Whatever the plan says, a view that has forgotten nothing must count every record.
+    const acceptsAll = this.#kind === 'view' && !this.#hasForgotten
     const feed = inputs.flatMap((input) => {
       const { table, columns, stepTable, eventTime, isLate } = input
-      const accepted = `FROM (${recordsOf(input)}) WHERE ${eventTime ? `isfinite(${eventTime})` : 'true'} AND ${isLate ?? 'false'} IS NOT TRUE`
+      const all = `FROM (${recordsOf(input)}) WHERE ${eventTime ? `isfinite(${eventTime})` : 'true'}`
+      const accepted = `${all} AND ${isLate ?? 'false'} IS NOT TRUE`
       return [
-        `INSERT INTO accepted_${table.topic} BY NAME ${accepted}`,
+        `INSERT INTO accepted_${table.topic} BY NAME SELECT *, ${limit} AS _limit ${acceptsAll ? all : accepted}`,
         `CREATE OR REPLACE TEMP TABLE ${stepTable} AS SELECT ${columns.map(({ name }) => quoteName(name)).join()}
           FROM (SELECT *, NULL::BOOLEAN AS ${quoteName(escapedKeyColumn.name)} ${accepted})`
       ]
@@ -115,13 +127,23 @@ export class PlanRunner {
 
   /** Moves the horizon of a view to a TIMESTAMP expression. */
   async forget(horizon: string): Promise<void> {
+    this.#hasForgotten = true
     const deletes = this.#plan.state.filter(isAging).flatMap((table) => forgetting(table, horizon, 1000))
     await this.#db.run([`SET VARIABLE ${HORIZON_VARIABLE} = ${horizon}`, ...deletes].join(';'))
   }
 
   /** Counts the rows in memory. */
-  async stateRows(): Promise<number> {
-    const counts = this.#plan.state.map(({ name }) => `(SELECT count(*) FROM ${name})`)
+  stateRows(): Promise<number> {
+    return this.#count(this.#plan.state.map(({ name }) => name))
+  }
+
+  /** Counts the rows on disk and in the state topic. */
+  savedRows(): Promise<number> {
+    return this.#count(this.#plan.state.filter(isAging).flatMap(({ name }) => [diskTableOf(name), `saved_${name}`]))
+  }
+
+  async #count(tables: readonly string[]): Promise<number> {
+    const counts = tables.map((name) => `(SELECT count(*) FROM ${name})`)
     const [row] = await this.#db.rows<[bigint]>(`SELECT ${['0', ...counts].join(' + ')}`)
     return Number(row?.[0])
   }
@@ -131,6 +153,9 @@ export class PlanRunner {
     for (const { table } of this.#plan.inputs)
       await this.#db.run(`CREATE OR REPLACE TEMP TABLE latest_${table.topic} AS FROM (FROM accepted_${table.topic}
         QUALIFY row_number() OVER (PARTITION BY _key ORDER BY _offset DESC) = 1) WHERE _value IS NOT NULL`)
+    // A record counts only in the hopping windows that were open when it arrived.
+    if (this.#plan.inputs.some(({ isPartlyLate }) => isPartlyLate !== undefined))
+      select = select.replaceAll(/hop\(a,[^)]*\)/g, '(FROM $& WHERE window_end > _limit)')
     const query = mapTableRefs(
       await expandWindows(this.#db, await parseSelect(this.#db, select)),
       (from, commonTables) => {

@@ -30,7 +30,8 @@ const steps = fc.array(
   fc.record({
     topics: fc.record({ a: records, b: records, c: records, d: records }),
     advance: fc.nat(9),
-    next: fc.constantFrom('continue', 'commit', 'restart')
+    next: fc.constantFrom('continue', 'commit', 'restart'),
+    forgets: fc.nat(3).map((value) => value === 0)
   }),
   { minLength: 3, maxLength: RUNS > 10 ? 10 : 3, size: 'max' }
 )
@@ -65,13 +66,14 @@ test.each(chosen)('a $kind equals a batch run of its SELECT: $select', async (qu
     const runner = new PlanRunner(db, plan, query.kind)
     await runner.start()
     let clock = 0
-    for (const [index, { topics, advance, next }] of all.entries()) {
+    for (const [index, { topics, advance, next, forgets }] of all.entries()) {
       const preloaded = index === 0 ? all.map((step) => step.topics) : []
       const recordsOf = (input: PlanInput): string =>
         recordsSql(input, query.loadsTablesFirst && input.role === 'table' ? preloaded : [topics], clock, index * 1000)
       await runner.step(recordsOf, `'${timeOf(clock + advance)}'::TIMESTAMP`)
       clock += advance
       if (query.kind === 'view') expect(runner.results).toEqual(await runner.expected(query.select, tables))
+      if (forgets && plan.canForget) await runner.forget(`'${timeOf(clock - 3)}'::TIMESTAMP`)
       if (next !== 'continue') await runner[next]()
     }
     await runner.step((input) => recordsSql(input, [], 0, 0), "'2000-01-01'::TIMESTAMP")
@@ -79,6 +81,10 @@ test.each(chosen)('a $kind equals a batch run of its SELECT: $select', async (qu
     if (!query.drains) return
     await runner.restart()
     expect(await runner.stateRows()).toBe(0)
+    if (!plan.canForget) return
+    await runner.forget("'2000-01-01'::TIMESTAMP")
+    await runner.commit()
+    expect(await runner.savedRows()).toBe(0)
   })
   await fc.assert(property, { numRuns: RUNS, seed: 23, unbiased: true, endOnFailure: true })
 })

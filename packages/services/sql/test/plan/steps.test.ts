@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { diskTableOf, isAging } from '../../src/continuous/plan/aging.ts'
 import { planQuery, referencedTopics } from '../../src/continuous/plan/plan-query.ts'
 import type { QueryText } from '../../src/continuous/plan/plan.ts'
 import { DuckDatabase } from '../../src/io/duckdb.ts'
@@ -54,6 +55,57 @@ test('a view shows an open window, and corrects it after the window has left mem
   await runner.commit()
   expect(await stateRows()).toBe(0)
   expect(await step(99, ['a', 1, 0, 'late'])).toEqual([window(0, 3)])
+})
+
+test.each([
+  perWindow,
+  perWindow.replace('count(*)', 'median(k)'),
+  'SELECT window_end, count(*) AS n FROM session(a, t, INTERVAL 5 SECONDS) GROUP BY ALL'
+])('only a step with a late record reads the rows on disk: %s', async (select) => {
+  const { step, runner } = await start('view', select)
+  await step(20, ['a', 1, 8, 'x'])
+  await runner.commit()
+  const { state } = await planQuery(db, { kind: 'view', select }, tables)
+  const onDisk = state.filter(isAging).map(({ name }) => diskTableOf(name))
+  for (const name of onDisk)
+    await db.run(`CREATE TEMP VIEW ${name} AS FROM memory.${name} WHERE hash(#1) > 0 AND error('The disk was read')`)
+  try {
+    expect(await step(20, ['a', 1, 25, 'x'])).toHaveLength(2)
+    await expect(step(20, ['a', 1, 9, 'late'])).rejects.toThrow('The disk was read')
+  } finally {
+    for (const name of onDisk) await db.run(`DROP VIEW temp.${name}`)
+  }
+})
+
+test('a session that is longer than the retention keeps all its rows', async () => {
+  const { step, runner } = await start(
+    'view',
+    'SELECT window_end, count(*) AS n FROM session(a, t, INTERVAL 5 SECONDS) GROUP BY ALL'
+  )
+  await step(12, ['a', 1, 0, 'x'], ['a', 1, 4, 'x'], ['a', 1, 8, 'x'], ['a', 1, 12, 'x'])
+  await runner.forget('epoch_ms(11000)')
+  expect(await step(12, ['a', 1, 13, 'x'])).toEqual([['1970-01-01 00:00:18', 5]])
+})
+
+test('a view whose rows depend on all windows forgets none', async () => {
+  const canForget = async (select: string) => (await planQuery(db, { kind: 'view', select }, tables)).canForget
+  expect(await canForget(perWindow)).toBe(true)
+  expect(await canForget(`SELECT max(n) AS most FROM (${perWindow})`)).toBe(false)
+})
+
+test.each([
+  'SELECT count(*) FROM tumble(a, t, INTERVAL 1 SECOND) WHERE k = 1 GROUP BY window_end',
+  'SELECT count(*) FROM (SELECT *, k + 1 AS j FROM hop(a, t, INTERVAL 1 SECOND, INTERVAL 2 SECONDS)) WHERE j = 2 GROUP BY window_end',
+  'SELECT count(*) FROM tumble((FROM a UNION ALL FROM b), t, INTERVAL 1 SECOND) WHERE k < 2 AND window_end > epoch_ms(0) GROUP BY window_end',
+  'SELECT count(*) FROM session((FROM a WHERE k = 1), t, INTERVAL 1 SECOND) GROUP BY window_end',
+  'SELECT a.k FROM a JOIN b ON b.t BETWEEN a.t AND a.t + INTERVAL 1 SECOND WHERE a.k = 1'
+])('a record that a filter drops is not late: %s', async (select) => {
+  const { step } = await start('stream', select)
+  await step(50)
+  await step(50)
+  const { inputs } = await planQuery(db, { kind: 'stream', select }, tables)
+  const late = `SELECT k FROM (SELECT unnest([1, 2]) AS k, epoch_ms(5000) AS t) WHERE ${inputs[0]!.isLate}`
+  expect(await db.rows(late)).toEqual([[1]])
 })
 
 test('the UTC offset of a text event time is applied, including in comparisons with the watermark', async () => {

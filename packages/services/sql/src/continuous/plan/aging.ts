@@ -49,10 +49,10 @@ export const diskTableOf = (state: string): string => `disk_${state}`
 export const staleKeysOf = (state: string): string => `${state}_stale`
 
 /**
- * The name of the variable that holds the highest value of a column on disk. DuckDB treats a variable as a constant, so
+ * The name of the variable that holds the highest value on disk of one of `times`. DuckDB treats a variable as a constant, so
  * it skips the parts of the file that a condition on the variable rules out.
  */
-export const newestOnDisk = (state: string, column: Id): string => `newest_${state}${column}`
+export const newestOnDisk = (state: string, index: number): string => `${state}_newest_${index}`
 
 /** The name of the variable that holds the event time up to which a view has forgotten its state. */
 export const HORIZON_VARIABLE = 'horizon'

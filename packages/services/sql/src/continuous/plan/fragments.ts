@@ -4,6 +4,7 @@ import { plus } from '../../syntax/window-sql.ts'
 import { HORIZON_VARIABLE } from './aging.ts'
 import type { PlanBuilder } from './builder.ts'
 import { STEP_TIMES } from './plan.ts'
+import type { LateRule } from './stage.ts'
 
 export const PREVIOUS_WATERMARK = `(SELECT previous_watermark FROM ${STEP_TIMES})`
 
@@ -14,7 +15,8 @@ export const watermark = (delay: number): string => `(SELECT ${plus('watermark',
 export const lateBefore = ({ query }: Pick<PlanBuilder, 'query'>): string =>
   query.kind === 'view' ? `coalesce(getvariable('${HORIZON_VARIABLE}'), '-infinity'::TIMESTAMP)` : PREVIOUS_WATERMARK
 
-export const isBeforeWatermark = (time: string): string => `${time} < ${PREVIOUS_WATERMARK}`
+/** A record is late only if the rows that it could meet are gone. */
+export const isForgotten = (plan: PlanBuilder): LateRule => ({ isLate: (time) => `${time} < ${lateBefore(plan)}` })
 
 /** A select list needs one item even if nothing reads it. */
 export const list = (items: readonly string[]): string => (items.length > 0 ? items.join(', ') : 'NULL AS __unused')

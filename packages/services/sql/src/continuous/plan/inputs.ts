@@ -2,6 +2,7 @@ import { unsupported } from '../../syntax/analysis/relation.ts'
 import { hiddenColumnsOf } from '../../tables/change-events.ts'
 import { escapedKeyColumn, keyColumnOf, metadataColumns, type TableDefinition } from '../../tables/table.ts'
 import type { PlanInput } from './plan.ts'
+import type { LateRule } from './stage.ts'
 
 /** What the stages require of one topic. */
 export class Input {
@@ -11,7 +12,7 @@ export class Input {
   readonly used = new Set(['_partition', '_offset', '_timestamp'])
   readonly incomplete: string[] = []
   readsVersions = false
-  readonly #lateConditions = new Set<string>()
+  readonly #late = { isLate: new Set<string>(), isPartlyLate: new Set<string>() }
   #eventTime: string | undefined
 
   constructor(table: TableDefinition, role: PlanInput['role'], stepTable: string) {
@@ -21,17 +22,21 @@ export class Input {
     if (role === 'table') this.used.add('_key').add(keyColumnOf(table)).add('_value')
   }
 
-  setEventTime(time: string, isLate: string | undefined): void {
+  setEventTime(time: string, rule: LateRule): void {
     if (this.#eventTime !== undefined && this.#eventTime !== time)
       throw unsupported(
         `The query uses both ${this.#eventTime} and ${time} as the event time of ${this.table.topic}. Use the same time in its windows and joins, or split it into two queries.`
       )
     this.#eventTime = time
-    if (isLate !== undefined) this.#lateConditions.add(isLate)
+    // A filter that fails does not excuse a record. It may rely on another one that could not be applied here.
+    const passes = (rule.where ?? []).map((sql) => ` AND TRY((${sql}) IS TRUE) IS NOT FALSE`).join('')
+    for (const name of ['isLate', 'isPartlyLate'] as const)
+      if (rule[name]) this.#late[name].add(`${rule[name](time)}${passes}`)
   }
 
   describe(): PlanInput {
     const { table, role, stepTable } = this
+    const { isLate, isPartlyLate } = this.#late
     return {
       table,
       role,
@@ -42,7 +47,8 @@ export class Input {
       ...(this.readsVersions && { readsVersions: true }),
       ...(this.incomplete.length > 0 && { incomplete: this.incomplete.join(' UNION ') }),
       ...(this.#eventTime !== undefined && { eventTime: this.#eventTime }),
-      ...(this.#lateConditions.size > 0 && { isLate: `(${[...this.#lateConditions].join(' OR ')})` })
+      ...(isLate.size > 0 && { isLate: `(${[...isLate].join(' OR ')})` }),
+      ...(isPartlyLate.size > 0 && { isPartlyLate: `(${[...isPartlyLate].join(' OR ')})` })
     }
   }
 }

@@ -20,8 +20,10 @@ export interface PlanInput {
   readonly readsVersions?: boolean
   /** A TIMESTAMP expression over `columns`. Only inputs that have one determine the watermark. */
   readonly eventTime?: string
-  /** A condition over `columns` and the previous watermark. The task rejects the matching records as late. */
+  /** A condition over `columns` and the previous watermark, or a view's horizon. The task rejects the matching records as late. */
   readonly isLate?: string
+  /** Likewise, but these records stay in the step table, because they still count for some results. */
+  readonly isPartlyLate?: string
   /**
    * Selects, after a step, the partition and offset of each update whose row lacks large values, and the names of those
    * columns. The task reports these records, although the plan has used them.

@@ -1,3 +1,4 @@
+import { substitute } from '../../syntax/analysis/ids.ts'
 import type { Id } from '../../syntax/analysis/relation.ts'
 import type { Span } from './aging.ts'
 
@@ -32,8 +33,11 @@ export interface WindowColumn {
   readonly sessionKeys?: readonly Id[]
   /** Only for streams: whether all rows of a window arrive in one step. Any SQL within such a window needs no state. */
   readonly isClosed: boolean
-  /** Makes the task reject records for closed windows, and returns how far the rows lag behind the watermark. */
-  readonly track: () => number
+  /**
+   * Makes the task reject records for closed windows, and returns how far the rows lag behind the watermark. `where` has
+   * the filters that the rows pass on their way to the caller.
+   */
+  readonly track: (where?: readonly string[]) => number
 }
 
 /** The metadata columns of the record that a row comes from. */
@@ -47,8 +51,19 @@ interface Origin {
   readonly isInOrder: boolean
 }
 
-/** Returns the condition under which a record with the given time is late. */
-export type LateRule = (time: string) => string
+/** Says which records are late. Each function returns a condition for a record with the given time. */
+export interface LateRule {
+  /** The record is reported, and the plan does not see it. */
+  readonly isLate?: (time: string) => string
+  /** The record is reported, but it still counts for some results. */
+  readonly isPartlyLate?: (time: string) => string
+  /** The filters that a row passes before it reaches the stage. A record that they drop is not late. */
+  readonly where?: readonly string[]
+}
+
+/** Rewrites the filters of a rule for a stage's input, which does not have the columns that the stage computes. */
+export const ruleFor = (rule: LateRule | undefined, valueOf: (id: Id) => string | undefined): LateRule | undefined =>
+  rule && { ...rule, where: (rule.where ?? []).map((sql) => substitute(sql, valueOf)) }
 
 /** One operator of a continuous query. Its rows are either only appended, or also updated and deleted. */
 export interface Stage {
@@ -67,7 +82,7 @@ export interface Stage {
    * Uses the expression `time` as the event time of its source topics. Returns how far the times of new rows can be
    * behind the previous watermark, or undefined if the watermark says nothing about this expression.
    */
-  readonly trackTime: (time: string, isLate: LateRule | undefined) => number | undefined
+  readonly trackTime: (time: string, rule: LateRule | undefined) => number | undefined
   /**
    * Adds the state and the statements of this stage and its inputs to the plan. It is called once. `later` contains the
    * expressions that later stages evaluate for each row. A stage that buffers rows passes these expressions to `check`.

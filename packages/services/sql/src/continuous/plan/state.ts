@@ -125,7 +125,7 @@ export class State {
     const { column, rows, lowest, highest } = stored
     const variable = `span_${this.#plan.step.length}`
     this.#plan.step.push(`SET VARIABLE ${variable} = (SELECT [min(${lowest}), max(${highest})] FROM ${rows}
-      WHERE ${lowest} <= getvariable('${newestOnDisk(this.name, column)}'))`)
+      WHERE ${lowest} <= getvariable('${newestOnDisk(this.name, this.#aging!.times.indexOf(column))}'))`)
     return `${column} BETWEEN getvariable('${variable}')[1] AND getvariable('${variable}')[2]`
   }
 

@@ -1,6 +1,8 @@
 import { KafkaError } from '@gregor/client'
+import { isAging } from '../plan/aging.ts'
 import { planQuery } from '../plan/plan-query.ts'
 import { storedTablesOf, storedTextOf } from '../query-config.ts'
+import { horizonOf } from '../run/checkpoint.ts'
 import { recordsSelect } from '../run/output-rows.ts'
 import { restore } from '../run/restore.ts'
 import { Stepper } from '../run/stepper.ts'
@@ -17,6 +19,8 @@ export async function buildFromState(building: Building): Promise<Built | undefi
   if (checkpoint === undefined || checkpoint.build !== served.build) return undefined
   try {
     const plan = await planQuery(database, { ...storedTextOf(job.config), emitsAll: true }, storedTablesOf(job.config))
+    // The rows of forgotten windows exist only in the view's topic.
+    if (plan.state.some(isAging) && horizonOf(checkpoint).timeMs !== null) return undefined
     const select = 'SELECT NULL::VARCHAR, NULL::VARCHAR, NULL, NULL LIMIT 0'
     const stepper = new Stepper(context, database, { plan, select, rowBytesMax: Infinity })
     await stepper.createTables()

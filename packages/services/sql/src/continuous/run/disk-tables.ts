@@ -15,7 +15,7 @@ export const creatingDisk = (table: AgingTable): string[] => [
 
 const notingNewest = ({ name, aging }: AgingTable): string[] =>
   aging.times.map(
-    (time) => `SET VARIABLE ${newestOnDisk(name, time)} = (SELECT max(${time}) FROM ${diskTableOf(name)})`
+    (time, index) => `SET VARIABLE ${newestOnDisk(name, index)} = (SELECT max(${time}) FROM ${diskTableOf(name)})`
   )
 
 /** Selects the rows on disk that meet the condition and are not stale. */

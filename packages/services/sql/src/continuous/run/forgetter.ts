@@ -42,7 +42,7 @@ export class Forgetter {
 
   /** Must be called before the first step. */
   async apply(): Promise<void> {
-    await this.#database.run(`SET VARIABLE ${HORIZON_VARIABLE} = ${this.#limit()}`)
+    if (this.#tables.length > 0) await this.#database.run(`SET VARIABLE ${HORIZON_VARIABLE} = ${this.#limit()}`)
   }
 
   noteRecords(): void {

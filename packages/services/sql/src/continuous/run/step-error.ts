@@ -15,7 +15,7 @@ export class StepError extends SqlError {
 }
 
 /** Matches engine errors that are not caused by a particular record. */
-const ENGINE_FAILURE = /\b(?:IO|INTERNAL|FATAL|INTERRUPT|Binder|Catalog|Parser|TransactionContext) Error:/
+const ENGINE_FAILURE = /\b(?:IO|Corruption|INTERNAL|FATAL|INTERRUPT|Binder|Catalog|Parser|TransactionContext) Error:/
 const ENGINE_ERROR = /[A-Z][\w ]*? Error: .*/
 const ENGINE_ERROR_TO_END = /([A-Z][\w ]*? Error): .*/s
 

@@ -5,6 +5,7 @@ import { quoteName } from '../../engine/quote.ts'
 import { hasKeySql, leftOutAdvice } from '../../tables/change-events.ts'
 import { RecordLoader } from '../../tables/loader.ts'
 import { typedKeyColumnsOf } from '../../tables/table.ts'
+import { HORIZON_VARIABLE } from '../plan/aging.ts'
 import { PREVIOUS_WATERMARK } from '../plan/fragments.ts'
 import type { PlanInput } from '../plan/plan.ts'
 import { CLOCK_ERROR_MS_MAX, RECENT_RECORDS, type SeenTimes } from './event-times.ts'
@@ -38,7 +39,7 @@ export class StepInput {
   readonly #cause: string | undefined
 
   constructor(context: Pick<ChildContext, 'call'>, database: AppendableDatabase, input: PlanInput) {
-    const { table, stepTable, columns, role, eventTime, isLate } = input
+    const { table, stepTable, columns, role, eventTime, isLate, isPartlyLate } = input
     const reads = (wanted: string): boolean => columns.some(({ name }) => name === wanted)
     const used = table.columns.filter(({ name }) => reads(name))
     // A query that reads `_error` handles bad records itself. Otherwise only the columns that it reads must be valid.
@@ -54,7 +55,8 @@ export class StepInput {
       role === 'table' && reads('_key') && `WHEN ${hasKeySql(table)} IS NOT TRUE THEN 'no-key'`,
       role === 'table' && reads('_value') && 'WHEN _value IS NULL THEN NULL',
       eventTime !== undefined && `WHEN NOT coalesce(isfinite(${eventTime}), false) THEN 'no-time'`,
-      isLate !== undefined && `WHEN ${isLate} THEN 'late'`
+      isLate !== undefined && `WHEN ${isLate} THEN 'late'`,
+      isPartlyLate !== undefined && `WHEN ${isPartlyLate} THEN 'partly-late'`
     ].filter(Boolean)
     this.#cause = checks.length === 0 ? undefined : `CASE ${checks.join(' ')} END`
   }
@@ -95,13 +97,13 @@ export class StepInput {
     }
     if (summary.every(([, rejected]) => rejected === 0n)) return
     const rejected = await this.#database.rows<[number, bigint, keyof typeof messages, string, string]>(
-      `SELECT _partition, _offset, cause, time::VARCHAR, ${PREVIOUS_WATERMARK}::VARCHAR FROM ${rows} WHERE cause IS NOT NULL`
+      `SELECT _partition, _offset, cause, time::VARCHAR, ${WHY_LATE} FROM ${rows} WHERE cause IS NOT NULL`
     )
-    for (const [partition, offset, cause, time, watermark] of rejected) {
-      const message = messages[cause](time, watermark)
+    for (const [partition, offset, found, time, why] of rejected) {
+      const [cause, message] = [found === 'partly-late' ? 'late' : found, messages[found](time, why)] as const
       admission.rejections.push({ portion: portions.get(partition)!, offset: Number(offset), cause, message })
     }
-    await this.#database.run(`DELETE FROM ${this.#table} WHERE ${this.#cause} IS NOT NULL`)
+    await this.#database.run(`DELETE FROM ${this.#table} WHERE ${this.#cause} <> 'partly-late'`)
   }
 
   /** Call this after the plan's statements. */
@@ -119,8 +121,14 @@ export class StepInput {
   }
 }
 
+/** Only a view has a horizon. */
+const WHY_LATE = `coalesce('the view no longer has the state for times before ' || getvariable('${HORIZON_VARIABLE}'),
+  'the watermark was already ' || ${PREVIOUS_WATERMARK})`
+
 const messages = {
   'no-key': () => 'the topic is read as a table, but the record has no key',
   'no-time': () => 'the event time is NULL or infinite',
-  late: (time: string, watermark: string) => `the event time is ${time}, but the watermark was already ${watermark}`
+  late: (time: string, why: string) => `the event time is ${time}, but ${why}`,
+  'partly-late': (time: string, why: string) =>
+    `the event time is ${time}, but ${why}, so the record counts only in the results that were still open`
 }

@@ -1,7 +1,7 @@
 import { idsIn } from '../../../syntax/analysis/ids.ts'
 import { unsupported } from '../../../syntax/analysis/relation.ts'
 import type { PlanBuilder } from '../builder.ts'
-import { isBeforeWatermark, matching, partitionBy, PREVIOUS_WATERMARK, watermark } from '../fragments.ts'
+import { isForgotten, matching, partitionBy, PREVIOUS_WATERMARK, watermark } from '../fragments.ts'
 import { appended, type Stage, union } from '../stage.ts'
 import { State } from '../state.ts'
 import { columnsOf, type Comparison, type Sides } from './join-sides.ts'
@@ -43,8 +43,8 @@ export function asOfJoin(plan: PlanBuilder, sides: Sides, conditionCount: number
 function streamAsOfJoin(plan: PlanBuilder, sides: Sides, { equalities, leftTime, rightTime }: AsOf): Stage {
   const { type, left, right, on } = sides
   // A compacted topic changes rarely and is read to its end first, so it does not hold back the watermark.
-  const rightDelay = right.stage.isTable ? 0 : trackTime(right.stage, rightTime, isBeforeWatermark)
-  const delay = Math.max(trackTime(left.stage, leftTime, isBeforeWatermark), rightDelay)
+  const rightDelay = right.stage.isTable ? 0 : trackTime(right.stage, rightTime, isForgotten(plan))
+  const delay = Math.max(trackTime(left.stage, leftTime, isForgotten(plan)), rightDelay)
   return {
     isUpdating: false,
     isTable: false,

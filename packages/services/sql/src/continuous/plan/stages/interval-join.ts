@@ -2,7 +2,7 @@ import { idsIn } from '../../../syntax/analysis/ids.ts'
 import { type Id, unsupported } from '../../../syntax/analysis/relation.ts'
 import { plus } from '../../../syntax/window-sql.ts'
 import type { PlanBuilder } from '../builder.ts'
-import { isBeforeWatermark, list, watermark } from '../fragments.ts'
+import { isForgotten, list, watermark } from '../fragments.ts'
 import { appended, type Stage, union } from '../stage.ts'
 import { State } from '../state.ts'
 import { type Bound, columnsOf, type Comparison, joinSql, type Side, type Sides } from './join-sides.ts'
@@ -17,8 +17,8 @@ export function intervalJoin(plan: PlanBuilder, written: Sides): Stage {
   const sides = withRetention(plan, written)
   const bound = boundOf(sides) ?? unbounded(sides)
   const { left, right } = sides
-  const leftDelay = trackTime(left.stage, bound.left, isBeforeWatermark)
-  const rightDelay = trackTime(right.stage, bound.right, isBeforeWatermark)
+  const leftDelay = trackTime(left.stage, bound.left, isForgotten(plan))
+  const rightDelay = trackTime(right.stage, bound.right, isForgotten(plan))
   const isOuter = sides.type === 'LEFT'
   return {
     isUpdating: false,

@@ -2,19 +2,13 @@
 import { isId, readsOnly } from '../../../syntax/analysis/ids.ts'
 import { type Aging, agingAfter } from '../aging.ts'
 import type { PlanBuilder } from '../builder.ts'
-import { lateBefore } from '../fragments.ts'
-import type { LateRule, Stage, WindowColumn } from '../stage.ts'
+import { isForgotten } from '../fragments.ts'
+import type { Stage, WindowColumn } from '../stage.ts'
 import { boundOf, delayAfter, withRetention } from './interval-join.ts'
 import type { Bound, Side, Sides } from './join-sides.ts'
 import { extend } from './row-by-row.ts'
 import type { JoinKind } from './view-join.ts'
 import { agingOf, boundsOf, closed } from './windows.ts'
-
-/** A record is late for a view only if the rows that it could meet have been forgotten. */
-export const isForgotten =
-  (plan: PlanBuilder): LateRule =>
-  (time) =>
-    `${time} < ${lateBefore(plan)}`
 
 /** Rows are found on disk by a column, so a time that is an expression becomes one. */
 export function withTimeColumn(plan: PlanBuilder, side: Side, time: string): [Side, string] {

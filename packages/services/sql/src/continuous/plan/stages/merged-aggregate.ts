@@ -25,6 +25,8 @@ export interface Merging {
 /** Aggregates the new rows of a step, and merges the results into the stored ones. */
 export function mergeAggregates(plan: PlanBuilder, input: Stage, merging: Merging): Flow {
   const { groups, calls, window, aging, emits } = merging
+  // The windows must know that they are waited for before their rows are emitted.
+  window?.track()
   const distinct = calls.filter(needsDistinctValues)
   const flow = input.emit(union(groups, idsIn(...calls.map(({ sql }) => sql))), operandsOf(calls))
   const rows = distinct.length > 0 ? plan.table(`FROM ${flow.rows}`) : flow.rows

@@ -2,7 +2,7 @@ import { idsIn, isId, substitute } from '../../../syntax/analysis/ids.ts'
 import { type Computed, type Condition, type Id, type Union, unsupported } from '../../../syntax/analysis/relation.ts'
 import type { PlanBuilder } from '../builder.ts'
 import { list, onlyIf } from '../fragments.ts'
-import { type Flow, mapFlow, type Stage, union, without } from '../stage.ts'
+import { type Flow, mapFlow, ruleFor, type Stage, union, without } from '../stage.ts'
 import { retained } from './retained.ts'
 
 export function filter(plan: PlanBuilder, input: Stage, { sql, comparison }: Condition): Stage {
@@ -20,6 +20,8 @@ export function filter(plan: PlanBuilder, input: Stage, { sql, comparison }: Con
       ...input.keys,
       ...input.keys.filter((key) => key.some((id) => fixed.includes(id))).map((key) => without(key, fixed))
     ],
+    windows: input.windows.map((window) => ({ ...window, track: (where = []) => window.track([sql, ...where]) })),
+    trackTime: (time, rule) => input.trackTime(time, rule && { ...rule, where: [sql, ...(rule.where ?? [])] }),
     emit: (needed, later = []) =>
       mapFlow(
         input.emit(union(needed, idsIn(sql)), [sql, ...onlyIf(sql, later)]),
@@ -38,16 +40,18 @@ export function extend(input: Stage, items: readonly Computed[]): Stage {
     throw unsupported(
       'A continuous query cannot unnest a table or an aggregate, because the resulting rows have no key. Unnest a stream, such as history(topic).'
     )
+  const valueOf = (id: Id) => items.find(({ ids, unnests }) => !unnests && ids.includes(id))?.sql
   return {
     ...withColumns(input, items),
     keys: unnested.length > 0 ? [] : input.keys,
-    trackTime: (time, isLate) => {
-      if (idsIn(time).some((id) => unnested.includes(id))) return undefined
-      return input.trackTime(
-        substitute(time, (id) => items.find(({ ids }) => ids.includes(id))?.sql),
-        isLate
-      )
-    }
+    windows: input.windows.map((window) => ({
+      ...window,
+      track: (where = []) => window.track(where.map((sql) => substitute(sql, valueOf)))
+    })),
+    trackTime: (time, rule) =>
+      idsIn(time).some((id) => unnested.includes(id))
+        ? undefined
+        : input.trackTime(substitute(time, valueOf), ruleFor(rule, valueOf))
   }
 }
 
@@ -90,7 +94,7 @@ export function unionAll(plan: PlanBuilder, { ids, branches }: Union, written: r
     const values = new Map<Id, string | undefined>(ids.map((id, column) => [id, branches[index]?.values[column]]))
     for (const name of ['timestamp', 'key', 'isKeyEscaped', 'partition', 'offset'] as const)
       values.set(origin[name], input.origin?.[name])
-    return { input, valueOf: (id: Id) => values.get(id) ?? `NULL::${plan.types.of(id)}` }
+    return { input, values, valueOf: (id: Id) => values.get(id) ?? `NULL::${plan.types.of(id)}` }
   })
   return {
     isUpdating,
@@ -99,8 +103,13 @@ export function unionAll(plan: PlanBuilder, { ids, branches }: Union, written: r
     keys: [],
     windows: [],
     origin: { ...origin, isInOrder: inputs.every((input) => input.origin?.isInOrder !== false) },
-    trackTime: (time, isLate) => {
-      const delays = sides.map(({ input, valueOf }) => input.trackTime(substitute(time, valueOf), isLate))
+    trackTime: (time, rule) => {
+      const delays = sides.map(({ input, values, valueOf }) =>
+        input.trackTime(
+          substitute(time, valueOf),
+          ruleFor(rule, (id) => values.get(id))
+        )
+      )
       return delays.every((delay) => delay !== undefined) ? Math.max(...delays) : undefined
     },
     emit: (needed) => {

@@ -1,5 +1,5 @@
 import { quoteName } from '../../../engine/quote.ts'
-import { idsIn, substitute } from '../../../syntax/analysis/ids.ts'
+import { idsIn, readsOnly, substitute } from '../../../syntax/analysis/ids.ts'
 import type { Id, Scan } from '../../../syntax/analysis/relation.ts'
 import { escapedKeyColumn } from '../../../tables/table.ts'
 import type { PlanBuilder } from '../builder.ts'
@@ -39,10 +39,14 @@ export function recordsOf(plan: PlanBuilder, topic: Scan, role: Input['role']): 
     keys: [],
     windows: [],
     origin: { timestamp, key, isKeyEscaped, partition, offset, isInOrder: true },
-    trackTime: (time, isLate) => {
+    trackTime: (time, rule) => {
       if (role === 'table' || idsIn(time).length === 0) return undefined
-      const sql = substitute(time, (id) => use(scan, input, id))
-      input.setEventTime(sql, isLate?.(sql))
+      const named = (sql: string): string => substitute(sql, (id) => use(scan, input, id))
+      const own = scan.columns.map(({ id }) => id)
+      input.setEventTime(named(time), {
+        ...rule,
+        where: (rule?.where ?? []).filter((sql) => readsOnly(sql, own)).map(named)
+      })
       return 0
     },
     emit: (needed) => appended(`(SELECT ${select(scan, input, union(needed))} FROM ${input.stepTable})`)

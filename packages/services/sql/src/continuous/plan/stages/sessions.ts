@@ -5,7 +5,7 @@ import type { PlanBuilder } from '../builder.ts'
 import {
   changes,
   groupBy,
-  lateBefore,
+  isForgotten,
   matching,
   notMatching,
   PREVIOUS_WATERMARK,
@@ -31,7 +31,7 @@ export function sessions(plan: PlanBuilder, input: Stage, relation: Windows, gap
   const hasKey = input.keys.some((key) => key.length > 0)
   if (input.isUpdating && !(isView && hasKey && input.trackTime(time, undefined) !== undefined))
     throw unsupported('session() needs a stream, but its input is compacted or aggregated. Use history(topic).')
-  const delay = trackTime(input, time, (sql) => `${sql} < ${lateBefore(plan)}`)
+  const delay = trackTime(input, time, isForgotten(plan))
   const common = { sessionKeys: keys, isClosed: true, track: () => delay }
   const windows = [
     { ...common, id: start, twin: end, toEnd: undefined },
@@ -90,10 +90,11 @@ function changingSessions(plan: PlanBuilder, input: Stage, spec: Sessions): Stag
     times: [time],
     isBehind: (limit) => {
       const own = [...keys.map((key, index) => `${key} AS __key${index}`), `${start} AS __start`]
-      const isMember = [...keys.map((key, index) => `__key${index} IS NOT DISTINCT FROM ${key}`), `__start <= ${time}`]
-      return `${agingAfter(time, gap + delay).isBehind(limit)} AND NOT EXISTS (
-        FROM (SELECT ${own.join(', ')} FROM ${bounds.everywhere} WHERE NOT (${sessionAging.isBehind(limit)}))
-        WHERE ${isMember.join(' AND ')})`
+      const isSameKey = keys.map((key, index) => `__key${index} IS NOT DISTINCT FROM ${key}`).join(' AND ') || 'true'
+      // A subquery that is also correlated by the time would take quadratic time.
+      const firstOpen = `(SELECT min(__start) FROM (SELECT ${own.join(', ')} FROM ${bounds.everywhere}
+        WHERE NOT (${sessionAging.isBehind(limit)})) WHERE ${isSameKey})`
+      return `${agingAfter(time, gap + delay).isBehind(limit)} AND coalesce(${time} < ${firstOpen}, true)`
     }
   }
   const source = retained(plan, input, 'session_rows', rowAging)

@@ -1,4 +1,4 @@
-import { idsIn } from '../../../syntax/analysis/ids.ts'
+import { idsIn, substitute } from '../../../syntax/analysis/ids.ts'
 import { type Id, unsupported, type Windows } from '../../../syntax/analysis/relation.ts'
 import { type FixedWindowSpec, firstWindowStart, plus, windowStarts } from '../../../syntax/window-sql.ts'
 import { type Aging, agingAfter, type Span, spanAt } from '../aging.ts'
@@ -8,8 +8,8 @@ import { appended, type Flow, type LateRule, type Stage, union, type WindowColum
 import { retained, storeRows } from './retained.ts'
 import { extend, filter, withColumns } from './row-by-row.ts'
 
-export function trackTime(input: Stage, time: string, isLate: LateRule): number {
-  const delay = input.trackTime(time, isLate)
+export function trackTime(input: Stage, time: string, rule: LateRule | undefined): number {
+  const delay = input.trackTime(time, rule)
   if (delay !== undefined) return delay
   throw unsupported(
     'The time used in a window or a join must be computed from a stream record, or be the window_end of a closed window. This one comes from a joined table, an aggregate or an unnested list. Write the rows to a stream first, and query that.'
@@ -39,9 +39,20 @@ export function fixedWindows(
   const hasKey = keys.some((key) => key.length > 0)
   if (input.isUpdating && !(hasKey && input.trackTime(time, undefined) !== undefined))
     return { ...stage, keys, windows: [] }
-  const track = (): number => {
-    plan.shapes.add(spec.kind === 'hop' ? 'hopping windows' : 'tumbling windows')
-    return trackTime(input, time, (sql) => `${plus(firstWindowStart(spec, sql), spec.size)} <= ${lateBefore(plan)}`)
+  // A row is left out of the windows that have closed. This is undefined until a later stage keeps state by window.
+  let closedUntil: string | undefined
+  const track = (where: readonly string[] = []): number => {
+    const delay = trackTime(input, time, undefined)
+    const limit = (closedUntil = plus(lateBefore(plan), -delay))
+    const lastStart = (sql: string): string =>
+      firstWindowStart({ kind: 'tumble', size: spec.kind === 'hop' ? spec.slide : spec.size }, sql)
+    const hasEnded = (from: string): string => `${plus(from, spec.size)} <= ${limit}`
+    const bounds = { [start]: lastStart(time), [end]: plus(lastStart(time), spec.size) }
+    return trackTime(input, time, {
+      isLate: (sql) => hasEnded(lastStart(sql)),
+      ...(spec.kind === 'hop' && { isPartlyLate: (sql) => hasEnded(firstWindowStart(spec, sql)) }),
+      where: spec.kind === 'hop' ? where : where.map((sql) => substitute(sql, (id) => bounds[id]))
+    })
   }
   const windows = [
     { id: start, twin: end, toEnd: spec.size, isClosed: false, track },
@@ -51,8 +62,15 @@ export function fixedWindows(
     ...stage,
     keys,
     windows,
-    trackTime: (sql, isLate) =>
-      idsIn(sql).some((id) => id === start || id === end) ? undefined : input.trackTime(sql, isLate)
+    trackTime: (sql, rule) =>
+      idsIn(sql).some((id) => id === start || id === end) ? undefined : input.trackTime(sql, rule),
+    emit: (needed, later) => {
+      const flow = stage.emit(needed, later)
+      if (closedUntil === undefined) return flow
+      plan.shapes.add(spec.kind === 'hop' ? 'hopping windows' : 'tumbling windows')
+      const isOpen = `${start} > ${plus(closedUntil, -spec.size)}`
+      return spec.kind === 'hop' ? { ...flow, rows: `(FROM ${flow.rows} WHERE ${isOpen})` } : flow
+    }
   }
   // The input forgets its rows by its own windows, which may be shorter than these.
   return input.isUpdating ? retained(plan, windowed, 'window_rows', agingOf(windowed, [start])) : windowed
@@ -74,7 +92,7 @@ export const hasClosed = ({ id, toEnd = 0, track }: WindowColumn): string => `${
  */
 export function closed(windows: readonly WindowColumn[]): Pick<Stage, 'windows' | 'trackTime'> {
   return {
-    windows: windows.map((window) => ({ ...window, isClosed: true })),
+    windows: windows.map((window) => ({ ...window, isClosed: true, track: () => window.track() })),
     trackTime: (time) => {
       const window = windows.find(({ id }) => id === time)
       return window?.toEnd === undefined ? undefined : window.track() + window.toEnd
@@ -115,6 +133,7 @@ export const retainedByWindow = (plan: PlanBuilder, input: Stage, window: Window
 /** In a stream, holds rows back until their window closes. */
 export function untilClosed(plan: PlanBuilder, input: Stage, window: WindowColumn): Stage {
   if (window.isClosed) return input
+  const isOver = hasClosed(window)
   return {
     ...input,
     ...closed(boundsOf(input, window)),
@@ -122,7 +141,7 @@ export function untilClosed(plan: PlanBuilder, input: Stage, window: WindowColum
     emit: (needed, later = []) => {
       const columns = union(needed, [window.id])
       const state = storeRows(plan, 'window_rows', input.emit(columns).rows, columns, later)
-      return appended(state.take(hasClosed(window)))
+      return appended(state.take(isOver))
     }
   }
 }
