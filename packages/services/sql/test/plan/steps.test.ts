@@ -68,7 +68,7 @@ test.each([
   const { state } = await planQuery(db, { kind: 'view', select }, tables)
   const onDisk = state.filter(isAging).map(({ name }) => diskTableOf(name))
   for (const name of onDisk)
-    await db.run(`CREATE TEMP VIEW ${name} AS FROM memory.${name} WHERE hash(#1) > 0 AND error('The disk was read')`)
+    await db.run(`CREATE TEMP VIEW ${name} AS FROM memory.${name} WHERE hash(#1) <> 1 AND error('The disk was read')`)
   try {
     expect(await step(20, ['a', 1, 25, 'x'])).toHaveLength(2)
     await expect(step(20, ['a', 1, 9, 'late'])).rejects.toThrow('The disk was read')
