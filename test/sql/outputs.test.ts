@@ -83,3 +83,56 @@ test("a query's topics inherit the settings of its input", async () => {
   const { end } = await sql(cluster, 'CREATE STREAM brief AS FROM ledger', root)
   expect(end.warnings).toEqual([expect.stringContaining('it has retention.ms=60000 instead of -1.')])
 })
+
+test('an Avro view with a chosen key can be looked up, verified and read by another query', async () => {
+  const at = '2026-01-02T03:04:05.678901Z'
+  await fill('sales', [
+    { shop: 'a', price: '1234567890123456.78', sold: at },
+    { shop: 'b', price: '0.10', sold: at }
+  ])
+  const select =
+    'SELECT upper(shop) AS code, sum(price::DECIMAL(18, 2)) AS total, last(sold::TIMESTAMP) FROM sales GROUP BY shop'
+  const { end } = await sql(
+    cluster,
+    `CREATE MATERIALIZED VIEW totals WITH (format = 'avro', key = 'code') AS ${select}`,
+    root
+  )
+  expect(end.warnings).toEqual([expect.stringContaining('because Avro does not allow its name')])
+  await sql(cluster, 'CREATE MATERIALIZED VIEW overall AS SELECT sum(total)::VARCHAR AS total FROM totals', root)
+  await expectRows('FROM overall', [['1234567890123456.88']])
+  const { text } = await http(`${urlOf(cluster)}/v1/tables/totals/A`, root)
+  expect(text).toContain('"total":1234567890123456.78')
+  expect(text).toContain(at)
+  expect((await sql(cluster, 'VERIFY totals', root)).rows).toEqual([])
+})
+
+test('rows that fail are counted in a view, and rejected in a stream', async () => {
+  const at = (second: number): string => `2026-01-01T00:00:0${second}Z`
+  await fill('hits', [
+    { ad: 'x', n: 0, t: at(0) },
+    { ad: 'y', n: 4, t: at(0) },
+    { ad: 'y', n: 2, t: at(9) }
+  ])
+  await sql(cluster, 'CREATE MATERIALIZED VIEW rates AS SELECT ad, 12 // sum(n) AS r FROM hits GROUP BY ad', root)
+  const windows =
+    "WITH (idle = 'never') AS SELECT ad, 12 // sum(n) AS r FROM tumble(hits, t, INTERVAL 1 SECOND) GROUP BY ad, window_end"
+  await sql(cluster, `CREATE STREAM by_second ${windows}`, root)
+  await expectRows('FROM by_second', [['y', 3]])
+  await expectRows('SELECT _key FROM "by_second.rejected"', [[`["x","${at(1)}"]`]])
+
+  await expectRows('FROM rates', [['y', 2]])
+  for (const action of ['pause', 'resume']) await admin(cluster, `POST /jobs/rates/${action}`, root)
+  const { details } = await untilJob(
+    cluster,
+    'rates',
+    (job) => job.state === 'running' && job.details['failedRows'] === 1,
+    root
+  )
+  expect(details).toMatchObject({ rejectedRecords: 0, failedRowError: 'Invalid Input Error in (12 // sum(n))' })
+  await produce('hits', [{ value: { ad: 'x', n: 1, t: at(9) } }])
+  await expectRows('FROM rates', [
+    ['x', 12],
+    ['y', 2]
+  ])
+  await untilJob(cluster, 'rates', (job) => job.details['failedRows'] === 0, root)
+})

@@ -62,8 +62,12 @@ afterAll(() => db.close())
 
 test.each(chosen)('a $kind equals a batch run of its SELECT: $select', async (query) => {
   const plan = await planQuery(db, query, tables)
+  // Every other run uses the version of the step that sets failing rows aside.
+  const { step, select } = plan.failures ?? { ...plan, ...plan.output }
+  const versions = [plan, { ...plan, step, output: { ...plan.output, select } }]
+  let runs = 0
   const property = fc.asyncProperty(steps, async (all) => {
-    const runner = new PlanRunner(db, plan, query.kind)
+    const runner = new PlanRunner(db, versions[runs++ % 2]!, query.kind)
     await runner.start()
     let clock = 0
     for (const [index, { topics, advance, next, forgets }] of all.entries()) {
