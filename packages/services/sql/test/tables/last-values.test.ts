@@ -63,6 +63,32 @@ test('a key falls back to another partition if its next record has an older time
   await expectRows(inferred('{"v":"A"}'), 'v', [at(0, 5, 'A'), at(1, 7, 'B'), at(1, 1, 'C')], [{ v: 'A' }])
 })
 
+test('a record that waits behind another partition keeps its exact values', async () => {
+  const texts = ['NULL', '', ' a ', `'"\\,:{}[]`, '\\', '\n\u0000', null]
+  const row = {
+    texts,
+    doc: { texts },
+    raw: 'AFwn/w==',
+    ratio: 0.1 + 0.2,
+    pairs: { "a'=,": 'NULL' },
+    at: '2026-01-31T12:00:00.000001Z'
+  }
+  const types = {
+    texts: 'VARCHAR[]',
+    doc: 'JSON',
+    raw: 'BLOB',
+    ratio: 'DOUBLE',
+    pairs: 'MAP(VARCHAR, VARCHAR)',
+    at: 'TIMESTAMP'
+  }
+  const columns = Object.entries(types).map(([name, type]) => ({ name, type }))
+  const records = [
+    { key: 'k', value: JSON.stringify(row), partition: 0, timestamp: 5 },
+    ...[7, 1].map((timestamp) => ({ key: 'k', value: '{}', partition: 1, timestamp }))
+  ]
+  await expectRows({ topic: 't', isCompacted: true, columns }, 'texts, doc, raw, ratio, pairs, "at"', records, [row])
+})
+
 test('an update keeps the large values that it leaves out, in every form of the placeholder', async () => {
   const bytes = Buffer.from(PLACEHOLDER)
   const row = { n: 0, text: 'a', raw: 'YQ==', texts: ['a'], numbers: [1], doc: { a: 1 }, map: '{}', none: null }
