@@ -509,6 +509,42 @@ groups:
           description: 'Run gregor jobs describe to see the error.'
           runbook_url: docs/runbooks/job-fails.md
 
+      - alert: GregorQueryRejects
+        expr: max by (cluster, job, namespace, name, cause) (gregor_query_rejected_records) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The result of query {{ $labels.name }} lacks {{ $value }} rejected records ({{ $labels.cause }})'
+          description: 'Fix the cause, and run gregor sql replay.'
+          runbook_url: docs/runbooks/query-rejects.md
+
+      - alert: GregorQueryRowsFail
+        expr: max by (cluster, job, namespace, name) (gregor_query_failed_rows) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Query {{ $labels.name }} cannot compute {{ $value }} rows'
+          description: 'Run gregor jobs describe to see the error.'
+          runbook_url: docs/runbooks/query-rows-fail.md
+
+      - alert: GregorWatermarkStuck
+        expr: max by (cluster, job, namespace, name) (gregor_query_watermark_stuck_seconds) > 60
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The watermark of stream {{ $labels.name }} is stuck'
+          description: 'Its results wait. Run gregor jobs describe to see which input holds it back.'
+          runbook_url: docs/runbooks/watermark-stuck.md
+
+      - alert: GregorQueryStateLarge
+        expr: max by (cluster, job, namespace, name, medium) (gregor_query_state_bytes / gregor_query_state_limit_bytes) > 0.8
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The state of query {{ $labels.name }} has reached {{ $value | humanizePercentage }} of its {{ $labels.medium }} limit'
+          description: 'The query stops at the limit.'
+          runbook_url: docs/runbooks/query-state-large.md
+
       - alert: GregorSlotGrows
         expr: max by (cluster, job, namespace, name) (gregor_connector_slot_retained_bytes) / 2 ^ 30 > 4
         for: 5m

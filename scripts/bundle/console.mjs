@@ -73,9 +73,18 @@ async function scripts() {
   return output
 }
 
+/** The console shows a runbook from its first section on, and wraps the lines itself. */
 function runbooks() {
+  const shown = (text) =>
+    text
+      .slice(text.indexOf('## '))
+      .trim()
+      .replaceAll(/(?<=\S)\n(?: +|(?![\n|]|- ))/g, ' ')
   const directory = join(root, 'docs/runbooks')
-  return readdirSync(directory).map((file) => [file.replace('.md', ''), readFileSync(join(directory, file), 'utf8')])
+  return readdirSync(directory).map((file) => [
+    file.replace('.md', ''),
+    shown(readFileSync(join(directory, file), 'utf8'))
+  ])
 }
 
 /**

@@ -6,6 +6,7 @@ import { broker } from './dashboards/broker.mjs'
 import { cluster } from './dashboards/cluster.mjs'
 import { group } from './dashboards/group.mjs'
 import { link } from './dashboards/link.mjs'
+import { query } from './dashboards/query.mjs'
 import { queue } from './dashboards/queue.mjs'
 import { raftQuorum } from './dashboards/raft.mjs'
 import { replication } from './dashboards/replication.mjs'
@@ -14,7 +15,7 @@ import { topic } from './dashboards/topic.mjs'
 const directory = fileURLToPath(new URL('../../deploy/grafana/dashboards/', import.meta.url))
 const check = process.argv.includes('--check')
 let stale = 0
-for (const dashboard of [broker, cluster, group, link, queue, raftQuorum, replication, topic]) {
+for (const dashboard of [broker, cluster, group, link, query, queue, raftQuorum, replication, topic]) {
   const name = `${dashboard.uid.replace('gregor-', '')}.json`
   const text = `${JSON.stringify(dashboard, null, 1)}\n`
   if (!check) writeFileSync(`${directory}${name}`, text)

@@ -44,6 +44,10 @@ const line = (name: string, start: number, step: number, labels = ''): Series =>
 })
 const gauge = (name: string, value: number, labels = ''): Series[] => [line(name, value, 0, labels)]
 const counter = (name: string, perMinute: number, labels = ''): Series[] => [line(name, 0, perMinute, labels)]
+const pausedQuery = (figures: JobStatus['details']): Partial<Facts> => {
+  const job = { name: 'totals', kind: 'sql', state: 'paused', details: { rejectedRecords: 0, ...figures } }
+  return { jobs: { value: [job as unknown as JobStatus] } }
+}
 /** A histogram whose observations are all just below `value`. */
 const histogram = (name: string, value: number): Series[] => [
   ...counter(`${name}_bucket`, 0, `le="${value * 0.999}"`),
@@ -285,6 +289,32 @@ const cases: Readonly<Partial<Record<ConditionId, Case>>> = {
       }
       return [gauge('gregor_job_failing', n, 'name="totals"'), { jobs: { value: [job as unknown as JobStatus] } }]
     }
+  },
+  'query-rejects': {
+    at: (n) => [
+      gauge('gregor_query_rejected_records', n, 'name="totals",cause="late"'),
+      pausedQuery({ rejectedRecords: n, 'rejected.late': n })
+    ]
+  },
+  'query-rows-fail': {
+    at: (n) => [gauge('gregor_query_failed_rows', n, 'name="totals"'), pausedQuery({ failedRows: n })]
+  },
+  'watermark-stuck': {
+    values: [60, 61],
+    at: (seconds) => [
+      gauge('gregor_query_watermark_stuck_seconds', seconds, 'name="totals"'),
+      pausedQuery({ watermarkStuckSeconds: seconds, watermarkStuckBy: 'partition orders-1 is silent' })
+    ]
+  },
+  'query-state-large': {
+    values: [800, 801],
+    at: (bytes) => [
+      [
+        ...gauge('gregor_query_state_bytes', bytes, 'name="totals",medium="memory"'),
+        ...gauge('gregor_query_state_limit_bytes', 1000, 'name="totals",medium="memory"')
+      ],
+      pausedQuery({ stateBytes: bytes, stateBytesMax: 1000 })
+    ]
   },
   'slot-grows': {
     values: [4 * 2 ** 30, 5 * 2 ** 30],

@@ -13,7 +13,7 @@ export const jobMetrics = defineMetrics({
   lag: {
     name: 'gregor_job_lag_records',
     type: 'gauge',
-    help: 'Input offsets that the job has not committed. Absent if that is unknown, or if the job is paused',
+    help: 'Input offsets that the job has not committed. Absent if that is unknown',
     labels: ['name']
   },
   memory: {
@@ -21,6 +21,36 @@ export const jobMetrics = defineMetrics({
     type: 'gauge',
     help: "The resident memory of the job's process",
     labels: ['name']
+  },
+  rejected: {
+    name: 'gregor_query_rejected_records',
+    type: 'gauge',
+    help: 'Records that a continuous query has rejected, and that were not replayed or discarded',
+    labels: ['name', 'cause']
+  },
+  failedRows: {
+    name: 'gregor_query_failed_rows',
+    type: 'gauge',
+    help: 'Rows that a continuous query cannot compute, because an expression fails for them',
+    labels: ['name']
+  },
+  stuck: {
+    name: 'gregor_query_watermark_stuck_seconds',
+    type: 'gauge',
+    help: "For how long a stream's watermark has not followed its input. Zero for the first 30 seconds, and for a view",
+    labels: ['name']
+  },
+  state: {
+    name: 'gregor_query_state_bytes',
+    type: 'gauge',
+    help: "The size of a continuous query's state in memory or on disk",
+    labels: ['name', 'medium']
+  },
+  stateLimit: {
+    name: 'gregor_query_state_limit_bytes',
+    type: 'gauge',
+    help: 'The size of the state at which a continuous query stops',
+    labels: ['name', 'medium']
   },
   slot: {
     name: 'gregor_connector_slot_retained_bytes',

@@ -1,4 +1,5 @@
 import type { Session } from '@gregor/admin'
+import { queryNotes } from '@gregor/admin/health/check-queries'
 import { deleteJob, describeJob, type JobStatus, listJobs, pauseJob, restartJob, resumeJob } from '@gregor/admin/jobs'
 import { sizeText } from '@gregor/base'
 import { printable } from '@gregor/base/format'
@@ -21,7 +22,7 @@ export const jobCommands = {
   },
   describe: async (session: Session, job: string): Promise<Report> => {
     const json = await describeJob.run(session, { job })
-    return { json, text: [describeText(json), ...connectorHint([json])].join('\n') }
+    return { json, text: [describeText(json), ...bullets(notesOf(json)), ...connectorHint([json])].join('\n') }
   },
   pause: change(pauseJob),
   resume: change(resumeJob),
@@ -39,8 +40,10 @@ function listText(jobs: readonly JobStatus[]): string {
     .filter(({ state }) => state === 'failed' || state === 'unknown')
     .map(({ name, error }) => printable(`${name}: ${error}`))
   const heads = ['job', 'kind', 'state', 'broker', 'lag', 'restarts', 'owner']
-  return [table(heads, rows), ...bullets(errors), ...connectorHint(jobs)].join('\n')
+  return [table(heads, rows), ...bullets([...errors, ...jobs.flatMap(notesOf)]), ...connectorHint(jobs)].join('\n')
 }
+
+const notesOf = (job: JobStatus): string[] => queryNotes(job).map((note) => printable(note))
 
 const connectorHint = (jobs: readonly JobStatus[]): string[] =>
   jobs.some(({ kind }) => kind === 'connector')

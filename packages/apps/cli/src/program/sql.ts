@@ -46,6 +46,19 @@ export function addSql(program: Command): void {
     .option('--accept-loss', 'with --repair: repair even if the view loses what it has counted from expired input')
     .addOption(adminOption())
     .action(clusterAction(async () => (await import('../commands/sql/verify.ts')).verify))
+  clusterCommand(sql, 'replay', 'run the records that a continuous query has rejected through it again')
+    .argument('<name>', 'the continuous query')
+    .option('--discard', 'do not replay the records, but accept that the result lacks them')
+    .addOption(adminOption())
+    .action(
+      clusterAction(async () => {
+        const [{ replay }, { sqlTerminal }] = await Promise.all([
+          import('../commands/sql/replay.ts'),
+          import('../io/sql-terminal.ts')
+        ])
+        return replay.bind(undefined, sqlTerminal())
+      })
+    )
   clusterCommand(sql, 'flink', 'print a continuous query as Flink SQL, or hand it over to Apache Flink')
     .argument('<name>', 'the continuous query; with --select, the output topic')
     .option('--gateway <url>', "pause the query, and submit the job to Flink's SQL gateway at this URL")

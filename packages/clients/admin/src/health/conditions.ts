@@ -87,6 +87,21 @@ export const conditions = {
   ),
   'job-fails': problemAlert('warning', 'A job, such as a continuous query, has failed and has not recovered yet.'),
   'job-unreachable': see('job-fails', problem('warning', "A job's broker or process does not report its state.")),
+  'query-rejects': remarkAlert(
+    'warning',
+    'A continuous query has rejected records that were not replayed or discarded.'
+  ),
+  'query-rows-fail': remarkAlert('warning', 'A continuous query cannot compute some rows of its result.'),
+  'watermark-stuck': remarkAlert(
+    'warning',
+    "A stream's watermark has not followed its input for more than {} seconds.",
+    60
+  ),
+  'query-state-large': remarkAlert(
+    'warning',
+    'The state of a continuous query is larger than {} times its limit.',
+    0.8
+  ),
   'connector-skips': see('job-fails', remark('warning', 'A connector is skipping tables, files or records.')),
   'slot-grows': remarkAlert('warning', "A connector's replication slot retains more than {} GiB in PostgreSQL.", 4),
   'queue-expires': problemAlert('warning', 'A queued record is older than {} times `retention.ms`.', 0.8),

@@ -4,6 +4,7 @@ import type { StoredJob } from '../job.ts'
 import type { TaskFailure } from '../task.ts'
 import { JobProcess } from './job-process.ts'
 import type { RunnerPorts } from './ports.ts'
+import { SavedReports } from './saved-reports.ts'
 
 /**
  * After a failure, a job is shown as failed until it has run for this long, so that a crash loop never appears as
@@ -24,6 +25,7 @@ export class Assignment {
   /** Resolves after `stop`, when no process is left. */
   readonly done: Promise<void>
   readonly #ports: RunnerPorts
+  readonly #saved: SavedReports
   readonly #stop = new AbortController()
   #isSettled = false
   #process: JobProcess | undefined
@@ -33,6 +35,7 @@ export class Assignment {
   constructor(job: StoredJob, previous: Promise<void> | undefined, ports: RunnerPorts) {
     this.job = job
     this.#ports = ports
+    this.#saved = new SavedReports(job, ports)
     this.settled = this.#settle(previous)
     this.done = this.settled.then(() => (job.target === 'running' ? this.#repeat(() => this.#runProcess()) : undefined))
     void this.#maintain()
@@ -52,7 +55,19 @@ export class Assignment {
     const memoryBytes = process?.residentBytes ?? null
     const shown = this.#stateOr(reportedError === undefined ? state : 'failed')
     const error = (shown === 'failed' ? reportedError : undefined) ?? this.#errorIn(shown)
-    return { state: shown, restarts: this.#restarts, error, memoryBytes, details, tasks }
+    return {
+      state: shown,
+      restarts: this.#restarts,
+      error,
+      memoryBytes,
+      details: this.#saved.completing(details, state === 'running'),
+      tasks
+    }
+  }
+
+  /** Reads the details that `status` shows in the place of reports, unless they are known. Never rejects. */
+  async loadSaved(): Promise<void> {
+    if (this.#isSettled && !this.isStopped) await this.#saved.load()
   }
 
   stop(): void {
@@ -77,6 +92,7 @@ export class Assignment {
     // Fence the predecessor here only if the job will not run. A running job does its own fencing.
     if (this.job.target !== 'running') await this.#repeat(() => this.#ports.resources.fence(this.job))
     this.#isSettled = true
+    void this.loadSaved()
   }
 
   async #maintain(): Promise<void> {
@@ -101,6 +117,8 @@ export class Assignment {
       await this.#process.run(this.#stop.signal)
     } finally {
       this.#process = undefined
+      this.#saved.expire()
+      void this.loadSaved()
     }
   }
 

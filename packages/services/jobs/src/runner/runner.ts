@@ -12,7 +12,7 @@ import type { RunnerPorts } from './ports.ts'
 /** The interval at which the runner checks for isolation, and tries again to read the definitions. */
 const TICK_MS = 250
 const HOUSEKEEPING_MS = 15_000
-const LAG_TIMEOUT_MS = 1000
+const LOOKUP_TIMEOUT_MS = 1000
 
 export type RunnerStore = Pick<JobStore, 'known' | 'leaders' | 'current' | 'onCaughtUp'>
 
@@ -56,8 +56,12 @@ export class Runner {
     await this.#store.current()
     return Promise.all(
       names.map(async (name) => {
-        const job = this.#assignments.get(name)?.job
-        const lag = job && (await within(node.scheduler, LAG_TIMEOUT_MS, resources.lagOf(job)))
+        const asked = this.#assignments.get(name)
+        if (asked === undefined) return null
+        const [lag] = await Promise.all([
+          within(node.scheduler, LOOKUP_TIMEOUT_MS, resources.lagOf(asked.job)),
+          within(node.scheduler, LOOKUP_TIMEOUT_MS, asked.loadSaved())
+        ])
         const assignment = this.#assignments.get(name)
         return assignment?.isStopped === false ? { ...assignment.status, lag: lag ?? null } : null
       })
@@ -128,7 +132,7 @@ export class Runner {
       let delayMs = HOUSEKEEPING_MS
       try {
         await removeLeftovers(this.#store, this.#ports, inUse)
-        await this.#gauges.measureLags()
+        await this.#gauges.measure()
       } catch (error) {
         if (error instanceof Unavailable) delayMs = TICK_MS
         else logger.warn({}, `cannot remove the state of a deleted job yet: ${asError(error).message}`)

@@ -1,5 +1,14 @@
 import { shareOffsets, totalLag, withLagSeconds } from '@gregor/admin/groups'
-import { checked, type ClientContext, type Connection, endOffsets, KafkaError, retry } from '@gregor/client'
+import { groupBy } from '@gregor/base'
+import {
+  checked,
+  type ClientContext,
+  type Connection,
+  endOffsets,
+  type FetchPosition,
+  KafkaError,
+  retry
+} from '@gregor/client'
 import { HttpError, type HttpNode } from '@gregor/http'
 import { finalizedLevel, gregorVersion, internalTopics, jobsTopic } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
@@ -117,6 +126,7 @@ export class JobResources {
           partitions.map((of) => ({ topic: name, partition: of.partitionIndex, offset: of.committedOffset }))
       ).filter(({ offset }) => offset >= 0)
       if (committed.length === 0) return job.connector === undefined ? null : shareLagOf(coordinator, groupId)
+      if (job.connector === undefined) committed.push(...this.#unread(committed))
       const ends = await endOffsets(cluster, committed, { readCommitted: true })
       const lags = committed.map(({ offset, ...place }, index) => {
         const end = ends[index]!.offset
@@ -127,6 +137,15 @@ export class JobResources {
       return totalLag((await withLagSeconds(context, [lags])).flat())
     }
     return this.#retry(measure, { retryTimeoutMs: 0 }).catch(() => null)
+  }
+
+  /** A job has no offsets for the partitions that were added while it was paused or failing. */
+  #unread(committed: readonly FetchPosition[]): FetchPosition[] {
+    return [...groupBy(committed, ({ topic }) => topic)].flatMap(([topic, own]) => {
+      const known = new Set(own.map(({ partition }) => partition))
+      const partitions = [...(this.#node.metadata.image.topicByName(topic)?.partitions.keys() ?? [])]
+      return partitions.flatMap((partition) => (known.has(partition) ? [] : { topic, partition, offset: 0 }))
+    })
   }
 
   hasState(job: JobDefinition): boolean {

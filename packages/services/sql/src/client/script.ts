@@ -43,7 +43,7 @@ export function onOneLine(script: string): string {
     .join('')
 }
 
-export const changesCluster = ({ verb }: Statement): boolean => verb === 'CREATE' || verb === 'DROP'
+export const changesCluster = ({ verb }: Statement): boolean => ['CREATE', 'DROP', 'REPLAY', 'DISCARD'].includes(verb)
 
 export const canBeFollowed = (statement: Statement): boolean =>
   !changesCluster(statement) && !['SHOW', 'DESCRIBE', 'DESC', 'EXPLAIN', 'VERIFY'].includes(statement.verb)

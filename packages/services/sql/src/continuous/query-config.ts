@@ -68,6 +68,8 @@ export interface QueryConfig {
   /** What the switch to that build wrote to a view. */
   readonly rebuilt?: string | undefined
   readonly next?: NextQuery | undefined
+  /** The last request about rejected records. Each task carries it out once, unless the query has been rebuilt since. */
+  readonly replay?: { readonly id: string; readonly action: 'replay' | 'discard'; readonly build: string | undefined }
 }
 
 /** A definition that is being built. It becomes the job's config when its result is served. */

@@ -5,6 +5,7 @@ import { CommandError } from '../../errors.ts'
 import type { Report } from '../../report.ts'
 import type { TerminalSession } from '../../terminal-session.ts'
 import { type Gateway, handOver } from './hand-over.ts'
+import { quoted } from './quoted.ts'
 import { SqlClient } from './sql-client.ts'
 
 interface FlinkOptions {
@@ -64,8 +65,6 @@ export async function flink(
     text: `The Flink job ${jobId} now writes to ${name}, and commits its offsets to the group ${group}.${next}`
   }
 }
-
-const quoted = (text: string, quote: string): string => `${quote}${text.replaceAll(quote, quote + quote)}${quote}`
 
 function showStatement(name: string, { key, select }: FlinkOptions): string {
   const columns = key?.split(',').map((column) => quoted(column.trim(), '"'))

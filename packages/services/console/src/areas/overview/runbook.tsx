@@ -10,7 +10,7 @@ const runbooks = new Map(RUNBOOKS)
 export function Runbook({ name }: { readonly name: string }) {
   const text = runbooks.get(name)
   if (text === undefined) return <p>There is no such runbook.</p>
-  return <div class="runbook">{text.slice(text.indexOf('## ')).trim().split('\n\n').map(block)}</div>
+  return <div class="runbook">{text.split('\n\n').map(block)}</div>
 }
 
 function block(text: string): ComponentChildren {

@@ -1,4 +1,4 @@
-import { changesCluster, rejectionText } from '@gregor/sql/client'
+import { changesCluster, isSound, rejectionText } from '@gregor/sql/client'
 import { Callout, countText, durationText, Message, Meter, plural, Sentence, sizeText, Status } from '../../ui/index.ts'
 import { ResultView } from './result.tsx'
 import type { Result, RunState } from './script-run.ts'
@@ -9,10 +9,10 @@ export function Outcome({ state }: { readonly state: RunState }) {
   const rejections = state.progress && rejectionText(state.progress)
   return (
     <>
-      {summaries.map(({ message, warnings }) => (
+      {summaries.map(({ message, warnings }, index) => (
         <>
           {message !== undefined && (
-            <Callout tone="ok">
+            <Callout tone={isSound(summaries[index]!) ? 'ok' : 'bad'}>
               <Sentence value={message} /> <a href="#/jobs">Show the jobs</a>
             </Callout>
           )}

@@ -10,6 +10,7 @@ import type { Query } from '../../syntax/tree.ts'
 import { walk } from '../../syntax/walk.ts'
 import type { Plan } from '../plan/plan.ts'
 import { rejectedTopicOf } from '../query-config.ts'
+import { leftOutOf } from '../replay/ledger.ts'
 import { planStored } from '../rebuild/change.ts'
 import { dependenceOf, lossesOf, lossText } from '../rebuild/loss.ts'
 import { compactionLosses, surveyInputs } from '../rebuild/survey.ts'
@@ -51,7 +52,7 @@ export async function verifyView(
   // Compaction may have removed a record that was current at the first point. The second attempt also allows for ties.
   const last = differenceCount(first) === 0 ? first : await attempt(first)
   const { job, checkpoint, state, undecided } = last
-  const rejected = Math.max(checkpoint.rejectedRecords, last.rejected)
+  const rejected = Math.max(leftOutOf(checkpoint), last.rejected)
   const isStalled = isDeepStrictEqual(first.checkpoint.partitions, checkpoint.partitions)
   const warnings = [
     state !== 'running' &&
@@ -97,7 +98,7 @@ async function attemptAt(
   if (config.options.refreshMs !== undefined) return run('select')
   // A one-time query has no rejected records, no added columns, no retention, and one position in each partition.
   const isOneTime =
-    checkpoint.rejectedRecords === 0 &&
+    leftOutOf(checkpoint) === 0 &&
     !plan.output.addsRank &&
     !plan.output.addsKey &&
     config.options.retentionMs === undefined &&
@@ -133,8 +134,8 @@ async function doubtsAbout(context: ChildContext, attempt: Attempt, isStalled: b
     return [`Input has expired, so the SELECT cannot confirm what the view has counted. ${lossText(losses)}`]
   return [
     method === 'plan' &&
-      rejected !== checkpoint.rejectedRecords &&
-      `The view has rejected ${plural(checkpoint.rejectedRecords, 'record')}, but a new query would reject ${rejected}.`,
+      rejected !== leftOutOf(checkpoint) &&
+      `The view has rejected ${plural(leftOutOf(checkpoint), 'record')}, but a new query would reject ${rejected}.`,
     isStalled &&
       attempt.isBehindTable &&
       'The view is behind a compacted input, so compaction may have removed values that the view still has.'

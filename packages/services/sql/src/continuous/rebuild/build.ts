@@ -39,7 +39,7 @@ export interface Built {
   readonly rows: string | undefined
   /** Undefined if the saved state stays. */
   readonly state: HeldRows | undefined
-  readonly rejected: readonly NewRecord[]
+  readonly rejected: AsyncIterable<readonly NewRecord[]> | readonly []
 }
 
 /** Computes the result of the job's next definition, and switches to it in one transaction. */
@@ -87,7 +87,7 @@ async function switchTo({ context, database }: Building, { committer }: TaskPart
           purpose: 'write',
           correct: (corrections) => committer.correct(corrections)
         })
-  await committer.reject(built.rejected)
+  for await (const copies of built.rejected) await committer.reject(copies)
   const stateFrom = built.state === undefined ? built.checkpoint.stateFrom : await committer.deleteState()
   for await (const page of built.state?.pages() ?? []) await committer.writeState(page)
   // A statement that has stopped this task expects the old definition to be the served one.

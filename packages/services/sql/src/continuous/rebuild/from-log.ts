@@ -1,5 +1,7 @@
 import type { Plan } from '../plan/plan.ts'
 import { type QueryConfig, rejectedTopicOf } from '../query-config.ts'
+import { ledgerOf } from '../replay/ledger.ts'
+import { RebuiltRanges } from '../replay/rebuilt-ranges.ts'
 import type { Checkpoint, SavedPartition } from '../run/checkpoint.ts'
 import { CommitLoop, type Goal } from '../run/commit-loop.ts'
 import type { StepSink } from '../run/committer.ts'
@@ -42,7 +44,7 @@ export async function buildFromLog(building: Building): Promise<Built> {
       replayed.includes(facts) ? beginningsOf(config, facts, context.clock.wallMs()) : positionsOf(config, facts, last)
     ),
     watermarkMs: null,
-    rejectedRecords: kind === 'stream' ? (last?.rejectedRecords ?? 0) : 0,
+    ...ledgerOf(kind === 'stream' ? last : undefined),
     state: []
   }
   const oldPlan = await planStored(database, served).catch(() => undefined)
@@ -51,7 +53,7 @@ export async function buildFromLog(building: Building): Promise<Built> {
     kind === 'view'
       ? viewGoal(building, sharesTime)
       : streamGoal(building, reached, sharesTime ? (last?.watermarkMs ?? -Infinity) : undefined)
-  const held = await holdBack(building)
+  const held = await holdBack(building, seed)
   const upstream = new UpstreamColumns(context, plan, config.tables)
   await new CommitLoop(context, {
     ...query,
@@ -93,21 +95,26 @@ const sharesEventTime = (old: Plan, plan: Plan): boolean =>
   )
 
 /** A stream has already written its results and rejected records for this input, so only its state is kept. */
-async function holdBack({ context, database }: Building): Promise<{ sink: StepSink; result: () => Promise<Built> }> {
+async function holdBack(
+  { context, database }: Building,
+  seed: Checkpoint
+): Promise<{ sink: StepSink; result: () => Promise<Built> }> {
   const { name, config } = context.job
   const state = await HeldRows.create(database, 'built_state')
   const rows = config.kind === 'view' ? await HeldRows.create(database, 'built_rows') : undefined
   const rejections = new HeldRejections(context, rejectedTopicOf(name))
   const bytesMax = await recordBytesMaxOf(context, rejectedTopicOf(name))
+  const ranges = new RebuiltRanges()
   let last: Checkpoint | undefined
   const sink: StepSink = {
     stateOffset: 0,
     async write(progress) {
-      if (rows === undefined) return 0
+      ranges.add(progress.rejections)
+      if (rows === undefined) return []
       const rejected = rejectedRecords(progress.rejections, { timestamp: context.clock.wallMs(), bytesMax })
       await rows.add(progress.rows)
       await rejections.add(rejected)
-      return rejected.length
+      return []
     },
     async commit(changes, checkpoint) {
       await state.add(changes)
@@ -116,7 +123,10 @@ async function holdBack({ context, database }: Building): Promise<{ sink: StepSi
   }
   const result = async (): Promise<Built> => {
     await rows?.fold()
-    return { checkpoint: last!, rows: rows?.table, state, rejected: await rejections.unknown() }
+    const { ledger, copies } = await rejections.close()
+    const rebuiltRanges = ranges.between(seed.partitions, last!.partitions)
+    const checkpoint = { ...last!, ...(rows === undefined ? { rebuiltRanges } : ledger) }
+    return { checkpoint, rows: rows?.table, state, rejected: copies }
   }
   return { sink, result }
 }

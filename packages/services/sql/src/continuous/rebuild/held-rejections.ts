@@ -2,18 +2,23 @@ import type { ClientContext } from '@gregor/client'
 import type { NewRecord } from '@gregor/protocol'
 import { replay } from '@gregor/runtime/replay'
 import { SqlError } from '../../sql-error.ts'
-import { originOf } from '../run/rejected.ts'
+import { mayRead } from '../replay/copies.ts'
+import { counting, type Ledger } from '../replay/ledger.ts'
+import { type Copy, originText, parseCopy, withReason } from '../run/rejected.ts'
 
 const BYTES_MAX = 64 << 20
 const HEADERS_BYTES = 512
 
-/** The records that a view's build rejects, without those that are already in the topic for rejected records. */
+/** The timestamp tells a record from one that had its offset in an earlier topic of the same name. */
+const identityOf = ({ origin, timestamp }: Copy<NewRecord>): string => `${originText(origin)} ${timestamp}`
+
+/** The records that a view's build rejects. Only those without a copy in the topic for rejected records are held. */
 export class HeldRejections {
   readonly #context: ClientContext
   readonly #topic: string
-  readonly #known = new Set<string>()
+  readonly #reasons = new Map<string, Pick<Copy, 'cause' | 'message'>>()
   readonly #held = new Map<string, NewRecord>()
-  #offset: number | undefined
+  #known: Set<string> | undefined
   #bytes = 0
 
   constructor(context: ClientContext, topic: string) {
@@ -22,31 +27,66 @@ export class HeldRejections {
   }
 
   async add(records: readonly NewRecord[]): Promise<void> {
-    if (records.length > 0 && this.#offset === undefined) await this.#readKnown()
     for (const record of records) {
-      const origin = originOf(record)
-      if (this.#known.has(origin)) continue
-      this.#held.set(origin, record)
+      const copy = parseCopy(record)!
+      const identity = identityOf(copy)
+      this.#reasons.set(identity, { cause: copy.cause, message: copy.message })
+      if ((this.#known ??= await this.#readKnown()).has(identity)) continue
+      this.#held.set(identity, record)
       if ((this.#bytes += HEADERS_BYTES + (record.key?.length ?? 0) + (record.value?.length ?? 0)) <= BYTES_MAX)
         continue
       throw new SqlError(
         'limit',
-        `It rejects more than ${this.#held.size} records, such as ${origin}. Use TRY(…), or select the column _error.`
+        `It rejects more than ${this.#held.size} records, such as ${originText(copy.origin)}. Use TRY(…), or select the column _error.`
       )
     }
   }
 
-  async unknown(): Promise<NewRecord[]> {
-    if (this.#held.size > 0) await this.#readKnown()
-    return [...this.#held].flatMap(([origin, record]) => (this.#known.has(origin) ? [] : record))
+  /**
+   * Returns the ledger of the built view, and the copies to append so that the topic ends with the records that the ledger
+   * counts. Call it when the old view has stopped.
+   */
+  async close(): Promise<{ ledger: Ledger; copies: AsyncIterable<readonly NewRecord[]> | readonly [] }> {
+    if (this.#reasons.size === 0) return { ledger: { rejectedRecords: 0 }, copies: [] }
+    // These copies are at the end of the topic already.
+    const last = new Set<string>()
+    let rejectedFrom = 0
+    for await (const page of this.#pages()) {
+      for (const copy of page) {
+        const identity = identityOf(copy)
+        const isCounted = this.#reasons.get(identity)?.cause === copy.cause
+        if (!isCounted || last.has(identity)) {
+          last.clear()
+          rejectedFrom = copy.record.offset + (isCounted ? 0 : 1)
+        }
+        if (isCounted) last.add(identity)
+      }
+    }
+    const causes = Array.from(this.#reasons.values(), ({ cause }) => cause)
+    return { ledger: counting({ rejectedRecords: 0, rejectedFrom }, causes), copies: this.#copiesBesides(last) }
   }
 
-  async #readKnown(): Promise<void> {
-    this.#offset ??= 0
-    const place = { topic: this.#topic, partition: 0 }
-    for await (const { records, nextOffset } of replay(this.#context, place, { from: this.#offset })) {
-      for (const record of records) this.#known.add(originOf(record))
-      this.#offset = nextOffset
+  async *#copiesBesides(last: ReadonlySet<string>): AsyncGenerator<readonly NewRecord[]> {
+    const missing = new Map([...this.#reasons].filter(([identity]) => !last.has(identity)))
+    const held = [...this.#held].flatMap(([identity, record]) => (missing.delete(identity) ? record : []))
+    for await (const page of missing.size > 0 ? this.#pages() : []) {
+      yield page.flatMap((copy) => {
+        const reason = missing.get(identityOf(copy))
+        return missing.delete(identityOf(copy)) ? withReason(copy.record, reason!, this.#context.clock.wallMs()) : []
+      })
     }
+    yield held
+  }
+
+  async #readKnown(): Promise<Set<string>> {
+    const known = new Set<string>()
+    for await (const page of this.#pages()) for (const copy of page) known.add(identityOf(copy))
+    return known
+  }
+
+  async *#pages(): AsyncGenerator<Copy[]> {
+    if (!(await mayRead(this.#context, this.#topic))) return
+    for await (const { records } of replay(this.#context, { topic: this.#topic, partition: 0 }))
+      yield [...records].flatMap((record) => parseCopy(record) ?? [])
   }
 }

@@ -56,7 +56,7 @@ export async function refresh(
         return { topic, role, topicId, partition, offset, newestMs: null, first, records: 0, safeSinceMs: nowMs }
       })
     )
-    const figures = { watermarkMs: null, rejectedRecords: 0, refreshedAtMs: nowMs, badRecords }
+    const figures = { watermarkMs: null, rejectedRecords: 0, refreshedAtMs: nowMs, badRecords, figures: { badRecords } }
     return { differences, checkpoint: { version: 1, build: config.build, partitions, state: [], ...figures } }
   } catch (error) {
     await committer.abort()

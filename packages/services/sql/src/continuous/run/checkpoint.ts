@@ -1,4 +1,6 @@
+import type { TaskReport } from '@gregor/jobs'
 import type { PlanInput, StateTable } from '../plan/plan.ts'
+import type { Ledger } from '../replay/ledger.ts'
 import type { Horizon } from './horizon.ts'
 import type { ReadTrail } from './read-trail.ts'
 
@@ -15,7 +17,7 @@ export interface SavedPartition extends Partial<ReadTrail> {
 }
 
 /** The last record that each commit writes to the state topic. */
-export interface Checkpoint {
+export interface Checkpoint extends Ledger {
   /** The version of this record and of the state rows. */
   readonly version: 1
   /** The `build` of the definition to which the state belongs. */
@@ -28,7 +30,8 @@ export interface Checkpoint {
   readonly watermarkMs: number | null
   /** Only for a view whose state ages. See `horizonOf`. */
   readonly horizon?: Horizon
-  readonly rejectedRecords: number
+  /** What the job's status shows while the task is not running. */
+  readonly figures?: TaskReport['details']
   readonly state: readonly (TableLayout & { readonly rows: number })[]
 }
 

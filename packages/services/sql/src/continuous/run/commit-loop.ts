@@ -3,6 +3,8 @@ import type { Database } from '../../engine/database.ts'
 import { isAging } from '../plan/aging.ts'
 import type { Plan } from '../plan/plan.ts'
 import { DEFAULT_IDLE_MS, DEFAULT_LATENESS_MS, type QueryConfig } from '../query-config.ts'
+import { counting, type Ledger, ledgerOf } from '../replay/ledger.ts'
+import type { ReplayHost } from '../replay/replayer.ts'
 import { type Checkpoint, finiteOrNull, horizonOf, layoutOf } from './checkpoint.ts'
 import type { StepSink } from './committer.ts'
 import type { InputReader, ReaderGuard, ReaderOptions } from './input-reader.ts'
@@ -14,10 +16,10 @@ import { savedPartition, startOffset } from './start-offsets.ts'
 import { savingCache } from './state-cache.ts'
 import { StateTables } from './state-tables.ts'
 import type { Stepper } from './stepper.ts'
+import { TaskStatus } from './task-status.ts'
 
 /** While there is a backlog or no output, steps are batched into one commit for up to this long. */
 const COMMIT_INTERVAL_MS = 1000
-const REPORT_INTERVAL_MS = 1000
 const CACHE_INTERVAL_MS = 30_000
 /** The local cache file is rewritten only if a restore would otherwise have to read at least this many records. */
 const UNCACHED_RECORDS_MIN = 50_000
@@ -38,6 +40,8 @@ export interface LoopParts {
   readonly restored: Restored
   readonly guard: ReaderGuard
   readonly goal?: Goal | undefined
+  /** Runs before any input is processed. */
+  readonly onStart?: (host: ReplayHost) => Promise<void>
   /** These two checks throw if the query must not continue. */
   readonly checkState: (bytes: number) => void
   readonly checkCommit: () => Promise<void>
@@ -51,14 +55,13 @@ export class CommitLoop {
   readonly #forgetter: Forgetter
   readonly #query: RunningQuery
   #checkpoint: Checkpoint | undefined
-  #rejectedRecords: number
+  #ledger: Ledger
+  readonly #status: TaskStatus
   /** The time at which the first uncommitted step ended. */
   #uncommittedSinceMs: number | undefined
   #hasOutput = false
   #hasMoved = false
   #cache: { readonly offset: number; readonly atMs: number }
-  #reportedAtMs = -Infinity
-  readonly #startedAtMs: number
 
   constructor(context: TaskContext<QueryConfig>, parts: LoopParts) {
     const { plan, database, stepper, restored } = parts
@@ -66,9 +69,8 @@ export class CommitLoop {
     const { checkpoint } = restored
     this.#context = context
     this.#parts = parts
-    this.#startedAtMs = this.#nowMs()
     this.#checkpoint = checkpoint
-    this.#rejectedRecords = checkpoint?.rejectedRecords ?? 0
+    this.#ledger = ledgerOf(checkpoint)
     this.#cache = { offset: restored.cachedOffset, atMs: this.#nowMs() }
     this.#state = new StateTables(database, plan.state)
     const { retentionMs } = config.options
@@ -97,6 +99,12 @@ export class CommitLoop {
       watermarkMsMax: parts.goal?.watermarkMsMax,
       hasState: () => this.#state.totalRows > 0 || this.#uncommittedSinceMs !== undefined
     })
+    const ages = plan.state.some(isAging)
+    this.#status = new TaskStatus(
+      context,
+      { plan, stepper, query: this.#query, state: this.#state, forgetter: ages ? this.#forgetter : undefined },
+      checkpoint
+    )
   }
 
   async run(): Promise<void> {
@@ -108,12 +116,16 @@ export class CommitLoop {
       await this.#query.reader.start()
       // The first commit records the start offsets, so that the group's lag can be measured.
       if (this.#checkpoint === undefined) await this.#commit({ isForced: true })
+      await this.#parts.onStart?.(this.#replayHost())
       do await this.#turn()
       while (!this.#context.stopping.aborted && !(await goal?.isReached(this.#query.reader)))
       const lastMs = (await goal?.lastWatermarkMs?.()) ?? -Infinity
       if (lastMs > this.#query.watermark.currentMs) await this.#take(await this.#query.moveWatermarkTo(lastMs))
       await this.#commit({
-        isForced: goal !== undefined || finiteOrNull(this.#query.watermark.currentMs) !== this.#checkpoint!.watermarkMs
+        isForced:
+          goal !== undefined ||
+          finiteOrNull(this.#query.watermark.currentMs) !== this.#checkpoint!.watermarkMs ||
+          this.#status.hasChanged
       })
       if (this.#parts.committer.stateOffset !== this.#cache.offset) await this.#saveCache()
     } finally {
@@ -121,19 +133,30 @@ export class CommitLoop {
     }
   }
 
+  #replayHost(): ReplayHost {
+    const commit = async (ledger: Ledger): Promise<void> => {
+      this.#ledger = ledger
+      // A replayed record changes the state, although no position moves.
+      this.#hasMoved = true
+      await this.#commit({ isForced: true })
+      this.#status.report(ledger)
+    }
+    return { query: this.#query, ledger: this.#ledger, take: (progress) => this.#take(progress), commit }
+  }
+
   async #turn(): Promise<void> {
     const progress = await this.#query.next()
     if (progress !== undefined) await this.#take(progress)
     const isUrgent = this.#hasOutput && progress?.hasBacklog !== true
     if (isUrgent || this.#nowMs() - (this.#uncommittedSinceMs ?? Infinity) >= COMMIT_INTERVAL_MS) await this.#commit()
-    if (!this.#hasOutput) this.#report()
+    if (!this.#hasOutput) this.#status.report(this.#ledger)
     if (this.#uncommittedSinceMs === undefined) await this.#tidy()
   }
 
   /** Runs while everything is committed. */
   async #tidy(): Promise<void> {
     const watermarkMs = this.#query.watermark.currentMs
-    if (await this.#forgetter.forget(watermarkMs)) await this.#commit({ isForced: true })
+    if ((await this.#forgetter.forget(watermarkMs)) || this.#status.isSaveDue) await this.#commit({ isForced: true })
     const isTime = this.#nowMs() - this.#cache.atMs >= CACHE_INTERVAL_MS
     const uncached = this.#parts.committer.stateOffset - this.#cache.offset
     const isCacheDue = isTime && uncached >= Math.max(UNCACHED_RECORDS_MIN, this.#state.totalRows)
@@ -141,7 +164,10 @@ export class CommitLoop {
   }
 
   async #take(progress: Progress): Promise<void> {
-    this.#rejectedRecords += await this.#parts.committer.write(progress)
+    const causes = await this.#parts.committer.write(progress)
+    if (causes.length > 0) this.#ledger = counting(this.#ledger, causes)
+    if (progress.failedRows?.length)
+      this.#ledger = { ...this.#ledger, lostRows: (this.#ledger.lostRows ?? 0) + progress.failedRows.length }
     this.#uncommittedSinceMs ??= this.#nowMs()
     this.#hasOutput ||= progress.rows.count + progress.rejections.length + (progress.failedRows?.length ?? 0) > 0
     this.#hasMoved ||= progress.portions.length > 0
@@ -177,7 +203,8 @@ export class CommitLoop {
       })),
       watermarkMs: finiteOrNull(watermark.currentMs),
       ...(plan.state.some(isAging) && { horizon: this.#forgetter.horizon }),
-      rejectedRecords: this.#rejectedRecords,
+      ...ledgerOf(this.#ledger),
+      figures: this.#status.save(),
       state: plan.state.map((table, index) => ({ ...layoutOf(table), rows: this.#state.rows[index]! }))
     }
     await committer.commit(changes, checkpoint)
@@ -193,32 +220,6 @@ export class CommitLoop {
       savingCache(plan.state, { topicId: restored.topicId, offset, checkpoint: this.#checkpoint! })
     )
     this.#cache = { offset, atMs: this.#nowMs() }
-  }
-
-  #report(): void {
-    const { reader, watermark } = this.#query
-    const nowMs = this.#nowMs()
-    if (nowMs - this.#reportedAtMs < REPORT_INTERVAL_MS) return
-    this.#reportedAtMs = nowMs
-    const caughtUpAtMs = reader.partitions.reduce((least, partition) => Math.min(least, partition.caughtUpAtMs), nowMs)
-    const { rebuilt } = this.#context.job.config
-    const details = {
-      ...(rebuilt !== undefined && { rebuilt }),
-      shape: this.#parts.plan.shape,
-      ...this.#parts.stepper.missingRows,
-      stateBytes: this.#state.bytes,
-      stateRows: this.#state.totalRows,
-      watermark: new Date(watermark.currentMs).toJSON(),
-      ...(this.#parts.plan.state.some(isAging) && {
-        stateDiskBytes: this.#state.diskBytes,
-        stateDiskRows: this.#state.diskRows,
-        horizon: new Date(this.#forgetter.horizon.timeMs ?? NaN).toJSON()
-      }),
-      rejectedRecords: this.#rejectedRecords,
-      secondsBehind: Math.floor((nowMs - Math.max(caughtUpAtMs, this.#startedAtMs)) / 1000),
-      ...(caughtUpAtMs === -Infinity && { catchingUp: 'yes' })
-    }
-    this.#context.report({ phase: 'running', details })
   }
 
   #nowMs(): number {

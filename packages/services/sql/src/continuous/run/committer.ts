@@ -7,7 +7,7 @@ import { type QueryConfig, rejectedTopicOf } from '../query-config.ts'
 import { type Checkpoint, checkpointKey } from './checkpoint.ts'
 import { OutputWriter } from './output-writer.ts'
 import type { PackedRows } from './packed-rows.ts'
-import { rejectedRecords, rejectedRow } from './rejected.ts'
+import { causesOf, rejectedRecords, rejectedRow } from './rejected.ts'
 import type { Progress } from './running-query.ts'
 
 /** Deleting a key twice does no harm, so the memory for avoiding it can be limited. */
@@ -50,16 +50,16 @@ export class Committer {
     return this.#producer.initTransactions()
   }
 
-  /** Starts writing the results of a step. Returns the number of rejected records. */
-  async write({ rows, rejections, failedRows = [] }: Progress): Promise<number> {
-    if (rows.count + rejections.length + failedRows.length === 0) return 0
+  /** Starts writing the results of a step. Returns the cause of each rejected record. */
+  async write({ rows, rejections, failedRows = [] }: Progress): Promise<string[]> {
+    if (rows.count + rejections.length + failedRows.length === 0) return []
     const { clock } = this.#context
     this.#begin()
     this.#output.write(rows)
     const options = { timestamp: clock.wallMs(), bytesMax: this.#rejectedBytesMax }
     const rejected = [...rejectedRecords(rejections, options), ...failedRows.map((row) => rejectedRow(row, options))]
     await this.reject(rejected)
-    return rejected.length
+    return causesOf(rejected)
   }
 
   reject(records: readonly NewRecord[]): Promise<void> {

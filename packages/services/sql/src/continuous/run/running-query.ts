@@ -106,6 +106,16 @@ export class RunningQuery {
     return this.#advance([], rows, [])
   }
 
+  /** Runs a step over records that do not come from the reader. Their times count from the next step on. */
+  stepAside(portions: readonly Portion[]): Promise<Progress> {
+    return this.#run(portions, { movesWatermark: false })
+  }
+
+  /** An input whose query is known not to be up to date. */
+  get lateUpstream(): string | undefined {
+    return [...this.#silence.lateTopics][0]
+  }
+
   async #choose(): Promise<readonly Portion[]> {
     if (this.#failed.length > 0) return firstHalfOf(this.#failed)
     const { partitions } = this.reader

@@ -9,6 +9,7 @@ import { askBroker } from '../calls.ts'
 import { type QueryConfig, rejectedTopicOf } from '../query-config.ts'
 import { planStored } from '../rebuild/change.ts'
 import { refreshRegularly } from '../refresh/refresh-loop.ts'
+import { carryOutRequest, type ReplayHost } from '../replay/replayer.ts'
 import { CommitLoop } from './commit-loop.ts'
 import type { Committer } from './committer.ts'
 import { RebuildNeeded } from './input-errors.ts'
@@ -102,9 +103,10 @@ export async function serve(
       await retry(context, checkOutput)
       outputCheckedAtMs = clock.monotonicMs()
     }
+    const onStart = (host: ReplayHost) => carryOutRequest(context, committer, host)
     const guard = new InputGuard(context, { config, keepsTrimmed, checkOutput })
     const goal = isDone && { isReached: isDone }
-    await new CommitLoop(context, { ...query, committer, restored, guard, goal, checkCommit }).run()
+    await new CommitLoop(context, { ...query, committer, restored, guard, goal, checkCommit, onStart }).run()
   } catch (error) {
     await committer.abort()
     throw error instanceof KafkaError ? ((await deletedOutput(context, [name, rejectedTopicOf(name)])) ?? error) : error

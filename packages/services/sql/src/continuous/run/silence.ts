@@ -20,6 +20,8 @@ interface Answer extends UpstreamProgress {
  * stream's watermark passes a time in merged output only after the upstream query has caught up.
  */
 export class SilenceWatch {
+  /** The inputs whose query was not up to date at the last answer. */
+  readonly lateTopics = new Set<string>()
   readonly #context: ChildContext
   readonly #watermark: Watermark<InputPartition>
   readonly #kind: QueryKind
@@ -36,6 +38,8 @@ export class SilenceWatch {
     const timed = partitions.filter(({ input }) => input.eventTime !== undefined)
     for (const [topic, own] of groupBy(timed, ({ place }) => place.topic)) {
       const upstream = this.#upstream.get(topic)
+      if (upstream === null || upstream?.isCurrent) this.lateTopics.delete(topic)
+      else if (Number.isFinite(upstream?.atMs)) this.lateTopics.add(topic)
       if (upstream === null) {
         for (const partition of own) {
           this.#watermark.limit(partition, Infinity)

@@ -1,3 +1,4 @@
+import { queryNotes } from '@gregor/admin/health/check-queries'
 import type { ChildContext } from '@gregor/runtime/child'
 import type { AppendableDatabase, Column } from '../../engine/database.ts'
 import { isFlinkStatement, showFlinkJob } from '../../flink/statement.ts'
@@ -75,7 +76,8 @@ const queryColumns: readonly (readonly [name: string, type: string, valueOf: (qu
   ['state_bytes', 'BIGINT', ({ details }) => details['stateBytes']],
   ['rejected', 'BIGINT', ({ details }) => details['badRecords'] ?? details['rejectedRecords']],
   // A job remembers its last error after it has recovered.
-  ['error', 'VARCHAR', ({ state, error }) => (state === 'running' ? null : error)]
+  ['error', 'VARCHAR', ({ state, error }) => (state === 'running' ? null : error)],
+  ['warning', 'VARCHAR', (query) => queryNotes(query).join('; ') || null]
 ]
 
 async function dropQuery(

@@ -74,5 +74,5 @@ export function isChange(text: string): boolean {
     scanner.take()
     return scanner.accept('REPAIR')
   }
-  return scanner.accept('CREATE') || scanner.accept('DROP')
+  return ['CREATE', 'DROP', 'REPLAY', 'DISCARD'].some((verb) => scanner.accept(verb))
 }

@@ -1,10 +1,12 @@
 import { entryFile } from '@gregor/base'
 import type { JobKind } from '@gregor/jobs'
 import { inputTopicsOf, type QueryConfig, rejectedTopicOf } from '../../continuous/query-config.ts'
+import { lastingDetails } from '../../continuous/run/figures.ts'
 import { tableHandlers } from '../table-handlers.ts'
 import { compareHandlers } from './compare-handlers.ts'
 import { guardRejected, stateSettings } from './query-topics.ts'
 import { runHandlers } from './run-handlers.ts'
+import { checkpointsOf } from './stored-queries.ts'
 
 export const sqlJobKind: JobKind = {
   entry: entryFile(import.meta.url, '../../io/query-task'),
@@ -16,6 +18,11 @@ export const sqlJobKind: JobKind = {
     ...runHandlers(node, owner),
     ...compareHandlers(node, owner)
   }),
+  status: {
+    // The last transaction of a task that has just ended may still be completing, so this waits for its outcome.
+    saved: async (node, job) => (await checkpointsOf(node, job, {})).map(lastingDetails),
+    limits: ({ config }) => ({ stateBytesMax: config.values['sql.state.max.bytes'] })
+  },
   stateSettings: (node, { name, config }) => stateSettings(node, name, config as QueryConfig),
   // A statement sets this up itself, but release 0.3.0 did not, and a tool may replace all configs of a topic.
   async maintain(node, { name, config }) {

@@ -1,0 +1,2 @@
+export const quoted = (text: string, quote: string): string =>
+  `${quote}${text.replaceAll(quote, quote + quote)}${quote}`
