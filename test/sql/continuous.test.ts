@@ -121,7 +121,7 @@ describe('statements', () => {
   )
 
   test.concurrent(
-    'a query that older brokers cannot run gets config version 2 and raises gregor.version',
+    'a new query gets config version 3 and raises gregor.version',
     async () => {
       const day = { field: 'day', type: 'int32', name: 'org.apache.kafka.connect.data.Date' }
       await topic('days', values({ schema: { type: 'struct', optional: false, fields: [day] }, payload: { day: 1 } }))
@@ -132,7 +132,7 @@ describe('statements', () => {
       expect(await admin(cluster, 'GET /jobs/dated')).toMatchObject({ config: { version: 3 } })
       const fresh = clientContext(cluster).cluster
       const { features } = await fresh.any().finally(() => fresh.close())
-      expect(features['gregor.version']).toBe(6)
+      expect(features['gregor.version']).toBe(7)
       await run('DROP STREAM dated')
     },
     TEST_MS

@@ -63,6 +63,8 @@ export interface QueryConfig {
   readonly hasState: boolean
   readonly starts: readonly InputStart[]
   readonly output: QueryOutput
+  /** Whether the statement that stored this definition had `accept_loss`. */
+  readonly acceptedLoss?: boolean | undefined
   /** Identifies the build that produced the state. Absent until the query is first rebuilt. */
   readonly build?: string | undefined
   /** What the switch to that build wrote to a view. */

@@ -1,11 +1,14 @@
 import { isDeepStrictEqual } from 'node:util'
+import { KafkaError } from '@gregor/client'
+import { ErrorCode } from '@gregor/protocol'
 import type { ChildContext } from '@gregor/runtime/child'
 import type { Database } from '../../engine/database.ts'
 import { SqlError } from '../../sql-error.ts'
 import { planQuery } from '../plan/plan-query.ts'
 import type { Plan } from '../plan/plan.ts'
 import { type InputStart, type NextQuery, type QueryConfig, storedTablesOf, storedTextOf } from '../query-config.ts'
-import { type InputFacts, isInterrupted, lossesOf, startOf } from './loss.ts'
+import { replacedText } from '../run/input-errors.ts'
+import { dependenceOf, type InputFacts, isInterrupted, lossesOf, startOf } from './loss.ts'
 import { feedsState, stateMeaningOf, wholeMeaningOf } from './meaning.ts'
 import { compactionLosses, type Served, surveyInputs } from './survey.ts'
 
@@ -27,8 +30,10 @@ export interface Wanted {
 export interface Change {
   /** Undefined if the query can simply continue. */
   readonly source: NextQuery['source'] | undefined
-  /** Whether both definitions do the same with the same input, and nothing has interrupted the query. */
+  /** Whether both definitions do the same with the same input. */
   readonly isSame: boolean
+  /** Whether an input lacks the records that the query would read next. */
+  readonly isInterrupted: boolean
   readonly starts: readonly InputStart[]
   /** Sentences about the input that the result would lack. */
   readonly losses: readonly string[]
@@ -70,6 +75,7 @@ export async function planChange(
   const isSamePlan = keepsState && wholeMeaningOf(oldPlan) === wholeMeaningOf(plan)
   const keepsRows = !isView || (isSamePlan && config.options.format === old.options.format && !wanted.rewritesRows)
   const source = keepsState && keepsRows ? undefined : keepsState && hasAllRows(plan, served) ? 'state' : 'log'
+  const dropped = isView && oldPlan !== undefined ? await droppedInputs(context, served, oldPlan, config) : []
   const replayed = inputs.filter((facts) => source === 'log' && isReplayed(config, plan, facts))
   return {
     source,
@@ -77,15 +83,37 @@ export async function planChange(
       isSamePlan &&
       source === undefined &&
       isDeepStrictEqual(config.options, old.options) &&
-      !inputs.some(isInterrupted),
+      isDeepStrictEqual(declaredIn(config), declaredIn(old)),
+    isInterrupted: inputs.some(isInterrupted),
     starts: inputs.map((facts) =>
       isView && (movesStart || facts.earlier?.role !== facts.input.role) ? facts.fresh : startOf(facts, config.kind)
     ),
     losses: [
+      ...dropped,
       ...inputs.flatMap((facts) => lossesOf(facts, { kind: config.kind, isReplayed: replayed.includes(facts) })),
       ...(await compactionLosses(context, replayed, SCAN_BYTES_MAX))
     ]
   }
+}
+
+const declaredIn = ({ tables }: Definition): string[] => tables.flatMap(({ topic, isDeclared }) => (isDeclared ? topic : []))
+
+/** Describes what a view has counted from the topics that it no longer reads, and could never count again. */
+async function droppedInputs(context: ChildContext, served: Served, oldPlan: Plan, { tables }: Definition) {
+  const losses: string[] = []
+  for (const input of oldPlan.inputs) {
+    const { topic } = input.table
+    if (tables.some((table) => table.topic === topic) || dependenceOf(served.config, input) === 'contents') continue
+    try {
+      const [facts] = await surveyInputs(context, served.config, [input], served)
+      losses.push(...lossesOf(facts!, { kind: 'view', isReplayed: true }))
+    } catch (error) {
+      // The new owner of a query need not have access to its old inputs.
+      if (error instanceof SqlError && error.kind === 'not-found') losses.push(replacedText(topic))
+      else if (!(error instanceof KafkaError && error.code === ErrorCode.TOPIC_AUTHORIZATION_FAILED)) throw error
+    }
+  }
+  return losses
 }
 
 /** Whether all rows of a view follow from its state. */

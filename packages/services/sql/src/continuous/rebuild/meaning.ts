@@ -46,6 +46,8 @@ function meaningOf({ state }: Plan, inputs: readonly PlanInput[], statements: re
 }
 
 /** What decides the values of the columns, apart from their names and types. */
-function readingOf({ topic, wholeValue, envelope, hasKeySchema }: TableDefinition, columns: PlanInput['columns']) {
-  return [topic, wholeValue, envelope, columns.some(({ name }) => name === '_key') && hasKeySchema]
+function readingOf(table: TableDefinition, columns: PlanInput['columns']) {
+  const { topic, wholeValue, envelope, eventTime, hasKeySchema, keyType } = table
+  const readsKey = columns.some(({ name }) => name === '_key')
+  return [topic, wholeValue, envelope, eventTime, readsKey && [hasKeySchema, keyType]]
 }

@@ -4,7 +4,6 @@ import { askBroker, type StoredQuery } from '../calls.ts'
 import { rejectedTopicOf } from '../query-config.ts'
 import { buildBeside } from '../rebuild/beside.ts'
 import { servedConfig } from '../rebuild/served-config.ts'
-import { LossRefused } from '../rebuild/loss.ts'
 import { requestRebuild } from '../rebuild/request.ts'
 import { checkDeclarations } from './check-declarations.ts'
 import { Committer } from './committer.ts'
@@ -52,7 +51,7 @@ async function serveOrRepair(context: QueryContext, parts: TaskParts, keepsTrimm
     const refusal = await repair(context, await parts.openDatabase('build'), error)
     if (refusal === undefined) return
     // The query has counted those records, and keeps them as it keeps the expired records of its other inputs.
-    if (error instanceof TableTrimmed && refusal instanceof LossRefused) return serveOrRepair(context, parts, true)
+    if (error instanceof TableTrimmed && refusal.kind === 'invalid') return serveOrRepair(context, parts, true)
     const isExplained = refusal.message.includes(error.message)
     throw isExplained ? refusal : new SqlError(refusal.kind, `${error.message} ${refusal.message}`)
   }

@@ -79,7 +79,10 @@ function parseCreate(scanner: Scanner, text: string): CreateStatement {
     const message = 'Every topic is already a table, so columns are not declared. Continue with AS SELECT.'
     throw new SqlError('syntax', message, scanner.next.position)
   }
-  const options = scanner.accept('WITH') ? parseOptions(scanner) : { options: {}, optionPositions: {} }
+  const options: ParsedOptions = scanner.accept('WITH') ? parseOptions(scanner) : { options: {}, optionPositions: {} }
+  const { accept_loss: accepting } = options.optionPositions
+  if (accepting !== undefined && !replaces)
+    throw new SqlError('invalid', 'The option accept_loss applies only to CREATE OR REPLACE. Remove it.', accepting)
   scanner.expect('AS', 'AS and a SELECT')
   if (scanner.next.kind === 'end') throw scanner.unexpected('a SELECT')
   const selectPosition = scanner.next.position

@@ -1,3 +1,4 @@
+import { retry } from '@gregor/client'
 import type { ChildContext } from '@gregor/runtime/child'
 import type { Database } from '../../engine/database.ts'
 import { parseSelect } from '../../syntax/parse.ts'
@@ -7,6 +8,7 @@ import { kindText, type QueryConfig } from '../query-config.ts'
 import { type Change, type Definition, planChange, planStored } from '../rebuild/change.ts'
 import { ACCEPT_LOSS } from '../rebuild/loss.ts'
 import { wholeMeaningOf } from '../rebuild/meaning.ts'
+import { RebuildNeeded } from '../run/input-errors.ts'
 import { checkViewTopic } from '../run/output-checks.ts'
 import { optionsText } from './options.ts'
 import type { CreateStatement } from './parse.ts'
@@ -64,13 +66,20 @@ export async function changeOf(
   // A query that has failed for another reason keeps its state, even if the statement would accept a loss.
   const isSpoiled = replaced.error?.includes(ACCEPT_LOSS) === true && old.next === undefined
   const repairs = old.next?.isRepair === true && old.next.source === 'log'
-  const rewritesRows =
-    old.kind === 'view' &&
-    !(await checkViewTopic(context, name, old.output).then(
-      () => hasOwnTopic,
-      () => false
-    ))
+  const rewritesRows = old.kind === 'view' && !(hasOwnTopic && (await isComplete(context, name, old)))
   const wanted = { config, plan, fromLog: isSpoiled || repairs, rewritesRows }
   const change = await planChange(context, database, { config: old, checkpoints }, wanted)
-  return change.isSame && isSettled(replaced) && old.next === undefined && hasOwnTopic ? undefined : change
+  if (!isSettled(replaced) || change.isInterrupted || old.next !== undefined || !hasOwnTopic || rewritesRows) return change
+  // A script that still has `accept_loss` from an earlier change has not accepted what a new column would cost today.
+  return change.isSame || (old.acceptedLoss && change.losses.length > 0) ? undefined : change
+}
+
+async function isComplete(context: ChildContext, name: string, { output }: QueryConfig): Promise<boolean> {
+  try {
+    await retry(context, () => checkViewTopic(context, name, output))
+    return true
+  } catch (error) {
+    if (error instanceof RebuildNeeded) return false
+    throw error
+  }
 }
