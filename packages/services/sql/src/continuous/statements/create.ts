@@ -77,5 +77,5 @@ async function prepared(
   const schema = await registeredSchema(context, name, options, columns)
   const topic = await createTopics(context, statement, plan)
   const place = await currentOutput(context, name, { kind: statement.kind, output: topic })
-  return { ...config, output: { ...topic, ...place, columns, key, ...schema } }
+  return { ...config, acceptedLoss: statement.acceptsLoss, output: { ...topic, ...place, columns, key, ...schema } }
 }
