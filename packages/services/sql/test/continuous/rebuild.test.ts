@@ -24,7 +24,12 @@ test.each([
   ['view', sums, 'SELECT k, sum(k) AS n FROM a GROUP BY k', false],
   ['view', sums, 'SELECT k, sum(v) AS n FROM b GROUP BY k', false],
   ['view', sums, 'SELECT k, sum(v) AS n FROM a WHERE v > 0 GROUP BY k', false],
-  ['view', "SELECT k, count(*) FROM a WHERE g = '__c1' GROUP BY k", "SELECT k, count(*) FROM a WHERE g = '__c2' GROUP BY k", false],
+  [
+    'view',
+    "SELECT k, count(*) FROM a WHERE g = '__c1' GROUP BY k",
+    "SELECT k, count(*) FROM a WHERE g = '__c2' GROUP BY k",
+    false
+  ],
   ['stream', lookup, 'SELECT a.k, a.t, c.v FROM a JOIN c ON a.g = c._key WHERE a.v > 0', true],
   ['stream', lookup, 'SELECT a.k, c.k AS v FROM a JOIN c ON a.g = c._key', false]
 ] as const)('the %s %s, replaced with %s, keeps its state: %s', async (kind, before, after, isSame) => {
@@ -55,9 +60,14 @@ test.each([
   ['stream', false, 25, undefined, ['20 to 24']],
   ['view', true, 0, 15, []],
   ['stream', false, 0, 15, ['truncated at offset 15']]
-] as const)('a %s (replayed: %s) over a log from %i, cut at %s, loses %j', (kind, isReplayed, logStart, cut, losses) => {
-  expect(lossesOf(factsOf(logStart, cut), { kind, isReplayed })).toEqual(losses.map((text) => expect.stringContaining(text)))
-})
+] as const)(
+  'a %s (replayed: %s) over a log from %i, cut at %s, loses %j',
+  (kind, isReplayed, logStart, cut, losses) => {
+    expect(lossesOf(factsOf(logStart, cut), { kind, isReplayed })).toEqual(
+      losses.map((text) => expect.stringContaining(text))
+    )
+  }
+)
 
 test('a stream goes back to a truncation once, even if it later reaches the same offset again', () => {
   const accepted = startOf(factsOf(0, 15), 'stream')
@@ -71,7 +81,9 @@ test('a stream goes back to a truncation once, even if it later reaches the same
 function fetchOf(...batches: [baseOffset: number, count: number][]) {
   const record = { key: null, value: null, timestamp: 0 }
   const bytes = Buffer.concat(
-    batches.map(([baseOffset, count]) => buildRecordBatch({ baseOffset, records: Array.from({ length: count }, () => record) }))
+    batches.map(([baseOffset, count]) =>
+      buildRecordBatch({ baseOffset, records: Array.from({ length: count }, () => record) })
+    )
   )
   return { bytes, batches: [...batchesOf(bytes)] }
 }

@@ -1,5 +1,6 @@
 import { KafkaError, RecordRejectedError } from '@gregor/client'
 import type { TaskReport } from '@gregor/jobs'
+import { ErrorCode } from '@gregor/protocol'
 import { failureText } from '../run/failure-text.ts'
 import { type QueryContext, serve, type TaskParts } from '../run/serve.ts'
 import { build } from './build.ts'
@@ -77,4 +78,6 @@ export async function buildBeside(context: QueryContext, parts: TaskParts): Prom
 
 /** Such a failure may leave the producer unusable, so the task must start again. */
 const isClusterFailure = (error: unknown): boolean =>
-  error instanceof KafkaError && !(error instanceof RecordRejectedError)
+  error instanceof KafkaError &&
+  !(error instanceof RecordRejectedError) &&
+  error.code !== ErrorCode.TOPIC_AUTHORIZATION_FAILED

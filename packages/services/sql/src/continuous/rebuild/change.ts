@@ -4,9 +4,11 @@ import { ErrorCode } from '@gregor/protocol'
 import type { ChildContext } from '@gregor/runtime/child'
 import type { Database } from '../../engine/database.ts'
 import { SqlError } from '../../sql-error.ts'
+import { isAging } from '../plan/aging.ts'
 import { planQuery } from '../plan/plan-query.ts'
 import type { Plan } from '../plan/plan.ts'
 import { type InputStart, type NextQuery, type QueryConfig, storedTablesOf, storedTextOf } from '../query-config.ts'
+import { horizonOf } from '../run/checkpoint.ts'
 import { replacedText } from '../run/input-errors.ts'
 import { dependenceOf, type InputFacts, isInterrupted, lossesOf, startOf } from './loss.ts'
 import { feedsState, stateMeaningOf, wholeMeaningOf } from './meaning.ts'
@@ -96,7 +98,8 @@ export async function planChange(
   }
 }
 
-const declaredIn = ({ tables }: Definition): string[] => tables.flatMap(({ topic, isDeclared }) => (isDeclared ? topic : []))
+const declaredIn = ({ tables }: Definition): string[] =>
+  tables.flatMap(({ topic, isDeclared }) => (isDeclared ? topic : []))
 
 /** Describes what a view has counted from the topics that it no longer reads, and could never count again. */
 async function droppedInputs(context: ChildContext, served: Served, oldPlan: Plan, { tables }: Definition) {
@@ -120,7 +123,7 @@ async function droppedInputs(context: ChildContext, served: Served, oldPlan: Pla
 const hasAllRows = (plan: Plan, { checkpoints }: Served): boolean =>
   checkpoints.length > 0 &&
   plan.output.isUpdating === true &&
-  plan.inputs.every(({ eventTime }) => eventTime === undefined)
+  (!plan.state.some(isAging) || horizonOf(checkpoints[0]).timeMs === null)
 
 /** Returns the job's config for a change: the new definition, or the old one with the new one as `next`. */
 export function configAfter(

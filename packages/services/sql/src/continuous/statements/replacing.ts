@@ -69,7 +69,8 @@ export async function changeOf(
   const rewritesRows = old.kind === 'view' && !(hasOwnTopic && (await isComplete(context, name, old)))
   const wanted = { config, plan, fromLog: isSpoiled || repairs, rewritesRows }
   const change = await planChange(context, database, { config: old, checkpoints }, wanted)
-  if (!isSettled(replaced) || change.isInterrupted || old.next !== undefined || !hasOwnTopic || rewritesRows) return change
+  if (!isSettled(replaced) || change.isInterrupted || old.next !== undefined || !hasOwnTopic || rewritesRows)
+    return change
   // A script that still has `accept_loss` from an earlier change has not accepted what a new column would cost today.
   return change.isSame || (old.acceptedLoss && change.losses.length > 0) ? undefined : change
 }
