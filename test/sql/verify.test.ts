@@ -236,6 +236,25 @@ test('a dry run shows the rows that would be written, and changes nothing', asyn
   expect(await recordsIn('dry')).toBe(2)
 })
 
+test('Avro values are compared too, and rows that fail are reported', async () => {
+  await fill('a1', sales(['a', 1], ['b', 2]))
+  const select = "SELECT shop, sum(n)::BIGINT AS n, if(sum(n) = 2, 'two', '0')::INTEGER AS zero FROM a1 GROUP BY shop"
+  await create('typed', `WITH (format = 'avro') AS ${select}`)
+  expect(await verify('typed')).toMatchObject({
+    verdict: 'equal',
+    message: expect.stringContaining('except for 1 row')
+  })
+  const replace = `CREATE OR REPLACE MATERIALIZED VIEW typed WITH (format = 'avro', refresh = '1s') AS ${select.replace('two', '2')}`
+  const { end } = await sql(cluster, replace, { query: 'dryRun=true' })
+  expect(end.differences).toEqual({ rows: 2, missing: 1, changed: 0, extra: 0 })
+  await sql(cluster, replace)
+  await expectRows('FROM typed', [
+    ['a', 1, 0],
+    ['b', 2, 2]
+  ])
+  expect(await recordsIn('typed')).toBe(2)
+})
+
 test('a stream cannot be verified', async () => {
   await fill('s1', sales(['a', 1]))
   await sql(cluster, 'CREATE STREAM copied AS FROM s1')

@@ -10,7 +10,7 @@ import { isOutOfMemory } from '../run/step-error.ts'
 import { compareView, type CompareOptions } from './compare.ts'
 import type { Differences } from './differences.ts'
 import type { Reach } from './reach.ts'
-import { replayRows } from './replay-rows.ts'
+import { type LeftOut, replayRows } from './replay-rows.ts'
 import { selectRows } from './select-rows.ts'
 
 /** What a statement needs to compute a whole result. Both databases have its limits, so only one is open at a time. */
@@ -30,9 +30,8 @@ export interface Check extends Pick<CompareOptions, 'held' | 'purpose'> {
   readonly rowBytesMax: number
 }
 
-export interface Checked extends Differences {
-  /** The records that the plan has rejected. A one-time query rejects none. */
-  readonly rejected: number
+/** A one-time query leaves nothing out. */
+export interface Checked extends Differences, LeftOut {
   /** The records that a one-time query has read with NULL columns. */
   readonly badRecords: number
   readonly warnings: readonly string[]
@@ -47,8 +46,8 @@ export async function checkView(context: ChildContext, computing: Computing, che
   const options = { view: config, wanted: '__wanted', held, purpose }
   try {
     if (engine === undefined) {
-      const rejected = await replayRows(context, database, { ...check, into: options.wanted })
-      return { ...(await compareView(database, options)), rejected, badRecords: 0, warnings: [] }
+      const leftOut = await replayRows(context, database, { ...check, into: options.wanted })
+      return { ...(await compareView(database, options)), ...leftOut, badRecords: 0, warnings: [] }
     }
     const run = { ...check, select: config.select, tables: storedTablesOf(config), output: plan.output, limits }
     const { report } = await selectRows(context, engine, { ...run, into: options.wanted })
@@ -57,6 +56,7 @@ export async function checkView(context: ChildContext, computing: Computing, che
     return {
       ...(await compareView(engine, { ...options, alternative })),
       rejected: 0,
+      failedRows: 0,
       badRecords: report.badRecords,
       warnings: report.warnings
     }

@@ -1,15 +1,17 @@
 import type { ChildContext } from '@gregor/runtime/child'
 import type { AppendableDatabase } from '../../engine/database.ts'
 import type { Plan, PlanInput } from '../plan/plan.ts'
-import { DEFAULT_LATENESS_MS } from '../query-config.ts'
+import { DEFAULT_LATENESS_MS, type QueryConfig } from '../query-config.ts'
 import { HeldRows } from '../rebuild/held-rows.ts'
 import { recordsSelect } from '../run/output-rows.ts'
 import { RunningQuery } from '../run/running-query.ts'
 import { StateTables } from '../run/state-tables.ts'
 import { Stepper } from '../run/stepper.ts'
+import { encoderOf } from '../run/stored-form.ts'
 import type { Reach } from './reach.ts'
 
 export interface Replay {
+  readonly config: Pick<QueryConfig, 'output'>
   readonly plan: Plan
   readonly reach: readonly Reach[]
   readonly rowBytesMax: number
@@ -17,13 +19,24 @@ export interface Replay {
   readonly into: string
 }
 
+export interface LeftOut {
+  readonly rejected: number
+  /** The rows of the result that cannot be computed or written. */
+  readonly failedRows: number
+}
+
 /**
  * Computes a view's rows as a new query would. Unlike a one-time query, this rejects the same records, breaks ties in
- * the same way, and adds the same key columns. Returns the number of rejected records.
+ * the same way, and adds the same key columns.
  */
-export async function replayRows(context: ChildContext, database: AppendableDatabase, replay: Replay): Promise<number> {
-  const { plan, reach, rowBytesMax } = replay
-  const stepper = new Stepper(context, database, { plan, select: recordsSelect(plan, 'view'), rowBytesMax })
+export async function replayRows(
+  context: ChildContext,
+  database: AppendableDatabase,
+  replay: Replay
+): Promise<LeftOut> {
+  const { config, plan, reach, rowBytesMax } = replay
+  const encode = config.output.isAvro && encoderOf(config.output)
+  const stepper = new Stepper(context, database, { plan, select: recordsSelect(plan, 'view'), rowBytesMax, encode })
   await stepper.createTables()
   const state = new StateTables(database, plan.state)
   const rows = await HeldRows.create(database, replay.into)
@@ -53,5 +66,5 @@ export async function replayRows(context: ChildContext, database: AppendableData
     query.reader.close()
   }
   await rows.fold()
-  return rejected
+  return { rejected, failedRows: stepper.missingRows?.failedRows ?? 0 }
 }

@@ -31,6 +31,7 @@ export interface Verified extends Differences {
   /** What a reader must know about the extent of the check. */
   readonly warnings: readonly string[]
   readonly rejected: number
+  readonly failedRows: number
 }
 
 interface Attempt extends ViewAtPoint, Checked {

@@ -60,7 +60,7 @@ export async function refreshRegularly(context: QueryContext, parts: TaskParts, 
         refreshedAt: new Date(checkpoint.refreshedAtMs).toISOString(),
         refreshMs: Math.round(clock.monotonicMs() - startMs),
         refreshed: writesText(differences),
-        badRecords: checkpoint.badRecords
+        ...checkpoint.figures
       }
     }
     do {

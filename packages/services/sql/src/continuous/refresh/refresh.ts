@@ -23,7 +23,7 @@ const WANTED = '__wanted'
 export interface RefreshCheckpoint extends Checkpoint {
   /** The value of now(). */
   readonly refreshedAtMs: number
-  readonly badRecords: number
+  readonly figures: { readonly badRecords: number }
 }
 
 export interface Refreshed {
@@ -56,8 +56,8 @@ export async function refresh(
         return { topic, role, topicId, partition, offset, newestMs: null, first, records: 0, safeSinceMs: nowMs }
       })
     )
-    const figures = { watermarkMs: null, rejectedRecords: 0, refreshedAtMs: nowMs, badRecords, figures: { badRecords } }
-    return { differences, checkpoint: { version: 1, build: config.build, partitions, state: [], ...figures } }
+    const result = { watermarkMs: null, rejectedRecords: 0, refreshedAtMs: nowMs, figures: { badRecords } }
+    return { differences, checkpoint: { version: 1, build: config.build, partitions, state: [], ...result } }
   } catch (error) {
     await committer.abort()
     throw exceededLimit(error, limits) ?? error

@@ -21,9 +21,10 @@ export async function runQueryTask(context: QueryContext, databases: Omit<TaskPa
   const { name, config } = context.job
   if (config.version > 3) throw new Error('The query was created by a newer version of Gregor. Upgrade this broker.')
   try {
+    const writesWholeResult = config.next !== undefined || config.options.refreshMs !== undefined
     const committer = new Committer(context, {
       rejectedBytesMax: await recordBytesMaxOf(context, rejectedTopicOf(name)),
-      timeoutMs: config.next && (await askBroker(context, 'sql.timeLimits', null)).transactionMsMax
+      timeoutMs: writesWholeResult ? (await askBroker(context, 'sql.timeLimits', null)).transactionMsMax : undefined
     })
     await Promise.all([committer.fence(), context.createStateTopic()])
     await checkDeclarations(context, config.next?.config ?? config)

@@ -50,7 +50,8 @@ export async function previewCreate(
   const names = { missing: 'added', changed: 'changed', extra: 'removed', actual: 'before', wanted: 'after' }
   const notes = [
     ...(expired.length > 0 ? [`Input has expired, and would not be counted. ${lossText(expired)}`] : []),
-    ...(checked.rejected > 0 ? [`The view would reject ${plural(checked.rejected, 'record')}.`] : [])
+    ...(checked.rejected > 0 ? [`The view would reject ${plural(checked.rejected, 'record')}.`] : []),
+    ...(checked.failedRows > 0 ? [`It would lack ${plural(checked.failedRows, 'row')} that cannot be computed.`] : [])
   ]
   return {
     ...answer(`: ${writesText(checked)}.`),
@@ -102,6 +103,7 @@ function outputOf({ config, plan }: Acting, old: QueryConfig | undefined): Query
     partitions: old?.output.partitions ?? partitions,
     columns,
     key,
-    ...(schemaId !== undefined && { schemaId })
+    ...(schemaId !== undefined && { schemaId }),
+    ...(format === 'avro' && { isAvro: true })
   }
 }

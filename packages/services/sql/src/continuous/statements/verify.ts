@@ -59,11 +59,12 @@ export async function verifyStatement(
 }
 
 function findingOf(name: string, verified: Verified): [Verdict, string] {
-  const { rows, missing, changed, extra, foreign, doubts, rejected } = verified
+  const { rows, missing, changed, extra, foreign, doubts, rejected, failedRows } = verified
   if (differenceCount(verified) === 0) {
     const input =
       rejected > 0 ? ` over the records that it accepted, without ${countText(rejected)} that it rejected` : ''
-    return ['equal', `The view ${name} equals its SELECT${input}: ${plural(rows, 'row')} checked.`]
+    const failed = failedRows > 0 ? `, except for ${plural(failedRows, 'row')} that cannot be computed or written` : ''
+    return ['equal', `The view ${name} equals its SELECT${input}${failed}: ${plural(rows, 'row')} checked.`]
   }
   const counts = `Of ${plural(rows, 'row')} of the SELECT, ${countText(missing)} missing and ${countText(changed)} changed, and ${plural(extra, 'extra row')}.`
   const others = foreign > 0 ? ` Another producer wrote ${countText(foreign)} of these differences.` : ''
