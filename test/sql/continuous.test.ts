@@ -75,7 +75,7 @@ describe('statements', () => {
       expect((await failureOf(create))?.message).toContain('use CREATE OR REPLACE')
       expect((await run('CREATE STREAM IF NOT EXISTS big AS FROM orders')).message).toContain('was not changed')
       const job = await caughtUp(cluster, 'big')
-      const listed = ['big', 'stream', 'running', 0, null, 0, 0, null]
+      const listed = ['big', 'stream', 'running', 0, null, 0, 0, null, null]
       await eventually(async () => expect((await sql(cluster, 'SHOW QUERIES')).rows).toContainEqual(listed))
 
       // Replacing the query makes it pick up a field that was added to the input.
@@ -271,7 +271,8 @@ describe('records', () => {
           '0',
           String(1 + 501 * index),
           cause,
-          expect.stringMatching(/^(?!.*__c\d)\w+ \w+/)
+          expect.stringMatching(/^(?!.*__c\d)\w+ \w+/),
+          expect.stringMatching(/^\d{13}$/)
         ])
       )
       await run('DROP STREAM parsed')

@@ -8,6 +8,7 @@ import { createTableText, isTableStatement, runTableStatement } from '../../tabl
 import { askBroker, type QueryStatus } from '../calls.ts'
 import type { Computing } from '../compare/check-view.ts'
 import { kindText, rejectedTopicOf } from '../query-config.ts'
+import { discardRejected, replayRejected } from '../replay/statement.ts'
 import { createQuery, type Done } from './create.ts'
 import { DRY_RUN, previewCreate } from './dry-run.ts'
 import { createText, type DropStatement, parseStatement } from './parse.ts'
@@ -55,6 +56,10 @@ export async function executeStatement(
   }
   const { name, namePosition } = statement
   const job = (await askBroker(context, 'sql.query', { name }))?.job
+  if (statement.type !== 'show-create') {
+    if (job === undefined) throw unknownQuery(name, namePosition)
+    return statement.type === 'replay' ? replayRejected(context, database, job) : discardRejected(context, job)
+  }
   const created = job ? createText(name, job.config.next?.config ?? job.config) : await createTableText(context, name)
   if (created === undefined) throw unknownQuery(name, namePosition)
   return listingOf([created])

@@ -34,7 +34,7 @@ export type Statement =
   | CreateStatement
   | DropStatement
   | { readonly type: 'show-queries' }
-  | (Named & { readonly type: 'show-create' })
+  | (Named & { readonly type: 'show-create' | 'replay' | 'discard' })
 
 /** Leaves space for the suffixes of the topics that are named after the query. */
 const NAME_LENGTH_MAX = 180
@@ -42,9 +42,16 @@ const NAME_LENGTH_MAX = 180
 /** Whether the statement manages continuous queries. All other statements are parsed by DuckDB. */
 export function isContinuousStatement(text: string): boolean {
   const scanner = new Scanner(text)
-  return [['CREATE'], ['DROP'], ['VERIFY'], ['SHOW', 'QUERIES'], ['SHOW', 'CREATE'], ['SHOW', 'FLINK']].some((words) =>
-    scanner.accept(...words)
-  )
+  return [
+    ['CREATE'],
+    ['DROP'],
+    ['REPLAY'],
+    ['DISCARD'],
+    ['VERIFY'],
+    ['SHOW', 'QUERIES'],
+    ['SHOW', 'CREATE'],
+    ['SHOW', 'FLINK']
+  ].some((words) => scanner.accept(...words))
 }
 
 export function parseStatement(text: string): Statement {
@@ -62,6 +69,11 @@ function parseOther(scanner: Scanner): Statement {
   if (scanner.accept('VERIFY')) {
     const [named, repairs] = [parseName(scanner), scanner.accept('REPAIR')]
     return { type: 'verify', ...named, repairs, acceptsLoss: repairs && scanner.accept('ACCEPT', 'LOSS') }
+  }
+  if (scanner.accept('REPLAY')) return { type: 'replay', ...parseName(scanner) }
+  if (scanner.accept('DISCARD')) {
+    scanner.expect('REJECTED')
+    return { type: 'discard', ...parseName(scanner) }
   }
   scanner.expect('DROP', 'CREATE, DROP or SHOW')
   const kind = parseKind(scanner)
