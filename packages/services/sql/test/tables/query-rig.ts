@@ -67,14 +67,15 @@ export async function viewOf(
     const { rejections } = await stepper.run(portions as unknown as Portion[], -Infinity, () => -Infinity)
     rejected.push(...rejections.map(({ offset, cause, message }) => `${offset} ${cause}: ${message}`))
     for (const [key, value] of await db.rows<[string, string | null]>(recordsSelect(plan, 'view')))
-      if (value === null) held.delete(String(key))
-      else held.set(String(key), String(value))
+      if (value === null) held.delete(key)
+      else held.set(key, value)
     for (const state of plan.state) {
       const saved = `(SELECT ${keyText(state, 's')} AS _key, ${valueText(state, 's')} AS _value FROM ${state.name} s)`
       await db.run(`CREATE OR REPLACE TEMP TABLE ${state.name} AS ${decodedRows(state, saved)}`)
     }
   }
   /** Leaves out `_key`, which a view adds to its columns. */
-  const rows = () => [...held].sort().map(([, value]) => ({ ...(JSON.parse(value) as object), _key: undefined }))
+  const rows = () =>
+    [...held.keys()].sort().map((key) => ({ ...(JSON.parse(held.get(key)!) as object), _key: undefined }))
   return { step, rows, rejected }
 }

@@ -1,4 +1,3 @@
-import { isUtf8 } from 'node:buffer'
 import type { Result } from '@gregor/base'
 import { type FetchedRecords, KafkaError, partitionText, type TopicPartition } from '@gregor/client'
 import { type CodecCache, limitedJsonOf } from '@gregor/data'
@@ -15,16 +14,15 @@ import type { ChildContext } from '@gregor/runtime/child'
 import type { PayloadCodec } from '@gregor/schemas/engine'
 import { type Chunk, CHUNK_ROWS_MAX } from '../../engine/chunk.ts'
 import type { Findings } from '../inferred/findings.ts'
-import { escapedKeyColumn, keyColumnOf, type TableDefinition } from '../table.ts'
+import type { TableDefinition } from '../table.ts'
 import { ChangeReader } from './change-reader.ts'
 import { earlierJsonOf } from './earlier-json.ts'
 import { HeadersVector } from './headers-vector.ts'
-import { BACKSLASH, QUOTE } from './json-cursor.ts'
+import { KeyReader } from './key-reader.ts'
 import { setPrintable } from './printable.ts'
 import { RowReader } from './row-reader.ts'
 import { codecCacheOf, decode, type Decoded, schemaHeaderNames, writerOf } from './schema-decoder.ts'
 import { readsOf, SchemaGuard } from './schema-guard.ts'
-import { TypedKeys } from './typed-keys.ts'
 import { StringVector, Vector } from './vector.ts'
 
 const CHUNK_BYTES_MAX = 2 << 20
@@ -66,7 +64,7 @@ export class RecordDecoder {
   readonly #rowReader: RowReader | undefined
   readonly #changes: ChangeReader | undefined
   readonly #guard: SchemaGuard | undefined
-  readonly #typedKeys: TypedKeys | undefined
+  readonly #keys: KeyReader
   readonly #codecs: CodecCache<PayloadCodec>
   /** The subjects of the keys and the values, if they are decoded. */
   readonly #subjects: Readonly<Record<'key' | 'value', string | undefined>>
@@ -91,8 +89,7 @@ export class RecordDecoder {
     this.#rowReader = parsesValues ? new RowReader(table, has, findings, reads) : undefined
     this.#changes = table.envelope && new ChangeReader(table)
     this.#guard = reads && new SchemaGuard(table, knownSchemas, reads)
-    const { keyType = 'VARCHAR' } = table
-    this.#typedKeys = keyType === 'VARCHAR' ? undefined : ifUsed(keyColumnOf(table), new TypedKeys(keyType))
+    this.#keys = new KeyReader(table, has)
     this.#codecs = codecCacheOf(context, table.isBare)
     this.#subjects = {
       key: table.hasKeySchema && has('_key') ? `${table.topic}-key` : undefined,
@@ -102,8 +99,6 @@ export class RecordDecoder {
       _partition: ifUsed('_partition', new Vector(4)),
       _offset: ifUsed('_offset', new Vector(8)),
       _timestamp: ifUsed('_timestamp', new Vector(8)),
-      _key: ifUsed('_key', new StringVector()),
-      [escapedKeyColumn.name]: ifUsed(escapedKeyColumn.name, new Vector(1)),
       _headers: ifUsed('_headers', new HeadersVector()),
       _value: ifUsed('_value', new StringVector()),
       _error: ifUsed('_error', new StringVector())
@@ -135,7 +130,7 @@ export class RecordDecoder {
     const { table, columns } = this.#options
     const values = this.#rowReader?.take(rows)
     const changes = this.#changes?.take(rows)
-    const metadata: Record<string, Vector | undefined> = { [keyColumnOf(table)]: this.#typedKeys, ...this.#metadata }
+    const metadata: Record<string, Vector | undefined> = { ...this.#keys.vectors, ...this.#metadata }
     const vectorOf = (name: string) =>
       values?.[table.columns.findIndex((column) => column.name === name)] ??
       changes?.get(name) ??
@@ -176,10 +171,7 @@ export class RecordDecoder {
       if (timestamps)
         setTimestamp(timestamps, row, isAppendTime ? header.maxTimestamp : header.baseTimestamp + record.timestampDelta)
       headers?.setHeaders(row, bytes, record)
-      this.#setKey(row, bytes, record, key)
-      const { keyStart, keyBytes } = record
-      const keyProblem =
-        keyBytes < 0 ? undefined : this.#typedKeys?.setKey(row, bytes.subarray(keyStart, keyStart + keyBytes))
+      const keyProblem = this.#keys.read(row, bytes, record, key)
       let problem = this.#setValue(row, bytes, record, value)
       if (this.#guard !== undefined && record.valueBytes >= 0) {
         const writer = value?.ok ? writerOf(opened!, value.value) : opened ? undefined : this.#rowReader?.carried
@@ -205,23 +197,6 @@ export class RecordDecoder {
     return this.#codecs.open(bytes.subarray(start, start + length), header, subject)
   }
 
-  #setKey(row: number, bytes: Buffer, { keyStart, keyBytes }: SkimmedRecord, decoded?: Result<Decoded, string>): void {
-    const { _key: keys } = this.#metadata
-    if (keys === undefined || keyBytes < 0) return
-    if (decoded?.ok !== true) {
-      if (!setPrintable(keys, row, bytes, keyStart, keyStart + keyBytes)) return
-      const flags = this.#metadata[escapedKeyColumn.name]
-      flags?.data.setUint8(row, 1)
-      return flags?.setValid(row)
-    }
-    const json = decoded.value.json!
-    const isQuoted = json.length > 1 && json[0] === QUOTE && json.at(-1) === QUOTE
-    if (isQuoted && !json.includes(BACKSLASH)) return void setPrintable(keys, row, json, 1, json.length - 1)
-    const text = isQuoted && this.#options.table.keepsKeyEscapes !== true ? stringIn(json) : undefined
-    if (text === undefined) setPrintable(keys, row, json, 0, json.length)
-    else keys.setText(row, text)
-  }
-
   #setValue(row: number, batch: Buffer, record: SkimmedRecord, decoded?: Result<Decoded, string>): string | undefined {
     const reader = this.#rowReader
     if (reader === undefined || record.valueBytes < 0) return undefined
@@ -232,7 +207,7 @@ export class RecordDecoder {
     const end = json ? json.length : start + record.valueBytes
     const isUndecodable = decoded?.ok === false && wholeValue !== 'text'
     const op = isUndecodable ? undefined : this.#changes?.read(row, bytes, start, end)
-    if (op === 't') for (const keys of [this.#metadata._key, this.#typedKeys]) keys?.setNull(row)
+    if (op === 't') this.#keys.setNull(row)
     if (op === 't' || op === 'd') return undefined
     let problem: string | undefined
     if (isUndecodable) problem = `the value cannot be decoded: ${decoded.error}`
@@ -254,15 +229,6 @@ export class RecordDecoder {
 }
 
 const undecoded: Decoded = { typed: undefined, json: undefined }
-
-/** Returns undefined for invalid JSON, which is possible because a key with a JSON Schema is not validated. */
-function stringIn(quoted: Buffer): string | undefined {
-  try {
-    return isUtf8(quoted) ? (JSON.parse(quoted.toString()) as string) : undefined
-  } catch {
-    return undefined
-  }
-}
 
 /** The timestamp -1 means that the record has none. */
 function setTimestamp(vector: Vector, row: number, timeMs: number): void {
