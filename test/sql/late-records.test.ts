@@ -120,7 +120,7 @@ test.concurrent(
     await admin(cluster, 'POST /jobs/brief/pause')
     await send('ticks', [0])
     await admin(cluster, 'POST /jobs/brief/resume')
-    await expectRows(`SELECT t, _headers::VARCHAR LIKE '%no longer has the state%' FROM "brief.rejected"`, [
+    await expectRows(`SELECT _value->>'t', _headers::VARCHAR LIKE '%no longer has the state%' FROM "brief.rejected"`, [
       at(0),
       true
     ])
@@ -143,7 +143,7 @@ test.concurrent(
     await send('hits', [9, -1, 40, 40, 40])
     await expectRows('FROM sliding', [at(0), 4], [at(10), 3])
     await expectRows(
-      `SELECT t, k, _headers::VARCHAR LIKE '%still open%' FROM "sliding.rejected"`,
+      `SELECT _value->>'t', (_value->>'k')::INTEGER, _headers::VARCHAR LIKE '%still open%' FROM "sliding.rejected"`,
       [at(9), 1, true],
       [at(-1), 1, false]
     )

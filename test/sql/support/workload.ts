@@ -66,7 +66,7 @@ export const judgedQueries: readonly JudgedQuery[] = [
     options: timed,
     select: ({ events }) =>
       `SELECT window_start, k, sum(v) AS total FROM hop(${events}, t, INTERVAL 10 SECONDS, INTERVAL 30 SECONDS) GROUP BY ALL`,
-    causes: untimely
+    causes: ['unreadable', 'no-time']
   },
   {
     name: 'sessions',

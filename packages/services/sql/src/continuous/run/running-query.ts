@@ -172,7 +172,8 @@ export class RunningQuery {
     this.#mustCloseWindows = false
     if (!isDue || advance.watermarkMs === this.watermark.currentMs) return undefined
     this.#nextEmptyStepAtMs = nowMs + EMPTY_STEP_INTERVAL_MS
-    if (this.#options.hasState()) return this.#closeWindows()
+    // No result of a view waits for the watermark.
+    if (this.#options.kind === 'stream' && this.#options.hasState()) return this.#closeWindows()
     this.watermark.advance(advance, nowMs)
     return undefined
   }
