@@ -150,7 +150,7 @@ export const cases: readonly Case[] = [
   view(`SELECT k, max(n) AS most FROM (SELECT window_end, k, count(*) AS n FROM ${hop} GROUP BY ALL) GROUP BY k`),
   view(`SELECT k, count(*) AS visits FROM (SELECT DISTINCT k, window_end FROM ${session}) GROUP BY k`),
   view(
-    `SELECT window_end, count(*) AS n FROM ${tumble('a')} GROUP BY ALL QUALIFY row_number() OVER (ORDER BY n DESC, window_end) <= 2`
+    `SELECT window_end, count(*) AS n FROM ${tumble('a')} GROUP BY window_end QUALIFY row_number() OVER (ORDER BY n DESC, window_end) <= 2`
   ),
   view(
     `SELECT window_end, x, count(*) AS n FROM (SELECT window_end, unnest(l) AS x
