@@ -42,8 +42,8 @@ describe('statement heads', () => {
   )
 
   test.each([
-    ['CREATE ^TABLE a AS SELECT 1', 'Expected STREAM or MATERIALIZED VIEW, but found "TABLE"'],
-    ['CREATE STREAM a ^(id INT)', 'columns are not declared'],
+    ['CREATE ^INDEX a AS SELECT 1', 'Expected STREAM, MATERIALIZED VIEW or TABLE, but found "INDEX"'],
+    ['CREATE STREAM a ^(id INT)', 'use CREATE TABLE'],
     ['CREATE OR REPLACE STREAM ^IF NOT EXISTS a AS FROM b', 'not both'],
     ['CREATE STREAM ^"a b" AS FROM b', 'name of its topic'],
     ['CREATE STREAM ^__consumer_offsets AS FROM b', 'start with a letter or digit'],

@@ -17,7 +17,8 @@ async function translate(options: string, select: string, key?: string[]): Promi
 }
 
 test('Flink gets the declared columns, key type and event time', async () => {
-  const select = 'SELECT _key AS id, window_start, sum(price) FROM tumble(t, _timestamp, INTERVAL 1 HOUR) GROUP BY id, window_start'
+  const select =
+    'SELECT _key AS id, window_start, sum(price) FROM tumble(t, _timestamp, INTERVAL 1 HOUR) GROUP BY id, window_start'
   const job = await translate("key_type = 'BIGINT', event_time = 'paid'", select, ['id', 'window_start'])
   for (const part of ['`price` DECIMAL(12,2)', '`_key` BIGINT', 'WATERMARK FOR `__paid`']) expect(job).toContain(part)
 })

@@ -88,7 +88,7 @@ function parseCreate(scanner: Scanner, text: string): CreateStatement {
   if (replaces && keeps) throw new SqlError('syntax', 'Use either OR REPLACE or IF NOT EXISTS, not both.', position)
   const named = parseName(scanner)
   if (scanner.next.value === '(') {
-    const message = 'Every topic is already a table, so columns are not declared. Continue with AS SELECT.'
+    const message = `The SELECT gives a ${kindText(kind)} its columns, so continue with AS SELECT. To declare the columns of a topic, use CREATE TABLE.`
     throw new SqlError('syntax', message, scanner.next.position)
   }
   const options: ParsedOptions = scanner.accept('WITH') ? parseOptions(scanner) : { options: {}, optionPositions: {} }
@@ -106,7 +106,7 @@ function parseCreate(scanner: Scanner, text: string): CreateStatement {
 function parseKind(scanner: Scanner): QueryKind {
   if (scanner.accept('STREAM')) return 'stream'
   if (scanner.accept('MATERIALIZED', 'VIEW')) return 'view'
-  throw scanner.unexpected('STREAM or MATERIALIZED VIEW')
+  throw scanner.unexpected('STREAM, MATERIALIZED VIEW or TABLE')
 }
 
 function parseName(scanner: Scanner): Named {
