@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import type { ClientContext } from '@gregor/client'
 import { startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
 import { callOperation } from '../support/clients/admin-api.ts'
-import { http } from '../support/clients/http.ts'
+import { http, urlOf } from '../support/clients/http.ts'
 import { run } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
 import { admin, caughtUp, clientContext, eventualRows, sorted, untilJob, write } from './support/continuous.ts'
@@ -89,23 +89,19 @@ test.concurrent('a paused stream shows its rejected records, and replays them on
   expect((await gregor('doctor')).stdout).not.toContain('query amounts')
 })
 
-test.concurrent('a view whose input has expired gets its rejected records when a limit is raised', async () => {
-  await topic('notes', { id: 1, size: 1 }, { id: 2, size: 2_000_000 }, { id: 1, size: 2 })
-  await sql(
-    cluster,
-    "CREATE MATERIALIZED VIEW padded AS SELECT id, count(*) AS n, repeat('x', max(size)) AS padding FROM notes GROUP BY id"
-  )
-  await rejects('padded', 1)
-  await caughtUp(cluster, 'padded')
-  await callOperation(cluster, 'topics trim', { topic: 'notes', before: 'latest' })
-  await callOperation(cluster, 'configs set', {
-    kind: 'topic',
-    name: 'padded',
-    set: { 'max.message.bytes': '3000000' }
-  })
-  expect(await messageOf('REPLAY padded')).toBe('Replayed 1 rejected record of padded. Still rejected: 0.')
-  expect(await messageOf('REPLAY padded')).toBe('Replayed 0 rejected records of padded. Still rejected: 0.')
-  await expectRows('SELECT id, n FROM padded', [1, 2], [2, 1])
+test.concurrent('a view whose input has expired counts a record once its schema is known', async () => {
+  await topic('orders', { cents: 1 }, { cents: 2 })
+  await sql(cluster, 'CREATE MATERIALIZED VIEW revenue AS SELECT sum(cents) AS cents FROM orders')
+  // This is the Avro encoding of 40, framed with the id that the first registered schema gets.
+  await add('orders', Buffer.from([0, 0, 0, 0, 1, 80]), { cents: 4 })
+  await rejects('revenue', 1)
+  await caughtUp(cluster, 'revenue')
+  await callOperation(cluster, 'topics trim', { topic: 'orders', before: 'latest' })
+  const schema = JSON.stringify({ type: 'record', name: 'Order', fields: [{ name: 'cents', type: 'long' }] })
+  expect((await http(`${urlOf(cluster)}/subjects/order/versions`, { json: { schema } })).text).toContain('"id":1')
+  expect(await messageOf('REPLAY revenue')).toBe('Replayed 1 rejected record of revenue. Still rejected: 0.')
+  expect(await messageOf('REPLAY revenue')).toBe('Replayed 0 rejected records of revenue. Still rejected: 0.')
+  await expectRows('SELECT cents FROM revenue', [47])
 })
 
 test.concurrent("records that a view's rebuild has counted are not replayed", async () => {
