@@ -33,7 +33,7 @@ export interface QueryStatus {
 
 /** The calls that a running query can make to its broker. */
 export interface RunCalls {
-  'sql.stateBytesMax': (input: null) => number
+  'sql.stateBytesMax': (input: null) => { readonly bytes: number; readonly diskBytes: number }
   /** Returns null if the topic is not the output of a query. */
   'sql.upstream': (input: { readonly topic: string }) => UpstreamProgress | null
   /** The result columns of the query that writes a topic. The response waits for a switch that is under way. */

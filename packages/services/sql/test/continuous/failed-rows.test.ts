@@ -88,6 +88,16 @@ test.each([
   expect(seen()).toEqual({ rows: { x: 2, y: 3, z: 12 }, failedRows: 0, failedRowError: null })
 })
 
+test('joined rows that fail are counted by their records, although the view merges them', async () => {
+  const { feed, seen } = await start(
+    'SELECT k, sum(DISTINCT 12 // (n * length(k))) AS r FROM a JOIN (SELECT k, sum(v) AS n FROM a GROUP BY k) USING (k) GROUP BY k'
+  )
+  for (const v of [0, 0]) await feed([{ k: 'x', v }])
+  expect(seen()).toMatchObject({ rows: {}, failedRows: 2 })
+  await feed([{ k: 'x', v: 4 }])
+  expect(seen()).toEqual({ rows: { x: 3 }, failedRows: 0, failedRowError: null })
+})
+
 test('a row that a condition protects has not failed, and a bad record is still to blame', async () => {
   const { feed, seen } = await start(
     'SELECT k, 12 // (sum(s::INTEGER) - 1) // count(v) AS r FROM a GROUP BY k HAVING count(v) > 0'

@@ -75,8 +75,8 @@ export class PlanRunner {
     // Whatever the plan says, a view that has forgotten nothing must count every record.
     const acceptsAll = this.#kind === 'view' && !this.#hasForgotten
     const feed = inputs.flatMap((input) => {
-      const { table, columns, stepTable, eventTime, isLate } = input
-      const all = `FROM (${recordsOf(input)}) WHERE ${eventTime ? `isfinite(${eventTime})` : 'true'}`
+      const { table, columns, stepTable, eventTime, acceptsNoTime, isLate } = input
+      const all = `FROM (${recordsOf(input)}) WHERE ${eventTime && !acceptsNoTime ? `isfinite(${eventTime})` : 'true'}`
       const accepted = `${all} AND ${isLate ?? 'false'} IS NOT TRUE`
       return [
         `INSERT INTO accepted_${table.topic} BY NAME SELECT *, ${limit} AS _limit ${acceptsAll ? all : accepted}`,

@@ -45,6 +45,7 @@ export const joinViews: readonly string[] = [
   `SELECT window_start, k, x.n, y.n AS m FROM ${counts('a')} x LEFT JOIN ${counts('b')} y USING (window_start, k)`,
   `SELECT a.window_start, count(b.v) AS n FROM ${tumble('a')} LEFT JOIN ${tumble('b')} USING (window_start, k) GROUP BY ALL`,
   `SELECT count(x.n) AS n, count(*) AS m FROM ${counts('a')} x FULL JOIN ${counts('b')} y ON x.window_start = y.window_start AND x.k = y.k`,
+  `SELECT window_start, n, max(v) AS high FROM ${tumble('a')} LEFT JOIN ${counts('b')} x USING (window_start, k) GROUP BY ALL`,
   `SELECT window_start, x.k, n, c.g FROM ${counts('a')} x JOIN c ON c._key = x.k::VARCHAR`,
   `SELECT window_end, count(*) AS n FROM a JOIN (SELECT window_end, max(v) AS top FROM ${tumble('a')} GROUP BY ALL)
     ON v = top AND t BETWEEN window_end - INTERVAL 10 SECONDS AND window_end GROUP BY ALL`,

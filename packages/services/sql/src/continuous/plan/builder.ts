@@ -18,6 +18,8 @@ export class PlanBuilder {
   /** The keys that stages give to rows which have none. A query cannot select them. */
   readonly rowIds: Id[] = []
   readonly failureSites: FailureSite[] = []
+  /** For each column that counts the records of a row of partial results, the columns that change when such rows merge. */
+  readonly weights = new Map<Id, readonly Id[]>()
   usesRetention = false
   /** Set if a result depends on rows of any age, so that none may be forgotten. */
   needsAllRows = false

@@ -7,7 +7,7 @@ import { idsIn, isId, readsOnly } from '../../syntax/analysis/ids.ts'
 import type { Id, Relation } from '../../syntax/analysis/relation.ts'
 import type { PlanBuilder } from './builder.ts'
 import type { Plan, StateTable } from './plan.ts'
-import { type Stage, union, within } from './stage.ts'
+import { type Stage, union, within, without } from './stage.ts'
 import { operandsOf } from './stages/merged-aggregate.ts'
 
 /** A place in the plan at which rows are set aside. */
@@ -18,6 +18,9 @@ export interface FailureSite {
   /** The columns that tell the user which group or window a row is. */
   readonly key: readonly Id[]
   readonly expressions: readonly string[]
+  /** The columns that a row still has when it is taken back, and the SQL for the number of rows that it stands for. */
+  readonly identity: readonly Id[]
+  readonly weight: string
 }
 
 export interface Failures {
@@ -122,7 +125,10 @@ export function isolating(plan: PlanBuilder, stage: Stage, relation: Relation, r
       const ids = union(key, needed)
       const table = `failures_${plan.failureSites.length}`
       const failure = `CASE ${expressions.map((sql, index) => `WHEN ${fails(sql)} THEN ${index}`).join(' ')} END`
+      const [weight = '1', merging = []] = [...plan.weights].find(([id]) => ids.includes(id)) ?? []
       plan.failureSites.push({
+        identity: without(ids, merging),
+        weight,
         table,
         key,
         expressions,

@@ -12,6 +12,7 @@ export class Input {
   readonly used = new Set(['_partition', '_offset', '_timestamp'])
   readonly incomplete: string[] = []
   readsVersions = false
+  acceptsNoTime = false
   readonly #late = { isLate: new Set<string>(), isPartlyLate: new Set<string>() }
   #eventTime: string | undefined
 
@@ -22,12 +23,15 @@ export class Input {
     if (role === 'table') this.used.add('_key').add(keyColumnOf(table)).add('_value')
   }
 
-  setEventTime(time: string, rule: LateRule): void {
+  setEventTime(time: string): void {
     if (this.#eventTime !== undefined && this.#eventTime !== time)
       throw unsupported(
         `The query uses both ${this.#eventTime} and ${time} as the event time of ${this.table.topic}. Use the same time in its windows and joins, or split it into two queries.`
       )
     this.#eventTime = time
+  }
+
+  addLateRule(time: string, rule: LateRule): void {
     // A filter that fails does not excuse a record. It may rely on another one that could not be applied here.
     const passes = (rule.where ?? []).map((sql) => ` AND TRY((${sql}) IS TRUE) IS NOT FALSE`).join('')
     for (const name of ['isLate', 'isPartlyLate'] as const)
@@ -44,6 +48,7 @@ export class Input {
       columns: [...table.columns, ...metadataColumns, escapedKeyColumn, ...hiddenColumnsOf(table)].filter(({ name }) =>
         this.used.has(name)
       ),
+      ...(this.acceptsNoTime && { acceptsNoTime: true }),
       ...(this.readsVersions && { readsVersions: true }),
       ...(this.incomplete.length > 0 && { incomplete: this.incomplete.join(' UNION ') }),
       ...(this.#eventTime !== undefined && { eventTime: this.#eventTime }),

@@ -20,6 +20,8 @@ export interface PlanInput {
   readonly readsVersions?: boolean
   /** A TIMESTAMP expression over `columns`. Only inputs that have one determine the watermark. */
   readonly eventTime?: string
+  /** Set if a record without an event time still has a row in the result, as on the left of a LEFT JOIN in a view. */
+  readonly acceptsNoTime?: boolean
   /** A condition over `columns` and the previous watermark, or a view's horizon. The task rejects the matching records as late. */
   readonly isLate?: string
   /** Likewise, but these records stay in the step table, because they still count for some results. */

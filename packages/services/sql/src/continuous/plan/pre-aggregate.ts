@@ -88,7 +88,7 @@ export function preAggregated(
   return {
     ...aggregate,
     calls,
-    input: cut.above({ kind: 'partials', input: cut.stream, parts }),
+    input: cut.above({ kind: 'partials', input: cut.stream, parts, weight: weight.id }),
     prepared: { weight: weight.id, splits: new Map(splits.map(([id, split]) => [id, merging(split)])) }
   }
 }
@@ -101,6 +101,8 @@ function cutAtStream(plan: PlanBuilder, relation: Relation): Cut | undefined {
   if (cut === undefined) return undefined
   if (relation.kind !== 'extend') {
     const read = relation.kind === 'filter' ? relation.condition.sql : relation.time
+    // Windows by another time may store the joined rows, which must then keep their identity.
+    if (relation.kind === 'windows' && !cut.isOwn(read)) return undefined
     return cut.add((input) => ({ ...relation, input }), cut.isOwn(read))
   }
   // Several calls of unnest in one select list are read in step, so they must stay together.

@@ -14,6 +14,7 @@ import type { Restored } from './restore.ts'
 import { type Progress, RunningQuery } from './running-query.ts'
 import { savedPartition, startOffset } from './start-offsets.ts'
 import { savingCache } from './state-cache.ts'
+import type { StateSize } from './state-limits.ts'
 import { StateTables } from './state-tables.ts'
 import type { Stepper } from './stepper.ts'
 import { TaskStatus } from './task-status.ts'
@@ -43,7 +44,7 @@ export interface LoopParts {
   /** Runs before any input is processed. */
   readonly onStart?: (host: ReplayHost) => Promise<void>
   /** These two checks throw if the query must not continue. */
-  readonly checkState: (bytes: number) => void
+  readonly checkState: (size: StateSize) => void
   readonly checkCommit: () => Promise<void>
 }
 
@@ -112,7 +113,7 @@ export class CommitLoop {
     try {
       await this.#forgetter.apply()
       await this.#state.settle(this.#query.watermark.currentMs)
-      this.#parts.checkState(this.#state.bytes)
+      this.#parts.checkState(this.#state)
       await this.#query.reader.start()
       // The first commit records the start offsets, so that the group's lag can be measured.
       if (this.#checkpoint === undefined) await this.#commit({ isForced: true })
@@ -209,7 +210,7 @@ export class CommitLoop {
     }
     await committer.commit(changes, checkpoint)
     this.#checkpoint = checkpoint
-    checkState(this.#state.bytes)
+    checkState(this.#state)
   }
 
   async #saveCache(): Promise<void> {

@@ -113,12 +113,12 @@ export class MissingRows {
       const examples = await this.#database.rows<[number, bigint]>(
         `SELECT __failure, max(rowid) FROM ${site.table} GROUP BY ALL`
       )
-      const id = `'${nameOf(site, this.#failures)} ' || md5(row(${site.columns.map(({ name }) => name).join(', ')})::VARCHAR)`
+      const id = `'${nameOf(site, this.#failures)} ' || md5(row(${site.identity.join(', ')})::VARCHAR)`
       for (const [failure, rowId] of examples) {
         const kind = withoutValues(await explain(this.#database, site, failure, rowId))
         const error = `${kind} in ${readable(bare(site.expressions[failure]!)).slice(0, 300)}`
         changes.push(
-          `SELECT ${id}, if(__old, -1, 1), ${quoteText(error)} FROM ${site.table} WHERE __failure = ${failure}`
+          `SELECT ${id}, if(__old, -1, 1) * ${site.weight}, ${quoteText(error)} FROM ${site.table} WHERE __failure = ${failure}`
         )
       }
     }

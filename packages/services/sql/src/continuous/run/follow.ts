@@ -1,10 +1,7 @@
-import { sizeText } from '@gregor/base/format'
 import { partitionText } from '@gregor/client'
 import type { ChildContext } from '@gregor/runtime/child'
 import type { AppendableDatabase } from '../../engine/database.ts'
 import { lineOf } from '../../query/result-writer.ts'
-import { SqlError } from '../../sql-error.ts'
-import { askBroker } from '../calls.ts'
 import { planQuery } from '../plan/plan-query.ts'
 import type { Plan } from '../plan/plan.ts'
 import { DEFAULT_IDLE_MS, DEFAULT_LATENESS_MS, type QueryKind } from '../query-config.ts'
@@ -15,6 +12,7 @@ import { linesSelect } from './output-rows.ts'
 import { type PackedRows, textOf } from './packed-rows.ts'
 import { countOf } from './portions.ts'
 import { RunningQuery } from './running-query.ts'
+import { stateCheck } from './state-limits.ts'
 import { StateTables } from './state-tables.ts'
 import { Stepper } from './stepper.ts'
 
@@ -33,8 +31,8 @@ export async function followQuery(
   select: string,
   send: SendLines
 ): Promise<void> {
-  const stateBytesMax = await askBroker(context, 'sql.stateBytesMax', null)
   const { plan, kind } = await planToFollow(context, database, select)
+  const checkState = await stateCheck(context, plan)
   const stepper = new Stepper(context, database, { plan, select: linesSelect(plan, kind), rowBytesMax: Infinity })
   await stepper.createTables()
   const state = new StateTables(database, plan.state)
@@ -96,11 +94,7 @@ export async function followQuery(
       await state.settle(watermarkMs)
       if (await state.isMoveDue(watermarkMs, false)) await state.move()
       ;[isSettled, settledAtMs] = [true, nowMs]
-      if (state.bytes > stateBytesMax)
-        throw new SqlError(
-          'limit',
-          `The query's state has grown to ${sizeText(state.bytes)}, which is more than sql.state.max.bytes allows.`
-        )
+      checkState(state)
     }
   } finally {
     query.reader.close()

@@ -1,11 +1,8 @@
-import { sizeText } from '@gregor/base/format'
 import { endOffsets, KafkaError, retry, selectPartitions } from '@gregor/client'
 import type { TaskContext } from '@gregor/jobs'
 import type { AppendableDatabase } from '../../engine/database.ts'
 import type { QueryEngine } from '../../query/engine.ts'
 import type { QueryLimits } from '../../query/limits.ts'
-import { SqlError } from '../../sql-error.ts'
-import { askBroker } from '../calls.ts'
 import { type QueryConfig, rejectedTopicOf } from '../query-config.ts'
 import { planStored } from '../rebuild/change.ts'
 import { refreshRegularly } from '../refresh/refresh-loop.ts'
@@ -19,6 +16,7 @@ import { checkViewTopic, deletedOutput } from './output-checks.ts'
 import { recordsSelect } from './output-rows.ts'
 import { recordBytesMaxOf } from './record-size.ts'
 import { restore } from './restore.ts'
+import { stateCheck } from './state-limits.ts'
 import { Stepper } from './stepper.ts'
 import { encoderOf } from './stored-form.ts'
 import { UpstreamColumns } from './upstream-columns.ts'
@@ -49,13 +47,7 @@ export async function openQuery(context: QueryContext, database: AppendableDatab
     encode
   })
   await stepper.createTables()
-  const stateBytesMax = await askBroker(context, 'sql.stateBytesMax', null)
-  const checkState = (bytes: number): void => {
-    if (bytes <= stateBytesMax) return
-    const sizes = `${sizeText(bytes)}, and sql.state.max.bytes allows ${sizeText(stateBytesMax)}`
-    const ways = `Raise that setting, limit the state with a window or the retention option, or move the query to Flink with \`gregor sql flink ${name}\`.`
-    throw new SqlError('limit', `The query's state has grown to ${sizes}. ${ways}`)
-  }
+  const checkState = await stateCheck(context, plan, name)
   return { plan, database, stepper, checkState }
 }
 

@@ -53,8 +53,9 @@ export class StepInput {
     this.reset = emptyTable(stepTable, columns)
     const checks = [
       role === 'table' && reads('_key') && `WHEN ${hasKeySql(table)} IS NOT TRUE THEN 'no-key'`,
-      role === 'table' && reads('_value') && 'WHEN _value IS NULL THEN NULL',
-      eventTime !== undefined && `WHEN NOT coalesce(isfinite(${eventTime}), false) THEN 'no-time'`,
+      eventTime !== undefined &&
+        !input.acceptsNoTime &&
+        `WHEN NOT coalesce(isfinite(${eventTime}), false) THEN 'no-time'`,
       isLate !== undefined && `WHEN ${isLate} THEN 'late'`,
       isPartlyLate !== undefined && `WHEN ${isPartlyLate} THEN 'partly-late'`
     ].filter(Boolean)
@@ -129,6 +130,9 @@ const messages = {
   'no-key': () => 'the topic is read as a table, but the record has no key',
   'no-time': () => 'the event time is NULL or infinite',
   late: (time: string, why: string) => `the event time is ${time}, but ${why}`,
-  'partly-late': (time: string, why: string) =>
-    `the event time is ${time}, but ${why}, so the record counts only in the results that were still open`
+  // Only the versions of an ASOF JOIN can be late without having an event time.
+  'partly-late': (time: string | null, why: string) =>
+    time === null
+      ? `this version came too late for the records of its time, because ${why}. It applies to later records`
+      : `the event time is ${time}, but ${why}, so the record counts only in the results that were still open`
 }

@@ -9,7 +9,10 @@ import { checkpointsOf, queryStatuses, writerOf } from './stored-queries.ts'
 /** Returns the broker's side of `RunCalls`. */
 export function runHandlers(node: HttpNode, caller: Caller): OutcomeHandlers {
   return withOutcomes({
-    'sql.stateBytesMax': async () => node.config.values['sql.state.max.bytes'],
+    'sql.stateBytesMax': async () => ({
+      bytes: node.config.values['sql.state.max.bytes'],
+      diskBytes: node.config.values['sql.state.disk.max.bytes']
+    }),
     async 'sql.messageBytesMax'({ topic }) {
       caller.require(permissions.topic.describe, topic)
       return topicConfigOf(node, topic)['max.message.bytes']

@@ -125,6 +125,8 @@ export interface Partials {
   readonly kind: 'partials'
   readonly input: Relation
   readonly parts: readonly { readonly id: Id; readonly partial: string; readonly merge: string }[]
+  /** The part that counts the records. */
+  readonly weight: Id
 }
 
 export type Relation = Scan | Filter | Extend | Windows | Aggregate | Over | JoinOf | Union | Partials

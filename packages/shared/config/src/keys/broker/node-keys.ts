@@ -162,7 +162,13 @@ export const nodeKeys = configKeys({
     defaultValue: 1024 ** 3,
     min: 1024,
     own: true,
-    doc: 'How large the state of one continuous query may grow. The query stops when it reaches this size.'
+    doc: 'How large the state that one continuous query keeps in memory may grow. The query stops when it reaches this size.'
+  }),
+  'sql.state.disk.max.bytes': longKey({
+    defaultValue: 16 * 1024 ** 3,
+    min: 1024,
+    own: true,
+    doc: 'How large the state that one view keeps on disk may grow: its past windows, and the records that its joins retain. The view stops when it reaches this size.'
   }),
   'sql.max.concurrent.queries': intKey({
     defaultValue: 2,

@@ -43,7 +43,9 @@ export function asOfJoin(plan: PlanBuilder, sides: Sides, conditionCount: number
 function streamAsOfJoin(plan: PlanBuilder, sides: Sides, { equalities, leftTime, rightTime }: AsOf): Stage {
   const { type, left, right, on } = sides
   // A compacted topic changes rarely and is read to its end first, so it does not hold back the watermark.
-  const rightDelay = right.stage.isTable ? 0 : trackTime(right.stage, rightTime, isForgotten(plan))
+  const rightDelay = right.stage.isTable
+    ? (right.stage.trackTime(rightTime, isForgotten(plan)) ?? 0)
+    : trackTime(right.stage, rightTime, isForgotten(plan))
   const delay = Math.max(trackTime(left.stage, leftTime, isForgotten(plan)), rightDelay)
   return {
     isUpdating: false,

@@ -10,6 +10,11 @@ import { extend } from './row-by-row.ts'
 import type { JoinKind } from './view-join.ts'
 import { agingOf, boundsOf, closed } from './windows.ts'
 
+/** A row without a time matches nothing. Some joins return such a row, so its record must not be rejected. */
+export function keepUnmatched(plan: PlanBuilder, { type }: Sides): void {
+  if (type !== 'INNER' && type !== 'SEMI') for (const input of plan.inputs.all) input.acceptsNoTime = true
+}
+
 /** Rows are found on disk by a column, so a time that is an expression becomes one. */
 export function withTimeColumn(plan: PlanBuilder, side: Side, time: string): [Side, string] {
   if (isId(time)) return [side, time]
@@ -42,6 +47,7 @@ export function withinWindows(sides: Sides, [a, b]: readonly [WindowColumn, Wind
 export function withinBound(plan: PlanBuilder, written: Sides): JoinKind | undefined {
   const bound = boundOf(written)
   if (!bound || written.left.stage.isTable || written.right.stage.isTable) return undefined
+  keepUnmatched(plan, written)
   const leftDelay = written.left.stage.trackTime(bound.left, isForgotten(plan))
   const rightDelay = written.right.stage.trackTime(bound.right, isForgotten(plan))
   if (leftDelay === undefined || rightDelay === undefined) return undefined

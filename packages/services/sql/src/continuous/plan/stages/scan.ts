@@ -20,7 +20,7 @@ export const select = (scan: Scan, input: Input, ids: readonly Id[]): string =>
   list(ids.map((id) => `${use(scan, input, id)} AS ${id}`))
 
 /**
- * Every record becomes a row. If the role is `table`, tombstones also become rows, and no record is treated as late.
+ * Every record becomes a row. If the role is `table`, tombstones also become rows, and a late record is reported but kept, because it is a version that still applies to later rows.
  */
 export function recordsOf(plan: PlanBuilder, topic: Scan, role: Input['role']): Stage {
   const isKeyEscaped = plan.types.addOptional(escapedKeyColumn.type)
@@ -40,13 +40,16 @@ export function recordsOf(plan: PlanBuilder, topic: Scan, role: Input['role']): 
     windows: [],
     origin: { timestamp, key, isKeyEscaped, partition, offset, isInOrder: true },
     trackTime: (time, rule) => {
-      if (role === 'table' || idsIn(time).length === 0) return undefined
+      if (idsIn(time).length === 0) return undefined
       const named = (sql: string): string => substitute(sql, (id) => use(scan, input, id))
       const own = scan.columns.map(({ id }) => id)
-      input.setEventTime(named(time), {
-        ...rule,
-        where: (rule?.where ?? []).filter((sql) => readsOnly(sql, own)).map(named)
-      })
+      const where = (rule?.where ?? []).filter((sql) => readsOnly(sql, own)).map(named)
+      if (role === 'table') {
+        if (rule?.isLate) input.addLateRule(`TRY(${named(time)})`, { isPartlyLate: rule.isLate, where })
+        return undefined
+      }
+      input.setEventTime(named(time))
+      input.addLateRule(named(time), { ...rule, where })
       return 0
     },
     emit: (needed) => appended(`(SELECT ${select(scan, input, union(needed))} FROM ${input.stepTable})`)

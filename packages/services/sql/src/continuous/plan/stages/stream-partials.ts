@@ -14,8 +14,9 @@ import { agingOf } from './windows.ts'
  * To those stages, it only ever grows: a step adds the partial results of its records as new rows. They are merged with
  * the stored rows between two steps, which makes no difference to the aggregate.
  */
-export function streamPartials(plan: PlanBuilder, input: Stage, { parts: all }: Partials): Stage {
+export function streamPartials(plan: PlanBuilder, input: Stage, { parts: all, weight }: Partials): Stage {
   const rowId = plan.types.add('UUID')
+  plan.weights.set(weight, [rowId, ...all.map(({ id }) => id)])
   return {
     ...derived,
     isUpdating: true,

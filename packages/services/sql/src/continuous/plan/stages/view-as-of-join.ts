@@ -5,7 +5,7 @@ import type { PlanBuilder } from '../builder.ts'
 import { isForgotten, lateBefore, partitionBy, PREVIOUS_WATERMARK } from '../fragments.ts'
 import type { Flow, Stage } from '../stage.ts'
 import type { AsOf } from './as-of-join.ts'
-import { withTimeColumn } from './join-kinds.ts'
+import { keepUnmatched, withTimeColumn } from './join-kinds.ts'
 import type { Sides } from './join-sides.ts'
 import { type Changes, rejoined, type Rows } from './updating-join.ts'
 import { viewJoin } from './view-join.ts'
@@ -19,6 +19,7 @@ interface Versions extends AsOf {
 
 /** Joins each row with the version of its time at once, and again if a version for that time arrives later. */
 export function viewAsOfJoin(plan: PlanBuilder, written: Sides, asOf: AsOf): Stage {
+  keepUnmatched(plan, written)
   const leftDelay = written.left.stage.trackTime(asOf.leftTime, isForgotten(plan))
   const rightDelay = written.right.stage.trackTime(asOf.rightTime, isForgotten(plan))
   const [left, leftTime] = withTimeColumn(plan, written.left, asOf.leftTime)
@@ -51,7 +52,7 @@ function whenSuperseded(plan: PlanBuilder, { keys, rightTime }: Versions, delay:
     return `${rightTime} < (SELECT max(__time)
       FROM (SELECT ${own.join(', ')} FROM (FROM ${name} UNION ALL FROM ${diskTableOf(name)})) WHERE ${isEarlier.join(' AND ')})`
   }
-  return { times: [rightTime], isBehind }
+  return { times: [rightTime], staysWhileValid: true, isBehind }
 }
 
 function flowOf(
