@@ -1,7 +1,9 @@
+import { createInterface } from 'node:readline'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import type { ClientContext } from '@gregor/client'
 import { startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
-import { clientContext, write } from './support/continuous.ts'
+import { openHttp, urlOf } from '../support/clients/http.ts'
+import { admin, clientContext, eventualRows, sorted, untilJob, write } from './support/continuous.ts'
 import { patientQueries, TEST_MS } from './support/patience.ts'
 import { sql, trySql } from './support/sql.ts'
 import { fillTopic, type TopicOptions } from './support/topics.ts'
@@ -10,7 +12,7 @@ let cluster: TestCluster
 let context: ClientContext
 
 beforeAll(async () => {
-  cluster = await startTestCluster({ brokers: 1, settings: { ...patientQueries } })
+  cluster = await startTestCluster({ brokers: 1, settings: { ...patientQueries, 'sql.max.concurrent.queries': '5' } })
   context = clientContext(cluster)
 })
 
@@ -114,6 +116,107 @@ describe('a one-time query gets the columns of all records that it reads', () =>
       expect(await rowTexts('SELECT min(t) FROM ticks')).toEqual(['["2026-01-01T00:00:00.123456789Z"]'])
       const { rows, end } = await sql(cluster, 'SELECT count(*) FROM ticks WHERE t < now() + INTERVAL 99 YEARS')
       expect([rows, end.warnings]).toEqual([[[1201]], [expect.stringContaining('without its nanoseconds')]])
+    },
+    TEST_MS
+  )
+})
+
+const append = (topic: string, ...values: unknown[]) =>
+  write(
+    context,
+    topic,
+    values.map((value) => ({ value }))
+  )
+
+async function expectRows(select: string, ...rows: unknown[][]): Promise<void> {
+  expect(await eventualRows(cluster, select, rows)).toEqual(sorted(rows))
+}
+
+describe('a continuous query widens its columns', () => {
+  test.concurrent(
+    'and keeps its keys and the totals of expired input, as do the queries that read it',
+    async () => {
+      await topicWith('sales', [{ price: 10 }, { price: 10 }, { price: 20 }])
+      const create = `CREATE OR REPLACE MATERIALIZED VIEW by_price WITH (format = 'json_schema')
+      AS SELECT price, sum(price) AS total FROM sales GROUP BY price`
+      await sql(cluster, create)
+      await sql(cluster, 'CREATE MATERIALIZED VIEW revenue AS SELECT sum(total) AS total FROM by_price')
+      await expectRows('FROM revenue', [40])
+      await admin(cluster, 'POST /topics/sales/trim', { json: { before: 3 } })
+      await append('sales', { price: 0.1 }, { price: 'n/a' }, { price: 10 })
+      await expectRows('FROM revenue', [50.1])
+      await expectRows('SELECT _key, total FROM by_price', ['10', 30], ['20', 20], ['0.1', 0.1])
+      await expectRows('SELECT _value FROM "by_price.rejected"', ['{"price":"n/a"}'])
+      await append('sales', ...usual({ price: 20 }))
+      await expectRows('FROM revenue', [24_050.1])
+      expect((await sql(cluster, create)).end.message).toContain('was not changed')
+    },
+    TEST_MS
+  )
+
+  test.concurrent(
+    'for new fields, in streams and in the saved rows of a table',
+    async () => {
+      await fillTopic(cluster, 'users', [], { configs: { 'cleanup.policy': 'compact' } })
+      await write(
+        context,
+        'users',
+        ['a', 'b'].map((key) => ({ key, value: { home: { zip: 1 }, nick: null } }))
+      )
+      await sql(cluster, 'CREATE STREAM user_log AS FROM history(users)')
+      await sql(cluster, 'CREATE MATERIALIZED VIEW all_users AS FROM users')
+      await expectRows('SELECT count(*) FROM all_users', [2])
+      const value = { home: { zip: 2, city: 'x' }, nick: 'c', age: 3 }
+      await write(context, 'users', [
+        { key: 'c', value },
+        { key: 'a', value: null }
+      ])
+      await expectRows(
+        'SELECT _key, to_json(home), nick FROM all_users',
+        ['b', { zip: 1, city: null }, null],
+        ['c', value.home, 'c']
+      )
+      await expectRows('SELECT sum(age) FROM all_users', [3])
+      await expectRows("SELECT _value FROM user_log WHERE _key = 'c'", [JSON.stringify(value)])
+    },
+    TEST_MS
+  )
+
+  test.concurrent(
+    'or is computed again, or stops, if its earlier results would change',
+    async () => {
+      await topicWith('bills', [{ due: 5 }])
+      await sql(cluster, 'CREATE STREAM halves AS SELECT due // 2 AS half FROM bills')
+      await sql(cluster, 'CREATE MATERIALIZED VIEW half_sum AS SELECT sum(due // 2) AS half FROM bills')
+      await expectRows('FROM halves, half_sum', [2, 2])
+      await append('bills', { due: 1.5 })
+      await expectRows('FROM half_sum', [3.25])
+      const { error } = await untilJob(cluster, 'halves', ({ state }) => state === 'failed')
+      expect(error).toMatch(/DECIMAL\(21,2\) instead of BIGINT for due.* \/\/ would give other results.*CREATE TABLE/)
+    },
+    TEST_MS
+  )
+
+  test.concurrent(
+    'also while it is followed',
+    async () => {
+      await topicWith('fares', [{ fare: 2 }])
+      const response = await openHttp(`${urlOf(cluster)}/v1/sql?follow=true`, {
+        body: 'SELECT sum(fare) AS n FROM fares'
+      })
+      const lines: string[] = []
+      for await (const line of createInterface(response)) {
+        if (line.startsWith('{"progress"')) continue
+        if (lines.push(line) === 2) await append('fares', { fare: 0.25 })
+        if (lines.length === 4) break
+      }
+      response.destroy()
+      expect(lines).toEqual([
+        '{"columns":[{"name":"n","type":"HUGEINT"}],"key":[]}',
+        '{"row":[2]}',
+        '{"columns":[{"name":"n","type":"DECIMAL(38,2)"}],"key":[]}',
+        '{"row":[2.25]}'
+      ])
     },
     TEST_MS
   )

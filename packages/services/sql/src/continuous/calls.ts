@@ -33,6 +33,11 @@ export interface QueryStatus {
 
 /** The calls that a running query can make to its broker. */
 export interface RunCalls {
+  'sql.registerSchema': (input: {
+    readonly subject: string
+    readonly schema: string
+    readonly schemaType: 'JSON' | 'AVRO'
+  }) => number
   'sql.stateBytesMax': (input: null) => { readonly bytes: number; readonly diskBytes: number }
   /** Returns null if the topic is not the output of a query. */
   'sql.upstream': (input: { readonly topic: string }) => UpstreamProgress | null
@@ -71,11 +76,6 @@ export interface StatementCalls {
   }
   /** Makes Read on the query's rejected records depend on Read on these topics. */
   'sql.guardRejected': (input: { readonly name: string; readonly topics: readonly string[] }) => null
-  'sql.registerSchema': (input: {
-    readonly subject: string
-    readonly schema: string
-    readonly schemaType: 'JSON' | 'AVRO'
-  }) => number
   'sql.create': (input: { readonly name: string; readonly config: QueryConfig }) => null
   'sql.replace': (input: { readonly previous: StoredQuery; readonly config: QueryConfig }) => null
   'sql.drop': (input: { readonly name: string }) => null

@@ -48,6 +48,8 @@ interface QueryOutput {
   readonly logStarts?: readonly number[]
   /** Set if the values are framed with the id of a registered schema. */
   readonly schemaId?: number
+  /** The schemas of the rows that a view wrote before its columns widened. Only Avro needs the columns. */
+  readonly earlierSchemas?: readonly { readonly schemaId: number; readonly columns: readonly Column[] }[]
   /** Set if that schema is an Avro schema. Otherwise the values are JSON. */
   readonly isAvro?: true
 }
@@ -77,8 +79,11 @@ export interface QueryConfig {
 /** A definition that is being built. It becomes the job's config when its result is served. */
 export interface NextQuery {
   readonly config: QueryConfig
-  /** With `state`, the state is kept, and the rows of the view are computed from it. */
-  readonly source: 'log' | 'state'
+  /**
+   * With `state`, the state is kept, and the rows of the view are computed from it. With `conversion`, the state is
+   * converted to wider columns, and the rows stay.
+   */
+  readonly source: 'log' | 'state' | 'conversion'
   readonly acceptsLoss: boolean
   /** Whether it has the SELECT of the served definition, and was not stored by a statement. */
   readonly isRepair: boolean

@@ -7,17 +7,36 @@ import { checkSelect } from '../syntax/check-select.ts'
 import { parseSelect } from '../syntax/parse.ts'
 import { replaceTopics } from '../syntax/topic-refs.ts'
 import { wantedFieldsOf } from '../syntax/wanted-fields.ts'
+import { reinferred } from '../tables/inferred/inferred-columns.ts'
+import { disagreements } from '../tables/inferred/kinds.ts'
+import { merged } from '../tables/inferred/profile.ts'
 import { knownSchemasOf } from '../tables/known-schemas.ts'
 import type { TableDefinition } from '../tables/table.ts'
 
 /** The search for a field that the sample lacks only reads records. */
 const searchLimits = { readBytes: 1 << 30, memoryBytes: 0, diskBytes: 0 }
 
+/** The tables of the query that a statement replaces, and whether the statement only repeats that query. */
+interface Earlier {
+  readonly stored: readonly TableDefinition[]
+  readonly isRepeated: boolean
+}
+
+/** The records that widened a query's columns may have left the sample. Forgetting them would look like a change. */
+function withEarlier(table: TableDefinition, { stored, isRepeated }: Earlier): TableDefinition {
+  const [sampled, known] = [table.inferred, stored.find(({ topic }) => topic === table.topic)?.inferred]
+  if (sampled === undefined || known?.profile.kind === undefined) return table
+  if (isRepeated) return reinferred(table, () => structuredClone(known))
+  if (disagreements(known.profile, sampled.profile).length > 0) return table
+  return reinferred(table, () => ({ ...known, profile: merged(known.profile, sampled.profile) }))
+}
+
 /** Describes the topics that a SELECT reads, as they are now, with the inferred types that suit it. */
 export async function tablesOf(
   context: ChildContext,
   database: Database,
-  select: string
+  select: string,
+  earlier: Earlier = { stored: [], isRepeated: false }
 ): Promise<ReadonlyMap<string, TableDefinition>> {
   const query = await parseSelect(database, select)
   checkSelect(query)
@@ -25,7 +44,10 @@ export async function tablesOf(
   const snapshots = await snapshotTopics(context, refs)
   for (const [topic, snapshot] of snapshots) {
     const knownSchemas = await knownSchemasOf(context, snapshot, select)
-    if (knownSchemas) snapshots.set(topic, { ...snapshot, table: { ...snapshot.table, knownSchemas } })
+    snapshots.set(topic, {
+      ...snapshot,
+      table: { ...withEarlier(snapshot.table, earlier), ...(knownSchemas && { knownSchemas }) }
+    })
   }
   const guesses = new Guesses({ context, limits: searchLimits }, snapshots, { refs, wanted: wantedFieldsOf(query) })
   const tables = await fitTables(database, select, guesses.tables)

@@ -5,7 +5,8 @@ import { SqlError } from '../sql-error.ts'
 import { type BoundCall, boundCallsOf } from '../syntax/bound-calls.ts'
 import { parseSelect } from '../syntax/parse.ts'
 import { wantedFieldsOf } from '../syntax/wanted-fields.ts'
-import { type Choices, reinferred } from '../tables/inferred/inferred-columns.ts'
+import type { Choices } from '../tables/inferred/inference.ts'
+import { reinferred } from '../tables/inferred/inferred-columns.ts'
 import { isWideDecimal } from '../tables/inferred/numbers.ts'
 import { decimalDrawbacksOf, exposesDoubles } from '../tables/inferred/type-effects.ts'
 import type { TableDefinition } from '../tables/table.ts'
@@ -88,11 +89,13 @@ function chosen(table: TableDefinition, choices: Choices): TableDefinition {
   if (table.inferred !== undefined)
     return reinferred(table, ({ profile, lacksFields }) => ({ profile, lacksFields, ...choices }))
   if (choices.fractions !== 'DOUBLE') return table
+  return { ...table, columns: table.columns.map(withDoubles) }
+}
+
+/** Returns a column of a query's output as it is read if DOUBLE suits the reader better than an inferred DECIMAL. */
+export function withDoubles(column: Column): Column {
   const asDouble = (type: string): string => (isWideDecimal(type) ? 'DOUBLE' : type)
-  const columns = table.columns.map((column) =>
-    column.isTrimmed ? { ...column, type: column.type.replaceAll(/"[^"]*"|DECIMAL\(.*?\)/g, asDouble) } : column
-  )
-  return { ...table, columns }
+  return column.isTrimmed ? { ...column, type: column.type.replaceAll(/"[^"]*"|DECIMAL\(.*?\)/g, asDouble) } : column
 }
 
 const hasTrimmed = ({ columns }: TableDefinition): boolean => columns.some(({ isTrimmed }) => isTrimmed)

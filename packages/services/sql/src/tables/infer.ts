@@ -2,9 +2,10 @@ import { groupBy } from '@gregor/base'
 import { EnvelopeReader, isJsonObject, type Json, RecordError, type Schema } from '@gregor/data'
 import { withSchemaMember } from './column-schema.ts'
 import { columnsOf, type ValueColumns } from './columns.ts'
+import type { Profile } from './inferred/inference.ts'
 import { inferredColumns } from './inferred/inferred-columns.ts'
 import { MAJORITY, presentIn } from './inferred/kinds.ts'
-import { addRecord, emptyProfile, fieldOf, jsonIn, mergeInto, type Profile } from './inferred/profile.ts'
+import { addRecord, emptyProfile, fieldOf, jsonIn, mergeInto } from './inferred/profile.ts'
 import type { NanoFields } from './nano-fields.ts'
 
 /** Derives the columns from the values of some records. */

@@ -1,5 +1,5 @@
 import type { Column } from '../engine/database.ts'
-import type { Inference } from './inferred/inferred-columns.ts'
+import type { Inference } from './inferred/inference.ts'
 
 /**
  * A topic as SQL sees it. A continuous query stores these definitions, so that its columns do not change while it runs.

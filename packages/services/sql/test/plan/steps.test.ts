@@ -1,8 +1,10 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { diskTableOf, isAging } from '../../src/continuous/plan/aging.ts'
-import { planQuery, referencedTopics } from '../../src/continuous/plan/plan-query.ts'
+import { planQuery } from '../../src/continuous/plan/plan-query.ts'
 import type { QueryText } from '../../src/continuous/plan/plan.ts'
 import { DuckDatabase } from '../../src/io/duckdb.ts'
+import { parseSelect } from '../../src/syntax/parse.ts'
+import { replaceTopics } from '../../src/syntax/topic-refs.ts'
 import { PlanRunner } from './harness.ts'
 import { table, tables } from './tables.ts'
 
@@ -245,8 +247,9 @@ test('topic and column names do not collide with the internal names of a plan', 
   expect(runner.results).toEqual(['["1970-01-01 00:00:01",3,4]'])
 })
 
-test('referencedTopics looks into windows and subqueries, and skips common table expressions', async () => {
+test('the search for topics looks into windows and subqueries, and skips common table expressions', async () => {
   const select = `WITH w AS (FROM "web-clicks") FROM tumble(w, t, INTERVAL 1 HOUR), latest(shop.users),
     hop((FROM session(history(c), t, INTERVAL 1 HOUR)), t, INTERVAL 1 HOUR, INTERVAL 2 HOURS)`
-  expect((await referencedTopics(db, select)).sort()).toEqual(['c', 'shop.users', 'web-clicks'])
+  const { refs } = replaceTopics(await parseSelect(db, select), [])
+  expect([...new Set(refs.map(({ topic }) => topic))].sort()).toEqual(['c', 'shop.users', 'web-clicks'])
 })

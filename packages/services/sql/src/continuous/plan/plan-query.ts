@@ -8,9 +8,7 @@ import { unsupported } from '../../syntax/analysis/relation.ts'
 import { checkSelect } from '../../syntax/check-select.ts'
 import { parseSelect } from '../../syntax/parse.ts'
 import { inRecordOrder } from '../../syntax/record-order.ts'
-import { topicUseOf } from '../../syntax/topics.ts'
-import { mapTableRefs } from '../../syntax/walk.ts'
-import { expandWindows } from '../../syntax/windows.ts'
+import { wantedFieldsOf } from '../../syntax/wanted-fields.ts'
 import type { TableDefinition } from '../../tables/table.ts'
 import { planRefresh } from '../refresh/plan.ts'
 import { isAging } from './aging.ts'
@@ -20,19 +18,6 @@ import { withFailures } from './failures.ts'
 import { streamOutput, viewOutput } from './output.ts'
 import type { Plan, QueryText } from './plan.ts'
 import { requireStorable } from './storable.ts'
-
-/** Returns the topics that `planQuery` needs definitions for. */
-export async function referencedTopics(db: Database, select: string): Promise<string[]> {
-  const query = await parseSelect(db, select)
-  checkSelect(query)
-  const topics = new Set<string>()
-  mapTableRefs(await expandWindows(db, query), (table, commonTables) => {
-    const use = topicUseOf(table, commonTables)
-    if (use) topics.add(use.topic)
-    return table
-  })
-  return [...topics]
-}
 
 /**
  * Derives the SQL that keeps a query's result up to date, or throws an `SqlError` that explains why this is not
@@ -73,8 +58,13 @@ export async function planQuery(
   const inputs = plan.inputs.all.map((input) => input.describe())
   const marked = {
     shape,
+    tables,
+    wanted: wantedFieldsOf(tree),
     inputs,
-    state: plan.state,
+    state: plan.state.map((table) => ({
+      ...table,
+      columns: table.columns.map((column) => ({ ...column, label: analyzer.labels.get(column.name) }))
+    })),
     step: plan.step,
     output: { ...output, columns: trimmedFor(tables, output.columns) },
     canForget

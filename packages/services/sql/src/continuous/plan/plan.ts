@@ -1,4 +1,5 @@
 import type { Column } from '../../engine/database.ts'
+import type { WantedFields } from '../../syntax/wanted-fields.ts'
 import type { TableDefinition } from '../../tables/table.ts'
 import type { Aging } from './aging.ts'
 import type { Failures } from './failures.ts'
@@ -38,9 +39,9 @@ export interface StateTable {
   readonly name: string
   /**
    * Optional columns come last. Earlier releases ignore them, and they are NULL in rows that were saved by those
-   * releases.
+   * releases. The label is the query's text for the column, which unlike its name does not depend on other columns.
    */
-  readonly columns: readonly (Column & { readonly isOptional?: boolean })[]
+  readonly columns: readonly (Column & { readonly isOptional?: boolean; readonly label?: string | undefined })[]
   /** The names of the columns that identify a row. Their values may be NULL. */
   readonly key: readonly string[]
   /**
@@ -81,6 +82,9 @@ export interface PlanOutput {
 export interface Plan {
   /** A short description, such as `aggregate in tumbling windows`. */
   readonly shape: string
+  /** The definitions that the plan was derived from, by topic. */
+  readonly tables: ReadonlyMap<string, TableDefinition>
+  readonly wanted: WantedFields
   readonly inputs: readonly PlanInput[]
   /** The task creates, saves and restores these tables. */
   readonly state: readonly StateTable[]

@@ -3,6 +3,7 @@ import type { TaskReport } from '@gregor/jobs'
 import { ErrorCode } from '@gregor/protocol'
 import { failureText } from '../run/failure-text.ts'
 import { type QueryContext, serve, type TaskParts } from '../run/serve.ts'
+import { widenBuild } from '../widen/wider-build.ts'
 import { build } from './build.ts'
 
 const FIRST_RETRY_MS = 30_000
@@ -55,7 +56,7 @@ export async function buildBeside(context: QueryContext, parts: TaskParts): Prom
   try {
     for (let pauseMs = FIRST_RETRY_MS; !stopping.aborted; pauseMs = Math.min(2 * pauseMs, RETRY_MS_MAX)) {
       try {
-        return await build(context, parts, { old, note })
+        return await build(context, parts, { old, note }).catch((error: unknown) => widenBuild(context, parts, error))
       } catch (error) {
         await old.stop()
         await parts.committer.abort()

@@ -10,6 +10,7 @@ import { InputLostError } from '../run/input-errors.ts'
 import { lastCheckpoint } from '../run/last-checkpoint.ts'
 import { PackedRows } from '../run/packed-rows.ts'
 import type { QueryContext, TaskParts } from '../run/serve.ts'
+import { buildByConversion } from '../widen/from-conversion.ts'
 import { buildFromLog } from './from-log.ts'
 import { buildFromState } from './from-state.ts'
 import type { HeldRows } from './held-rows.ts'
@@ -65,6 +66,7 @@ export async function build(task: QueryContext, parts: TaskParts, beside: Beside
     }
   }
   if (next.source === 'state' && (await attempt(buildFromState))) return
+  if (next.source === 'conversion' && (await attempt(buildByConversion))) return
   for (let attempts = 1; ; attempts++) {
     try {
       await attempt(buildFromLog)

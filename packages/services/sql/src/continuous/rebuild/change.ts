@@ -26,6 +26,8 @@ export interface Wanted {
   readonly fromLog?: boolean | undefined
   /** Set if a view's topic may lack rows. */
   readonly rewritesRows?: boolean | undefined
+  /** Set if only the inputs' columns are wider, so that the earlier results are still right. */
+  readonly isWidened?: boolean | undefined
 }
 
 /** How a query gets from one definition to another. */
@@ -68,15 +70,19 @@ export async function planChange(
     (isView || facts.input.role === 'table'
       ? isInterrupted(facts)
       : facts.partitions.some(({ cut }) => cut !== undefined))
+  const hasSameState = oldPlan !== undefined && stateMeaningOf(oldPlan) === stateMeaningOf(plan)
   const keepsState =
     oldPlan !== undefined &&
-    stateMeaningOf(oldPlan) === stateMeaningOf(plan) &&
+    (wanted.isWidened === true || hasSameState) &&
     !(wanted.fromLog && (isView || (config.hasState && !inputs.some(isInterrupted)))) &&
     !movesStart &&
     !inputs.some(spoilsState)
   const isSamePlan = keepsState && wholeMeaningOf(oldPlan) === wholeMeaningOf(plan)
   const keepsRows = !isView || (isSamePlan && config.options.format === old.options.format && !wanted.rewritesRows)
-  const source = keepsState && keepsRows ? undefined : keepsState && hasAllRows(plan, served) ? 'state' : 'log'
+  let source: Change['source'] = 'log'
+  if (keepsState && wanted.isWidened) source = hasSameState ? undefined : 'conversion'
+  else if (keepsState && keepsRows) source = undefined
+  else if (keepsState && hasAllRows(plan, served)) source = 'state'
   const dropped = isView && oldPlan !== undefined ? await droppedInputs(context, served, oldPlan, config) : []
   const replayed = inputs.filter((facts) => source === 'log' && isReplayed(config, plan, facts))
   return {

@@ -44,6 +44,11 @@ export class HeldRows {
     if (this.#added - this.#foldedAt >= Math.max(FOLD_ROWS_MIN, this.#rows)) await this.fold()
   }
 
+  /** `select` has a key and a value, and no key twice. */
+  async addAll(select: string): Promise<void> {
+    await this.#database.run(`INSERT INTO ${this.table} SELECT *, ${this.#added++} FROM (${select})`)
+  }
+
   /** Removes the older values and the deleted keys. */
   async fold(): Promise<void> {
     const { table } = this

@@ -5,7 +5,8 @@ import type { TableDefinition } from '../../tables/table.ts'
 import { askBroker, type StoredQuery } from '../calls.ts'
 import type { QueryConfig } from '../query-config.ts'
 import { currentOutput } from '../run/output-checks.ts'
-import { configAfter, planChange, planStored } from './change.ts'
+import { canWiden, outputFor, planWith } from '../widen/wider-query.ts'
+import { configAfter, planChange } from './change.ts'
 import { LossRefused } from './loss.ts'
 
 const POLL_MS = 100
@@ -36,16 +37,13 @@ export async function requestRebuild(
 ): Promise<string | undefined> {
   if (old.next !== undefined && !old.next.isRepair)
     throw new SqlError('invalid', `A new definition of ${name} is being built. SHOW QUERIES shows its state.`)
-  const tables = old.tables.map((table) => changed.find(({ topic }) => topic === table.topic) ?? table)
-  const plan = await planStored(database, { ...old, tables })
-  const checkpoints = await askBroker(context, 'sql.checkpoints', { name })
-  const wanted = { config: { ...old, tables, hasState: plan.state.length > 0 }, plan, ...flags }
-  const { source, starts, losses } = await planChange(context, database, { config: old, checkpoints }, wanted)
+  const { config: definition, plan } = await planWith(database, old, changed)
+  const served = { config: old, checkpoints: await askBroker(context, 'sql.checkpoints', { name }) }
+  const isWidened = changed.length > 0 && (await canWiden(database, served, plan))
+  const wanted = { config: definition, plan, isWidened, ...(changed.length > 0 && { fromLog: !isWidened }), ...flags }
+  const { source, starts, losses } = await planChange(context, database, served, wanted)
   if (losses.length > 0 && !acceptsLoss) throw new LossRefused(old.kind, losses)
-  const { columns, key } = plan.output
-  const output = { ...old.output, ...(await currentOutput(context, name, old)), columns, key }
-  if (output.schemaId !== undefined && JSON.stringify(columns) !== JSON.stringify(old.output.columns))
-    throw new SqlError('invalid', 'The result needs a new schema. Run its statement again with CREATE OR REPLACE.')
+  const output = { ...(await outputFor(context, name, old, plan.output)), ...(await currentOutput(context, name, old)) }
   const id = context.newId()
   const build = { id, source, reason, acceptsLoss, isRepair: true }
   const config = configAfter(old, { ...wanted.config, starts, output }, build)

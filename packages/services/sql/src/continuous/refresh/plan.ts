@@ -7,6 +7,7 @@ import { functionKinds } from '../../syntax/analysis/functions.ts'
 import { REFRESH_ADVICE } from '../../syntax/analysis/relation.ts'
 import { sqlOf } from '../../syntax/parse.ts'
 import { inspectionOf } from '../../syntax/topic-refs.ts'
+import { wantedFieldsOf } from '../../syntax/wanted-fields.ts'
 import type { TableDefinition } from '../../tables/table.ts'
 import { chosenKey } from '../plan/key-option.ts'
 import { checkColumnNames } from '../plan/output.ts'
@@ -49,6 +50,8 @@ export async function planRefresh(
     })
     return {
       shape: `refreshed every ${duration(query.refreshMs!)}`,
+      tables,
+      wanted: wantedFieldsOf(bound.original),
       inputs: [...new Map(inputs).values()],
       state: [],
       step: [],

@@ -8,6 +8,7 @@ import { typedKeyColumnsOf } from '../../tables/table.ts'
 import { HORIZON_VARIABLE } from '../plan/aging.ts'
 import { PREVIOUS_WATERMARK } from '../plan/fragments.ts'
 import type { PlanInput } from '../plan/plan.ts'
+import type { ColumnWatch } from '../widen/column-watch.ts'
 import { CLOCK_ERROR_MS_MAX, RECENT_RECORDS, type SeenTimes } from './event-times.ts'
 import type { InputPartition, Portion } from './input-partition.ts'
 import { emptyTable } from './tables.ts'
@@ -34,11 +35,12 @@ export class StepInput {
   readonly #input: PlanInput
   readonly #table: string
   readonly #loader: RecordLoader
+  readonly #watch: ColumnWatch
   readonly #rejectsUnreadable: boolean
   /** An expression that evaluates to the reason for rejecting a row, or to NULL. */
   readonly #cause: string | undefined
 
-  constructor(context: Pick<ChildContext, 'call'>, database: AppendableDatabase, input: PlanInput) {
+  constructor(context: Pick<ChildContext, 'call'>, database: AppendableDatabase, input: PlanInput, watch: ColumnWatch) {
     const { table, stepTable, columns, role, eventTime, isLate, isPartlyLate } = input
     const reads = (wanted: string): boolean => columns.some(({ name }) => name === wanted)
     const used = table.columns.filter(({ name }) => reads(name))
@@ -46,9 +48,15 @@ export class StepInput {
     this.#rejectsUnreadable =
       (used.length > 0 || typedKeyColumnsOf(table).some(({ name }) => reads(name))) && !reads('_error')
     const checkedTable = this.#rejectsUnreadable ? { ...table, columns: used } : table
-    this.#loader = new RecordLoader(context, database, { table: checkedTable, into: stepTable, columns })
+    this.#loader = new RecordLoader(context, database, {
+      table: checkedTable,
+      into: stepTable,
+      findings: watch.findings,
+      columns
+    })
     this.#database = database
     this.#input = input
+    this.#watch = watch
     this.#table = quoteName(stepTable)
     this.reset = emptyTable(stepTable, columns)
     const checks = [
@@ -66,7 +74,7 @@ export class StepInput {
     const own = all.filter(({ partition, slices }) => partition.input === this.#input && slices.length > 0)
     if (own.length === 0) return
     const portions = new Map(own.map((portion) => [portion.partition.place.partition, portion]))
-    const { bad } = await this.#loader.load(own.flatMap(({ slices }) => slices))
+    const { bad } = await this.#watch.check(this.#loader.load(own.flatMap(({ slices }) => slices)))
     if (this.#rejectsUnreadable) {
       for (const [partition, records] of groupBy(bad, (record) => record.partition)) {
         const offsets = `SELECT unnest('[${records.map(({ offset }) => offset).join()}]'::BIGINT[])`

@@ -3,8 +3,10 @@ import type { AppendableDatabase } from '../../engine/database.ts'
 import { isAging } from '../plan/aging.ts'
 import { failedRowsTable } from '../plan/failures.ts'
 import { type Plan, STEP_TIMES } from '../plan/plan.ts'
+import { ColumnWatch } from '../widen/column-watch.ts'
 import { creatingDisk } from './disk-tables.ts'
 import { type FailedRow, MissingRows, rowsSetAside } from './failed-rows.ts'
+import { RebuildNeeded } from './input-errors.ts'
 import type { InputPartition, Portion } from './input-partition.ts'
 import { PackedRows } from './packed-rows.ts'
 import { classified, StepError } from './step-error.ts'
@@ -45,7 +47,9 @@ export class Stepper {
     this.#context = context
     this.#database = database
     this.#options = options
-    this.#inputs = options.plan.inputs.map((input) => new StepInput(context, database, input))
+    this.#inputs = options.plan.inputs.map(
+      (input) => new StepInput(context, database, input, new ColumnWatch(options.plan, input))
+    )
     const { state, failures } = options.plan
     if (failures && state.includes(failedRowsTable)) this.#missing = new MissingRows(database, failures)
   }
@@ -120,7 +124,7 @@ export class Stepper {
       return { ...admission, rows, failedRows, watermarkMs }
     } catch (error) {
       const failure = classified(error)
-      if (failure instanceof StepError) await this.#database.run('ROLLBACK')
+      if (failure instanceof StepError || failure instanceof RebuildNeeded) await this.#database.run('ROLLBACK')
       throw failure
     }
   }

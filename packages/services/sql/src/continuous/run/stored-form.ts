@@ -4,7 +4,7 @@ import type { QueryConfig } from '../query-config.ts'
 import { avroRowsOf } from './avro-rows.ts'
 import { textOf } from './packed-rows.ts'
 
-type Output = Pick<QueryConfig['output'], 'schemaId' | 'isAvro' | 'columns'>
+type Output = Pick<QueryConfig['output'], 'schemaId' | 'isAvro' | 'columns' | 'earlierSchemas'>
 
 /** Turns the JSON of a row into the value of a record. Throws a RecordError if the format cannot hold the row. */
 export type Encode = (json: Uint8Array) => Uint8Array
@@ -35,11 +35,16 @@ export function encoderOf({ schemaId, isAvro, columns }: Output): Encode | undef
   }
 }
 
-export async function decoderOf({ schemaId, isAvro, columns }: Output): Promise<Decode> {
+export async function decoderOf({ schemaId, isAvro, columns, earlierSchemas = [] }: Output): Promise<Decode> {
   if (schemaId === undefined) return textOf
-  const decode = isAvro ? await avroDecoderOf(columns) : textOf
-  const frame = frameOf(schemaId)
-  return (value) => (frame.equals(value.subarray(0, FRAME_BYTES)) ? decode(value.subarray(FRAME_BYTES)) : undefined)
+  const forms = await Promise.all(
+    [{ schemaId, columns }, ...earlierSchemas].map(async (schema) => ({
+      frame: frameOf(schema.schemaId),
+      decode: isAvro ? await avroDecoderOf(schema.columns) : textOf
+    }))
+  )
+  return (value) =>
+    forms.find(({ frame }) => frame.equals(value.subarray(0, FRAME_BYTES)))?.decode(value.subarray(FRAME_BYTES))
 }
 
 async function avroDecoderOf(columns: Output['columns']): Promise<Decode> {

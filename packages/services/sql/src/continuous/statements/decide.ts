@@ -17,7 +17,7 @@ import { renamedColumns, renamedFields } from './column-warnings.ts'
 import { checkExistingTopics, weakerTopics } from './output-topics.ts'
 import type { CreateStatement } from './parse.ts'
 import { outdatedReaders } from './readers.ts'
-import { changeOf, isSettled, replacedBy, unchangedText } from './replacing.ts'
+import { changeOf, isSettled, type Replaced, replacedBy, unchangedText } from './replacing.ts'
 
 /** The query that a statement defines. Its output topic may not exist yet. */
 export interface Draft {
@@ -49,7 +49,7 @@ export async function decide(
     checkReplacing(statement, previous.config)
   }
   const replaced = found === null ? undefined : await replacedBy(context, database, statement, found)
-  const outcome = await planned(context, database, statement).catch((error: unknown) => {
+  const outcome = await planned(context, database, statement, replaced).catch((error: unknown) => {
     // For example, the records that showed a field have expired. The query still has its columns.
     if (!(error instanceof SqlError && error.kind === 'invalid' && replaced && isSettled(replaced))) throw error
   })
@@ -105,9 +105,18 @@ function checkReplacing(
   }
 }
 
-async function planned(context: ChildContext, database: AppendableDatabase, statement: CreateStatement) {
+async function planned(
+  context: ChildContext,
+  database: AppendableDatabase,
+  statement: CreateStatement,
+  replaced?: Replaced
+) {
+  const config = replaced?.job.config
   try {
-    const tables = await tablesOf(context, database, statement.select)
+    const tables = await tablesOf(context, database, statement.select, {
+      stored: (config?.next?.config ?? config)?.tables ?? [],
+      isRepeated: replaced !== undefined && isSettled(replaced)
+    })
     const query = queryTextOf(statement)
     const plan = await planQuery(database, query, tables).catch(async (error: unknown) => {
       throw await withRefreshAdvice(database, error, query, tables)

@@ -1,5 +1,6 @@
 import { type Caller, type HttpNode, permissions, topicConfigOf } from '@gregor/http'
 import { jobsOf } from '@gregor/jobs'
+import { registryOf } from '@gregor/registry'
 import type { RunCalls } from '../../continuous/calls.ts'
 import { currentFormat, SQL_JOB_KIND } from '../../continuous/query-config.ts'
 import { upstreamProgress } from '../../continuous/upstream.ts'
@@ -33,6 +34,8 @@ export function runHandlers(node: HttpNode, caller: Caller): OutcomeHandlers {
       const job = await jobsOf(node).get(caller, name)
       return job?.kind === SQL_JOB_KIND ? checkpointsOf(node, job) : []
     },
+    'sql.registerSchema': async ({ subject, ...schema }) =>
+      (await registryOf(node).register(caller, subject, schema)).id,
     async 'sql.amend'({ config, ...job }) {
       await jobsOf(node).raiseLevel(currentFormat.level, 'Rebuilding a query')
       await jobsOf(node).amend(caller, job, config)

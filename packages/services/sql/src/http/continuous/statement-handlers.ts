@@ -1,6 +1,5 @@
 import { type Caller, type HttpNode, permissions } from '@gregor/http'
 import { groupIdOf, jobsOf, requireChange } from '@gregor/jobs'
-import { registryOf } from '@gregor/registry'
 import type { StatementCalls, StoredQuery } from '../../continuous/calls.ts'
 import { inputTopicsOf, type QueryConfig, rejectedTopicOf, SQL_JOB_KIND } from '../../continuous/query-config.ts'
 import { cycleOf } from '../../continuous/statements/cycles.ts'
@@ -49,8 +48,6 @@ export function statementHandlers(node: HttpNode, caller: Caller): OutcomeHandle
       await guardRejected(node, name, topics)
       return null
     },
-    'sql.registerSchema': async ({ subject, ...schema }) =>
-      (await registryOf(node).register(caller, subject, schema)).id,
     async 'sql.create'({ name, config }) {
       await jobsOf(node).create(caller, { name, kind: SQL_JOB_KIND, config, taskCount: config.options.tasks ?? 1 })
       return null

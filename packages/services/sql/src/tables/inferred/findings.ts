@@ -1,6 +1,7 @@
 import { isWanted, type WantedFields } from '../../syntax/wanted-fields.ts'
 import type { TableDefinition } from '../table.ts'
-import { addRecord, emptyProfile, jsonIn, type Profile } from './profile.ts'
+import type { Profile } from './inference.ts'
+import { addRecord, emptyProfile, jsonIn } from './profile.ts'
 
 /** Collects what the records of a table with inferred columns show about its fields while they are decoded. */
 export class Findings {

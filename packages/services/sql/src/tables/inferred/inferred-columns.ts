@@ -2,26 +2,12 @@ import type { Column } from '../../engine/database.ts'
 import { contains, type Member, scalar, type SqlType, typeText } from '../../engine/types.ts'
 import { textColumns, VALUE_COLUMN, type ValueColumns, withUniqueNames } from '../columns.ts'
 import type { FieldMapping, TableDefinition } from '../table.ts'
+import type { Inference, Profile } from './inference.ts'
 import { kindOf, presentIn, settle } from './kinds.ts'
-import { type Fractions, isWideDecimal, numberTypeOf } from './numbers.ts'
-import { fieldsOf, merged, type Profile } from './profile.ts'
+import { isWideDecimal, numberTypeOf } from './numbers.ts'
+import { fieldsOf, merged } from './profile.ts'
 
 const COLUMNS_MAX = 1000
-
-/** The choices that the values leave open, as one query needs them. See `fitTables`. */
-export interface Choices {
-  readonly fractions?: Fractions | undefined
-  readonly dropsNanos?: boolean | undefined
-  /** The types of fields that were always null, by their lowercase names. The default is JSON. */
-  readonly nullTypes?: Readonly<Record<string, string>> | undefined
-}
-
-/** Everything that the columns of a table without a schema follow from. */
-export interface Inference extends Choices {
-  readonly profile: Profile
-  /** Whether the records have more fields than a table can have columns. */
-  readonly lacksFields?: boolean | undefined
-}
 
 /** Settles the kinds in the profile, which therefore must not belong to another table. */
 export function inferredColumns(inference: Inference): ValueColumns {

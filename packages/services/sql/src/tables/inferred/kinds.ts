@@ -1,4 +1,5 @@
-import { fieldOf, fieldsOf, type Kind, partsOf, type Profile } from './profile.ts'
+import type { Kind, Profile } from './inference.ts'
+import { fieldOf, fieldsOf, partsOf } from './profile.ts'
 
 /** If at least this fraction of a field's values have the same kind, the other values are considered invalid. */
 export const MAJORITY = 2 / 3

@@ -43,7 +43,7 @@ export function asDouble(text: string): 'same' | 'padded' | 'rounded' {
 
 /** Returns undefined if no numeric type can hold the number. */
 export function numberProfileOf(text: string, weight: number): NumberProfile | undefined {
-  if (nonFiniteNames.includes(text)) return { ...none, whole: PRECISION_MAX, places: PRECISION_MAX }
+  if (nonFiniteNames.includes(text)) return { ...none, floats: weight }
   const isInteger = !/[.e]/i.test(text)
   if (isInteger && text.length <= DOUBLE_DIGITS) return { ...none, whole: text.length }
   const { digits, exponent } = parseDecimal(text)!

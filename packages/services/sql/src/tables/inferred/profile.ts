@@ -2,44 +2,13 @@ import { isUtf8 } from 'node:buffer'
 import { isJsonArray, isJsonObject, type Json, JsonNumber, parseJson } from '@gregor/data'
 import { DEPTH_MAX } from '../columns.ts'
 import { hasNanos, isTimestamp } from '../decode/times.ts'
-import { mergedNumbers, nonFiniteNames, type NumberProfile, numberProfileOf } from './numbers.ts'
+import type { Count, Profile } from './inference.ts'
+import { mergedNumbers, nonFiniteNames, numberProfileOf } from './numbers.ts'
 
 /** A nested object that has more than this many distinct keys is treated as a map. */
 const MEMBERS_MAX = 200
 /** Limits the memory for records whose field names are data. It is far more than a table has columns. */
 const TOP_FIELDS_MAX = 10_000
-
-type Count =
-  | 'boolean'
-  | 'number'
-  | 'string'
-  | 'array'
-  | 'object'
-  /** Numbers that no numeric type holds. */
-  | 'huge'
-  /** The strings that are `nonFiniteNames`, the timestamps, and among those the ones that TIMESTAMP or TIMESTAMP_NS lacks. */
-  | 'nonFinite'
-  | 'time'
-  | 'nanos'
-  | 'distant'
-  /** Only for whole values: all of them, and those that are not JSON. */
-  | 'record'
-  | 'invalid'
-
-export type Kind = 'boolean' | 'number' | 'string' | 'time' | 'array' | 'object' | 'mixed' | 'text'
-
-/** A summary of the values that a field has had. A continuous query stores it, so it is plain JSON. */
-export interface Profile {
-  readonly counts: Partial<Record<Count, number>>
-  /** Once the kind is settled, values of other kinds are bad, however many there are. */
-  kind?: Kind | undefined
-  numbers?: NumberProfile
-  items?: Profile
-  /** Each key is a dot and the field's name. Without the dot, names like `1` would lose their order. */
-  fields?: Record<string, Profile>
-  /** Replaces `fields` in a map. */
-  values?: Profile
-}
 
 export const emptyProfile = (): Profile => ({ counts: {} })
 
