@@ -66,6 +66,8 @@ test.each(chosen)('a $kind equals a batch run of its SELECT: $select', async (qu
   const { step, select } = plan.failures ?? { ...plan, ...plan.output }
   const versions = [plan, { ...plan, step, output: { ...plan.output, select } }]
   let runs = 0
+  // A version of a table's row that is older than the horizon is reported, and counts only for some records.
+  const mayForget = plan.canForget && plan.inputs.every(({ role }) => role === 'stream')
   const property = fc.asyncProperty(steps, async (all) => {
     const runner = new PlanRunner(db, versions[runs++ % 2]!, query.kind)
     await runner.start()
@@ -77,7 +79,7 @@ test.each(chosen)('a $kind equals a batch run of its SELECT: $select', async (qu
       await runner.step(recordsOf, `'${timeOf(clock + advance)}'::TIMESTAMP`)
       clock += advance
       if (query.kind === 'view') expect(runner.results).toEqual(await runner.expected(query.select, tables))
-      if (forgets && plan.canForget) await runner.forget(`'${timeOf(clock - 3)}'::TIMESTAMP`)
+      if (forgets && mayForget) await runner.forget(`'${timeOf(clock - 3)}'::TIMESTAMP`)
       if (next !== 'continue') await runner[next]()
     }
     await runner.step((input) => recordsSql(input, [], 0, 0), "'2000-01-01'::TIMESTAMP")

@@ -1,6 +1,5 @@
 import type { Id } from '../../syntax/analysis/relation.ts'
 import { plus } from '../../syntax/window-sql.ts'
-import type { StateTable } from './plan.ts'
 
 /**
  * Says when a row of a view's state is no longer expected to change. The task moves the rows that are behind the
@@ -17,9 +16,9 @@ export interface Aging {
   readonly isBehind: (limit: string) => string
 }
 
-export type AgingTable = StateTable & { readonly aging: Aging }
-
-export const isAging = (table: StateTable): table is AgingTable => table.aging !== undefined
+export const isAging = <Table extends { readonly aging?: Aging }>(
+  table: Table
+): table is Table & { readonly aging: Aging } => table.aging !== undefined
 
 /** A row is behind once the limit is more than `micros` after its time. */
 export const agingAfter = (time: Id, micros: number): Aging => ({

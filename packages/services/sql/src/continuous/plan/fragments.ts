@@ -2,8 +2,7 @@ import { isId } from '../../syntax/analysis/ids.ts'
 import type { Condition } from '../../syntax/analysis/relation.ts'
 import { plus } from '../../syntax/window-sql.ts'
 import { HORIZON_VARIABLE } from './aging.ts'
-import type { PlanBuilder } from './builder.ts'
-import { STEP_TIMES } from './plan.ts'
+import { type QueryText, STEP_TIMES } from './plan.ts'
 import type { LateRule } from './stage.ts'
 
 export const PREVIOUS_WATERMARK = `(SELECT previous_watermark FROM ${STEP_TIMES})`
@@ -12,11 +11,13 @@ export const PREVIOUS_WATERMARK = `(SELECT previous_watermark FROM ${STEP_TIMES}
 export const watermark = (delay: number): string => `(SELECT ${plus('watermark', -delay)} FROM ${STEP_TIMES})`
 
 /** The event time before which a query has no state left. A view keeps its state for much longer than a stream. */
-export const lateBefore = ({ query }: Pick<PlanBuilder, 'query'>): string =>
+export const lateBefore = ({ query }: { readonly query: QueryText }): string =>
   query.kind === 'view' ? `coalesce(getvariable('${HORIZON_VARIABLE}'), '-infinity'::TIMESTAMP)` : PREVIOUS_WATERMARK
 
 /** A record is late only if the rows that it could meet are gone. */
-export const isForgotten = (plan: PlanBuilder): LateRule => ({ isLate: (time) => `${time} < ${lateBefore(plan)}` })
+export const isForgotten = (plan: { readonly query: QueryText }): LateRule => ({
+  isLate: (time) => `${time} < ${lateBefore(plan)}`
+})
 
 /** A select list needs one item even if nothing reads it. */
 export const list = (items: readonly string[]): string => (items.length > 0 ? items.join(', ') : 'NULL AS __unused')

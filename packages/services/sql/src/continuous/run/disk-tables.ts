@@ -2,8 +2,11 @@
  * The SQL for the rows of a view's state that have left memory. A row on disk is never changed in place. A step copies
  * it back and notes its key as stale, and the next move replaces it.
  */
-import { type AgingTable, diskTableOf, newestOnDisk, staleKeysOf } from '../plan/aging.ts'
+import { type Aging, diskTableOf, newestOnDisk, staleKeysOf } from '../plan/aging.ts'
+import type { StateTable } from '../plan/plan.ts'
 import { emptyTable, keyColumnsOf, sameKey } from './tables.ts'
+
+export type AgingTable = StateTable & { readonly aging: Aging }
 
 const emptyStaleKeys = (table: AgingTable): string => emptyTable(staleKeysOf(table.name), keyColumnsOf(table))
 

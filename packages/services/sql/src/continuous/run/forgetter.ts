@@ -1,9 +1,9 @@
 import type { ChildContext } from '@gregor/runtime/child'
 import type { Database } from '../../engine/database.ts'
 import { askBroker } from '../calls.ts'
-import { type AgingTable, HORIZON_VARIABLE, isAging } from '../plan/aging.ts'
+import { HORIZON_VARIABLE, isAging } from '../plan/aging.ts'
 import type { Plan } from '../plan/plan.ts'
-import { forgetting } from './disk-tables.ts'
+import { type AgingTable, forgetting } from './disk-tables.ts'
 import { type Horizon, horizonAt, needsMark, withMark } from './horizon.ts'
 import { timestampOf } from './tables.ts'
 
