@@ -76,7 +76,7 @@ async function keysOf(values: string, selectOf: typeof recordsSelect): Promise<s
     addsRank: false,
     select: `SELECT *, false AS __deleted FROM (${values})`
   }
-  const plan = { shape: '', inputs: [], state: [], step: [], canForget: false, output }
+  const plan = { output }
   const keys: string[] = []
   ;(await PackedRows.read(database, selectOf(plan, 'view'))).forEach(({ key }) => keys.push(textOf(key!)))
   return keys

@@ -11,7 +11,7 @@ export const recordOf = (output: Pick<PlanOutput, 'columns' | 'key'>): { key: st
 })
 
 /** Returns the SELECT that turns the results of a step into records for `PackedRows`. */
-export function recordsSelect({ output }: Plan, kind: QueryKind): string {
+export function recordsSelect({ output }: Pick<Plan, 'output'>, kind: QueryKind): string {
   const { key, value } = recordOf(output)
   // A view's records are timestamped when they are written. Event times would make the order of a key's versions
   // ambiguous.
@@ -24,7 +24,7 @@ export function recordsSelect({ output }: Plan, kind: QueryKind): string {
 }
 
 /** Like `recordsSelect`, but each value is a line of the response to a `follow=true` request. */
-export function linesSelect(plan: Plan, kind: QueryKind): string {
+export function linesSelect(plan: Pick<Plan, 'output'>, kind: QueryKind): string {
   const line = `concat(if(__deleted, '{"deleted":', '{"row":'), ${jsonArrayOf(plan.output.columns)}, '}', chr(10))`
   const key = kind === 'view' ? recordOf(plan.output).key : 'NULL::VARCHAR'
   return `SELECT ${key}, ${line}, NULL, NULL FROM (${plan.output.select})`
