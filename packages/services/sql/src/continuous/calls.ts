@@ -49,6 +49,8 @@ export interface RunCalls {
   'sql.checkpoints': (input: { readonly name: string }) => Checkpoint[]
   /** Changes the config of a query that still has this revision. The query keeps its owner and state, and restarts. */
   'sql.amend': (input: { readonly name: string; readonly revision: string; readonly config: QueryConfig }) => null
+  /** Throws if a broker runs a version that does not support this level of `gregor.version`. */
+  'sql.raiseLevel': (input: { readonly level: number }) => null
   /** How long the topic keeps its records. Null means for ever. */
   'sql.retentionMs': (input: { readonly topic: string }) => number | null
   /** The topic's max.message.bytes. */
@@ -67,8 +69,6 @@ export interface StatementCalls {
     /** The owner of the query that is to be replaced. */
     readonly owner: string | null
   }) => null
-  /** Throws if a broker runs a version that does not support this level of `gregor.version`. */
-  'sql.raiseLevel': (input: { readonly level: number }) => null
   /** How safe these topics are, and a new topic with the cluster's defaults. */
   'sql.safety': (input: { readonly topics: readonly string[] }) => {
     readonly topics: Safety[]

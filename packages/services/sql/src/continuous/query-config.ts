@@ -56,8 +56,8 @@ interface QueryOutput {
 
 /** The `config` of a job of the kind `sql`. It is stored in the jobs topic. */
 export interface QueryConfig {
-  /** A broker refuses to run a query whose version it does not recognize. Release 0.3.0 stored 1 and 2. */
-  readonly version: 1 | 2 | 3
+  /** A broker refuses to run a query whose version it does not recognize. For earlier ones, see `upgradedConfig`. */
+  readonly version: 3
   readonly kind: QueryKind
   readonly select: string
   readonly options: QueryOptions
@@ -72,8 +72,16 @@ export interface QueryConfig {
   /** What the switch to that build wrote to a view. */
   readonly rebuilt?: string | undefined
   readonly next?: NextQuery | undefined
+  /** Set if the saved state is that of an earlier release, and this definition cannot continue with it. */
+  readonly migration?: Migration | undefined
   /** The last request about rejected records. Each task carries it out once, unless the query has been rebuilt since. */
   readonly replay?: { readonly id: string; readonly action: 'replay' | 'discard'; readonly build: string | undefined }
+}
+
+export interface Migration {
+  readonly reason: string
+  /** Why the state cannot be converted, whatever its layout. */
+  readonly obstacle?: string
 }
 
 /** A definition that is being built. It becomes the job's config when its result is served. */
@@ -81,9 +89,10 @@ export interface NextQuery {
   readonly config: QueryConfig
   /**
    * With `state`, the state is kept, and the rows of the view are computed from it. With `conversion`, the state is
-   * converted to wider columns, and the rows stay.
+   * converted to wider columns, and the rows stay. A `migration` reads the log if that is whole, and else the state
+   * of an earlier release.
    */
-  readonly source: 'log' | 'state' | 'conversion'
+  readonly source: 'log' | 'state' | 'conversion' | 'migration'
   readonly acceptsLoss: boolean
   /** Whether it has the SELECT of the served definition, and was not stored by a statement. */
   readonly isRepair: boolean
@@ -112,31 +121,7 @@ export const queryTextOf = ({
   ...(key !== undefined && { key })
 })
 
-/**
- * Version 1 queries keep ignoring the UTC offset in timestamp strings, because their existing windows were computed
- * that way.
- */
-export const ignoresUtcOffsets = ({ version }: Pick<QueryConfig, 'version'>): boolean => version === 1
-
-export const storedTextOf = (config: Pick<QueryConfig, 'version' | 'kind' | 'select' | 'options'>): QueryText => ({
-  ...queryTextOf(config),
-  ignoresUtcOffsets: ignoresUtcOffsets(config)
-})
-
-/**
- * A query keeps the JSON text of its version for keys and values, because its state and output already contain such
- * text. In a table that release 0.3.0 stored, only the columns show that records carry a Kafka Connect schema.
- */
-export function storedTablesOf({
-  version,
-  tables
-}: Pick<QueryConfig, 'version' | 'tables'>): Map<string, TableDefinition> {
-  const withRules = (table: TableDefinition): TableDefinition => {
-    const [first, second, third] = table.columns
-    const isConnect = first?.name === 'schema' && first.type === 'JSON' && second?.name === 'payload' && !third
-    return { ...table, keepsKeyEscapes: version === 1, isBare: true, ...(isConnect && { schemas: 'connect' }) }
-  }
-  return new Map(tables.map((table) => [table.topic, version < 3 ? withRules(table) : table]))
-}
+export const tablesByTopic = ({ tables }: Pick<QueryConfig, 'tables'>): Map<string, TableDefinition> =>
+  new Map(tables.map((table) => [table.topic, table]))
 
 export const kindText = (kind: QueryKind): string => (kind === 'view' ? 'materialized view' : 'stream')

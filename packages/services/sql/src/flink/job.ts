@@ -9,8 +9,7 @@ import { flinkName } from './dialect.ts'
 import { sinkStatement, sinkType, viewKey } from './sink.ts'
 import type { Source } from './source.ts'
 
-export interface FlinkQuery
-  extends Pick<Context, 'tables' | 'keyColumns'>, Partial<Pick<Context, 'ignoresUtcOffsets'>> {
+export interface FlinkQuery extends Pick<Context, 'tables' | 'keyColumns'> {
   /** Also the name of the output topic. */
   readonly name: string
   readonly select: string
@@ -79,7 +78,7 @@ async function translated(
   db: Database,
   query: FlinkQuery
 ): Promise<{ context: Context; relation: Relation; need: Need }> {
-  const { tables, keyColumns, progress, ignoresUtcOffsets = false } = query
+  const { tables, keyColumns, progress } = query
   const tree = await parseSelect(db, query.select)
   const kind = query.key === undefined ? 'stream' : 'view'
   const pass = async (progress?: Progress): Promise<{ context: Context; relation: Relation }> => {
@@ -90,7 +89,6 @@ async function translated(
       keyColumns,
       kind,
       retentionMs: query.options.retentionMs,
-      ignoresUtcOffsets,
       progress,
       commonTables: [],
       findings

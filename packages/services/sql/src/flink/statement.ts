@@ -1,8 +1,8 @@
 import { addressText } from '@gregor/base'
 import { retry } from '@gregor/client'
 import type { ChildContext } from '@gregor/runtime/child'
-import { askBroker } from '../continuous/calls.ts'
-import { DEFAULT_LATENESS_MS, ignoresUtcOffsets, type QueryConfig } from '../continuous/query-config.ts'
+import { findQuery } from '../continuous/upgrade/upgraded.ts'
+import { DEFAULT_LATENESS_MS, type QueryConfig } from '../continuous/query-config.ts'
 import { committedProgress } from '../continuous/run/committed-progress.ts'
 import { Scanner } from '../continuous/statements/scanner.ts'
 import { tablesOf } from '../continuous/tables-of.ts'
@@ -19,7 +19,7 @@ export const isFlinkStatement = (text: string): boolean => new Scanner(text).acc
 /** Runs `SHOW FLINK JOB name [[KEY (column, …)] AS select]`, and returns the statements of the job. */
 export async function showFlinkJob(context: ChildContext, db: AppendableDatabase, text: string): Promise<string[]> {
   const { name, key, select } = parse(text)
-  const found = await askBroker(context, 'sql.query', { name })
+  const found = await findQuery(context, db, name)
   if (found === null && select === undefined)
     throw new SqlError('not-found', `There is no continuous query ${name}. SHOW QUERIES lists them.`)
   if (found !== null && select !== undefined)
@@ -127,7 +127,6 @@ async function existing(
     select,
     options,
     starts,
-    ignoresUtcOffsets: ignoresUtcOffsets(job.config),
     tables: new Map(tables.map((table) => [table.topic, table])),
     key: kind === 'view' ? output.key : undefined,
     columns: output.columns,

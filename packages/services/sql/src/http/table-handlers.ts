@@ -49,7 +49,7 @@ function handlersFor(node: HttpNode, caller: Caller): HandlersOf<TableCalls> {
               .store.reader.state.versionsOf(value.subject)
               .flatMap(({ id, guid }) => [id, guid])
           : [],
-        hasKeySchema: key !== undefined,
+        key: key?.source ?? null,
         // An Avro schema has names and types of its own.
         declared: writer?.output.isAvro ? undefined : writer?.output.columns,
         build: writer?.build

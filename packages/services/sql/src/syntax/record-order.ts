@@ -10,7 +10,7 @@ import type { TopicUse } from './topics.ts'
 import type { Expression, FunctionCall, Order, Query, Select } from './tree.ts'
 import { expressionsIn, isQuery, mapExpressions, tableRefsIn, walk } from './walk.ts'
 
-const isFirstOrLast = (part: Expression): part is FunctionCall =>
+export const isFirstOrLast = (part: Expression): part is FunctionCall =>
   part.class === 'FUNCTION' &&
   /^(?:first|last)$/i.test(part.function_name) &&
   part.schema === '' &&

@@ -16,7 +16,7 @@ interface TopicSchemas {
   readonly value: SchemaSource | null
   /** The ids and GUIDs of all versions of that subject. */
   readonly versions: readonly (number | string)[]
-  readonly hasKeySchema: boolean
+  readonly key: SchemaSource | null
   /** The result columns of the continuous query that writes the topic, if there is one. */
   readonly declared?: readonly Column[] | undefined
   /** Changes when that query switches to a new result. */

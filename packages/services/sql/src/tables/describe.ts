@@ -26,18 +26,18 @@ export async function snapshotTopic(
   { ignoresDeclaration = false } = {}
 ): Promise<TopicSnapshot> {
   const facts = await ask(context, 'sql.topic', { topic })
-  const { ranges, value, hasKeySchema, declared } = await rangesAndSchemas(context, topic, facts)
+  const { ranges, value, key, declared } = await rangesAndSchemas(context, topic, facts)
   const text = declared || ignoresDeclaration ? null : await ask(context, 'sql.declaration', { topic })
   const declaration = text === null ? undefined : storedDeclaration(topic, text)
   const known = declared ? declaredColumns(declared) : value ? await schemaColumns(context, value, ranges) : undefined
   const columns = declaration
     ? declaredTable(declaration, known)
     : (known ?? (await sampledColumns(context, topic, ranges)))
-  const decodesKeys = hasKeySchema && declaration?.keyType === undefined
+  const decodesKeys = key !== null && declaration?.keyType === undefined
   return {
     facts,
     ranges,
-    table: { topic, isCompacted: facts.isCompacted, ...columns, ...(decodesKeys && { hasKeySchema }) }
+    table: { topic, isCompacted: facts.isCompacted, ...columns, ...(decodesKeys && { hasKeySchema: true }) }
   }
 }
 

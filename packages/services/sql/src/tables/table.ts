@@ -41,10 +41,6 @@ export interface TableDefinition {
   readonly fields?: readonly FieldMapping[]
   /** Whether keys are decoded with their schema. Without a key schema, a binary key can resemble a schema id. */
   readonly hasKeySchema?: boolean
-  /** If true, a decoded string key that contains an escape sequence is kept as quoted JSON. See `storedTablesOf`. */
-  readonly keepsKeyEscapes?: boolean
-  /** If true, JSON text ignores the logical types that only Kafka Connect knows. See `storedTablesOf`. */
-  readonly isBare?: boolean
 }
 
 export const keyTypes = ['VARCHAR', 'INTEGER', 'BIGINT', 'DOUBLE', 'UUID'] as const

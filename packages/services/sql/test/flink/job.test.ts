@@ -66,11 +66,11 @@ test('rejects a query that reads keys with a registered schema', async () => {
 describe.each(['trim(note)', 'note'])('a window whose time is the text %s', (time) => {
   const select = `SELECT window_start, count(*) AS n FROM tumble(bids, ${time}, INTERVAL 1 HOUR) GROUP BY ALL`
 
-  async function timesOf(query: Partial<FlinkQuery>): Promise<{ column: string; probed: unknown }> {
+  async function timesOf(): Promise<{ column: string; probed: unknown }> {
     let expression = ''
     const statements = await flinkStatements(
       db,
-      { name: 'out', select, options: {}, key: undefined, tables, keyColumns: new Map(), progress, ...query },
+      { name: 'out', select, options: {}, key: undefined, tables, keyColumns: new Map(), progress },
       {
         bootstrapServers: '',
         offsetsOf: ({ eventTime }) => Promise.resolve(((expression = eventTime!.expression), [0]))
@@ -81,16 +81,9 @@ describe.each(['trim(note)', 'note'])('a window whose time is the text %s', (tim
   }
 
   test('applies the UTC offset', async () => {
-    expect(await timesOf({})).toEqual({
+    expect(await timesOf()).toEqual({
       column: expect.stringContaining('TIMESTAMPADD'),
       probed: '2026-01-01 10:30:00'
-    })
-  })
-
-  test('does not apply the UTC offset if the stored query ignores UTC offsets', async () => {
-    expect(await timesOf({ ignoresUtcOffsets: true })).toEqual({
-      column: expect.not.stringContaining('TIMESTAMPADD'),
-      probed: '2026-01-01 12:30:00'
     })
   })
 })

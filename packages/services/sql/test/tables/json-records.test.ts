@@ -1,6 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { storedTablesOf } from '../../src/continuous/query-config.ts'
 import { DuckDatabase } from '../../src/io/duckdb.ts'
 import { inferColumns } from '../../src/tables/infer.ts'
 import { latestOf } from '../../src/tables/latest.ts'
@@ -297,22 +296,5 @@ describe('records with a Kafka Connect schema', () => {
     const wrong = (payload: object) => textOf(payload, decimal(2), time('Timestamp'), { field: 'n', type: 'int32' })
     const texts = [wrong({ amount: Buffer.of(7, 207).toString('base64'), at: 1000, n: 'x' }), wrong({ at: 'x' })]
     expect(await payloads(db, infer(before), texts)).toEqual([row, 'payload.at must be TIMESTAMP, but is "x"'])
-  })
-
-  test('a query that release 0.3.0 stored resolves its columns, and keeps the text of its JSON columns', async () => {
-    const pairs = { field: 'pairs', type: 'map', keys: { type: 'int32' }, values: { type: 'string' } }
-    const stored = {
-      topic: 't',
-      isCompacted: false,
-      columns: [
-        { name: 'schema', type: 'JSON' },
-        { name: 'payload', type: 'STRUCT("amount" DECIMAL(14,2), "at" JSON, "pairs" JSON)' }
-      ],
-      fields: [{ path: ['payload', 'amount'], names: ['amount'], encoding: 'unscaled' }]
-    }
-    const text = textOf({ amount: 'Awzc', at: 1000, pairs: [[1, 'a']] }, decimal(4), time('Timestamp'), pairs)
-    expect(await payloads(db, storedTablesOf({ version: 2, tables: [stored] }).get('t')!, [text])).toEqual([
-      { amount: 19.99, at: 1000, pairs: [[1, 'a']] }
-    ])
   })
 })

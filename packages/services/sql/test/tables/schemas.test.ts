@@ -3,7 +3,6 @@ import fc from 'fast-check'
 import { framePayload, type SchemaType } from '@gregor/data'
 import type { SchemaSource } from '@gregor/schemas'
 import { compileCodec } from '@gregor/schemas/engine'
-import { storedTablesOf } from '../../src/continuous/query-config.ts'
 import { jsonObjectOf } from '../../src/engine/row-json.ts'
 import { DuckDatabase } from '../../src/io/duckdb.ts'
 import { columnsOf, declaredColumns } from '../../src/tables/columns.ts'
@@ -158,14 +157,14 @@ test('a count of nanoseconds keeps all its digits, over its whole range', async 
   ])
 })
 
-test('an Avro time that its column would truncate is a bad record, except in a query that release 0.3.0 stored', async () => {
+test('an Avro time that its column would truncate is a bad record, unless the table drops nanoseconds', async () => {
   const nanos = record({ at: { type: 'long', logicalType: 'timestamp-nanos' } })
   const zoned = record({ at: { type: 'string', 'connect.name': 'io.debezium.time.ZonedTimestamp' } })
   const json = '{"at":"2026-01-01T00:00:00.123456789Z"}'
   const bad = { at: null, _error: 'at must be TIMESTAMP, but is "2026-01-01T00:00:00.123456789Z"' }
   expect(parsed((await read([nanos, json], [zoned, json])).rows)).toEqual([bad, bad])
-  const tables = [{ topic: 't', isCompacted: false, columns: [{ name: 'at', type: 'TIMESTAMP' }] }]
-  const stored = storedTablesOf({ version: 1, tables }).get('t')!
+  const fields = [{ path: ['at'], names: ['at'], guess: 'drops-nanos' }] as const
+  const stored = { columns: [{ name: 'at', type: 'TIMESTAMP' }], schemas: 'registry', fields } as const
   expect(parsed(await load(db, stored, [framed(1, nanos, json)], { schemas: [nanos] }))).toEqual([
     { at: '2026-01-01T00:00:00.123456Z', _error: null }
   ])
@@ -232,24 +231,6 @@ test('a row has the same text as the decoded record', async () => {
   expect(await load(db, tableOf(schema), values, { schemas: [schema], metadata: [] })).toEqual(
     payloads.map((payload) => valueOf(codec.decode(payload)))
   )
-})
-
-test('a query that release 0.3.0 stored keeps its columns, and the text of its keys and values', async () => {
-  const time = { type: 'long', logicalType: 'timestamp-millis' }
-  const debezium = { type: 'long', 'connect.name': 'io.debezium.time.Timestamp' }
-  const schema = record({ at: debezium, n: ['int', 'long'], until: time, others: { type: 'array', items: time } })
-  const columns = [
-    { name: 'at', type: 'BIGINT' },
-    { name: 'n', type: 'JSON' },
-    { name: 'until', type: 'TIMESTAMP' }
-  ]
-  const tables = [{ topic: 't', isCompacted: false, hasKeySchema: true, columns }]
-  const value = framed(1, schema, '{"at":1000,"n":{"long":1},"until":9223372036854775807,"others":[0,253402300800000]}')
-  const options = { schemas: [schema], metadata: ['_key', '_value'] }
-  const json = '{"at":1000,"n":1,"until":"infinity","others":["1970-01-01T00:00:00Z",253402300800000]}'
-  expect(
-    parsed(await load(db, storedTablesOf({ version: 2, tables }).get('t')!, [{ key: value, value }], options))
-  ).toEqual([{ at: 1000, n: 1, until: 'infinity', _key: json, _value: json }])
 })
 
 test('Protobuf fields have their declared names, and well-known types are single values', async () => {

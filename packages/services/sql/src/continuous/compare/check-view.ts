@@ -5,7 +5,7 @@ import { exceededLimit } from '../../query/bound-select.ts'
 import type { QueryEngine } from '../../query/engine.ts'
 import { limitErrors, type QueryLimits } from '../../query/limits.ts'
 import type { Plan } from '../plan/plan.ts'
-import { type QueryConfig, storedTablesOf } from '../query-config.ts'
+import { type QueryConfig, tablesByTopic } from '../query-config.ts'
 import { isOutOfMemory } from '../run/step-error.ts'
 import { compareView, type CompareOptions } from './compare.ts'
 import type { Differences } from './differences.ts'
@@ -49,7 +49,7 @@ export async function checkView(context: ChildContext, computing: Computing, che
       const leftOut = await replayRows(context, database, { ...check, into: options.wanted })
       return { ...(await compareView(database, options)), ...leftOut, badRecords: 0, warnings: [] }
     }
-    const run = { ...check, select: config.select, tables: storedTablesOf(config), output: plan.output, limits }
+    const run = { ...check, select: config.select, tables: tablesByTopic(config), output: plan.output, limits }
     const { report } = await selectRows(context, engine, { ...run, into: options.wanted })
     const alternative = method === 'both' ? '__reversed' : undefined
     if (alternative !== undefined) await selectRows(context, engine, { ...run, into: alternative, isReversed: true })

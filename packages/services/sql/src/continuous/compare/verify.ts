@@ -17,6 +17,7 @@ import { compactionLosses, surveyInputs } from '../rebuild/survey.ts'
 import type { RefreshCheckpoint } from '../refresh/refresh.ts'
 import type { Checkpoint } from '../run/checkpoint.ts'
 import { recordBytesMaxOf } from '../run/record-size.ts'
+import { upgradedConfig } from '../upgrade/upgraded.ts'
 import { askToCompare, type ViewAtPoint } from './calls.ts'
 import { type Check, type Checked, checkView, type Computing, undecidedText } from './check-view.ts'
 import { volatilityOf } from './clock.ts'
@@ -73,8 +74,16 @@ async function attemptAt(
   computing: Computing,
   { name, first }: { readonly name: string; readonly first: Attempt | undefined }
 ): Promise<Attempt> {
-  const point = await askToCompare(context, 'sql.viewPoint', { name })
-  const { config } = point.job
+  const stored = await askToCompare(context, 'sql.viewPoint', { name })
+  const config = await upgradedConfig(
+    context,
+    database,
+    stored.job.config,
+    stored.checkpoint ? [stored.checkpoint] : []
+  )
+  if (config.migration !== undefined)
+    throw new SqlError('unavailable', `${config.migration.reason} SHOW QUERIES shows its state.`)
+  const point = { ...stored, job: { ...stored.job, config } }
   const plan = await planStored(database, config)
   const present = await presentReach(context, plan.inputs)
   const { checkpoint } = point

@@ -31,7 +31,7 @@ export async function planQuery(
   if (query.refreshMs !== undefined) return planRefresh(db, query, tables)
   const tree = await parseSelect(db, query.select)
   checkSelect(tree)
-  const analyzer = new Analyzer(db, tables, await functionKinds(db), query)
+  const analyzer = new Analyzer(db, tables, await functionKinds(db))
   const { relation, columns } = await analyzeQuery(analyzer, await inRecordOrder(db, tree))
   const plan = new PlanBuilder(query, analyzer.types)
   const stage = compile(plan, relation)

@@ -49,7 +49,9 @@ export interface StateTable {
    * `__is_new` is true only if the key had no row before that change.
    */
   readonly changedKeys: string
-  /** Set for the last table, if saved state may lack it. */
+  /** Set if the table's new rows are collected in a table of the step. Rows that are added to that one count as new. */
+  readonly arrivals?: string
+  /** Set for the last table, if saved state may lack it. Earlier releases ignore its rows. */
   readonly isOptional?: boolean
   /** Set if old rows are kept on disk. The table `name` then has only the rows that are in memory. */
   readonly aging?: Aging
@@ -107,9 +109,4 @@ export interface QueryText {
   readonly refreshMs?: number
   /** The option `key`. */
   readonly key?: string
-  /**
-   * Set if the stored query has version 1. Its windows and watermark must be the same on every broker, whichever
-   * release the broker runs.
-   */
-  readonly ignoresUtcOffsets?: boolean
 }

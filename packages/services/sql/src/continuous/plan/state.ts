@@ -43,6 +43,13 @@ export class State {
     return this.#aging ? `(FROM ${this.name} UNION ALL FROM ${this.#onDisk(this.#within(span))})` : this.name
   }
 
+  /** See `StateTable.arrivals`. */
+  arrivesIn(arrivals: string): void {
+    const { state } = this.#plan
+    const index = state.findIndex(({ name }) => name === this.name)
+    state[index] = { ...state[index]!, arrivals }
+  }
+
   /** The keys of `rows` must not exist in the state yet. */
   insert(rows: string): void {
     this.#report(rows, { isNew: true })

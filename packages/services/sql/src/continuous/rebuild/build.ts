@@ -11,9 +11,11 @@ import { lastCheckpoint } from '../run/last-checkpoint.ts'
 import { PackedRows } from '../run/packed-rows.ts'
 import type { QueryContext, TaskParts } from '../run/serve.ts'
 import { buildByConversion } from '../widen/from-conversion.ts'
+import { buildFromEarlierState } from '../upgrade/from-earlier-state.ts'
 import { buildFromLog } from './from-log.ts'
 import { buildFromState } from './from-state.ts'
 import type { HeldRows } from './held-rows.ts'
+import { LossRefused } from './loss.ts'
 
 /** Input can be deleted while it is read. The next attempt finds out whether that loses anything. */
 const ATTEMPTS_MAX = 3
@@ -72,6 +74,8 @@ export async function build(task: QueryContext, parts: TaskParts, beside: Beside
       await attempt(buildFromLog)
       return
     } catch (error) {
+      if (error instanceof LossRefused && next.source === 'migration')
+        return void (await attempt((building) => buildFromEarlierState(building, parts.committer, error)))
       if (!(error instanceof InputLostError) || attempts === ATTEMPTS_MAX) throw error
     }
   }

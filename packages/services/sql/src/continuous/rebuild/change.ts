@@ -7,7 +7,7 @@ import { SqlError } from '../../sql-error.ts'
 import { isAging } from '../plan/aging.ts'
 import { planQuery } from '../plan/plan-query.ts'
 import type { Plan } from '../plan/plan.ts'
-import { type InputStart, type NextQuery, type QueryConfig, storedTablesOf, storedTextOf } from '../query-config.ts'
+import { type InputStart, type NextQuery, type QueryConfig, tablesByTopic, queryTextOf } from '../query-config.ts'
 import { horizonOf } from '../run/checkpoint.ts'
 import { replacedText } from '../run/input-errors.ts'
 import { dependenceOf, type InputFacts, isInterrupted, lossesOf, startOf } from './loss.ts'
@@ -44,7 +44,7 @@ export interface Change {
 }
 
 export const planStored = (database: Database, config: Definition): Promise<Plan> =>
-  planQuery(database, storedTextOf(config), storedTablesOf(config))
+  planQuery(database, queryTextOf(config), tablesByTopic(config))
 
 export const isReplayed = ({ kind }: Pick<QueryConfig, 'kind'>, plan: Plan, { input }: InputFacts): boolean =>
   kind === 'view' || feedsState(plan, input)
@@ -72,6 +72,7 @@ export async function planChange(
       : facts.partitions.some(({ cut }) => cut !== undefined))
   const hasSameState = oldPlan !== undefined && stateMeaningOf(oldPlan) === stateMeaningOf(plan)
   const keepsState =
+    old.migration === undefined &&
     oldPlan !== undefined &&
     (wanted.isWidened === true || hasSameState) &&
     !(wanted.fromLog && (isView || (config.hasState && !inputs.some(isInterrupted)))) &&
@@ -138,5 +139,5 @@ export function configAfter(
   { source, id, ...build }: Omit<NextQuery, 'config' | 'source'> & Pick<Change, 'source'> & { readonly id: string }
 ): QueryConfig {
   if (source === undefined) return { ...config, build: old.build, next: undefined }
-  return { ...old, next: { config: { ...config, build: id, next: undefined }, source, ...build } }
+  return { ...old, next: { config: { ...config, build: id, next: undefined, migration: undefined }, source, ...build } }
 }

@@ -1,7 +1,7 @@
 import { KafkaError } from '@gregor/client'
 import { isAging } from '../plan/aging.ts'
 import { planQuery } from '../plan/plan-query.ts'
-import { storedTablesOf, storedTextOf } from '../query-config.ts'
+import { tablesByTopic, queryTextOf } from '../query-config.ts'
 import { horizonOf } from '../run/checkpoint.ts'
 import { recordsSelect } from '../run/output-rows.ts'
 import { restore } from '../run/restore.ts'
@@ -18,7 +18,7 @@ export async function buildFromState(building: Building): Promise<Built | undefi
   const checkpoint = await building.servedCheckpoint()
   if (checkpoint === undefined || checkpoint.build !== served.build) return undefined
   try {
-    const plan = await planQuery(database, { ...storedTextOf(job.config), emitsAll: true }, storedTablesOf(job.config))
+    const plan = await planQuery(database, { ...queryTextOf(job.config), emitsAll: true }, tablesByTopic(job.config))
     // The rows of forgotten windows exist only in the view's topic.
     if (plan.state.some(isAging) && horizonOf(checkpoint).timeMs !== null) return undefined
     const select = 'SELECT NULL::VARCHAR, NULL::VARCHAR, NULL, NULL LIMIT 0'

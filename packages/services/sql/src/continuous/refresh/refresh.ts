@@ -12,7 +12,7 @@ import { readView } from '../compare/held-records.ts'
 import type { Reach } from '../compare/reach.ts'
 import { selectRows } from '../compare/select-rows.ts'
 import type { Plan } from '../plan/plan.ts'
-import { storedTablesOf } from '../query-config.ts'
+import { tablesByTopic } from '../query-config.ts'
 import type { Checkpoint } from '../run/checkpoint.ts'
 import { RebuildNeeded } from '../run/input-errors.ts'
 import { recordBytesMaxOf } from '../run/record-size.ts'
@@ -74,7 +74,7 @@ async function compute(
 ): Promise<number> {
   const { config } = context.job
   const { select } = config
-  const definition = { select, tables: storedTablesOf(config), output: run.plan.output }
+  const definition = { select, tables: tablesByTopic(config), output: run.plan.output }
   const { report, widerTables } = await selectRows(context, engine, {
     ...run,
     ...definition,

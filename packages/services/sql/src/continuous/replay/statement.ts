@@ -7,6 +7,7 @@ import { rejectedTopicOf } from '../query-config.ts'
 import { LossRefused } from '../rebuild/loss.ts'
 import { awaitBuild, requestRebuild } from '../rebuild/request.ts'
 import type { Done } from '../statements/create.ts'
+import { findQuery } from '../upgrade/upgraded.ts'
 import type { Ledger } from './ledger.ts'
 
 const POLL_MS = 200
@@ -67,7 +68,7 @@ export async function replayRejected(context: ChildContext, database: Database, 
 
 /** Returns the number of records that the rebuilt view rejects. */
 async function rebuild(context: ChildContext, database: Database, name: string): Promise<number> {
-  const job = (await askBroker(context, 'sql.query', { name }))?.job
+  const job = (await findQuery(context, database, name))?.job
   if (job === undefined) throw changedMeanwhile(name)
   const id = await requestRebuild(context, database, job, { reason: 'Rejected records are replayed.', fromLog: true })
   if (id !== undefined && !(await awaitBuild(context, name, id))) throw stillRunning(name)

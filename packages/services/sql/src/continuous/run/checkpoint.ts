@@ -33,6 +33,8 @@ export interface Checkpoint extends Ledger {
   /** What the job's status shows while the task is not running. */
   readonly figures?: TaskReport['details']
   readonly state: readonly (TableLayout & { readonly rows: number })[]
+  /** The rows of the optional table. It is not in `state`, because release 0.3.0 requires exactly its own tables there. */
+  readonly optionalRows?: number | undefined
 }
 
 export interface TableLayout {
@@ -56,11 +58,23 @@ export function parseCheckpoint(text: string): Checkpoint {
 
 export function hasLayout(checkpoint: Checkpoint, state: readonly StateTable[]): boolean {
   const saved = checkpoint.state.map(({ name, types, key }) => ({ name, types, key }))
-  return (
-    JSON.stringify(saved) ===
-    JSON.stringify(state.filter((table, index) => !table.isOptional || index < saved.length).map(layoutOf))
-  )
+  return JSON.stringify(saved) === JSON.stringify(state.filter(({ isOptional }) => !isOptional).map(layoutOf))
 }
+
+/** Returns the part of a checkpoint that describes tables with these numbers of rows. */
+export const savedState = (
+  state: readonly StateTable[],
+  rows: readonly (number | undefined)[]
+): Pick<Checkpoint, 'state' | 'optionalRows'> => ({
+  state: state.flatMap((table, index) => (table.isOptional ? [] : { ...layoutOf(table), rows: rows[index] ?? 0 })),
+  optionalRows: rows[state.findIndex(({ isOptional }) => isOptional)]
+})
+
+/** The number of rows of each table. That of the optional table may be unknown. */
+export const savedRows = ({ state, optionalRows }: Checkpoint): (number | undefined)[] => [
+  ...state.map(({ rows }) => rows),
+  optionalRows
+]
 
 /** Release 0.3.0 saved no horizon, and deleted the state of each window that the watermark had passed. */
 export const horizonOf = (checkpoint: Checkpoint | undefined): Horizon =>

@@ -5,7 +5,7 @@ import type { Plan } from '../plan/plan.ts'
 import { DEFAULT_IDLE_MS, DEFAULT_LATENESS_MS, type QueryConfig } from '../query-config.ts'
 import { counting, type Ledger, ledgerOf } from '../replay/ledger.ts'
 import type { ReplayHost } from '../replay/replayer.ts'
-import { type Checkpoint, finiteOrNull, horizonOf, layoutOf } from './checkpoint.ts'
+import { type Checkpoint, finiteOrNull, horizonOf, savedState } from './checkpoint.ts'
 import type { StepSink } from './committer.ts'
 import type { InputReader, ReaderGuard, ReaderOptions } from './input-reader.ts'
 import { Forgetter } from './forgetter.ts'
@@ -206,7 +206,7 @@ export class CommitLoop {
       ...(plan.state.some(isAging) && { horizon: this.#forgetter.horizon }),
       ...ledgerOf(this.#ledger),
       figures: this.#status.save(),
-      state: plan.state.map((table, index) => ({ ...layoutOf(table), rows: this.#state.rows[index]! }))
+      ...savedState(plan.state, this.#state.rows)
     }
     await committer.commit(changes, checkpoint)
     this.#checkpoint = checkpoint

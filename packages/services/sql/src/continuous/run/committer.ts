@@ -22,6 +22,10 @@ export interface CommitterOptions {
   readonly timeoutMs?: number | undefined
 }
 
+interface StateRecords {
+  forEach(visit: (record: Pick<NewRecord, 'key' | 'value'>) => void): void
+}
+
 /** Writes results, state and offsets in Kafka transactions. After any failure, the task must start again. */
 export class Committer {
   /** The offset after the last record that this task wrote to the state topic. */
@@ -51,7 +55,11 @@ export class Committer {
   }
 
   /** Starts writing the results of a step. Returns the cause of each rejected record. */
-  async write({ rows, rejections, failedRows = [] }: Progress): Promise<string[]> {
+  async write({
+    rows,
+    rejections,
+    failedRows = []
+  }: Pick<Progress, 'rows' | 'rejections' | 'failedRows'>): Promise<string[]> {
     if (rows.count + rejections.length + failedRows.length === 0) return []
     const { clock } = this.#context
     this.#begin()
@@ -95,7 +103,7 @@ export class Committer {
     return Math.max(end, this.stateOffset)
   }
 
-  writeState(state: PackedRows): Promise<void> {
+  writeState(state: StateRecords): Promise<void> {
     this.#appendState(state)
     return this.#producer.ready()
   }
@@ -119,7 +127,7 @@ export class Committer {
     this.#isOpen = false
   }
 
-  #appendState(state: PackedRows): void {
+  #appendState(state: StateRecords): void {
     const { clock, stateTopic } = this.#context
     const timestamp = clock.wallMs()
     this.#begin()

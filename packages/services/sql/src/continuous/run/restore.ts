@@ -6,7 +6,7 @@ import { RecordLoader } from '../../tables/loader.ts'
 import { metadataColumns } from '../../tables/table.ts'
 import { diskTableOf, isAging } from '../plan/aging.ts'
 import type { StateTable } from '../plan/plan.ts'
-import { type Checkpoint, checkpointKey, hasLayout, parseCheckpoint } from './checkpoint.ts'
+import { type Checkpoint, checkpointKey, hasLayout, parseCheckpoint, savedRows } from './checkpoint.ts'
 import { RebuildNeeded } from './input-errors.ts'
 import { bringingBack } from './disk-tables.ts'
 import { type CacheNote, clearState, loadCache } from './state-cache.ts'
@@ -121,7 +121,8 @@ async function hasRowsOf(
   for (const [index, table] of state.entries()) {
     const counts = placesOf(table).map((place) => `(SELECT count(*) FROM ${place})`)
     const [rows] = (await database.rows<[bigint]>(`SELECT ${counts.join(' + ')}`))[0]!
-    if (Number(rows) !== (checkpoint?.state[index]?.rows ?? 0)) return false
+    const saved = checkpoint === undefined ? 0 : savedRows(checkpoint)[index]
+    if (saved !== undefined && Number(rows) !== saved) return false
   }
   return true
 }

@@ -3,6 +3,7 @@ import type { TaskContext } from '@gregor/jobs'
 import type { AppendableDatabase } from '../../engine/database.ts'
 import type { QueryEngine } from '../../query/engine.ts'
 import type { QueryLimits } from '../../query/limits.ts'
+import { SqlError } from '../../sql-error.ts'
 import { type QueryConfig, rejectedTopicOf } from '../query-config.ts'
 import { planStored } from '../rebuild/change.ts'
 import { refreshRegularly } from '../refresh/refresh-loop.ts'
@@ -65,6 +66,7 @@ export async function serve(
   const { job, task, stateTopic: topic, clock } = context
   const { name, config } = job
   const { committer, openDatabase } = parts
+  if (config.migration !== undefined) throw new SqlError('unavailable', config.migration.reason)
   const last = await lastCheckpoint(context, { topic, task })
   if (last === undefined ? config.kind === 'view' && (await hasRecords(context)) : last.build !== config.build)
     throw new RebuildNeeded("The query's state does not belong to its definition.", { fromLog: true })

@@ -1,10 +1,12 @@
 import type { AppendableDatabase } from '../../engine/database.ts'
 import { SqlError } from '../../sql-error.ts'
 import { askBroker, type StoredQuery } from '../calls.ts'
-import { rejectedTopicOf } from '../query-config.ts'
+import { currentFormat, rejectedTopicOf } from '../query-config.ts'
 import { buildBeside } from '../rebuild/beside.ts'
 import { servedConfig } from '../rebuild/served-config.ts'
 import { requestRebuild } from '../rebuild/request.ts'
+import { requestMigration } from '../upgrade/migrate.ts'
+import { upgradedContext } from '../upgrade/task.ts'
 import { checkDeclarations } from './check-declarations.ts'
 import { Committer } from './committer.ts'
 import { failureText } from './failure-text.ts'
@@ -19,7 +21,8 @@ const RESTART_MS_MAX = 30_000
 /** Runs one task of a continuous query until the context stops. */
 export async function runQueryTask(context: QueryContext, databases: Omit<TaskParts, 'committer'>): Promise<void> {
   const { name, config } = context.job
-  if (config.version > 3) throw new Error('The query was created by a newer version of Gregor. Upgrade this broker.')
+  if (config.version > currentFormat.version)
+    throw new Error('The query was created by a newer version of Gregor. Upgrade this broker.')
   try {
     const writesWholeResult = config.next !== undefined || config.options.refreshMs !== undefined
     const committer = new Committer(context, {
@@ -27,12 +30,21 @@ export async function runQueryTask(context: QueryContext, databases: Omit<TaskPa
       timeoutMs: writesWholeResult ? (await askBroker(context, 'sql.timeLimits', null)).transactionMsMax : undefined
     })
     await Promise.all([committer.fence(), context.createStateTopic()])
-    await checkDeclarations(context, config.next?.config ?? config)
-    await (config.next === undefined ? serveOrRepair : replace)(context, { committer, ...databases })
+    const parts = { committer, ...databases }
+    await run(await upgradedContext(context, parts), parts)
     await context.pause(RESTART_MS_MAX)
   } catch (error) {
     if (error !== context.stopping.reason) throw new Error(failureText(error, context.stateTopic), { cause: error })
   }
+}
+
+async function run(context: QueryContext, parts: TaskParts): Promise<void> {
+  const { config } = context.job
+  await checkDeclarations(context, config.next?.config ?? config)
+  if (config.next !== undefined) return replace(context, parts)
+  if (config.migration === undefined) return serveOrRepair(context, parts)
+  const database = await parts.openDatabase('build')
+  await requestMigration(context, database).finally(() => database.close())
 }
 
 /** Builds the next definition, unless an earlier task has already switched to it, and then stores it as the job's. */

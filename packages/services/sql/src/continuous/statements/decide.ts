@@ -12,6 +12,7 @@ import { recordsSelect } from '../run/output-rows.ts'
 import { StateTables } from '../run/state-tables.ts'
 import { Stepper } from '../run/stepper.ts'
 import { tablesOf } from '../tables-of.ts'
+import { findQuery } from '../upgrade/upgraded.ts'
 import { checkOptions, checkTaskCount } from './check-options.ts'
 import { renamedColumns, renamedFields } from './column-warnings.ts'
 import { checkExistingTopics, weakerTopics } from './output-topics.ts'
@@ -39,7 +40,7 @@ export async function decide(
   statement: CreateStatement
 ): Promise<Decision> {
   const { name, kind, select, options } = statement
-  const found = await askBroker(context, 'sql.query', { name })
+  const found = await findQuery(context, database, name)
   const previous = found?.job ?? null
   if (previous !== null) {
     if (statement.ifExists === 'keep') {

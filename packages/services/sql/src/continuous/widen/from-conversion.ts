@@ -1,4 +1,4 @@
-import { layoutOf } from '../run/checkpoint.ts'
+import { savedRows, savedState } from '../run/checkpoint.ts'
 import type { Building, Built } from '../rebuild/build.ts'
 import { planStored } from '../rebuild/change.ts'
 import { HeldRows } from '../rebuild/held-rows.ts'
@@ -27,6 +27,10 @@ export async function buildByConversion(building: Building): Promise<Built | und
     if (rows === undefined) return undefined
     await state.addAll(`SELECT ${keyText(conversion.to, 's')}, ${valueText(conversion.to, 's')} FROM (${rows}) s`)
   }
-  const layouts = after.state.map((table, index) => ({ ...layoutOf(table), rows: checkpoint.state[index]?.rows ?? 0 }))
-  return { checkpoint: { ...checkpoint, state: layouts }, rows: undefined, state, rejected: [] }
+  return {
+    checkpoint: { ...checkpoint, ...savedState(after.state, savedRows(checkpoint)) },
+    rows: undefined,
+    state,
+    rejected: []
+  }
 }

@@ -5,7 +5,7 @@ import { SqlError } from '../../sql-error.ts'
 import type { TableDefinition } from '../../tables/table.ts'
 import { planQuery } from '../plan/plan-query.ts'
 import type { Plan, QueryText } from '../plan/plan.ts'
-import { type QueryConfig, storedTablesOf, storedTextOf } from '../query-config.ts'
+import { type QueryConfig, tablesByTopic, queryTextOf } from '../query-config.ts'
 import { planStored } from '../rebuild/change.ts'
 import type { Checkpoint } from '../run/checkpoint.ts'
 import { registeredSchema } from '../statements/value-schema.ts'
@@ -39,7 +39,7 @@ export async function planWith(
   if (changed.length === 0) return { config: old, plan: await planStored(database, old) }
   const described = new Map([...old.tables, ...changed].map((table) => [table.topic, table]))
   const tables = [...(await fitTables(database, old.select, described)).values()]
-  const plan = await planWider(database, storedTextOf(old), storedTablesOf({ ...old, tables }))
+  const plan = await planWider(database, queryTextOf(old), tablesByTopic({ ...old, tables }))
   return { config: { ...old, tables, hasState: plan.state.length > 0 }, plan }
 }
 

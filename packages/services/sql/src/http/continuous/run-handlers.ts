@@ -36,6 +36,10 @@ export function runHandlers(node: HttpNode, caller: Caller): OutcomeHandlers {
     },
     'sql.registerSchema': async ({ subject, ...schema }) =>
       (await registryOf(node).register(caller, subject, schema)).id,
+    async 'sql.raiseLevel'({ level }) {
+      await jobsOf(node).raiseLevel(level, 'This query')
+      return null
+    },
     async 'sql.amend'({ config, ...job }) {
       await jobsOf(node).raiseLevel(currentFormat.level, 'Rebuilding a query')
       await jobsOf(node).amend(caller, job, config)

@@ -35,10 +35,6 @@ export function statementHandlers(node: HttpNode, caller: Caller): OutcomeHandle
       await checkCycles(node, name, topics)
       return null
     },
-    async 'sql.raiseLevel'({ level }) {
-      await jobsOf(node).raiseLevel(level, 'This query')
-      return null
-    },
     async 'sql.safety'({ topics }) {
       for (const topic of topics) caller.require(permissions.topic.describe, topic)
       return { topics: topics.map((topic) => safetyOf(node, topic)), defaults: safetyOf(node, '') }

@@ -17,16 +17,8 @@ export class Analyzer {
   readonly labels = new Map<Id, string>()
   /** The first construct whose result may differ when it is evaluated again, such as `now()`. */
   volatile: { readonly name: string; readonly position: number | undefined } | undefined
-  /** Whether the UTC offset is ignored when a window's time is given as text. */
-  readonly ignoresUtcOffsets: boolean
 
-  constructor(
-    db: Database,
-    tables: ReadonlyMap<string, TableDefinition>,
-    functions: FunctionKinds,
-    { ignoresUtcOffsets = false } = {}
-  ) {
-    this.ignoresUtcOffsets = ignoresUtcOffsets
+  constructor(db: Database, tables: ReadonlyMap<string, TableDefinition>, functions: FunctionKinds) {
     this.db = db
     this.tables = tables
     this.functions = functions

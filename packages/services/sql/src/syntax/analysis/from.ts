@@ -98,8 +98,7 @@ async function analyzeWindows(analyzer: Analyzer, call: TableFunction, subquerie
     const message = `The time argument of ${spec.kind}() has the type ${type}. Convert it to a TIMESTAMP, for example with epoch_ms(${analyzer.readable(written)}).`
     throw new SqlError('invalid', message, time.query_location)
   }
-  const appliesOffset = type === 'VARCHAR' && !analyzer.ignoresUtcOffsets
-  const timestamp = appliesOffset ? timestampOfText(written) : asTimestamp(written, type)
+  const timestamp = type === 'VARCHAR' ? timestampOfText(written) : asTimestamp(written, type)
   let [input, timeId] = await analyzer.withColumn(source.relation, timestamp)
   const keyIds: Id[] = []
   for (const sql of keySql) [input, keyIds[keyIds.length]] = await analyzer.withColumn(input, sql)

@@ -132,10 +132,9 @@ async function windowTime(
     markEventTime(time, 'a window over a subquery')
     return bare(time.sql)
   }
-  const appliesOffset = isText && !context.ignoresUtcOffsets
-  const column = input.source.computeTime(appliesOffset ? windowTimestamp(bare(time.sql)) : bare(time.sql))
+  const column = input.source.computeTime(isText ? windowTimestamp(bare(time.sql)) : bare(time.sql))
   const written = await sqlOfExpression(context.db, node)
-  const expression = appliesOffset ? timestampOfText(written) : `CAST(${written} AS TIMESTAMP)`
+  const expression = isText ? timestampOfText(written) : `CAST(${written} AS TIMESTAMP)`
   input.source.setEventTime({ column, expression })
   return column
 }

@@ -79,8 +79,6 @@ export interface Context {
   readonly keyColumns: ReadonlyMap<string, readonly string[]>
   readonly kind: 'stream' | 'view'
   readonly retentionMs: number | undefined
-  /** Set for a stored query of version 1, whose windows ignore the UTC offset in a text time. */
-  readonly ignoresUtcOffsets: boolean
   /** If this is undefined, `is_new` is not carried. */
   readonly progress: Progress | undefined
   readonly commonTables: readonly CommonTable[]

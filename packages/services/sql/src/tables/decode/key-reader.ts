@@ -12,14 +12,12 @@ import { StringVector, Vector } from './vector.ts'
 export class KeyReader {
   /** By the names of the columns. A column that is not decoded has no vector. */
   readonly vectors: Readonly<Record<string, Vector | undefined>>
-  readonly #table: TableDefinition
   readonly #texts: StringVector | undefined
   readonly #isEscaped: Vector | undefined
   readonly #typed: TypedKeys | undefined
 
   constructor(table: TableDefinition, isDecoded: (column: string) => boolean) {
     const { keyType = 'VARCHAR' } = table
-    this.#table = table
     this.#texts = isDecoded('_key') ? new StringVector() : undefined
     this.#isEscaped = isDecoded(escapedKeyColumn.name) ? new Vector(1) : undefined
     this.#typed = keyType !== 'VARCHAR' && isDecoded(keyColumnOf(table)) ? new TypedKeys(keyType) : undefined
@@ -50,7 +48,7 @@ export class KeyReader {
   #setJson(texts: StringVector, row: number, json: Buffer): void {
     const isQuoted = json.length > 1 && json[0] === QUOTE && json.at(-1) === QUOTE
     if (isQuoted && !json.includes(BACKSLASH)) return void setPrintable(texts, row, json, 1, json.length - 1)
-    const text = isQuoted && this.#table.keepsKeyEscapes !== true ? stringIn(json) : undefined
+    const text = isQuoted ? stringIn(json) : undefined
     if (text === undefined) setPrintable(texts, row, json, 0, json.length)
     else texts.setText(row, text)
   }

@@ -16,7 +16,6 @@ import { type Chunk, CHUNK_ROWS_MAX } from '../../engine/chunk.ts'
 import type { Findings } from '../inferred/findings.ts'
 import type { TableDefinition } from '../table.ts'
 import { ChangeReader } from './change-reader.ts'
-import { earlierJsonOf } from './earlier-json.ts'
 import { HeadersVector } from './headers-vector.ts'
 import { KeyReader } from './key-reader.ts'
 import { setPrintable } from './printable.ts'
@@ -90,7 +89,7 @@ export class RecordDecoder {
     this.#changes = table.envelope && new ChangeReader(table)
     this.#guard = reads && new SchemaGuard(table, knownSchemas, reads)
     this.#keys = new KeyReader(table, has)
-    this.#codecs = codecCacheOf(context, table.isBare)
+    this.#codecs = codecCacheOf(context)
     this.#subjects = {
       key: table.hasKeySchema && has('_key') ? `${table.topic}-key` : undefined,
       value: parsesValues ? `${table.topic}-value` : undefined
@@ -150,8 +149,7 @@ export class RecordDecoder {
   ): Promise<void> | undefined {
     const { _error: errors } = this.#metadata
     const { _partition: partitions, _offset: offsets, _timestamp: timestamps, _headers: headers } = this.#metadata
-    const { isBare, schemas } = this.#options.table
-    const print = isBare ? earlierJsonOf : limitedJsonOf
+    const { schemas } = this.#options.table
     const needsJson = schemas !== 'registry' || this.#changes !== undefined || this.#options.columns.includes('_value')
     const isAppendTime = hasLogAppendTime(header.attributes)
     for (; range.index < records.length && !this.#isFull(); range.index++) {
@@ -162,8 +160,8 @@ export class RecordDecoder {
       if (openedKey?.kind === 'unloaded') return this.#codecs.load(openedKey.tag, this.#subjects.key)
       const opened = this.#open('value', bytes, record)
       if (opened?.kind === 'unloaded') return this.#codecs.load(opened.tag, this.#subjects.value)
-      const key = openedKey && decode(openedKey, print)
-      const value = opened && decode(opened, needsJson ? print : undefined)
+      const key = openedKey && decode(openedKey, limitedJsonOf)
+      const value = opened && decode(opened, needsJson ? limitedJsonOf : undefined)
       const row = this.#rows++
       this.#bytes += record.end - record.start + (value?.ok ? (value.value.json?.length ?? 0) : 0)
       partitions?.setInteger(row, range.partition)

@@ -13,7 +13,6 @@ import { parseType, type SqlType } from '../../engine/types.ts'
 import { absent, isPayloadRow, schemaOfColumn, withSchemaMember } from '../column-schema.ts'
 import { forMessage, type Reads, type TableDefinition } from '../table.ts'
 import { wrongType } from './column-reader.ts'
-import { writtenJsonOf } from './earlier-json.ts'
 
 /** Converts values from the schemas that they were written with to the row of a table. */
 export class RowResolver {
@@ -72,13 +71,14 @@ export class RowResolver {
   }
 
   #compile(writer: Schema): (value: Value) => Value {
-    const { isBare, schemas } = this.#table
+    const { fields, schemas } = this.#table
+    const dropsNanos = fields?.some(({ guess }) => guess === 'drops-nanos') === true
     return resolver(writer, readerOf(forMessage(this.#table, writer.name)), {
-      // Release 0.3.0 read the same times as microseconds. Any other time that would lose digits is a bad record.
+      // The schema does not tell whether these times have nanoseconds. Any other time that would lose digits is a bad record.
       truncatesTimes: ({ type, name }) =>
-        isBare === true || type === 'struct' || (type === 'string' && (schemas === 'connect' || name === undefined)),
+        dropsNanos || type === 'struct' || (type === 'string' && (schemas === 'connect' || name === undefined)),
       roundsFloats: true,
-      jsonOf: isBare ? writtenJsonOf : limitedJsonOf,
+      jsonOf: limitedJsonOf,
       onMismatch: ({ path, reader, json }) => this.#report(path, json, reader)
     })
   }

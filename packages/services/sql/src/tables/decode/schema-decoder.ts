@@ -20,13 +20,13 @@ const FAILED_LOOKUPS_MAX = 1000
 export const schemaHeaderNames = { key: Buffer.from(schemaHeaders.key), value: Buffer.from(schemaHeaders.value) }
 
 /** Returns a cache whose scope is the subject. */
-export const codecCacheOf = (context: Pick<ChildContext, 'call'>, isBare = false): CodecCache<PayloadCodec> =>
+export const codecCacheOf = (context: Pick<ChildContext, 'call'>): CodecCache<PayloadCodec> =>
   new CodecCache(
     async (tag, subject) => {
       const source = await ask(context, 'sql.schema', { tag, subject })
       if (!source.ok) return source
       const { compileCodec } = await import('@gregor/schemas/engine')
-      const codec = compileCodec(source.value, { dialect: isBare ? 'bare' : undefined })
+      const codec = compileCodec(source.value)
       return codec.ok ? codec : err(codec.error.message)
     },
     { failuresMax: FAILED_LOOKUPS_MAX }

@@ -64,6 +64,7 @@ export function mergeAggregates(plan: PlanBuilder, input: Stage, merging: Mergin
     aging
   )
   const fresh = plan.table(partials.join(' UNION ALL BY NAME '))
+  state.arrivesIn(fresh)
   const before = state.read(fresh, groups)
   const after = plan.table(
     `SELECT ${[...key.items, ...parts.map(({ id, merge }) => `${merge} AS ${id}`)].join(', ')}, count(*) AS __count

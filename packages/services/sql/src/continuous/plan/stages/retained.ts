@@ -54,6 +54,7 @@ export function storeRows(
 function addRows(plan: PlanBuilder, state: State, rows: string, later: readonly string[]): string {
   const [rowId, ...columns] = state.columns
   const arrivals = plan.table(`SELECT ${[`uuid() AS ${rowId}`, ...columns].join(', ')} FROM ${rows}`)
+  state.arrivesIn(arrivals)
   plan.check(arrivals, columns, later)
   state.insert(arrivals)
   return arrivals

@@ -1,0 +1,102 @@
+import { isAging } from '../plan/aging.ts'
+import { planQuery } from '../plan/plan-query.ts'
+import type { Plan } from '../plan/plan.ts'
+import { queryTextOf, tablesByTopic } from '../query-config.ts'
+import type { Building, Built } from '../rebuild/build.ts'
+import { planStored } from '../rebuild/change.ts'
+import { HeldRows } from '../rebuild/held-rows.ts'
+import { type Checkpoint, hasLayout, horizonOf, savedState } from '../run/checkpoint.ts'
+import type { Committer } from '../run/committer.ts'
+import { Forgetter } from '../run/forgetter.ts'
+import { recordsSelect } from '../run/output-rows.ts'
+import { recordBytesMaxOf } from '../run/record-size.ts'
+import { restore } from '../run/restore.ts'
+import { keyText, valueText } from '../run/state-format.ts'
+import { Stepper } from '../run/stepper.ts'
+import { isCarried, type Move } from './mapping.ts'
+import { requireMoves } from './migrate.ts'
+
+const YEAR_1_MS = Date.parse('0001-01-01T00:00:00Z')
+
+const savedTableOf = ({ from }: Move): string => `saved_${from.name}`
+
+/**
+ * Moves the state of release 0.3.0 into today's tables, for a query whose input is no longer whole. `loss` says what is
+ * missing. A view's rows that follow from the move are written in the transaction of the switch.
+ */
+export async function buildFromEarlierState(building: Building, committer: Committer, loss: Error): Promise<Built> {
+  const { context, database, served } = building
+  const { job, task, stateTopic: topic } = context
+  const { name, config } = job
+  const checkpoint = await building.servedCheckpoint()
+  const usual = await planStored(database, config)
+  const moves = requireMoves({ ...config, migration: served.migration }, usual, checkpoint, loss)
+  await restore(context, database, { topic, task, state: moves.map(({ from }) => from), onProgress() {} })
+  for (const move of moves) await database.run(`ALTER TABLE ${move.from.name} RENAME TO ${savedTableOf(move)}`)
+
+  const emitsAll = config.kind === 'view' && hasAllRows(usual, checkpoint!)
+  const plan = withReplays(
+    await planQuery(database, { ...queryTextOf(config), emitsAll }, tablesByTopic(config)),
+    moves
+  )
+  const rowBytesMax = await recordBytesMaxOf(context, name)
+  const stepper = new Stepper(context, database, { plan, select: recordsSelect(plan, config.kind), rowBytesMax })
+  await stepper.createTables()
+  for (const move of moves.filter(({ to, isReplayed }) => to !== undefined && !isReplayed)) {
+    const { from, to } = move
+    const rowId = from.columns.length < to!.columns.length ? `, uuid() AS ${to!.key[0]}` : ''
+    await database.run(`INSERT INTO ${to!.name} BY NAME SELECT *${rowId} FROM ${savedTableOf(move)}`)
+  }
+  const rows = emitsAll ? await HeldRows.create(database, 'built_rows') : undefined
+  if (config.kind === 'view') {
+    const watermarkMs = checkpoint!.watermarkMs ?? -Infinity
+    await new Forgetter(context, database, { plan, horizon: horizonOf(checkpoint), retentionMs: undefined }).apply()
+    const outcome = await stepper.run([], watermarkMs, () => watermarkMs)
+    await (rows ? rows.add(outcome.rows) : committer.write({ rows: outcome.rows, rejections: [] }))
+    await rows?.fold()
+  }
+
+  const state = await HeldRows.create(database, 'built_state')
+  const counts: number[] = []
+  for (const table of plan.state) {
+    await state.addAll(`SELECT ${keyText(table, 's')}, ${valueText(table, 's')} FROM ${table.name} s`)
+    counts.push(Number((await database.rows<[bigint]>(`SELECT count(*) FROM ${table.name}`))[0]![0]))
+  }
+  // Rows that 0.3.0 joined without an aggregate exist only in the view's topic, like those of forgotten windows.
+  const horizon = {
+    timeMs: checkpoint!.watermarkMs ?? (lacksJoinedRows(plan, checkpoint!) ? YEAR_1_MS : null),
+    marks: []
+  }
+  return {
+    checkpoint: { ...checkpoint!, horizon, ...savedState(plan.state, counts) },
+    rows: rows?.table,
+    state,
+    rejected: []
+  }
+}
+
+/** If so, the view is compared with its state, which replaces the records whose keys have changed. */
+const hasAllRows = ({ state, output }: Plan, checkpoint: Checkpoint): boolean =>
+  output.isUpdating === true && hasLayout(checkpoint, state) && !state.some(isAging)
+
+const lacksJoinedRows = ({ state }: Plan, checkpoint: Checkpoint): boolean =>
+  !hasLayout(checkpoint, state) && !state.some(isCarried)
+
+/** Adds the saved rows to the new rows of a step, right after the statement that collects those. */
+function withReplays(plan: Plan, moves: readonly Move[]): Plan {
+  const replaying = (step: readonly string[]): string[] =>
+    step.flatMap((sql) => [
+      sql,
+      ...moves
+        .filter(({ to, isReplayed }) => isReplayed && sql.startsWith(`CREATE OR REPLACE TEMP TABLE ${to!.arrivals} AS`))
+        .map((move) => `INSERT INTO ${move.to!.arrivals} BY NAME FROM ${savedTableOf(move)}`)
+    ])
+  const step = replaying(plan.step)
+  if (step.length - plan.step.length !== moves.filter(({ isReplayed }) => isReplayed).length)
+    throw new Error('The plan has no place for the rows that release 0.3.0 was holding back.')
+  return {
+    ...plan,
+    step,
+    ...(plan.failures && { failures: { ...plan.failures, step: replaying(plan.failures.step) } })
+  }
+}

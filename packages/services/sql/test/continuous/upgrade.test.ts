@@ -1,0 +1,107 @@
+import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { ok } from '@gregor/base'
+import { framePayload } from '@gregor/data'
+import type { ChildContext } from '@gregor/runtime/child'
+import type { SchemaSource } from '@gregor/schemas'
+import { compileCodec } from '@gregor/schemas/engine'
+import { planQuery } from '../../src/continuous/plan/plan-query.ts'
+import { savedState } from '../../src/continuous/run/checkpoint.ts'
+import { withInference } from '../../src/continuous/upgrade/inference.ts'
+import { migrationOf } from '../../src/continuous/upgrade/needs.ts'
+import { printsDifferently } from '../../src/continuous/upgrade/schemas.ts'
+import { upgradedTable } from '../../src/continuous/upgrade/tables.ts'
+import { DuckDatabase } from '../../src/io/duckdb.ts'
+import { table, tables } from '../plan/tables.ts'
+import { load, parsed } from '../tables/load.ts'
+
+let db: DuckDatabase
+beforeAll(async () => void (db = await DuckDatabase.open()))
+afterAll(() => db.close())
+
+const record = (fields: Record<string, unknown>): SchemaSource => ({
+  type: 'AVRO',
+  text: JSON.stringify({
+    type: 'record',
+    name: 'R',
+    fields: Object.entries(fields).map(([name, type]) => ({ name, type }))
+  }),
+  references: []
+})
+const message = (fields: string): SchemaSource => ({
+  type: 'PROTOBUF',
+  text: `syntax = "proto3"; message M { ${fields} }`,
+  references: []
+})
+const debeziumTime = { type: 'long', 'connect.name': 'io.debezium.time.Timestamp' }
+
+/** Reads a record of the last schema with the columns that release 0.3.0 stored. */
+async function read(columns: Record<string, string>, schemas: readonly SchemaSource[], json: string) {
+  const call = async (method: string, input: unknown) =>
+    method === 'sql.schemas'
+      ? ok({ key: null, versions: schemas.flatMap((_, index) => [index + 1, `guid ${index}`]) })
+      : ok(ok(schemas[(input as { tag: { id: number } }).tag.id - 1]))
+  const reader = { select: 'FROM t', positions: [] }
+  const upgraded = await upgradedTable({ call } as unknown as ChildContext, table('t', columns)[1], reader)
+  const codec = compileCodec(schemas.at(-1)!)
+  const payload = codec.ok ? codec.value.encode(json) : codec
+  if (!payload.ok) throw new Error(payload.error.message)
+  const value = framePayload(schemas.length, payload.value)
+  return parsed(await load(db, upgraded.table, [value], { schemas }))
+}
+
+test('Avro columns keep their types, although a new query would get others', async () => {
+  const schema = record({ at: debeziumTime, exact: { type: 'long', logicalType: 'timestamp-nanos' } })
+  expect(await read({ at: 'BIGINT', exact: 'TIMESTAMP' }, [schema], '{"at":1000,"exact":1000000001}')).toEqual([
+    { at: 1000, exact: '1970-01-01T00:00:01Z', _error: null }
+  ])
+})
+
+test('a Protobuf column follows a field that was renamed before the upgrade', async () => {
+  const schemas = [message('int32 amount = 1;'), message('int32 cents = 1;')]
+  expect(await read({ amount: 'INTEGER' }, schemas, '{"cents":5}')).toEqual([{ amount: 5, _error: null }])
+})
+
+test('a schema that lost a column before the upgrade stops the query', async () => {
+  const schemas = [record({ id: 'int', amount: 'int' }), record({ id: 'int' })]
+  await expect(read({ id: 'INTEGER', amount: 'INTEGER' }, schemas, '{"id":1}')).rejects.toThrow('has no field amount')
+})
+
+test('only the logical types of Kafka Connect change the JSON text of a record', async () => {
+  const schemas = [
+    record({ id: 'long', at: { type: 'long', logicalType: 'timestamp-millis' } }),
+    message('int64 id = 1; string name = 2;'),
+    record({ at: ['null', debeziumTime] })
+  ]
+  expect(await Promise.all(schemas.map(printsDifferently))).toEqual([false, false, true])
+})
+
+test('sampled columns keep their types and become able to widen', () => {
+  const [, stored] = table('t', {
+    n: 'BIGINT',
+    x: 'DOUBLE',
+    at: 'TIMESTAMP',
+    any: 'JSON',
+    items: 'STRUCT("name" VARCHAR, "isNew" BOOLEAN)[]',
+    counts: 'MAP(VARCHAR, BIGINT)'
+  })
+  expect(withInference(stored)).toMatchObject({ columns: stored.columns, inferred: { profile: { kind: 'object' } } })
+})
+
+test.each([
+  ['SELECT g, sum(v) FROM a GROUP BY ALL', undefined],
+  ['SELECT g, sum(v) FROM c GROUP BY ALL', undefined],
+  ['SELECT window_start, count(DISTINCT v) FROM tumble(a, t, INTERVAL 1 HOUR) GROUP BY ALL', undefined],
+  ['SELECT tags, sum(v) FROM a GROUP BY ALL', 'the same key'],
+  ['SELECT _key, sum(v) FROM b GROUP BY ALL', 'the keys of b']
+])('with the same layout, the reason to migrate %s is %s', async (select, reason) => {
+  const plan = await planQuery(db, { kind: 'view', select }, tables)
+  const inputs = Array.from(tables.values(), (one) => ({ table: one, hasNewKeyText: one.topic === 'b' }))
+  const saved = {
+    version: 1,
+    partitions: [],
+    watermarkMs: null,
+    rejectedRecords: 0,
+    ...savedState(plan.state, [])
+  } as const
+  expect(migrationOf('view', plan, inputs, saved)?.reason).toEqual(reason && expect.stringContaining(reason))
+})
