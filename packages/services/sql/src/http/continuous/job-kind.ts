@@ -21,7 +21,10 @@ export const sqlJobKind: JobKind = {
   status: {
     // The last transaction of a task that has just ended may still be completing, so this waits for its outcome.
     saved: async (node, job) => (await checkpointsOf(node, job, {})).map(lastingDetails),
-    limits: ({ config }) => ({ stateBytesMax: config.values['sql.state.max.bytes'] })
+    limits: ({ config }) => ({
+      stateBytesMax: config.values['sql.state.max.bytes'],
+      stateDiskBytesMax: config.values['sql.state.disk.max.bytes']
+    })
   },
   stateSettings: (node, { name, config }) => stateSettings(node, name, config as QueryConfig),
   // A statement sets this up itself, but release 0.3.0 did not, and a tool may replace all configs of a topic.
