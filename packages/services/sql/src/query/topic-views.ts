@@ -7,9 +7,9 @@ import type { TopicRef } from '../syntax/topic-refs.ts'
 import { hiddenColumnsOf } from '../tables/change-events.ts'
 import { snapshotTopic, type TopicSnapshot } from '../tables/describe.ts'
 import { tableAs } from '../tables/latest.ts'
+import type { PartitionRange } from '../tables/sample.ts'
 import { metadataColumns, type TableDefinition, visibleMetadataOf } from '../tables/table.ts'
 import { type QueryEngine, SCAN_FUNCTION, type ScanSource } from './engine.ts'
-import type { Guesses } from './guesses.ts'
 import { createCounter, lastRowsOf, unknownValuesWarning } from './last-rows.ts'
 import { narrowRanges, type ScanOptions, scanTopic } from './topic-scan.ts'
 
@@ -92,7 +92,9 @@ export async function warnOfUnknownValues(
 export interface ScanParts extends Pick<ScanOptions, 'context' | 'limits' | 'report' | 'isInOrder'> {
   readonly snapshots: ReadonlyMap<string, TopicSnapshot>
   /** Without this, inferred columns are not checked. */
-  readonly guesses?: Pick<Guesses, 'scanner'>
+  readonly guesses?: {
+    scanner(view: TopicView, options: ScanOptions, ranges: readonly PartitionRange[]): ScanSource['open']
+  }
 }
 
 /** Replaces the empty tables with scans of their topics. If `select` is given, its filters narrow the scans. */

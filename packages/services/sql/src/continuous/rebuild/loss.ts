@@ -40,7 +40,7 @@ export interface InputFacts {
   readonly partitions: readonly PartitionFacts[]
 }
 
-export const isRecreated = ({ fresh, earlier }: InputFacts): boolean =>
+const isRecreated = ({ fresh, earlier }: InputFacts): boolean =>
   earlier !== undefined && earlier.topicId !== fresh.topicId
 
 /** Whether the query cannot simply read on from its position. */

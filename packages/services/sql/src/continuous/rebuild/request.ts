@@ -1,9 +1,9 @@
 import type { ChildContext } from '@gregor/runtime/child'
 import type { Database } from '../../engine/database.ts'
 import { SqlError } from '../../sql-error.ts'
-import type { TableDefinition } from '../../tables/table.ts'
 import { askBroker, type StoredQuery } from '../calls.ts'
 import type { QueryConfig } from '../query-config.ts'
+import type { RebuildRequest } from '../run/input-errors.ts'
 import { currentOutput } from '../run/output-checks.ts'
 import { canWiden, outputFor, planWith } from '../widen/wider-query.ts'
 import { configAfter, planChange } from './change.ts'
@@ -12,18 +12,6 @@ import { LossRefused } from './loss.ts'
 const POLL_MS = 100
 /** Most builds end within this time, so the next statement of a script can use the new columns. */
 const WAIT_MS_MAX = 10_000
-
-export interface RebuildRequest {
-  /** A sentence that the job's status shows during the build. */
-  readonly reason: string
-  /** New definitions for some of the inputs. */
-  readonly tables?: readonly TableDefinition[] | undefined
-  /** Set if the state is wrong. Otherwise it is kept if it means the same with the new tables. */
-  readonly fromLog?: boolean | undefined
-  /** Set if a view's topic may lack rows. */
-  readonly rewritesRows?: boolean | undefined
-  readonly acceptsLoss?: boolean | undefined
-}
 
 /**
  * Makes a query compute its SELECT again, while its present result is served. Returns the id of the build, or undefined

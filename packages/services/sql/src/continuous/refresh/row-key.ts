@@ -51,13 +51,13 @@ export function derivedKey(
 }
 
 /** Returns the parts of an expression, without those of its subqueries and of the parts for which `isLeaf` holds. */
-function ownParts(root: Expression, isLeaf = (_: Expression): boolean => false): Expression[] {
+function ownParts(root: Expression, isLeaf?: (part: Expression) => boolean): Expression[] {
   const parts: Expression[] = []
   walk(root, (node) => {
     if (!('class' in node)) return true
     const part = node as Expression
     parts.push(part)
-    return part.class !== 'SUBQUERY' && !isLeaf(part)
+    return part.class !== 'SUBQUERY' && !isLeaf?.(part)
   })
   return parts
 }

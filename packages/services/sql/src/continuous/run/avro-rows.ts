@@ -61,7 +61,7 @@ function scalarOf(type: string): Stored {
   if (type === 'DATE') return time(type, { kind: 'date', nanos: DAY_NANOS })
   if (type === 'TIME') return time(type, { kind: 'time', nanos: 1000n })
   if (type.startsWith('TIMESTAMP')) return time(type, { kind: 'timestamp', nanos: type.endsWith('_NS') ? 1n : 1000n })
-  if (type === 'BOOLEAN') return { schema: { type: 'boolean', optional }, valueOf: (json) => json as boolean }
+  if (type === 'BOOLEAN') return { schema: { type: 'boolean', optional }, valueOf: (json) => json }
   if (type === 'BLOB')
     return { schema: { type: 'bytes', optional }, valueOf: (json) => Buffer.from(json as string, 'base64') }
   if (/^(?:UINTEGER|BIGINT)$/.test(type))

@@ -1,7 +1,19 @@
 import { countText } from '@gregor/base/format'
 import { type FetchPosition, partitionText, type TopicPartition } from '@gregor/client'
 import { SqlError } from '../../sql-error.ts'
-import type { RebuildRequest } from '../rebuild/request.ts'
+import type { TableDefinition } from '../../tables/table.ts'
+
+export interface RebuildRequest {
+  /** A sentence that the job's status shows during the build. */
+  readonly reason: string
+  /** New definitions for some of the inputs. */
+  readonly tables?: readonly TableDefinition[] | undefined
+  /** Set if the state is wrong. Otherwise it is kept if it means the same with the new tables. */
+  readonly fromLog?: boolean | undefined
+  /** Set if a view's topic may lack rows. */
+  readonly rewritesRows?: boolean | undefined
+  readonly acceptsLoss?: boolean | undefined
+}
 
 /** Makes a task ask for its query to be rebuilt. If that is refused, the query stops with this message and the remedy. */
 export class RebuildNeeded extends SqlError {

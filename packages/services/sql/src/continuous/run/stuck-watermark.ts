@@ -4,7 +4,7 @@ import { partitionText, type TopicPartition } from '@gregor/client'
 const USUAL_WAIT_MS = 30_000
 const [HOUR_MS, DAY_MS] = [3_600_000, 86_400_000]
 
-export interface PartitionProgress {
+interface PartitionProgress {
   readonly place: TopicPartition
   readonly position: number
   /** The watermark that the partition's newest time would allow. */

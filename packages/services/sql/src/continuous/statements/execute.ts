@@ -1,28 +1,20 @@
 import { queryNotes } from '@gregor/admin/health/check-queries'
 import type { ChildContext } from '@gregor/runtime/child'
-import type { AppendableDatabase, Column } from '../../engine/database.ts'
+import type { AppendableDatabase } from '../../engine/database.ts'
 import { isFlinkStatement, showFlinkJob } from '../../flink/statement.ts'
-import type { QuerySummary } from '../../response-lines.ts'
 import { SqlError } from '../../sql-error.ts'
 import { createTableText, isTableStatement, runTableStatement } from '../../tables/declared/statements.ts'
 import { askBroker, type QueryStatus } from '../calls.ts'
 import type { Computing } from '../compare/check-view.ts'
 import { kindText, rejectedTopicOf } from '../query-config.ts'
 import { discardRejected, replayRejected } from '../replay/statement.ts'
+import type { Answer, Listing } from './outcome.ts'
 import { createQuery, type Done } from './create.ts'
 import { DRY_RUN, previewCreate } from './dry-run.ts'
 import { createText, type DropStatement, parseStatement } from './parse.ts'
 import { readersOf } from './readers.ts'
 import { isChange } from './scanner.ts'
 import { verifyStatement } from './verify.ts'
-
-export interface Listing {
-  readonly columns: readonly Column[]
-  readonly rows: readonly (readonly unknown[])[]
-}
-
-/** A statement responds with rows, with fields of the last line, or with both. */
-export type Answer = Partial<Listing & Done & Pick<QuerySummary, 'differences' | 'verdict' | 'rejectedRecords'>>
 
 export interface Means extends Computing {
   readonly isDryRun: boolean

@@ -10,7 +10,7 @@ import { differenceCount, type Differences } from '../compare/differences.ts'
 import { type Verified, verifyView } from '../compare/verify.ts'
 import { LossRefused } from '../rebuild/loss.ts'
 import { awaitBuild, requestRebuild } from '../rebuild/request.ts'
-import type { Answer } from './execute.ts'
+import type { Answer } from './outcome.ts'
 import type { VerifyStatement } from './parse.ts'
 
 /** The share of the statement's time limit during which it waits for a repair. */

@@ -4,18 +4,10 @@ import type { PlanBuilder } from '../builder.ts'
 import { isForgotten, matching, partitionBy, PREVIOUS_WATERMARK, watermark } from '../fragments.ts'
 import { appended, type Stage, union } from '../stage.ts'
 import { State } from '../state.ts'
-import { columnsOf, type Comparison, type Sides } from './join-sides.ts'
+import { type AsOf, columnsOf, type Sides } from './join-sides.ts'
 import { storeRows } from './retained.ts'
 import { viewAsOfJoin } from './view-as-of-join.ts'
 import { trackTime } from './windows.ts'
-
-/** The parts of the condition. `leftTime` and `rightTime` are the operands of `time` as TIMESTAMPs. */
-export interface AsOf {
-  readonly equalities: readonly Comparison[]
-  readonly time: Comparison
-  readonly leftTime: string
-  readonly rightTime: string
-}
 
 export function asOfJoin(plan: PlanBuilder, sides: Sides, conditionCount: number): Stage {
   const { type, left, right, comparisons } = sides

@@ -27,7 +27,7 @@ const wholeSides = ({ type, left, right }: Sides): Side[] =>
   type === 'INNER' ? [left, right] : type === 'FULL' ? [] : [left]
 
 /** A row meets only those of its own window, and leaves memory with them. */
-export function withinWindows(sides: Sides, [a, b]: readonly [WindowColumn, WindowColumn]): JoinKind {
+function withinWindows(sides: Sides, [a, b]: readonly [WindowColumn, WindowColumn]): JoinKind {
   const { left, right } = sides
   const [own, others] = [boundsOf(left.stage, a), boundsOf(right.stage, b)]
   const pairs = a.sessionKeys ? [] : own.flatMap((x) => others.map((y) => [x, y] as const))
@@ -44,7 +44,7 @@ export function withinWindows(sides: Sides, [a, b]: readonly [WindowColumn, Wind
 }
 
 /** A row meets only those within the time bound. Returns undefined if there is none, or the watermark ignores it. */
-export function withinBound(plan: PlanBuilder, written: Sides): JoinKind | undefined {
+function withinBound(plan: PlanBuilder, written: Sides): JoinKind | undefined {
   const bound = boundOf(written)
   if (!bound || written.left.stage.isTable || written.right.stage.isTable) return undefined
   keepUnmatched(plan, written)
@@ -65,7 +65,7 @@ export function withinBound(plan: PlanBuilder, written: Sides): JoinKind | undef
 }
 
 /** A row can meet rows of any age, as when a table row changes. So none is forgotten, but they can be on disk. */
-export function atAnyTime(plan: PlanBuilder, sides: Sides): JoinKind {
+function atAnyTime(plan: PlanBuilder, sides: Sides): JoinKind {
   const { left, right } = sides
   const streams = [left, right].filter(({ stage }) => !stage.isUpdating || stage.joinsStream)
   plan.needsAllRows = true

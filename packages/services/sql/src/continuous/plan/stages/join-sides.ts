@@ -19,6 +19,14 @@ export interface Bound {
   readonly upper: number
 }
 
+/** The parts of the condition of an ASOF join. `leftTime` and `rightTime` are the operands of `time` as TIMESTAMPs. */
+export interface AsOf {
+  readonly equalities: readonly Comparison[]
+  readonly time: Comparison
+  readonly leftTime: string
+  readonly rightTime: string
+}
+
 /** A join whose inputs have been compiled. */
 export interface Sides {
   readonly type: JoinOf['type']
