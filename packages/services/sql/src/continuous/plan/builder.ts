@@ -1,8 +1,7 @@
 import { type ColumnTypes, idsIn, isId, readsOnly } from '../../syntax/analysis/ids.ts'
 import type { Id } from '../../syntax/analysis/relation.ts'
-import type { FailureSite } from './failures.ts'
 import { Inputs } from './inputs.ts'
-import type { QueryText, StateTable } from './plan.ts'
+import type { FailureSite, QueryText, StateTable } from './plan.ts'
 
 /** Collects the parts of a plan while its stages are compiled. */
 export class PlanBuilder {

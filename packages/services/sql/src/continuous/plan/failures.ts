@@ -2,39 +2,12 @@
  * An expression can fail for a row that no single record is to blame for, such as the row of an aggregate. A plan therefore
  * has a second version of its step, which sets such rows aside. The task runs it only if the usual version fails.
  */
-import type { Column } from '../../engine/database.ts'
 import { idsIn, isId, readsOnly } from '../../syntax/analysis/ids.ts'
-import type { Id, Relation } from '../../syntax/analysis/relation.ts'
+import type { Relation } from '../../syntax/analysis/relation.ts'
 import type { PlanBuilder } from './builder.ts'
-import type { Plan, StateTable } from './plan.ts'
+import type { Failures, Plan, StateTable } from './plan.ts'
 import { type Stage, union, within, without } from './stage.ts'
 import { operandsOf } from './stages/merged-aggregate.ts'
-
-/** A place in the plan at which rows are set aside. */
-export interface FailureSite {
-  /** After a step, it has the failing rows: `columns`, `__old`, and the index of the expression as `__failure`. */
-  readonly table: string
-  readonly columns: readonly Column[]
-  /** The columns that tell the user which group or window a row is. */
-  readonly key: readonly Id[]
-  readonly expressions: readonly string[]
-  /** The columns that a row still has when it is taken back, and the SQL for the number of rows that it stands for. */
-  readonly identity: readonly Id[]
-  readonly weight: string
-}
-
-export interface Failures {
-  /** These take the place of `Plan.step` and `PlanOutput.select`. */
-  readonly step: readonly string[]
-  readonly select: string
-  readonly sites: readonly FailureSite[]
-  /** Whether a row that cannot be written is the fault of the record that it comes from. */
-  readonly blamesRecords: boolean
-  /** The text of the query. */
-  readonly definition: string
-  /** Replaces the ids in a text with what the user wrote. */
-  readonly readable: (sql: string) => string
-}
 
 /** The rows that are missing from a view, by a hash. `error` quotes no value. */
 export const failedRowsTable: StateTable = {

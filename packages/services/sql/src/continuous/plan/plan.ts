@@ -1,8 +1,8 @@
 import type { Column } from '../../engine/database.ts'
+import type { Id } from '../../syntax/analysis/relation.ts'
 import type { WantedFields } from '../../syntax/wanted-fields.ts'
 import type { TableDefinition } from '../../tables/table.ts'
 import type { Aging } from './aging.ts'
-import type { Failures } from './failures.ts'
 
 /** A table with one row: `previous_watermark` and `watermark`. Both are TIMESTAMPs that start at `-infinity`. */
 export const STEP_TIMES = 'step_times'
@@ -78,6 +78,32 @@ export interface PlanOutput {
    * for a row that has none. In `__key`, each backslash starts a byte of the form `\xNN`. A view returns each key at most once.
    */
   readonly select: string
+}
+
+/** A place in the plan at which rows are set aside. */
+export interface FailureSite {
+  /** After a step, it has the failing rows: `columns`, `__old`, and the index of the expression as `__failure`. */
+  readonly table: string
+  readonly columns: readonly Column[]
+  /** The columns that tell the user which group or window a row is. */
+  readonly key: readonly Id[]
+  readonly expressions: readonly string[]
+  /** The columns that a row still has when it is taken back, and the SQL for the number of rows that it stands for. */
+  readonly identity: readonly Id[]
+  readonly weight: string
+}
+
+export interface Failures {
+  /** These take the place of `Plan.step` and `PlanOutput.select`. */
+  readonly step: readonly string[]
+  readonly select: string
+  readonly sites: readonly FailureSite[]
+  /** Whether a row that cannot be written is the fault of the record that it comes from. */
+  readonly blamesRecords: boolean
+  /** The text of the query. */
+  readonly definition: string
+  /** Replaces the ids in a text with what the user wrote. */
+  readonly readable: (sql: string) => string
 }
 
 /** The SQL that keeps a continuous query current. It is derived from the query's text whenever a task starts. */

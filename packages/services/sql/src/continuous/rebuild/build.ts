@@ -1,49 +1,20 @@
-import type { TaskReport } from '@gregor/jobs'
-import type { AppendableDatabase } from '../../engine/database.ts'
 import { compareView } from '../compare/compare.ts'
 import { writesText } from '../compare/differences.ts'
 import { readView } from '../compare/held-records.ts'
-import type { NewRecord } from '@gregor/protocol'
 import { switchByRefresh } from '../refresh/refresh-loop.ts'
-import type { Checkpoint } from '../run/checkpoint.ts'
 import { InputLostError } from '../run/input-errors.ts'
 import { lastCheckpoint } from '../run/last-checkpoint.ts'
 import { PackedRows } from '../run/packed-rows.ts'
-import type { QueryContext, TaskParts } from '../run/serve.ts'
+import type { QueryContext, TaskParts } from '../run/task-parts.ts'
 import { buildByConversion } from '../widen/from-conversion.ts'
 import { buildFromEarlierState } from '../upgrade/from-earlier-state.ts'
+import type { Beside, Building, Built } from './building.ts'
 import { buildFromLog } from './from-log.ts'
 import { buildFromState } from './from-state.ts'
-import type { HeldRows } from './held-rows.ts'
 import { LossRefused } from './loss.ts'
 
 /** Input can be deleted while it is read. The next attempt finds out whether that loses anything. */
 const ATTEMPTS_MAX = 3
-
-export interface Beside {
-  /** The served definition. It must be stopped before the switch. */
-  readonly old: { start(): void; stop(): Promise<void> }
-  /** Adds details to the job's status. */
-  readonly note: (details: TaskReport['details']) => void
-}
-
-export interface Building extends Beside {
-  /** A context whose job has the new definition. */
-  readonly context: QueryContext
-  readonly database: AppendableDatabase
-  readonly served: QueryContext['job']['config']
-  readonly servedCheckpoint: () => Promise<Checkpoint | undefined>
-}
-
-/** The result of a build. Nothing of it has been written yet. */
-export interface Built {
-  readonly checkpoint: Checkpoint
-  /** For a view, the name of a table with the `key` and `value` of each row. */
-  readonly rows: string | undefined
-  /** Undefined if the saved state stays. */
-  readonly state: HeldRows | undefined
-  readonly rejected: AsyncIterable<readonly NewRecord[]> | readonly []
-}
 
 /** Computes the result of the job's next definition, and switches to it in one transaction. */
 export async function build(task: QueryContext, parts: TaskParts, beside: Beside): Promise<void> {

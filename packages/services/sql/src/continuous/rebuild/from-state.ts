@@ -6,7 +6,7 @@ import { horizonOf } from '../run/checkpoint.ts'
 import { recordsSelect } from '../run/output-rows.ts'
 import { restore } from '../run/restore.ts'
 import { Stepper } from '../run/stepper.ts'
-import type { Building, Built } from './build.ts'
+import type { Building, Built } from './building.ts'
 
 const ROWS = 'built_rows'
 

@@ -2,7 +2,7 @@ import type { SavedPartition } from '../run/checkpoint.ts'
 import type { Goal } from '../run/commit-loop.ts'
 import type { InputPartition } from '../run/input-partition.ts'
 import type { InputReader } from '../run/input-reader.ts'
-import type { Building } from './build.ts'
+import type { Building } from './building.ts'
 
 /** The old view is stopped once the build can read what has arrived in the meantime within this time. */
 const LAST_ROUND_MS = 2000

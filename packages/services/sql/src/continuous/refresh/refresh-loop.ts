@@ -9,7 +9,7 @@ import { presentReach } from '../compare/reach.ts'
 import { planStored } from '../rebuild/change.ts'
 import type { Checkpoint } from '../run/checkpoint.ts'
 import { PackedRows } from '../run/packed-rows.ts'
-import type { QueryContext, TaskParts } from '../run/serve.ts'
+import type { QueryContext, TaskParts } from '../run/task-parts.ts'
 import { UpstreamColumns } from '../run/upstream-columns.ts'
 import { refresh } from './refresh.ts'
 

@@ -16,7 +16,7 @@ import { tablesByTopic } from '../query-config.ts'
 import type { Checkpoint } from '../run/checkpoint.ts'
 import { RebuildNeeded } from '../run/input-errors.ts'
 import { recordBytesMaxOf } from '../run/record-size.ts'
-import type { QueryContext, TaskParts } from '../run/serve.ts'
+import type { QueryContext, TaskParts } from '../run/task-parts.ts'
 
 const WANTED = '__wanted'
 

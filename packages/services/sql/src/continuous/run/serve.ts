@@ -1,15 +1,11 @@
 import { endOffsets, KafkaError, retry, selectPartitions } from '@gregor/client'
-import type { TaskContext } from '@gregor/jobs'
 import type { AppendableDatabase } from '../../engine/database.ts'
-import type { QueryEngine } from '../../query/engine.ts'
-import type { QueryLimits } from '../../query/limits.ts'
 import { SqlError } from '../../sql-error.ts'
-import { type QueryConfig, rejectedTopicOf } from '../query-config.ts'
+import { rejectedTopicOf } from '../query-config.ts'
 import { planStored } from '../rebuild/change.ts'
 import { refreshRegularly } from '../refresh/refresh-loop.ts'
 import { carryOutRequest, type ReplayHost } from '../replay/replayer.ts'
 import { CommitLoop } from './commit-loop.ts'
-import type { Committer } from './committer.ts'
 import { RebuildNeeded } from './input-errors.ts'
 import { InputGuard } from './input-guard.ts'
 import { lastCheckpoint } from './last-checkpoint.ts'
@@ -20,20 +16,10 @@ import { restore } from './restore.ts'
 import { stateCheck } from './state-limits.ts'
 import { Stepper } from './stepper.ts'
 import { encoderOf } from './stored-form.ts'
+import type { QueryContext, TaskParts } from './task-parts.ts'
 import { UpstreamColumns } from './upstream-columns.ts'
 
 const OUTPUT_CHECK_INTERVAL_MS = 1000
-
-export type QueryContext = TaskContext<QueryConfig>
-
-/** What the served query and a build share. */
-export interface TaskParts {
-  readonly committer: Committer
-  /** The database for a `build` starts empty. */
-  readonly openDatabase: (use: 'state' | 'build') => Promise<AppendableDatabase>
-  /** Opens an empty database for one-time queries. Only one can be open. */
-  readonly openEngine: () => Promise<{ engine: QueryEngine; limits: QueryLimits; timeoutMs: number }>
-}
 
 /** Plans the job's query, and creates its empty tables. */
 export async function openQuery(context: QueryContext, database: AppendableDatabase) {

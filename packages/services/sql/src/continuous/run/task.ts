@@ -13,7 +13,8 @@ import { failureText } from './failure-text.ts'
 import { RebuildNeeded, TableTrimmed } from './input-errors.ts'
 import { lastCheckpoint } from './last-checkpoint.ts'
 import { recordBytesMaxOf } from './record-size.ts'
-import { type QueryContext, serve, type TaskParts } from './serve.ts'
+import { serve } from './serve.ts'
+import type { QueryContext, TaskParts } from './task-parts.ts'
 
 /** A changed job is restarted by its broker. If that has not happened after this time, the task ends by itself. */
 const RESTART_MS_MAX = 30_000

@@ -10,7 +10,7 @@ import { configAfter, planChange, planStored } from '../rebuild/change.ts'
 import { LossRefused } from '../rebuild/loss.ts'
 import type { Checkpoint } from '../run/checkpoint.ts'
 import { currentOutput } from '../run/output-checks.ts'
-import type { QueryContext } from '../run/serve.ts'
+import type { QueryContext } from '../run/task-parts.ts'
 import { type Move, movesOf } from './mapping.ts'
 
 /**

@@ -8,7 +8,7 @@ import { type Checkpoint, layoutOf } from '../run/checkpoint.ts'
 import type { Committer } from '../run/committer.ts'
 import { lastCheckpoint } from '../run/last-checkpoint.ts'
 import { PackedRows } from '../run/packed-rows.ts'
-import type { QueryContext, TaskParts } from '../run/serve.ts'
+import type { QueryContext, TaskParts } from '../run/task-parts.ts'
 import { isEarlier, upgradedConfig } from './upgraded.ts'
 
 const LEVEL_INTERVAL_MS = 2000

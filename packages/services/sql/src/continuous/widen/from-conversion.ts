@@ -1,5 +1,5 @@
+import type { Building, Built } from '../rebuild/building.ts'
 import { savedRows, savedState } from '../run/checkpoint.ts'
-import type { Building, Built } from '../rebuild/build.ts'
 import { planStored } from '../rebuild/change.ts'
 import { HeldRows } from '../rebuild/held-rows.ts'
 import { restore } from '../run/restore.ts'

@@ -1,6 +1,6 @@
 import { askBroker, type StoredQuery } from '../calls.ts'
 import { RebuildNeeded } from '../run/input-errors.ts'
-import type { QueryContext, TaskParts } from '../run/serve.ts'
+import type { QueryContext, TaskParts } from '../run/task-parts.ts'
 import { outputFor, planWith } from './wider-query.ts'
 
 /**
