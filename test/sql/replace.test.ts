@@ -21,7 +21,12 @@ let context: ClientContext
 beforeAll(async () => {
   cluster = await startTestCluster({
     brokers: 1,
-    settings: { ...patientQueries, 'log.cleaner.backoff.ms': '200', 'sql.max.concurrent.queries': '6' }
+    settings: {
+      ...patientQueries,
+      'log.cleaner.backoff.ms': '200',
+      'sql.state.max.bytes': '100000',
+      'sql.max.concurrent.queries': '6'
+    }
   })
   context = clientContext(cluster)
 })
@@ -102,18 +107,13 @@ describe('replacing a view', () => {
     await expectRows('FROM sums', ['a', 1], ['b', 2])
     await expectRows(`SELECT _key, n FROM history(sums) WHERE _offset >= ${before}`, ['b', 2], ['c', null])
 
-    await write(
-      context,
-      'sold',
-      values(...Array.from({ length: 80 }, () => ({ k: 'z', v: 7, pad: 'x'.repeat(900_000) })))
-    )
-    await trySql(cluster, view('sum(k::INTEGER)', 'true'))
-    expect(await errorOf('sums')).toMatch(/new definition has failed.*rejects more than/)
+    await write(context, 'sold', values(...Array.from({ length: 10_000 }, (_, n) => ({ k: 'z', v: 5 + n }))))
+    await trySql(cluster, view('count(DISTINCT v)', 'true'))
+    expect(await errorOf('sums')).toMatch(/new definition has failed.*sql.state.max.bytes/)
     await write(context, 'sold', values({ k: 'a', v: 3 }))
     await expectRows('FROM sums', ['a', 4], ['b', 2])
     await run(view('sum(v)', 'v < 5'))
     await caughtUp(cluster, 'sums')
-    expect(await endOf('sums.rejected')).toBe(0)
     await run('DROP MATERIALIZED VIEW sums')
   })
 
