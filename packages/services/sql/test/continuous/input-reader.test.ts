@@ -136,7 +136,7 @@ test('two inputs read the same topic, including a new partition', async () => {
 
 test.each([
   ['first', { start: 5, end: 6 }, 'The offsets 2 to 4 of t-0 were deleted'],
-  ['first', { end: 1 }, 't-0 now ends before offset 2'],
+  ['first', { end: 1 }, 't-0 was truncated at offset 1'],
   ['second', { end: 6 }, 'Topic t was deleted or recreated']
 ])('lost input stops the reader: the %s topic has %j', async (topicId, change, message) => {
   const logs = [logOf(2)]

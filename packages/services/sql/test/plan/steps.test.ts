@@ -176,10 +176,10 @@ test('for each key, the highest offset wins within a partition, and the newest t
   ])
 })
 
-test('a table does not revert to the value from another partition when the timestamps of a key go backward', async () => {
+test('a table compares the last record of each partition again when the timestamps of a key go backward', async () => {
   const { step } = await start('view', 'SELECT g FROM c')
-  await step(0, ['c', 1, 5, 'replaced', 0], ['c', 1, 9, 'newest', 1])
-  expect(await step(0, ['c', 1, 2, 'last', 1])).toEqual([['1', 'last']])
+  await step(0, ['c', 1, 5, 'other', 0], ['c', 1, 9, 'newest', 1])
+  expect(await step(0, ['c', 1, 2, 'older', 1])).toEqual([['1', 'other']])
 })
 
 test.each([
