@@ -1,5 +1,6 @@
 // Queries that release 0.3.0 created and ran continue on the current version.
 import { afterAll, expect, test } from '@jest/globals'
+import { groupBy } from '@gregor/base'
 import { framePayload } from '@gregor/data'
 import { startTestCluster, stopBroker, type TestCluster } from '../support/brokers/cluster.ts'
 import { hasRelease, releaseCommand } from '../support/brokers/releases.ts'
@@ -70,7 +71,7 @@ const tiers: Record<string, string> = { c0: 'gold', c1: 'gold', c2: 'plain' }
 const sum = (orders: readonly Order[]): number => orders.reduce((total, { amount }) => total + amount, 0)
 const minuteOf = ({ second }: Order): number => Math.floor(second / 60)
 const grouped = <Key>(orders: readonly Order[], keyOf: (order: Order) => Key, of: (own: Order[]) => unknown[]) =>
-  Array.from(Map.groupBy(orders, keyOf), ([key, own]) => [key, ...of(own)])
+  Array.from(groupBy(orders, keyOf), ([key, own]) => [key, ...of(own)])
 
 interface Shape {
   readonly kind?: 'STREAM'
@@ -130,7 +131,7 @@ const shapes = {
     columns: 'minute(window_start)::INT, total::INT',
     rows: (orders) =>
       grouped(orders, minuteOf, (own) => [
-        Math.max(...Array.from(Map.groupBy(own, (one) => one.customer).values(), sum))
+        Math.max(...Array.from(groupBy(own, (one) => one.customer).values(), sum))
       ])
   },
   closing: {
@@ -147,7 +148,7 @@ const shapes = {
       grouped(
         orders,
         ({ customer }) => customer,
-        (own) => [Math.max(...Array.from(Map.groupBy(own, minuteOf).values(), sum))]
+        (own) => [Math.max(...Array.from(groupBy(own, minuteOf).values(), sum))]
       )
   }
 } satisfies Record<string, Shape>
