@@ -130,9 +130,7 @@ const shapes = {
       QUALIFY row_number() OVER (PARTITION BY window_start ORDER BY total DESC, customer) = 1`,
     columns: 'minute(window_start)::INT, total::INT',
     rows: (orders) =>
-      grouped(orders, minuteOf, (own) => [
-        Math.max(...Array.from(groupBy(own, (one) => one.customer).values(), sum))
-      ])
+      grouped(orders, minuteOf, (own) => [Math.max(...Array.from(groupBy(own, (one) => one.customer).values(), sum))])
   },
   closing: {
     kind: 'STREAM',
