@@ -40,7 +40,7 @@ async function startOld(brokers: number) {
     send: (topic: string, records: readonly TestRecord[]) => withClient((client) => write(client, topic, records)),
     level: () => withClient(async (client) => (await client.cluster.any()).features['gregor.version']),
     topic: (topic: string, config = {}) => admin(cluster, 'POST /topics', { json: { topic, partitions: 1, config } }),
-    async install(id: number, release: 'old' | 'current'): Promise<void> {
+    install: async (id: number, release: 'old' | 'current'): Promise<void> => {
       await stopBroker(cluster, id)
       upgraded[release === 'old' ? 'delete' : 'add'](id)
       await cluster.start(id)
@@ -70,7 +70,7 @@ const regions: Record<string, string> = { c0: 'north', c1: 'south', c2: 'north' 
 const tiers: Record<string, string> = { c0: 'gold', c1: 'gold', c2: 'plain' }
 const sum = (orders: readonly Order[]): number => orders.reduce((total, { amount }) => total + amount, 0)
 const minuteOf = ({ second }: Order): number => Math.floor(second / 60)
-const grouped = <Key>(orders: readonly Order[], keyOf: (order: Order) => Key, of: (own: Order[]) => unknown[]) =>
+const grouped = (orders: readonly Order[], keyOf: (order: Order) => unknown, of: (own: Order[]) => unknown[]) =>
   Array.from(groupBy(orders, keyOf), ([key, own]) => [key, ...of(own)])
 
 interface Shape {

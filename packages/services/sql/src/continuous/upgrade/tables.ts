@@ -48,9 +48,9 @@ export async function upgradedTable(
 }
 
 const endsOf = ({ positions }: Reader, topic: string): number[] => {
-  const ends: number[] = []
+  const ends: (number | undefined)[] = []
   for (const at of positions) if (at.topic === topic) ends[at.partition] = Math.max(ends[at.partition] ?? 0, at.offset)
-  return Array.from(ends, (end = 0) => end)
+  return Array.from(ends, (end) => end ?? 0)
 }
 
 /**
