@@ -7,7 +7,7 @@ import { PlanRunner } from './harness.ts'
 import { cases } from './queries.ts'
 import { tables } from './tables.ts'
 
-/** A run takes about 50 ms for each query. The quick suite does only one run. */
+/** A run takes about a second for each query. The quick suite does only one run. */
 const RUNS = Number(process.env['GREGOR_SQL_RUNS'] ?? 3)
 
 /** The quick suite tests only every nth query. */
@@ -62,10 +62,10 @@ afterAll(() => db.close())
 
 test.each(chosen)('a $kind equals a batch run of its SELECT: $select', async (query) => {
   const plan = await planQuery(db, query, tables)
-  // Every other run uses the version of the step that sets failing rows aside.
+  // Every other run uses the version of the step that sets failing rows aside. With a single run, every other query does.
   const { step, select } = plan.failures ?? { ...plan, ...plan.output }
   const versions = [plan, { ...plan, step, output: { ...plan.output, select } }]
-  let runs = 0
+  let runs = chosen.indexOf(query)
   // A version of a table's row that is older than the horizon is reported, and counts only for some records.
   const mayForget = plan.canForget && plan.inputs.every(({ role }) => role === 'stream')
   const property = fc.asyncProperty(steps, async (all) => {
