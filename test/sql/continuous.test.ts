@@ -438,7 +438,7 @@ test(
       const database = await DuckDatabase.open({ file })
       const [table, count] = (
         await database.rows<[string, string]>(
-          "SELECT table_name, column_name FROM duckdb_columns() WHERE table_name LIKE 'cached%' AND data_type LIKE '%INT'"
+          "SELECT table_name, column_name FROM duckdb_columns() WHERE table_name LIKE 'cached%groups' AND data_type LIKE '%INT'"
         )
       )[0]!
       await database.run(statementFor(table, count))
