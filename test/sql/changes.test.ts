@@ -70,14 +70,21 @@ async function register(version: Omit<PaymentSchema, 'id'>, names = amountNames)
   const schema = JSON.stringify({ type: 'record', name: 'Payment', fields })
   const { status, text, json } = await http(`${urlOf(cluster)}/subjects/payments-value/versions`, { json: { schema } })
   if (status === 200) schemas.push({ ...version, id: (json as { id: number }).id })
-  else expect({ hasAmount: version.hasAmount, text }).toEqual({ hasAmount: false, text: expect.stringContaining('balances') })
+  else
+    expect({ hasAmount: version.hasAmount, text }).toEqual({
+      hasAmount: false,
+      text: expect.stringContaining('balances')
+    })
 }
 
 async function replace(query: ChangedQuery, select: string): Promise<void> {
   const { error } = await trySql(cluster, `CREATE OR REPLACE ${query.head} AS ${select}`)
   history.push(`${query.name}: ${error?.message ?? select}`)
   if (error === undefined) selects.set(query, select)
-  else expect({ name: query.name, error: error.message, isTrue: isTrueReason(query, error.message) }).toMatchObject({ isTrue: true })
+  else
+    expect({ name: query.name, error: error.message, isTrue: isTrueReason(query, error.message) }).toMatchObject({
+      isTrue: true
+    })
 }
 
 function isTrueReason({ name, inputs: topics }: ChangedQuery, reason: string): boolean {

@@ -113,7 +113,11 @@ export class Inputs {
     return Array.from({ length: count }, () => {
       const [account, unscaled] = [`a${this.#int(8)}`, this.#int(1_000_000)]
       this.truth.payments.push({ account, amount: hasAmount ? decimalText(unscaled, scale) : null })
-      const fields = [Buffer.from(account), ...(hasAmount ? [int32(unscaled)] : []), ...(hasNote ? [Buffer.from('x')] : [])]
+      const fields = [
+        Buffer.from(account),
+        ...(hasAmount ? [int32(unscaled)] : []),
+        ...(hasNote ? [Buffer.from('x')] : [])
+      ]
       // In Avro, a short string or decimal is twice its length, followed by its bytes.
       const encoded = fields.flatMap((bytes) => [Buffer.of(2 * bytes.length), bytes])
       return { partition: this.#int(PARTITIONS), value: Buffer.concat([Buffer.of(0), int32(id), ...encoded]) }

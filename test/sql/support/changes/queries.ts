@@ -12,7 +12,10 @@ const view = (name: string, options = '') => ({ name, head: `MATERIALIZED VIEW $
 
 const plainWindows = (select: string): string =>
   select
-    .replace('tumble(orders, t, INTERVAL 1 MINUTE)', '(SELECT *, time_bucket(INTERVAL 1 MINUTE, t) AS window_start FROM orders)')
+    .replace(
+      'tumble(orders, t, INTERVAL 1 MINUTE)',
+      '(SELECT *, time_bucket(INTERVAL 1 MINUTE, t) AS window_start FROM orders)'
+    )
     .replace(
       'hop(orders, t, INTERVAL 1 MINUTE, INTERVAL 3 MINUTES)',
       '(SELECT orders.*, time_bucket(INTERVAL 1 MINUTE, t) - to_minutes(n) AS window_start FROM orders, range(3) r(n))'
@@ -41,8 +44,18 @@ export const changedQueries: readonly ChangedQuery[] = [
       'SELECT shop, sum(amount) AS total, max(amount) AS most FROM orders WHERE amount > 100 GROUP BY shop'
     ]
   },
-  overWindows('hopping', 'hop(orders, t, INTERVAL 1 MINUTE, INTERVAL 3 MINUTES)', 'sum(amount) AS total', 'count(DISTINCT id % 7) AS kinds'),
-  overWindows('middles', 'tumble(orders, t, INTERVAL 1 MINUTE)', 'quantile_disc(id, 0.5) AS middle', 'list(id ORDER BY id) AS ids'),
+  overWindows(
+    'hopping',
+    'hop(orders, t, INTERVAL 1 MINUTE, INTERVAL 3 MINUTES)',
+    'sum(amount) AS total',
+    'count(DISTINCT id % 7) AS kinds'
+  ),
+  overWindows(
+    'middles',
+    'tumble(orders, t, INTERVAL 1 MINUTE)',
+    'quantile_disc(id, 0.5) AS middle',
+    'list(id ORDER BY id) AS ids'
+  ),
   overWindows('visits', 'session(orders, t, INTERVAL 15 SECONDS, shop)', 'count(*) AS n', 'max(t) AS last'),
   {
     ...view('by_city'),
@@ -67,7 +80,9 @@ export const changedQueries: readonly ChangedQuery[] = [
   {
     ...view('teams'),
     inputs: ['members'],
-    selects: ['min', 'max'].map((pick) => `SELECT team, count(*) AS n, ${pick}(bio) AS bio FROM latest(members) GROUP BY ALL`),
+    selects: ['min', 'max'].map(
+      (pick) => `SELECT team, count(*) AS n, ${pick}(bio) AS bio FROM latest(members) GROUP BY ALL`
+    ),
     plain: (select) => select.replace('latest(members)', 'members')
   },
   {
