@@ -19,7 +19,7 @@ const fewSeeds = {
   PROPERTY_PERCENT: '10',
   QUORUM_SEEDS: '3',
   RAFT_RUNS: '60',
-  SQL_QUERY_STEP: '7'
+  SQL_QUERY_STEP: '4'
 }
 
 /** Unit tests that use top-level `await`, or that import a package that is only available as an ES module. */
