@@ -110,7 +110,7 @@ export interface DecodeOptions {
 export type Dialect =
   /** With all that the schema says. */
   | 'full'
-  /** Without Kafka Connect's annotations, branch names and unset fields, as in the state of queries from 0.3.0. */
+  /** Without Kafka Connect's annotations, branch names and unset fields, as a sink gets data without a schema. */
   | 'bare'
   /** Only as the types that Kafka Connect has. */
   | 'connect'
