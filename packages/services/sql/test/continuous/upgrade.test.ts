@@ -7,6 +7,7 @@ import { compileCodec } from '@gregor/schemas/engine'
 import { planQuery } from '../../src/continuous/plan/plan-query.ts'
 import { savedState } from '../../src/continuous/run/checkpoint.ts'
 import { withInference } from '../../src/continuous/upgrade/inference.ts'
+import { inArrivalOrder } from '../../src/continuous/upgrade/migrate.ts'
 import { migrationOf } from '../../src/continuous/upgrade/needs.ts'
 import { printsDifferently } from '../../src/continuous/upgrade/schemas.ts'
 import { upgradedTable } from '../../src/continuous/upgrade/tables.ts'
@@ -104,4 +105,12 @@ test.each([
     ...savedState(plan.state, [])
   } as const
   expect(migrationOf('view', plan, inputs, saved)?.reason).toEqual(reason && expect.stringContaining(reason))
+})
+
+test('last() by arrival keeps the rows of a window, and the name of its column', async () => {
+  const select = 'SELECT window_start, last(v) FROM tumble(a, t, INTERVAL 1 MINUTE) GROUP BY ALL'
+  const planOf = (text: string) => planQuery(db, { kind: 'stream', select: text }, tables)
+  const { state, output } = await planOf(await inArrivalOrder(db, select))
+  expect(state.map(({ name }) => name)).toEqual(['state_0_window_rows'])
+  expect(output.columns).toEqual((await planOf(select)).output.columns)
 })

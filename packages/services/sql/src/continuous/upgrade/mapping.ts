@@ -37,7 +37,7 @@ const successors: Readonly<Record<string, readonly string[]>> = {
 export const passesWindowsOn = (state: readonly StateTable[], table: StateTable): boolean =>
   purposeOf(table) === 'groups' && table.aging !== undefined && !isLast(state, table)
 
-/** Returns the reason if a saved row has no place. */
+/** Returns a move for each saved table, in the saved order, or the reason if a saved row has no place. */
 export function movesOf(
   { kind, select }: Pick<QueryConfig, 'kind' | 'select'>,
   plan: Plan,
@@ -64,6 +64,8 @@ export function movesOf(
     const wasHeld = /^(?:window|session|waiting)_rows$/.test(purpose) || (isLeftJoin && purpose === 'left_rows')
     moves.push({ from: savedAs(old, to), to, isReplayed: isView && (wasHeld || passesWindowsOn(state, to)) })
   }
+  const indexOf = ({ from }: Move): number => saved.findIndex(({ name }) => name === from.name)
+  moves.sort((a, b) => indexOf(a) - indexOf(b))
   return lacksWindows(state, moves) ? err('its result depends on windows that have left the state') : ok(moves)
 }
 

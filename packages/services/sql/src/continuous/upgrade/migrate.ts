@@ -2,6 +2,7 @@ import type { Database } from '../../engine/database.ts'
 import { SqlError } from '../../sql-error.ts'
 import { parseSelect, sqlOf, sqlOfExpression } from '../../syntax/parse.ts'
 import { isFirstOrLast } from '../../syntax/record-order.ts'
+import type { FunctionCall } from '../../syntax/tree.ts'
 import { expressionsIn } from '../../syntax/walk.ts'
 import { askBroker, type StoredQuery } from '../calls.ts'
 import type { Plan } from '../plan/plan.ts'
@@ -51,7 +52,7 @@ export function requireMoves(config: QueryConfig, plan: Plan, checkpoint: Checkp
  * The saved rows have no offsets, by which `first()` and `last()` now choose. With the name of their schema, they are
  * DuckDB's own functions, as in release 0.3.0.
  */
-async function inArrivalOrder(database: Database, select: string): Promise<string> {
+export async function inArrivalOrder(database: Database, select: string): Promise<string> {
   const query = await parseSelect(database, select)
   const calls = expressionsIn(query).filter(isFirstOrLast)
   if (calls.length === 0) return select
@@ -59,6 +60,10 @@ async function inArrivalOrder(database: Database, select: string): Promise<strin
   for (const item of query.type === 'SELECT_NODE' ? query.select_list : [])
     if (item.alias === '' && expressionsIn(item).some(isFirstOrLast))
       Object.assign(item, { alias: await sqlOfExpression(database, item) })
-  for (const call of calls) Object.assign(call, { schema: 'main' })
+  for (const call of calls) {
+    const template = await parseSelect(database, `SELECT main.${call.function_name}(1)`)
+    const { schema, qualified_name } = expressionsIn(template)[0] as FunctionCall
+    Object.assign(call, { schema, qualified_name })
+  }
   return sqlOf(database, query)
 }
