@@ -206,7 +206,7 @@ describe('a chain of queries', () => {
       const replace = async (list: string) =>
         (await run(`CREATE OR REPLACE STREAM priced AS SELECT ${list} FROM prices`)).warnings
       await replace('item, cents')
-      await run('CREATE STREAM dear AS FROM priced WHERE cents > 100')
+      await run('CREATE STREAM dear AS SELECT item, cents FROM priced WHERE cents > 100')
       expect(await replace('item, cents, 1 AS added')).toEqual([])
       expect(await replace('cents / 100 AS cents')).toEqual([
         expect.stringMatching(/^The query dear .* removed: item\./)
