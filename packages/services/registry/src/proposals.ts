@@ -4,7 +4,7 @@ import { requireReferences, requirePermission } from './access.ts'
 import type { Comparer } from './comparer.ts'
 import type { Decision } from './core/decision.ts'
 import { errors } from './core/errors.ts'
-import { existingVersions, candidateSubjects, unaliased } from './core/queries.ts'
+import { existingVersions, candidateSubjects, hasConfiguredLevel, unaliased } from './core/queries.ts'
 import {
   addVersion,
   checkMode,
@@ -30,6 +30,8 @@ export interface Submission {
   readonly scope: string
   readonly draft: Draft
   readonly normalize: boolean
+  /** Set for a schema that Gregor derives itself. It then has to meet only a level that somebody has configured. */
+  readonly skipsDefaultLevel?: boolean
 }
 
 /**
@@ -54,7 +56,8 @@ export async function register(setting: Setting, submission: Submission): Promis
   const sent = proposalOf(setting, submission.scope, submission.draft)
   const parsed = await comparer.parse(state, { ...sent, ...contractFor(state, sent) }, submission)
   const { proposal } = parsed
-  if (proposal.id === undefined) {
+  const isExempt = submission.skipsDefaultLevel === true && !hasConfiguredLevel(state, proposal.subject)
+  if (proposal.id === undefined && !isExempt) {
     const verdict = await comparer.judge(state, proposal, comparedVersions(state, proposal))
     if (!verdict.compatible) throw errors.incompatible(proposal.subject, verdict.messages)
   }

@@ -103,9 +103,9 @@ export class Registry {
     caller: Caller,
     subject: string,
     schema: NewSchema,
-    { normalize = false } = {}
+    { normalize = false, skipsDefaultLevel = false } = {}
   ): Promise<ResolvedSchema> {
-    const sent = submissionOf(subject, schema, normalize)
+    const sent = { ...submissionOf(subject, schema, normalize), ...(skipsDefaultLevel && { skipsDefaultLevel }) }
     const submission = (): Submission => ({ ...sent, scope: unaliased(this.store.reader.state, sent.scope) })
     const known = await this.store.find((state) => {
       requirePermission(caller, 'register', submission().scope)

@@ -15,6 +15,9 @@ export function effectiveConfig(state: RegistryState, scope: string): EffectiveC
   })
 }
 
+export const hasConfiguredLevel = (state: RegistryState, scope: string): boolean =>
+  scopesAround(scope).some((name) => state.configs.get(name)?.compatibilityLevel !== undefined)
+
 /** Returns the scope's own config and the effective compatibility level. Clients expect the level in every response. */
 export function ownConfig(state: RegistryState, scope: string): EffectiveConfig | undefined {
   const own = state.configs.get(scope)

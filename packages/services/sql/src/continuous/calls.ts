@@ -37,6 +37,8 @@ export interface RunCalls {
     readonly subject: string
     readonly schema: string
     readonly schemaType: 'JSON' | 'AVRO'
+    /** Set if the schema has changed only because the query's inputs have wider columns. */
+    readonly isWidened: boolean
   }) => number
   'sql.stateBytesMax': (input: null) => { readonly bytes: number; readonly diskBytes: number }
   /** Returns null if the topic is not the output of a query. */

@@ -1,3 +1,4 @@
+import { SqlError } from '../../sql-error.ts'
 import { compareView } from '../compare/compare.ts'
 import { writesText } from '../compare/differences.ts'
 import { readView } from '../compare/held-records.ts'
@@ -47,6 +48,8 @@ export async function build(task: QueryContext, parts: TaskParts, beside: Beside
     } catch (error) {
       if (error instanceof LossRefused && next.source === 'migration')
         return void (await attempt((building) => buildFromEarlierState(building, parts.committer, error)))
+      if (error instanceof LossRefused && next.source === 'conversion')
+        throw new SqlError('invalid', `The saved state does not fit the new types. ${error.message}`)
       if (!(error instanceof InputLostError) || attempts === ATTEMPTS_MAX) throw error
     }
   }

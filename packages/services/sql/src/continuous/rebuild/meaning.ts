@@ -46,7 +46,7 @@ function meaningOf({ state }: Plan, inputs: readonly PlanInput[], statements: re
 }
 
 /** What decides the values of the columns, apart from their names and types. */
-function readingOf(table: TableDefinition, columns: PlanInput['columns']) {
+export function readingOf(table: TableDefinition, columns: PlanInput['columns']) {
   const { topic, wholeValue, envelope, eventTime, hasKeySchema, keyType } = table
   const readsKey = columns.some(({ name }) => name === '_key')
   return [topic, wholeValue, envelope, eventTime, readsKey && [hasKeySchema, keyType]]

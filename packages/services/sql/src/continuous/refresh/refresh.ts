@@ -6,6 +6,8 @@ import { fitTables } from '../../query/fit-tables.ts'
 import { limitErrors, type QueryLimits } from '../../query/limits.ts'
 import { SqlError } from '../../sql-error.ts'
 import { SelectFailed } from '../../syntax/engine-errors.ts'
+import { isWanted } from '../../syntax/wanted-fields.ts'
+import { changeOf } from '../../tables/inferred/changes.ts'
 import { compareView } from '../compare/compare.ts'
 import type { Differences } from '../compare/differences.ts'
 import { readView } from '../compare/held-records.ts'
@@ -90,7 +92,14 @@ async function compute(
   })
   if (widerTables === undefined) return report.badRecords
   const tables = [...(await fitTables(engine, select, widerTables)).values()]
-  throw new RebuildNeeded('The input has values that need wider columns.', { tables })
+  const { wanted } = run.plan
+  const changes = tables.flatMap((table) => {
+    const before = definition.tables.get(table.topic)!
+    const read = new Set(before.columns.map(({ name }) => name).filter((name) => isWanted(wanted, name)))
+    const change = changeOf(before, table, read, wanted)
+    return change === undefined ? [] : `Topic ${table.topic} ${change}.`
+  })
+  throw new RebuildNeeded(changes.join(' ') || 'The input has values that need wider columns.', { tables })
 }
 
 async function checkSizes(database: Database, bytesMax: number): Promise<void> {

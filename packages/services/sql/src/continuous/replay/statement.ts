@@ -2,10 +2,13 @@ import { count } from '@gregor/base/format'
 import type { ChildContext } from '@gregor/runtime/child'
 import type { Database } from '../../engine/database.ts'
 import { SqlError } from '../../sql-error.ts'
+import { describeTable } from '../../tables/describe.ts'
 import { askBroker, type QueryStatus, type StoredQuery } from '../calls.ts'
 import { rejectedTopicOf } from '../query-config.ts'
+import { planStored } from '../rebuild/change.ts'
 import { LossRefused } from '../rebuild/loss.ts'
 import { awaitBuild, requestRebuild } from '../rebuild/request.ts'
+import { changedColumns } from '../run/upstream-columns.ts'
 import type { Done } from '../statements/create.ts'
 import { findQuery } from '../upgrade/upgraded.ts'
 import type { Ledger } from './ledger.ts'
@@ -59,11 +62,29 @@ export async function replayRejected(context: ChildContext, database: Database, 
     const last = ledgers.findLast(({ replay }) => replay?.lastFailure)?.replay?.lastFailure
     const reason =
       last === undefined ? `Their copies in ${rejectedTopicOf(name)} have expired` : `The last one is at ${last}`
+    const retyped = await retypedColumns(context, database, job)
+    const remedy =
+      retyped.length === 0
+        ? 'Fix the cause'
+        : `The query still reads ${retyped.join(', ')} with an earlier type. Run its statement with CREATE OR REPLACE`
     warnings.push(
-      `${reason}. Fix the cause and replay again, or accept the gap with \`gregor sql replay ${name} --discard\`.`
+      `${reason}. ${remedy} and replay again, or accept the gap with \`gregor sql replay ${name} --discard\`.`
     )
   }
   return { message: `Replayed ${records(replayed)} of ${name}. Still rejected: ${left}.`, warnings }
+}
+
+/** Names the columns that the query reads, and whose declaration or schema has changed since it was stored. */
+async function retypedColumns(context: ChildContext, database: Database, { config }: StoredQuery): Promise<string[]> {
+  const plan = await planStored(database, config)
+  const names: string[] = []
+  for (const table of config.tables) {
+    // This is only advice, and the caller need not have access to the inputs.
+    const now = await describeTable(context, table.topic).catch(() => undefined)
+    if (now === undefined || (now.inferred !== undefined && !table.isDeclared)) continue
+    names.push(...changedColumns(plan, table, now).retyped.map((name) => `${table.topic}.${name}`))
+  }
+  return names
 }
 
 /** Returns the number of records that the rebuilt view rejects. */

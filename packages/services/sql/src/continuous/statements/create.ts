@@ -9,7 +9,7 @@ import { currentOutput } from '../run/output-checks.ts'
 import { decide, type Decision, type Draft } from './decide.ts'
 import { createTopics } from './output-topics.ts'
 import type { CreateStatement } from './parse.ts'
-import { registeredSchema } from './value-schema.ts'
+import { earlierSchemasOf, registeredSchema } from './value-schema.ts'
 
 export interface Done {
   readonly message: string
@@ -42,8 +42,18 @@ async function replace(
   const { name, kind, acceptsLoss = false } = statement
   const { previous, source, losses } = decision
   if (losses.length > 0 && !acceptsLoss) throw new LossRefused(kind, losses)
-  const build = { id: context.newId(), source, acceptsLoss, isRepair: false, reason: 'The definition has changed.' }
-  const config = configAfter(previous.config, await prepared(context, statement, decision), build)
+  const build = {
+    id: context.newId(),
+    source,
+    // If a conversion fails, the build must not fall back on a loss that the statement has not reported.
+    acceptsLoss: acceptsLoss && source !== 'conversion',
+    isRepair: false,
+    reason: 'The definition has changed.'
+  }
+  const next = await prepared(context, statement, decision)
+  const keepsRows = source === undefined || source === 'conversion'
+  const output = { ...next.output, ...(keepsRows && earlierSchemasOf(previous.config, next.output)) }
+  const config = configAfter(previous.config, { ...next, output }, build)
   try {
     await askBroker(context, 'sql.replace', { previous, config })
   } catch (error) {
@@ -69,12 +79,12 @@ async function replace(
 async function prepared(
   context: ChildContext,
   statement: CreateStatement,
-  { config, plan }: Draft
+  { config, plan, isWidened = false }: Draft & { readonly isWidened?: boolean }
 ): Promise<QueryConfig> {
   const { name, options } = statement
   await askBroker(context, 'sql.raiseLevel', { level: currentFormat.level })
   const { columns, key } = plan.output
-  const schema = await registeredSchema(context, name, options, columns)
+  const schema = await registeredSchema(context, name, options, columns, isWidened)
   const topic = await createTopics(context, statement, plan)
   const place = await currentOutput(context, name, { kind: statement.kind, output: topic })
   return { ...config, acceptedLoss: statement.acceptsLoss, output: { ...topic, ...place, columns, key, ...schema } }

@@ -5,7 +5,6 @@ import { askBroker, type StoredQuery } from '../calls.ts'
 import { planQuery } from '../plan/plan-query.ts'
 import type { Plan } from '../plan/plan.ts'
 import { currentFormat, kindText, type QueryConfig, queryTextOf } from '../query-config.ts'
-import type { Change } from '../rebuild/change.ts'
 import { surveyInputs } from '../rebuild/survey.ts'
 import { withRefreshAdvice } from '../refresh/plan.ts'
 import { recordsSelect } from '../run/output-rows.ts'
@@ -18,7 +17,7 @@ import { renamedColumns, renamedFields } from './column-warnings.ts'
 import { checkExistingTopics, weakerTopics } from './output-topics.ts'
 import type { CreateStatement } from './parse.ts'
 import { outdatedReaders } from './readers.ts'
-import { changeOf, isSettled, type Replaced, replacedBy, unchangedText } from './replacing.ts'
+import { changeOf, isSettled, type Replaced, replacedBy, type Replacement, unchangedText } from './replacing.ts'
 
 /** The query that a statement defines. Its output topic may not exist yet. */
 export interface Draft {
@@ -31,7 +30,11 @@ export interface Draft {
 export type Decision =
   | { readonly action: 'nothing'; readonly message: string }
   | (Draft & { readonly action: 'create' })
-  | (Draft & Pick<Change, 'source' | 'losses'> & { readonly action: 'replace'; readonly previous: StoredQuery })
+  | (Draft &
+      Pick<Replacement, 'source' | 'losses' | 'isWidened'> & {
+        readonly action: 'replace'
+        readonly previous: StoredQuery
+      })
 
 /** Checks a statement, and throws if it must be refused for any reason but `losses`. It changes nothing in the cluster. */
 export async function decide(
@@ -77,9 +80,18 @@ export async function decide(
   const hasOwnTopic = topic?.topicId === replaced.job.config.output.topicId
   const change = await changeOf(context, database, replaced, { config, plan, hasOwnTopic })
   if (change === undefined) return { action: 'nothing', message: unchangedText(replaced) }
-  const { source, losses, starts } = change
+  const { source, losses, starts, isWidened } = change
   warnings.push(...(await outdatedReaders(context, database, name, plan.output.columns)))
-  return { action: 'replace', config: { ...config, starts }, plan, warnings, previous: replaced.job, source, losses }
+  return {
+    action: 'replace',
+    config: { ...config, starts },
+    plan,
+    warnings,
+    previous: replaced.job,
+    source,
+    losses,
+    isWidened
+  }
 }
 
 function checkReplacing(

@@ -1,15 +1,20 @@
+import { count } from '@gregor/base/format'
 import { retry } from '@gregor/client'
 import type { ChildContext } from '@gregor/runtime/child'
 import type { Database } from '../../engine/database.ts'
+import { SqlError } from '../../sql-error.ts'
 import { parseSelect } from '../../syntax/parse.ts'
 import { askBroker, type FoundQuery } from '../calls.ts'
 import type { Plan } from '../plan/plan.ts'
-import { kindText, type QueryConfig } from '../query-config.ts'
+import { kindText, type QueryConfig, rejectedTopicOf } from '../query-config.ts'
 import { type Change, type Definition, planChange, planStored } from '../rebuild/change.ts'
 import { ACCEPT_LOSS } from '../rebuild/loss.ts'
 import { wholeMeaningOf } from '../rebuild/meaning.ts'
 import { RebuildNeeded } from '../run/input-errors.ts'
 import { checkViewTopic } from '../run/output-checks.ts'
+import { changeOfResults } from '../widen/earlier-results.ts'
+import { conversionsOf } from '../widen/state-conversion.ts'
+import { hasWiderInputs } from '../widen/wider-inputs.ts'
 import { optionsText } from './options.ts'
 import type { CreateStatement } from './parse.ts'
 
@@ -50,29 +55,63 @@ export function unchangedText({ job: { name, config } }: Replaced): string {
   return `${subject}${config.next === undefined ? '' : ', which is still being built'}, and was not changed.`
 }
 
+export interface Replacement extends Change {
+  /** Whether the statement is that of the served query, and only the columns that it reads may be wider. */
+  readonly isWidened: boolean
+}
+
 /** Returns undefined if the statement has nothing to do. */
 export async function changeOf(
   context: ChildContext,
   database: Database,
   replaced: Replaced,
   { config, plan, hasOwnTopic }: { readonly config: Definition; readonly plan: Plan; readonly hasOwnTopic: boolean }
-): Promise<Change | undefined> {
+): Promise<Replacement | undefined> {
   const { name, config: old } = replaced.job
-  if (old.next !== undefined && isSettled(replaced)) {
-    const building = await planStored(database, old.next.config)
-    if (wholeMeaningOf(building) === wholeMeaningOf(plan)) return undefined
-  }
+  const isBuilding = async (): Promise<boolean> =>
+    old.next !== undefined && wholeMeaningOf(await planStored(database, old.next.config)) === wholeMeaningOf(plan)
+  if (isSettled(replaced) && (await isBuilding())) return undefined
   const checkpoints = await askBroker(context, 'sql.checkpoints', { name })
   // A query that has failed for another reason keeps its state, even if the statement would accept a loss.
-  const isSpoiled = replaced.error?.includes(ACCEPT_LOSS) === true && old.next === undefined
+  const needsLoss = replaced.error?.includes(ACCEPT_LOSS) === true
+  const isSpoiled = needsLoss && old.next === undefined
   const repairs = old.next?.isRepair === true && old.next.source === 'log'
   const rewritesRows = old.kind === 'view' && !(hasOwnTopic && (await isComplete(context, name, old)))
   const wanted = { config, plan, fromLog: isSpoiled || repairs, rewritesRows }
-  const change = await planChange(context, database, { config: old, checkpoints }, wanted)
+  const served = { config: old, checkpoints }
+  const narrower = await narrowerPlan(database, old, config, plan)
+  let change = { ...(await planChange(context, database, served, wanted)), isWidened: narrower !== undefined }
+  // A build from a whole input is better than a conversion, because it also takes in the rejected records.
+  if (change.source === 'log' && change.losses.length > 0) {
+    const hasFailedToConvert = needsLoss && old.next?.source === 'conversion' && (await isBuilding())
+    const converts =
+      narrower !== undefined &&
+      !rewritesRows &&
+      !hasFailedToConvert &&
+      conversionsOf(narrower, plan) !== undefined &&
+      (await changeOfResults(database, config.select, [narrower, plan])) === undefined
+    if (converts)
+      change = { ...change, ...(await planChange(context, database, served, { ...wanted, isWidened: true })) }
+    const rejected = checkpoints.reduce((sum, { rejectedRecords }) => sum + rejectedRecords, 0)
+    if (change.source === 'log' && old.kind === 'view' && rejected > 0)
+      change = { ...change, losses: change.losses.toSpliced(1, 0, givenUpText(name, rejected)) }
+  }
   if (!isSettled(replaced) || change.isInterrupted || old.next !== undefined || !hasOwnTopic || rewritesRows)
     return change
   // A script that still has `accept_loss` from an earlier change has not accepted what a new column would cost today.
   return change.isSame || (old.acceptedLoss && change.losses.length > 0) ? undefined : change
+}
+
+const givenUpText = (name: string, rejected: number): string =>
+  `The view has ${count(rejected, 'rejected record')}. A new build gives up those that the input no longer has: their copies stay in ${rejectedTopicOf(name)}, but cannot be replayed.`
+
+/** Returns the plan of the served query, if the new one differs from it at most by wider input columns. */
+async function narrowerPlan(database: Database, old: QueryConfig, config: Definition, plan: Plan) {
+  if ((await textOf(database, old)) !== (await textOf(database, config))) return undefined
+  const oldPlan = await planStored(database, old).catch((error: unknown) => {
+    if (!(error instanceof SqlError)) throw error
+  })
+  return oldPlan !== undefined && hasWiderInputs(oldPlan, plan) ? oldPlan : undefined
 }
 
 async function isComplete(context: ChildContext, name: string, { output }: QueryConfig): Promise<boolean> {

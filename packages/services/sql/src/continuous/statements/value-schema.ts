@@ -5,18 +5,30 @@ import { askBroker } from '../calls.ts'
 import type { QueryConfig, QueryOptions } from '../query-config.ts'
 import { avroRowsOf } from '../run/avro-rows.ts'
 
-/** Registers the schema of the values, if the format has one. */
+/** Registers the schema of the values, if the format has one. With `isWidened`, only wider inputs have changed it. */
 export async function registeredSchema(
   context: ChildContext,
   name: string,
   { format = 'json' }: QueryOptions,
-  columns: readonly Column[]
+  columns: readonly Column[],
+  isWidened: boolean
 ): Promise<Pick<QueryConfig['output'], 'schemaId' | 'isAvro'>> {
   if (format === 'json') return {}
   const register = (schemaType: 'JSON' | 'AVRO', schema: string): Promise<number> =>
-    askBroker(context, 'sql.registerSchema', { subject: `${name}-value`, schema, schemaType })
+    askBroker(context, 'sql.registerSchema', { subject: `${name}-value`, schema, schemaType, isWidened })
   if (format === 'json_schema') return { schemaId: await register('JSON', valueSchemaOf(name, columns)) }
   return { schemaId: await register('AVRO', avroRowsOf(columns, name).schema), isAvro: true }
+}
+
+/** Returns the other schemas that a view's rows may have, if they stay as they are while it gets a new output. */
+export function earlierSchemasOf(
+  { kind, output: { schemaId, isAvro, columns, earlierSchemas = [] } }: QueryConfig,
+  next: Pick<QueryConfig['output'], 'schemaId'>
+): Pick<QueryConfig['output'], 'earlierSchemas'> {
+  if (kind !== 'view' || schemaId === undefined) return {}
+  const all = [...earlierSchemas, { schemaId, columns: isAvro ? columns : [] }]
+  const others = all.filter((schema) => schema.schemaId !== next.schemaId)
+  return others.length > 0 ? { earlierSchemas: others } : {}
 }
 
 /** Returns the JSON Schema of the values that a query writes. Every column may be null. */

@@ -8,7 +8,7 @@ import type { Plan, QueryText } from '../plan/plan.ts'
 import { type QueryConfig, tablesByTopic, queryTextOf } from '../query-config.ts'
 import { planStored } from '../rebuild/change.ts'
 import type { Checkpoint } from '../run/checkpoint.ts'
-import { registeredSchema } from '../statements/value-schema.ts'
+import { earlierSchemasOf, registeredSchema } from '../statements/value-schema.ts'
 import { changeOfResults } from './earlier-results.ts'
 import { conversionsOf } from './state-conversion.ts'
 
@@ -64,17 +64,12 @@ export async function canWiden(
 export async function outputFor(
   context: ChildContext,
   name: string,
-  { kind, options, output }: QueryConfig,
+  old: QueryConfig,
   { columns, key }: Plan['output']
 ): Promise<QueryConfig['output']> {
-  const { schemaId, isAvro, earlierSchemas = [] } = output
-  if (schemaId === undefined || JSON.stringify(columns) === JSON.stringify(output.columns))
+  const { options, output } = old
+  if (output.schemaId === undefined || JSON.stringify(columns) === JSON.stringify(output.columns))
     return { ...output, columns, key }
-  const schema = await registeredSchema(context, name, options, columns).catch((error: unknown) => {
-    if (!(error instanceof SqlError) || error.kind === 'unavailable') throw error
-    throw cannotWiden(`the subject ${name}-value does not accept the new schema of its result. ${error.message}`)
-  })
-  const hasOlderRows = kind === 'view' && schema.schemaId !== schemaId
-  const earlier = [...earlierSchemas, { schemaId, columns: isAvro ? output.columns : [] }]
-  return { ...output, columns, key, ...schema, ...(hasOlderRows && { earlierSchemas: earlier }) }
+  const schema = await registeredSchema(context, name, options, columns, true)
+  return { ...output, columns, key, ...schema, ...earlierSchemasOf(old, schema) }
 }

@@ -1,9 +1,10 @@
-import { type Caller, type HttpNode, permissions, topicConfigOf } from '@gregor/http'
+import { type Caller, HttpError, type HttpNode, permissions, topicConfigOf } from '@gregor/http'
 import { jobsOf } from '@gregor/jobs'
 import { registryOf } from '@gregor/registry'
 import type { RunCalls } from '../../continuous/calls.ts'
 import { currentFormat, SQL_JOB_KIND } from '../../continuous/query-config.ts'
 import { upstreamProgress } from '../../continuous/upstream.ts'
+import { SqlError } from '../../sql-error.ts'
 import { type HandlersOf, type OutcomeHandlers, withOutcomes } from '../outcomes.ts'
 import { checkpointsOf, queryStatuses, writerOf } from './stored-queries.ts'
 
@@ -34,8 +35,18 @@ export function runHandlers(node: HttpNode, caller: Caller): OutcomeHandlers {
       const job = await jobsOf(node).get(caller, name)
       return job?.kind === SQL_JOB_KIND ? checkpointsOf(node, job) : []
     },
-    'sql.registerSchema': async ({ subject, ...schema }) =>
-      (await registryOf(node).register(caller, subject, schema)).id,
+    async 'sql.registerSchema'({ subject, isWidened, ...schema }) {
+      try {
+        // Avro cannot read a long as a decimal, so the default level would stop a query at its first fraction.
+        return (await registryOf(node).register(caller, subject, schema, { skipsDefaultLevel: isWidened })).id
+      } catch (error) {
+        if (!(isWidened && error instanceof HttpError && error.status === 409)) throw error
+        throw new SqlError(
+          'invalid',
+          `The result needs wider types, which the compatibility level that is set for the subject ${subject} does not allow. To allow them, run \`gregor schemas compatibility ${subject} --set none\`. A query that has stopped then continues by itself, and earlier records keep their schemas.`
+        )
+      }
+    },
     async 'sql.raiseLevel'({ level }) {
       await jobsOf(node).raiseLevel(level, 'This query')
       return null
