@@ -60,7 +60,7 @@ test('a table is declared while its topic is empty, protects its readers, and go
   expect((await run("SELECT count(*) FROM orders WHERE _timestamp < '2021-01-01'")).rows).toEqual([[2]])
   await expectRows('FROM daily', rows)
 
-  const renamed = statement.replace('CREATE', 'CREATE OR REPLACE').replace('price', 'Price')
+  const renamed = statement.replace('CREATE', 'CREATE OR REPLACE').replace('price', 'prize')
   expect(await errorOf(renamed)).toContain('the continuous query daily: it has no column price')
   await allow('AlterConfigs', 'orders')
   expect(await errorOf(renamed, other)).toMatch(/^The declaration conflicts with a continuous query of another user\./)

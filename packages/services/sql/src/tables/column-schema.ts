@@ -27,7 +27,7 @@ const scalars: readonly (readonly [RegExp, Schema])[] = [
  */
 export function schemaOfColumn(
   type: SqlType,
-  table: Pick<TableDefinition, 'fields' | 'schemas'> = {},
+  table: Pick<TableDefinition, 'fields' | 'schemas' | 'isDeclared'> = {},
   path: readonly string[] = []
 ): Schema {
   const optional = true
@@ -46,6 +46,7 @@ export function schemaOfColumn(
     return {
       name,
       aliases,
+      ...(table.isDeclared && { ignoresCase: true }),
       schema,
       ...(number !== undefined && { number }),
       default: json === undefined ? null : absent

@@ -74,6 +74,45 @@ test.each([
   })
 })
 
+test('a column reads a field in another case, unless the record has the exact name', async () => {
+  const records = [
+    '{"customerId":1,"S":[{"X":10}]}',
+    '{"CUSTOMERID":"other","customerid":1,"s":[{"x":20,"X":99}]}',
+    '{"customerid":null,"customerId":2,"s":[{"X":5}]}',
+    '{"s":[{"X":1},{}]}',
+    '{"customerId":"n/a"}',
+    JSON.stringify({
+      schema: { type: 'struct', optional: false, fields: [{ field: 'customerId', type: 'int64' }] },
+      payload: { customerId: 1 }
+    })
+  ].map((value) => ({ value }))
+  const select = 'SELECT customerid, count(*) AS n, sum(s[-1].x) AS total FROM t GROUP BY ALL'
+  const { rows, rejected } = await run('(customerid BIGINT, s STRUCT(x INT)[])', select, records)
+  expect(new Set(rows)).toEqual(
+    new Set([
+      { customerid: 1, n: 3, total: 30 },
+      { customerid: null, n: 2, total: 5 }
+    ])
+  )
+  expect(rejected).toEqual([expect.stringMatching(/^4 unreadable: customerid must be BIGINT/)])
+})
+
+test('an unchanged large value is kept if its field has another case', async () => {
+  const events = [
+    { op: 'c', after: { N: 1, Body: 'long' } },
+    { op: 'u', after: { N: 2, Body: '__debezium_unavailable_value' } }
+  ].map((event) => ({ key: 'k', value: JSON.stringify(event) }))
+  const { rows } = await run("(n INT, body VARCHAR) WITH (envelope = 'debezium')", 'SELECT n, body FROM t', events)
+  expect(rows).toEqual([{ n: 2, body: 'long' }])
+})
+
+test("the schema's defaults apply to columns in another case", () => {
+  const fields = [{ path: ['Lines', 'unitPrice'], names: ['unitPrice'], default: '1' }]
+  expect(declaredTable(parse('(lines STRUCT(unitprice INT)[])'), { fields }).fields).toEqual([
+    { path: ['lines', 'unitprice'], names: ['unitPrice'], default: '1' }
+  ])
+})
+
 test('_timestamp is the event time', async () => {
   const select = 'SELECT max(_timestamp) AS newest FROM t'
   const { rows } = await run("(paid TIMESTAMP) WITH (event_time = 'paid')", select, [

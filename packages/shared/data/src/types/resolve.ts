@@ -122,7 +122,7 @@ class Resolution {
 /** Finds the written field for one of the fields in `read`. Returns -1 if there is none. */
 export function fieldIndexIn(
   written: readonly Field[],
-  { name, aliases = [], number }: Field,
+  { name, aliases = [], number, ignoresCase }: Field,
   read: readonly Field[]
 ): number {
   const byNumber = number === undefined ? -1 : written.findIndex((field) => field.number === number)
@@ -132,7 +132,9 @@ export function fieldIndexIn(
     field.number !== undefined && read.some((one) => one.number === field.number)
   const indexes = [name, ...aliases].map((one) => written.findIndex((field) => field.name === one && !isTaken(field)))
   // If the reader is older than the writer, only the writer knows that the field was renamed.
-  return indexes.find((index) => index >= 0) ?? written.findIndex((field) => field.aliases?.includes(name))
+  const found = indexes.find((index) => index >= 0) ?? written.findIndex((field) => field.aliases?.includes(name))
+  if (found >= 0 || ignoresCase !== true) return found
+  return written.findLastIndex((field) => field.name.toLowerCase() === name.toLowerCase() && !isTaken(field))
 }
 
 /** Returns the text that names an entry in the JSON of a map. */

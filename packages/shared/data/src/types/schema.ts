@@ -31,6 +31,8 @@ export interface Field {
   readonly name: string
   readonly schema: Schema
   readonly aliases?: readonly string[]
+  /** Whether a reader's field also matches a name in another case, if nothing else matches. */
+  readonly ignoresCase?: boolean
   /** The field number in Protobuf. */
   readonly number?: number
   /** The value of the field in data that lacks it. Undefined if the field must be present. */

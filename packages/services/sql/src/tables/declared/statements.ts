@@ -111,9 +111,9 @@ async function unseenColumns(
   const payload = row.schemas === 'connect' && !row.envelope ? parseType(row.columns[1]!.type) : undefined
   const seen = [...row.columns, ...(payload?.kind === 'struct' ? payload.members : [])].map(({ name }) => name)
   return columns
-    .filter(({ name }) => !seen.includes(name))
+    .filter(({ name }) => !seen.some((other) => other.toLowerCase() === name.toLowerCase()))
     .map(({ name }) => {
-      const nearest = seen.find((other) => other.toLowerCase() === name.toLowerCase()) ?? nearestName(name, seen)
+      const nearest = nearestName(name, seen)
       const hint = nearest === undefined ? '' : ` Did you mean ${asTyped(nearest)}?`
       return `The recent records of ${topic} have no field ${asTyped(name)}, so that column is NULL in them.${hint}`
     })

@@ -17,6 +17,8 @@ const isPlaceholder = placeholderTest(DEFAULT_PLACEHOLDER)
 
 interface Placeholder {
   readonly column: string
+  /** Whether the name of its field differs from the column's in case. */
+  readonly isVariant: boolean
   readonly start: number
   readonly end: number
 }
@@ -29,12 +31,17 @@ export class ChangeReader {
   readonly #cursor = new JsonCursor()
   /** The columns that can have a placeholder, by the names of their fields. */
   readonly #columns: ReadonlyMap<string, string>
+  /** Empty unless the table is declared. */
+  readonly #byLowerCase: ReadonlyMap<string, string>
+  /** The last event that had a field with the exact name of a column. */
+  readonly #namedIn = new Map<string, Event>()
   #event = newEvent()
 
   constructor(table: TableDefinition) {
     const namesOf = (column: string) => mappingOf(table, [column])?.names ?? [column]
     const large = table.columns.filter(canBeLeftOut)
     this.#columns = new Map(large.flatMap(({ name }) => namesOf(name).map((field) => [field, name] as const)))
+    this.#byLowerCase = new Map(table.isDeclared ? large.map(({ name }) => [name.toLowerCase(), name]) : [])
   }
 
   /** Returns the event's `op`. */
@@ -47,7 +54,12 @@ export class ChangeReader {
       if (error !== invalidJson) throw error
       this.#event = newEvent()
     }
-    const { op, timeMs, position, micros, placeholders } = this.#event
+    const event = this.#event
+    if (event.placeholders.length > 0)
+      event.placeholders = event.placeholders.filter(
+        ({ column, isVariant }) => !isVariant || this.#namedIn.get(column) !== event
+      )
+    const { op, timeMs, position, micros, placeholders } = event
     if (op === 't') {
       this.#isTruncation.data.setUint8(row, 1)
       this.#isTruncation.setValid(row)
@@ -115,15 +127,17 @@ export class ChangeReader {
   }
 
   readonly #readRowField = (name: string): void => {
-    const column = this.#columns.get(name)
+    const exact = this.#columns.get(name)
+    const column = exact ?? (this.#byLowerCase.size > 0 ? this.#byLowerCase.get(name.toLowerCase()) : undefined)
     if (column === undefined) return
+    if (exact !== undefined) this.#namedIn.set(exact, this.#event)
     const { bytes, at: start } = this.#cursor
     this.#cursor.skipValue()
     const end = this.#cursor.at
     if (end - start < PLACEHOLDER_BYTES.min || end - start > PLACEHOLDER_BYTES.max) return
     if (!PLACEHOLDER_START.test(bytes.toString('latin1', start, Math.min(end, start + START_BYTES)))) return
     const json = parseJson(bytes.toString('utf8', start, end))
-    if (json.ok && isPlaceholder(json.value)) this.#event.placeholders.push({ column, start, end })
+    if (json.ok && isPlaceholder(json.value)) this.#event.placeholders.push({ column, isVariant: exact === undefined, start, end })
   }
 
   #count(): number | undefined {
@@ -138,7 +152,7 @@ interface Event {
   timeMs?: number | undefined
   micros?: number | undefined
   position?: number | undefined
-  readonly placeholders: Placeholder[]
+  placeholders: Placeholder[]
 }
 
 const newEvent = (): Event => ({ placeholders: [] })

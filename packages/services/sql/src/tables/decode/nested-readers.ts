@@ -101,6 +101,11 @@ interface Field {
   next: Field | undefined
   /** The number of the last object that had this field. */
   seenIn: number
+  /** The field of a declared column whose name differs from this one only in case. */
+  variantOf: Field | undefined
+  /** The number of the last object that had such a variant of this field, and the position of the variant's value. */
+  variantIn: number
+  variantAt: number
 }
 
 const UNKNOWN_FIELDS_MAX = 1000
@@ -111,8 +116,28 @@ const fieldOf = (name: string, reader?: ColumnReader, fallback?: string): Field 
   default: fallback === undefined ? undefined : Buffer.from(fallback),
   isLacking: false,
   next: undefined,
-  seenIn: 0
+  seenIn: 0,
+  variantOf: undefined,
+  variantIn: 0,
+  variantAt: 0
 })
+
+/** A variant is only noted, because a field with the exact name may still follow. */
+function skip(cursor: JsonCursor, { variantOf }: Field, object: number): void {
+  if (variantOf !== undefined) {
+    variantOf.variantIn = object
+    variantOf.variantAt = cursor.at
+  }
+  cursor.skipValue()
+}
+
+function readVariant(cursor: JsonCursor, field: Field, row: number): void {
+  const { at } = cursor
+  cursor.at = field.variantAt
+  field.reader!.read(cursor, row)
+  field.seenIn = field.variantIn
+  cursor.at = at
+}
 
 /** Reads an object. With an empty path, the members are the columns of the table. */
 class StructReader extends ColumnReader {
@@ -120,6 +145,9 @@ class StructReader extends ColumnReader {
   readonly #memberFields: readonly Field[]
   readonly #fields = new Map<string, Field>()
   readonly #withDefault: readonly Field[]
+  /** Empty unless the table is declared. Inference gives each spelling a column of its own. */
+  readonly #byLowerCase = new Map<string, Field>()
+  readonly #withVariant: Field[] = []
   readonly #start = fieldOf('')
   readonly #defaults = new JsonCursor()
   readonly #lacks: (name: string) => boolean
@@ -136,6 +164,7 @@ class StructReader extends ColumnReader {
       const field = fieldOf(names[0]!, readerFor(type, own, options), mapping?.default)
       for (const [index, alias] of names.entries())
         if (index === 0 || !this.#fields.has(alias)) this.#fields.set(alias, field)
+      if (options.table.isDeclared) this.#byLowerCase.set(name.toLowerCase(), field)
       return field
     })
     this.#memberFields = fields
@@ -155,11 +184,13 @@ class StructReader extends ColumnReader {
       // If a name is repeated, the last value wins.
       if (field.seenIn === object) field.reader?.setNull(row)
       field.seenIn = object
-      if (field.reader === undefined) cursor.skipValue()
+      if (field.reader === undefined) skip(cursor, field, object)
       else field.reader.read(cursor, row)
       if (field.isLacking) cursor.isMisfit = true
       previous = field
     }
+    for (const field of this.#withVariant)
+      if (field.variantIn === object && field.seenIn !== object) readVariant(cursor, field, row)
     for (const field of this.#withDefault) if (field.seenIn !== object) this.#readDefault(field, row)
     this.vector.setValid(row)
     return true
@@ -184,6 +215,8 @@ class StructReader extends ColumnReader {
     if (known !== undefined) return known
     const field = fieldOf(name)
     field.isLacking = this.#lacks(name)
+    field.variantOf = this.#byLowerCase.get(name.toLowerCase())
+    if (field.variantOf && !this.#withVariant.includes(field.variantOf)) this.#withVariant.push(field.variantOf)
     if (this.#fields.size < this.members.length + UNKNOWN_FIELDS_MAX) this.#fields.set(name, field)
     return field
   }
