@@ -3,9 +3,11 @@ import { type ClientContext, Consumer, fetchAt, offsetsAt, retry } from '@gregor
 import type { ChildContext } from '@gregor/runtime/child'
 import type { InputStart } from '../continuous/query-config.ts'
 import type { AppendableDatabase } from '../engine/database.ts'
-import { quoteName } from '../engine/quote.ts'
+import { asTyped, quoteName } from '../engine/quote.ts'
+import { parseType, type SqlType } from '../engine/types.ts'
 import { SqlError } from '../sql-error.ts'
 import type { Progress } from '../syntax/flink/relation.ts'
+import { readsFieldOf } from '../syntax/reads-field.ts'
 import { isPayloadRow } from '../tables/column-schema.ts'
 import { RecordLoader } from '../tables/loader.ts'
 import { type PartitionRange, rangesOf } from '../tables/sample.ts'
@@ -26,8 +28,11 @@ export async function rangesIn(context: ClientContext, topic: string): Promise<P
  * Checks that the most recent records are plain JSON, and returns the columns that equal the record key in all of those
  * records.
  */
-export async function keyColumnsOf(context: ClientContext, table: TableDefinition): Promise<string[]> {
+export async function keyColumnsOf(context: ClientContext, table: TableDefinition, select: string): Promise<string[]> {
   const { topic, columns } = table
+  const reads = readsFieldOf(select)
+  const declared = table.isDeclared ? columns.filter(({ name }) => reads([name])) : []
+  const members = declared.map(({ name, type }) => ({ name, type: parseType(type) }))
   const ranges = await rangesIn(context, topic)
   const consumer = new Consumer(context, { readCommitted: true, endOf: ({ partition }) => ranges[partition]!.end })
   const starts = ranges.map((range) => ({ ...range, offset: Math.max(range.start, range.end - SAMPLE_OFFSETS) }))
@@ -41,11 +46,34 @@ export async function keyColumnsOf(context: ClientContext, table: TableDefinitio
       const row = objectIn(value)
       if (isPayloadRow(table) && row && 'schema' in row && 'payload' in row)
         throw untranslatable(`the values of ${topic}, which carry a Kafka Connect schema,`)
+      const variant = caseVariantIn({ kind: 'struct', members }, row)
+      if (variant !== undefined)
+        throw new SqlError(
+          'unsupported',
+          `Flink would read NULL for the field ${variant} of ${topic}, because its column is declared in another case. Declare it as ${asTyped(variant)}.`
+        )
       if (row !== undefined)
         names = (names ?? columns.map(({ name }) => name)).filter((name) => String(row[name]) === key?.toString())
     }
   }
   return names ?? []
+}
+
+/** Returns the name of a field that Gregor reads although its column has another case. */
+function caseVariantIn(type: SqlType, json: unknown): string | undefined {
+  if (type.kind === 'scalar' || typeof json !== 'object' || json === null) return undefined
+  for (const [key, value] of Object.entries(json)) {
+    let inner: SqlType
+    if (type.kind === 'struct') {
+      const member = type.members.find(({ name }) => name.toLowerCase() === key.toLowerCase())
+      if (member === undefined) continue
+      if (!Object.hasOwn(json, member.name)) return key
+      inner = member.type
+    } else inner = type.kind === 'list' ? type.element : type.value
+    const found = caseVariantIn(inner, value)
+    if (found !== undefined) return found
+  }
+  return undefined
 }
 
 function objectIn(value: Buffer): Record<string, unknown> | undefined {

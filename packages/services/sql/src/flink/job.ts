@@ -9,7 +9,7 @@ import { flinkName } from './dialect.ts'
 import { sinkStatement, sinkType, viewKey } from './sink.ts'
 import type { Source } from './source.ts'
 
-export interface FlinkQuery extends Pick<Context, 'tables' | 'keyColumns'> {
+export interface FlinkQuery extends Pick<Context, 'tables' | 'keyColumns' | 'replacesView'> {
   /** Also the name of the output topic. */
   readonly name: string
   readonly select: string
@@ -88,6 +88,7 @@ async function translated(
       tables,
       keyColumns,
       kind,
+      replacesView: query.replacesView,
       retentionMs: query.options.retentionMs,
       progress,
       commonTables: [],

@@ -88,6 +88,30 @@ describe.each(['trim(note)', 'note'])('a window whose time is the text %s', (tim
   })
 })
 
+describe('the hand-over of a view', () => {
+  const view = { key: ['id'], replacesView: true }
+  const counted = (from: string): string => `SELECT b.id, count(*) AS n FROM ${from} GROUP BY ALL`
+  const windows = (topic: string): string => `tumble(${topic}, dateTime, INTERVAL 1 HOUR)`
+
+  test.each([
+    ['bids b JOIN users u ON b.note = u._key', 'a join of a stream and a table'],
+    ['users u JOIN bids b ON b.note = u._key', 'a join of a stream and a table'],
+    ['bids b ASOF JOIN asks a ON b.id = a.id AND b.dateTime >= a.dateTime', 'an ASOF JOIN'],
+    ['bids b JOIN asks a ON a.dateTime BETWEEN b.dateTime AND b.dateTime + INTERVAL 1 HOUR', 'a join with a time bound'],
+    [`${windows('bids')} b JOIN ${windows('asks')} a ON a.window_end = b.window_end`, 'a join of windows']
+  ])('is refused for %s', async (from, reason) => {
+    await expect(translate(counted(from), view)).rejects.toThrow(`because the view has ${reason}.`)
+    expect((await translate(counted(from), { key: ['id'], progress: undefined })).insert).toContain('JOIN')
+  })
+
+  test('works for joins that Flink keeps up to date', async () => {
+    const streams = counted('bids b JOIN asks a ON a.id = b.id')
+    for (const select of [streams, counted('latest(bids) b JOIN users u ON b.id = u.id')])
+      expect((await translate(select, view)).insert).toContain('JOIN')
+    await expect(translate(streams, { ...view, options: { retentionMs: 1000 } })).rejects.toThrow('a time bound')
+  })
+})
+
 describe('where the job starts', () => {
   const windows =
     'SELECT window_start, count(*) AS n FROM hop(bids, dateTime, INTERVAL 10 SECONDS, INTERVAL 1 MINUTE) GROUP BY ALL'

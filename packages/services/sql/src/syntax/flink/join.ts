@@ -139,8 +139,18 @@ function retentionLinks({ retentionMs }: Context, leftSide: Relation, rightSide:
   ]
 }
 
+/** Flink runs these joins as Gregor does in a stream: it never takes a joined row back. */
+function refuseForView({ replacesView }: Context, join: string, difference: string): void {
+  if (replacesView !== true) return
+  throw new SqlError(
+    'unsupported',
+    `Flink's result would differ from the view's, because the view has ${join}. In the view, ${difference}, but in Flink it does not. If that is acceptable, translate the SELECT for a new topic with --select and --key.`
+  )
+}
+
 function lookupJoin(sides: Sides): Joined {
   const { context, left, right, links, conditions } = sides
+  refuseForView(context, 'a join of a stream and a table', 'a later change to the table applies to earlier records')
   const table = right.source
   const time = recordTime(left)
   if (table === undefined || time === undefined) throw untranslatable('a lookup in a subquery, or from windows')
@@ -161,6 +171,7 @@ function lookupJoin(sides: Sides): Joined {
 
 function asOfJoin(sides: Sides): Joined {
   const { context, left, right, links, conditions } = sides
+  refuseForView(context, 'an ASOF JOIN', 'a late version corrects the rows of its time')
   const source = right.source
   const time = links.find(({ operator }) => operator !== '=')
   const keys = links.filter((link) => link !== time)
@@ -201,6 +212,7 @@ function symmetricJoin({ context, keyword, left, right, links, conditions }: Sid
     a.window_end &&
     b.window_end
   ) {
+    refuseForView(context, 'a join of windows', 'a late record finds its matches')
     context.findings.reachesMs.push(left.window.spanMs)
     const others = conditions.filter((text) => !windowLinks.map(linkText).includes(text))
     const sql = join([`${a.window_start} = ${b.window_start}`, `${a.window_end} = ${b.window_end}`, ...others])
@@ -209,6 +221,7 @@ function symmetricJoin({ context, keyword, left, right, links, conditions }: Sid
   const written = timeBound(links)
   const added = written ? [] : retentionLinks(context, left, right)
   const bound = written ?? timeBound(added)
+  if (bound !== undefined) refuseForView(context, 'a join with a time bound', 'a late record finds its matches')
   const sql = join([...conditions, ...added.map(linkText)])
   context.findings.reachesMs.push(
     bound === undefined ? Infinity : Math.max(Math.abs(bound.fromMs), Math.abs(bound.toMs))
