@@ -73,3 +73,28 @@ test('verifying a view needs Read on it and on its input, and a repair needs the
   expect((await sql(cluster, 'VERIFY counted', bob)).end.verdict).toBe('equal')
   expect((await trySql(cluster, 'VERIFY counted REPAIR', bob)).status).toBe(403)
 })
+
+test('a query below a paused one says so, and names it only to those who may see it', async () => {
+  await admin(cluster, 'POST /topics', { ...root, json: { topic: 'source', partitions: 1 } })
+  await sql(cluster, 'CREATE MATERIALIZED VIEW secret AS SELECT count(*) AS n FROM source', root)
+  await sql(cluster, 'CREATE MATERIALIZED VIEW middle AS SELECT sum(n) AS n FROM secret', root)
+  for (const operation of ['Read', 'Write', 'Create']) await setAcl('grant', operation, 'below')
+  await setAcl('grant', 'Read', 'middle')
+  await sql(cluster, 'CREATE MATERIALIZED VIEW below AS SELECT sum(n) AS n FROM middle', alice)
+  expect(await eventualRows(cluster, 'FROM below', [[0]], alice)).toEqual(sorted([[0]]))
+  const warningFor = async (user: typeof root) =>
+    (await sql(cluster, 'SHOW QUERIES', user)).rows.find(([name]) => name === 'below')!.at(-1)
+  expect(await warningFor(root)).toBeNull()
+
+  await admin(cluster, 'POST /jobs/secret/pause', root)
+  await untilJob(cluster, 'secret', ({ state }) => state === 'paused', root)
+  for (const [user, subject] of [
+    [root, 'query secret'],
+    [alice, 'a query of another user']
+  ] as const) {
+    const note = `below may be out of date, because it depends on ${subject}, which is paused`
+    expect(await warningFor(user)).toBe(note)
+    expect((await sql(cluster, 'VERIFY below', user)).end.warnings).toEqual([`The view ${note}.`])
+  }
+  expect((await sql(cluster, 'SHOW QUERIES', alice)).rows.flat().join()).not.toMatch(/secret|middle/)
+})

@@ -255,6 +255,39 @@ test('Avro values are compared too, and rows that fail are reported', async () =
   expect(await recordsIn('typed')).toBe(2)
 })
 
+test('the messages give the counts, and know of a repair that is pending', async () => {
+  await fill('m1', sales(['a', 1], ['b', 2]))
+  await create('worded', 'AS SELECT shop, sum(n) AS n FROM m1 GROUP BY shop')
+  await admin(cluster, 'POST /jobs/worded/pause')
+  await untilJob(cluster, 'worded', ({ state }) => state === 'paused')
+  await write(client, 'worded', [
+    { key: 'a', value: null },
+    { key: 'z', value: { shop: 'z', n: 1 } }
+  ])
+  expect(await verify('worded')).toMatchObject({
+    message: expect.stringMatching(
+      /returns 2 rows\. The view lacks 1 row and has 1 row that the SELECT does not return\..*--repair/
+    ),
+    warnings: [expect.stringContaining('The query is paused.')]
+  })
+  await verify('worded REPAIR')
+  expect((await verify('worded')).message).toMatch(/A repair will be built when the query is resumed/)
+})
+
+test('a view on an empty topic points to CREATE TABLE, whose columns then match in any case', async () => {
+  await fill('e1', [])
+  const select = 'AS SELECT customerid, count(*) AS n FROM e1 GROUP BY ALL'
+  for (const options of ['', "WITH (refresh = '1s')"]) {
+    const { error } = await trySql(cluster, `CREATE MATERIALIZED VIEW early ${options} ${select}`)
+    expect(error?.message).toContain('Declare them with CREATE TABLE e1 (')
+  }
+  await sql(cluster, 'CREATE TABLE e1 (customerid BIGINT)')
+  await create('early', select)
+  await send('e1', [{ customerId: 7 }, { customerId: 7 }])
+  await expectRows('FROM early', [[7, 2]])
+  expect((await trySql(cluster, 'SHOW FLINK JOB early')).error?.message).toContain('NULL for the field customerId')
+})
+
 test('a stream cannot be verified', async () => {
   await fill('s1', sales(['a', 1]))
   await sql(cluster, 'CREATE STREAM copied AS FROM s1')

@@ -38,7 +38,7 @@ function badRecords({ name }: Query, { badRecords: records }: QueryFigures): Fou
   return [
     {
       condition: 'query-rejects',
-      title: `view ${name} cannot read ${count(records, 'record')}, and uses NULL for their values`,
+      title: `view ${name} uses NULL for ${count(records, 'record')} that it cannot read`,
       detail: "the input's column _error has the reasons",
       todo: rejectionRemedies['unreadable']!
     }

@@ -31,7 +31,8 @@ export async function showFlinkJob(context: ChildContext, db: AppendableDatabase
     ? await existing(context, name, { groupId: found.groupId, config: found.job.config })
     : await fresh(context, db, { name, key, select: select! })
   const keyColumns = new Map<string, string[]>()
-  for (const table of subject.tables.values()) keyColumns.set(table.topic, await keyColumnsOf(context, table, subject.select))
+  for (const table of subject.tables.values())
+    keyColumns.set(table.topic, await keyColumnsOf(context, table, subject.select))
   const { brokers } = await retry(context, () => context.cluster.metadata([]))
   const history = { ...subject, latenessMs: subject.options.latenessMs ?? DEFAULT_LATENESS_MS }
   try {

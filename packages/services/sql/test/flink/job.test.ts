@@ -97,7 +97,10 @@ describe('the hand-over of a view', () => {
     ['bids b JOIN users u ON b.note = u._key', 'a join of a stream and a table'],
     ['users u JOIN bids b ON b.note = u._key', 'a join of a stream and a table'],
     ['bids b ASOF JOIN asks a ON b.id = a.id AND b.dateTime >= a.dateTime', 'an ASOF JOIN'],
-    ['bids b JOIN asks a ON a.dateTime BETWEEN b.dateTime AND b.dateTime + INTERVAL 1 HOUR', 'a join with a time bound'],
+    [
+      'bids b JOIN asks a ON a.dateTime BETWEEN b.dateTime AND b.dateTime + INTERVAL 1 HOUR',
+      'a join with a time bound'
+    ],
     [`${windows('bids')} b JOIN ${windows('asks')} a ON a.window_end = b.window_end`, 'a join of windows']
   ])('is refused for %s', async (from, reason) => {
     await expect(translate(counted(from), view)).rejects.toThrow(`because the view has ${reason}.`)

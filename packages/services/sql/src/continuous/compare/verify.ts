@@ -17,6 +17,7 @@ import { compactionLosses, surveyInputs } from '../rebuild/survey.ts'
 import type { RefreshCheckpoint } from '../refresh/refresh.ts'
 import type { Checkpoint } from '../run/checkpoint.ts'
 import { recordBytesMaxOf } from '../run/record-size.ts'
+import { activityText } from '../standstill.ts'
 import { upgradedConfig } from '../upgrade/upgraded.ts'
 import { askToCompare, type ViewAtPoint } from './calls.ts'
 import { type Check, type Checked, checkView, type Computing, undecidedText } from './check-view.ts'
@@ -53,12 +54,15 @@ export async function verifyView(
   const first = await attempt()
   // Compaction may have removed a record that was current at the first point. The second attempt also allows for ties.
   const last = differenceCount(first) === 0 ? first : await attempt(first)
-  const { job, checkpoint, state, undecided } = last
+  const { job, checkpoint, undecided } = last
   const rejected = Math.max(leftOutOf(checkpoint), last.rejected)
   const isStalled = isDeepStrictEqual(first.checkpoint.partitions, checkpoint.partitions)
+  // The query may have failed during the comparison, so its state is looked up afterwards.
+  const { upstream, ...activity } = await askToCompare(context, 'sql.viewActivity', { name })
+  const standstill = activityText(activity)
   const warnings = [
-    state !== 'running' &&
-      `The query is ${state}. It was checked against the input that it had read by its last commit.`,
+    standstill !== undefined && `${standstill} It was checked against the input that it had read by its last commit.`,
+    ...upstream.map((note) => `The view ${note}.`),
     rejected > 0 &&
       `The view leaves out ${plural(rejected, 'rejected record')}, and so did the check. See the topic ${rejectedTopicOf(name)}.`,
     undecided > 0 && undecidedText(undecided),

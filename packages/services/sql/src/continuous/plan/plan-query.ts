@@ -1,4 +1,5 @@
 import type { Database } from '../../engine/database.ts'
+import { asTyped } from '../../engine/quote.ts'
 import { trimmedFor } from '../../query/fit-tables.ts'
 import { SqlError } from '../../sql-error.ts'
 import { Analyzer } from '../../syntax/analysis/analyzer.ts'
@@ -23,11 +24,25 @@ import { requireStorable } from './storable.ts'
  * Derives the SQL that keeps a query's result up to date, or throws an `SqlError` that explains why this is not
  * possible. It creates no tables.
  */
-export async function planQuery(
+export const planQuery = (
   db: Database,
   query: QueryText,
   tables: ReadonlyMap<string, TableDefinition>
-): Promise<Plan> {
+): Promise<Plan> =>
+  planOf(db, query, tables).catch((error: unknown) => Promise.reject(withEmptyTopicAdvice(error, tables)))
+
+/** A topic without records has no fields to infer, so every column that the query names is unknown. */
+function withEmptyTopicAdvice(error: unknown, tables: ReadonlyMap<string, TableDefinition>): unknown {
+  const empty = [...tables.values()].find(
+    ({ inferred }) => inferred && inferred.profile.kind === undefined && !inferred.profile.counts.record
+  )
+  if (empty === undefined || !(error instanceof SqlError) || !/does not exist|not have a column/.test(error.message))
+    return error
+  const advice = `The topic ${empty.topic} has no values yet that show its columns. Declare them with CREATE TABLE ${asTyped(empty.topic)} (name type, …).`
+  return new SqlError(error.kind, `${error.message} ${advice}`, error.position)
+}
+
+async function planOf(db: Database, query: QueryText, tables: ReadonlyMap<string, TableDefinition>): Promise<Plan> {
   if (query.refreshMs !== undefined) return planRefresh(db, query, tables)
   const tree = await parseSelect(db, query.select)
   checkSelect(tree)

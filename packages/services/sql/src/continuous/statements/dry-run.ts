@@ -77,8 +77,9 @@ async function compareDraft(
   const old = decision.action === 'replace' ? decision.previous.config : undefined
   const hasTopic = old !== undefined && (await unlessFailed(context.cluster.topic(name))) !== undefined
   const point = hasTopic ? await askToCompare(context, 'sql.viewPoint', { name }) : undefined
+  const activity = point && (await askToCompare(context, 'sql.viewActivity', { name }))
   // Records that arrive during the dry run would show up as changes that the statement does not cause.
-  const checkpoint = point?.state === 'running' ? point.checkpoint : undefined
+  const checkpoint = activity?.state === 'running' ? point?.checkpoint : undefined
   const config = { ...decision.config, output: outputOf(decision, old) }
   return checkView(context, computing, {
     config,

@@ -4,10 +4,11 @@ import type { AppendableDatabase } from '../../engine/database.ts'
 import { isFlinkStatement, showFlinkJob } from '../../flink/statement.ts'
 import { SqlError } from '../../sql-error.ts'
 import { createTableText, isTableStatement, runTableStatement } from '../../tables/declared/statements.ts'
-import { askBroker, type QueryStatus } from '../calls.ts'
+import { askBroker } from '../calls.ts'
 import type { Computing } from '../compare/check-view.ts'
 import { kindText, rejectedTopicOf } from '../query-config.ts'
 import { discardRejected, replayRejected } from '../replay/statement.ts'
+import { askToList, type ListedQuery } from '../standstill.ts'
 import type { Answer, Listing } from './outcome.ts'
 import { createQuery, type Done } from './create.ts'
 import { DRY_RUN, previewCreate } from './dry-run.ts'
@@ -40,7 +41,7 @@ export async function executeStatement(
   if (statement.type === 'create') return createQuery(context, database, statement)
   if (statement.type === 'drop') return dropQuery(context, statement)
   if (statement.type === 'show-queries') {
-    const queries = await askBroker(context, 'sql.queries', null)
+    const queries = await askToList(context, 'sql.listQueries', null)
     return {
       columns: queryColumns.map(([name, type]) => ({ name, type })),
       rows: queries.map((query) => queryColumns.map(([, , valueOf]) => valueOf(query) ?? null))
@@ -64,7 +65,7 @@ const listingOf = (statements: readonly string[]): Listing => ({
   rows: statements.map((statement) => [statement])
 })
 
-const queryColumns: readonly (readonly [name: string, type: string, valueOf: (query: QueryStatus) => unknown])[] = [
+const queryColumns: readonly (readonly [name: string, type: string, valueOf: (query: ListedQuery) => unknown])[] = [
   ['name', 'VARCHAR', ({ name }) => name],
   ['kind', 'VARCHAR', ({ config }) => kindText(config.kind)],
   ['state', 'VARCHAR', ({ state }) => state],
@@ -74,7 +75,7 @@ const queryColumns: readonly (readonly [name: string, type: string, valueOf: (qu
   ['rejected', 'BIGINT', ({ details }) => details['badRecords'] ?? details['rejectedRecords']],
   // A job remembers its last error after it has recovered.
   ['error', 'VARCHAR', ({ state, error }) => (state === 'running' ? null : error)],
-  ['warning', 'VARCHAR', (query) => queryNotes(query).join('; ') || null]
+  ['warning', 'VARCHAR', (query) => [...query.upstream, ...queryNotes(query)].join('; ') || null]
 ]
 
 async function dropQuery(

@@ -3,7 +3,7 @@ import type { ChildContext } from '@gregor/runtime/child'
 import type { Database } from '../../engine/database.ts'
 import type { Verdict } from '../../response-lines.ts'
 import { SqlError } from '../../sql-error.ts'
-import { askBroker } from '../calls.ts'
+import { askBroker, type StoredQuery } from '../calls.ts'
 import { askToCompare } from '../compare/calls.ts'
 import type { Computing } from '../compare/check-view.ts'
 import { differenceCount, type Differences } from '../compare/differences.ts'
@@ -51,22 +51,41 @@ export async function verifyStatement(
   }
   if (verdict === 'equal') return { ...answer, verdict, message: `${finding}${repairs ? ' Nothing was written.' : ''}` }
   if (!repairs) {
-    const advice = verdict === 'different' ? ` To correct it, run \`gregor sql verify ${name} --repair\`.` : ''
+    const advice = verdict === 'different' ? ` ${adviceFor(verified.job)}` : ''
     return { ...answer, verdict, message: finding + advice }
   }
   const repair = await repaired(context, database, verified, { ...statement, startMs })
   return { ...answer, verdict: repair.verdict ?? verdict, message: `${finding} ${repair.message}` }
 }
 
+/** A build writes the rows that differ, unless it only converts the state. */
+function adviceFor({ name, target, config: { next } }: StoredQuery): string {
+  if (next === undefined || next.source === 'conversion')
+    return `To correct it, run \`gregor sql verify ${name} --repair\`.`
+  const build = next.isRepair ? 'A repair' : 'A new definition, which will replace these rows,'
+  return target === 'running'
+    ? `${build} is already being built. SHOW QUERIES shows its state.`
+    : `${build} will be built when the query is resumed with \`gregor jobs resume ${name}\`.`
+}
+
+function countsText({ rows, missing, changed, extra }: Differences): string {
+  const parts = [
+    missing > 0 && `lacks ${plural(missing, 'row')}`,
+    changed > 0 && `has other values in ${plural(changed, 'row')}`,
+    extra > 0 && `has ${plural(extra, 'row')} that the SELECT does not return`
+  ].filter((text) => text !== false)
+  return `The SELECT returns ${plural(rows, 'row')}. The view ${new Intl.ListFormat('en').format(parts)}.`
+}
+
 function findingOf(name: string, verified: Verified): [Verdict, string] {
-  const { rows, missing, changed, extra, foreign, doubts, rejected, failedRows } = verified
+  const { rows, foreign, doubts, rejected, failedRows } = verified
   if (differenceCount(verified) === 0) {
     const input =
       rejected > 0 ? ` over the records that it accepted, without ${countText(rejected)} that it rejected` : ''
     const failed = failedRows > 0 ? `, except for ${plural(failedRows, 'row')} that cannot be computed or written` : ''
     return ['equal', `The view ${name} equals its SELECT${input}${failed}: ${plural(rows, 'row')} checked.`]
   }
-  const counts = `Of ${plural(rows, 'row')} of the SELECT, ${countText(missing)} missing and ${countText(changed)} changed, and ${plural(extra, 'extra row')}.`
+  const counts = countsText(verified)
   const others = foreign > 0 ? ` Another producer wrote ${countText(foreign)} of these differences.` : ''
   if (doubts.length === 0 || foreign > 0)
     return ['different', [`The view ${name} differs from its SELECT. ${counts}${others}`, ...doubts].join(' ')]

@@ -8,6 +8,7 @@ import { SQL_JOB_KIND } from '../../continuous/query-config.ts'
 import { servedConfig } from '../../continuous/rebuild/served-config.ts'
 import { SqlError } from '../../sql-error.ts'
 import { type HandlersOf, type OutcomeHandlers, withOutcomes } from '../outcomes.ts'
+import { surveyQueries } from './stored-queries.ts'
 
 /** Returns the broker's side of `CompareCalls`. */
 export function compareHandlers(node: HttpNode, caller: Caller): OutcomeHandlers {
@@ -26,11 +27,15 @@ export function compareHandlers(node: HttpNode, caller: Caller): OutcomeHandlers
     async 'sql.viewPoint'({ name }) {
       const job = await viewOf(name)
       const stateTopic = stateTopicOf(job)
-      const { state } = (await jobsOf(node).statuses([job]))[0]!
-      if (node.metadata.image.topicByName(stateTopic) === undefined)
-        return { job, state, checkpoint: undefined, ends: [] }
+      if (node.metadata.image.topicByName(stateTopic) === undefined) return { job, checkpoint: undefined, ends: [] }
       const point = await asBroker(node, (session) => viewPoint(session, name, stateTopic), { signal: node.stopping })
-      return { ...point, state, job: { ...job, config: servedConfig(job.config, point.checkpoint) } }
+      return { ...point, job: { ...job, config: servedConfig(job.config, point.checkpoint) } }
+    },
+    async 'sql.viewActivity'({ name }) {
+      await viewOf(name)
+      const { queries, upstreamOf } = await surveyQueries(node, caller)
+      const { state = 'unknown', lag = null, restarts = 0 } = queries.get(name) ?? {}
+      return { state, lag, restarts, upstream: upstreamOf(name) }
     },
     async 'sql.checkChange'({ name }) {
       requireChange(caller, await viewOf(name))

@@ -2,13 +2,14 @@ import { type Caller, type HttpNode, permissions } from '@gregor/http'
 import { groupIdOf, jobsOf, requireChange } from '@gregor/jobs'
 import type { StatementCalls, StoredQuery } from '../../continuous/calls.ts'
 import { inputTopicsOf, type QueryConfig, rejectedTopicOf, SQL_JOB_KIND } from '../../continuous/query-config.ts'
+import type { ListingCalls } from '../../continuous/standstill.ts'
 import { cycleOf } from '../../continuous/statements/cycles.ts'
 import { SqlError } from '../../sql-error.ts'
 import { type HandlersOf, type OutcomeHandlers, withOutcomes } from '../outcomes.ts'
 import { compareHandlers } from './compare-handlers.ts'
 import { guardRejected, safetyOf } from './query-topics.ts'
 import { runHandlers } from './run-handlers.ts'
-import { configInEffect, queryStatuses } from './stored-queries.ts'
+import { configInEffect, queryStatuses, surveyQueries } from './stored-queries.ts'
 
 /** Returns the broker-side handlers for `StatementCalls` and `RunCalls`. */
 export function statementHandlers(node: HttpNode, caller: Caller): OutcomeHandlers {
@@ -26,6 +27,12 @@ export function statementHandlers(node: HttpNode, caller: Caller): OutcomeHandle
       return { ...(await jobsOf(node).statuses([job]))[0]!, config: job.config as QueryConfig }
     },
     'sql.queries': () => queryStatuses(node, caller),
+    async 'sql.listQueries'() {
+      const { queries, visible, upstreamOf } = await surveyQueries(node, caller)
+      return [...queries.values()]
+        .filter(({ name }) => visible.has(name))
+        .map((query) => ({ ...query, upstream: upstreamOf(query.name) }))
+    },
     async 'sql.checkCreate'({ name, topics, owner }) {
       for (const topic of [name, rejectedTopicOf(name)]) caller.require(permissions.topic.write, topic)
       // A view reads its topic to find the keys that it has to delete.
@@ -62,7 +69,7 @@ export function statementHandlers(node: HttpNode, caller: Caller): OutcomeHandle
       await jobsOf(node).delete(caller, name)
       return null
     }
-  } satisfies HandlersOf<StatementCalls>)
+  } satisfies HandlersOf<StatementCalls & ListingCalls>)
   return { ...runHandlers(node, caller), ...compareHandlers(node, caller), ...handlers }
 }
 

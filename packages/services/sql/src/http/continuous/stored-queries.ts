@@ -7,6 +7,7 @@ import { type QueryConfig, rejectedTopicOf, SQL_JOB_KIND } from '../../continuou
 import { servedConfig } from '../../continuous/rebuild/served-config.ts'
 import type { Checkpoint } from '../../continuous/run/checkpoint.ts'
 import { lastCheckpoint } from '../../continuous/run/last-checkpoint.ts'
+import { upstreamNotes } from '../../continuous/standstill.ts'
 
 /** Looks up a query without checking the caller's permissions. */
 async function storedQuery(node: HttpNode, name: string): Promise<JobDefinition<QueryConfig> | undefined> {
@@ -14,11 +15,21 @@ async function storedQuery(node: HttpNode, name: string): Promise<JobDefinition<
   return job?.kind === SQL_JOB_KIND ? (job as JobDefinition<QueryConfig>) : undefined
 }
 
-export async function queryStatuses(node: HttpNode, caller: Caller): Promise<QueryStatus[]> {
+export async function queryStatuses(
+  node: HttpNode,
+  caller: Caller
+): Promise<(QueryStatus & { readonly restarts: number })[]> {
   const jobs = await jobsOf(node).list(caller)
   return jobs
     .filter(({ kind }) => kind === SQL_JOB_KIND)
     .map((job) => ({ ...job, config: job.config as unknown as QueryConfig }))
+}
+
+/** Returns all queries by name, the names that the caller may see, and what the caller is told about a query's upstream. */
+export async function surveyQueries(node: HttpNode, caller: Caller) {
+  const queries = new Map((await queryStatuses(node, node.self)).map((query) => [query.name, query]))
+  const visible = new Set((await jobsOf(node).definitions(caller)).map(({ name }) => name))
+  return { queries, visible, upstreamOf: (name: string) => upstreamNotes(name, queries, visible) }
 }
 
 const withoutWaiting = { readCommitted: true }

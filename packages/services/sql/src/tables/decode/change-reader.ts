@@ -137,7 +137,8 @@ export class ChangeReader {
     if (end - start < PLACEHOLDER_BYTES.min || end - start > PLACEHOLDER_BYTES.max) return
     if (!PLACEHOLDER_START.test(bytes.toString('latin1', start, Math.min(end, start + START_BYTES)))) return
     const json = parseJson(bytes.toString('utf8', start, end))
-    if (json.ok && isPlaceholder(json.value)) this.#event.placeholders.push({ column, isVariant: exact === undefined, start, end })
+    if (json.ok && isPlaceholder(json.value))
+      this.#event.placeholders.push({ column, isVariant: exact === undefined, start, end })
   }
 
   #count(): number | undefined {
