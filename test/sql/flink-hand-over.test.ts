@@ -68,11 +68,6 @@ const shapes: readonly Shape[] = [
     'SELECT "user", count(DISTINCT page) AS pages, sum(n) AS total, max(dateTime) AS last FROM clicks WHERE counts GROUP BY ALL'
   ),
   view(
-    'windows',
-    'SELECT window_start, page, count(*) AS n FROM tumble(clicks, dateTime, INTERVAL 1500 MILLISECONDS) WHERE counts GROUP BY ALL',
-    timed
-  ),
-  view(
     'last_click',
     'SELECT page, n FROM clicks WHERE counts QUALIFY row_number() OVER (PARTITION BY page ORDER BY n DESC) = 1'
   ),

@@ -110,6 +110,30 @@ test('a refreshed view follows the clock, wider values and failures', async () =
   for (const name of ['recent', 'running']) await sql(cluster, `DROP MATERIALIZED VIEW ${name}`)
 })
 
+test('a refreshed view warns of input that expires, and recovers from a failing expression', async () => {
+  await fill('r3', sales(['1', 1], ['2', 2]))
+  const view = (shop: string) =>
+    `CREATE OR REPLACE MATERIALIZED VIEW parsed WITH (refresh = '200ms') AS SELECT sum(${shop}) AS n FROM r3`
+  expect((await sql(cluster, view('shop::INTEGER'))).end.warnings).toEqual([
+    expect.stringMatching(/^Topic r3 deletes records after .*retention\.ms.* leave its result/)
+  ])
+  await expectRows('FROM parsed', [[3]])
+  await send('r3', sales(['secret', 1], ['4', 1]))
+  const { error } = await untilJob(cluster, 'parsed', ({ state }) => state === 'failed')
+  expect(error).toContain('Conversion Error')
+  expect(error).not.toContain('secret')
+  await expectRows('FROM parsed', [[3]])
+  await admin(cluster, 'POST /topics/r3/trim', { json: { before: 3 } })
+  await expectRows('FROM parsed', [[4]])
+  expect(await untilJob(cluster, 'parsed', ({ state }) => state === 'running')).toMatchObject({ restarts: 0 })
+
+  await send('r3', sales(['x', 1], ['5', 1]))
+  await untilJob(cluster, 'parsed', ({ state }) => state === 'failed')
+  await sql(cluster, view('TRY(shop::INTEGER)'))
+  await expectRows('FROM parsed', [[9]])
+  await sql(cluster, 'DROP MATERIALIZED VIEW parsed')
+})
+
 test('the command finds and repairs rows that were changed, added and deleted', async () => {
   await fill('v1', sales(['a', 1], ['b', 2], ['c', 3]))
   await create('totals', 'AS SELECT shop, sum(n) AS n FROM v1 GROUP BY shop')

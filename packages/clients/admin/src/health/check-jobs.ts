@@ -1,7 +1,7 @@
 import { count } from '@gregor/base/format'
 import type { JobStatus } from '../jobs/status.ts'
 import { type CheckResult, notChecked, type Observation, whyUnanswered } from './check.ts'
-import { queryObservations } from './check-queries.ts'
+import { queryObservations, upstreamObservations } from './check-queries.ts'
 import { conditions } from './conditions.ts'
 import type { Facts } from './facts.ts'
 
@@ -11,7 +11,7 @@ export function checkJobs({ jobs, vitals }: Facts): CheckResult | undefined {
   if (jobs === undefined || jobs.value.length === 0) return undefined
   const unknown = jobs.value.some(({ state }) => state === 'unknown') ? whyUnanswered({ vitals }) : undefined
   const troubled = jobs.value.filter(({ state }) => state === 'failed' || (state === 'unknown' && !unknown))
-  const observations = troubled.map(observationOf)
+  const observations = [...troubled.map(observationOf), ...upstreamObservations(jobs.value)]
   for (const observe of [queryObservations, slotObservations, skipObservations])
     observations.push(...jobs.value.flatMap(observe))
   const running = jobs.value.filter(({ state }) => state === 'running').length

@@ -1,6 +1,7 @@
 import { count, sizeText } from '@gregor/base/format'
 import { causesText, type QueryFigures, queryFigures, rejectionRemedies } from '../jobs/query-figures.ts'
 import type { JobStatus } from '../jobs/status.ts'
+import { upstreamNotes } from '../jobs/upstream-notes.ts'
 import type { Observation } from './check.ts'
 import { conditions } from './conditions.ts'
 
@@ -11,13 +12,33 @@ type Found = Pick<Observation, 'condition' | 'title' | 'detail' | 'todo'> & { re
 export function queryObservations(query: Query): Observation[] {
   const figures = queryFigures(query)
   if (figures === undefined) return []
-  return [rejections, badRecords, failedRows, stuckWatermark, largeState]
+  return [rejections, badRecords, failedRows, trimmedTable, stuckWatermark, largeState]
     .flatMap((check) => check(query, figures))
     .map((found) => ({ key: query.name, ...found, subjects: [{ type: 'jobs' }] }))
 }
 
 export const queryNotes = (query: Query): string[] =>
   queryObservations(query).map(({ title, detail }) => (detail === undefined ? title : `${title} (${detail})`))
+
+/** Reports the running queries whose input stands still. Their own state and lag do not show that. */
+export function upstreamObservations(jobs: readonly JobStatus[]): Observation[] {
+  const queries = new Map(jobs.filter(({ kind }) => kind === 'sql').map((job) => [job.name, job]))
+  const visible = new Set(queries.keys())
+  return [...queries.values()].flatMap(({ name, state }): Observation[] => {
+    const [note, ...others] = state === 'running' ? upstreamNotes(name, queries, visible) : []
+    if (note === undefined) return []
+    return [
+      {
+        condition: 'query-stale',
+        key: `${name}/upstream`,
+        title: `query ${note}`,
+        ...(others.length > 0 && { detail: others.join('; ') }),
+        todo: 'repair that query, or resume it with `gregor jobs resume`',
+        subjects: [{ type: 'jobs' }]
+      }
+    ]
+  })
+}
 
 function rejections({ name }: Query, figures: QueryFigures): Found[] {
   const [cause] = figures.rejected[0] ?? []
@@ -54,6 +75,18 @@ function failedRows({ name, details }: Query, { failedRows: rows }: QueryFigures
       title: `query ${name} cannot compute ${count(rows, 'row')}`,
       detail: typeof error === 'string' ? error : `see the topic ${name}.rejected`,
       todo: `replace the query with one that cannot fail, for example with TRY(…); for a stream, accept the missing rows with \`gregor sql replay ${name} --discard\``
+    }
+  ]
+}
+
+function trimmedTable({ name, details: { trimmedTable: partitions } }: Query): Found[] {
+  if (typeof partitions !== 'string') return []
+  return [
+    {
+      condition: 'query-stale',
+      title: `query ${name} still uses the rows that were deleted from the table ${partitions}`,
+      detail: 'computing it again would lose what it has counted from expired input',
+      todo: `to accept that loss, run \`gregor sql verify ${name} --repair --accept-loss\`; for a stream, run its statement with CREATE OR REPLACE … WITH (accept_loss = true)`
     }
   ]
 }

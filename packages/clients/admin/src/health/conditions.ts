@@ -92,6 +92,10 @@ export const conditions = {
     'A continuous query has rejected records that were not replayed or discarded.'
   ),
   'query-rows-fail': remarkAlert('warning', 'A continuous query cannot compute some rows of its result.'),
+  'query-stale': see(
+    'query-rows-fail',
+    remark('warning', 'A continuous query uses deleted rows of a table, or depends on a query that stands still.')
+  ),
   'watermark-stuck': remarkAlert(
     'warning',
     "A stream's watermark has not followed its input for more than {} seconds.",

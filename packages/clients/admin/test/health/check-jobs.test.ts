@@ -40,3 +40,31 @@ test('a job in an unknown state is a problem, except during an upgrade, when the
   })
   expect(check('0.1.0')).toMatchObject({ observations: [{ condition: 'job-fails' }], unknown: expect.any(String) })
 })
+
+test('reports the running queries below one that has failed or is paused', () => {
+  const query = (name: string, state: string, topic: string) => {
+    return { name, kind: 'sql', state, restarts: 0, error: null, details: {}, config: { tables: [{ topic }] } }
+  }
+  const value = [
+    query('broken', 'failed', 'input'),
+    query('middle', 'running', 'broken'),
+    query('bottom', 'running', 'middle'),
+    query('resting', 'paused', 'input'),
+    query('waiting', 'running', 'resting'),
+    query('apart', 'running', 'input')
+  ]
+  expect(checkJobs({ jobs: { value } } as unknown as Facts)?.observations.map(({ title }) => title)).toEqual([
+    'job broken is failing',
+    'query middle may be out of date, because it depends on query broken, which has failed',
+    'query bottom may be out of date, because it depends on query broken, which has failed',
+    'query waiting may be out of date, because it depends on query resting, which is paused'
+  ])
+})
+
+test('reports a query that keeps the rows of a trimmed table, also while it is paused', () => {
+  const details = { rejectedRecords: 0, trimmedTable: 'shops-0' }
+  const jobs = { value: [{ name: 'totals', kind: 'sql', state: 'paused', details, config: {} }] }
+  expect(checkJobs({ jobs } as unknown as Facts)?.observations).toMatchObject([
+    { condition: 'query-stale', title: expect.stringContaining('deleted from the table shops-0') }
+  ])
+})

@@ -1,6 +1,6 @@
 import { defaultTopicConfig } from '@gregor/config'
 import { expect, test } from '@jest/globals'
-import { inheritedSettings, type Safety, weaknessesOf } from '../../src/continuous/statements/inherited.ts'
+import { expiryOf, inheritedSettings, type Safety, weaknessesOf } from '../../src/continuous/statements/inherited.ts'
 
 const topic = (configs: Partial<Safety['configs']>, others: Partial<Safety & { isSource: boolean }> = {}) => ({
   replicas: 1,
@@ -58,4 +58,15 @@ test('an existing topic is weaker only where it can lose more', () => {
   expect(
     weaknessesOf(topic({ 'min.insync.replicas': 3, 'cleanup.policy': ['compact'] }, { replicas: 4 }), inputs)
   ).toEqual([])
+})
+
+test.each<[Partial<Safety['configs']>, 'stream' | 'table', RegExp | undefined]>([
+  [{}, 'stream', /^after .* \(retention.ms\)$/],
+  [{}, 'table', /retention.ms/],
+  [{ 'retention.ms': -1 }, 'stream', undefined],
+  [{ 'retention.ms': -1, 'retention.bytes': 1024 }, 'stream', /^beyond .* \(retention.bytes\)$/],
+  [{ 'cleanup.policy': ['compact'] }, 'table', undefined],
+  [{ 'cleanup.policy': ['compact'] }, 'stream', /compaction/]
+])('a refreshed view over a topic with %j, read as a %s, is warned of %s', (configs, role, expiry) => {
+  expect(expiryOf(topic(configs), role)).toEqual(expiry && expect.stringMatching(expiry))
 })

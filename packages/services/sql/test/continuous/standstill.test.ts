@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals'
+import { upstreamNotes } from '@gregor/admin/jobs/upstream-notes'
 import type { QueryConfig } from '../../src/continuous/query-config.ts'
-import { activityText, upstreamNotes } from '../../src/continuous/standstill.ts'
+import { activityText } from '../../src/continuous/standstill.ts'
 
 const query = (state: string, ...topics: string[]) => ({
   state,

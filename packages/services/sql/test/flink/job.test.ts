@@ -101,10 +101,20 @@ describe('the hand-over of a view', () => {
       'bids b JOIN asks a ON a.dateTime BETWEEN b.dateTime AND b.dateTime + INTERVAL 1 HOUR',
       'a join with a time bound'
     ],
-    [`${windows('bids')} b JOIN ${windows('asks')} a ON a.window_end = b.window_end`, 'a join of windows']
+    [`${windows('bids')} b JOIN ${windows('asks')} a ON a.window_end = b.window_end`, 'windows']
   ])('is refused for %s', async (from, reason) => {
     await expect(translate(counted(from), view)).rejects.toThrow(`because the view has ${reason}.`)
     expect((await translate(counted(from), { key: ['id'], progress: undefined })).insert).toContain('JOIN')
+  })
+
+  test.each([
+    windows('bids'),
+    'hop(bids, dateTime, INTERVAL 1 MINUTE, INTERVAL 1 HOUR)',
+    'session(bids, dateTime, INTERVAL 1 MINUTE, id)',
+    `(SELECT id, window_start, count(*) AS n FROM ${windows('bids')} GROUP BY ALL)`
+  ])('is refused for the windows %s', async (from) => {
+    await expect(translate(counted(`${from} b`), view)).rejects.toThrow('a late record corrects its window')
+    expect((await translate(counted(`${from} b`), { key: ['id'], progress: undefined })).insert).toContain('DESCRIPTOR')
   })
 
   test('works for joins that Flink keeps up to date', async () => {

@@ -9,7 +9,7 @@ import { parseSelect } from '../../syntax/parse.ts'
 import type { Query } from '../../syntax/tree.ts'
 import { walk } from '../../syntax/walk.ts'
 import type { Plan } from '../plan/plan.ts'
-import { rejectedTopicOf } from '../query-config.ts'
+import { type QueryConfig, rejectedTopicOf } from '../query-config.ts'
 import { leftOutOf } from '../replay/ledger.ts'
 import { planStored } from '../rebuild/change.ts'
 import { dependenceOf, lossesOf, lossText } from '../rebuild/loss.ts'
@@ -17,6 +17,7 @@ import { compactionLosses, surveyInputs } from '../rebuild/survey.ts'
 import type { RefreshCheckpoint } from '../refresh/refresh.ts'
 import type { Checkpoint } from '../run/checkpoint.ts'
 import { recordBytesMaxOf } from '../run/record-size.ts'
+import { followsTrims, trimmedText } from '../run/trimmed-tables.ts'
 import { activityText } from '../standstill.ts'
 import { upgradedConfig } from '../upgrade/upgraded.ts'
 import { askToCompare, type ViewAtPoint } from './calls.ts'
@@ -24,7 +25,7 @@ import { type Check, type Checked, checkView, type Computing, undecidedText } fr
 import { volatilityOf } from './clock.ts'
 import { differenceCount, type Differences } from './differences.ts'
 import { readView } from './held-records.ts'
-import { narrowed, presentReach } from './reach.ts'
+import { narrowed, presentReach, type Reach } from './reach.ts'
 
 export interface Verified extends Differences {
   readonly job: ViewAtPoint['job']
@@ -34,6 +35,8 @@ export interface Verified extends Differences {
   readonly warnings: readonly string[]
   readonly rejected: number
   readonly failedRows: number
+  /** The partitions of tables whose deleted records are still in the view's state. */
+  readonly trimmed: string | undefined
 }
 
 interface Attempt extends ViewAtPoint, Checked {
@@ -41,6 +44,7 @@ interface Attempt extends ViewAtPoint, Checked {
   readonly plan: Plan
   readonly method: Check['method']
   readonly isBehindTable: boolean
+  readonly trimmed: string | undefined
 }
 
 /** Compares a view with its SELECT over the input that the view had read at one moment. */
@@ -103,11 +107,20 @@ async function attemptAt(
     ({ facts, ranges }, index) =>
       facts.isCompacted && ranges.some(({ end }, at) => end < present[index]!.ranges[at]!.end)
   )
+  const trimmed = config.options.refreshMs === undefined ? trimmedIn(config, present, checkpoint) : undefined
   const run = async (method: Check['method']): Promise<Attempt> => {
     const nowMs = (checkpoint as Partial<RefreshCheckpoint>).refreshedAtMs ?? context.clock.wallMs()
     const held = readView(context, name, point.ends)
     const check = { config, plan, reach, method, held, rowBytesMax, nowMs, purpose: 'check' } as const
-    return { ...point, ...(await checkView(context, computing, check)), checkpoint, plan, method, isBehindTable }
+    return {
+      ...point,
+      ...(await checkView(context, computing, check)),
+      checkpoint,
+      plan,
+      method,
+      isBehindTable,
+      trimmed
+    }
   }
   if (config.options.refreshMs !== undefined) return run('select')
   // A one-time query has no rejected records, no added columns, no retention, and one position in each partition.
@@ -123,6 +136,15 @@ async function attemptAt(
     const warning = `As a one-time query, the SELECT fails: ${error.message} The view leaves out what fails, and so did the check.`
     return { ...(await run('plan')), warnings: [warning] }
   })
+}
+
+function trimmedIn(config: QueryConfig, present: readonly Reach[], { partitions }: Checkpoint): string | undefined {
+  const ranges = partitions.flatMap(({ first, ...read }) => {
+    const reach = present.find(({ topicId, input }) => topicId === read.topicId && input.role === read.role)
+    if (reach === undefined || first === undefined || !followsTrims(config, reach.input)) return []
+    return { ...read, first, logStart: reach.ranges[read.partition]!.start }
+  })
+  return trimmedText(ranges)
 }
 
 /** Whether the query chooses among rows that may tie. A continuous query has rules for that, and a one-time query has none. */

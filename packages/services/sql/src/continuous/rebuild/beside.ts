@@ -48,7 +48,8 @@ export async function buildBeside(context: QueryContext, parts: TaskParts): Prom
     own = { ...own, ...details }
     report()
   }
-  const onServed = ({ details }: TaskReport): void => {
+  // An error in the report would be taken for that of the build.
+  const onServed = ({ details: { error: _, ...details } }: TaskReport): void => {
     served = details
     report()
   }

@@ -11,9 +11,10 @@ import type { Checkpoint } from '../run/checkpoint.ts'
 import { PackedRows } from '../run/packed-rows.ts'
 import type { QueryContext, TaskParts } from '../run/task-parts.ts'
 import { UpstreamColumns } from '../run/upstream-columns.ts'
-import { refresh } from './refresh.ts'
+import { refresh, RefreshFailed } from './refresh.ts'
 
 const REPORT_INTERVAL_MS = 1000
+const RETRY_MS_MAX = 60_000
 
 export interface LoopOptions {
   readonly last: Checkpoint | undefined
@@ -43,6 +44,7 @@ export async function refreshRegularly(context: QueryContext, parts: TaskParts, 
   const upstream = new UpstreamColumns(context, plan, context.job.config.tables)
   const isRunning = (): boolean => !stopping.aborted && options.isDone?.() !== true
   let [reached, details]: [unknown, TaskReport['details']] = [undefined, {}]
+  let currentAtMs = clock.monotonicMs()
   while (isRunning()) {
     const startMs = clock.monotonicMs()
     await retry(context, options.checkOutput)
@@ -50,8 +52,14 @@ export async function refreshRegularly(context: QueryContext, parts: TaskParts, 
     await upstream.check()
     const offsets = reach.map(({ topicId, ranges }) => [topicId, ranges])
     const hasMoved = !isDeepStrictEqual(offsets, reached)
-    if (hasMoved || changesByItself) {
-      const { checkpoint, differences } = await refresh(context, parts, plan, reach)
+    const outcome =
+      hasMoved || changesByItself ? await refresh(context, parts, plan, reach).catch(asFailure) : undefined
+    const waitMs = outcome instanceof RefreshFailed ? Math.min(intervalMs, RETRY_MS_MAX) : intervalMs
+    if (outcome instanceof RefreshFailed) {
+      details = { ...details, error: outcome.message }
+      reached = undefined
+    } else if (outcome !== undefined) {
+      const { checkpoint, differences } = outcome
       if (hasMoved || differenceCount(differences) > 0)
         await parts.committer.commit(PackedRows.none, { ...checkpoint, stateFrom: options.last?.stateFrom })
       reached = offsets
@@ -63,12 +71,19 @@ export async function refreshRegularly(context: QueryContext, parts: TaskParts, 
         ...checkpoint.figures
       }
     }
+    if (reached !== undefined) currentAtMs = startMs
     do {
-      const secondsBehind = Math.floor(Math.max(0, clock.monotonicMs() - startMs - intervalMs) / 1000)
+      const secondsBehind = Math.floor(Math.max(0, clock.monotonicMs() - currentAtMs - intervalMs) / 1000)
       context.report({ phase: 'running', details: { shape: plan.shape, ...details, secondsBehind } })
-      await context.pause(Math.max(0, Math.min(REPORT_INTERVAL_MS, startMs + intervalMs - clock.monotonicMs())))
-    } while (clock.monotonicMs() < startMs + intervalMs && isRunning())
+      await context.pause(Math.max(0, Math.min(REPORT_INTERVAL_MS, startMs + waitMs - clock.monotonicMs())))
+    } while (clock.monotonicMs() < startMs + waitMs && isRunning())
   }
+}
+
+/** A restart of the task would only delay the next attempt. */
+function asFailure(error: unknown): RefreshFailed {
+  if (error instanceof RefreshFailed) return error
+  throw error
 }
 
 /** Writes the first result of a new definition, in the transaction that also deletes the state of the old one. */

@@ -33,6 +33,9 @@ export interface Refreshed {
   readonly differences: Differences
 }
 
+/** An expression fails on the present input. Other input may cure that. */
+export class RefreshFailed extends SqlError {}
+
 /** Computes the view's rows, and adds the records that differ to the open transaction. The caller commits it. */
 export async function refresh(
   context: QueryContext,
@@ -85,9 +88,9 @@ async function compute(
   }).catch((error: unknown) => {
     if (!(error instanceof SelectFailed)) throw error
     // More people may see the status of a job than its input.
-    throw new SqlError(
+    throw new RefreshFailed(
       'invalid',
-      `The SELECT fails on the present input (${error.failureType} Error), so the view is not refreshed. To see why, run the SELECT as a one-time query. TRY(…) makes a failing expression NULL.`
+      `The SELECT fails on the present input (${error.failureType} Error), so the view keeps its last result until a refresh succeeds. To see why, run the SELECT as a one-time query. TRY(…) makes a failing expression NULL.`
     )
   })
   if (widerTables === undefined) return report.badRecords

@@ -7,7 +7,8 @@ import { counting, type Ledger, ledgerOf } from '../replay/ledger.ts'
 import type { ReplayHost } from '../replay/replayer.ts'
 import { type Checkpoint, finiteOrNull, horizonOf, savedState } from './checkpoint.ts'
 import type { StepSink } from './committer.ts'
-import type { InputReader, ReaderGuard, ReaderOptions } from './input-reader.ts'
+import type { InputGuard } from './input-guard.ts'
+import type { InputReader, ReaderOptions } from './input-reader.ts'
 import { Forgetter } from './forgetter.ts'
 import type { PackedRows } from './packed-rows.ts'
 import type { Restored } from './restore.ts'
@@ -39,7 +40,7 @@ export interface LoopParts {
   readonly stepper: Stepper
   readonly committer: StepSink
   readonly restored: Restored
-  readonly guard: ReaderGuard
+  readonly guard: InputGuard
   readonly goal?: Goal | undefined
   /** Runs before any input is processed. */
   readonly onStart?: (host: ReplayHost) => Promise<void>
@@ -103,7 +104,14 @@ export class CommitLoop {
     const ages = plan.state.some(isAging)
     this.#status = new TaskStatus(
       context,
-      { plan, stepper, query: this.#query, state: this.#state, forgetter: ages ? this.#forgetter : undefined },
+      {
+        plan,
+        stepper,
+        guard: parts.guard,
+        query: this.#query,
+        state: this.#state,
+        forgetter: ages ? this.#forgetter : undefined
+      },
       checkpoint
     )
   }

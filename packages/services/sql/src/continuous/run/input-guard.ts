@@ -3,16 +3,16 @@ import { leaderEpochOf } from '@gregor/protocol'
 import type { ChildContext } from '@gregor/runtime/child'
 import { askBroker } from '../calls.ts'
 import type { QueryConfig } from '../query-config.ts'
-import { dependenceOf } from '../rebuild/loss.ts'
 import { InputLostError, TableTrimmed, truncatedText } from './input-errors.ts'
 import type { InputPartition } from './input-partition.ts'
 import type { ReaderGuard } from './input-reader.ts'
 import { hasLostRecords, truncationOf } from './log-checks.ts'
 import { hasGaps } from './read-trail.ts'
+import { followsTrims, trimmedText } from './trimmed-tables.ts'
 
 export interface GuardOptions {
   readonly config: Pick<QueryConfig, 'tables'>
-  /** If true, the rows of records that were trimmed from a table stay in the result. */
+  /** If true, the rows of records that were trimmed from a table stay in the result, and `trimmed` says so. */
   readonly keepsTrimmed: boolean
   /** Throws if the query must not continue for a reason that has nothing to do with its input. */
   readonly checkOutput?: () => Promise<void>
@@ -20,6 +20,8 @@ export interface GuardOptions {
 
 /** Notices when an input no longer has what the query's state was computed from. */
 export class InputGuard implements ReaderGuard {
+  /** Names the partitions of tables whose deleted records are still in the state. */
+  trimmed: string | undefined
   readonly #context: ChildContext
   readonly #options: GuardOptions
 
@@ -43,11 +45,19 @@ export class InputGuard implements ReaderGuard {
     const { config, keepsTrimmed, checkOutput } = this.#options
     await checkOutput?.()
     await Promise.all(partitions.map((partition) => this.#checkEpoch(partition)))
-    const tables = partitions.filter(({ input }) => !keepsTrimmed && dependenceOf(config, input) === 'contents')
+    const tables = partitions.filter(({ input }) => followsTrims(config, input))
     const places = tables.map(({ place }) => place)
     const starts = await offsetsAt(this.#context.cluster, places, logPlace.earliest)
-    const trimmed = tables.find(({ first, position }, index) => first < Math.min(position, starts[index]!.offset))
-    if (trimmed !== undefined) throw new TableTrimmed(`Records were deleted from ${partitionText(trimmed.place)}.`)
+    this.trimmed = trimmedText(
+      tables.map(({ place, first, position }, at) => ({
+        ...place,
+        first,
+        offset: position,
+        logStart: starts[at]!.offset
+      }))
+    )
+    if (this.trimmed !== undefined && !keepsTrimmed)
+      throw new TableTrimmed(`Records were deleted from ${this.trimmed}.`)
   }
 
   async #checkEpoch({ place, lastFetched }: InputPartition): Promise<void> {

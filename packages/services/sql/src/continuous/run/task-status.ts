@@ -6,6 +6,7 @@ import type { Ledger } from '../replay/ledger.ts'
 import type { Checkpoint } from './checkpoint.ts'
 import { lastingDetails } from './figures.ts'
 import type { Forgetter } from './forgetter.ts'
+import type { InputGuard } from './input-guard.ts'
 import type { RunningQuery } from './running-query.ts'
 import type { StateTables } from './state-tables.ts'
 import type { Stepper } from './stepper.ts'
@@ -20,6 +21,7 @@ type Details = TaskReport['details']
 interface Sources {
   readonly plan: Plan
   readonly stepper: Pick<Stepper, 'missingRows'>
+  readonly guard: Pick<InputGuard, 'trimmed'>
   readonly query: RunningQuery
   readonly state: StateTables
   /** Set if the state ages. */
@@ -78,10 +80,11 @@ export class TaskStatus {
   }
 
   #figures(): Details {
-    const { plan, stepper, state, forgetter } = this.#sources
+    const { plan, stepper, guard, state, forgetter } = this.#sources
     return {
       shape: plan.shape,
       ...stepper.missingRows,
+      ...(guard.trimmed !== undefined && { trimmedTable: guard.trimmed }),
       stateBytes: state.bytes,
       stateRows: state.totalRows,
       ...(forgetter && {

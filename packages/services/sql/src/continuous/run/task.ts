@@ -3,6 +3,7 @@ import { SqlError } from '../../sql-error.ts'
 import { askBroker, type StoredQuery } from '../calls.ts'
 import { currentFormat, rejectedTopicOf } from '../query-config.ts'
 import { buildBeside } from '../rebuild/beside.ts'
+import { LossRefused } from '../rebuild/loss.ts'
 import { servedConfig } from '../rebuild/served-config.ts'
 import { requestRebuild } from '../rebuild/request.ts'
 import { requestMigration } from '../upgrade/migrate.ts'
@@ -64,8 +65,8 @@ async function serveOrRepair(context: QueryContext, parts: TaskParts, keepsTrimm
     if (!(error instanceof RebuildNeeded)) throw error
     const refusal = await repair(context, await parts.openDatabase('build'), error)
     if (refusal === undefined) return
-    // The query has counted those records, and keeps them as it keeps the expired records of its other inputs.
-    if (error instanceof TableTrimmed && refusal.kind === 'invalid') return serveOrRepair(context, parts, true)
+    // Stopping would freeze totals that cannot be computed again. The query goes on, and reports the rows that it keeps.
+    if (error instanceof TableTrimmed && refusal instanceof LossRefused) return serveOrRepair(context, parts, true)
     const isExplained = refusal.message.includes(error.message)
     throw isExplained ? refusal : new SqlError(refusal.kind, `${error.message} ${refusal.message}`)
   }

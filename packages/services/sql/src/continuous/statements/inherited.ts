@@ -1,4 +1,4 @@
-import { count } from '@gregor/base/format'
+import { count, duration, sizeText } from '@gregor/base/format'
 import type { TopicConfigValues } from '@gregor/config'
 
 const longest = (...limits: number[]): number => (limits.includes(-1) ? -1 : Math.max(...limits))
@@ -99,6 +99,18 @@ function retentionOf(inputs: Origins['inputs'], partitions: number): Values {
 /** A topic that is only compacted keeps its records for ever, whatever its retention says. */
 const limitOf = ({ configs }: Safety, key: Limit): number =>
   configs['cleanup.policy'].includes('delete') ? configs[key] : -1
+
+/** Says how a topic loses records that a refreshed view reads. A compacted table is whatever its topic has now. */
+export function expiryOf(topic: Safety, role: 'stream' | 'table'): string | undefined {
+  const isCompacted = topic.configs['cleanup.policy'].includes('compact')
+  if (isCompacted) return role === 'stream' ? 'by compaction' : undefined
+  const [ms, bytes] = [limitOf(topic, 'retention.ms'), limitOf(topic, 'retention.bytes')]
+  const limits = [
+    ms >= 0 && `after ${duration(ms)} (retention.ms)`,
+    bytes >= 0 && `beyond ${sizeText(bytes)} per partition (retention.bytes)`
+  ]
+  return limits.filter(Boolean).join(' or ') || undefined
+}
 
 /** Lists the settings in which a topic that exists already is less safe than the inputs. */
 export function weaknessesOf(topic: Safety, inputs: Origins['inputs']): string[] {

@@ -46,17 +46,27 @@ export async function verifyStatement(
   const [verdict, finding] = findingOf(name, verified)
   const answer = {
     ...differenceListing(verified, names),
-    warnings: verified.warnings,
+    warnings: [...verified.warnings, ...trimmedWarnings(name, verified)],
     rejectedRecords: verified.rejected
   }
-  if (verdict === 'equal') return { ...answer, verdict, message: `${finding}${repairs ? ' Nothing was written.' : ''}` }
+  // The rows of a trimmed table may be in the state, although no row of the result shows them yet.
+  if (verdict === 'equal' && !(repairs && verified.trimmed !== undefined))
+    return { ...answer, verdict, message: `${finding}${repairs ? ' Nothing was written.' : ''}` }
   if (!repairs) {
     const advice = verdict === 'different' ? ` ${adviceFor(verified.job)}` : ''
     return { ...answer, verdict, message: finding + advice }
   }
   const repair = await repaired(context, database, verified, { ...statement, startMs })
-  return { ...answer, verdict: repair.verdict ?? verdict, message: `${finding} ${repair.message}` }
+  const { warnings } = repair.verdict === undefined ? answer : verified
+  return { ...answer, warnings, verdict: repair.verdict ?? verdict, message: `${finding} ${repair.message}` }
 }
+
+const trimmedWarnings = (name: string, { trimmed }: Verified): string[] =>
+  trimmed === undefined
+    ? []
+    : [
+        `Records were deleted from the table ${trimmed}, and the view still uses their rows. To remove them, run \`gregor sql verify ${name} --repair\`, with --accept-loss if other input has expired.`
+      ]
 
 /** A build writes the rows that differ, unless it only converts the state. */
 function adviceFor({ name, target, config: { next } }: StoredQuery): string {

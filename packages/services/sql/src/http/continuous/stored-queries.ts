@@ -1,3 +1,4 @@
+import { upstreamNotes } from '@gregor/admin/jobs/upstream-notes'
 import type { Isolation } from '@gregor/client'
 import type { Caller, HttpNode } from '@gregor/http'
 import { type JobDefinition, jobsOf, stateTopicOf } from '@gregor/jobs'
@@ -7,7 +8,6 @@ import { type QueryConfig, rejectedTopicOf, SQL_JOB_KIND } from '../../continuou
 import { servedConfig } from '../../continuous/rebuild/served-config.ts'
 import type { Checkpoint } from '../../continuous/run/checkpoint.ts'
 import { lastCheckpoint } from '../../continuous/run/last-checkpoint.ts'
-import { upstreamNotes } from '../../continuous/standstill.ts'
 
 /** Looks up a query without checking the caller's permissions. */
 async function storedQuery(node: HttpNode, name: string): Promise<JobDefinition<QueryConfig> | undefined> {

@@ -17,6 +17,7 @@ import type { Expression, FunctionCall } from '../tree.ts'
 import { timestampOfText } from '../window-sql.ts'
 import { translate, translateAll } from './expression.ts'
 import type { Carried, Context, Field, Relation, Value } from './relation.ts'
+import { refuseForView } from './view-refusal.ts'
 
 export const newAlias = ({ findings }: Context): string => flinkName(`t${++findings.aliases}`)
 
@@ -90,6 +91,7 @@ export async function windowRelation(
   input: Relation,
   label: string
 ): Promise<Relation> {
+  refuseForView(context, 'windows', 'a late record corrects its window')
   const name = call.function_name.toLowerCase()
   const [, timeNode, ...others] = call.arguments.map(({ expression }) => expression)
   const scope = { context, from: input, items: [] }

@@ -6,6 +6,7 @@ import { conjunctsOf, expressionsIn } from '../walk.ts'
 import { type Scope, translate } from './expression.ts'
 import { afterWatermark, closedWindow, markEventTime } from './from.ts'
 import { type Context, isNamed, type Relation, type Value } from './relation.ts'
+import { refuseForView } from './view-refusal.ts'
 
 /** A condition that compares the two sides of a join, read as `left operator right`. */
 interface Link {
@@ -139,15 +140,6 @@ function retentionLinks({ retentionMs }: Context, leftSide: Relation, rightSide:
   ]
 }
 
-/** Flink runs these joins as Gregor does in a stream: it never takes a joined row back. */
-function refuseForView({ replacesView }: Context, join: string, difference: string): void {
-  if (replacesView !== true) return
-  throw new SqlError(
-    'unsupported',
-    `Flink's result would differ from the view's, because the view has ${join}. In the view, ${difference}, but in Flink it does not. If that is acceptable, translate the SELECT for a new topic with --select and --key.`
-  )
-}
-
 function lookupJoin(sides: Sides): Joined {
   const { context, left, right, links, conditions } = sides
   refuseForView(context, 'a join of a stream and a table', 'a later change to the table applies to earlier records')
@@ -212,7 +204,6 @@ function symmetricJoin({ context, keyword, left, right, links, conditions }: Sid
     a.window_end &&
     b.window_end
   ) {
-    refuseForView(context, 'a join of windows', 'a late record finds its matches')
     context.findings.reachesMs.push(left.window.spanMs)
     const others = conditions.filter((text) => !windowLinks.map(linkText).includes(text))
     const sql = join([`${a.window_start} = ${b.window_start}`, `${a.window_end} = ${b.window_end}`, ...others])

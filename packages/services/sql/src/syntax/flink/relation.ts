@@ -78,7 +78,7 @@ export interface Context {
   /** The columns of each compacted topic whose text equals the record key. */
   readonly keyColumns: ReadonlyMap<string, readonly string[]>
   readonly kind: 'stream' | 'view'
-  /** Set if the job takes over a view of Gregor, whose joins follow changes on both sides. */
+  /** Set if the job takes over a view of Gregor, which follows late records and both sides of a join. */
   readonly replacesView?: boolean | undefined
   readonly retentionMs: number | undefined
   /** If this is undefined, `is_new` is not carried. */

@@ -1,0 +1,35 @@
+interface Query {
+  readonly state: string
+  readonly config: { readonly tables?: readonly { readonly topic: string }[] }
+}
+
+/** The states in which a query writes nothing until something is done about it. */
+export const standstills: Readonly<Record<string, string>> = {
+  failed: 'has failed',
+  paused: 'is paused',
+  stopping: 'is stopping',
+  stopped: 'is stopped',
+  unknown: 'is not responding'
+}
+
+/**
+ * Returns a note for each query that stands still, and whose output reaches the query `name` directly or through others.
+ * The reader's own state and lag do not show this. Only the queries in `visible` are named.
+ */
+export function upstreamNotes(
+  name: string,
+  queries: ReadonlyMap<string, Query>,
+  visible: ReadonlySet<string>
+): string[] {
+  const reached = new Set([name])
+  // The loop also visits the names that it adds.
+  for (const reader of reached) for (const { topic } of queries.get(reader)?.config.tables ?? []) reached.add(topic)
+  const notes = [...reached].slice(1).flatMap((topic) => {
+    const standstill = standstills[queries.get(topic)?.state ?? '']
+    const subject = visible.has(topic) ? `query ${topic}` : 'a query of another user'
+    return standstill === undefined
+      ? []
+      : `${name} may be out of date, because it depends on ${subject}, which ${standstill}`
+  })
+  return [...new Set(notes)]
+}
