@@ -4,6 +4,7 @@ import { quoteText } from '../engine/quote.ts'
 import { SqlError } from '../sql-error.ts'
 import type { Context, Progress, Relation } from '../syntax/flink/relation.ts'
 import { resultRelation } from '../syntax/flink/select.ts'
+import { withNumberCasts } from '../syntax/number-casts.ts'
 import { parseSelect } from '../syntax/parse.ts'
 import { flinkName } from './dialect.ts'
 import { sinkStatement, sinkType, viewKey } from './sink.ts'
@@ -79,7 +80,7 @@ async function translated(
   query: FlinkQuery
 ): Promise<{ context: Context; relation: Relation; need: Need }> {
   const { tables, keyColumns, progress } = query
-  const tree = await parseSelect(db, query.select)
+  const tree = await withNumberCasts(db, await parseSelect(db, query.select), tables)
   const kind = query.key === undefined ? 'stream' : 'view'
   const pass = async (progress?: Progress): Promise<{ context: Context; relation: Relation }> => {
     const findings = { sources: [], reachesMs: [], aliases: 0, isDelayed: false }

@@ -3,6 +3,7 @@ import type { Database } from '../engine/database.ts'
 import { asTyped } from '../engine/quote.ts'
 import { engineFailureOf, explainFailure } from '../syntax/engine-errors.ts'
 import { checkSelect } from '../syntax/check-select.ts'
+import { withNumberCasts } from '../syntax/number-casts.ts'
 import { parseSelect, sqlOf } from '../syntax/parse.ts'
 import { inRecordOrder } from '../syntax/record-order.ts'
 import { POSITION_COLUMNS } from '../syntax/record-position.ts'
@@ -28,14 +29,15 @@ export async function bindSelect(
   db: Database,
   text: string,
   tables: ReadonlyMap<string, TableDefinition>,
-  { isReversed = false } = {}
+  { isReversed = false, isForTypes = false } = {}
 ): Promise<BoundSelect> {
   const original = await parseSelect(db, text)
   checkSelect(original)
   const isTable = ({ topic, mode }: TopicUse): boolean =>
     mode ? mode === 'latest' : tables.get(topic)?.isCompacted === true
-  const ordered = await inRecordOrder(db, original, isTable)
-  const metadata = mentionedMetadata(ordered === original ? text : [text, ...POSITION_COLUMNS].join(' '))
+  const typed = await withNumberCasts(db, original, tables, { isForTypes })
+  const ordered = await inRecordOrder(db, typed, isTable)
+  const metadata = mentionedMetadata(ordered === typed ? text : [text, ...POSITION_COLUMNS].join(' '))
   const { query, refs } = replaceTopics(ordered, metadata)
   const views = viewsOf(refs, tables).map((view) => ({ ...view, isReversed }))
   await createViews(db, views, metadata)

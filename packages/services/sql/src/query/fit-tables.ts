@@ -3,6 +3,7 @@ import type { Column, Database } from '../engine/database.ts'
 import { contains, parseType } from '../engine/types.ts'
 import { SqlError } from '../sql-error.ts'
 import { type BoundCall, boundCallsOf } from '../syntax/bound-calls.ts'
+import { type NumberCasts, sitesOf } from '../syntax/number-casts.ts'
 import { parseSelect } from '../syntax/parse.ts'
 import { wantedFieldsOf } from '../syntax/wanted-fields.ts'
 import type { Choices } from '../tables/inferred/inference.ts'
@@ -11,6 +12,7 @@ import { isWideDecimal } from '../tables/inferred/numbers.ts'
 import { decimalDrawbacksOf, exposesDoubles } from '../tables/inferred/type-effects.ts'
 import type { TableDefinition } from '../tables/table.ts'
 import { bindSelect } from './bound-select.ts'
+import { castsFor } from './fit-casts.ts'
 
 export type Tables = ReadonlyMap<string, TableDefinition>
 
@@ -21,15 +23,16 @@ const NULL_FIELDS_MAX = 2
 
 /**
  * Some values suit several types. Returns the tables with the types that suit this query: a field that was always null
- * gets one with which the query is valid, and fractions are DOUBLE if a DECIMAL would give worse results.
+ * gets one with which the query is valid, and an operand is cast if a DECIMAL would give worse results.
  */
 export async function fitTables(db: Database, select: string, described: Tables): Promise<Tables> {
   const withChoices = (choices: Choices): Tables =>
-    new Map(Array.from(described, ([topic, table]) => [topic, chosen(table, choices)]))
+    mapped(described, ({ casts: _, ...table }) => chosen(table, choices))
   const guessed = [...described.values()].filter((table) => table.inferred ?? hasTrimmed(table))
   if (guessed.length === 0) return described
   const plain = withChoices({})
-  const { names } = wantedFieldsOf(await parseSelect(db, select))
+  const query = await parseSelect(db, select)
+  const { names } = wantedFieldsOf(query)
   const own = guessed.map(({ topic }) => plain.get(topic)!)
   const has = (type: RegExp): boolean => own.some(({ columns }) => columns.some((column) => type.test(column.type)))
   const nulls = own
@@ -40,20 +43,32 @@ export async function fitTables(db: Database, select: string, described: Tables)
   const mayCastDoubles = has(/DOUBLE/) && /DECIMAL|NUMERIC|\bDEC\b/i.test(select)
   if (nulls.length === 0 && !hasDecimals && !hasNanos && !mayCastDoubles) return plain
 
-  async function tried(choices: Choices) {
-    const tables = withChoices(choices)
+  async function tried(chosenTables: Tables, casts: NumberCasts = {}) {
+    const hasCasts = Object.keys(casts).length > 0
+    const tables = mapped(chosenTables, (table) => (hasCasts && own.some(({ topic }) => topic === table.topic) ? { ...table, casts } : table))
     const calls = await callsWith(db, select, tables)
     return { tables, calls, drawbacks: calls.ok ? decimalDrawbacksOf(calls.value, select) : Infinity }
   }
 
   for (const nullTypes of combinations([...new Set(nulls)]))
     for (const dropsNanos of hasNanos ? [undefined, true] : [undefined]) {
-      let best = await tried({ nullTypes, dropsNanos })
+      const usual = withChoices({ nullTypes, dropsNanos })
+      let best = await tried(usual)
       if (best.drawbacks > 0 && hasDecimals) {
-        const floating = await tried({ nullTypes, dropsNanos, fractions: 'DOUBLE' })
+        const doubles = withChoices({ nullTypes, dropsNanos, fractions: 'DOUBLE' })
+        const floating = await tried(doubles)
+        if (!floating.calls.ok && !best.calls.ok) continue
+        const allDoubles = mapped(usual, (table) => ({ ...table, columns: table.columns.map(withDoubles) }))
+        const casts = await castsFor(await sitesOf(db, query), {
+          exact: (some) => tried(usual, some),
+          floating: (some) => tried(doubles, some),
+          declared: (some) => tried(allDoubles, some)
+        })
+        best = await tried(usual, casts)
+        // No cast reaches a number inside a struct that becomes text, or behind a star in a UNION.
         if (floating.drawbacks < best.drawbacks) best = floating
       } else if (best.calls.ok && exposesDoubles(best.calls.value)) {
-        const exact = await tried({ nullTypes, dropsNanos, fractions: 'DECIMAL' })
+        const exact = await tried(withChoices({ nullTypes, dropsNanos, fractions: 'DECIMAL' }))
         if (exact.drawbacks <= best.drawbacks) best = exact
       }
       if (best.calls.ok) return best.tables
@@ -65,7 +80,7 @@ export async function fitTables(db: Database, select: string, described: Tables)
 export async function callsWith(db: Database, select: string, tables: Tables): Promise<Result<BoundCall[], string>> {
   await db.run('BEGIN')
   try {
-    return await boundCallsOf(db, (await bindSelect(db, select, tables)).select)
+    return await boundCallsOf(db, (await bindSelect(db, select, tables, { isForTypes: true })).select)
   } catch (error) {
     if (error instanceof SqlError) return err(error.message)
     throw error
@@ -73,6 +88,9 @@ export async function callsWith(db: Database, select: string, tables: Tables): P
     await db.run('ROLLBACK')
   }
 }
+
+const mapped = (tables: Tables, change: (table: TableDefinition) => TableDefinition): Tables =>
+  new Map(Array.from(tables, ([topic, table]) => [topic, change(table)]))
 
 function combinations(names: readonly string[]): Choices['nullTypes'][] {
   const [first, ...others] = names

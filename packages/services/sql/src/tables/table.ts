@@ -1,4 +1,5 @@
 import type { Column } from '../engine/database.ts'
+import type { NumberCasts } from '../syntax/number-casts.ts'
 import type { Inference } from './inferred/inference.ts'
 
 /**
@@ -23,8 +24,12 @@ export interface TableDefinition {
    * form.
    */
   readonly schemas?: 'registry' | 'connect'
+  /** Set if the columns come from the newest schema of the topic's `subject`, or from the schemas of a `sample`. */
+  readonly schemasFrom?: 'subject' | 'sample'
   /** Set if the columns are a guess from JSON records. They widen when a record needs it. */
   readonly inferred?: Inference
+  /** The casts that one query needs because of inferred decimals. See `fitTables`. */
+  readonly casts?: NumberCasts | undefined
   /** Set if `CREATE TABLE` gave the columns. A record is then resolved against them if it has a schema of any kind. */
   readonly isDeclared?: boolean
   /** Set if the topic's name alone means `latest(topic)`, because its records are declared to be change events. */

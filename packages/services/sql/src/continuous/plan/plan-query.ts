@@ -7,6 +7,7 @@ import { functionKinds } from '../../syntax/analysis/functions.ts'
 import { analyzeQuery } from '../../syntax/analysis/query.ts'
 import { unsupported } from '../../syntax/analysis/relation.ts'
 import { checkSelect } from '../../syntax/check-select.ts'
+import { withNumberCasts } from '../../syntax/number-casts.ts'
 import { parseSelect } from '../../syntax/parse.ts'
 import { inRecordOrder } from '../../syntax/record-order.ts'
 import { wantedFieldsOf } from '../../syntax/wanted-fields.ts'
@@ -47,7 +48,8 @@ async function planOf(db: Database, query: QueryText, tables: ReadonlyMap<string
   const tree = await parseSelect(db, query.select)
   checkSelect(tree)
   const analyzer = new Analyzer(db, tables, await functionKinds(db))
-  const { relation, columns } = await analyzeQuery(analyzer, await inRecordOrder(db, tree))
+  const typed = await withNumberCasts(db, tree, tables)
+  const { relation, columns } = await analyzeQuery(analyzer, await inRecordOrder(db, typed))
   const plan = new PlanBuilder(query, analyzer.types)
   const stage = compile(plan, relation)
   const output =

@@ -1,14 +1,12 @@
 /** Finds the places where the choice of an inferred type shows in a query's result. */
 import { type BoundCall, type BoundType, CAST } from '../../syntax/bound-calls.ts'
+import { interpolating, printing } from '../../syntax/number-casts.ts'
 import { walk } from '../../syntax/walk.ts'
 import { AMOUNT_PLACES_MAX, isWideDecimal } from './numbers.ts'
 
 /** Of DECIMAL's 38 digits, a product should have at least 18 left before the point. */
 const PRODUCT_PLACES_MAX = 20
 
-/** For a DECIMAL, these functions round their result to the scale of their input. */
-const interpolating = new Set(['median', 'quantile_cont', 'percentile_cont', 'mad', 'approx_quantile'])
-const printing = /^(?:format|printf|concat|concat_ws|array_to_string)$/
 /** These give another result for an equal value of another type. */
 const typeRevealing = /^(?:\/\/|divide|hash|typeof|to_json|json_\w+|\w+_to_json|struct_keys|struct_values)$/
 
@@ -22,24 +20,33 @@ function hasWide(type: BoundType): boolean {
   return found
 }
 
-const prints = ({ name, result }: BoundCall): boolean =>
-  name === CAST ? result.id === 'VARCHAR' && result.type_info?.alias !== 'JSON' : printing.test(name)
+const isText = ({ id, type_info: info }: BoundType): boolean =>
+  info?.child_type ? isText(info.child_type) : id === 'VARCHAR' && info?.alias !== 'JSON'
+
+const prints = ({ name, result }: BoundCall): boolean => (name === CAST ? isText(result) : printing.test(name))
+
+/** If the branches of a CASE or UNION need more than 38 digits together, DuckDB drops places without being asked to. */
+const dropsPlaces = ({ name, operands: [source], result }: BoundCall): boolean =>
+  name === CAST && source !== undefined && result.type_info?.width === 38 && scaleOf(source) > scaleOf(result)
+
+/** Returns a scale with which no cast would drop places, if it leaves enough digits before the point. */
+export function keptScaleOf(calls: readonly BoundCall[]): number | undefined {
+  const scale = Math.max(0, ...calls.filter(dropsPlaces).map(({ operands }) => scaleOf(operands[0]!)))
+  return scale <= PRODUCT_PLACES_MAX ? scale : undefined
+}
 
 /**
  * Counts the calls that work better for a DOUBLE than for an inferred DECIMAL, because they would round it, print its
  * trailing zeros, or overflow. `select` is the text of the query.
  */
 export function decimalDrawbacksOf(calls: readonly BoundCall[], select: string): number {
-  // If the branches of a CASE or UNION need more than 38 digits together, DuckDB drops places without being asked to.
   const isAskedFor = (scale: number) => new RegExp(String.raw`\(\s*38\s*,\s*${scale}\s*\)`).test(select)
-  const dropsPlaces = ({ operands: [source], result }: BoundCall): boolean =>
-    result.type_info?.width === 38 && scaleOf(source!) > scaleOf(result) && !isAskedFor(scaleOf(result))
   return calls.filter(
     (call) =>
       call.operands.some(hasWide) &&
       (prints(call) ||
         interpolating.has(call.name) ||
-        (call.name === CAST && dropsPlaces(call)) ||
+        (dropsPlaces(call) && !isAskedFor(scaleOf(call.result))) ||
         (/^(?:\*|multiply)$/.test(call.name) && scaleOf(call.result) > PRODUCT_PLACES_MAX))
   ).length
 }
