@@ -24,7 +24,12 @@ interface Earlier {
 
 /** The records that widened a query's columns may have left the sample. Forgetting them would look like a change. */
 function withEarlier(table: TableDefinition, { stored, isRepeated }: Earlier): TableDefinition {
-  const [sampled, known] = [table.inferred, stored.find(({ topic }) => topic === table.topic)?.inferred]
+  const old = stored.find(({ topic }) => topic === table.topic)
+  if (isRepeated && table.schemasFrom === 'sample' && old?.schemasFrom === 'sample' && old.schemas === table.schemas) {
+    const { knownSchemas: _known, hasKeySchema: _hasKeySchema, ...columns } = old
+    return { ...columns, isCompacted: table.isCompacted, ...(table.hasKeySchema && { hasKeySchema: true }) }
+  }
+  const [sampled, known] = [table.inferred, old?.inferred]
   if (sampled === undefined || known?.profile.kind === undefined) return table
   if (isRepeated) return reinferred(table, () => structuredClone(known))
   if (disagreements(known.profile, sampled.profile).length > 0) return table
@@ -43,15 +48,16 @@ export async function tablesOf(
   const { refs } = replaceTopics(query, [])
   const snapshots = await snapshotTopics(context, refs)
   for (const [topic, snapshot] of snapshots) {
-    const knownSchemas = await knownSchemasOf(context, snapshot, select)
+    const table = withEarlier(snapshot.table, earlier)
+    const knownSchemas = await knownSchemasOf(context, { ...snapshot, table }, select)
     snapshots.set(topic, {
       ...snapshot,
-      table: { ...withEarlier(snapshot.table, earlier), ...(knownSchemas && { knownSchemas }) }
+      table: { ...table, ...(knownSchemas && { knownSchemas }) }
     })
   }
   const guesses = new Guesses({ context, limits: searchLimits }, snapshots, { refs, wanted: wantedFieldsOf(query) })
   const tables = await fitTables(database, select, guesses.tables)
-  if ([...tables.values()].every(({ inferred }) => inferred === undefined)) return tables
+  if ([...tables.values()].every(({ inferred, schemasFrom }) => !inferred && schemasFrom !== 'sample')) return tables
   const calls = await callsWith(database, select, tables)
   return !calls.ok && (await guesses.search(calls.error)) ? fitTables(database, select, guesses.tables) : tables
 }

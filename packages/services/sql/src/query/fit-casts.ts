@@ -38,7 +38,8 @@ export async function castsFor(all: readonly Site[], { exact, floating, declared
   for (const { name, kind } of [...wholes, ...outermostLast('branches'), ...outermostLast('factor')]) {
     if (best.drawbacks === 0 || !best.calls.ok) break
     const scale = kind === 'branches' ? keptScaleOf(best.calls.value) : undefined
-    const types = scale !== undefined ? [`DECIMAL(38,${scale})`] : kind === 'argument' ? ['DOUBLE', 'DOUBLE[]'] : ['DOUBLE']
+    const types =
+      scale !== undefined ? [`DECIMAL(38,${scale})`] : kind === 'argument' ? ['DOUBLE', 'DOUBLE[]'] : ['DOUBLE']
     for (const type of types) {
       const tried = await exact({ ...casts, [name]: type })
       if (tried.drawbacks >= best.drawbacks) continue

@@ -45,7 +45,9 @@ export async function fitTables(db: Database, select: string, described: Tables)
 
   async function tried(chosenTables: Tables, casts: NumberCasts = {}) {
     const hasCasts = Object.keys(casts).length > 0
-    const tables = mapped(chosenTables, (table) => (hasCasts && own.some(({ topic }) => topic === table.topic) ? { ...table, casts } : table))
+    const tables = mapped(chosenTables, (table) =>
+      hasCasts && own.some(({ topic }) => topic === table.topic) ? { ...table, casts } : table
+    )
     const calls = await callsWith(db, select, tables)
     return { tables, calls, drawbacks: calls.ok ? decimalDrawbacksOf(calls.value, select) : Infinity }
   }

@@ -3,8 +3,8 @@ import type { TopicRef } from '../syntax/topic-refs.ts'
 import { isWanted, type WantedFields } from '../syntax/wanted-fields.ts'
 import type { TopicSnapshot } from '../tables/describe.ts'
 import { changeOf, lossesOf } from '../tables/inferred/changes.ts'
-import { Findings } from '../tables/inferred/findings.ts'
-import { reinferred, widened } from '../tables/inferred/inferred-columns.ts'
+import { Findings, mayWiden } from '../tables/inferred/findings.ts'
+import { reinferred } from '../tables/inferred/inferred-columns.ts'
 import { disagreements } from '../tables/inferred/kinds.ts'
 import { merged } from '../tables/inferred/profile.ts'
 import type { PartitionRange } from '../tables/sample.ts'
@@ -22,7 +22,7 @@ const SURVEY_RECORDS_MAX = 200_000
 const MISSING_FIELD =
   /does not exist|not found|not have a column|not find key|No function matches|Cannot (?:compare|mix)|\bJSON\b/
 
-/** One scan of a topic with inferred columns. */
+/** One scan of a topic whose columns may widen. */
 interface Watched {
   readonly view: TopicView
   readonly options: ScanOptions
@@ -32,7 +32,7 @@ interface Watched {
   readonly findings: Findings
 }
 
-/** Checks the inferred columns of a query's topics against the records that it reads, and corrects them. */
+/** Checks the sampled columns of a query's topics against the records that it reads, and corrects them. */
 export class Guesses {
   readonly #shared: Pick<ScanOptions, 'context' | 'limits'>
   readonly #snapshots: ReadonlyMap<string, TopicSnapshot>
@@ -76,7 +76,9 @@ export class Guesses {
 
   /** Returns a function that starts a pass over the ranges. */
   scanner(view: TopicView, options: ScanOptions, ranges: readonly PartitionRange[]) {
-    const watched = view.table.inferred && { view, options, ranges, read: new Set<string>(), findings: this.#new(view) }
+    const watched = mayWiden(view.table)
+      ? { view, options, ranges, read: new Set<string>(), findings: this.#new(view) }
+      : undefined
     if (watched) this.#watched.push(watched)
     return (columns: readonly string[]) => {
       for (const column of columns) watched?.read.add(column)
@@ -86,10 +88,8 @@ export class Guesses {
 
   /** Widens the columns for the records that were read. If that affects the query, returns what has changed. */
   widen(): string | undefined {
-    for (const { view, findings } of this.#watched) {
-      const misfits = findings.takeMisfits()
-      if (misfits) this.#tables.set(view.topic, widened(this.#tables.get(view.topic)!, misfits))
-    }
+    for (const { view, findings } of this.#watched)
+      this.#tables.set(view.topic, findings.widen(this.#tables.get(view.topic)!))
     const views = viewsOf(this.#refs, this.#tables)
     for (const { view, read } of this.#watched) {
       const change = changeOf(view.table, views.find(({ name }) => name === view.name)!.table, read, this.#wanted)
@@ -103,7 +103,8 @@ export class Guesses {
     for (const watched of this.#watched) {
       const { view, findings } = watched
       const table = this.#tables.get(view.topic)!
-      const { profile } = table.inferred!
+      if (table.inferred === undefined) continue
+      const { profile } = table.inferred
       const estimate = merged(merged(profile, findings.spread), findings.misfits)
       if (this.#surveyed.has(view.topic) || disagreements(profile, estimate).length === 0) continue
       this.#surveyed.add(view.topic)
@@ -137,7 +138,12 @@ export class Guesses {
       const snapshot = { ...this.#snapshots.get(view.topic)!, table: view.table }
       const options = { ...this.#shared, report: new ScanReport(), snapshot, bounds: unbounded, isByKey: false }
       const read = new Set(view.table.columns.map(({ name }) => name).filter((name) => isWanted(this.#wanted, name)))
-      return view.table.inferred ? { view, options, ranges: snapshot.ranges, read, findings: this.#new(view) } : []
+      const { inferred, schemasFrom, knownSchemas } = view.table
+      // A field that the subject has dropped is read only by its name, and only by a one-time query.
+      const isSampled = inferred !== undefined || schemasFrom === 'sample'
+      if (!isSampled && (schemasFrom === undefined || knownSchemas !== undefined)) return []
+      const findings = isSampled ? this.#new(view) : new Findings(view.table, { ...this.#wanted, isAll: false })
+      return { view, options, ranges: snapshot.ranges, read, findings }
     })
     for (const watched of this.#watched) await this.#look(watched, watched.findings, () => false)
     return this.revise()

@@ -5,7 +5,12 @@ import { walk } from './walk.ts'
 
 export interface BoundType {
   readonly id: string
-  readonly type_info?: { readonly alias?: string; readonly width?: number; readonly scale?: number; readonly child_type?: BoundType }
+  readonly type_info?: {
+    readonly alias?: string
+    readonly width?: number
+    readonly scale?: number
+    readonly child_type?: BoundType
+  }
 }
 
 /** A function, operator, aggregate or cast, with the types that DuckDB has chosen for it. */

@@ -5,6 +5,8 @@ import { expressionsIn, tableRefsIn } from './walk.ts'
 export interface WantedFields {
   /** Every name that might be a column or a struct member. */
   readonly names: ReadonlySet<string>
+  /** The references to columns, such as `t.buyer.name`, split at the dots. */
+  readonly paths: readonly (readonly string[])[]
   /** Whether the query also reads columns that it does not name, as `*` does. */
   readonly isAll: boolean
 }
@@ -21,6 +23,7 @@ export function wantedFieldsOf(query: Query): WantedFields {
   )
   return {
     names: new Set(paths.flat()),
+    paths,
     isAll:
       expressions.some((expression) => expression.class === 'STAR') ||
       tables.some((table) => table.type === 'JOIN' && table.ref_type === 'NATURAL') ||
@@ -30,3 +33,11 @@ export function wantedFieldsOf(query: Query): WantedFields {
 
 export const isWanted = ({ names, isAll }: WantedFields, field: string): boolean =>
   isAll || names.has(field.toLowerCase())
+
+/** Whether a query may read a column or a member of a struct, by itself or as a part of a whole struct. */
+export function isWantedPath({ paths, isAll }: WantedFields, path: readonly string[]): boolean {
+  const leadsTo = (names: readonly string[]): boolean =>
+    names.length > 0 && names.every((name, at) => at >= path.length || name === path[at]!.toLowerCase())
+  // The first name may be that of a table.
+  return isAll || paths.some((names) => leadsTo(names) || leadsTo(names.slice(1)))
+}

@@ -34,10 +34,17 @@ export async function snapshotTopic(
     ? declaredTable(declaration, known)
     : (known ?? (await sampledColumns(context, topic, ranges)))
   const decodesKeys = key !== null && declaration?.keyType === undefined
+  const isFromSchemas = !declaration && !declared && columns.inferred === undefined
   return {
     facts,
     ranges,
-    table: { topic, isCompacted: facts.isCompacted, ...columns, ...(decodesKeys && { hasKeySchema: true }) }
+    table: {
+      topic,
+      isCompacted: facts.isCompacted,
+      ...columns,
+      ...(isFromSchemas && { schemasFrom: known ? 'subject' : 'sample' }),
+      ...(decodesKeys && { hasKeySchema: true })
+    }
   }
 }
 

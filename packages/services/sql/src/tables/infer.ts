@@ -7,6 +7,7 @@ import { inferredColumns } from './inferred/inferred-columns.ts'
 import { MAJORITY, presentIn } from './inferred/kinds.ts'
 import { addRecord, emptyProfile, fieldOf, jsonIn, mergeInto } from './inferred/profile.ts'
 import type { NanoFields } from './nano-fields.ts'
+import { mappingOf } from './table.ts'
 
 /** Derives the columns from the values of some records. */
 export function inferColumns(values: readonly Buffer[]): ValueColumns {
@@ -67,5 +68,17 @@ export function columnsOfMost(
     (jsonFieldsOf(usual, schema) > jsonFieldsOf(usual) + jsonFieldsOf(schema) - shared ||
       columnsOf([usual, schema], source).wholeValue !== columnsOf([usual], source).wholeValue)
   const kept = groups.filter(([schema, { length }]) => !isForeign(schema, length)).map(([schema]) => schema)
-  return columnsOf(kept, source, nanoFields)
+  const merged = columnsOf(kept, source, nanoFields)
+  const newest = kept.at(-1)!
+  const areVersions = kept.length > 1 && kept.every(({ name }) => name === newest.name)
+  return areVersions ? withDefaultsOf(merged, columnsOf([newest], source, nanoFields)) : merged
+}
+
+/** Merging drops the defaults. An older record must have the same values whether or not it is in the sample. */
+function withDefaultsOf(merged: ValueColumns, newest: ValueColumns): ValueColumns {
+  const defaults = (newest.fields ?? []).flatMap(({ path, names, default: json }) =>
+    json === undefined ? [] : { path, names, ...mappingOf(merged, path), default: json }
+  )
+  const others = (merged.fields ?? []).filter(({ path }) => mappingOf({ fields: defaults }, path) === undefined)
+  return defaults.length === 0 ? merged : { ...merged, fields: [...others, ...defaults] }
 }

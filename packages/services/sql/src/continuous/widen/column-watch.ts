@@ -1,8 +1,7 @@
 import type { WantedFields } from '../../syntax/wanted-fields.ts'
 import { SchemaOutgrown } from '../../tables/decode/schema-guard.ts'
 import { changeOf } from '../../tables/inferred/changes.ts'
-import { Findings } from '../../tables/inferred/findings.ts'
-import { widened } from '../../tables/inferred/inferred-columns.ts'
+import { Findings, mayWiden } from '../../tables/inferred/findings.ts'
 import { latestOf } from '../../tables/latest.ts'
 import { withFieldType } from '../../tables/schema-changes.ts'
 import type { TableDefinition } from '../../tables/table.ts'
@@ -17,7 +16,7 @@ export class ColumnWatch {
   readonly #wanted: WantedFields
 
   constructor({ tables, wanted }: Pick<Plan, 'tables' | 'wanted'>, input: PlanInput) {
-    this.findings = input.table.inferred && new Findings(input.table, wanted)
+    this.findings = mayWiden(input.table) ? new Findings(input.table, wanted) : undefined
     this.#input = input
     this.#table = tables.get(input.table.topic)!
     this.#wanted = wanted
@@ -29,10 +28,9 @@ export class ColumnWatch {
       if (!(error instanceof SchemaOutgrown)) throw error
       throw new RebuildNeeded(error.message, { tables: [withFieldType(this.#table, error.path, error.type)] })
     })
-    const misfits = this.findings?.takeMisfits()
-    if (misfits === undefined) return loaded
+    const wider = this.findings?.widen(this.#table) ?? this.#table
+    if (wider === this.#table) return loaded
     const { table, columns } = this.#input
-    const wider = widened(this.#table, misfits)
     const read = new Set(columns.map(({ name }) => name))
     const change = changeOf(table, table.envelope ? latestOf(wider) : wider, read, this.#wanted)
     // Without a change, the misfits are bad records.

@@ -2,6 +2,7 @@
 import type { Database } from '../../engine/database.ts'
 import { quoteName, quoteText } from '../../engine/quote.ts'
 import { parseType, type SqlType, typeText } from '../../engine/types.ts'
+import { gainsDefault } from '../../tables/gained-fields.ts'
 import { isAging } from '../plan/aging.ts'
 import type { Plan, StateTable } from '../plan/plan.ts'
 import { rowsOnDisk } from '../run/disk-tables.ts'
@@ -22,6 +23,9 @@ export function conversionsOf(before: Plan, after: Plan): TableConversion[] | un
   const known = new Set(namesOf(before))
   const added = new Set(namesOf(after).filter((name) => !known.has(name)))
   if (before.state.map(({ name }) => name).join() !== after.state.map(({ name }) => name).join()) return undefined
+  // The saved rows would have NULL where their records now have the default.
+  const lacksValues = [...after.tables].some(([topic, table]) => gainsDefault(before.tables.get(topic) ?? table, table))
+  if (lacksValues && after.state.length > 0) return undefined
   const conversions = after.state.map((to, index) => {
     const from = before.state[index]!
     const left = [...from.columns]

@@ -42,7 +42,6 @@ export interface DecoderOptions {
   readonly columns: readonly string[]
   /** Reports bad records even if no column needs the value. */
   readonly alwaysChecksValues?: boolean
-  /** Only for a table with inferred columns. */
   readonly findings?: Findings | undefined
   readonly onBadRecord: (partition: number, offset: number, problem: string) => void
 }
@@ -85,7 +84,7 @@ export class RecordDecoder {
     const { knownSchemas } = table
     const reads = knownSchemas && readsOf(knownSchemas, has)
     this.#options = options
-    this.#rowReader = parsesValues ? new RowReader(table, has, findings, reads) : undefined
+    this.#rowReader = parsesValues ? new RowReader(table, has, table.inferred && findings, reads) : undefined
     this.#changes = table.envelope && new ChangeReader(table)
     this.#guard = reads && new SchemaGuard(table, knownSchemas, reads)
     this.#keys = new KeyReader(table, has)
@@ -149,7 +148,8 @@ export class RecordDecoder {
   ): Promise<void> | undefined {
     const { _error: errors } = this.#metadata
     const { _partition: partitions, _offset: offsets, _timestamp: timestamps, _headers: headers } = this.#metadata
-    const { schemas } = this.#options.table
+    const { schemas, inferred } = this.#options.table
+    const writers = inferred ? undefined : this.#options.findings
     const needsJson = schemas !== 'registry' || this.#changes !== undefined || this.#options.columns.includes('_value')
     const isAppendTime = hasLogAppendTime(header.attributes)
     for (; range.index < records.length && !this.#isFull(); range.index++) {
@@ -171,10 +171,11 @@ export class RecordDecoder {
       headers?.setHeaders(row, bytes, record)
       const keyProblem = this.#keys.read(row, bytes, record, key)
       let problem = this.#setValue(row, bytes, record, value)
-      if (this.#guard !== undefined && record.valueBytes >= 0) {
+      if ((this.#guard ?? writers) && record.valueBytes >= 0) {
         const writer = value?.ok ? writerOf(opened!, value.value) : opened ? undefined : this.#rowReader?.carried
-        problem =
-          (writer && this.#guard.check(writer, { partition: range.partition, offset, opened, problem })) ?? problem
+        const written = { partition: range.partition, offset, opened, problem }
+        problem = (writer && this.#guard?.check(writer, written)) ?? problem
+        if (writer) writers?.noteWriter(writer, problem === undefined, this.#guard?.isNew(written) ?? false)
       }
       problem ??= keyProblem
       if (problem === undefined) continue
@@ -221,7 +222,8 @@ export class RecordDecoder {
 
   #readJson(row: number, bytes: Buffer, start: number, end: number): string | undefined {
     const problem = this.#rowReader!.read(row, bytes, start, end)
-    this.#options.findings?.note(bytes, start, end, this.#rowReader!.isMisfit)
+    const { table, findings } = this.#options
+    if (table.inferred) findings?.note(bytes, start, end, this.#rowReader!.isMisfit)
     return problem
   }
 }

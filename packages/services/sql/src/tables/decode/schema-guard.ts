@@ -52,12 +52,18 @@ export class SchemaGuard {
     )
   }
 
+  /** Whether both the record and its schema came after the query. */
+  isNew({ partition, offset, opened }: WrittenRecord): boolean {
+    return offset >= (this.#known.ends[partition] ?? 0) && !(opened && this.#tags.has(tagName(opened.tag)))
+  }
+
   /** Throws if the query must not go on. Returns a problem if only this record is wrong. */
-  check(writer: Schema, { partition, offset, opened, problem }: WrittenRecord): string | undefined {
+  check(writer: Schema, record: WrittenRecord): string | undefined {
+    const { partition, offset, opened, problem } = record
     const changes = this.#changesOf(writer)
     if (changes.length === 0) return undefined
     const tag = opened && tagName(opened.tag)
-    const isNew = offset >= (this.#known.ends[partition] ?? 0) && !(tag !== undefined && this.#tags.has(tag))
+    const isNew = this.isNew(record)
     const isForeign = this.#isForeign(writer)
     const { topic, isDeclared } = this.#table
     const subject = `The schema ${tag === undefined ? '' : `${tag} `}of the record at offset ${offset} of ${topic}-${partition}`
