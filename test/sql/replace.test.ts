@@ -117,6 +117,40 @@ describe('replacing a view', () => {
     await run('DROP MATERIALIZED VIEW sums')
   })
 
+  scenario('accepts only a loss that the statement has reported', async () => {
+    await topic('fees', values({ k: 'a', v: 100 }, { k: 'a', v: 100 }, { k: 'b', v: 1 }))
+    const view = (total: string) =>
+      `CREATE OR REPLACE MATERIALIZED VIEW charged WITH (accept_loss = true) AS SELECT k, ${total} AS n FROM fees GROUP BY k`
+    await run(view('sum(v)'))
+    await expectRows('FROM charged', ['a', 200], ['b', 1])
+    await trim('fees', 1)
+    await trySql(cluster, view('sum(v)::TINYINT'))
+    expect(await errorOf('charged')).toMatch(/from the saved state.*offsets 0 to 0 of fees-0/)
+    await expectRows('FROM charged', ['a', 200], ['b', 1])
+    expect((await sql(cluster, view('sum(v)::TINYINT'))).end.warnings).toEqual([expect.stringContaining('fees-0')])
+    await expectRows('FROM charged', ['a', 100], ['b', 1])
+    await run('DROP MATERIALIZED VIEW charged')
+  })
+
+  scenario('moves its rows to added partitions only if the statement asks for them', async () => {
+    const rows = [...'abcdef'].map((k) => ({ k }))
+    await topic('visits', values(...rows))
+    const view = (options: string) =>
+      `CREATE OR REPLACE MATERIALIZED VIEW visited ${options} AS SELECT k, count(*) AS n FROM visits GROUP BY k`
+    const verdict = async () => (await sql(cluster, 'VERIFY visited')).end.verdict
+    await run(view(''))
+    await expectRows('SELECT sum(n)::INT FROM visited', [6])
+    await admin(cluster, 'PATCH /topics/visited', { json: { partitions: 3 } })
+    await run(view('WITH (partitions = 1)'))
+    await run(view(''))
+    await write(context, 'visits', values(...rows))
+    await expectRows('SELECT sum(n)::INT, max(_partition) FROM visited', [12, 0])
+    await run(view('WITH (partitions = 3)'))
+    await expectRows('SELECT sum(n)::INT, max(_partition) FROM visited', [12, 2])
+    expect(await verdict()).toBe('equal')
+    await run('DROP MATERIALIZED VIEW visited')
+  })
+
   scenario('is refused if compaction has removed history that the view has counted', async () => {
     await topic(
       'edits',
@@ -179,9 +213,41 @@ describe('replacing a stream repeats nothing', () => {
     await expectRows('FROM tens', [at(0), 1], [at(10), 6])
     await run('DROP STREAM tens')
   })
+
+  scenario('and reports the records and windows that its new state lacks', async () => {
+    await topic('meter', values({ t: at(1), v: '1' }, { t: at(12), v: 'n/a' }, { t: at(13), v: '2' }, { v: 'no time' }))
+    const stream = (total: string, seconds = 60) => `CREATE OR REPLACE STREAM metered WITH (idle = 'never') AS
+      SELECT window_start, ${total}::BIGINT AS n FROM tumble(meter, t, INTERVAL ${seconds} SECONDS) GROUP BY ALL`
+    await run(stream('count(*)'))
+    await caughtUp(cluster, 'metered')
+    expect((await sql(cluster, stream('sum(v::INT)'))).end.warnings).toEqual([])
+    const { details } = await untilJob(cluster, 'metered', (job) => job.details['rejectedRecords'] === 2)
+    expect(details).toMatchObject({ 'rejected.no-time': 1, 'rejected.rebuild': 1 })
+    await write(context, 'meter', values({ t: at(80), v: '1' }))
+    await expectRows('FROM metered', [at(0), 3])
+    expect((await sql(cluster, stream('count(*)', 5))).end.warnings).toEqual([expect.stringContaining('open windows')])
+    await run('DROP STREAM metered')
+  })
 })
 
 describe('a view repairs itself', () => {
+  scenario('if its topic was recreated while its input got a wider column', async () => {
+    await topic('fares', values({ k: 'a', v: 1 }, { k: 'b', v: 2 }))
+    await run('CREATE MATERIALIZED VIEW fared AS SELECT k, sum(v) AS v FROM fares GROUP BY k')
+    await run('CREATE MATERIALIZED VIEW doubled AS SELECT k, sum(2 * v) AS v FROM fared GROUP BY k')
+    await expectRows('FROM doubled', ['a', 2], ['b', 4])
+    await admin(cluster, 'POST /jobs/doubled/pause')
+    await untilJob(cluster, 'doubled', ({ state }) => state === 'paused')
+    await admin(cluster, 'DELETE /topics/doubled')
+    await topic('doubled', [], table)
+    await write(context, 'fares', values({ k: 'a', v: 0.25 }))
+    await expectRows('FROM fared', ['a', 1.25], ['b', 2])
+    await admin(cluster, 'POST /jobs/doubled/resume')
+    await expectRows('FROM doubled', ['a', 2.5], ['b', 4])
+    await run('DROP MATERIALIZED VIEW doubled')
+    await run('DROP MATERIALIZED VIEW fared')
+  })
+
   scenario('after it has missed a tombstone', async () => {
     await topic(
       'people',

@@ -11,7 +11,7 @@ export const rejectionRemedies: Readonly<Record<string, string>> = {
   'no-key': 'make the producer write keys',
   'too-large': 'raise max.message.bytes of the output topic',
   late: "raise the query's lateness or retention, or use a materialized view, which late records correct",
-  'late-version': 'use a materialized view, which late versions correct',
+  rebuild: 'replace the stream with one that accepts them',
   incomplete: 'make the source send complete rows',
   unknown: 'read the reasons in the headers of the rejected records'
 }

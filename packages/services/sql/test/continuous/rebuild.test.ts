@@ -3,7 +3,7 @@ import { batchesOf, buildRecordBatch } from '@gregor/protocol'
 import { planQuery } from '../../src/continuous/plan/plan-query.ts'
 import type { PlanInput } from '../../src/continuous/plan/plan.ts'
 import { type InputFacts, lossesOf, startOf } from '../../src/continuous/rebuild/loss.ts'
-import { stateMeaningOf } from '../../src/continuous/rebuild/meaning.ts'
+import { closesAlike, stateMeaningOf } from '../../src/continuous/rebuild/meaning.ts'
 import type { Checkpoint } from '../../src/continuous/run/checkpoint.ts'
 import { InputPartition } from '../../src/continuous/run/input-partition.ts'
 import { hasGaps } from '../../src/continuous/run/read-trail.ts'
@@ -35,6 +35,19 @@ test.each([
 ] as const)('the %s %s, replaced with %s, keeps its state: %s', async (kind, before, after, isSame) => {
   const meaningOf = async (select: string) => stateMeaningOf(await planQuery(db, { kind, select }, tables))
   expect((await meaningOf(before)) === (await meaningOf(after))).toBe(isSame)
+})
+
+const windows = (seconds: number, where = 'true') =>
+  `SELECT window_start, count(*) FROM tumble(a, t, INTERVAL ${seconds} SECONDS) WHERE ${where} GROUP BY ALL`
+
+test.each([
+  [windows(60), windows(60, 'v > 0'), true],
+  [windows(60), windows(10), false],
+  [windows(60), 'SELECT k FROM a', false],
+  ['SELECT k FROM a', windows(60), true]
+])('the stream %s, replaced with %s, still closes its windows: %s', async (before, after, isAlike) => {
+  const planOf = (select: string) => planQuery(db, { kind: 'stream', select }, tables)
+  expect(closesAlike(await planOf(before), await planOf(after))).toBe(isAlike)
 })
 
 const input = { role: 'stream', table: { topic: 't' } } as PlanInput
@@ -76,6 +89,11 @@ test('a stream goes back to a truncation once, even if it later reaches the same
     return resumedPartition(accepted, checkpoint, 0)?.offset
   }
   expect([resumed(3), resumed(4)]).toEqual([15, 20])
+})
+
+test('a topic that a stream has read from its end is read from its beginning as a table', () => {
+  const fresh = { ...start, role: 'table', offsets: [0], isLatest: false } as const
+  expect(startOf({ ...factsOf(0), earlier: { ...start, isLatest: true }, fresh }, 'stream')).toEqual(fresh)
 })
 
 function fetchOf(...batches: [baseOffset: number, count: number][]) {

@@ -50,6 +50,11 @@ export async function build(task: QueryContext, parts: TaskParts, beside: Beside
         return void (await attempt((building) => buildFromEarlierState(building, parts.committer, error)))
       if (error instanceof LossRefused && next.source === 'conversion')
         throw new SqlError('invalid', `The saved state does not fit the new types. ${error.message}`)
+      if (error instanceof LossRefused && next.source === 'state')
+        throw new SqlError(
+          'invalid',
+          `Not all rows can be computed from the saved state, and written. ${error.message}`
+        )
       if (!(error instanceof InputLostError) || attempts === ATTEMPTS_MAX) throw error
     }
   }

@@ -27,5 +27,5 @@ export interface Built {
   readonly rows: string | undefined
   /** Undefined if the saved state stays. */
   readonly state: HeldRows | undefined
-  readonly rejected: AsyncIterable<readonly NewRecord[]> | readonly []
+  readonly rejected: AsyncIterable<readonly NewRecord[]> | Iterable<readonly NewRecord[]>
 }

@@ -11,7 +11,7 @@ import { type InputStart, type NextQuery, type QueryConfig, tablesByTopic, query
 import { horizonOf } from '../run/checkpoint.ts'
 import { replacedText } from '../run/input-errors.ts'
 import { dependenceOf, type InputFacts, isInterrupted, lossesOf, startOf } from './loss.ts'
-import { feedsState, stateMeaningOf, wholeMeaningOf } from './meaning.ts'
+import { closesAlike, feedsState, stateMeaningOf, wholeMeaningOf } from './meaning.ts'
 import { compactionLosses, type Served, surveyInputs } from './survey.ts'
 
 /** A statement must not take long. The build reads everything before it switches. */
@@ -41,10 +41,19 @@ export interface Change {
   readonly starts: readonly InputStart[]
   /** Sentences about the input that the result would lack. */
   readonly losses: readonly string[]
+  /** Whether a stream holds back results that the new definition may regard as written. */
+  readonly dropsWindows: boolean
 }
 
 export const planStored = (database: Database, config: Definition): Promise<Plan> =>
   planQuery(database, queryTextOf(config), tablesByTopic(config))
+
+/** Returns undefined if the definition is no longer accepted, as can happen to one of an earlier release. */
+export const planIfValid = (database: Database, config: Definition): Promise<Plan | undefined> =>
+  planStored(database, config).catch((error: unknown) => {
+    if (error instanceof SqlError) return undefined
+    throw error
+  })
 
 export const isReplayed = ({ kind }: Pick<QueryConfig, 'kind'>, plan: Plan, { input }: InputFacts): boolean =>
   kind === 'view' || feedsState(plan, input)
@@ -58,9 +67,7 @@ export async function planChange(
 ): Promise<Change> {
   const { config, plan } = wanted
   const old = served.config
-  const oldPlan = await planStored(database, old).catch((error: unknown) => {
-    if (!(error instanceof SqlError)) throw error
-  })
+  const oldPlan = await planIfValid(database, old)
   const inputs = await surveyInputs(context, config, plan.inputs, served)
   const isView = config.kind === 'view'
   const movesStart = isView && (config.options.start ?? 'earliest') !== (old.options.start ?? 'earliest')
@@ -71,19 +78,25 @@ export async function planChange(
       ? isInterrupted(facts)
       : facts.partitions.some(({ cut }) => cut !== undefined))
   const hasSameState = oldPlan !== undefined && stateMeaningOf(oldPlan) === stateMeaningOf(plan)
+  // A switch can be committed just before a statement cancels its build.
+  const ownsState = served.checkpoints.every(({ build }) => build === old.build)
   const keepsState =
+    ownsState &&
     old.migration === undefined &&
     oldPlan !== undefined &&
     (wanted.isWidened === true || hasSameState) &&
     !(wanted.fromLog && (isView || (config.hasState && !inputs.some(isInterrupted)))) &&
     !movesStart &&
     !inputs.some(spoilsState)
+  // Only such a stream can have several tasks, and a build knows the positions of just one.
+  const needsNoBuild = ownsState && !isView && !old.hasState && !config.hasState
   const isSamePlan = keepsState && wholeMeaningOf(oldPlan) === wholeMeaningOf(plan)
-  const keepsRows = !isView || (isSamePlan && config.options.format === old.options.format && !wanted.rewritesRows)
+  const hasSameRows = wanted.isWidened === true || (isSamePlan && config.options.format === old.options.format)
+  const keepsRows = !isView || (hasSameRows && !wanted.rewritesRows)
   let source: Change['source'] = 'log'
-  if (keepsState && wanted.isWidened) source = hasSameState ? undefined : 'conversion'
-  else if (keepsState && keepsRows) source = undefined
-  else if (keepsState && hasAllRows(plan, served)) source = 'state'
+  if (needsNoBuild || (keepsState && hasSameState && keepsRows)) source = undefined
+  else if (keepsState && keepsRows) source = 'conversion'
+  else if (keepsState && hasSameState && hasAllRows(plan, served)) source = 'state'
   const dropped = isView && oldPlan !== undefined ? await droppedInputs(context, served, oldPlan, config) : []
   const replayed = inputs.filter((facts) => source === 'log' && isReplayed(config, plan, facts))
   return {
@@ -94,9 +107,8 @@ export async function planChange(
       isDeepStrictEqual(config.options, old.options) &&
       isDeepStrictEqual(declaredIn(config), declaredIn(old)),
     isInterrupted: inputs.some(isInterrupted),
-    starts: inputs.map((facts) =>
-      isView && (movesStart || facts.earlier?.role !== facts.input.role) ? facts.fresh : startOf(facts, config.kind)
-    ),
+    starts: inputs.map((facts) => (movesStart ? facts.fresh : startOf(facts, config.kind))),
+    dropsWindows: !isView && source === 'log' && holdsRows(served) && !(oldPlan && closesAlike(oldPlan, plan)),
     losses: [
       ...dropped,
       ...inputs.flatMap((facts) => lossesOf(facts, { kind: config.kind, isReplayed: replayed.includes(facts) })),
@@ -104,6 +116,9 @@ export async function planChange(
     ]
   }
 }
+
+const holdsRows = ({ checkpoints }: Served): boolean =>
+  checkpoints.some(({ state, watermarkMs }) => watermarkMs !== null && state.some(({ rows }) => rows > 0))
 
 const declaredIn = ({ tables }: Definition): string[] =>
   tables.flatMap(({ topic, isDeclared }) => (isDeclared ? topic : []))

@@ -10,9 +10,10 @@ import { recordBytesMaxOf } from '../run/record-size.ts'
 import { rejectedRecords } from '../run/rejected.ts'
 import { openQuery } from '../run/serve.ts'
 import { resumedPartition } from '../run/start-offsets.ts'
+import type { Rejection } from '../run/step-input.ts'
 import { UpstreamColumns } from '../run/upstream-columns.ts'
 import type { Building, Built } from './building.ts'
-import { isReplayed, planStored } from './change.ts'
+import { isReplayed, planIfValid } from './change.ts'
 import { streamGoal, viewGoal } from './goals.ts'
 import { HeldRejections } from './held-rejections.ts'
 import { HeldRows } from './held-rows.ts'
@@ -47,7 +48,7 @@ export async function buildFromLog(building: Building): Promise<Built> {
     ...ledgerOf(kind === 'stream' ? last : undefined),
     state: []
   }
-  const oldPlan = await planStored(database, served).catch(() => undefined)
+  const oldPlan = await planIfValid(database, served)
   const sharesTime = oldPlan === undefined || sharesEventTime(oldPlan, plan)
   const goal: Goal =
     kind === 'view'
@@ -94,7 +95,16 @@ const sharesEventTime = (old: Plan, plan: Plan): boolean =>
     )
   )
 
-/** A stream has already written its results and rejected records for this input, so only its state is kept. */
+/**
+ * The old definition of a stream may have written results for a record that the new state lacks, so the record must not
+ * be replayed. A late record only concerns results that have been written.
+ */
+const lackedByState = (rejections: readonly Rejection[]): Rejection[] =>
+  rejections
+    .filter(({ cause }) => cause !== 'late')
+    .map((rejection) => ({ ...rejection, cause: 'rebuild', message: `the new state lacks it: ${rejection.message}` }))
+
+/** A stream has already written its results for this input, so only its state is kept. */
 async function holdBack(
   { context, database }: Building,
   seed: Checkpoint
@@ -110,10 +120,9 @@ async function holdBack(
     stateOffset: 0,
     async write(progress) {
       ranges.add(progress.rejections)
-      if (rows === undefined) return []
-      const rejected = rejectedRecords(progress.rejections, { timestamp: context.clock.wallMs(), bytesMax })
-      await rows.add(progress.rows)
-      await rejections.add(rejected)
+      const rejected = rows === undefined ? lackedByState(progress.rejections) : progress.rejections
+      await rows?.add(progress.rows)
+      await rejections.add(rejectedRecords(rejected, { timestamp: context.clock.wallMs(), bytesMax }))
       return []
     },
     async commit(changes, checkpoint) {
@@ -123,10 +132,11 @@ async function holdBack(
   }
   const result = async (): Promise<Built> => {
     await rows?.fold()
-    const { ledger, copies } = await rejections.close()
     const rebuiltRanges = ranges.between(seed.partitions, last!.partitions)
-    const checkpoint = { ...last!, ...(rows === undefined ? { rebuiltRanges } : ledger) }
-    return { checkpoint, rows: rows?.table, state, rejected: copies }
+    const { ledger, copies } = rows
+      ? await rejections.close()
+      : rejections.addedTo({ ...ledgerOf(last), rebuiltRanges })
+    return { checkpoint: { ...last!, ...ledger }, rows: rows?.table, state, rejected: copies }
   }
   return { sink, result }
 }

@@ -4,6 +4,7 @@ import { planQuery } from '../plan/plan-query.ts'
 import { tablesByTopic, queryTextOf } from '../query-config.ts'
 import { horizonOf } from '../run/checkpoint.ts'
 import { recordsSelect } from '../run/output-rows.ts'
+import { recordBytesMaxOf } from '../run/record-size.ts'
 import { restore } from '../run/restore.ts'
 import { Stepper } from '../run/stepper.ts'
 import type { Building, Built } from './building.ts'
@@ -30,6 +31,10 @@ export async function buildFromState(building: Building): Promise<Built | undefi
     await database.run(
       `CREATE TEMP TABLE ${ROWS} AS SELECT key, value FROM (${recordsSelect(plan, 'view')}) AS records(key, value)`
     )
+    const bytesMax = await recordBytesMaxOf(context, job.name)
+    const large = await database.rows(`SELECT 1 FROM ${ROWS} WHERE strlen(key) + strlen(value) > ${bytesMax} LIMIT 1`)
+    // Only a build from the log notes which rows are missing from the view.
+    if (large.length > 0) return undefined
     return { checkpoint, rows: ROWS, state: undefined, rejected: [] }
   } catch (error) {
     // A build from the log handles the failing rows as the running view will, or reports why it cannot.

@@ -4,7 +4,7 @@ import { replay } from '@gregor/runtime/replay'
 import { SqlError } from '../../sql-error.ts'
 import { mayRead } from '../replay/copies.ts'
 import { counting, type Ledger } from '../replay/ledger.ts'
-import { type Copy, originText, parseCopy, withReason } from '../run/rejected.ts'
+import { causesOf, type Copy, originText, parseCopy, withReason } from '../run/rejected.ts'
 
 const BYTES_MAX = 64 << 20
 const HEADERS_BYTES = 512
@@ -12,7 +12,7 @@ const HEADERS_BYTES = 512
 /** The timestamp tells a record from one that had its offset in an earlier topic of the same name. */
 const identityOf = ({ origin, timestamp }: Copy<NewRecord>): string => `${originText(origin)} ${timestamp}`
 
-/** The records that a view's build rejects. Only those without a copy in the topic for rejected records are held. */
+/** The records that a build rejects. Only those without a copy in the topic for rejected records are held. */
 export class HeldRejections {
   readonly #context: ClientContext
   readonly #topic: string
@@ -64,6 +64,12 @@ export class HeldRejections {
     }
     const causes = Array.from(this.#reasons.values(), ({ cause }) => cause)
     return { ledger: counting({ rejectedRecords: 0, rejectedFrom }, causes), copies: this.#copiesBesides(last) }
+  }
+
+  /** Adds the records without a copy to the ledger of a stream, which keeps what it has rejected before. */
+  addedTo(ledger: Ledger): { ledger: Ledger; copies: Iterable<readonly NewRecord[]> } {
+    const copies = [...this.#held.values()]
+    return { ledger: counting(ledger, causesOf(copies)), copies: [copies] }
   }
 
   async *#copiesBesides(last: ReadonlySet<string>): AsyncGenerator<readonly NewRecord[]> {

@@ -73,7 +73,8 @@ export function lossesOf(facts: InputFacts, { kind, isReplayed }: Use): string[]
 /** Returns where a changed query begins. A stream is moved past the records that it can no longer read. */
 export function startOf(facts: InputFacts, kind: QueryConfig['kind']): InputStart {
   const { fresh, earlier, partitions } = facts
-  if (earlier === undefined || isRecreated(facts)) return fresh
+  // The start of a stream says nothing about the same topic as a table, which is always read from its beginning.
+  if (earlier?.role !== fresh.role || isRecreated(facts)) return fresh
   const offsets = fresh.offsets.map((_, index) => earlier.offsets[index] ?? 0)
   for (const { read, logStart, cut = Infinity } of partitions) {
     const skips = kind === 'stream' && logStart > read.offset
@@ -82,7 +83,7 @@ export function startOf(facts: InputFacts, kind: QueryConfig['kind']): InputStar
   const rewinds = partitions.flatMap(({ read: { partition, offset, last }, cut }) =>
     cut === undefined ? [] : { partition, from: offset, epoch: last?.epoch, to: cut }
   )
-  return { ...earlier, role: fresh.role, offsets, ...(rewinds.length > 0 && { rewinds }) }
+  return { ...earlier, offsets, ...(rewinds.length > 0 && { rewinds }) }
 }
 
 const LOSSES_SHOWN_MAX = 4

@@ -27,6 +27,13 @@ export function wholeMeaningOf(plan: Plan): string {
   return JSON.stringify([meaningOf(plan, plan.inputs, [...plan.step, select]), columns, key])
 }
 
+/** Whether the second plan closes its windows when the first does. A late rule is a condition on the time, and filters. */
+export function closesAlike(before: Plan, after: Plan): boolean {
+  const rulesOf = ({ inputs }: Plan): string[] =>
+    inputs.flatMap(({ isLate }) => isLate?.split(/ AND TRY\(|\)$/)[0] ?? [])
+  return rulesOf(before).every((rule) => rulesOf(after).includes(rule))
+}
+
 /** Ids are numbered in the order of their first use, because any other column of the query shifts them. */
 function meaningOf({ state }: Plan, inputs: readonly PlanInput[], statements: readonly string[]): string {
   const numbers = new Map<string, number>()

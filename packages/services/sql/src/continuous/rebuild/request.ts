@@ -4,7 +4,7 @@ import { SqlError } from '../../sql-error.ts'
 import { askBroker, type StoredQuery } from '../calls.ts'
 import type { QueryConfig } from '../query-config.ts'
 import type { RebuildRequest } from '../run/input-errors.ts'
-import { currentOutput } from '../run/output-checks.ts'
+import { currentOutput, lacksRows } from '../run/output-checks.ts'
 import { canWiden, outputFor, planWith } from '../widen/wider-query.ts'
 import { configAfter, planChange } from './change.ts'
 import { LossRefused } from './loss.ts'
@@ -21,17 +21,25 @@ export async function requestRebuild(
   context: ChildContext,
   database: Database,
   { name, revision, config: old }: Pick<StoredQuery, 'name' | 'revision'> & { readonly config: QueryConfig },
-  { reason, tables: changed = [], acceptsLoss = false, ...flags }: RebuildRequest
+  { reason, tables: changed = [], acceptsLoss = false, fromLog, rewritesRows = false }: RebuildRequest
 ): Promise<string | undefined> {
   if (old.next !== undefined && !old.next.isRepair)
     throw new SqlError('invalid', `A new definition of ${name} is being built. SHOW QUERIES shows its state.`)
   const { config: definition, plan } = await planWith(database, old, changed)
   const served = { config: old, checkpoints: await askBroker(context, 'sql.checkpoints', { name }) }
   const isWidened = changed.length > 0 && (await canWiden(database, served, plan))
-  const wanted = { config: definition, plan, isWidened, ...(changed.length > 0 && { fromLog: !isWidened }), ...flags }
+  // The new config takes the topic as it is now, so a loss of rows would never be noticed again.
+  const place = await currentOutput(context, name, old)
+  const wanted = {
+    config: definition,
+    plan,
+    isWidened,
+    fromLog: fromLog ?? (changed.length > 0 && !isWidened),
+    rewritesRows: rewritesRows || (await lacksRows(context, name, old))
+  }
   const { source, starts, losses } = await planChange(context, database, served, wanted)
   if (losses.length > 0 && !acceptsLoss) throw new LossRefused(old.kind, losses)
-  const output = { ...(await outputFor(context, name, old, plan.output)), ...(await currentOutput(context, name, old)) }
+  const output = { ...(await outputFor(context, name, old, plan.output)), ...place }
   const id = context.newId()
   const build = { id, source, reason, acceptsLoss, isRepair: true }
   const config = configAfter(old, { ...wanted.config, starts, output }, build)

@@ -63,6 +63,9 @@ export function ledgerOf(saved: Ledger | undefined): Ledger {
   }
 }
 
+export const rejectedIn = (ledgers: readonly Ledger[]): number =>
+  ledgers.reduce((sum, ledger) => sum + ledger.rejectedRecords, 0)
+
 /** The number of records that the result lacks, whether or not the user has accepted that. */
 export const leftOutOf = ({ rejectedRecords, discardedRecords = 0 }: Ledger): number =>
   rejectedRecords + discardedRecords

@@ -14,7 +14,7 @@ const STEP_RECORDS_MAX = 5000
 const COMMIT_INTERVAL_MS = 1000
 const HELD_BYTES_MAX = 16 << 20
 /** The result may have a part of such a record, such as its open windows. A second try would count that part twice. */
-const PARTLY_COUNTED = new Set(['late', 'late-version', 'incomplete'])
+const PARTLY_COUNTED = new Set(['late', 'incomplete', 'rebuild'])
 
 /** What a replay needs from the loop that runs the query. */
 export interface ReplayHost {

@@ -11,15 +11,13 @@ import { awaitBuild, requestRebuild } from '../rebuild/request.ts'
 import { changedColumns } from '../run/upstream-columns.ts'
 import type { Done } from '../statements/create.ts'
 import { findQuery } from '../upgrade/upgraded.ts'
-import type { Ledger } from './ledger.ts'
+import { type Ledger, rejectedIn } from './ledger.ts'
 
 const POLL_MS = 200
 /** The share of `sql.query.timeout.ms` for which a statement waits for the tasks. A rebuild may need the rest. */
 const WAIT_SHARE = 0.5
 
 const records = (number: number): string => count(number, 'rejected record')
-const rejectedIn = (ledgers: readonly Ledger[]): number =>
-  ledgers.reduce((sum, ledger) => sum + ledger.rejectedRecords, 0)
 const total = (ledgers: readonly Ledger[], field: 'replayed' | 'rebuilt' | 'discarded' | 'failed'): number =>
   ledgers.reduce((sum, { replay }) => sum + (replay?.[field] ?? 0), 0)
 

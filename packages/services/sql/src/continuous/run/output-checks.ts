@@ -19,9 +19,20 @@ async function placeOf({ cluster }: ChildContext, name: string) {
 /** A view writes only changes, so a topic that has lost records would stay incomplete. */
 export async function checkViewTopic(context: ChildContext, name: string, output: OutputPlace): Promise<void> {
   const { topicId, starts } = await placeOf(context, name)
-  if (topicId !== output.topicId) throw new RebuildNeeded(`Topic ${name} was recreated.`, { rewritesRows: true })
+  if (topicId !== output.topicId) throw new RebuildNeeded(`Topic ${name} was recreated.`)
   if (starts.some(({ partition, offset }) => offset > (output.logStarts?.[partition] ?? 0)))
-    throw new RebuildNeeded(`Records were deleted from ${name}.`, { rewritesRows: true })
+    throw new RebuildNeeded(`Records were deleted from ${name}.`)
+}
+
+/** Whether the query is a view whose rows have to be written again. */
+export async function lacksRows(context: ChildContext, name: string, { kind, output }: QueryConfig): Promise<boolean> {
+  try {
+    if (kind === 'view') await retry(context, () => checkViewTopic(context, name, output))
+    return false
+  } catch (error) {
+    if (error instanceof RebuildNeeded) return true
+    throw error
+  }
 }
 
 /** Returns the fields of a view's `output` for its topic as it is now. Throws if the topic now serves another purpose. */

@@ -13,7 +13,15 @@ import { CLOCK_ERROR_MS_MAX, RECENT_RECORDS, type SeenTimes } from './event-time
 import type { InputPartition, Portion } from './input-partition.ts'
 import { emptyTable } from './tables.ts'
 
-type RejectionCause = 'unreadable' | 'no-key' | 'no-time' | 'late' | 'expression' | 'too-large' | 'incomplete'
+type RejectionCause =
+  | 'unreadable'
+  | 'no-key'
+  | 'no-time'
+  | 'late'
+  | 'expression'
+  | 'too-large'
+  | 'incomplete'
+  | 'rebuild'
 
 export interface Rejection {
   readonly portion: Portion

@@ -45,8 +45,8 @@ async function replace(
   const build = {
     id: context.newId(),
     source,
-    // If a conversion fails, the build must not fall back on a loss that the statement has not reported.
-    acceptsLoss: acceptsLoss && source !== 'conversion',
+    // If the saved state turns out not to suffice, the build must not fall back on a loss that was not reported.
+    acceptsLoss: acceptsLoss && source === 'log',
     isRepair: false,
     reason: 'The definition has changed.'
   }
@@ -79,13 +79,14 @@ async function replace(
 async function prepared(
   context: ChildContext,
   statement: CreateStatement,
-  { config, plan, isWidened = false }: Draft & { readonly isWidened?: boolean }
+  { config, plan, topic: existing, isWidened = false }: Draft & { readonly isWidened?: boolean }
 ): Promise<QueryConfig> {
   const { name, options } = statement
   await askBroker(context, 'sql.raiseLevel', { level: currentFormat.level })
   const { columns, key } = plan.output
   const schema = await registeredSchema(context, name, options, columns, isWidened)
-  const topic = await createTopics(context, statement, plan)
+  const created = await createTopics(context, statement, plan)
+  const topic = created.topicId === existing?.topicId ? existing : created
   const place = await currentOutput(context, name, { kind: statement.kind, output: topic })
   return { ...config, acceptedLoss: statement.acceptsLoss, output: { ...topic, ...place, columns, key, ...schema } }
 }

@@ -14,15 +14,20 @@ import { tablesOf } from '../tables-of.ts'
 import { findQuery } from '../upgrade/upgraded.ts'
 import { checkOptions, checkTaskCount } from './check-options.ts'
 import { renamedColumns, renamedFields } from './column-warnings.ts'
-import { checkExistingTopics, weakerTopics } from './output-topics.ts'
+import { checkExistingTopics, type OutputTopic, weakerTopics } from './output-topics.ts'
 import type { CreateStatement } from './parse.ts'
 import { outdatedReaders } from './readers.ts'
 import { changeOf, isSettled, type Replaced, replacedBy, type Replacement, unchangedText } from './replacing.ts'
+
+const DROPPED_WINDOWS =
+  'The open windows of the old definition are never written, and neither are new windows that have already ended. Some recent records may therefore be in no result. To get all results, create a stream with another name.'
 
 /** The query that a statement defines. Its output topic may not exist yet. */
 export interface Draft {
   readonly config: Omit<QueryConfig, 'output'>
   readonly plan: Plan
+  /** Undefined if the output topic has to be created. */
+  readonly topic: OutputTopic | undefined
   readonly warnings: readonly string[]
 }
 
@@ -75,17 +80,19 @@ export async function decide(
   if (replaced === undefined) {
     const starts = (await surveyInputs(context, config, plan.inputs)).map(({ fresh }) => fresh)
     checkTaskCount(statement, starts)
-    return { action: 'create', config: { ...config, starts }, plan, warnings }
+    return { action: 'create', config: { ...config, starts }, plan, topic, warnings }
   }
   const hasOwnTopic = topic?.topicId === replaced.job.config.output.topicId
   const change = await changeOf(context, database, replaced, { config, plan, hasOwnTopic })
   if (change === undefined) return { action: 'nothing', message: unchangedText(replaced) }
   const { source, losses, starts, isWidened } = change
+  if (change.dropsWindows) warnings.push(DROPPED_WINDOWS)
   warnings.push(...(await outdatedReaders(context, database, name, plan.output.columns)))
   return {
     action: 'replace',
     config: { ...config, starts },
     plan,
+    topic,
     warnings,
     previous: replaced.job,
     source,
@@ -127,7 +134,8 @@ async function planned(
   const config = replaced?.job.config
   try {
     const tables = await tablesOf(context, database, statement.select, {
-      stored: (config?.next?.config ?? config)?.tables ?? [],
+      // A statement that cancels a build may read topics that only the served definition has.
+      stored: [...(config?.next?.config.tables ?? []), ...(config?.tables ?? [])],
       isRepeated: replaced !== undefined && isSettled(replaced)
     })
     const query = queryTextOf(statement)

@@ -94,14 +94,14 @@ async function compareDraft(
 }
 
 /** A schema that is not registered yet has an id that no stored value has. */
-function outputOf({ config, plan }: Acting, old: QueryConfig | undefined): QueryConfig['output'] {
+function outputOf({ config, plan, topic }: Acting, old: QueryConfig | undefined): QueryConfig['output'] {
   const { columns, key } = plan.output
   const { format = 'json', partitions = 1 } = config.options
   const keepsSchema = old?.options.format === format && isDeepStrictEqual(old.output.columns, columns)
   const schemaId = keepsSchema ? old.output.schemaId : format === 'json' ? undefined : 0
   return {
     topicId: '',
-    partitions: old?.output.partitions ?? partitions,
+    partitions: topic?.partitions ?? partitions,
     columns,
     key,
     ...(schemaId !== undefined && { schemaId }),

@@ -22,8 +22,8 @@ export interface OutputTopic {
 }
 
 /**
- * Returns the output topic if it exists. Throws if the output topic or the rejected-records topic is already used for
- * something else.
+ * Returns the output topic if it exists, with the number of partitions that the query is to use. Throws if the output
+ * topic or the rejected-records topic is already used for something else.
  */
 export async function checkExistingTopics(
   context: ChildContext,
@@ -51,7 +51,11 @@ export async function checkExistingTopics(
     throw refuse(name, 'has records, which would be mixed in with the results')
   if (!isOwn && (await ask(context, 'sql.topic', { topic: name })).isCompacted !== (kind === 'view'))
     throw refuse(name, `is ${kind === 'view' ? 'not ' : ''}compacted, so it cannot be used for a ${kindText(kind)}`)
-  if (options.partitions === undefined || options.partitions === existing.partitions) return existing
+  // A view that used partitions which were added later would leave old rows behind in the first ones.
+  const used = isOwn && kind === 'view' ? previous.output.partitions : existing.partitions
+  const { partitions = used } = options
+  if (partitions === existing.partitions || (isOwn && partitions === previous.output.partitions))
+    return { ...existing, partitions }
   const message = `Topic ${name} already exists, and its partition count is ${existing.partitions}. Use that number, or remove the option.`
   throw new SqlError('invalid', message, optionPositions.partitions)
 }

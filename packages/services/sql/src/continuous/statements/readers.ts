@@ -2,7 +2,7 @@ import type { ChildContext } from '@gregor/runtime/child'
 import type { Column, Database } from '../../engine/database.ts'
 import { declaredColumns } from '../../tables/columns.ts'
 import { askBroker } from '../calls.ts'
-import { planStored } from '../rebuild/change.ts'
+import { planIfValid } from '../rebuild/change.ts'
 import { changedColumns } from '../run/upstream-columns.ts'
 
 /** Returns the continuous queries that read a topic, each with its definition of that table. */
@@ -21,7 +21,7 @@ export async function outdatedReaders(
 ): Promise<string[]> {
   const warnings: string[] = []
   for (const { name, config, table } of await readersOf(context, topic)) {
-    const plan = await planStored(database, config).catch(() => undefined)
+    const plan = await planIfValid(database, config)
     if (plan === undefined) continue
     const { gone, retyped } = changedColumns(plan, table, declaredColumns(written))
     const subject = `The query ${name} reads columns of ${topic} that`

@@ -1,17 +1,15 @@
 import { count } from '@gregor/base/format'
-import { retry } from '@gregor/client'
 import type { ChildContext } from '@gregor/runtime/child'
 import type { Database } from '../../engine/database.ts'
-import { SqlError } from '../../sql-error.ts'
 import { parseSelect } from '../../syntax/parse.ts'
 import { askBroker, type FoundQuery } from '../calls.ts'
 import type { Plan } from '../plan/plan.ts'
 import { kindText, type QueryConfig, rejectedTopicOf } from '../query-config.ts'
-import { type Change, type Definition, planChange, planStored } from '../rebuild/change.ts'
+import { type Change, type Definition, planChange, planIfValid, planStored } from '../rebuild/change.ts'
 import { ACCEPT_LOSS } from '../rebuild/loss.ts'
 import { wholeMeaningOf } from '../rebuild/meaning.ts'
-import { RebuildNeeded } from '../run/input-errors.ts'
-import { checkViewTopic } from '../run/output-checks.ts'
+import { rejectedIn } from '../replay/ledger.ts'
+import { lacksRows } from '../run/output-checks.ts'
 import { changeOfResults } from '../widen/earlier-results.ts'
 import { conversionsOf } from '../widen/state-conversion.ts'
 import { hasWiderInputs } from '../widen/wider-inputs.ts'
@@ -74,25 +72,26 @@ export async function changeOf(
   const checkpoints = await askBroker(context, 'sql.checkpoints', { name })
   // A query that has failed for another reason keeps its state, even if the statement would accept a loss.
   const needsLoss = replaced.error?.includes(ACCEPT_LOSS) === true
-  const isSpoiled = needsLoss && old.next === undefined
+  const stateHasFailed = needsLoss && ['state', 'conversion'].includes(old.next?.source ?? '') && (await isBuilding())
+  const isSpoiled = stateHasFailed || (needsLoss && old.next === undefined)
   const repairs = old.next?.isRepair === true && old.next.source === 'log'
-  const rewritesRows = old.kind === 'view' && !(hasOwnTopic && (await isComplete(context, name, old)))
+  const movesRows = (config.options.partitions ?? old.output.partitions) !== old.output.partitions
+  const rewritesRows = old.kind === 'view' && (!hasOwnTopic || movesRows || (await lacksRows(context, name, old)))
   const wanted = { config, plan, fromLog: isSpoiled || repairs, rewritesRows }
   const served = { config: old, checkpoints }
   const narrower = await narrowerPlan(database, old, config, plan)
   let change = { ...(await planChange(context, database, served, wanted)), isWidened: narrower !== undefined }
   // A build from a whole input is better than a conversion, because it also takes in the rejected records.
   if (change.source === 'log' && change.losses.length > 0) {
-    const hasFailedToConvert = needsLoss && old.next?.source === 'conversion' && (await isBuilding())
     const converts =
       narrower !== undefined &&
       !rewritesRows &&
-      !hasFailedToConvert &&
+      !stateHasFailed &&
       conversionsOf(narrower, plan) !== undefined &&
       (await changeOfResults(database, config.select, [narrower, plan])) === undefined
     if (converts)
       change = { ...change, ...(await planChange(context, database, served, { ...wanted, isWidened: true })) }
-    const rejected = checkpoints.reduce((sum, { rejectedRecords }) => sum + rejectedRecords, 0)
+    const rejected = rejectedIn(checkpoints)
     if (change.source === 'log' && old.kind === 'view' && rejected > 0)
       change = { ...change, losses: change.losses.toSpliced(1, 0, givenUpText(name, rejected)) }
   }
@@ -108,18 +107,6 @@ const givenUpText = (name: string, rejected: number): string =>
 /** Returns the plan of the served query, if the new one differs from it at most by wider input columns. */
 async function narrowerPlan(database: Database, old: QueryConfig, config: Definition, plan: Plan) {
   if ((await textOf(database, old)) !== (await textOf(database, config))) return undefined
-  const oldPlan = await planStored(database, old).catch((error: unknown) => {
-    if (!(error instanceof SqlError)) throw error
-  })
+  const oldPlan = await planIfValid(database, old)
   return oldPlan !== undefined && hasWiderInputs(oldPlan, plan) ? oldPlan : undefined
-}
-
-async function isComplete(context: ChildContext, name: string, { output }: QueryConfig): Promise<boolean> {
-  try {
-    await retry(context, () => checkViewTopic(context, name, output))
-    return true
-  } catch (error) {
-    if (error instanceof RebuildNeeded) return false
-    throw error
-  }
 }
