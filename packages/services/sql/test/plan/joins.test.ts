@@ -100,6 +100,34 @@ test('a join of two streams with a bound can forget its old rows, and keeps what
   expect(await db.rows(`SELECT count(*)::INT FROM disk_${tableOf('left_rows')}`)).toEqual([[1]])
 })
 
+test.each([
+  ['a LEFT JOIN b', 2],
+  ['a SEMI JOIN b', 1],
+  ['b FULL JOIN a', 2]
+])('in %s, a row does not count as unmatched once its first match is old', async (join, rows) => {
+  const { step, runner, plan } = await start(
+    `SELECT count(*) AS n FROM ${join} ON b.t BETWEEN a.t AND a.t + INTERVAL 30 SECONDS`
+  )
+  expect(plan.canForget).toBe(true)
+  await step(['a', 1, 1, ''], ['b', 1, 2, ''])
+  await runner.forget('epoch_ms(20000)')
+  expect(await step(['b', 1, 25, ''])).toEqual([[rows]])
+})
+
+test('sessions that are named by their start can be joined and grouped again', async () => {
+  const { step } = await start(
+    `SELECT k, window_start, c.g, sum(n) AS n FROM (SELECT k, window_start, count(*) AS n
+    FROM session(a, t, INTERVAL 3 SECONDS, k) GROUP BY ALL) JOIN c USING (k) GROUP BY ALL`
+  )
+  await step(['c', 1, 0, 'north'], ['a', 1, 1, ''], ['a', 1, 5, ''])
+  expect(await step(['a', 1, 3, ''])).toEqual([[1, '1970-01-01 00:00:01', 'north', 3]])
+})
+
+test('a constant that is also a group can be an argument that must be constant', async () => {
+  const { step } = await start('SELECT 1 AS version, round(sum(g::DECIMAL(4, 2)), 1) AS total FROM a GROUP BY 1')
+  expect(await step(['a', 1, 0, '1.25'], ['a', 1, 0, '1.01'])).toEqual([[1, 2.3]])
+})
+
 test('totals that were saved without their rows stay a part of their groups', async () => {
   const { step, tableOf } = await start(
     'SELECT c.g, sum(a.g::INT) AS total, max(a.g) AS top, count(DISTINCT a.g) AS n FROM a JOIN c USING (k) GROUP BY ALL'

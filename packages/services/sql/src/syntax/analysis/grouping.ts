@@ -19,6 +19,8 @@ export const replacing =
   (ids: ReadonlyMap<string, Id>) =>
   (root: Expression): Expression =>
     mapExpressions(root, (expression) => {
+      // An argument such as the places of round() must stay a constant, even if the query also groups by that value.
+      if (expression.class === 'CONSTANT' && expression !== root) return undefined
       const id = ids.get(fingerprint(expression))
       return id === undefined ? undefined : { ...columnRef(id), alias: expression.alias }
     })

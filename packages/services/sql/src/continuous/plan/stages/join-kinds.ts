@@ -55,10 +55,15 @@ function withinBound(plan: PlanBuilder, written: Sides): JoinKind | undefined {
   const [right, rightTime] = withTimeColumn(plan, written.right, bound.right)
   // A side that is not retained here would forget its rows without regard to this join.
   plan.needsAllRows ||= left.stage.isUpdating || right.stage.isUpdating
+  // A new row can meet a row of the other side that is this far behind.
+  const [leftReach, rightReach] = [rightDelay + bound.upper, leftDelay - bound.lower]
+  // Whether that row had a match before is found by joining it again, so its earlier matches must be kept as well.
+  const leftAge = written.type === 'FULL' ? Math.max(leftReach, rightReach + bound.upper) : leftReach
+  const rightAge = written.type === 'INNER' ? rightReach : Math.max(rightReach, leftReach - bound.lower)
   return {
     shape: 'join of streams',
     sides: { ...written, left, right, bounds: [{ ...bound, left: leftTime, right: rightTime }] },
-    agings: [agingAfter(leftTime, rightDelay + bound.upper), agingAfter(rightTime, leftDelay - bound.lower)],
+    agings: [agingAfter(leftTime, leftAge), agingAfter(rightTime, rightAge)],
     windows: [],
     trackTime: (time) => delayAfter(written, bound, [leftDelay, rightDelay], time)
   }

@@ -77,8 +77,9 @@ export const columnsOf = (side: Side, { on }: Sides, ...needed: readonly (readon
   within(union(...needed, idsIn(on)), side.ids)
 
 /** The columns that a stage may have although the query does not name them. */
-const hiddenIds = ({ origin, keys }: Stage): Id[] => [
+const hiddenIds = ({ origin, keys, windows }: Stage): Id[] => [
   ...keys.flat(),
+  ...windows.map(({ id }) => id),
   ...(origin ? [origin.timestamp, origin.key, origin.isKeyEscaped, origin.partition, origin.offset] : [])
 ]
 
