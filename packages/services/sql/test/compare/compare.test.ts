@@ -133,6 +133,8 @@ test.each([
   ['sum(x)', '{"n":9007199254740993,"x":1}', '{"n":9007199254740992,"x":1}', false, false],
   ['sum(x)', '{"n":1,"x":0.6}', '{"n":1,"x":"0.6"}', false, false],
   ['max(x)', '{"n":1,"x":0.6}', '{"n":1,"x":0.6000000000000001}', false, false],
+  ['round(x)', '{"n":1,"x":-0.0}', '{"n":1,"x":0.0}', false, true],
+  ['round(x)', '{"n":1,"x":-0.5}', '{"n":1,"x":0.5}', false, false],
   ['max(x)', '{"n":1.50}', '{"n":1.5}', false, true],
   ['max(x)', '{"n":null,"x":{"a":1,"b":null}}', '{"x":{"a":1}}', false, true],
   ['max(x)', '{"n":1,"x":null}', '{"x":null}', false, false],

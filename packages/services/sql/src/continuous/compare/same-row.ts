@@ -21,8 +21,9 @@ const isNear: Record<Purpose, (a: number, b: number) => boolean> = {
   check: (a, b) => Math.abs(a - b) <= 1e-9 * Math.max(1, Math.abs(a))
 }
 
-const withoutLastZeros = (number: string): string =>
-  /^-?\d+\.\d+$/.test(number) ? number.replace(/\.?0*$/, '') : number
+/** Removes trailing zeros, and the sign of -0. SQL takes -0 for 0, so a group or a maximum may have either. */
+const plainNumber = (number: string): string =>
+  /^-?\d+\.\d+$/.test(number) ? number.replace(/\.?0*$/, '').replace(/^-0$/, '0') : number
 
 const withoutNulls = (json: string): string =>
   json
@@ -36,7 +37,7 @@ export function rowMatcher(select: string, columns: readonly Column[], purpose: 
   const inexact = new Set(ADDS.test(select) ? columns.filter(hasFloats).map(({ name }) => JSON.stringify(name)) : [])
   const isSameNumber = (wanted: string, actual: string, column: string): boolean => {
     if (!NUMBER.test(wanted) || !NUMBER.test(actual)) return false
-    if (purpose === 'check' && withoutLastZeros(wanted) === withoutLastZeros(actual)) return true
+    if (purpose === 'check' && plainNumber(wanted) === plainNumber(actual)) return true
     const [a, b] = [Number(wanted), Number(actual)]
     // Whole numbers add up exactly in any order.
     const areWhole = Number.isSafeInteger(a) && Number.isSafeInteger(b)
