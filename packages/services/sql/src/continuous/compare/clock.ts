@@ -1,4 +1,4 @@
-import { clockKeywords, type FunctionKinds } from '../../syntax/analysis/functions.ts'
+import { clockKeywords, type FunctionKinds, isVolatileCall } from '../../syntax/analysis/functions.ts'
 import type { Query } from '../../syntax/tree.ts'
 import { expressionsIn, walk } from '../../syntax/walk.ts'
 
@@ -29,14 +29,11 @@ export interface Volatility {
   readonly unrepeatable: string | undefined
 }
 
-export function volatilityOf(query: Query, { volatile }: FunctionKinds): Volatility {
+export function volatilityOf(query: Query, kinds: FunctionKinds): Volatility {
   const names = expressionsIn(query).flatMap((part) => {
     if (part.class === 'COLUMN_REF')
       return part.column_names.map((name) => name.toLowerCase()).filter((name) => clockKeywords.has(name))
-    if (part.class !== 'FUNCTION') return []
-    const name = part.function_name.toLowerCase()
-    // DuckDB does not list age(time) as volatile, although it reads today's date.
-    return volatile.has(name) || (name === 'age' && part.arguments.length < 2) ? name : []
+    return part.class === 'FUNCTION' && isVolatileCall(kinds, part) ? part.function_name.toLowerCase() : []
   })
   walk(query, (node) => void ('sample' in node && node.sample !== null && names.push('SAMPLE')))
   const unrepeatable = names.find((name) => !(name in clockFunctions || clockKeywords.has(name) || name === 'ago'))

@@ -90,6 +90,10 @@ export interface Stage {
   readonly emit: (needed: readonly Id[], later?: readonly string[]) => Flow
 }
 
+/** The rows of windows and joins change in a view, but they can be used wherever a stream can use them. */
+export const isUpdatingTable = ({ isUpdating, windows, joinsStream }: Stage): boolean =>
+  isUpdating && windows.length === 0 && !joinsStream
+
 /** The defaults for a stage whose rows no longer correspond to input records. */
 export const derived = { windows: [], origin: undefined, trackTime: () => undefined } as const
 

@@ -1,4 +1,5 @@
 import type { Database } from '../../engine/database.ts'
+import type { FunctionCall } from '../tree.ts'
 
 export interface FunctionKinds {
   /** Includes the macros that expand to an aggregate, such as `geomean`. */
@@ -17,6 +18,13 @@ export const clockKeywords = new Set([
   'localtime',
   'localtimestamp'
 ])
+
+/** DuckDB does not list `age(time)` as volatile, although it reads today's date. */
+export const isVolatileCall = (
+  { volatile }: FunctionKinds,
+  { function_name, arguments: operands }: FunctionCall
+): boolean =>
+  volatile.has(function_name.toLowerCase()) || (function_name.toLowerCase() === 'age' && operands.length < 2)
 
 const cache = new WeakMap<Database, Promise<FunctionKinds>>()
 

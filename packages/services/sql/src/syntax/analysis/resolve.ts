@@ -3,7 +3,7 @@ import { columnRef, functionCall } from '../build.ts'
 import type { ColumnRef, Expression, FunctionCall } from '../tree.ts'
 import { expressionsIn, mapExpressions, mapFields } from '../walk.ts'
 import type { Analyzer } from './analyzer.ts'
-import { clockKeywords } from './functions.ts'
+import { clockKeywords, isVolatileCall } from './functions.ts'
 import { isId } from './ids.ts'
 import { unsupported } from './relation.ts'
 import { findColumn, type ScopeColumn, unknownColumn } from './scope.ts'
@@ -106,7 +106,7 @@ function resolveCall(analyzer: Analyzer, written: FunctionCall, names: Names): E
       return { name: member, expression: { ...expression, alias: member } }
     })
   }
-  if (analyzer.functions.volatile.has(name) || (name === 'age' && operands.length === 1))
+  if (isVolatileCall(analyzer.functions, call))
     analyzer.volatile ??= { name: `${name}()`, position: written.query_location }
   return mapFields(call, (field) =>
     mapExpressions(field, (part) => ({ ...resolve(analyzer, part, names), alias: part.alias }))
@@ -123,9 +123,7 @@ export const isAggregate = (analyzer: Analyzer, expression: Expression): express
   expression.class === 'FUNCTION' && analyzer.functions.aggregates.has(expression.function_name)
 
 export const isVolatile = (analyzer: Analyzer, expression: Expression): boolean =>
-  expressionsIn(expression).some(
-    (part) => part.class === 'FUNCTION' && analyzer.functions.volatile.has(part.function_name)
-  )
+  expressionsIn(expression).some((part) => part.class === 'FUNCTION' && isVolatileCall(analyzer.functions, part))
 
 export const isUnnest = (analyzer: Analyzer, expression: Expression): boolean =>
   expression.class === 'FUNCTION' && analyzer.functions.unnesting.has(expression.function_name)

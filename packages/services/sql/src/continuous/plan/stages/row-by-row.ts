@@ -2,7 +2,7 @@ import { idsIn, isId, substitute } from '../../../syntax/analysis/ids.ts'
 import { type Computed, type Condition, type Id, type Union, unsupported } from '../../../syntax/analysis/relation.ts'
 import type { PlanBuilder } from '../builder.ts'
 import { list, onlyIf } from '../fragments.ts'
-import { type Flow, mapFlow, ruleFor, type Stage, union, without } from '../stage.ts'
+import { type Flow, isUpdatingTable, mapFlow, ruleFor, type Stage, union, without } from '../stage.ts'
 import { retained } from './retained.ts'
 
 export function filter(plan: PlanBuilder, input: Stage, { sql, comparison }: Condition): Stage {
@@ -29,10 +29,6 @@ export function filter(plan: PlanBuilder, input: Stage, { sql, comparison }: Con
       )
   }
 }
-
-/** The rows of windows and joins change in a view, but they can be used wherever a stream can use them. */
-const isUpdatingTable = ({ isUpdating, windows, joinsStream }: Stage): boolean =>
-  isUpdating && windows.length === 0 && !joinsStream
 
 export function extend(input: Stage, items: readonly Computed[]): Stage {
   const unnested = items.filter(({ unnests }) => unnests).flatMap(({ ids }) => ids)

@@ -2,7 +2,7 @@ import type { Id } from '../../../syntax/analysis/relation.ts'
 import type { Aging } from '../aging.ts'
 import type { PlanBuilder } from '../builder.ts'
 import { list } from '../fragments.ts'
-import { appended, type Flow, type Stage, union } from '../stage.ts'
+import { appended, type Flow, isUpdatingTable, type Stage, union } from '../stage.ts'
 import { State } from '../state.ts'
 import { columnsOf, joinKeys, type Side, type Sides } from './join-sides.ts'
 import { retained } from './retained.ts'
@@ -36,7 +36,7 @@ export function viewJoin(plan: PlanBuilder, kind: JoinKind): Stage {
   // A pair of two records never leaves the result of an inner join, so later stages can treat that result as a stream.
   const isUpdating = type !== 'INNER' || choice !== undefined || inputs.some((input) => input.isUpdating)
   const keys = choice ? left.stage.keys : joinKeys(isUpdating ? sides : written)
-  const ofTables = inputs.every((input) => input.isUpdating && !input.joinsStream && input.windows.length === 0)
+  const ofTables = inputs.every(isUpdatingTable)
   const origin =
     type === 'FULL' ? undefined : (left.stage.origin ?? (type === 'INNER' ? right.stage.origin : undefined))
   return {
