@@ -83,7 +83,7 @@ export class RunningQuery {
   async next(): Promise<Progress | undefined> {
     // The first step has no records. It produces the initial row of a view such as `count(*)`, and verifies that the
     // plan can run.
-    if (this.#steps === 0) return this.#run([], { movesWatermark: false })
+    if (this.#steps === 0) return this.#run([], this.watermark.currentMs)
     if (this.#nextStepAtMs > this.#nowMs()) await this.#context.pause(this.#nextStepAtMs - this.#nowMs())
     this.#alarm.reset()
     this.reader.check()
@@ -100,15 +100,13 @@ export class RunningQuery {
   }
 
   /** Runs a step without records that moves the watermark to a given time. */
-  async moveWatermarkTo(watermarkMs: number): Promise<Progress> {
-    const { rows } = await this.#options.stepper.run([], this.watermark.currentMs, () => watermarkMs)
-    this.watermark.advance({ ...this.#advanceAfter([], new Map()), watermarkMs }, this.#nowMs())
-    return this.#advance([], rows, [])
+  moveWatermarkTo(watermarkMs: number): Promise<Progress> {
+    return this.#run([], watermarkMs)
   }
 
   /** Runs a step over records that do not come from the reader. Their times count from the next step on. */
   stepAside(portions: readonly Portion[]): Promise<Progress> {
-    return this.#run(portions, { movesWatermark: false })
+    return this.#run(portions, this.watermark.currentMs)
   }
 
   /** An input whose query is known not to be up to date. */
@@ -142,7 +140,7 @@ export class RunningQuery {
     // blamed if closing a window fails.
     const isSuspect = count === 1 && (isBisecting || this.#limit === 1)
     try {
-      const progress = await this.#run(portions, { movesWatermark: !isSuspect })
+      const progress = await this.#run(portions, isSuspect ? this.watermark.currentMs : undefined)
       if (!isBisecting) this.#limit = Math.min(2 * this.#limit, STEP_RECORDS_MAX)
       this.#mustCloseWindows = isSuspect
       return progress
@@ -179,7 +177,7 @@ export class RunningQuery {
   }
 
   async #closeWindows(): Promise<Progress> {
-    return this.#run([], { movesWatermark: true }).catch((error: unknown) => {
+    return this.#run([]).catch((error: unknown) => {
       if (!(error instanceof StepError)) throw error
       const advice =
         error.blame === 'expression' ? ' Wrap the expression in TRY(…), so that it gives NULL instead.' : ''
@@ -187,14 +185,15 @@ export class RunningQuery {
     })
   }
 
-  async #run(portions: readonly Portion[], { movesWatermark }: { movesWatermark: boolean }): Promise<Progress> {
+  /** Without `fixedMs`, the step's records decide where the watermark moves. */
+  async #run(portions: readonly Portion[], fixedMs?: number): Promise<Progress> {
     const { watermark } = this
-    const { rows, rejections, failedRows, times, watermarkMs } = await this.#options.stepper.run(
-      portions,
-      watermark.currentMs,
-      (times) => (movesWatermark ? this.#advanceAfter(portions, times).watermarkMs : watermark.currentMs)
-    )
-    watermark.advance({ ...this.#advanceAfter(portions, times), watermarkMs }, this.#nowMs())
+    let advance: Advance<InputPartition> | undefined
+    const { rows, rejections, failedRows } = await this.#options.stepper.run(portions, watermark.currentMs, (times) => {
+      advance = { ...this.#advanceAfter(portions, times), ...(fixedMs !== undefined && { watermarkMs: fixedMs }) }
+      return advance.watermarkMs
+    })
+    watermark.advance(advance!, this.#nowMs())
     return { ...this.#advance(portions, rows, rejections), failedRows }
   }
 
