@@ -48,6 +48,8 @@ export class DuckDatabase implements AppendableDatabase {
       TimeZone: 'UTC',
       max_temp_directory_size: `${spillBytesMax}B`,
       ...options.settings,
+      // A continuous query adjusts this to its indexes.
+      allowed_configs: '[dynamic_or_filter_threshold]',
       enable_external_access: 'false',
       lock_configuration: 'true'
     }

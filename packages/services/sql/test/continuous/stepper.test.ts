@@ -2,6 +2,7 @@ import type { ChildContext } from '@gregor/runtime/child'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import type { Producer } from '@gregor/client'
 import { batchesOf, buildRecordBatch, type NewRecord } from '@gregor/protocol'
+import { inserting } from '../../src/continuous/plan/lookups.ts'
 import { planQuery } from '../../src/continuous/plan/plan-query.ts'
 import type { QueryConfig } from '../../src/continuous/query-config.ts'
 import { layoutOf } from '../../src/continuous/run/checkpoint.ts'
@@ -10,6 +11,7 @@ import { recordsSelect } from '../../src/continuous/run/output-rows.ts'
 import { OutputWriter } from '../../src/continuous/run/output-writer.ts'
 import { decodedRows, keyText, valueText } from '../../src/continuous/run/state-format.ts'
 import { Stepper } from '../../src/continuous/run/stepper.ts'
+import { emptyState } from '../../src/continuous/run/tables.ts'
 import { DuckDatabase } from '../../src/io/duckdb.ts'
 import { table, tables } from '../plan/tables.ts'
 
@@ -45,7 +47,8 @@ async function start(select: string, topics = tables) {
     for (const table of plan.state) {
       const saved = hasOptional ? table : { ...table, columns: table.columns.slice(0, layoutOf(table).types.length) }
       const records = `(SELECT ${keyText(saved, 's')} AS _key, ${valueText(saved, 's')} AS _value FROM ${table.name} s)`
-      await db.run(`CREATE OR REPLACE TEMP TABLE ${table.name} AS ${decodedRows(table, records)}`)
+      await db.run(`CREATE OR REPLACE TEMP TABLE restored AS ${decodedRows(table, records)};
+        ${emptyState(table)}; ${inserting(table, 'restored')}`)
     }
   }
   return { written, feed, closeWindows, restart }

@@ -9,9 +9,11 @@ import { savedState } from '../../src/continuous/run/checkpoint.ts'
 import { withInference } from '../../src/continuous/upgrade/inference.ts'
 import { inArrivalOrder } from '../../src/continuous/upgrade/migrate.ts'
 import { migrationOf } from '../../src/continuous/upgrade/needs.ts'
+import { rekeyingSelect } from '../../src/continuous/upgrade/record-keys.ts'
 import { printsDifferently } from '../../src/continuous/upgrade/schemas.ts'
 import { upgradedTable } from '../../src/continuous/upgrade/tables.ts'
 import { DuckDatabase } from '../../src/io/duckdb.ts'
+import { PlanRunner } from '../plan/harness.ts'
 import { table, tables } from '../plan/tables.ts'
 import { load, parsed } from '../tables/load.ts'
 
@@ -114,3 +116,30 @@ test('last() by arrival keeps the rows of a window, and the name of its column',
   expect(state.map(({ name }) => name)).toEqual(['state_0_window_rows'])
   expect(output.columns).toEqual((await planOf(select)).output.columns)
 })
+
+/** The deleted keys are those that release 0.3.0 printed for these rows. */
+test.each([
+  ['to_hours(v)', '', ['24:00:00', '25:00:00'], ['1 day', '1 day 01:00:00']],
+  ['12345678901234567 + v * 0.01', '', ['12345678901234568.0'], ['12345678901234567.24', '12345678901234567.25']],
+  [`if(v = 24, '"1"', '1')::JSON`, '', [], ['"1"', '1']],
+  [
+    'to_hours(v)',
+    ', window_start',
+    ['["24:00:00","1970-01-01T00:00:00Z"]', '["25:00:00","1970-01-01T00:00:00Z"]'],
+    ['["1 day","1970-01-01T00:00:00Z"]', '["1 day 01:00:00","1970-01-01T00:00:00Z"]']
+  ]
+])(
+  'a converted view with the key %s%s writes its rows again, and deletes their earlier keys',
+  async (key, more, deleted, written) => {
+    const select = `SELECT ${key} AS x${more}, count(*) AS n FROM tumble(a, t, INTERVAL 1 HOUR) GROUP BY ALL`
+    const plan = await planQuery(db, { kind: 'view', select, emitsAll: true }, tables)
+    const runner = new PlanRunner(db, plan, 'view')
+    await runner.start()
+    const records = `SELECT v, TIMESTAMP 'epoch' AS t, t AS _timestamp, 0 AS _partition, v AS _offset FROM range(24, 26) r(v)`
+    await runner.step(() => records, "TIMESTAMP 'epoch'")
+    const rows = await db.rows<[string, string | null]>(rekeyingSelect(plan))
+    const keysOf = (isDeleted: boolean) =>
+      rows.flatMap(([text, value]) => ((value === null) === isDeleted ? [text] : [])).sort()
+    expect([keysOf(true), keysOf(false)]).toEqual([deleted, written.toSorted()])
+  }
+)

@@ -1,8 +1,9 @@
 import { diskTableOf, HORIZON_VARIABLE, isAging } from '../../src/continuous/plan/aging.ts'
 import { lateBefore } from '../../src/continuous/plan/fragments.ts'
+import { inserting, rowsInMemory } from '../../src/continuous/plan/lookups.ts'
 import { type Plan, type PlanInput, type QueryText, STEP_TIMES } from '../../src/continuous/plan/plan.ts'
 import { bringingBack, creatingDisk, forgetting, movingOut } from '../../src/continuous/run/disk-tables.ts'
-import { changesOf, emptyChangedKeys, sameKey } from '../../src/continuous/run/tables.ts'
+import { changesOf, emptyChangedKeys, emptyState, sameKey } from '../../src/continuous/run/tables.ts'
 import type { Column, Database } from '../../src/engine/database.ts'
 import { quoteName } from '../../src/engine/quote.ts'
 import { baseTable } from '../../src/syntax/build.ts'
@@ -56,7 +57,7 @@ export class PlanRunner {
           ])
         ),
         ...state.flatMap((table) => [
-          create(table.name, table.columns),
+          emptyState(table),
           create(`saved_${table.name}`, table.columns),
           emptyChangedKeys(table)
         ]),
@@ -106,7 +107,7 @@ export class PlanRunner {
       const changed = `(SELECT c.* ${changesOf(table)})`
       const isSame = sameKey(table, 'a', 'b')
       await this.#db.run(`DELETE FROM saved_${name} a USING ${changed} b WHERE ${isSame};
-        INSERT INTO saved_${name} SELECT DISTINCT ON (${key.join()}) * FROM ${name} a SEMI JOIN ${changed} b ON ${isSame};
+        INSERT INTO saved_${name} SELECT DISTINCT ON (${key.join()}) * FROM ${rowsInMemory(table)} a SEMI JOIN ${changed} b ON ${isSame};
         ${emptyChangedKeys(table)}`)
     }
     for (const table of state.filter(isAging)) await this.#db.run(movingOut(table, WATERMARK).join(';'))
@@ -117,9 +118,9 @@ export class PlanRunner {
     await this.commit()
     const { state } = this.#plan
     const loading = state.flatMap((table) => {
-      const { name, columns } = table
-      if (!isAging(table)) return [`CREATE OR REPLACE TEMP TABLE ${name} AS FROM saved_${name}`]
-      return [create(name, columns), `CREATE OR REPLACE TABLE ${diskTableOf(name)} AS FROM saved_${name}`]
+      const { name } = table
+      if (!isAging(table)) return [emptyState(table), inserting(table, `saved_${name}`)]
+      return [emptyState(table), `CREATE OR REPLACE TABLE ${diskTableOf(name)} AS FROM saved_${name}`]
     })
     const thawing = state.filter(isAging).flatMap((table) => bringingBack(table, WATERMARK))
     for (const statement of [...loading, ...thawing]) await this.#db.run(statement)

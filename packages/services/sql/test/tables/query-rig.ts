@@ -2,11 +2,13 @@ import { ok } from '@gregor/base'
 import { FetchedRecords } from '@gregor/client'
 import { batchesOf, buildRecordBatch } from '@gregor/protocol'
 import type { SchemaSource } from '@gregor/schemas'
+import { inserting } from '../../src/continuous/plan/lookups.ts'
 import { planQuery } from '../../src/continuous/plan/plan-query.ts'
 import type { InputPartition, Portion } from '../../src/continuous/run/input-partition.ts'
 import { recordsSelect } from '../../src/continuous/run/output-rows.ts'
 import { decodedRows, keyText, valueText } from '../../src/continuous/run/state-format.ts'
 import { Stepper } from '../../src/continuous/run/stepper.ts'
+import { emptyState } from '../../src/continuous/run/tables.ts'
 import type { DuckDatabase } from '../../src/io/duckdb.ts'
 import type { TableDefinition } from '../../src/tables/table.ts'
 
@@ -71,7 +73,8 @@ export async function viewOf(
       else held.set(key, value)
     for (const state of plan.state) {
       const saved = `(SELECT ${keyText(state, 's')} AS _key, ${valueText(state, 's')} AS _value FROM ${state.name} s)`
-      await db.run(`CREATE OR REPLACE TEMP TABLE ${state.name} AS ${decodedRows(state, saved)}`)
+      await db.run(`CREATE OR REPLACE TEMP TABLE restored AS ${decodedRows(state, saved)};
+        ${emptyState(state)}; ${inserting(state, 'restored')}`)
     }
   }
   /** Leaves out `_key`, which a view adds to its columns. */

@@ -16,6 +16,8 @@ export class PlanBuilder {
   readonly rowNumbers: Id[] = []
   /** The keys that stages give to rows which have none. A query cannot select them. */
   readonly rowIds: Id[] = []
+  /** The columns that are one side of the only comparison of a join. DuckDB can then find rows in an index. */
+  readonly joinColumns = new Set<Id>()
   readonly failureSites: FailureSite[] = []
   /** For each column that counts the records of a row of partial results, the columns that change when such rows merge. */
   readonly weights = new Map<Id, readonly Id[]>()

@@ -51,6 +51,8 @@ function operatorOf(plan: PlanBuilder, relation: Relation, use: Use): Stage {
     case 'join': {
       const left = inputOf(relation.left)
       const sides = sidesOf(relation, left, inputOf(relation.right, relation.isAsOf ? 'versions' : 'other'))
+      const [only, ...others] = sides.comparisons
+      if (only?.operator === '=' && others.length === 0) plan.joinColumns.add(only.left).add(only.right)
       return relation.isAsOf ? asOfJoin(plan, sides, relation.conditions.length) : join(plan, sides)
     }
     case 'union':

@@ -49,8 +49,12 @@ export interface StateTable {
    * `__is_new` is true only if the key had no row before that change.
    */
   readonly changedKeys: string
-  /** Set if the table's new rows are collected in a table of the step. Rows that are added to that one count as new. */
-  readonly arrivals?: string
+  /** The sets of key columns by which steps find rows, beginning with the whole key. See `lookups.ts`. */
+  readonly lookups?: readonly (readonly string[])[]
+  /** The columns by which joins find rows. */
+  readonly joinColumns?: readonly string[]
+  /** Set if a step can take rows for this table from `QueryText.extraRows`. */
+  readonly takesExtraRows?: boolean
   /** Set for the last table, if saved state may lack it. Earlier releases ignore its rows. */
   readonly isOptional?: boolean
   /** Set if old rows are kept on disk. The table `name` then has only the rows that are in memory. */
@@ -132,6 +136,8 @@ export interface QueryText {
   readonly retentionMs?: number
   /** Makes a step of a view select all of its rows, instead of the changed ones. */
   readonly emitsAll?: boolean
+  /** By the name of a state table, another table whose rows a step adds to the new rows for that state. */
+  readonly extraRows?: ReadonlyMap<string, string>
   readonly refreshMs?: number
   /** The option `key`. */
   readonly key?: string

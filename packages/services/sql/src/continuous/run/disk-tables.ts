@@ -3,6 +3,7 @@
  * it back and notes its key as stale, and the next move replaces it.
  */
 import { type Aging, diskTableOf, newestOnDisk, staleKeysOf } from '../plan/aging.ts'
+import { inserting, rowsInMemory } from '../plan/lookups.ts'
 import type { StateTable } from '../plan/plan.ts'
 import { emptyTable, keyColumnsOf, sameKey } from './tables.ts'
 
@@ -12,7 +13,7 @@ const emptyStaleKeys = (table: AgingTable): string => emptyTable(staleKeysOf(tab
 
 /** Keeps the rows that the file already has. The state table must exist. */
 export const creatingDisk = (table: AgingTable): string[] => [
-  `CREATE TABLE IF NOT EXISTS ${diskTableOf(table.name)} AS FROM ${table.name} LIMIT 0`,
+  `CREATE TABLE IF NOT EXISTS ${diskTableOf(table.name)} AS FROM ${rowsInMemory(table)} LIMIT 0`,
   emptyStaleKeys(table)
 ]
 
@@ -33,7 +34,7 @@ export function movingOut(table: AgingTable, watermark: string): string[] {
   return [
     `DELETE FROM ${diskTableOf(name)} d USING ${staleKeysOf(name)} s WHERE ${sameKey(table, 'd', 's')}`,
     emptyStaleKeys(table),
-    `INSERT INTO ${diskTableOf(name)} FROM ${name} WHERE ${isBehind} ORDER BY ${aging.times[0]}`,
+    `INSERT INTO ${diskTableOf(name)} FROM ${rowsInMemory(table)} WHERE ${isBehind} ORDER BY ${aging.times[0]}`,
     `CREATE OR REPLACE TEMP TABLE ${name} AS FROM ${name} WHERE (${isBehind}) IS NOT TRUE`,
     ...notingNewest(table)
   ]
@@ -43,7 +44,7 @@ export function movingOut(table: AgingTable, watermark: string): string[] {
 export const bringingBack = (table: AgingTable, watermark: string): string[] => [
   ...notingNewest(table),
   `CREATE OR REPLACE TEMP TABLE chosen_rows AS ${rowsOnDisk(table, `(${table.aging.isBehind(watermark)}) IS NOT TRUE`)}`,
-  `INSERT INTO ${table.name} FROM chosen_rows`,
+  inserting(table, 'chosen_rows'),
   `INSERT INTO ${staleKeysOf(table.name)} SELECT ${table.key.join(', ')} FROM chosen_rows`,
   'DROP TABLE chosen_rows'
 ]

@@ -5,6 +5,7 @@ import type { AppendableDatabase } from '../../engine/database.ts'
 import { RecordLoader } from '../../tables/loader.ts'
 import { metadataColumns } from '../../tables/table.ts'
 import { diskTableOf, isAging } from '../plan/aging.ts'
+import { inserting } from '../plan/lookups.ts'
 import type { StateTable } from '../plan/plan.ts'
 import { type Checkpoint, checkpointKey, hasLayout, parseCheckpoint, savedRows } from './checkpoint.ts'
 import { RebuildNeeded } from './input-errors.ts'
@@ -108,10 +109,14 @@ const applying = (state: readonly StateTable[]): string[] => [
     ...placesOf(table).map(
       (place) => `DELETE FROM ${place} s USING (${decodedRows(table, RECORDS)}) r WHERE ${sameKey(table, 's', 'r')}`
     ),
-    `INSERT INTO ${placesOf(table).at(-1)} ${decodedRows(table, `(FROM ${RECORDS} WHERE _value IS NOT NULL)`)}
-    ${table.aging ? `ORDER BY ${table.aging.times[0]}` : ''}`
+    adding(table, decodedRows(table, `(FROM ${RECORDS} WHERE _value IS NOT NULL)`))
   ])
 ]
+
+const adding = (table: StateTable, select: string): string =>
+  table.aging
+    ? `INSERT INTO ${diskTableOf(table.name)} ${select} ORDER BY ${table.aging.times[0]}`
+    : inserting(table, `(${select})`)
 
 async function hasRowsOf(
   database: AppendableDatabase,

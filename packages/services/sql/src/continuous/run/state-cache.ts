@@ -1,10 +1,11 @@
 import type { Database } from '../../engine/database.ts'
 import { quoteName, quoteText } from '../../engine/quote.ts'
 import { diskTableOf, isAging } from '../plan/aging.ts'
+import { inserting, rowsInMemory } from '../plan/lookups.ts'
 import type { StateTable } from '../plan/plan.ts'
 import { type Checkpoint, hasLayout } from './checkpoint.ts'
 import { creatingDisk } from './disk-tables.ts'
-import { emptyTable } from './tables.ts'
+import { emptyState } from './tables.ts'
 
 const NOTE_TABLE = 'cache_note'
 
@@ -17,13 +18,17 @@ export interface CacheNote {
 
 const copyOf = ({ name }: StateTable): string => quoteName(`cached_${name}`)
 
+/** The columns are matched by position, because another release may choose other names. */
+const cachedRows = (table: StateTable): string =>
+  `(FROM ${copyOf(table)} AS cached(${table.columns.map(({ name }) => quoteName(name)).join(', ')}))`
+
 /**
  * Returns the statements that copy the state in memory into the database file. Steps only change temporary tables, and
  * these statements run in one DuckDB transaction after Kafka has confirmed a commit. So the file never contains state
  * that might have been aborted.
  */
 export const savingCache = (state: readonly StateTable[], note: CacheNote): string[] => [
-  ...state.map((table) => `CREATE OR REPLACE TABLE ${copyOf(table)} AS FROM ${quoteName(table.name)}`),
+  ...state.map((table) => `CREATE OR REPLACE TABLE ${copyOf(table)} AS FROM ${rowsInMemory(table)}`),
   `CREATE OR REPLACE TABLE ${NOTE_TABLE} AS SELECT ${quoteText(JSON.stringify(note))} AS note`
 ]
 
@@ -32,7 +37,7 @@ export async function clearState(database: Database, state: readonly StateTable[
   const tables = await database.rows<[string]>('SELECT table_name FROM duckdb_tables() WHERE NOT temporary')
   const statements = [
     ...tables.map(([name]) => `DROP TABLE ${quoteName(name)}`),
-    ...state.map(({ name, columns }) => emptyTable(name, columns)),
+    ...state.map(emptyState),
     ...state.filter(isAging).flatMap(creatingDisk)
   ]
   await database.run(['BEGIN', ...statements, 'COMMIT'].join(';\n'))
@@ -56,7 +61,7 @@ export async function loadCache(
       const stored = await database.columnsOf(`FROM ${diskTableOf(name)}`)
       if (stored.map((column) => column.name).join() !== columns.map((column) => column.name).join()) return undefined
     }
-    await database.run(state.map((table) => `INSERT INTO ${quoteName(table.name)} FROM ${copyOf(table)}`).join(';\n'))
+    await database.run(state.map((table) => inserting(table, cachedRows(table))).join(';\n'))
     return note
   } catch {
     // The file is new or damaged. In both cases, the state topic has everything.

@@ -5,6 +5,7 @@ import type { StateTable } from '../plan/plan.ts'
 import { movingOut } from './disk-tables.ts'
 import { PackedRows } from './packed-rows.ts'
 import { keyText, valueText } from './state-format.ts'
+import { StateIndexes } from './state-indexes.ts'
 import { changesOf, emptyChangedKeys, timestampOf } from './tables.ts'
 
 const SAMPLE_ROWS = 1000
@@ -38,12 +39,14 @@ const past = ({ behind, onDisk = 0, stale }: Tally): number => behind + onDisk -
 /** The state tables of a plan, as seen between steps. */
 export class StateTables {
   readonly #database: Database
+  readonly #indexes: StateIndexes
   readonly #tallies: readonly Tally[]
   /** The watermark at the last call to `settle`. */
   #watermarkMs = -Infinity
 
   constructor(database: Database, tables: readonly StateTable[]) {
     this.#database = database
+    this.#indexes = new StateIndexes(database)
     const sample = { rows: 0, changes: 0, rowBytes: 0 }
     const counts = { inMemory: 0, behind: 0, onDisk: undefined, stale: 0, changes: 0 }
     this.#tallies = tables.map((table) => ({ table, ...counts, sample: { ...sample } }))
@@ -99,8 +102,12 @@ export class StateTables {
       if ((tally.changes += changed) < Math.max(inMemory, DEAD_ROWS_MIN)) continue
       statements.push(`CREATE OR REPLACE TEMP TABLE ${quoteName(table.name)} AS FROM ${quoteName(table.name)}`)
       tally.changes = 0
+      this.#indexes.noteReplaced(table)
     }
     if (statements.length > 0) await this.#database.run(statements.join(';\n'))
+    await this.#indexes.adjust(
+      this.#tallies.map(({ table, inMemory }, index) => ({ table, rows: inMemory, changed: counts[index]![1]! }))
+    )
   }
 
   /** Must be called only while all changes are committed. `isTime` is true if the last move was a while ago. */
@@ -116,6 +123,7 @@ export class StateTables {
     const aging = this.#tallies.map(({ table }) => table).filter(isAging)
     const moves = aging.flatMap((table) => movingOut(table, timestampOf(this.#watermarkMs)))
     await this.#database.run(['BEGIN', ...moves, ...others, 'COMMIT', 'CHECKPOINT'].join(';\n'))
+    for (const table of aging) this.#indexes.noteReplaced(table)
     for (const tally of this.#tallies) tally.onDisk = undefined
     await this.settle(this.#watermarkMs)
   }

@@ -11,7 +11,7 @@ import type { InputPartition, Portion } from './input-partition.ts'
 import { PackedRows } from './packed-rows.ts'
 import { classified, StepError } from './step-error.ts'
 import { type Admission, StepInput } from './step-input.ts'
-import { emptyChangedKeys, emptyTable, timestampOf } from './tables.ts'
+import { emptyChangedKeys, emptyState, timestampOf } from './tables.ts'
 import { type OutputLimits, splitUnwritable } from './unwritable-rows.ts'
 import type { StepTimes } from './watermark.ts'
 
@@ -64,7 +64,7 @@ export class Stepper {
     const statements = [
       setTimes(-Infinity, -Infinity),
       ...this.#inputs.map(({ reset }) => reset),
-      ...state.flatMap((table) => [emptyTable(table.name, table.columns), emptyChangedKeys(table)]),
+      ...state.flatMap((table) => [emptyState(table), emptyChangedKeys(table)]),
       ...state.filter(isAging).flatMap(creatingDisk)
     ]
     await this.#database.run(statements.join(';\n'))

@@ -1,5 +1,6 @@
 import type { Column } from '../../engine/database.ts'
 import { quoteName } from '../../engine/quote.ts'
+import { hashColumnsOf, isFound } from '../plan/lookups.ts'
 import type { StateTable } from '../plan/plan.ts'
 
 /**
@@ -8,6 +9,9 @@ import type { StateTable } from '../plan/plan.ts'
  */
 export const emptyTable = (name: string, columns: readonly Column[]): string =>
   `CREATE OR REPLACE TEMP TABLE ${quoteName(name)} (${columns.map(({ name, type }) => `${quoteName(name)} ${type}`).join(', ')})`
+
+export const emptyState = (table: StateTable): string =>
+  emptyTable(table.name, [...table.columns, ...hashColumnsOf(table)])
 
 export const keyColumnsOf = ({ columns, key }: Pick<StateTable, 'columns' | 'key'>): Column[] =>
   key.map((wanted) => columns.find(({ name }) => name === wanted)!)
@@ -25,7 +29,7 @@ export function changesOf(table: StateTable): string {
   const selected = [...keys, 'arg_min(__is_new, rowid) AS __is_new'].join(', ')
   const groups = keys.length > 0 ? `GROUP BY ${keys.join(', ')}` : 'HAVING count(*) > 0'
   return `FROM (SELECT ${selected} FROM ${quoteName(table.changedKeys)} ${groups}) c
-    LEFT JOIN (SELECT *, true AS __exists FROM ${quoteName(table.name)}) s ON ${sameKey(table, 'c', 's')}
+    LEFT JOIN (SELECT *, true AS __exists FROM ${quoteName(table.name)}) s ON ${isFound(table, 's', 'c')}
     WHERE s.__exists OR NOT c.__is_new`
 }
 

@@ -1,4 +1,5 @@
 import { isAging } from '../plan/aging.ts'
+import { inserting } from '../plan/lookups.ts'
 import { planQuery } from '../plan/plan-query.ts'
 import type { Plan } from '../plan/plan.ts'
 import { queryTextOf, tablesByTopic } from '../query-config.ts'
@@ -15,6 +16,7 @@ import { keyText, valueText } from '../run/state-format.ts'
 import { Stepper } from '../run/stepper.ts'
 import { isCarried, type Move } from './mapping.ts'
 import { requireMoves } from './migrate.ts'
+import { hadAmbiguousKeys, rekeyingSelect } from './record-keys.ts'
 
 const YEAR_1_MS = Date.parse('0001-01-01T00:00:00Z')
 
@@ -35,17 +37,25 @@ export async function buildFromEarlierState(building: Building, committer: Commi
   for (const move of moves) await database.run(`ALTER TABLE ${move.from.name} RENAME TO ${savedTableOf(move)}`)
 
   const emitsAll = config.kind === 'view' && hasAllRows(usual, checkpoint!)
-  const plan = withReplays(
-    await planQuery(database, { ...queryTextOf(config), emitsAll }, tablesByTopic(config)),
-    moves
+  const plan = await planQuery(
+    database,
+    { ...queryTextOf(config), emitsAll, extraRows: extraRowsOf(moves) },
+    tablesByTopic(config)
   )
   const rowBytesMax = await recordBytesMaxOf(context, name)
-  const stepper = new Stepper(context, database, { plan, select: recordsSelect(plan, config.kind), rowBytesMax })
+  const rekeys = config.kind === 'view' && !emitsAll && usual.output.isUpdating && hadAmbiguousKeys(usual.output)
+  const stepperOf = (one: Plan): Stepper =>
+    new Stepper(context, database, {
+      plan: one,
+      select: rekeys ? rekeyingSelect(one) : recordsSelect(one, config.kind),
+      rowBytesMax
+    })
+  const stepper = stepperOf(plan)
   await stepper.createTables()
   for (const move of moves.filter(({ to, isReplayed }) => to !== undefined && !isReplayed)) {
     const { from, to } = move
     const rowId = from.columns.length < to!.columns.length ? `, uuid() AS ${to!.key[0]}` : ''
-    await database.run(`INSERT INTO ${to!.name} BY NAME SELECT *${rowId} FROM ${savedTableOf(move)}`)
+    await database.run(inserting(to!, `(SELECT *${rowId} FROM ${savedTableOf(move)})`))
   }
   const rows = emitsAll ? await HeldRows.create(database, 'built_rows') : undefined
   if (config.kind === 'view') {
@@ -54,6 +64,12 @@ export async function buildFromEarlierState(building: Building, committer: Commi
     const outcome = await stepper.run([], watermarkMs, () => watermarkMs)
     await (rows ? rows.add(outcome.rows) : committer.write({ rows: outcome.rows, rejections: [] }))
     await rows?.fold()
+    if (rekeys) {
+      // The topic may have rows that the state lacks, so it cannot be compared. Only the others can still change.
+      const whole = await planQuery(database, { ...queryTextOf(config), emitsAll: true }, tablesByTopic(config))
+      const all = await stepperOf(whole).run([], watermarkMs, () => watermarkMs)
+      await committer.write({ rows: all.rows, rejections: [] })
+    }
   }
 
   const state = await HeldRows.create(database, 'built_state')
@@ -82,21 +98,10 @@ const hasAllRows = ({ state, output }: Plan, checkpoint: Checkpoint): boolean =>
 const lacksJoinedRows = ({ state }: Plan, checkpoint: Checkpoint): boolean =>
   !hasLayout(checkpoint, state) && !state.some(isCarried)
 
-/** Adds the saved rows to the new rows of a step, right after the statement that collects those. */
-function withReplays(plan: Plan, moves: readonly Move[]): Plan {
-  const replaying = (step: readonly string[]): string[] =>
-    step.flatMap((sql) => [
-      sql,
-      ...moves
-        .filter(({ to, isReplayed }) => isReplayed && sql.startsWith(`CREATE OR REPLACE TEMP TABLE ${to!.arrivals} AS`))
-        .map((move) => `INSERT INTO ${move.to!.arrivals} BY NAME FROM ${savedTableOf(move)}`)
-    ])
-  const step = replaying(plan.step)
-  if (step.length - plan.step.length !== moves.filter(({ isReplayed }) => isReplayed).length)
+/** The saved rows that must pass through a step as new rows. */
+function extraRowsOf(moves: readonly Move[]): Map<string, string> {
+  const replayed = moves.filter(({ isReplayed }) => isReplayed)
+  if (replayed.some(({ to }) => !to!.takesExtraRows))
     throw new Error('The plan has no place for the rows that release 0.3.0 was holding back.')
-  return {
-    ...plan,
-    step,
-    ...(plan.failures && { failures: { ...plan.failures, step: replaying(plan.failures.step) } })
-  }
+  return new Map(replayed.map((move) => [move.to!.name, savedTableOf(move)]))
 }

@@ -6,16 +6,10 @@ import { feedsState } from '../rebuild/meaning.ts'
 import { type Checkpoint, hasLayout } from '../run/checkpoint.ts'
 import { keyColumnsOf } from '../run/tables.ts'
 import { passesWindowsOn } from './mapping.ts'
+import { hadAmbiguousKeys } from './record-keys.ts'
 import type { UpgradedTable } from './tables.ts'
 
 const has = (type: string) => (column: Column) => scalarsOf(parseType(column.type)).includes(type)
-
-/** Release 0.3.0 gave some different values of these types the same record key. */
-function hadAmbiguousKeys({ type }: Column): boolean {
-  const scalars = scalarsOf(parseType(type))
-  if (parseType(type).kind !== 'scalar') return true
-  return scalars.some((name) => /^(?:JSON|INTERVAL)$/.test(name) || Number(/^DECIMAL\((\d+)/.exec(name)?.[1]) > 15)
-}
 
 const because = (reason: string): string => `Release 0.3.0 ${reason}, so the query has to be migrated.`
 
@@ -35,7 +29,7 @@ export function migrationOf(
   if (checkpoint === undefined) return hasState ? { reason: because('saved no state for it') } : undefined
   if (!hasLayout(checkpoint, plan.state) || plan.state.some((table) => passesWindowsOn(plan.state, table)))
     return { reason: because('kept another kind of state for it') }
-  if (outputKey.some(hadAmbiguousKeys) || stateKeys.some(has('INTERVAL')))
+  if ((kind === 'view' && hadAmbiguousKeys(plan.output)) || stateKeys.some(has('INTERVAL')))
     return { reason: because('could give different rows the same key') }
   if (kept.some(({ table }) => table.envelope !== undefined))
     return { reason: because('ignored truncations and unchanged large values in change events') }

@@ -1,5 +1,6 @@
 import type { Database } from '../../engine/database.ts'
 import { diskTableOf, isAging } from '../plan/aging.ts'
+import { inserting } from '../plan/lookups.ts'
 import type { Plan, PlanInput } from '../plan/plan.ts'
 import type { InputPartition } from '../run/input-partition.ts'
 import type { RunningOptions, RunningQuery } from '../run/running-query.ts'
@@ -41,7 +42,7 @@ export async function carryState(database: Database, select: string, before: Pla
     const rows = await convertedRows(database, conversion)
     if (rows === undefined) throw unfit
     await database.run(`CREATE TEMP TABLE converted_${name} AS ${rows}`)
-    statements.push(`INSERT INTO ${name} FROM converted_${name}; DROP TABLE converted_${name}`)
+    statements.push(`${inserting(conversion.to, `converted_${name}`)}; DROP TABLE converted_${name}`)
   }
   return statements
 }

@@ -97,7 +97,7 @@ function recompute(plan: PlanBuilder, input: Stage, groups: readonly Id[], calls
     agingOf(input, groups)
   )
   if (groups.length === 0)
-    return state.replace(plan.table(`FROM ${state.name}`), groupedSql(key.items, groups, calls, flow.snapshot()))
+    return state.replace(plan.table(`FROM ${state.inMemory}`), groupedSql(key.items, groups, calls, flow.snapshot()))
   const before = state.read(flow.rows, groups)
   return state.replace(before, groupedSql(groups, groups, calls, rowsMatching(input, flow, flow.rows, groups)))
 }

@@ -68,17 +68,17 @@ function streamAsOfJoin(plan: PlanBuilder, sides: Sides, { equalities, leftTime,
       ])
       const due = waiting.take(`${leftTime} < ${watermark(delay)}`)
       const sameKey = equalities.map((equality) => `${equality.left} = ${equality.right}`).join(' AND ') || 'true'
-      const candidates = `(SELECT r.* FROM ${versions.name} r SEMI JOIN ${due} l ON ${sameKey})`
+      const candidates = `(SELECT r.* FROM ${versions.inMemory} r SEMI JOIN ${due} l ON ${sameKey})`
       const joined = plan.table(`FROM ${due} l ASOF ${type} JOIN ${candidates} r ON ${on}`)
 
       // Among the row versions that are older than the watermark, only the latest one for each key can still match.
       const isPast = `${rightTime} < ${watermark(delay)}`
       const justPassed = `${isPast} AND ${rightTime} + to_microseconds(${delay}) >= ${PREVIOUS_WATERMARK}`
-      const touched = `(FROM ${versions.name} WHERE ${justPassed} UNION ALL BY NAME FROM ${added})`
+      const touched = `(FROM ${versions.inMemory} WHERE ${justPassed} UNION ALL BY NAME FROM ${added})`
       // The event time has only the microseconds of a TIMESTAMP_NS.
       const newestFirst = [rightTime, ...idsIn(rightTime)].map((time) => `${time} DESC`)
       const superseded = plan.table(
-        `FROM ${matching(versions.name, touched, keyColumns)} WHERE ${isPast}
+        `FROM ${matching(versions.inMemory, touched, keyColumns)} WHERE ${isPast}
         QUALIFY row_number() OVER (${partitionBy(keyColumns)} ORDER BY ${newestFirst.join(', ')}) > 1`
       )
       versions.remove(superseded)

@@ -80,7 +80,7 @@ export function changingAggregate(plan: PlanBuilder, input: Stage, changing: Cha
     )
   )
   const [fresh, gone] = [`FROM ${change} WHERE NOT __old`, `FROM ${change} WHERE __old`]
-  const before = groups.length > 0 ? state.read(change, groups) : plan.table(`FROM ${state.name}`)
+  const before = groups.length > 0 ? state.read(change, groups) : plan.table(`FROM ${state.inMemory}`)
   const remaining = parts.map(({ id, remaining = `a.${id}` }) => `${remaining} AS ${id}`)
   const inexact = [...splits.values()].flatMap(({ isStale }) => isStale ?? [])
   const kept = plan.table(
@@ -112,7 +112,7 @@ export function changingAggregate(plan: PlanBuilder, input: Stage, changing: Cha
   const totals = (condition: string): string => total(`(FROM ${flow.rows} WHERE ${condition})`, touched)
   return {
     rows: changes([...key.ids, ...splits.keys()], totals('__old'), totals('NOT __old')),
-    snapshot: (span) => total(state.rows(span), carried.name)
+    snapshot: (span) => total(state.rows(span), carried.inMemory)
   }
 }
 

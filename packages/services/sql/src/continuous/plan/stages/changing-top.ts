@@ -28,7 +28,7 @@ export function changingTop(plan: PlanBuilder, input: Stage, ranking: Ranking): 
   const place = [...partition, id]
   // The carried rows come from records that were ranked but not retained. They compete, and are never taken back.
   const carried = input.joinsStream ? new State(plan, 'carried_top', place, columns) : undefined
-  const state = new State(plan, 'top', place, columns, aging)
+  const state = new State(plan, 'top', place, columns, aging, partition)
   const withCarried = (own: string, others: string): string =>
     `(FROM ${own} UNION ALL FROM ${notMatching(others, own, place)})`
   const own = state.read(rows, partition)
@@ -47,9 +47,9 @@ export function changingTop(plan: PlanBuilder, input: Stage, ranking: Ranking): 
   ]
   const top = plan.table(ranked(`(${candidates.join(' UNION ALL ')})`))
   const stale = `(FROM ${top} WHERE __is_mark)`
-  const all = [flow.snapshot(spanOver(input, stale, partition)), ...(carried ? [carried.name] : [])]
+  const all = [flow.snapshot(spanOver(input, stale, partition)), ...(carried ? [carried.inMemory] : [])]
   const ifStale = `(FROM (${all.map((from) => select(from)).join(' UNION ALL ')}) WHERE ${plan.hasRows(stale)})`
   const after = `FROM ${notMatching(top, stale, partition)} UNION ALL BY NAME ${ranked(matching(ifStale, stale, partition))}`
   const result = state.replace(before, after)
-  return carried ? { ...result, snapshot: (span) => withCarried(state.rows(span), carried.name) } : result
+  return carried ? { ...result, snapshot: (span) => withCarried(state.rows(span), carried.inMemory) } : result
 }

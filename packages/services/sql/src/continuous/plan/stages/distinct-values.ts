@@ -58,7 +58,7 @@ export function distinctValues(
   return {
     flow: mapFlow(
       flow,
-      (from) => `SELECT a.*, ${flags.join(', ')} FROM ${from} a LEFT JOIN ${carried.name} b ON ${sameValues(key)}`
+      (from) => `SELECT a.*, ${flags.join(', ')} FROM ${from} a LEFT JOIN ${carried.inMemory} b ON ${sameValues(key)}`
     ),
     calls: calls.map((call) => ({
       ...call,

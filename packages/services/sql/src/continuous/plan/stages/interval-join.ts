@@ -48,7 +48,7 @@ export function intervalJoin(plan: PlanBuilder, written: Sides): Stage {
       const selected = list(union(needed, [a.rowId]))
       rightRows.insert(b.rows)
       const pairs = plan.table(
-        `SELECT ${selected} FROM ${joinSql(inner, a.rows, rightRows.name)} UNION ALL SELECT ${selected} FROM ${joinSql(inner, leftRows.name, b.rows)}`
+        `SELECT ${selected} FROM ${joinSql(inner, a.rows, rightRows.inMemory)} UNION ALL SELECT ${selected} FROM ${joinSql(inner, leftRows.inMemory, b.rows)}`
       )
       leftRows.insert(a.rows)
       rightRows.delete(`${bound.right} < ${watermark(leftDelay - bound.lower)}`)
@@ -59,9 +59,9 @@ export function intervalJoin(plan: PlanBuilder, written: Sides): Stage {
         return appended(pairs)
       }
       const matched = new State(plan, 'matched', [a.rowId], [])
-      matched.insert(plan.table(`SELECT ${a.rowId} FROM ${pairs} EXCEPT FROM ${matched.name}`))
+      matched.insert(plan.table(`SELECT ${a.rowId} FROM ${pairs} EXCEPT FROM ${matched.inMemory}`))
       const expired = leftRows.take(hasExpired)
-      const unmatched = plan.table(`FROM ${expired} ANTI JOIN ${matched.name} USING (${a.rowId})`)
+      const unmatched = plan.table(`FROM ${expired} ANTI JOIN ${matched.inMemory} USING (${a.rowId})`)
       matched.remove(expired)
       return appended(`(FROM ${pairs} UNION ALL BY NAME FROM ${unmatched})`)
     }

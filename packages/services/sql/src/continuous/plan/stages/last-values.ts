@@ -54,7 +54,7 @@ export function lastValuesOf(plan: PlanBuilder, scan: Scan): Stage {
       // The state is scanned only if the step has a truncation.
       const touched = events
         ? `(SELECT ${key} FROM ${records} UNION ALL SELECT NULL
-          UNION ALL SELECT ${key} FROM ${state.name}, (SELECT 1 FROM ${records} WHERE ${key} IS NULL LIMIT 1))`
+          UNION ALL SELECT ${key} FROM ${state.inMemory}, (SELECT 1 FROM ${records} WHERE ${key} IS NULL LIMIT 1))`
         : records
       const before = state.read(touched, [key])
       const isDeleted = `${deletedAt} IS NOT NULL`

@@ -56,19 +56,19 @@ function closedSessions(plan: PlanBuilder, input: Stage, { time, keys, start, en
       // A key's session can close in this step only if the watermark has just passed `time + gap` for one of that key's
       // rows.
       const gapEnd = plus(time, gap + delay)
-      const due = `(FROM ${state.name} WHERE ${gapEnd} < ${watermark(0)} AND ${gapEnd} >= ${PREVIOUS_WATERMARK})`
+      const due = `(FROM ${state.inMemory} WHERE ${gapEnd} < ${watermark(0)} AND ${gapEnd} >= ${PREVIOUS_WATERMARK})`
       // Time is divided into slices that are one gap long. All rows in a slice share a session, so only the first and
       // last time of each slice are sorted, which keeps a step cheap while a long session is open.
       const slice = `${firstWindowStart({ kind: 'tumble', size: gap }, time)} AS __slice`
       const sliceKey = [...keys, '__slice']
       const edges = `(SELECT ${[...keys, slice].join(', ')}, unnest(list_distinct([min(${time}), max(${time})])) AS __edge
-        FROM ${matching(state.name, due, keys)}${groupBy(sliceKey)})`
+        FROM ${matching(state.inMemory, due, keys)}${groupBy(sliceKey)})`
       const all = sessionsOf(edges, gap, { time: '__edge', keys, start, end })
       const ended = plan.table(
         `SELECT DISTINCT ${sliceKey.join(', ')}, ${start}, ${end} FROM (${all}) WHERE ${end} < ${watermark(delay)}`
       )
       const rows = plan.table(
-        `SELECT a.* EXCLUDE (__slice), ${start}, ${end} FROM (SELECT *, ${slice} FROM ${state.name}) a JOIN ${ended} b ON ${sameValues(sliceKey)}`
+        `SELECT a.* EXCLUDE (__slice), ${start}, ${end} FROM (SELECT *, ${slice} FROM ${state.inMemory}) a JOIN ${ended} b ON ${sameValues(sliceKey)}`
       )
       state.remove(rows)
       plan.shapes.add('session windows')
@@ -104,14 +104,16 @@ function changingSessions(plan: PlanBuilder, input: Stage, spec: Sessions): Stag
     emit: (needed, later): Flow => {
       const columns = union(without(needed, [start, end]), keys, [time], rowKey)
       const flow = source.emit(columns, later)
-      bounds = new State(plan, 'sessions', [...keys, start], [end], sessionAging)
+      bounds = new State(plan, 'sessions', [...keys, start], [end], sessionAging, keys)
       const rowsNear = (chosen: string): string =>
         matching(flow.snapshot({ column: time, rows: chosen, lowest: start, highest: end }), chosen, keys)
 
       const near = { column: end, rows: flow.rows, lowest: time, highest: "'infinity'::TIMESTAMP" }
       const before = bounds.readWhere(
+        flow.rows,
+        keys,
         near,
-        (stored) => `SELECT a.* FROM ${matching(stored, flow.rows, keys)} a
+        (matches) => `SELECT a.* FROM ${matches} a
           ASOF JOIN ${flow.rows} b ON ${sameValues(keys)} AND a.${end} >= b.${time} WHERE b.${time} >= ${plus(`a.${start}`, -gap)}`
       )
       const kept = plan.table(`FROM ${inSessions(notMatching(rowsNear(before), flow.rows, rowKey), before, spec)}`)

@@ -86,8 +86,9 @@ function firstArrivals(plan: PlanBuilder, input: Stage, { id, partition }: Over)
       const { rows } = input.emit(union(without(needed, [id]), partition, arrival))
       const state = new State(plan, 'seen', partition, [])
       const order = arrival.length > 0 ? ` ORDER BY ${arrival.join(', ')}` : ''
+      const seen = state.read(rows, partition)
       const first = plan.table(
-        `SELECT *, row_number() OVER (${partitionBy(partition)}${order}) AS ${id} FROM ${notMatching(rows, state.name, partition)} QUALIFY ${id} = 1`
+        `SELECT *, row_number() OVER (${partitionBy(partition)}${order}) AS ${id} FROM ${notMatching(rows, seen, partition)} QUALIFY ${id} = 1`
       )
       state.insert(first)
       plan.shapes.add('first per key')
@@ -114,7 +115,7 @@ function topRows(plan: PlanBuilder, input: Stage, { id, partition, orders }: Ove
       plan.shapes.add(`top ${limit}`)
       if (input.isUpdating) return changingTop(plan, input, { id, partition, order, limit, columns, aging })
       const flow = input.emit(columns)
-      const state = new State(plan, 'top', [...partition, id], columns, aging)
+      const state = new State(plan, 'top', [...partition, id], columns, aging, partition)
       const rows = plan.table(`FROM ${flow.rows}`)
       const before = state.read(rows, partition)
       // In a stream, a row that has dropped out of the top rows can never return, so the only earlier rows to consider

@@ -3,6 +3,7 @@ import { plus } from '../../../syntax/window-sql.ts'
 import { type Aging, agingAfter, diskTableOf } from '../aging.ts'
 import type { PlanBuilder } from '../builder.ts'
 import { isForgotten, lateBefore, partitionBy, PREVIOUS_WATERMARK } from '../fragments.ts'
+import { rowsInMemory } from '../lookups.ts'
 import type { Flow, Stage } from '../stage.ts'
 import { keepUnmatched, withTimeColumn } from './join-kinds.ts'
 import type { AsOf, Sides } from './join-sides.ts'
@@ -45,11 +46,11 @@ export function viewAsOfJoin(plan: PlanBuilder, written: Sides, asOf: AsOf): Sta
 /** A version is behind a limit once a later version of its row is. */
 function whenSuperseded(plan: PlanBuilder, { keys, rightTime }: Versions, delay: number): Aging {
   const isBehind = (limit: string): string => {
-    const { name } = plan.state.find(({ aging }) => aging?.isBehind === isBehind)!
+    const table = plan.state.find(({ aging }) => aging?.isBehind === isBehind)!
     const own = [...keys.map((key, index) => `${key} AS __key${index}`), `${rightTime} AS __time`]
     const isEarlier = [...keys.map((key, index) => `__key${index} = ${key}`), `__time < ${plus(limit, -delay)}`]
     return `${rightTime} < (SELECT max(__time)
-      FROM (SELECT ${own.join(', ')} FROM (FROM ${name} UNION ALL FROM ${diskTableOf(name)})) WHERE ${isEarlier.join(' AND ')})`
+      FROM (SELECT ${own.join(', ')} FROM (FROM ${rowsInMemory(table)} UNION ALL FROM ${diskTableOf(table.name)})) WHERE ${isEarlier.join(' AND ')})`
   }
   return { times: [rightTime], staysWhileValid: true, isBehind }
 }
