@@ -21,6 +21,14 @@ test.each([
   ['SELECT median(x) AS m, K % 2 AS odd, g FROM t GROUP BY 3, k % 2', 'odd,g'],
   ['SELECT upper(g) AS u, count(*) FROM t GROUP BY u ORDER BY 2 DESC LIMIT 3', 'u'],
   ['SELECT g, sum(x), k FROM t WHERE k IN (SELECT max(k) FROM t) GROUP BY ALL', 'g,k'],
+  ['SELECT g, sum(x) AS s, count(*) AS n, s / n AS mean, s - median(x) AS rest FROM t GROUP BY ALL', 'g'],
+  ['SELECT k % 2 AS odd, sum(x) AS x, round(x) AS r FROM t GROUP BY ALL', 'odd,r'],
+  ['SELECT DISTINCT ON (g) g AS h, k AS g FROM t', 'g'],
+  ["SELECT 'x' AS tag, now() AS at, current_date AS day, tag || g AS name, median(x) FROM t GROUP BY ALL", 'name'],
+  [
+    'SELECT upper(city) AS city, median(x) FROM (SELECT x, s.city FROM (SELECT x, {city: g} AS s FROM t)) GROUP BY ALL',
+    'city'
+  ],
   ['SELECT quantile_cont(x, 0.9) FROM t', ''],
   ['SELECT DISTINCT g, k FROM t', 'g,k'],
   ['SELECT DISTINCT ON (g) k, g FROM t ORDER BY x', 'g'],

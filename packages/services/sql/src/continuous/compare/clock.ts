@@ -1,5 +1,5 @@
 import { clockKeywords, type FunctionKinds, isVolatileCall } from '../../syntax/analysis/functions.ts'
-import type { Query } from '../../syntax/tree.ts'
+import type { Expression, Query } from '../../syntax/tree.ts'
 import { expressionsIn, walk } from '../../syntax/walk.ts'
 
 const clockFunctions = {
@@ -29,13 +29,13 @@ export interface Volatility {
   readonly unrepeatable: string | undefined
 }
 
-export function volatilityOf(query: Query, kinds: FunctionKinds): Volatility {
-  const names = expressionsIn(query).flatMap((part) => {
+export function volatilityOf(tree: Query | Expression, kinds: FunctionKinds): Volatility {
+  const names = expressionsIn(tree).flatMap((part) => {
     if (part.class === 'COLUMN_REF')
       return part.column_names.map((name) => name.toLowerCase()).filter((name) => clockKeywords.has(name))
     return part.class === 'FUNCTION' && isVolatileCall(kinds, part) ? part.function_name.toLowerCase() : []
   })
-  walk(query, (node) => void ('sample' in node && node.sample !== null && names.push('SAMPLE')))
+  walk(tree, (node) => void ('sample' in node && node.sample !== null && names.push('SAMPLE')))
   const unrepeatable = names.find((name) => !(name in clockFunctions || clockKeywords.has(name) || name === 'ago'))
   return { isVolatile: names.length > 0, unrepeatable }
 }
