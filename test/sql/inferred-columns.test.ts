@@ -1,8 +1,9 @@
 import { createInterface } from 'node:readline'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import type { ClientContext } from '@gregor/client'
+import { framePayload } from '@gregor/data'
 import { startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
-import { openHttp, urlOf } from '../support/clients/http.ts'
+import { http, openHttp, urlOf } from '../support/clients/http.ts'
 import { admin, clientContext, eventualRows, sorted, untilJob, write } from './support/continuous.ts'
 import { patientQueries, TEST_MS } from './support/patience.ts'
 import { sql, trySql } from './support/sql.ts'
@@ -217,6 +218,74 @@ describe('a continuous query widens its columns', () => {
         '{"columns":[{"name":"n","type":"DECIMAL(38,2)"}],"key":[]}',
         '{"row":[2.25]}'
       ])
+    },
+    TEST_MS
+  )
+})
+
+describe('columns from schemas gain the fields of other versions', () => {
+  const connect = (payload: Record<string, number>, type = 'int32') => ({
+    schema: {
+      type: 'struct',
+      optional: false,
+      fields: Object.keys(payload).map((field) => ({ field, type, optional: true }))
+    },
+    payload
+  })
+
+  /** Returns a function that encodes small integers in the order of the fields. */
+  async function avro(subject: string, ...fields: object[]) {
+    const schema = JSON.stringify({ type: 'record', name: 'Order', fields })
+    const { json } = await http(`${urlOf(cluster)}/subjects/${subject}/versions`, { json: { schema } })
+    return (...values: number[]) =>
+      framePayload((json as { id: number }).id, { bytes: Buffer.from(values.map((value) => value * 2)) })
+  }
+  const [id, fee, tax] = [
+    { name: 'id', type: 'int' },
+    { name: 'fee', type: 'int', default: 0 },
+    { name: 'tax', type: 'int', default: 7 }
+  ]
+
+  test(
+    'in a one-time query',
+    async () => {
+      await topicWith('carried', [connect({ n: 2 ** 40, fee: 3 }, 'int64'), ...usual(connect({ n: 1 }))])
+      expect(await rowTexts('SELECT payload FROM carried LIMIT 1')).toEqual([`[{"n":${2 ** 40},"fee":3}]`])
+      expect(await rowTexts('SELECT sum(payload.fee) FROM carried')).toEqual(['[3]'])
+      const [older, newer] = [await avro('Order', id, fee), await avro('Order', id)]
+      await topicWith('sampled', [older(1, 5), ...usual(newer(2))])
+      expect(await rowTexts('FROM sampled LIMIT 2')).toEqual(['[1,5]', '[2,null]'])
+      const [first, second] = [await avro('dropped-value', id, fee), await avro('dropped-value', id)]
+      await topicWith('dropped', [first(1, 5), second(2)])
+      expect(await rowTexts('FROM dropped')).toEqual(['[1]', '[2]'])
+      expect(await rowTexts('SELECT sum(fee) FROM dropped')).toEqual(['[5]'])
+    },
+    TEST_MS
+  )
+
+  test.concurrent(
+    'in a view of a struct, which still accepts the older schema',
+    async () => {
+      await topicWith('members', [connect({ id: 1 })])
+      const create = `CREATE OR REPLACE MATERIALIZED VIEW newest AS
+        SELECT DISTINCT ON (payload.id) payload.id, payload FROM members ORDER BY _offset DESC`
+      await sql(cluster, create)
+      await append('members', connect({ id: 2, fee: 3 }), connect({ id: 3 }))
+      const rows = [1, 2, 3].map((n) => [n, { id: n, fee: n === 2 ? 3 : null }])
+      await expectRows('FROM newest', ...rows)
+    },
+    TEST_MS
+  )
+
+  test.concurrent(
+    'in a view of *, whose earlier rows get the default',
+    async () => {
+      const first = await avro('taxed-value', id)
+      await topicWith('taxed', [first(1)])
+      await sql(cluster, 'CREATE MATERIALIZED VIEW all_taxed AS SELECT DISTINCT ON (id) * FROM taxed ORDER BY _offset DESC')
+      await expectRows('FROM all_taxed', [1])
+      await append('taxed', (await avro('taxed-value', id, tax))(2, 9), first(3))
+      await expectRows('FROM all_taxed', [1, 7], [2, 9], [3, 7])
     },
     TEST_MS
   )

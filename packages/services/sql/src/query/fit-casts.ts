@@ -1,7 +1,7 @@
 import type { Result } from '@gregor/base'
 import type { BoundCall } from '../syntax/bound-calls.ts'
 import type { NumberCasts, Site } from '../syntax/number-casts.ts'
-import { keptScaleOf } from '../tables/inferred/type-effects.ts'
+import { commonTypeOf, unsafeCastsOf } from '../tables/inferred/type-effects.ts'
 
 /** Binds the query with some casts, and counts the calls that would round, pad or overflow a DECIMAL. */
 export type Trial = (casts: NumberCasts) => Promise<{ calls: Result<BoundCall[], string>; drawbacks: number }>
@@ -37,12 +37,12 @@ export async function castsFor(all: readonly Site[], { exact, floating, declared
   const wholes = sites.filter(({ kind }) => kind === 'argument')
   for (const { name, kind } of [...wholes, ...outermostLast('branches'), ...outermostLast('factor')]) {
     if (best.drawbacks === 0 || !best.calls.ok) break
-    const scale = kind === 'branches' ? keptScaleOf(best.calls.value) : undefined
-    const types =
-      scale !== undefined ? [`DECIMAL(38,${scale})`] : kind === 'argument' ? ['DOUBLE', 'DOUBLE[]'] : ['DOUBLE']
+    const unsafe = unsafeCastsOf(best.calls.value)
+    const common = commonTypeOf(best.calls.value)
+    const types = { argument: ['DOUBLE', 'DOUBLE[]'], factor: ['DOUBLE'], branches: common ? [common] : [] }[kind]
     for (const type of types) {
       const tried = await exact({ ...casts, [name]: type })
-      if (tried.drawbacks >= best.drawbacks) continue
+      if (!tried.calls.ok || tried.drawbacks >= best.drawbacks || unsafeCastsOf(tried.calls.value) > unsafe) continue
       // If the cast also helps without the inferred decimals, it is for a value that must stay as it is.
       const without = type.startsWith('DOUBLE') ? floating : declared
       if ((await without({ ...casts, [name]: type })).drawbacks < (await without(casts)).drawbacks) continue

@@ -43,6 +43,7 @@ async function once(text: string): Promise<string[]> {
 test.each([
   ['quantile_cont(p, 0.125)', '0.1125'],
   ['percentile_cont(0.125) WITHIN GROUP (ORDER BY p)', '0.1125'],
+  ["(SELECT min(v) FROM (SELECT 'n/a' AS v UNION ALL SELECT p::VARCHAR FROM t))", '"0.1"'],
   ["max('$' || p)", '"$0.2"'],
   ['sum(p)::VARCHAR', '"0.3"'],
   ['max(x)::VARCHAR', '"1.14"'],

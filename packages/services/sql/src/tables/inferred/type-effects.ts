@@ -29,11 +29,24 @@ const prints = ({ name, result }: BoundCall): boolean => (name === CAST ? isText
 const dropsPlaces = ({ name, operands: [source], result }: BoundCall): boolean =>
   name === CAST && source !== undefined && result.type_info?.width === 38 && scaleOf(source) > scaleOf(result)
 
-/** Returns a scale with which no cast would drop places, if it leaves enough digits before the point. */
-export function keptScaleOf(calls: readonly BoundCall[]): number | undefined {
+/** Returns a type in which no branch would drop places, or undefined if none does. */
+export function commonTypeOf(calls: readonly BoundCall[]): string | undefined {
   const scale = Math.max(0, ...calls.filter(dropsPlaces).map(({ operands }) => scaleOf(operands[0]!)))
-  return scale <= PRODUCT_PLACES_MAX ? scale : undefined
+  if (scale === 0) return undefined
+  return scale <= PRODUCT_PLACES_MAX ? `DECIMAL(38,${scale})` : 'DOUBLE'
 }
+
+function shapeOf({ id, type_info: info }: BoundType): string {
+  if (info?.child_type) return `list of ${shapeOf(info.child_type)}`
+  return /INT$|INTEGER|DECIMAL|DOUBLE|FLOAT|NULL/.test(id) ? 'number' : id
+}
+
+/** Counts the casts that make a number of something else. DuckDB binds them all, and fails only when it has a value. */
+export const unsafeCastsOf = (calls: readonly BoundCall[]): number =>
+  calls.filter(
+    ({ name, operands: [source], result }) =>
+      name === CAST && source && shapeOf(result).endsWith('number') && shapeOf(source) !== shapeOf(result)
+  ).length
 
 /**
  * Counts the calls that work better for a DOUBLE than for an inferred DECIMAL, because they would round it, print its
