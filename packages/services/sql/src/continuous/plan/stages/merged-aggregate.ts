@@ -5,7 +5,7 @@ import type { PlanBuilder } from '../builder.ts'
 import { changes, groupBy, notMatching, onlyIf, sameValues } from '../fragments.ts'
 import { appended, type Flow, mapFlow, type Stage, union, type WindowColumn } from '../stage.ts'
 import { State } from '../state.ts'
-import { needsDistinctValues, type Part, splitAggregate } from './partials.ts'
+import { mayTie, needsDistinctValues, type Part, type Places, splitAggregate } from './partials.ts'
 import { hasClosed } from './windows.ts'
 
 export interface Merging {
@@ -28,7 +28,8 @@ export function mergeAggregates(plan: PlanBuilder, input: Stage, merging: Mergin
   // The windows must know that they are waited for before their rows are emitted.
   window?.track()
   const distinct = calls.filter(needsDistinctValues)
-  const flow = input.emit(union(groups, idsIn(...calls.map(({ sql }) => sql))), operandsOf(calls))
+  const places = calls.some(mayTie) ? placesOf(plan, input) : undefined
+  const flow = input.emit(union(groups, idsIn(...calls.map(({ sql }) => sql), places?.sql ?? '')), operandsOf(calls))
   const rows = distinct.length > 0 ? plan.table(`FROM ${flow.rows}`) : flow.rows
 
   const sources = [{ rows, calls: calls.filter((call) => !distinct.includes(call)) }]
@@ -45,7 +46,7 @@ export function mergeAggregates(plan: PlanBuilder, input: Stage, merging: Mergin
   const results: string[] = []
   const partials = sources.map((source) => {
     const own = source.calls.flatMap((call) => {
-      const split = splitAggregate(plan.types, call)
+      const split = splitAggregate(plan.types, call, call.isDistinct ? undefined : places)
       results.push(`${split.result} AS ${call.id}`)
       return split.parts
     })
@@ -60,7 +61,7 @@ export function mergeAggregates(plan: PlanBuilder, input: Stage, merging: Mergin
     plan,
     'groups',
     key.ids,
-    parts.map(({ id }) => id),
+    parts.map(({ id }) => id).toSorted((a, b) => Number(plan.types.isOptional(a)) - Number(plan.types.isOptional(b))),
     aging
   )
   const fresh = plan.table(partials.join(' UNION ALL BY NAME '))
@@ -79,6 +80,15 @@ export function mergeAggregates(plan: PlanBuilder, input: Stage, merging: Mergin
   if (emits === 'new') return appended(added)
   return mapFlow({ rows: changes(state.columns, before, after), snapshot: (span) => state.rows(span) }, finish)
 }
+
+/** Orders the records by partition and offset. Rows that were buffered or joined are saved without their positions. */
+const placesOf = (plan: PlanBuilder, { origin }: Stage): Places | undefined =>
+  origin?.isInOrder
+    ? {
+        sql: `(${origin.partition}::BIGINT * ${2 ** 44} + ${origin.offset})`,
+        add: () => plan.types.addOptional('BIGINT')
+      }
+    : undefined
 
 /** The expressions that aggregates evaluate for each row. */
 export const operandsOf = (calls: readonly AggregateCall[]): string[] =>

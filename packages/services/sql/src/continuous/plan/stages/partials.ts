@@ -18,7 +18,7 @@ export interface Mergeable {
 
 const summed = new Set(['count', 'count_star', 'count_if', 'countif', 'sum'])
 const selfMerging = new Set(
-  'min max bool_and bool_or bit_and bit_or bit_xor any_value product fsum kahan_sum sumkahan'.split(' ')
+  'min max bool_and bool_or bit_and bit_or bit_xor product fsum kahan_sum sumkahan'.split(' ')
 )
 const extremes = new Map([
   ...['arg_max', 'argmax', 'max_by', 'arg_max_null'].map((name) => [name, 'max'] as const),
@@ -32,6 +32,10 @@ export const MERGEABLE_NAMES =
 const isNumber = (type = ''): boolean =>
   /^(?:U?(?:TINY|SMALL|BIG|HUGE)INT|U?INTEGER|FLOAT|DOUBLE|DECIMAL\([\d, ]+\))$/.test(type)
 
+/** Whether the aggregate returns one of several values that are equally right. */
+export const mayTie = ({ name }: Pick<AggregateCall, 'name'>): boolean =>
+  name === 'any_value' || (extremes.has(name) && !name.endsWith('_null'))
+
 /** DISTINCT does not change the smallest or largest value. */
 export const needsDistinctValues = ({ name, isDistinct }: AggregateCall): boolean =>
   isDistinct && name !== 'min' && name !== 'max'
@@ -42,13 +46,21 @@ export function isMergeable(call: AggregateCall): boolean {
   if (extremes.has(name)) return operands.length === 2 && !call.isDistinct
   if (operands.length > 1 || (needsDistinctValues(call) && operands.length === 0)) return false
   if (name === 'avg' || name === 'mean' || spreads.has(name)) return isNumber(operands[0]?.type)
-  return summed.has(name) || selfMerging.has(name)
+  return summed.has(name) || selfMerging.has(name) || name === 'any_value'
+}
+
+/** The position of each row's record, as one number. */
+export interface Places {
+  readonly sql: string
+  /** Returns a column that saved state may lack. */
+  readonly add: () => Id
 }
 
 /** Splits an aggregate for which `isMergeable` holds. The caller removes repeated values for DISTINCT. */
 export function splitAggregate(
   types: Pick<ColumnTypes, 'add' | 'of'>,
-  { id, name, operands, filter }: AggregateCall
+  { id, name, operands, filter }: AggregateCall,
+  places?: Places
 ): Mergeable {
   const [value = '', order = ''] = operands.map(({ sql }) => sql)
   const over = (call: string, extra?: string): string => {
@@ -61,10 +73,38 @@ export function splitAggregate(
   }
   const sum = (own: Id): string => `sum(${own})`
   const extreme = extremes.get(name)
+  const hasValue = `(${value}) IS NOT NULL`
+
+  /**
+   * Chooses a value by `pick`. In a tie the first place wins, and then the value itself decides, so that the choice does
+   * not depend on how the records are divided into steps.
+   */
+  function choice(pick: 'min' | 'max', best?: Part): Mergeable {
+    const place = places?.add()
+    const sign = pick === 'max' ? '-' : ''
+    // A value that was saved without its place came before all others.
+    const saved = `coalesce(${place}, -1)`
+    const rankOf = (by: string | undefined, at: string | undefined, last: string): string =>
+      `row(${[by, places && `${sign}${at}`, last].filter(Boolean).join(', ')})`
+    const chosen = types.add(types.of(id))
+    const partial = (of: string): string =>
+      over(`arg_${pick}(${of}, ${rankOf(best && order, places?.sql, value)})`, best ? `${hasValue} AND (${order}) IS NOT NULL` : hasValue)
+    const merge = (of: string): string =>
+      `arg_${pick}(${of}, ${rankOf(best?.id, saved, chosen)}) FILTER (${chosen} IS NOT NULL)`
+    const parts = [
+      { id: chosen, partial: partial(value), merge: `CAST(${merge(chosen)} AS ${types.of(id)})` },
+      ...(best ? [best] : []),
+      ...(places ? [{ id: place!, partial: partial(places.sql), merge: merge(saved) }] : [])
+    ]
+    return { parts, result: chosen }
+  }
+
+  if (name === 'any_value') return choice('min')
   if (extreme) {
     // Rows whose value is NULL are ignored, except by the functions whose names end in _null.
-    const competes = name.endsWith('_null') ? undefined : `(${value}) IS NOT NULL`
+    const competes = name.endsWith('_null') ? undefined : hasValue
     const best = part(operands[1]?.type ?? '', over(`${extreme}(${order})`, competes), (own) => `${extreme}(${own})`)
+    if (competes !== undefined) return choice(extreme, best)
     const chosen = part(types.of(id), over(`${name}(${value}, ${order})`), (own) => `${name}(${own}, ${best.id})`)
     return { parts: [chosen, best], result: chosen.id }
   }

@@ -83,7 +83,11 @@ function firstArrivals(plan: PlanBuilder, input: Stage, { id, partition }: Over)
     origin: input.origin && { ...input.origin, isInOrder: false },
     emit: (needed) => {
       const arrival = input.origin ? [input.origin.timestamp, input.origin.offset] : []
-      const { rows } = input.emit(union(without(needed, [id]), partition, arrival))
+      // Timestamps can fall within a partition, so they decide only between the first records of the partitions.
+      const place = input.origin?.isInOrder ? [input.origin.partition] : []
+      const flow = input.emit(union(without(needed, [id]), partition, arrival, place))
+      const isFirst = `row_number() OVER (${partitionBy(union(partition, place))} ORDER BY ${arrival[1]}) = 1`
+      const rows = place.length > 0 ? `(FROM ${flow.rows} QUALIFY ${isFirst})` : flow.rows
       const state = new State(plan, 'seen', partition, [])
       const order = arrival.length > 0 ? ` ORDER BY ${arrival.join(', ')}` : ''
       const seen = state.read(rows, partition)
@@ -103,7 +107,19 @@ function topRows(plan: PlanBuilder, input: Stage, { id, partition, orders }: Ove
   // is ascending.
   const direction = orders[0]?.isDescending ? 'DESC' : 'ASC'
   const tieBreakers: readonly Id[] = input.origin ? [input.origin.offset] : (input.keys[0] ?? [])
-  const order = [...orders.map(({ sql }) => sql), ...tieBreakers.map((column) => `${column} ${direction}`)]
+  const sorted = orders.map(({ sql }) => sql)
+  // Row ids are random, and offsets repeat in other partitions. The values then decide, so that a rebuild chooses alike.
+  const isStable = (column: Id): boolean => plan.types.of(column) !== 'UUID'
+  const isTotal = input.origin === undefined && tieBreakers.length > 0 && tieBreakers.every(isStable)
+  const orderOf = (columns: readonly Id[]): string[] => {
+    const values = isTotal ? [] : without(columns, [...partition, ...tieBreakers]).filter(isStable)
+    const last = [
+      ...tieBreakers.filter(isStable),
+      ...(values.length > 0 ? [`hash(${values.join(', ')})`] : []),
+      ...tieBreakers.filter((column) => !isStable(column))
+    ]
+    return [...sorted, ...last.map((sql) => `${sql} ${direction}`)]
+  }
   const aging = agingOf(input, partition)
   return {
     ...derived,
@@ -111,7 +127,8 @@ function topRows(plan: PlanBuilder, input: Stage, { id, partition, orders }: Ove
     isTable: input.isTable,
     keys: [],
     emit: (needed) => {
-      const columns = union(without(needed, [id]), partition, idsIn(...order), aging?.times ?? [])
+      const columns = union(without(needed, [id]), partition, idsIn(...sorted), tieBreakers, aging?.times ?? [])
+      const order = orderOf(columns)
       plan.shapes.add(`top ${limit}`)
       if (input.isUpdating) return changingTop(plan, input, { id, partition, order, limit, columns, aging })
       const flow = input.emit(columns)
