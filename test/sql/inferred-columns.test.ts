@@ -282,7 +282,10 @@ describe('columns from schemas gain the fields of other versions', () => {
     async () => {
       const first = await avro('taxed-value', id)
       await topicWith('taxed', [first(1)])
-      await sql(cluster, 'CREATE MATERIALIZED VIEW all_taxed AS SELECT DISTINCT ON (id) * FROM taxed ORDER BY _offset DESC')
+      await sql(
+        cluster,
+        'CREATE MATERIALIZED VIEW all_taxed AS SELECT DISTINCT ON (id) * FROM taxed ORDER BY _offset DESC'
+      )
       await expectRows('FROM all_taxed', [1])
       await append('taxed', (await avro('taxed-value', id, tax))(2, 9), first(3))
       await expectRows('FROM all_taxed', [1, 7], [2, 9], [3, 7])

@@ -192,7 +192,8 @@ test('there is no false alarm while records arrive, with ties, rejected records 
   try {
     for (const name of Object.keys(views))
       expect([name, await verify(name)]).toMatchObject([name, { verdict: 'equal' }])
-    expect((await verify('rejecting')).warnings.join()).toContain('rejected record')
+    // The SELECT would fail on the rejected records, and a second warning would say so.
+    expect((await verify('rejecting')).warnings).toEqual([expect.stringContaining('rejected record')])
   } finally {
     stop.abort()
     await traffic

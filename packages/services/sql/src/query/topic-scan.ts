@@ -100,7 +100,8 @@ export async function* scanTopic(
       if (tooNew !== undefined) consumer.unassign([place])
       for (const batch of records.batches) if (batch.baseOffset < endOffset) report.bytesRead += batch.sizeBytes
       if (report.bytesRead > limits.readBytes) throw limitErrors.read(limits)
-      for await (const chunk of decoder.decode({ place, records, endOffset })) yield counted(chunk)
+      const { skipped } = together.find(({ partition }) => partition === place.partition)!
+      for await (const chunk of decoder.decode({ place, records, endOffset, skipped })) yield counted(chunk)
     }
   }
   context.stopping.throwIfAborted()

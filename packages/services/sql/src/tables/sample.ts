@@ -19,6 +19,8 @@ export interface PartitionRange {
   readonly start: number
   /** The last stable offset. */
   readonly end: number
+  /** The offsets that a scan leaves out. */
+  readonly skipped?: ReadonlySet<number> | undefined
 }
 
 export interface SampledValue {

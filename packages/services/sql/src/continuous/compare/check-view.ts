@@ -57,6 +57,7 @@ export async function checkView(context: ChildContext, computing: Computing, che
       ...(await compareView(engine, { ...options, alternative })),
       rejected: 0,
       failedRows: 0,
+      accepted: check.reach,
       badRecords: report.badRecords,
       warnings: report.warnings
     }

@@ -23,10 +23,12 @@ export interface LeftOut {
   readonly rejected: number
   /** The rows of the result that cannot be computed or written. */
   readonly failedRows: number
+  /** The input without the records that have no part in the result. */
+  readonly accepted: readonly Reach[]
 }
 
 /**
- * Computes a view's rows as a new query would. Unlike a one-time query, this rejects the same records, breaks ties in
+ * Computes a view's rows as a new query would. Unlike a one-time query, this rejects the same records, breaks all ties in
  * the same way, and adds the same key columns.
  */
 export async function replayRows(
@@ -50,6 +52,10 @@ export async function replayRows(
     limitOf: (input, partition) => rangeOf(input, partition)?.end ?? 0,
     hasState: () => true
   })
+  const accepted = reach.map((one) => ({
+    ...one,
+    ranges: one.ranges.map((range) => ({ ...range, skipped: new Set<number>() }))
+  }))
   let rejected = 0
   try {
     await query.reader.start()
@@ -58,6 +64,12 @@ export async function replayRows(
       const progress = await query.next()
       if (progress === undefined) continue
       rejected += progress.rejections.length
+      for (const { portion, offset, cause } of progress.rejections) {
+        const { input, place } = portion.partition
+        // An incomplete update is reported, but it counts.
+        if (cause !== 'incomplete')
+          accepted.find((one) => one.input === input)!.ranges[place.partition]!.skipped.add(offset)
+      }
       await rows.add(progress.rows)
       await state.settle(query.watermark.currentMs)
       if (await state.isMoveDue(query.watermark.currentMs, false)) await state.move()
@@ -66,5 +78,5 @@ export async function replayRows(
     query.reader.close()
   }
   await rows.fold()
-  return { rejected, failedRows: stepper.missingRows?.failedRows ?? 0 }
+  return { rejected, accepted, failedRows: stepper.missingRows?.failedRows ?? 0 }
 }

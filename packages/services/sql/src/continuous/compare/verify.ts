@@ -4,10 +4,7 @@ import type { ChildContext } from '@gregor/runtime/child'
 import type { Database } from '../../engine/database.ts'
 import { SqlError } from '../../sql-error.ts'
 import { functionKinds } from '../../syntax/analysis/functions.ts'
-import { SelectFailed } from '../../syntax/engine-errors.ts'
 import { parseSelect } from '../../syntax/parse.ts'
-import type { Query } from '../../syntax/tree.ts'
-import { walk } from '../../syntax/walk.ts'
 import type { Plan } from '../plan/plan.ts'
 import { type QueryConfig, rejectedTopicOf } from '../query-config.ts'
 import { leftOutOf } from '../replay/ledger.ts'
@@ -21,6 +18,7 @@ import { followsTrims, trimmedText } from '../run/trimmed-tables.ts'
 import { activityText } from '../standstill.ts'
 import { upgradedConfig } from '../upgrade/upgraded.ts'
 import { askToCompare, type ViewAtPoint } from './calls.ts'
+import { checkContinuous, type Outcome } from './check-continuous.ts'
 import { type Check, type Checked, checkView, type Computing, undecidedText } from './check-view.ts'
 import { volatilityOf } from './clock.ts'
 import { differenceCount, type Differences } from './differences.ts'
@@ -39,10 +37,9 @@ export interface Verified extends Differences {
   readonly trimmed: string | undefined
 }
 
-interface Attempt extends ViewAtPoint, Checked {
+interface Attempt extends ViewAtPoint, Outcome {
   readonly checkpoint: Checkpoint
   readonly plan: Plan
-  readonly method: Check['method']
   readonly isBehindTable: boolean
   readonly trimmed: string | undefined
 }
@@ -108,34 +105,25 @@ async function attemptAt(
       facts.isCompacted && ranges.some(({ end }, at) => end < present[index]!.ranges[at]!.end)
   )
   const trimmed = config.options.refreshMs === undefined ? trimmedIn(config, present, checkpoint) : undefined
-  const run = async (method: Check['method']): Promise<Attempt> => {
+  const run = (method: Check['method'], records: readonly Reach[] = reach): Promise<Checked> => {
     const nowMs = (checkpoint as Partial<RefreshCheckpoint>).refreshedAtMs ?? context.clock.wallMs()
     const held = readView(context, name, point.ends)
-    const check = { config, plan, reach, method, held, rowBytesMax, nowMs, purpose: 'check' } as const
-    return {
-      ...point,
-      ...(await checkView(context, computing, check)),
-      checkpoint,
+    return checkView(context, computing, {
+      config,
       plan,
+      reach: records,
       method,
-      isBehindTable,
-      trimmed
-    }
+      held,
+      rowBytesMax,
+      nowMs,
+      purpose: 'check'
+    })
   }
-  if (config.options.refreshMs !== undefined) return run('select')
-  // A one-time query has no rejected records, no added columns, no retention, and one position in each partition.
-  const isOneTime =
-    leftOutOf(checkpoint) === 0 &&
-    !plan.output.addsRank &&
-    !plan.output.addsKey &&
-    config.options.retentionMs === undefined &&
-    new Set(plan.inputs.map(({ table }) => table.topic)).size === plan.inputs.length
-  if (!isOneTime || (first !== undefined && (first.badRecords > 0 || picksRows(query)))) return run('plan')
-  return run(first === undefined ? 'select' : 'both').catch(async (error: unknown) => {
-    if (!(error instanceof SelectFailed)) throw error
-    const warning = `As a one-time query, the SELECT fails: ${error.message} The view leaves out what fails, and so did the check.`
-    return { ...(await run('plan')), warnings: [warning] }
-  })
+  const checked =
+    config.options.refreshMs === undefined
+      ? await checkContinuous(run, { config, plan, query, hasRejected: leftOutOf(checkpoint) > 0, first })
+      : { ...(await run('select')), isReplayed: false }
+  return { ...point, ...checked, checkpoint, plan, isBehindTable, trimmed }
 }
 
 function trimmedIn(config: QueryConfig, present: readonly Reach[], { partitions }: Checkpoint): string | undefined {
@@ -147,18 +135,8 @@ function trimmedIn(config: QueryConfig, present: readonly Reach[], { partitions 
   return trimmedText(ranges)
 }
 
-/** Whether the query chooses among rows that may tie. A continuous query has rules for that, and a one-time query has none. */
-function picksRows(query: Query): boolean {
-  let picks = false
-  walk(query, (node) => {
-    const fields = node as { class?: string; ref_type?: string; distinct_on_targets?: unknown[] }
-    picks ||= fields.class === 'WINDOW' || fields.ref_type === 'ASOF' || (fields.distinct_on_targets?.length ?? 0) > 0
-  })
-  return picks
-}
-
 async function doubtsAbout(context: ChildContext, attempt: Attempt, isStalled: boolean): Promise<string[]> {
-  const { job, plan, checkpoint, method, rejected } = attempt
+  const { job, plan, checkpoint, isReplayed, rejected } = attempt
   const { config } = job
   const surveyed = await surveyInputs(context, config, plan.inputs, { config, checkpoints: [checkpoint] })
   const inputs = surveyed.map((facts) => ({ ...facts, dependence: dependenceOf(config, facts.input) }))
@@ -169,7 +147,7 @@ async function doubtsAbout(context: ChildContext, attempt: Attempt, isStalled: b
   if (losses.length > 0)
     return [`Input has expired, so the SELECT cannot confirm what the view has counted. ${lossText(losses)}`]
   return [
-    method === 'plan' &&
+    isReplayed &&
       rejected !== leftOutOf(checkpoint) &&
       `The view has rejected ${plural(leftOutOf(checkpoint), 'record')}, but a new query would reject ${rejected}.`,
     isStalled &&

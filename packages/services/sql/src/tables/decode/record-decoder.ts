@@ -34,6 +34,8 @@ export interface PartitionRecords {
   readonly records: Pick<FetchedRecords, 'bytes' | 'batches' | 'fromOffset'>
   /** Records at this offset or later are skipped. */
   readonly endOffset?: number
+  /** So are the records at these offsets. */
+  readonly skipped?: ReadonlySet<number> | undefined
 }
 
 export interface DecoderOptions {
@@ -104,11 +106,11 @@ export class RecordDecoder {
   }
 
   /** Yields each chunk that becomes full. The remaining rows are kept for the next call or for `flush`. */
-  async *decode({ place, records, endOffset = Infinity }: PartitionRecords): AsyncGenerator<Chunk> {
+  async *decode({ place, records, endOffset = Infinity, skipped }: PartitionRecords): AsyncGenerator<Chunk> {
     for (const header of records.batches) {
       if (header.baseOffset >= endOffset) return
       const batch = skimBatch(place, records.bytes, header)
-      const range = { partition: place.partition, from: records.fromOffset, end: endOffset, index: 0 }
+      const range = { partition: place.partition, from: records.fromOffset, end: endOffset, skipped, index: 0 }
       while (range.index < batch.records.length) {
         await this.#addRecords(batch, header, range)
         if (this.#isFull()) yield this.flush()!
@@ -144,7 +146,12 @@ export class RecordDecoder {
   #addRecords(
     { bytes, records }: SkimmedRecords,
     header: BatchHeader,
-    range: { readonly partition: number; readonly from: number; readonly end: number; index: number }
+    range: Pick<PartitionRecords, 'skipped'> & {
+      readonly partition: number
+      readonly from: number
+      readonly end: number
+      index: number
+    }
   ): Promise<void> | undefined {
     const { _error: errors } = this.#metadata
     const { _partition: partitions, _offset: offsets, _timestamp: timestamps, _headers: headers } = this.#metadata
@@ -155,7 +162,7 @@ export class RecordDecoder {
     for (; range.index < records.length && !this.#isFull(); range.index++) {
       const record = records[range.index]!
       const offset = header.baseOffset + record.offsetDelta
-      if (offset < range.from || offset >= range.end) continue
+      if (offset < range.from || offset >= range.end || range.skipped?.has(offset)) continue
       const openedKey = this.#open('key', bytes, record)
       if (openedKey?.kind === 'unloaded') return this.#codecs.load(openedKey.tag, this.#subjects.key)
       const opened = this.#open('value', bytes, record)

@@ -88,7 +88,10 @@ export function splitAggregate(
       `row(${[by, places && `${sign}${at}`, last].filter(Boolean).join(', ')})`
     const chosen = types.add(types.of(id))
     const partial = (of: string): string =>
-      over(`arg_${pick}(${of}, ${rankOf(best && order, places?.sql, value)})`, best ? `${hasValue} AND (${order}) IS NOT NULL` : hasValue)
+      over(
+        `arg_${pick}(${of}, ${rankOf(best && order, places?.sql, value)})`,
+        best ? `${hasValue} AND (${order}) IS NOT NULL` : hasValue
+      )
     const merge = (of: string): string =>
       `arg_${pick}(${of}, ${rankOf(best?.id, saved, chosen)}) FILTER (${chosen} IS NOT NULL)`
     const parts = [
