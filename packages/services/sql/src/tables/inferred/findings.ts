@@ -61,9 +61,10 @@ export class Findings {
     let wider = table
     for (const [writer, { isValid, isNewer }] of this.#writers) {
       // A continuous query widens a type only when a value needs it. See `SchemaGuard`.
-      if (isSampled && !isStored) wider = withTypesOf(wider, writer)
+      const isLarger = isSampled && !isStored && withTypesOf(table, writer) !== table
+      if (isLarger) wider = withTypesOf(wider, writer)
       // A field that the subject's newest version has dropped is no column.
-      if (!isValid || (isStored && !isSampled && !isNewer)) continue
+      if (!(isValid || isLarger) || (isStored && !isSampled && !isNewer)) continue
       wider = withFieldsOf(wider, writer, { isWanted, isNewer })
       this.#settled.add(writer)
     }
