@@ -319,3 +319,14 @@ test('a stream cannot be verified', async () => {
   expect((await trySql(cluster, 'VERIFY copied')).error?.message).toContain('copied is a stream')
   expect((await trySql(cluster, 'VERIFY s1')).status).toBe(404)
 })
+
+test('the plain SELECT confirms a view that has rejected records, and its choice in a tie', async () => {
+  await fill('v9', [...sales(['5', 1], ['7', 1], ['x', 9], ['3', 1]), { shop: '1', n: 'n/a' }], 2)
+  await create('leaders', 'AS SELECT arg_max(shop, n) AS best, sum(shop::INTEGER) AS total FROM v9')
+  await expectRows('FROM leaders', [['5', 15]])
+  // Any other warning would say that the query's own plan has taken the place of the SELECT.
+  expect(await verify('leaders')).toMatchObject({
+    verdict: 'equal',
+    warnings: [expect.stringContaining('2 rejected records')]
+  })
+})
