@@ -26,8 +26,7 @@ const NULL_FIELDS_MAX = 2
  * gets one with which the query is valid, and an operand is cast if a DECIMAL would give worse results.
  */
 export async function fitTables(db: Database, select: string, described: Tables): Promise<Tables> {
-  const withChoices = (choices: Choices): Tables =>
-    mapped(described, ({ casts: _, ...table }) => chosen(table, choices))
+  const withChoices = (choices: Choices): Tables => mapped(described, (table) => chosen(table, choices))
   const guessed = [...described.values()].filter((table) => table.inferred ?? hasTrimmed(table))
   if (guessed.length === 0) return described
   const plain = withChoices({})
@@ -105,7 +104,8 @@ function combinations(names: readonly string[]): Choices['nullTypes'][] {
 }
 
 /** The output of a query over inferred decimals has such decimals too. */
-function chosen(table: TableDefinition, choices: Choices): TableDefinition {
+function chosen(described: TableDefinition, choices: Choices): TableDefinition {
+  const { casts: _casts, ...table } = described
   if (table.inferred !== undefined)
     return reinferred(table, ({ profile, lacksFields }) => ({ profile, lacksFields, ...choices }))
   if (choices.fractions !== 'DOUBLE') return table
