@@ -52,7 +52,11 @@ export function schemaOfColumn(
       default: json === undefined ? null : absent
     }
   })
-  return { type: 'struct', optional, fields, doc: 'an object' }
+  // A continuous query decodes only the columns that it reads, but the mappings cover all of them.
+  const numbers = (table.fields ?? []).flatMap(({ path: own, number }) =>
+    own.length === path.length + 1 && path.every((name, at) => own[at] === name) ? (number ?? []) : []
+  )
+  return { type: 'struct', optional, fields, numbers, doc: 'an object' }
 }
 
 function scalarSchema(name: string, { schemas }: Pick<TableDefinition, 'schemas'>, mapping?: FieldMapping): Schema {

@@ -27,7 +27,7 @@ export function changesIn(writer: Schema, whole: TableDefinition): FieldChange[]
     if (type.kind === 'struct' && reader.type === 'struct' && hasFields(written)) {
       for (const [index, field] of reader.fields.entries()) {
         const member = type.members[index]!
-        const found = written.fields[fieldIndexIn(written.fields, field, reader.fields)]
+        const found = written.fields[fieldIndexIn(written.fields, field, reader)]
         compare(found?.schema, member.type, field.schema, [...path, member.name])
       }
       return

@@ -199,6 +199,15 @@ test('Protobuf fields are matched by number within one message type, and otherwi
   ])
 })
 
+test('a reused Protobuf name does not get the old values, even if the renamed field is not read', async () => {
+  const message = (fields: string) => source('PROTOBUF', `syntax = "proto3"; message Charge { ${fields} }`)
+  const schemas = [message('int64 amount = 2;'), message('int64 cents = 2; int64 amount = 4;')]
+  const values = [framed(1, schemas[0]!, '{"amount":10}'), framed(2, schemas[1]!, '{"cents":40,"amount":1000}')]
+  const whole = tableOf(schemas[1]!)
+  const table = { ...whole, columns: whole.columns.filter(({ name }) => name === 'amount') }
+  expect(parsed(await load(db, table, values, { schemas, metadata: [] }))).toEqual([{ amount: 0 }, { amount: 1000 }])
+})
+
 test('a row has the same text as the decoded record', async () => {
   const decimal = (precision: number) => ({ type: 'bytes', logicalType: 'decimal', precision, scale: 2 })
   const amount = (digits: number) =>

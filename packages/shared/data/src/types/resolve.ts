@@ -91,7 +91,7 @@ class Resolution {
 
   #struct(writer: StructSchema, reader: StructSchema, path: readonly string[]): Convert {
     const getters = reader.fields.map((field): ((row: readonly Value[]) => Value) => {
-      const index = fieldIndexIn(writer.fields, field, reader.fields)
+      const index = fieldIndexIn(writer.fields, field, reader)
       const source = index < 0 ? field.schema : writer.fields[index]!.schema
       const convert = this.resolve(source, field.schema, [...path, field.name])
       if (index >= 0) return (row) => convert(row[index] ?? null)
@@ -119,17 +119,17 @@ class Resolution {
   }
 }
 
-/** Finds the written field for one of the fields in `read`. Returns -1 if there is none. */
+/** Finds the written field for a field of `reader`. Returns -1 if there is none. */
 export function fieldIndexIn(
   written: readonly Field[],
   { name, aliases = [], number, ignoresCase }: Field,
-  read: readonly Field[]
+  reader: StructSchema
 ): number {
   const byNumber = number === undefined ? -1 : written.findIndex((field) => field.number === number)
   if (byNumber >= 0) return byNumber
   // A field that has moved to another number keeps its values, unless its old number belongs to another field now.
-  const isTaken = (field: Field): boolean =>
-    field.number !== undefined && read.some((one) => one.number === field.number)
+  const numbers = reader.numbers ?? reader.fields.map((field) => field.number)
+  const isTaken = (field: Field): boolean => field.number !== undefined && numbers.includes(field.number)
   const indexes = [name, ...aliases].map((one) => written.findIndex((field) => field.name === one && !isTaken(field)))
   // If the reader is older than the writer, only the writer knows that the field was renamed.
   const found = indexes.find((index) => index >= 0) ?? written.findIndex((field) => field.aliases?.includes(name))

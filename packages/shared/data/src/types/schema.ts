@@ -49,6 +49,8 @@ export interface StructSchema extends SchemaBase {
   readonly isUnion?: boolean
   /** Whether a JSON object may have members that are not fields. */
   readonly isOpen?: boolean
+  /** In a reader that has only some fields of a Protobuf message, the numbers of all of them. */
+  readonly numbers?: readonly number[]
 }
 
 /**
