@@ -205,7 +205,7 @@ test('a reused Protobuf name does not get the old values, even if the renamed fi
   const values = [framed(1, schemas[0]!, '{"amount":10}'), framed(2, schemas[1]!, '{"cents":40,"amount":1000}')]
   const whole = tableOf(schemas[1]!)
   const table = { ...whole, columns: whole.columns.filter(({ name }) => name === 'amount') }
-  expect(parsed(await load(db, table, values, { schemas, metadata: [] }))).toEqual([{ amount: 0 }, { amount: 1000 }])
+  expect(parsed(await load(db, table, values, { schemas, metadata: [] }))).toEqual([{ amount: null }, { amount: 1000 }])
 })
 
 test('a row has the same text as the decoded record', async () => {
