@@ -284,4 +284,42 @@ describe('a view repairs itself', () => {
     await expectRows('FROM stocked', ['c'])
     await run('DROP MATERIALIZED VIEW stocked')
   })
+
+  scenario('or says that it keeps the rows of a trimmed table, if other input has expired', async () => {
+    const shops = ['a', 'b'].map((key) => ({ key, value: { city: key.toUpperCase() } }))
+    await topic('shops', shops, table)
+    await topic('visits', values(...['a', 'b', 'b'].map((shop) => ({ shop, t: at(0) }))))
+    const from = (visits: string) => `FROM ${visits} v JOIN shops s ON v.shop = s._key GROUP BY ALL`
+    const stream = (options: string) =>
+      `CREATE OR REPLACE STREAM by_hour ${options} AS SELECT window_start, city, count(*) AS n ${from('tumble(visits, t, INTERVAL 1 HOUR)')}`
+    const warningOf = async (name: string) =>
+      (await sql(cluster, 'SHOW QUERIES')).rows.find((row) => row[0] === name)!.at(-1)
+    const untilKept = (name: string, partition: string | undefined) =>
+      untilJob(cluster, name, ({ state, details }) => state === 'running' && details['trimmedTable'] === partition)
+    await run(`CREATE MATERIALIZED VIEW by_city AS SELECT city, count(*) AS n ${from('visits')}`)
+    await run(stream(''))
+    for (const name of ['by_city', 'by_hour']) await caughtUp(cluster, name)
+    await trim('visits', 2)
+    await trim('shops', 1)
+    for (const name of ['by_city', 'by_hour']) await untilKept(name, 'shops-0')
+    await write(context, 'visits', values({ shop: 'b', t: at(1) }))
+    await expectRows('FROM by_city', ['A', 1], ['B', 3])
+
+    await admin(cluster, 'POST /jobs/by_city/pause')
+    await untilJob(cluster, 'by_city', ({ state, details }) => state === 'paused' && 'trimmedTable' in details)
+    expect(await warningOf('by_city')).toContain('still uses the rows that were deleted from the table shops-0')
+    await admin(cluster, 'POST /jobs/by_city/resume')
+    await untilKept('by_city', 'shops-0')
+    expect((await sql(cluster, 'VERIFY by_city')).end.warnings.join()).toContain('deleted from the table shops-0')
+
+    await run('VERIFY by_city REPAIR ACCEPT LOSS')
+    await expectRows('FROM by_city', ['B', 2])
+    expect(await run(stream('WITH (accept_loss = true)'))).toMatch(/^Replac/)
+    for (const name of ['by_city', 'by_hour']) {
+      await untilKept(name, undefined)
+      expect(await warningOf(name)).toBeNull()
+    }
+    await run('DROP MATERIALIZED VIEW by_city')
+    await run('DROP STREAM by_hour')
+  })
 })

@@ -133,3 +133,39 @@ test.concurrent("records that a stream's rebuild has put into an open window are
   await add('sales', ...Array.from({ length: 10 }, (_, index) => sale(61 + index, '1')))
   await expectRows('SELECT cents FROM hourly', [15])
 })
+
+test.concurrent('a rejected row of a table stops counting when its key gets a value that is accepted', async () => {
+  const set = (...rows: [string, unknown][]) =>
+    write(
+      context,
+      'limits',
+      rows.map(([key, m]) => ({ key, value: { m } }))
+    )
+  await fillTopic(cluster, 'limits', [], { configs: { 'cleanup.policy': 'compact' } })
+  await sql(cluster, 'CREATE TABLE limits (m BIGINT)')
+  await set(['a', 1], ['b', 10], ['a', 'n/a'], ['b', 'n/a'])
+  await sql(cluster, 'CREATE MATERIALIZED VIEW allowed AS SELECT sum(m) AS m FROM limits')
+  await rejects('allowed', 2)
+  expect((await sql(cluster, 'SHOW QUERIES')).text).toContain('row of limits leaves the earlier value of its key in use')
+  // The last copy is taken out first, and each new task must find the one that still counts.
+  for (const [row, rejected, sum] of [
+    [['b', 20], 1, 21],
+    [['a', 2], 0, 22]
+  ] as const) {
+    await admin(cluster, 'POST /jobs/allowed/pause')
+    await untilJob(cluster, 'allowed', ({ state }) => state === 'paused')
+    await set([...row])
+    await admin(cluster, 'POST /jobs/allowed/resume')
+    await expectRows('FROM allowed', [sum])
+    await rejects('allowed', rejected)
+  }
+  await expectRows('SELECT count(*) FROM "allowed.rejected"', [2])
+
+  await set(['c', 'n/a'])
+  await rejects('allowed', 1)
+  expect(await messageOf('REPLAY allowed')).toBe('Replayed 0 rejected records of allowed. Still rejected: 1.')
+  await set(['c', 100])
+  await rejects('allowed', 0)
+  await expectRows('FROM allowed', [122])
+  expect(await messageOf('VERIFY allowed')).toBe('The view allowed equals its SELECT: 1 row checked.')
+})

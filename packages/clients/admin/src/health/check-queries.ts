@@ -40,15 +40,16 @@ export function upstreamObservations(jobs: readonly JobStatus[]): Observation[] 
   })
 }
 
-function rejections({ name }: Query, figures: QueryFigures): Found[] {
+function rejections({ name, details: { tables } }: Query, figures: QueryFigures): Found[] {
   const [cause] = figures.rejected[0] ?? []
   if (cause === undefined) return []
+  const stale = tables ? `a rejected row of ${tables} leaves the earlier value of its key in use; ` : ''
   const remedy = rejectionRemedies[cause] ?? rejectionRemedies['unknown']
   return [
     {
       condition: 'query-rejects',
       title: `the result of query ${name} lacks ${count(figures.rejectedRecords, 'rejected record')}`,
-      detail: `${causesText(figures)}; see the topic ${name}.rejected`,
+      detail: `${causesText(figures)}; ${stale}see the topic ${name}.rejected`,
       todo: `${remedy}; then run \`gregor sql replay ${name}\`, with --discard for the records that cannot be used`
     }
   ]

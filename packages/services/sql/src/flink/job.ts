@@ -101,12 +101,10 @@ async function translated(
   const { reachesMs } = first.context.findings
   if (progress === undefined) return { ...first, need: { from: 'beginning' } }
   if (reachesMs.length === 0) return { ...first, need: { from: 'committed' } }
+  // It is harmless for a view to write a row twice, so it needs no filter.
+  if (kind === 'view') return { ...first, need: { from: 'beginning' } }
   const reachMs = reachesMs.reduce((sum, ms) => sum + ms)
   const isBounded = reachMs < Infinity && progress.watermarkMs !== null
-  // It is harmless for a view to write a row twice, so it needs a filter only to keep incomplete windows from replacing
-  // closed ones.
-  if (kind === 'view' && (!isBounded || first.relation.window === undefined))
-    return { ...first, need: { from: 'beginning' } }
   const second = await pass(progress)
   if (second.relation.carried.is_new === undefined)
     throw new SqlError(

@@ -2,6 +2,7 @@ import type { Plan } from '../plan/plan.ts'
 import { type QueryConfig, rejectedTopicOf } from '../query-config.ts'
 import { ledgerOf } from '../replay/ledger.ts'
 import { RebuiltRanges } from '../replay/rebuilt-ranges.ts'
+import { ReplacedRows } from '../replay/replaced.ts'
 import type { Checkpoint, SavedPartition } from '../run/checkpoint.ts'
 import { CommitLoop, type Goal } from '../run/commit-loop.ts'
 import type { StepSink } from '../run/committer.ts'
@@ -54,7 +55,7 @@ export async function buildFromLog(building: Building): Promise<Built> {
     kind === 'view'
       ? viewGoal(building, sharesTime)
       : streamGoal(building, reached, sharesTime ? (last?.watermarkMs ?? -Infinity) : undefined)
-  const held = await holdBack(building, seed)
+  const held = await holdBack(building, plan, seed)
   const upstream = new UpstreamColumns(context, plan, config.tables)
   await new CommitLoop(context, {
     ...query,
@@ -107,6 +108,7 @@ const lackedByState = (rejections: readonly Rejection[]): Rejection[] =>
 /** A stream has already written its results for this input, so only its state is kept. */
 async function holdBack(
   { context, database }: Building,
+  plan: Plan,
   seed: Checkpoint
 ): Promise<{ sink: StepSink; result: () => Promise<Built> }> {
   const { name, config } = context.job
@@ -114,6 +116,7 @@ async function holdBack(
   const rows = config.kind === 'view' ? await HeldRows.create(database, 'built_rows') : undefined
   const rejections = new HeldRejections(context, rejectedTopicOf(name))
   const bytesMax = await recordBytesMaxOf(context, rejectedTopicOf(name))
+  const replaced = new ReplacedRows(plan)
   const ranges = new RebuiltRanges()
   let last: Checkpoint | undefined
   const sink: StepSink = {
@@ -123,6 +126,7 @@ async function holdBack(
       const rejected = rows === undefined ? lackedByState(progress.rejections) : progress.rejections
       await rows?.add(progress.rows)
       await rejections.add(rejectedRecords(rejected, { timestamp: context.clock.wallMs(), bytesMax }))
+      if (rows !== undefined) rejections.forget(replaced.after(progress))
       return []
     },
     async commit(changes, checkpoint) {

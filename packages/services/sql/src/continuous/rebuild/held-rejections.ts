@@ -4,13 +4,16 @@ import { replay } from '@gregor/runtime/replay'
 import { SqlError } from '../../sql-error.ts'
 import { mayRead } from '../replay/copies.ts'
 import { counting, type Ledger } from '../replay/ledger.ts'
+import type { RejectedRow } from '../replay/replaced.ts'
 import { causesOf, type Copy, originText, parseCopy, withReason } from '../run/rejected.ts'
 
 const BYTES_MAX = 64 << 20
 const HEADERS_BYTES = 512
 
+const bytesOf = ({ key, value }: NewRecord): number => HEADERS_BYTES + (key?.length ?? 0) + (value?.length ?? 0)
+
 /** The timestamp tells a record from one that had its offset in an earlier topic of the same name. */
-const identityOf = ({ origin, timestamp }: Copy<NewRecord>): string => `${originText(origin)} ${timestamp}`
+const identityOf = ({ origin, timestamp }: RejectedRow): string => `${originText(origin)} ${timestamp}`
 
 /** The records that a build rejects. Only those without a copy in the topic for rejected records are held. */
 export class HeldRejections {
@@ -33,12 +36,22 @@ export class HeldRejections {
       this.#reasons.set(identity, { cause: copy.cause, message: copy.message })
       if ((this.#known ??= await this.#readKnown()).has(identity)) continue
       this.#held.set(identity, record)
-      if ((this.#bytes += HEADERS_BYTES + (record.key?.length ?? 0) + (record.value?.length ?? 0)) <= BYTES_MAX)
+      if ((this.#bytes += bytesOf(record)) <= BYTES_MAX)
         continue
       throw new SqlError(
         'limit',
         `It rejects more than ${this.#held.size} records, such as ${originText(copy.origin)}. Use TRY(…), or select the column _error.`
       )
+    }
+  }
+
+  /** Leaves out records that the view does not lack after all. */
+  forget(rows: readonly RejectedRow[]): void {
+    for (const identity of rows.map(identityOf)) {
+      const record = this.#held.get(identity)
+      if (record !== undefined) this.#bytes -= bytesOf(record)
+      this.#held.delete(identity)
+      this.#reasons.delete(identity)
     }
   }
 

@@ -60,7 +60,9 @@ export async function awaitBuild(context: ChildContext, name: string, id: string
     if (status?.config.build === id) return true
     if (status?.config.next?.config.build !== id)
       throw new SqlError('invalid', `Another statement has changed or dropped ${name} in the meantime.`)
-    if (typeof status.details['error'] === 'string') throw new SqlError('invalid', status.details['error'])
+    // Until the task has restarted, the error may be that of the served definition.
+    const { building, error } = status.details
+    if (building !== undefined && typeof error === 'string') throw new SqlError('invalid', error)
   }
   return false
 }

@@ -1,7 +1,7 @@
 import { type ClientContext, endOffsets, fetchAt, KafkaError, retry } from '@gregor/client'
 import { ErrorCode, type KafkaRecord } from '@gregor/protocol'
 import { replay } from '@gregor/runtime/replay'
-import { type Copy, ownHeadersOf, parseCopy } from '../run/rejected.ts'
+import { type Copy, originText, ownHeadersOf, parseCopy } from '../run/rejected.ts'
 import type { Ledger } from './ledger.ts'
 
 export interface CopySource {
@@ -29,14 +29,16 @@ export async function mayRead(context: ClientContext, topic: string): Promise<bo
 export async function* countedCopies(
   context: ClientContext,
   { topic, isOwn }: CopySource,
-  { rejectedRecords, rejectedFrom: from = 0 }: Ledger
+  { rejectedRecords, rejectedFrom: from = 0, replaced }: Ledger
 ): AsyncGenerator<Copy[]> {
   if (rejectedRecords === 0) return
   const place = { topic, partition: 0 }
   const end = (await retry(context, () => endOffsets(context.cluster, [place])))[0]!.offset
+  const skipped = new Set(replaced)
+  const isCounted = (copy: Copy): boolean => isOwn(copy) && !skipped.has(originText(copy.origin))
   async function* pages(start: number): AsyncGenerator<Copy[]> {
     for await (const { records } of replay(context, place, { from: start, end }))
-      yield [...records].flatMap((record) => parseCopy(record) ?? []).filter(isOwn)
+      yield [...records].flatMap((record) => parseCopy(record) ?? []).filter(isCounted)
   }
   // The first copy is found by its offset, because retention may delete others between the two passes.
   const offsets: number[] = []

@@ -34,6 +34,8 @@ export interface Ledger {
   readonly rejectedByCause?: Readonly<Record<string, number>> | undefined
   /** The copies before this offset have been dealt with. */
   readonly rejectedFrom?: number | undefined
+  /** The origins of copies that are skipped, because a later record of their key has replaced them in a view's table. */
+  readonly replaced?: readonly string[] | undefined
   readonly discardedRecords?: number | undefined
   /** The rows that a stream could not compute. They cannot be replayed, only discarded. */
   readonly lostRows?: number | undefined
@@ -50,6 +52,7 @@ export function ledgerOf(saved: Ledger | undefined): Ledger {
     discardedRecords,
     lostRows,
     rebuiltRanges,
+    replaced,
     replay
   } = saved ?? {}
   return {
@@ -59,7 +62,7 @@ export function ledgerOf(saved: Ledger | undefined): Ledger {
     discardedRecords,
     lostRows,
     replay,
-    ...(rejectedRecords > 0 && { rebuiltRanges })
+    ...(rejectedRecords > 0 && { rebuiltRanges, replaced })
   }
 }
 

@@ -5,6 +5,7 @@ import type { Plan } from '../plan/plan.ts'
 import { DEFAULT_IDLE_MS, DEFAULT_LATENESS_MS, type QueryConfig } from '../query-config.ts'
 import { counting, type Ledger, ledgerOf } from '../replay/ledger.ts'
 import type { ReplayHost } from '../replay/replayer.ts'
+import type { Settler } from '../replay/settler.ts'
 import { type Checkpoint, finiteOrNull, horizonOf, savedState } from './checkpoint.ts'
 import type { StepSink } from './committer.ts'
 import type { InputGuard } from './input-guard.ts'
@@ -41,6 +42,7 @@ export interface LoopParts {
   readonly committer: StepSink
   readonly restored: Restored
   readonly guard: InputGuard
+  readonly settler?: Settler | undefined
   readonly goal?: Goal | undefined
   /** Runs before any input is processed. */
   readonly onStart?: (host: ReplayHost) => Promise<void>
@@ -145,6 +147,7 @@ export class CommitLoop {
   #replayHost(): ReplayHost {
     const commit = async (ledger: Ledger): Promise<void> => {
       this.#ledger = ledger
+      if (ledger.rejectedRecords === 0) this.#parts.settler?.clear()
       // A replayed record changes the state, although no position moves.
       this.#hasMoved = true
       await this.#commit({ isForced: true })
@@ -175,6 +178,7 @@ export class CommitLoop {
   async #take(progress: Progress): Promise<void> {
     const causes = await this.#parts.committer.write(progress)
     if (causes.length > 0) this.#ledger = counting(this.#ledger, causes)
+    this.#ledger = this.#parts.settler?.after(progress, this.#ledger) ?? this.#ledger
     if (progress.failedRows?.length)
       this.#ledger = { ...this.#ledger, lostRows: (this.#ledger.lostRows ?? 0) + progress.failedRows.length }
     this.#uncommittedSinceMs ??= this.#nowMs()

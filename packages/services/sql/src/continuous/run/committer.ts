@@ -14,7 +14,9 @@ import type { Progress } from './running-query.ts'
 const DELETED_KEYS_MAX = 500_000
 
 /** Takes what the steps of a query produce. */
-export type StepSink = Pick<Committer, 'stateOffset' | 'write' | 'commit'>
+export interface StepSink extends Pick<Committer, 'stateOffset' | 'commit'> {
+  write(progress: Progress): Promise<string[]>
+}
 
 export interface CommitterOptions {
   readonly rejectedBytesMax: number

@@ -4,7 +4,9 @@ import { SqlError } from '../../sql-error.ts'
 import { rejectedTopicOf } from '../query-config.ts'
 import { planStored } from '../rebuild/change.ts'
 import { refreshRegularly } from '../refresh/refresh-loop.ts'
+import { ledgerOf } from '../replay/ledger.ts'
 import { carryOutRequest, type ReplayHost } from '../replay/replayer.ts'
+import { Settler } from '../replay/settler.ts'
 import { CommitLoop } from './commit-loop.ts'
 import { RebuildNeeded } from './input-errors.ts'
 import { InputGuard } from './input-guard.ts'
@@ -85,8 +87,9 @@ export async function serve(
     }
     const onStart = (host: ReplayHost) => carryOutRequest(context, committer, host)
     const guard = new InputGuard(context, { config, keepsTrimmed, checkOutput })
+    const settler = await Settler.open(context, plan, ledgerOf(restored.checkpoint))
     const goal = isDone && { isReached: isDone }
-    await new CommitLoop(context, { ...query, committer, restored, guard, goal, checkCommit, onStart }).run()
+    await new CommitLoop(context, { ...query, committer, restored, guard, settler, goal, checkCommit, onStart }).run()
   } catch (error) {
     await committer.abort()
     throw error instanceof KafkaError ? ((await deletedOutput(context, [name, rejectedTopicOf(name)])) ?? error) : error

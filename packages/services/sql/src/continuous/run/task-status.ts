@@ -3,6 +3,7 @@ import type { TaskContext, TaskReport } from '@gregor/jobs'
 import type { Plan } from '../plan/plan.ts'
 import { DEFAULT_LATENESS_MS, type QueryConfig } from '../query-config.ts'
 import type { Ledger } from '../replay/ledger.ts'
+import { tablesText } from '../replay/replaced.ts'
 import type { Checkpoint } from './checkpoint.ts'
 import { lastingDetails } from './figures.ts'
 import type { Forgetter } from './forgetter.ts'
@@ -81,8 +82,10 @@ export class TaskStatus {
 
   #figures(): Details {
     const { plan, stepper, guard, state, forgetter } = this.#sources
+    const tables = tablesText(plan)
     return {
       shape: plan.shape,
+      ...(tables !== '' && { tables }),
       ...stepper.missingRows,
       ...(guard.trimmed !== undefined && { trimmedTable: guard.trimmed }),
       stateBytes: state.bytes,

@@ -6,6 +6,7 @@ import { planQuery } from '../plan/plan-query.ts'
 import type { Plan } from '../plan/plan.ts'
 import { currentFormat, kindText, type QueryConfig, queryTextOf } from '../query-config.ts'
 import { surveyInputs } from '../rebuild/survey.ts'
+import { expiringInputs } from '../refresh/expiring-inputs.ts'
 import { withRefreshAdvice } from '../refresh/plan.ts'
 import { recordsSelect } from '../run/output-rows.ts'
 import { StateTables } from '../run/state-tables.ts'
@@ -75,6 +76,7 @@ export async function decide(
   const warnings = [
     ...renamedColumns(name, plan.output),
     ...(options.format === 'avro' ? renamedFields(plan.output) : []),
+    ...(options.refreshMs === undefined ? [] : await expiringInputs(context, plan)),
     ...(await weakerTopics(context, name, plan))
   ]
   if (replaced === undefined) {

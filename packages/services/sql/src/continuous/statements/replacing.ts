@@ -22,6 +22,8 @@ export interface Replaced extends FoundQuery {
   readonly error: string | undefined
   /** Whether the statement is the one that was last stored, apart from its layout. */
   readonly isRepeated: boolean
+  /** Whether the statement accepts what it costs a stream to drop the rows of a trimmed table. A view has VERIFY for that. */
+  readonly dropsTrimmed: boolean
 }
 
 export async function replacedBy(
@@ -34,7 +36,8 @@ export async function replacedBy(
   const status = await askBroker(context, 'sql.status', { name: statement.name })
   const error = status?.state === 'failed' ? (status.error ?? '') : undefined
   const [wanted, stored] = [await textOf(database, statement), await textOf(database, config.next?.config ?? config)]
-  return { ...found, error, isRepeated: wanted === stored }
+  const dropsTrimmed = config.kind === 'stream' && statement.acceptsLoss === true && !!status?.details['trimmedTable']
+  return { ...found, error, isRepeated: wanted === stored, dropsTrimmed }
 }
 
 /** Leaves out white space, comments and the case of keywords. */
@@ -46,7 +49,7 @@ async function textOf(database: Database, { select, options }: Pick<QueryConfig,
 }
 
 /** Whether a repeated statement leaves the query alone, provided that its inputs have not changed. */
-export const isSettled = ({ isRepeated, error, isOwn }: Replaced): boolean => isRepeated && error === undefined && isOwn
+export const isSettled = ({ isRepeated, error, isOwn, dropsTrimmed }: Replaced): boolean => isRepeated && error === undefined && isOwn && !dropsTrimmed
 
 export function unchangedText({ job: { name, config } }: Replaced): string {
   const subject = `The ${kindText(config.kind)} ${name} already has this definition`
@@ -73,7 +76,7 @@ export async function changeOf(
   // A query that has failed for another reason keeps its state, even if the statement would accept a loss.
   const needsLoss = replaced.error?.includes(ACCEPT_LOSS) === true
   const stateHasFailed = needsLoss && ['state', 'conversion'].includes(old.next?.source ?? '') && (await isBuilding())
-  const isSpoiled = stateHasFailed || (needsLoss && old.next === undefined)
+  const isSpoiled = stateHasFailed || ((needsLoss || replaced.dropsTrimmed) && old.next === undefined)
   const repairs = old.next?.isRepair === true && old.next.source === 'log'
   const movesRows = (config.options.partitions ?? old.output.partitions) !== old.output.partitions
   const rewritesRows = old.kind === 'view' && (!hasOwnTopic || movesRows || (await lacksRows(context, name, old)))

@@ -12,6 +12,11 @@ const PLACEHOLDER_BYTES = { min: DEFAULT_PLACEHOLDER.length + 2, max: 1000 }
 /** Every form of the placeholder starts like this. Other values are not parsed. */
 const PLACEHOLDER_START = /^[\s"[{\\]*(?:__deb|X19kZ|5f5f6|b68a3|95[.,\s])/
 const START_BYTES = 64
+/** The same forms within a whole record. The last one is an array of its bytes in Avro. */
+const PLACEHOLDER_PART = /__debezium_|X19kZWJl|5f5f6465|b68a3|95[.0]*,\s*95[.0]*,\s*100|\xbe.\xbe.\xc8/
+
+/** A quick test of a change event in any format. It may be true for an event that leaves nothing out. */
+export const mayHavePlaceholder = (event: Buffer): boolean => PLACEHOLDER_PART.test(event.toString('latin1'))
 
 const isPlaceholder = placeholderTest(DEFAULT_PLACEHOLDER)
 
