@@ -146,7 +146,9 @@ test.concurrent('a rejected row of a table stops counting when its key gets a va
   await set(['a', 1], ['b', 10], ['a', 'n/a'], ['b', 'n/a'])
   await sql(cluster, 'CREATE MATERIALIZED VIEW allowed AS SELECT sum(m) AS m FROM limits')
   await rejects('allowed', 2)
-  expect((await sql(cluster, 'SHOW QUERIES')).text).toContain('row of limits leaves the earlier value of its key in use')
+  expect((await sql(cluster, 'SHOW QUERIES')).text).toContain(
+    'row of limits leaves the earlier value of its key in use'
+  )
   // The last copy is taken out first, and each new task must find the one that still counts.
   for (const [row, rejected, sum] of [
     [['b', 20], 1, 21],
@@ -164,6 +166,7 @@ test.concurrent('a rejected row of a table stops counting when its key gets a va
   await set(['c', 'n/a'])
   await rejects('allowed', 1)
   expect(await messageOf('REPLAY allowed')).toBe('Replayed 0 rejected records of allowed. Still rejected: 1.')
+  expect(await messageOf('VERIFY allowed')).toContain('without 1 that it rejected')
   await set(['c', 100])
   await rejects('allowed', 0)
   await expectRows('FROM allowed', [122])

@@ -53,12 +53,14 @@ test('reports the running queries below one that has failed or is paused', () =>
     query('waiting', 'running', 'resting'),
     query('apart', 'running', 'input')
   ]
-  expect(checkJobs({ jobs: { value } } as unknown as Facts)?.observations.map((found) => found && found.title)).toEqual([
-    'job broken is failing',
-    'query middle may be out of date, because it depends on query broken, which has failed',
-    'query bottom may be out of date, because it depends on query broken, which has failed',
-    'query waiting may be out of date, because it depends on query resting, which is paused'
-  ])
+  expect(checkJobs({ jobs: { value } } as unknown as Facts)?.observations.map((found) => found && found.title)).toEqual(
+    [
+      'job broken is failing',
+      'query middle may be out of date, because it depends on query broken, which has failed',
+      'query bottom may be out of date, because it depends on query broken, which has failed',
+      'query waiting may be out of date, because it depends on query resting, which is paused'
+    ]
+  )
 })
 
 test('reports a query that keeps the rows of a trimmed table, also while it is paused', () => {

@@ -3,6 +3,7 @@ import type { AppendableDatabase } from '../../engine/database.ts'
 import type { Plan, PlanInput } from '../plan/plan.ts'
 import { DEFAULT_LATENESS_MS, type QueryConfig } from '../query-config.ts'
 import { HeldRows } from '../rebuild/held-rows.ts'
+import { ReplacedRows } from '../replay/replaced.ts'
 import { recordsSelect } from '../run/output-rows.ts'
 import { RunningQuery } from '../run/running-query.ts'
 import { StateTables } from '../run/state-tables.ts'
@@ -56,6 +57,7 @@ export async function replayRows(
     ...one,
     ranges: one.ranges.map((range) => ({ ...range, skipped: new Set<number>() }))
   }))
+  const replaced = new ReplacedRows(plan)
   let rejected = 0
   try {
     await query.reader.start()
@@ -63,7 +65,7 @@ export async function replayRows(
       context.stopping.throwIfAborted()
       const progress = await query.next()
       if (progress === undefined) continue
-      rejected += progress.rejections.length
+      rejected += progress.rejections.length - replaced.after(progress).length
       for (const { portion, offset, cause } of progress.rejections) {
         const { input, place } = portion.partition
         // An incomplete update is reported, but it counts.

@@ -8,6 +8,7 @@ import { parseSelect } from '../../syntax/parse.ts'
 import type { Plan } from '../plan/plan.ts'
 import { type QueryConfig, rejectedTopicOf } from '../query-config.ts'
 import { leftOutOf } from '../replay/ledger.ts'
+import { tablesText } from '../replay/replaced.ts'
 import { planStored } from '../rebuild/change.ts'
 import { dependenceOf, lossesOf, lossText } from '../rebuild/loss.ts'
 import { compactionLosses, surveyInputs } from '../rebuild/survey.ts'
@@ -61,11 +62,13 @@ export async function verifyView(
   // The query may have failed during the comparison, so its state is looked up afterwards.
   const { upstream, ...activity } = await askToCompare(context, 'sql.viewActivity', { name })
   const standstill = activityText(activity)
+  const tables = tablesText(last.plan)
+  const stale = tables && ` A rejected row of ${tables} leaves the earlier value of its key in use.`
   const warnings = [
     standstill !== undefined && `${standstill} It was checked against the input that it had read by its last commit.`,
     ...upstream.map((note) => `The view ${note}.`),
     rejected > 0 &&
-      `The view leaves out ${plural(rejected, 'rejected record')}, and so did the check. See the topic ${rejectedTopicOf(name)}.`,
+      `The view leaves out ${plural(rejected, 'rejected record')}, and so did the check.${stale} See the topic ${rejectedTopicOf(name)}.`,
     undecided > 0 && undecidedText(undecided),
     ...last.warnings
   ].filter((text) => text !== false)

@@ -36,8 +36,7 @@ export class HeldRejections {
       this.#reasons.set(identity, { cause: copy.cause, message: copy.message })
       if ((this.#known ??= await this.#readKnown()).has(identity)) continue
       this.#held.set(identity, record)
-      if ((this.#bytes += bytesOf(record)) <= BYTES_MAX)
-        continue
+      if ((this.#bytes += bytesOf(record)) <= BYTES_MAX) continue
       throw new SqlError(
         'limit',
         `It rejects more than ${this.#held.size} records, such as ${originText(copy.origin)}. Use TRY(…), or select the column _error.`

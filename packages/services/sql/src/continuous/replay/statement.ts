@@ -31,6 +31,7 @@ export async function discardRejected(context: ChildContext, job: StoredQuery): 
 /** `REPLAY name`. */
 export async function replayRejected(context: ChildContext, database: Database, job: StoredQuery): Promise<Done> {
   const { name, config } = job
+  const startMs = context.clock.monotonicMs()
   const ledgers = await askTasks(context, job, 'replay')
   if (ledgers.some(({ replay }) => replay?.isDenied))
     throw new SqlError(
@@ -42,7 +43,7 @@ export async function replayRejected(context: ChildContext, database: Database, 
   if (config.kind === 'view' && left > total(ledgers, 'failed')) {
     try {
       const before = left
-      left = await rebuild(context, database, name)
+      left = await rebuild(context, database, name, startMs)
       replayed += Math.max(0, before - left)
     } catch (error) {
       if (!(error instanceof LossRefused)) throw error
@@ -86,11 +87,14 @@ async function retypedColumns(context: ChildContext, database: Database, { confi
 }
 
 /** Returns the number of records that the rebuilt view rejects. */
-async function rebuild(context: ChildContext, database: Database, name: string): Promise<number> {
+async function rebuild(context: ChildContext, database: Database, name: string, startMs: number): Promise<number> {
   const job = (await findQuery(context, database, name))?.job
   if (job === undefined) throw changedMeanwhile(name)
   const id = await requestRebuild(context, database, job, { reason: 'Rejected records are replayed.', fromLog: true })
-  if (id !== undefined && !(await awaitBuild(context, name, id))) throw stillRunning(name)
+  const { statementMsMax } = await askBroker(context, 'sql.timeLimits', null)
+  while (id && !(await awaitBuild(context, name, id)))
+    if (context.stopping.aborted || context.clock.monotonicMs() - startMs > WAIT_SHARE * statementMsMax)
+      throw stillRunning(name)
   return rejectedIn(await askBroker(context, 'sql.checkpoints', { name }))
 }
 

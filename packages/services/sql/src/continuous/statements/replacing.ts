@@ -49,7 +49,8 @@ async function textOf(database: Database, { select, options }: Pick<QueryConfig,
 }
 
 /** Whether a repeated statement leaves the query alone, provided that its inputs have not changed. */
-export const isSettled = ({ isRepeated, error, isOwn, dropsTrimmed }: Replaced): boolean => isRepeated && error === undefined && isOwn && !dropsTrimmed
+export const isSettled = ({ isRepeated, error, isOwn, dropsTrimmed }: Replaced): boolean =>
+  isRepeated && error === undefined && isOwn && !dropsTrimmed
 
 export function unchangedText({ job: { name, config } }: Replaced): string {
   const subject = `The ${kindText(config.kind)} ${name} already has this definition`
