@@ -133,7 +133,7 @@ describe('replacing a view', () => {
   })
 
   scenario('moves its rows to added partitions only if the statement asks for them', async () => {
-    const rows = [...'abcdef'].map((k) => ({ k }))
+    const rows = ['a', 'b', 'c', 'd', 'e', 'f'].map((k) => ({ k }))
     await topic('visits', values(...rows))
     const view = (options: string) =>
       `CREATE OR REPLACE MATERIALIZED VIEW visited ${options} AS SELECT k, count(*) AS n FROM visits GROUP BY k`
