@@ -10,11 +10,15 @@ export const rejectionRemedies: Readonly<Record<string, string>> = {
   'no-time': 'replace the query with one that has an event time for every record',
   'no-key': 'make the producer write keys',
   'too-large': 'raise max.message.bytes of the output topic',
-  late: "raise the query's lateness or retention, or use a materialized view, which late records correct",
+  late: "raise the view's `retention`",
   rebuild: 'replace the stream with one that accepts them',
   incomplete: 'make the source send complete rows',
   unknown: 'read the reasons in the headers of the rejected records'
 }
+
+/** A replay cannot help with the late records of a stream. */
+export const lateStreamAdvice = (name: string): string =>
+  `raise \`lateness\` for future records, and discard the late ones with \`gregor sql replay ${name} --discard\`, because a stream cannot reopen a window`
 
 export interface StateSize {
   readonly medium: 'memory' | 'disk'

@@ -12,6 +12,14 @@ export const standstills: Readonly<Record<string, string>> = {
   unknown: 'is not responding'
 }
 
+/** Returns `name`, and then the topics whose records reach that query directly or through others. */
+export function withUpstream(name: string, queries: ReadonlyMap<string, Pick<Query, 'config'>>): Set<string> {
+  const reached = new Set([name])
+  // The loop also visits the names that it adds.
+  for (const reader of reached) for (const { topic } of queries.get(reader)?.config.tables ?? []) reached.add(topic)
+  return reached
+}
+
 /**
  * Returns a note for each query that stands still, and whose output reaches the query `name` directly or through others.
  * The reader's own state and lag do not show this. Only the queries in `visible` are named.
@@ -21,10 +29,7 @@ export function upstreamNotes(
   queries: ReadonlyMap<string, Query>,
   visible: ReadonlySet<string>
 ): string[] {
-  const reached = new Set([name])
-  // The loop also visits the names that it adds.
-  for (const reader of reached) for (const { topic } of queries.get(reader)?.config.tables ?? []) reached.add(topic)
-  const notes = [...reached].slice(1).flatMap((topic) => {
+  const notes = [...withUpstream(name, queries)].slice(1).flatMap((topic) => {
     const standstill = standstills[queries.get(topic)?.state ?? '']
     const subject = visible.has(topic) ? `query ${topic}` : 'a query of another user'
     return standstill === undefined

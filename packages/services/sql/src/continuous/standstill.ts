@@ -1,4 +1,4 @@
-import { standstills } from '@gregor/admin/jobs/upstream-notes'
+import { standstills, upstreamNotes } from '@gregor/admin/jobs/upstream-notes'
 import { plural } from '@gregor/base/format'
 import { asking } from '../tables/calls.ts'
 import type { QueryStatus } from './calls.ts'
@@ -23,4 +23,11 @@ export function activityText({ state, lag, restarts }: Activity): string | undef
   if (restarts === 0 || lag === 0) return undefined
   const behind = lag === null ? 'may be behind' : `is ${plural(lag, 'record')} behind`
   return `The query has restarted after a failure, and ${behind}.`
+}
+
+/** Tells a reader of the topic `name` which queries stand still, among its writer and those that feed it. */
+export function staleNotes(...[name, queries, visible]: Parameters<typeof upstreamNotes>): string[] {
+  const standstill = standstills[queries.get(name)?.state ?? '']
+  const own = standstill === undefined ? [] : [`${name} may be out of date, because its query ${standstill}`]
+  return [...own, ...upstreamNotes(name, queries, visible)].map((note) => `${note}. See SHOW QUERIES.`)
 }

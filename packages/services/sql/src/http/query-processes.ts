@@ -11,6 +11,7 @@ import { SqlError } from '../sql-error.ts'
 import { runHandlers } from './continuous/run-handlers.ts'
 import { statementHandlers } from './continuous/statement-handlers.ts'
 import { declarationHandlers } from './declaration-handlers.ts'
+import { StatementTimeout } from './statement-timeout.ts'
 import { tableHandlers } from './table-handlers.ts'
 
 const IDLE_MS = 30_000
@@ -69,9 +70,10 @@ class QueryProcesses {
     const node = this.#node
     const { values } = node.config
     const [countMax, memoryBytes] = [values['sql.max.concurrent.queries'], this.#memoryBytes]
+    const timeout = new StatementTimeout(sql)
     const handlers = {
       ...tableHandlers(node, caller),
-      ...statementHandlers(node, caller),
+      ...timeout.watching(statementHandlers(node, caller)),
       ...declarationHandlers(node, caller),
       lines: write
     }
@@ -89,6 +91,7 @@ class QueryProcesses {
         return failure
       })
     } catch (error) {
+      if (error instanceof ChildError && error.reason === 'time') throw timeout.error(values['sql.query.timeout.ms'])
       throw this.#explained(error, signal, limitErrors.concurrency(countMax))
     } finally {
       if (spillDirectory !== undefined) await this.#spills.remove(spillDirectory)
@@ -119,10 +122,9 @@ class QueryProcesses {
   }
 
   #explained(error: unknown, signal: AbortSignal, busy: SqlError): unknown {
-    const { config, logger, nodeId, stopping } = this.#node
+    const { logger, nodeId, stopping } = this.#node
     if (!(error instanceof ChildError)) return error
     if (error.reason === 'busy') return busy
-    if (error.reason === 'time') return limitErrors.time(config.values['sql.query.timeout.ms'])
     if (error.reason === 'memory') return limitErrors.memory({ memoryBytes: this.#memoryBytes })
     // The message is only logged, because it may contain host paths.
     if (!signal.aborted && !stopping.aborted)

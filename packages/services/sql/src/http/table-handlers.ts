@@ -2,7 +2,7 @@ import { err, ok } from '@gregor/base'
 import { nearestName, SQL_TABLE_KEY } from '@gregor/config'
 import { type Caller, HttpError, type HttpNode, permissions, topicConfigOf } from '@gregor/http'
 import { readRulesOf, registryOf, type ResolvedSchema } from '@gregor/registry'
-import { writerOf } from './continuous/stored-queries.ts'
+import { staleNotesOf, writerOf } from './continuous/stored-queries.ts'
 import { sqlErrorOf } from './failures.ts'
 import { type HandlersOf, type OutcomeHandlers, withOutcomes } from './outcomes.ts'
 import { asTyped } from '../engine/quote.ts'
@@ -55,6 +55,8 @@ function handlersFor(node: HttpNode, caller: Caller): HandlersOf<TableCalls> {
         build: writer?.build
       }
     },
+    'sql.staleNotes': async ({ topic }) =>
+      caller.may(permissions.topic.read, topic) ? staleNotesOf(node, caller, topic) : [],
     async 'sql.declaration'({ topic }) {
       const isReadable = caller.may(permissions.topic.read, topic) && factsOf(node, topic) !== undefined
       return (isReadable && topicConfigOf(node, topic)[SQL_TABLE_KEY]) || null

@@ -1,3 +1,4 @@
+import { asError } from '@gregor/base'
 import type { ChildContext } from '@gregor/runtime/child'
 import type { Column } from '../engine/database.ts'
 import { quoteText } from '../engine/quote.ts'
@@ -50,12 +51,18 @@ export async function runSelect(options: SelectOptions, text: string): Promise<v
   }
   const { refs } = replaceTopics(original, mentionedMetadata(text))
   const snapshots = await snapshotTopics(context, refs)
+  // The lookup runs beside the query, so that it adds no time.
+  const stale = Promise.all(
+    inspection === undefined ? Array.from(snapshots.keys(), (topic) => staleNotes(context, topic)) : []
+  )
   const guesses = new Guesses(options, snapshots, { refs, wanted: wantedFieldsOf(original) })
   for (let runs = 0; runs < RUNS_MAX; runs++) {
     guesses.begin(await fitTables(db, text, guesses.tables))
     try {
       const run = { ...options, ...(await bindSelect(db, text, guesses.tables)), snapshots, guesses }
-      return await (inspection === undefined ? streamRows(run) : describe(run, inspection.isTopic))
+      await (inspection === undefined ? streamRows(run) : describe(run, inspection.isTopic))
+      for (const note of (await stale).flat()) options.report.warn(note)
+      return
     } catch (error) {
       // A query that has read records has already checked the columns against them.
       const isUnchecked = error instanceof SqlError && options.report.recordsRead === 0 && writer.rows === 0
@@ -66,6 +73,11 @@ export async function runSelect(options: SelectOptions, text: string): Promise<v
   }
   throw new SqlError('invalid', 'The records fit no single set of columns. Declare the columns with CREATE TABLE.')
 }
+
+const staleNotes = (context: ChildContext, topic: string): Promise<string[]> =>
+  ask(context, 'sql.staleNotes', { topic }).catch((error: unknown) => [
+    `Whether ${topic} is up to date cannot be checked. ${asError(error).message}`
+  ])
 
 interface Run extends SelectOptions, ScanParts, BoundSelect {
   readonly guesses: Guesses

@@ -30,6 +30,8 @@ export interface TableCalls {
   'sql.topics': (input: null) => (TopicFacts & { readonly name: string })[]
   'sql.topic': (input: { readonly topic: string }) => TopicFacts
   'sql.schemas': (input: { readonly topic: string }) => TopicSchemas
+  /** Returns a warning for each continuous query that feeds the topic and stands still. */
+  'sql.staleNotes': (input: { readonly topic: string }) => string[]
   /** Returns the text of the topic's `Declaration`, if it has one and the caller may read the topic. */
   'sql.declaration': (input: { readonly topic: string }) => string | null
   /** Returns the schema that a record refers to, or the reason why such a record cannot be decoded. */

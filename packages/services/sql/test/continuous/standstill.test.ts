@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { upstreamNotes } from '@gregor/admin/jobs/upstream-notes'
 import type { QueryConfig } from '../../src/continuous/query-config.ts'
-import { activityText } from '../../src/continuous/standstill.ts'
+import { activityText, staleNotes } from '../../src/continuous/standstill.ts'
 
 const query = (state: string, ...topics: string[]) => ({
   state,
@@ -40,4 +40,13 @@ test.each([
   ['restoring', 0, 0, 'The query is restoring.']
 ])('a %s query with %d restarts and a lag of %d', (state, restarts, lag, text) => {
   expect(activityText({ state, restarts, lag })).toBe(text)
+})
+
+test('a reader is warned of the query that writes a topic, and of those that feed it', () => {
+  const all = new Set(queries.keys())
+  expect(staleNotes('right', queries, all)).toEqual([
+    'right may be out of date, because its query is paused. See SHOW QUERIES.',
+    'right may be out of date, because it depends on query top, which has failed. See SHOW QUERIES.'
+  ])
+  for (const name of ['apart', 'input']) expect(staleNotes(name, queries, all)).toEqual([])
 })

@@ -1,9 +1,11 @@
 import { retry } from '@gregor/client'
 import type { ChildContext } from '@gregor/runtime/child'
+import { SqlError } from '../../sql-error.ts'
 import { ask, type TopicFacts } from '../../tables/calls.ts'
 import { type PartitionRange, rangesOf } from '../../tables/sample.ts'
 import type { PlanInput } from '../plan/plan.ts'
-import type { InputStart } from '../query-config.ts'
+import type { InputStart, QueryConfig } from '../query-config.ts'
+import { deletedInput } from '../rebuild/loss.ts'
 import type { Checkpoint } from '../run/checkpoint.ts'
 
 /** The records of one input from which a result is computed. */
@@ -15,9 +17,15 @@ export interface Reach {
 }
 
 /** Returns all records that the inputs have now. Throws unless the caller may read them. */
-export async function presentReach(context: ChildContext, inputs: readonly PlanInput[]): Promise<Reach[]> {
+export async function presentReach(
+  context: ChildContext,
+  inputs: readonly PlanInput[],
+  options: QueryConfig['options'] = {}
+): Promise<Reach[]> {
   const lookUp = async (topic: string) => {
-    const facts = await ask(context, 'sql.topic', { topic })
+    const facts = await ask(context, 'sql.topic', { topic }).catch((error: unknown) => {
+      throw error instanceof SqlError && error.kind === 'not-found' ? deletedInput(topic, options) : error
+    })
     const { topicId } = await retry(context, () => context.cluster.topic(topic))
     return [topic, { topicId, facts, ranges: await rangesOf(context, topic, facts.partitions) }] as const
   }

@@ -100,3 +100,12 @@ export class LossRefused extends SqlError {
     super('invalid', `${lossText(losses)} To ${effect}, use CREATE OR REPLACE … ${ACCEPT_LOSS}.`)
   }
 }
+
+/** A refreshed view keeps nothing of its input, so it has no loss to accept. */
+export function deletedInput(topic: string, { refreshMs }: QueryConfig['options']): SqlError {
+  const then = refreshMs === undefined ? ` and run the query's statement with CREATE OR REPLACE … ${ACCEPT_LOSS}` : ''
+  return new SqlError(
+    'not-found',
+    `The query's input ${topic} was deleted, and its records are gone. Create the topic again${then}, or drop the query.`
+  )
+}

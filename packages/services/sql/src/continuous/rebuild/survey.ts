@@ -1,15 +1,13 @@
 import { logPlace, offsetsAt, partitionText, retry, selectPartitions, unlessCode } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import type { ChildContext } from '@gregor/runtime/child'
-import { SqlError } from '../../sql-error.ts'
 import { ask } from '../../tables/calls.ts'
 import type { PlanInput } from '../plan/plan.ts'
 import type { InputStart, QueryConfig } from '../query-config.ts'
 import type { Checkpoint } from '../run/checkpoint.ts'
-import { replacedText } from '../run/input-errors.ts'
 import { hasLostRecords, truncationOf } from '../run/log-checks.ts'
 import { resumedPartition } from '../run/start-offsets.ts'
-import { dependenceOf, type InputFacts, type PartitionFacts } from './loss.ts'
+import { deletedInput, dependenceOf, type InputFacts, type PartitionFacts } from './loss.ts'
 
 /** A query as it is served, and how far its tasks have come. */
 export interface Served {
@@ -39,8 +37,7 @@ async function survey(context: ChildContext, wanted: Wanted, input: PlanInput, s
     table: { topic }
   } = input
   const metadata = await unlessCode(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, cluster.topic(topic))
-  if (metadata === undefined)
-    throw new SqlError('not-found', `${replacedText(topic)} Create the topic again, or drop the query.`)
+  if (metadata === undefined) throw deletedInput(topic, wanted.options)
   const places = selectPartitions(topic, metadata)
   const offsetsOf = async (place: number, readCommitted: boolean): Promise<number[]> =>
     (await offsetsAt(cluster, places, place, { readCommitted })).map(({ offset }) => offset)

@@ -48,7 +48,7 @@ export async function refreshRegularly(context: QueryContext, parts: TaskParts, 
   while (isRunning()) {
     const startMs = clock.monotonicMs()
     await retry(context, options.checkOutput)
-    const reach = await presentReach(context, plan.inputs)
+    const reach = await presentReach(context, plan.inputs, context.job.config.options)
     await upstream.check()
     const offsets = reach.map(({ topicId, ranges }) => [topicId, ranges])
     const hasMoved = !isDeepStrictEqual(offsets, reached)
@@ -89,7 +89,12 @@ function asFailure(error: unknown): RefreshFailed {
 /** Writes the first result of a new definition, in the transaction that also deletes the state of the old one. */
 export async function switchByRefresh(context: QueryContext, parts: TaskParts): Promise<void> {
   const { plan } = await planned(context, parts)
-  const { checkpoint, differences } = await refresh(context, parts, plan, await presentReach(context, plan.inputs))
+  const { checkpoint, differences } = await refresh(
+    context,
+    parts,
+    plan,
+    await presentReach(context, plan.inputs, context.job.config.options)
+  )
   const stateFrom = await parts.committer.deleteState()
   context.stopping.throwIfAborted()
   await parts.committer.commit(PackedRows.none, { ...checkpoint, stateFrom, rebuilt: writesText(differences) })

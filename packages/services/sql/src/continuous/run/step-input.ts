@@ -78,25 +78,25 @@ export class StepInput {
     this.#cause = checks.length === 0 ? undefined : `CASE ${checks.join(' ')} END`
   }
 
-  async load(all: readonly Portion[], wallMs: number, admission: Admission): Promise<void> {
+  async load(
+    all: readonly Portion[],
+    wallMs: number,
+    admission: Admission,
+    leftOutOf: (portion: Portion) => readonly number[]
+  ): Promise<void> {
     const own = all.filter(({ partition, slices }) => partition.input === this.#input && slices.length > 0)
     if (own.length === 0) return
     const portions = new Map(own.map((portion) => [portion.partition.place.partition, portion]))
     const { bad } = await this.#watch.check(this.#loader.load(own.flatMap(({ slices }) => slices)))
-    if (this.#rejectsUnreadable) {
-      for (const [partition, records] of groupBy(bad, (record) => record.partition)) {
-        const offsets = `SELECT unnest('[${records.map(({ offset }) => offset).join()}]'::BIGINT[])`
-        await this.#database.run(
-          `DELETE FROM ${this.#table} WHERE _partition = ${partition} AND _offset IN (${offsets})`
-        )
-        for (const { offset, problem } of records)
-          admission.rejections.push({
-            portion: portions.get(partition)!,
-            offset,
-            cause: 'unreadable',
-            message: problem
-          })
-      }
+    const unreadable = groupBy(this.#rejectsUnreadable ? bad : [], (record) => record.partition)
+    for (const [partition, portion] of portions) {
+      const leftOut = new Set(leftOutOf(portion))
+      const records = unreadable.get(partition)?.filter(({ offset }) => !leftOut.has(offset)) ?? []
+      if (leftOut.size + records.length === 0) continue
+      const offsets = `SELECT unnest('[${[...leftOut, ...records.map(({ offset }) => offset)].join()}]'::BIGINT[])`
+      await this.#database.run(`DELETE FROM ${this.#table} WHERE _partition = ${partition} AND _offset IN (${offsets})`)
+      for (const { offset, problem } of records)
+        admission.rejections.push({ portion, offset, cause: 'unreadable', message: problem })
     }
     if (this.#cause === undefined) return
     const time = this.#input.eventTime ?? 'NULL::TIMESTAMP'

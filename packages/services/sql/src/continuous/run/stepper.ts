@@ -36,6 +36,8 @@ interface Step {
 
 /** Runs the steps of a plan. Each step is one DuckDB transaction. */
 export class Stepper {
+  /** Returns the offsets of the records that the plan must not see. They are not reported as rejected either. */
+  leftOutOf: (portion: Portion) => readonly number[] = () => []
   readonly #context: Pick<ChildContext, 'call' | 'clock'>
   readonly #database: AppendableDatabase
   readonly #options: StepperOptions
@@ -112,7 +114,7 @@ export class Stepper {
     await this.#database.run(`BEGIN; ${setTimes(previousMs, previousMs)}`)
     try {
       const wallMs = this.#context.clock.wallMs()
-      for (const input of this.#inputs) await input.load(portions, wallMs, admission)
+      for (const input of this.#inputs) await input.load(portions, wallMs, admission, this.leftOutOf)
       const watermarkMs = watermarkAfter(admission.times)
       const times = watermarkMs === previousMs ? [] : [setTimes(previousMs, watermarkMs)]
       if (times.length + statements.length > 0) await this.#database.run([...times, ...statements].join(';\n'))

@@ -1,4 +1,4 @@
-import { upstreamNotes } from '@gregor/admin/jobs/upstream-notes'
+import { upstreamNotes, withUpstream } from '@gregor/admin/jobs/upstream-notes'
 import type { Isolation } from '@gregor/client'
 import type { Caller, HttpNode } from '@gregor/http'
 import { type JobDefinition, jobsOf, stateTopicOf } from '@gregor/jobs'
@@ -8,6 +8,7 @@ import { type QueryConfig, rejectedTopicOf, SQL_JOB_KIND } from '../../continuou
 import { servedConfig } from '../../continuous/rebuild/served-config.ts'
 import type { Checkpoint } from '../../continuous/run/checkpoint.ts'
 import { lastCheckpoint } from '../../continuous/run/last-checkpoint.ts'
+import { staleNotes } from '../../continuous/standstill.ts'
 
 /** Looks up a query without checking the caller's permissions. */
 async function storedQuery(node: HttpNode, name: string): Promise<JobDefinition<QueryConfig> | undefined> {
@@ -30,6 +31,27 @@ export async function surveyQueries(node: HttpNode, caller: Caller) {
   const queries = new Map((await queryStatuses(node, node.self)).map((query) => [query.name, query]))
   const visible = new Set((await jobsOf(node).definitions(caller)).map(({ name }) => name))
   return { queries, visible, upstreamOf: (name: string) => upstreamNotes(name, queries, visible) }
+}
+
+/** Every query has a rejected-records topic, so checking for it avoids reading the job definitions in most lookups. */
+const mayHaveWriter = (node: HttpNode, topic: string): boolean =>
+  node.metadata.image.topicByName(rejectedTopicOf(topic)) !== undefined
+
+/** See `staleNotes`. It asks only for the states of the queries that feed the topic. */
+export async function staleNotesOf(node: HttpNode, caller: Caller, topic: string): Promise<string[]> {
+  if (!mayHaveWriter(node, topic)) return []
+  const jobs = jobsOf(node)
+  const [all, own] = await Promise.all([jobs.definitions(node.self), jobs.definitions(caller)])
+  const queries = all.filter(({ kind }) => kind === SQL_JOB_KIND)
+  const feeding = withUpstream(
+    topic,
+    new Map(queries.map(({ name, config }) => [name, { config: config as QueryConfig }]))
+  )
+  const statuses = await jobs.statuses(queries.filter(({ name }) => feeding.has(name)))
+  const states = statuses.map(
+    ({ name, state, config }) => [name, { state, config: config as unknown as QueryConfig }] as const
+  )
+  return staleNotes(topic, new Map(states), new Set(own.map(({ name }) => name)))
 }
 
 const withoutWaiting = { readCommitted: true }
@@ -61,8 +83,7 @@ export async function configInEffect(
  * records.
  */
 export async function writerOf(node: HttpNode, topic: string, isolation?: Isolation): Promise<QueryConfig | undefined> {
-  // Every query has a rejected-records topic, so checking for it avoids reading the job definitions in most lookups.
-  if (node.metadata.image.topicByName(rejectedTopicOf(topic)) === undefined) return undefined
+  if (!mayHaveWriter(node, topic)) return undefined
   const job = await storedQuery(node, topic)
   return job && configInEffect(node, job, isolation)
 }
