@@ -83,7 +83,8 @@ export function lastValuesOf(plan: PlanBuilder, scan: Scan): Stage {
       state.delete(
         `${deletedAt} < now()::TIMESTAMP - INTERVAL 1 DAY AND ${key} IS NOT NULL AND (${hidesValue}) IS NOT TRUE`
       )
-      return mapFlow(flow, (from) => `FROM ${from} WHERE ${deletedAt} IS NULL`)
+      // A condition on one column would become a part of the scan, and a join could then not use an index.
+      return mapFlow(flow, (from) => `FROM ${from} WHERE if(${deletedAt} IS NULL, true, ${key} <> ${key})`)
     }
   }
 }
