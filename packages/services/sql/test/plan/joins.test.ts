@@ -1,5 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { inserting } from '../../src/continuous/plan/lookups.ts'
 import { planQuery } from '../../src/continuous/plan/plan-query.ts'
+import type { StateTable } from '../../src/continuous/plan/plan.ts'
 import { DuckDatabase } from '../../src/io/duckdb.ts'
 import { PlanRunner } from './harness.ts'
 import { tables } from './tables.ts'
@@ -31,7 +33,7 @@ async function start(select: string) {
     await runner.commit()
     return runner.results.map((row) => JSON.parse(row) as unknown)
   }
-  const tableOf = (purpose: string): string => plan.state.find(({ name }) => name.endsWith(`_${purpose}`))!.name
+  const tableOf = (purpose: string) => plan.state.find(({ name }) => name.endsWith(`_${purpose}`))!
   return { step, runner, plan, tableOf }
 }
 
@@ -63,7 +65,7 @@ test('new rows and exact subtractions do not read the retained rows', async () =
   )
   await step(['a', 1, 1, '9.5'], ['a', 2, 50, '0.1'])
   // A step that computed the group from its rows would now miss the first one.
-  await db.run(`DELETE FROM disk_${tableOf('left_rows')} WHERE __c0 = 1`)
+  await db.run(`DELETE FROM disk_${tableOf('left_rows').name} WHERE __c0 = 1`)
   expect(await step(['b', 2, 50, 'sent'], ['a', 3, 60, '1'])).toEqual([
     ['sent', 1, 0.1, '0.1'],
     [null, 2, 10.5, '9.5']
@@ -97,7 +99,7 @@ test('a join of two streams with a bound can forget its old rows, and keeps what
   await step(['a', 1, 1, ''], ['b', 1, 2, ''], ['a', 1, 16, ''])
   await runner.forget('epoch_ms(20000)')
   expect(await step(['b', 1, 20, ''])).toEqual([[2, 2]])
-  expect(await db.rows(`SELECT count(*)::INT FROM disk_${tableOf('left_rows')}`)).toEqual([[1]])
+  expect(await db.rows(`SELECT count(*)::INT FROM disk_${tableOf('left_rows').name}`)).toEqual([[1]])
 })
 
 test.each([
@@ -128,12 +130,15 @@ test('a constant that is also a group can be an argument that must be constant',
   expect(await step(['a', 1, 0, '1.25'], ['a', 1, 0, '1.01'])).toEqual([[1, 2.3]])
 })
 
+const insert = (table: StateTable, values: string) =>
+  db.run(inserting(table, `(FROM (VALUES ${values}) v(${table.columns.map(({ name }) => name).join()}))`))
+
 test('totals that were saved without their rows stay a part of their groups', async () => {
   const { step, tableOf } = await start(
     'SELECT c.g, sum(a.g::INT) AS total, max(a.g) AS top, count(DISTINCT a.g) AS n FROM a JOIN c USING (k) GROUP BY ALL'
   )
-  await db.run(`INSERT INTO ${tableOf('carried_groups')} VALUES ('north', 100, '7', 2);
-    INSERT INTO ${tableOf('carried_distinct')} VALUES ('north', '7', true), ('north', '3', true)`)
+  await insert(tableOf('carried_groups'), "('north', 100, '7', 2)")
+  await insert(tableOf('carried_distinct'), "('north', '7', true), ('north', '3', true)")
   expect(await step(['c', 1, 0, 'north'], ['a', 1, 0, '7'], ['a', 1, 0, '9'])).toEqual([['north', 116, '9', 3]])
   expect(await step(['c', 1, 0, 'south'])).toEqual([
     ['north', 100, '7', 2],
@@ -143,7 +148,7 @@ test('totals that were saved without their rows stay a part of their groups', as
 
 test('top rows that were saved without the other rows keep competing', async () => {
   const { step, tableOf } = await start('SELECT DISTINCT ON (c.g) c.g, a.k FROM a JOIN c USING (k) ORDER BY a.k DESC')
-  await db.run(`INSERT INTO ${tableOf('carried_top')} VALUES ('north', 1, 5, 0)`)
+  await insert(tableOf('carried_top'), "('north', 1, 5, 0)")
   expect(await step(['c', 9, 0, 'north'], ['c', 2, 0, 'north'], ['a', 9, 0, ''], ['a', 2, 0, ''])).toEqual([
     ['north', 9]
   ])
@@ -151,9 +156,9 @@ test('top rows that were saved without the other rows keep competing', async () 
 })
 
 test('a group of a table that was saved with its results alone is computed again when it changes', async () => {
-  const { step, plan, tableOf } = await start('SELECT g, avg(k) AS mean FROM c GROUP BY g')
+  const { step, tableOf } = await start('SELECT g, avg(k) AS mean FROM c GROUP BY g')
   await step(['c', 1, 0, 'x'], ['c', 2, 0, 'x'])
-  const { name, columns } = plan.state.find((table) => table.name === tableOf('results'))!
+  const { name, columns } = tableOf('results')
   const cleared = columns.filter(({ isOptional }) => isOptional).map((column) => `${column.name} = NULL`)
   await db.run(`UPDATE ${name} SET ${cleared.join(', ')}`)
   expect(await step(['c', 6, 0, 'x'])).toEqual([['x', 3]])
