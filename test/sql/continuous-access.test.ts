@@ -95,6 +95,7 @@ test('a query below a paused one says so, and names it only to those who may see
     const note = `below may be out of date, because it depends on ${subject}, which is paused`
     expect(await warningFor(user)).toBe(note)
     expect((await sql(cluster, 'VERIFY below', user)).end.warnings).toEqual([`The view ${note}.`])
+    expect((await sql(cluster, 'FROM below', user)).end.warnings).toEqual([`${note}. See SHOW QUERIES.`])
   }
   expect((await sql(cluster, 'SHOW QUERIES', alice)).rows.flat().join()).not.toMatch(/secret|middle/)
 })

@@ -118,7 +118,7 @@ test.concurrent("records that a view's rebuild has counted are not replayed", as
   await expectRows('SELECT cents FROM total', [15])
 })
 
-test.concurrent("records that a stream's rebuild has put into an open window are not replayed", async () => {
+test.concurrent("a stream's rebuild leaves out the rejected records, and a replay puts them into their open window", async () => {
   const sale = (minute: number, text: string) => ({ t: new Date(Date.UTC(2026, 0, 1, 0, minute)).toISOString(), text })
   const stream = (amount: string) => `STREAM hourly WITH (idle = 'never', lateness = '0s') AS
     SELECT window_start, sum(${amount}::INTEGER) AS cents FROM tumble(sales, t, INTERVAL 1 HOUR) GROUP BY ALL`
@@ -128,10 +128,24 @@ test.concurrent("records that a stream's rebuild has put into an open window are
   await sql(cluster, `CREATE OR REPLACE ${stream("split_part(text, ' ', 1)")}`)
   await caughtUp(cluster, 'hourly')
   const { end } = await sql(cluster, 'REPLAY hourly')
-  expect(end).toMatchObject({ message: expect.stringContaining('Still rejected: 1.') })
-  expect(end?.warnings[0]).toContain('1 rejected record needed no replay')
+  expect(end).toMatchObject({ message: 'Replayed 1 rejected record of hourly. Still rejected: 1.' })
   await add('sales', ...Array.from({ length: 10 }, (_, index) => sale(61 + index, '1')))
   await expectRows('SELECT cents FROM hourly', [15])
+})
+
+test.concurrent("a rejected or discarded record does not pass for written after a stream's rebuild", async () => {
+  const stream = (amount: string) => `STREAM seen AS SELECT DISTINCT ${amount}::INTEGER AS n FROM labels`
+  await topic('labels', { text: '1' }, { text: '2 EUR' })
+  await sql(cluster, `CREATE ${stream('text')}`)
+  await rejects('seen', 1)
+  await sql(cluster, 'DISCARD REJECTED seen')
+  await add('labels', { text: '3 EUR' })
+  await rejects('seen', 1)
+  await sql(cluster, `CREATE OR REPLACE ${stream("split_part(text, ' ', 1)")}`)
+  await caughtUp(cluster, 'seen')
+  expect(await messageOf('REPLAY seen')).toBe('Replayed 1 rejected record of seen. Still rejected: 0.')
+  await add('labels', { text: '1' }, { text: '3' }, { text: '2' })
+  await expectRows('SELECT n FROM seen', [1], [2], [3])
 })
 
 test.concurrent('a rejected row of a table stops counting when its key gets a value that is accepted', async () => {

@@ -1,11 +1,17 @@
 import { count, sizeText } from '@gregor/base/format'
-import { causesText, type QueryFigures, queryFigures, rejectionRemedies } from '../jobs/query-figures.ts'
+import {
+  causesText,
+  lateStreamAdvice,
+  type QueryFigures,
+  queryFigures,
+  rejectionRemedies
+} from '../jobs/query-figures.ts'
 import type { JobStatus } from '../jobs/status.ts'
 import { upstreamNotes } from '../jobs/upstream-notes.ts'
 import type { Observation } from './check.ts'
 import { conditions } from './conditions.ts'
 
-type Query = Pick<JobStatus, 'name' | 'details'>
+type Query = Pick<JobStatus, 'name' | 'details'> & { readonly config?: { readonly kind?: unknown } }
 type Found = Pick<Observation, 'condition' | 'title' | 'detail' | 'todo'> & { readonly key?: string }
 
 /** Says where the result of a continuous query is incomplete, or soon will be. The query need not be running. */
@@ -40,8 +46,10 @@ export function upstreamObservations(jobs: readonly JobStatus[]): Observation[] 
   })
 }
 
-function rejections({ name, details: { tables } }: Query, figures: QueryFigures): Found[] {
-  const [cause] = figures.rejected[0] ?? []
+function rejections({ name, config, details: { tables } }: Query, figures: QueryFigures): Found[] {
+  const isFinal = (cause: string): boolean => cause === 'late' && config?.kind === 'stream'
+  // A discard takes all records, so those that a replay can save come first.
+  const [cause] = figures.rejected.find(([one]) => !isFinal(one)) ?? figures.rejected[0] ?? []
   if (cause === undefined) return []
   const stale = tables ? `a rejected row of ${tables} leaves the earlier value of its key in use; ` : ''
   const remedy = rejectionRemedies[cause] ?? rejectionRemedies['unknown']
@@ -50,7 +58,9 @@ function rejections({ name, details: { tables } }: Query, figures: QueryFigures)
       condition: 'query-rejects',
       title: `the result of query ${name} lacks ${count(figures.rejectedRecords, 'rejected record')}`,
       detail: `${causesText(figures)}; ${stale}see the topic ${name}.rejected`,
-      todo: `${remedy}; then run \`gregor sql replay ${name}\`, with --discard for the records that cannot be used`
+      todo: isFinal(cause)
+        ? lateStreamAdvice(name)
+        : `${remedy}; then run \`gregor sql replay ${name}\`, with --discard for the records that cannot be used`
     }
   ]
 }

@@ -93,7 +93,7 @@ async function attemptAt(
     throw new SqlError('unavailable', `${config.migration.reason} SHOW QUERIES shows its state.`)
   const point = { ...stored, job: { ...stored.job, config } }
   const plan = await planStored(database, config)
-  const present = await presentReach(context, plan.inputs)
+  const present = await presentReach(context, plan.inputs, config.options)
   const { checkpoint } = point
   if (checkpoint === undefined || checkpoint.build !== config.build)
     throw new SqlError('unavailable', `The view ${name} has no result yet. SHOW QUERIES shows its state.`)

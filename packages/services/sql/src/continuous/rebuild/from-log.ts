@@ -18,6 +18,7 @@ import { isReplayed, planIfValid } from './change.ts'
 import { streamGoal, viewGoal } from './goals.ts'
 import { HeldRejections } from './held-rejections.ts'
 import { HeldRows } from './held-rows.ts'
+import { type LeftOutRecords, readLeftOut } from './left-out.ts'
 import { type InputFacts, lossesOf, LossRefused } from './loss.ts'
 import { compactionLosses, surveyInputs } from './survey.ts'
 
@@ -55,7 +56,10 @@ export async function buildFromLog(building: Building): Promise<Built> {
     kind === 'view'
       ? viewGoal(building, sharesTime)
       : streamGoal(building, reached, sharesTime ? (last?.watermarkMs ?? -Infinity) : undefined)
-  const held = await holdBack(building, plan, seed)
+  // The ledger of a view starts empty, so its build leaves nothing out.
+  const leftOut = await readLeftOut(context, rejectedTopicOf(context.job.name), plan, seed)
+  if (leftOut !== undefined) query.stepper.leftOutOf = (portion) => leftOut.offsetsIn(portion)
+  const held = await holdBack(building, plan, seed, leftOut)
   const upstream = new UpstreamColumns(context, plan, config.tables)
   await new CommitLoop(context, {
     ...query,
@@ -109,7 +113,8 @@ const lackedByState = (rejections: readonly Rejection[]): Rejection[] =>
 async function holdBack(
   { context, database }: Building,
   plan: Plan,
-  seed: Checkpoint
+  seed: Checkpoint,
+  leftOut: LeftOutRecords | undefined
 ): Promise<{ sink: StepSink; result: () => Promise<Built> }> {
   const { name, config } = context.job
   const state = await HeldRows.create(database, 'built_state')
@@ -136,7 +141,7 @@ async function holdBack(
   }
   const result = async (): Promise<Built> => {
     await rows?.fold()
-    const rebuiltRanges = ranges.between(seed.partitions, last!.partitions)
+    const rebuiltRanges = ranges.between(seed.partitions, last!.partitions, leftOut?.topics)
     const { ledger, copies } = rows
       ? await rejections.close()
       : rejections.addedTo({ ...ledgerOf(last), rebuiltRanges })

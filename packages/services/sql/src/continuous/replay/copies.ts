@@ -2,12 +2,14 @@ import { type ClientContext, endOffsets, fetchAt, KafkaError, retry } from '@gre
 import { ErrorCode, type KafkaRecord } from '@gregor/protocol'
 import { replay } from '@gregor/runtime/replay'
 import { type Copy, originText, ownHeadersOf, parseCopy } from '../run/rejected.ts'
-import type { Ledger } from './ledger.ts'
+import type { Discard, Ledger } from './ledger.ts'
 
 export interface CopySource {
   readonly topic: string
   /** The tasks of a query share the topic. */
   readonly isOwn: (copy: Copy) => boolean
+  /** For a ledger of the past, where the topic ended then. */
+  readonly end?: number | undefined
 }
 
 /** The owner of a query needs only Write on its topic for rejected records. */
@@ -25,15 +27,45 @@ export async function mayRead(context: ClientContext, topic: string): Promise<bo
   }
 }
 
+const endOf = async (context: ClientContext, topic: string): Promise<number> =>
+  (await retry(context, () => endOffsets(context.cluster, [{ topic, partition: 0 }])))[0]!.offset
+
+const topicIdOf = async (context: ClientContext, topic: string): Promise<string> =>
+  (await retry(context, () => context.cluster.topic(topic))).topicId
+
+/** The list is part of every checkpoint. */
+const DISCARDS_MAX = 100
+
+/** Returns the ledger's discards, with one more for the records that it counts. */
+export async function discardsAfter(
+  context: ClientContext,
+  topic: string,
+  ledger: Ledger
+): Promise<readonly Discard[]> {
+  const { rejectedRecords, rejectedFrom, discards = [] } = ledger
+  if (rejectedRecords === 0) return discards
+  const [topicId, end] = await Promise.all([topicIdOf(context, topic), endOf(context, topic)])
+  return [...discards, { rejectedRecords, rejectedFrom, topicId, end }].slice(-DISCARDS_MAX)
+}
+
+/** Returns the copies of the records that a stream with one task lacks, including the discarded ones. */
+export async function* lackedCopies(context: ClientContext, topic: string, ledger: Ledger): AsyncGenerator<Copy[]> {
+  const source = { topic, isOwn: () => true }
+  for (const discard of ledger.discards ?? [])
+    if (discard.topicId === (await topicIdOf(context, topic)))
+      yield* countedCopies(context, { ...source, end: discard.end }, discard)
+  yield* countedCopies(context, source, ledger)
+}
+
 /** Returns the copies of the records that a ledger counts, oldest first. Expired copies are missing. */
 export async function* countedCopies(
   context: ClientContext,
-  { topic, isOwn }: CopySource,
+  { topic, isOwn, end: knownEnd }: CopySource,
   { rejectedRecords, rejectedFrom: from = 0, replaced }: Ledger
 ): AsyncGenerator<Copy[]> {
   if (rejectedRecords === 0) return
   const place = { topic, partition: 0 }
-  const end = (await retry(context, () => endOffsets(context.cluster, [place])))[0]!.offset
+  const end = knownEnd ?? (await endOf(context, topic))
   const skipped = new Set(replaced)
   const isCounted = (copy: Copy): boolean => isOwn(copy) && !skipped.has(originText(copy.origin))
   async function* pages(start: number): AsyncGenerator<Copy[]> {

@@ -6,7 +6,18 @@ export interface RebuiltRange extends TopicPartition {
   readonly to: number
   /** The offsets that the new state lacks. Null if there were too many to list. */
   readonly rejected: readonly number[] | null
+  /** Set if the build has left out the records that were rejected before it, except those that are partly counted. */
+  readonly leavesOut?: boolean | undefined
 }
+
+/** The copies that a stream's ledger counted when they were discarded. `end` is where their topic ended then. */
+export interface Discard extends Pick<Ledger, 'rejectedRecords' | 'rejectedFrom'> {
+  readonly topicId: string
+  readonly end: number
+}
+
+/** The result may have a part of such a record, such as its open windows. A second try would count that part twice. */
+export const isPartlyCounted = (cause: string): boolean => ['late', 'incomplete', 'rebuild'].includes(cause)
 
 export interface ReplayOutcome {
   /** The id of the request. */
@@ -37,6 +48,7 @@ export interface Ledger {
   /** The origins of copies that are skipped, because a later record of their key has replaced them in a view's table. */
   readonly replaced?: readonly string[] | undefined
   readonly discardedRecords?: number | undefined
+  readonly discards?: readonly Discard[] | undefined
   /** The rows that a stream could not compute. They cannot be replayed, only discarded. */
   readonly lostRows?: number | undefined
   readonly rebuiltRanges?: readonly RebuiltRange[] | undefined
@@ -50,6 +62,7 @@ export function ledgerOf(saved: Ledger | undefined): Ledger {
     rejectedByCause,
     rejectedFrom,
     discardedRecords,
+    discards,
     lostRows,
     rebuiltRanges,
     replaced,
@@ -60,6 +73,7 @@ export function ledgerOf(saved: Ledger | undefined): Ledger {
     rejectedByCause,
     rejectedFrom,
     discardedRecords,
+    discards,
     lostRows,
     replay,
     ...(rejectedRecords > 0 && { rebuiltRanges, replaced })
@@ -91,10 +105,11 @@ export function counting(ledger: Ledger, causes: Iterable<string>, change: 1 | -
 /** Whether a stream's state has a record since a rebuild. Undefined if that is not known. */
 export function isRebuilt(
   { rebuiltRanges = [] }: Ledger,
-  origin: TopicPartition & { readonly offset: number }
+  { origin, cause }: { readonly origin: TopicPartition & { readonly offset: number }; readonly cause: string }
 ): boolean | undefined {
   const { topic, partition, offset } = origin
   const range = rebuiltRanges.find((other) => other.topic === topic && other.partition === partition)
   if (range === undefined || offset < range.from || offset >= range.to) return false
+  if (range.leavesOut && !isPartlyCounted(cause)) return false
   return range.rejected === null ? undefined : !range.rejected.includes(offset)
 }

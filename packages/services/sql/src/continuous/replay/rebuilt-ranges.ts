@@ -14,13 +14,18 @@ export class RebuiltRanges {
     this.#rejected?.push(...rejections.map(({ portion, offset }) => ({ ...portion.partition.place, offset })))
   }
 
-  between(starts: readonly SavedPartition[], ends: readonly SavedPartition[]): RebuiltRange[] {
+  /** `leftOut` has the topics whose rejected records the build has left out. */
+  between(
+    starts: readonly SavedPartition[],
+    ends: readonly SavedPartition[],
+    leftOut: ReadonlySet<string> | undefined
+  ): RebuiltRange[] {
     return starts.flatMap(({ topic, partition, role, offset: from }) => {
       const isHere = (other: { topic: string; partition: number }) =>
         other.topic === topic && other.partition === partition
       const to = ends.find((end) => isHere(end) && end.role === role)?.offset ?? from
       const rejected = this.#rejected?.filter(isHere).map(({ offset }) => offset) ?? null
-      return to > from ? { topic, partition, from, to, rejected } : []
+      return to > from ? { topic, partition, from, to, rejected, leavesOut: leftOut?.has(topic) } : []
     })
   }
 }

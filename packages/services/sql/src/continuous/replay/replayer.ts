@@ -7,14 +7,12 @@ import type { InputPartition, Portion } from '../run/input-partition.ts'
 import { type Copy, originText, withReason } from '../run/rejected.ts'
 import type { Progress, RunningQuery } from '../run/running-query.ts'
 import { StepError } from '../run/step-error.ts'
-import { countedCopies, mayRead, originalOf } from './copies.ts'
-import { counting, isRebuilt, type Ledger, leftOutOf, type ReplayOutcome } from './ledger.ts'
+import { countedCopies, discardsAfter, mayRead, originalOf } from './copies.ts'
+import { counting, isPartlyCounted, isRebuilt, type Ledger, leftOutOf, type ReplayOutcome } from './ledger.ts'
 
 const STEP_RECORDS_MAX = 5000
 const COMMIT_INTERVAL_MS = 1000
 const HELD_BYTES_MAX = 16 << 20
-/** The result may have a part of such a record, such as its open windows. A second try would count that part twice. */
-const PARTLY_COUNTED = new Set(['late', 'incomplete', 'rebuild'])
 
 /** What a replay needs from the loop that runs the query. */
 export interface ReplayHost {
@@ -31,7 +29,7 @@ export async function carryOutRequest(
   committer: Pick<Committer, 'reject'>,
   host: ReplayHost
 ): Promise<void> {
-  const { replay: request, build } = context.job.config
+  const { replay: request, build, kind } = context.job.config
   const { replay: last, rejectedRecords } = host.ledger
   if (request === undefined || request.build !== build) return
   const fresh = { id: request.id, isDone: false, replayed: 0, rebuilt: 0, discarded: 0, failed: 0 }
@@ -40,7 +38,10 @@ export async function carryOutRequest(
   if (outcome.isDone) return
   if (request.action === 'discard') {
     const replay = { ...outcome, discarded: rejectedRecords + (host.ledger.lostRows ?? 0), isDone: true }
-    return host.commit({ rejectedRecords: 0, discardedRecords: leftOutOf(host.ledger), replay })
+    // A later build of a stream must keep these records out of its state.
+    const discards =
+      kind === 'stream' ? await discardsAfter(context, rejectedTopicOf(context.job.name), host.ledger) : undefined
+    return host.commit({ rejectedRecords: 0, discardedRecords: leftOutOf(host.ledger), discards, replay })
   }
   // The query must go on if its owner may only write that topic.
   if (!(await mayRead(context, rejectedTopicOf(context.job.name))))
@@ -115,10 +116,9 @@ class Replayer {
     )
     // In a table, an old value would replace the newer ones of its key.
     const partition = own.every(({ input }) => input.role === 'stream') ? own[0] : undefined
-    const wasRebuilt = isRebuilt(this.#ledger, copy.origin)
+    const wasRebuilt = isRebuilt(this.#ledger, copy)
     if (wasRebuilt === true && copy.cause !== 'late') return { copy, action: 'settle' }
-    if (partition === undefined || wasRebuilt !== false || PARTLY_COUNTED.has(copy.cause))
-      return { copy, action: 'keep' }
+    if (partition === undefined || wasRebuilt !== false || isPartlyCounted(copy.cause)) return { copy, action: 'keep' }
     const original = await originalOf(this.#context, copy)
     return original === undefined ? { copy, action: 'keep' } : { copy, action: 'try', partition, original }
   }

@@ -1,3 +1,4 @@
+import { lateStreamAdvice } from '@gregor/admin/jobs/query-figures'
 import { count } from '@gregor/base/format'
 import type { ChildContext } from '@gregor/runtime/child'
 import type { Database } from '../../engine/database.ts'
@@ -23,6 +24,7 @@ const total = (ledgers: readonly Ledger[], field: 'replayed' | 'rebuilt' | 'disc
 
 /** `DISCARD REJECTED name`. */
 export async function discardRejected(context: ChildContext, job: StoredQuery): Promise<Done> {
+  requireRejecting(job)
   const discarded = total(await askTasks(context, job, 'discard'), 'discarded')
   const kept = `Their copies stay in ${rejectedTopicOf(job.name)}, but can no longer be replayed.`
   return { message: `Discarded ${records(discarded)} of ${job.name}.${discarded > 0 ? ` ${kept}` : ''}` }
@@ -32,6 +34,7 @@ export async function discardRejected(context: ChildContext, job: StoredQuery): 
 export async function replayRejected(context: ChildContext, database: Database, job: StoredQuery): Promise<Done> {
   const { name, config } = job
   const startMs = context.clock.monotonicMs()
+  requireRejecting(job)
   const ledgers = await askTasks(context, job, 'replay')
   if (ledgers.some(({ replay }) => replay?.isDenied))
     throw new SqlError(
@@ -53,11 +56,16 @@ export async function replayRejected(context: ChildContext, database: Database, 
     }
   }
   const rebuilt = total(ledgers, 'rebuilt')
+  const them = rebuilt === 1 ? 'it' : 'them'
   if (rebuilt > 0)
     warnings.push(
-      `${records(rebuilt)} needed no replay, because the stream's state has been rebuilt with them. Results that were due before that rebuild lack them.`
+      `${records(rebuilt)} needed no replay, because the stream's state has been rebuilt with ${them}. Results that were due before that rebuild lack ${them}.`
     )
-  if (left > 0) {
+  const late =
+    config.kind === 'stream'
+      ? ledgers.reduce((sum, { rejectedByCause }) => sum + (rejectedByCause?.['late'] ?? 0), 0)
+      : 0
+  if (left > late) {
     const last = ledgers.findLast(({ replay }) => replay?.lastFailure)?.replay?.lastFailure
     const reason =
       last === undefined ? `Their copies in ${rejectedTopicOf(name)} have expired` : `The last one is at ${last}`
@@ -70,7 +78,20 @@ export async function replayRejected(context: ChildContext, database: Database, 
       `${reason}. ${remedy} and replay again, or accept the gap with \`gregor sql replay ${name} --discard\`.`
     )
   }
+  if (late > 0)
+    warnings.push(
+      `${count(late, 'record')} came too late. ${left > late ? 'After the others are replayed,' : 'You can'} ${lateStreamAdvice(name)}.`
+    )
   return { message: `Replayed ${records(replayed)} of ${name}. Still rejected: ${left}.`, warnings }
+}
+
+/** SHOW QUERIES counts the unreadable records of a refreshed view as rejected, but no copies of them exist. */
+function requireRejecting({ name, config }: StoredQuery): void {
+  if (config.options.refreshMs === undefined) return
+  throw new SqlError(
+    'invalid',
+    `${name} is a refreshed view, so it has nothing to replay or discard: each refresh reads all of its input, with NULL for what it cannot read. The input's column _error has the reasons. Give the input columns that fit with CREATE TABLE or a schema, and run the view's statement with CREATE OR REPLACE.`
+  )
 }
 
 /** Names the columns that the query reads, and whose declaration or schema has changed since it was stored. */
@@ -94,7 +115,7 @@ async function rebuild(context: ChildContext, database: Database, name: string, 
   const { statementMsMax } = await askBroker(context, 'sql.timeLimits', null)
   while (id && !(await awaitBuild(context, name, id)))
     if (context.stopping.aborted || context.clock.monotonicMs() - startMs > WAIT_SHARE * statementMsMax)
-      throw stillRunning(name)
+      throw stillRunning(name, 'replay')
   return rejectedIn(await askBroker(context, 'sql.checkpoints', { name }))
 }
 
@@ -132,7 +153,7 @@ async function askTasks(context: ChildContext, job: StoredQuery, action: 'replay
     if (status.config.build !== build) return askAgain(context, name, action)
     requireProgress(status)
   }
-  throw stillRunning(name)
+  throw stillRunning(name, action)
 }
 
 async function askAgain(context: ChildContext, name: string, action: 'replay' | 'discard'): Promise<Ledger[]> {
@@ -151,8 +172,8 @@ const notRunning = (name: string): SqlError =>
   new SqlError('invalid', `${name} is paused. Resume it first, with \`gregor jobs resume ${name}\`.`)
 const changedMeanwhile = (name: string): SqlError =>
   new SqlError('invalid', `Another statement has changed or dropped ${name} in the meantime. Run this one again.`)
-const stillRunning = (name: string): SqlError =>
+const stillRunning = (name: string, action: 'replay' | 'discard'): SqlError =>
   new SqlError(
     'limit',
-    `${name} has not finished yet, and goes on in the background. SHOW QUERIES shows how many records are still rejected.`
+    `${action === 'replay' ? 'The replay' : 'Discarding the rejected records'} of ${name} has not finished yet, and goes on in the background. SHOW QUERIES shows how many records are still rejected.`
   )
