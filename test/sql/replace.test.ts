@@ -288,21 +288,21 @@ describe('a view repairs itself', () => {
   scenario('or says that it keeps the rows of a trimmed table, if other input has expired', async () => {
     const shops = ['a', 'b'].map((key) => ({ key, value: { city: key.toUpperCase() } }))
     await topic('shops', shops, table)
-    await topic('visits', values(...['a', 'b', 'b'].map((shop) => ({ shop, t: at(0) }))))
-    const from = (visits: string) => `FROM ${visits} v JOIN shops s ON v.shop = s._key GROUP BY ALL`
+    await topic('footfall', values(...['a', 'b', 'b'].map((shop) => ({ shop, t: at(0) }))))
+    const from = (footfall: string) => `FROM ${footfall} v JOIN shops s ON v.shop = s._key GROUP BY ALL`
     const stream = (options: string) =>
-      `CREATE OR REPLACE STREAM by_hour ${options} AS SELECT window_start, city, count(*) AS n ${from('tumble(visits, t, INTERVAL 1 HOUR)')}`
+      `CREATE OR REPLACE STREAM by_hour ${options} AS SELECT window_start, city, count(*) AS n ${from('tumble(footfall, t, INTERVAL 1 HOUR)')}`
     const warningOf = async (name: string) =>
       (await sql(cluster, 'SHOW QUERIES')).rows.find((row) => row[0] === name)!.at(-1)
     const untilKept = (name: string, partition: string | undefined) =>
       untilJob(cluster, name, ({ state, details }) => state === 'running' && details['trimmedTable'] === partition)
-    await run(`CREATE MATERIALIZED VIEW by_city AS SELECT city, count(*) AS n ${from('visits')}`)
+    await run(`CREATE MATERIALIZED VIEW by_city AS SELECT city, count(*) AS n ${from('footfall')}`)
     await run(stream(''))
     for (const name of ['by_city', 'by_hour']) await caughtUp(cluster, name)
-    await trim('visits', 2)
+    await trim('footfall', 2)
     await trim('shops', 1)
     for (const name of ['by_city', 'by_hour']) await untilKept(name, 'shops-0')
-    await write(context, 'visits', values({ shop: 'b', t: at(1) }))
+    await write(context, 'footfall', values({ shop: 'b', t: at(1) }))
     await expectRows('FROM by_city', ['A', 1], ['B', 3])
 
     await admin(cluster, 'POST /jobs/by_city/pause')

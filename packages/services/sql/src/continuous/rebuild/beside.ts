@@ -49,8 +49,8 @@ export async function buildBeside(context: QueryContext, parts: TaskParts): Prom
     report()
   }
   // An error in the report would be taken for that of the build.
-  const onServed = ({ details: { error: _, ...details } }: TaskReport): void => {
-    served = details
+  const onServed = ({ details }: TaskReport): void => {
+    served = Object.fromEntries(Object.entries(details).filter(([key]) => key !== 'error'))
     report()
   }
   const old = new OldQuery({ ...context, report: onServed }, parts)
