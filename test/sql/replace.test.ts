@@ -286,10 +286,10 @@ describe('a view repairs itself', () => {
   })
 
   scenario('or says that it keeps the rows of a trimmed table, if other input has expired', async () => {
-    const shops = ['a', 'b'].map((key) => ({ key, value: { city: key.toUpperCase() } }))
-    await topic('shops', shops, table)
+    const branches = ['a', 'b'].map((key) => ({ key, value: { city: key.toUpperCase() } }))
+    await topic('branches', branches, table)
     await topic('footfall', values(...['a', 'b', 'b'].map((shop) => ({ shop, t: at(0) }))))
-    const from = (footfall: string) => `FROM ${footfall} v JOIN shops s ON v.shop = s._key GROUP BY ALL`
+    const from = (footfall: string) => `FROM ${footfall} v JOIN branches s ON v.shop = s._key GROUP BY ALL`
     const stream = (options: string) =>
       `CREATE OR REPLACE STREAM by_hour ${options} AS SELECT window_start, city, count(*) AS n ${from('tumble(footfall, t, INTERVAL 1 HOUR)')}`
     const warningOf = async (name: string) =>
@@ -300,17 +300,17 @@ describe('a view repairs itself', () => {
     await run(stream(''))
     for (const name of ['by_city', 'by_hour']) await caughtUp(cluster, name)
     await trim('footfall', 2)
-    await trim('shops', 1)
-    for (const name of ['by_city', 'by_hour']) await untilKept(name, 'shops-0')
+    await trim('branches', 1)
+    for (const name of ['by_city', 'by_hour']) await untilKept(name, 'branches-0')
     await write(context, 'footfall', values({ shop: 'b', t: at(1) }))
     await expectRows('FROM by_city', ['A', 1], ['B', 3])
 
     await admin(cluster, 'POST /jobs/by_city/pause')
     await untilJob(cluster, 'by_city', ({ state, details }) => state === 'paused' && 'trimmedTable' in details)
-    expect(await warningOf('by_city')).toContain('still uses the rows that were deleted from the table shops-0')
+    expect(await warningOf('by_city')).toContain('still uses the rows that were deleted from the table branches-0')
     await admin(cluster, 'POST /jobs/by_city/resume')
-    await untilKept('by_city', 'shops-0')
-    expect((await sql(cluster, 'VERIFY by_city')).end.warnings.join()).toContain('deleted from the table shops-0')
+    await untilKept('by_city', 'branches-0')
+    expect((await sql(cluster, 'VERIFY by_city')).end.warnings.join()).toContain('deleted from the table branches-0')
 
     await run('VERIFY by_city REPAIR ACCEPT LOSS')
     await expectRows('FROM by_city', ['B', 2])
