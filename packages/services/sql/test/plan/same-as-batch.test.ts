@@ -63,8 +63,7 @@ afterAll(() => db.close())
 test.each(chosen)('a $kind equals a batch run of its SELECT: $select', async (query) => {
   const plan = await planQuery(db, query, tables)
   // Every other run uses the version of the step that sets failing rows aside. With a single run, every other query does.
-  const { step, select } = plan.failures ?? { ...plan, ...plan.output }
-  const versions = [plan, { ...plan, step, output: { ...plan.output, select } }]
+  const versions = [plan, { ...plan, step: (plan.failures ?? plan).step }]
   let runs = chosen.indexOf(query)
   // A version of a table's row that is older than the horizon is reported, and counts only for some records.
   const mayForget = plan.canForget && plan.inputs.every(({ role }) => role === 'stream')

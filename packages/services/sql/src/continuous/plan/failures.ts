@@ -55,6 +55,17 @@ function expressionsOf(reader: Relation | undefined): string[] {
   return reader.conditions.flatMap(({ sql, comparison }) => (comparison ? [comparison.left, comparison.right] : [sql]))
 }
 
+/** If the SELECT of the results differs between the versions, each of them defines it as a view. */
+function withOneSelect(marked: Plan): Plan {
+  const { step, output } = marked
+  if (usualSql(output.select) === output.select) return marked
+  return {
+    ...marked,
+    step: [...step, `CREATE OR REPLACE TEMP VIEW step_results AS ${output.select}`],
+    output: { ...output, select: 'FROM step_results' }
+  }
+}
+
 /** Separates the two versions of a plan whose SQL is still marked. `stage` and `relation` are its result. */
 export function withFailures(
   marked: Plan,
@@ -62,17 +73,16 @@ export function withFailures(
   { stage, relation, readable }: { stage: Stage; relation: Relation } & Pick<Failures, 'readable'>
 ): Plan {
   const { query, failureSites: sites } = builder
-  const { step, output, state } = marked
+  const { step, output, state } = withOneSelect(marked)
   const isView = query.kind === 'view'
   if (!isView && !hasOwnRows(stage, relation) && sites.length === 0) return marked
   return {
     ...marked,
     state: isView ? [...state, failedRowsTable] : state,
     step: step.map(usualSql).filter((sql) => sql !== ''),
-    output: { ...output, select: usualSql(output.select) },
+    output,
     failures: {
       step: step.map(isolatingSql),
-      select: isolatingSql(output.select),
       sites,
       definition: query.select,
       blamesRecords: !isView && !hasOwnRows(stage, relation),

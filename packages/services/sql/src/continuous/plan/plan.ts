@@ -98,9 +98,8 @@ export interface FailureSite {
 }
 
 export interface Failures {
-  /** These take the place of `Plan.step` and `PlanOutput.select`. */
+  /** These take the place of `Plan.step`. */
   readonly step: readonly string[]
-  readonly select: string
   readonly sites: readonly FailureSite[]
   /** Whether a row that cannot be written is the fault of the record that it comes from. */
   readonly blamesRecords: boolean

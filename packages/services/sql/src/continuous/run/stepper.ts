@@ -24,7 +24,7 @@ export interface StepOutcome extends Admission {
 
 export interface StepperOptions extends OutputLimits {
   readonly plan: Plan
-  /** The SELECT for `PackedRows` that reads the results of a step. It has the plan's own SELECT as a subquery. */
+  /** The SELECT for `PackedRows` that reads the results of a step. */
   readonly select: string
 }
 
@@ -77,23 +77,18 @@ export class Stepper {
     previousMs: number,
     watermarkAfter: Step['watermarkAfter']
   ): Promise<StepOutcome> {
-    const { plan, select } = this.#options
+    const { plan } = this.#options
     const { failures } = plan
     const step = { portions, previousMs, watermarkAfter }
     if (!this.#isLoaded) await this.#missing?.load()
     this.#isLoaded = true
-    if (failures === undefined || failures.sites.length === 0)
-      return this.#noted(await this.#attempt(step, plan.step, select))
+    if (failures === undefined || failures.sites.length === 0) return this.#noted(await this.#attempt(step, plan.step))
     // Only the version that sets rows aside notices when a missing row leaves the result.
     if (!this.#missing?.count) {
-      const usual = await this.#attempt(step, plan.step, select).catch(unlessExpression)
+      const usual = await this.#attempt(step, plan.step).catch(unlessExpression)
       if (usual !== undefined) return this.#noted(usual)
     }
-    const outcome = await this.#attempt(
-      step,
-      failures.step,
-      select.replace(plan.output.select, () => failures.select)
-    )
+    const outcome = await this.#attempt(step, failures.step)
     await this.#missing?.noteSetAside()
     const setAside = this.#missing ? [] : await rowsSetAside(this.#database, failures)
     return this.#noted({ ...outcome, failedRows: [...setAside, ...outcome.failedRows] })
@@ -106,8 +101,7 @@ export class Stepper {
 
   async #attempt(
     { portions, previousMs, watermarkAfter }: Step,
-    statements: readonly string[],
-    select: string
+    statements: readonly string[]
   ): Promise<Required<StepOutcome>> {
     const blamesRecords = this.#options.plan.failures?.blamesRecords ?? true
     const admission: Admission = { rejections: [], times: new Map() }
@@ -119,7 +113,7 @@ export class Stepper {
       const times = watermarkMs === previousMs ? [] : [setTimes(previousMs, watermarkMs)]
       if (times.length + statements.length > 0) await this.#database.run([...times, ...statements].join(';\n'))
       for (const input of this.#inputs) await input.reportIncomplete(portions, admission)
-      const all = await PackedRows.read(this.#database, select)
+      const all = await PackedRows.read(this.#database, this.#options.select)
       const { rows, failed: failedRows } = splitUnwritable(all, this.#options, { deletes: this.#missing !== undefined })
       if (blamesRecords && failedRows[0]) throw new StepError(failedRows[0].cause, failedRows[0].message)
       await this.#database.run([...this.#inputs.map(({ reset }) => reset), 'COMMIT'].join(';\n'))
