@@ -56,14 +56,14 @@ test('pushdown=false reads the whole topic', async () => {
   expect((await sql(cluster, 'FROM t WHERE _offset = 1', { query: 'pushdown=false' })).end.recordsRead).toBe(RECORDS)
 })
 
-test('the scan of a LogAppendTime topic stops at the upper time bound', async () => {
+test('an upper time bound does not end the scan of a LogAppendTime topic, whose clock can go back', async () => {
   await fillTopic(cluster, 'appended', jsonValues(1, 2), { configs: { 'message.timestamp.type': 'LogAppendTime' } })
   await pause(5)
   await produce(cluster, 'appended', jsonValues(3, 4, 5))
   const [[first]] = (await sql(cluster, 'SELECT min(_timestamp) FROM appended')).rows as [[string]]
   expect(await sql(cluster, `FROM appended WHERE _timestamp <= '${first}'`)).toMatchObject({
     rows: [[1], [2]],
-    end: { recordsRead: 2 }
+    end: { recordsRead: 5 }
   })
 })
 

@@ -82,8 +82,7 @@ function factsOf(node: HttpNode, name: string): TopicFacts | undefined {
   const values = topicConfigOf(node, name)
   return {
     partitions: topic.partitions.length,
-    isCompacted: values['cleanup.policy'].includes('compact'),
-    hasLogAppendTime: values['message.timestamp.type'] === 'LogAppendTime'
+    isCompacted: values['cleanup.policy'].includes('compact')
   }
 }
 

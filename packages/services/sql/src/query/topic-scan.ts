@@ -7,7 +7,6 @@ import {
   requireOffsets,
   retry
 } from '@gregor/client'
-import { hasLogAppendTime } from '@gregor/protocol'
 import type { ChildContext } from '@gregor/runtime/child'
 import type { Chunk, VectorData } from '../engine/chunk.ts'
 import { hullOf, type ScanBounds } from '../syntax/scan-bounds.ts'
@@ -50,7 +49,7 @@ export async function narrowRanges({ context, snapshot, bounds }: ScanOptions): 
   if (fromMs === Infinity) return []
   if (fromMs <= 0) return ranges
   // ListOffsets returns the first record at or after `fromMs`, so all records before it are older, even if timestamps
-  // are out of order.
+  // are out of order. An upper bound says nothing about later records, because even a broker's clock can go back.
   const found = await retry(context, async () =>
     requireOffsets(ranges, await listOffsets(context.cluster, ranges, fromMs))
   )
@@ -66,7 +65,7 @@ export async function* scanTopic(
   ranges: readonly PartitionRange[],
   columns: readonly string[]
 ): AsyncGenerator<Chunk, void> {
-  const { context, limits, report, snapshot, bounds, findings } = options
+  const { context, limits, report, snapshot, findings } = options
   const { table } = snapshot
   const ends = new Map(ranges.map(({ partition, end }) => [partition, end]))
   const counters = new Map(
@@ -81,9 +80,6 @@ export async function* scanTopic(
       report.warn(`Records of topic ${table.topic} that have no key were left out. history(…) includes them.`)
     return chunk
   }
-  // The scan can stop early only with LogAppendTime. Producers can choose any timestamp, so later records could still
-  // be in range.
-  const untilMs = snapshot.facts.hasLogAppendTime ? hullOf(bounds.timestamps).max / 1000 : Infinity
   for (const together of options.isInOrder ? ranges.map((range) => [range]) : [ranges]) {
     const consumer = new Consumer(context, {
       readCommitted: true,
@@ -95,9 +91,7 @@ export async function* scanTopic(
     for await (const { place, records } of consumer.readToEnd(
       together.map((range) => ({ ...range, offset: range.start }))
     )) {
-      const tooNew = records.batches.find((batch) => hasLogAppendTime(batch.attributes) && batch.maxTimestamp > untilMs)
-      const endOffset = Math.min(ends.get(place.partition)!, tooNew?.baseOffset ?? Infinity)
-      if (tooNew !== undefined) consumer.unassign([place])
+      const endOffset = ends.get(place.partition)!
       for (const batch of records.batches) if (batch.baseOffset < endOffset) report.bytesRead += batch.sizeBytes
       if (report.bytesRead > limits.readBytes) throw limitErrors.read(limits)
       const { skipped } = together.find(({ partition }) => partition === place.partition)!

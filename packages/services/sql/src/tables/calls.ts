@@ -8,7 +8,6 @@ import { SqlError, type SqlErrorKind } from '../sql-error.ts'
 export interface TopicFacts {
   readonly partitions: number
   readonly isCompacted: boolean
-  readonly hasLogAppendTime: boolean
 }
 
 interface TopicSchemas {
