@@ -235,6 +235,7 @@ describe('latestOf', () => {
         'NAN'
       ],
       ratio: [numeric(), '0.125', 0.125, ''],
+      total: [numeric(), '19.90', 19.9, '12345678901234567.89'],
       bytes: [
         { type: 'bytes', name: 'org.apache.kafka.connect.data.Decimal', parameters: { scale: '2' } },
         '+y4=',

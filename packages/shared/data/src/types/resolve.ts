@@ -12,8 +12,8 @@ export interface ResolveOptions {
   onMismatch(mismatch: { readonly path: readonly string[]; readonly reader: Schema; readonly json: string }): void
   /** Whether a time of this type loses the digits that are finer than the reader's unit, instead of being a mismatch. */
   readonly truncatesTimes?: (writer: Schema) => boolean
-  /** Whether a number becomes the nearest float, instead of being a mismatch. */
-  readonly roundsFloats?: boolean
+  /** Whether a number of this type becomes the nearest float, instead of being a mismatch. */
+  readonly roundsFloats?: (writer: Schema) => boolean
   /** Prints a value for a reader that takes any JSON. */
   readonly jsonOf?: typeof jsonOf
 }
@@ -81,7 +81,7 @@ class Resolution {
       return (value) => (value as Value[]).map(item)
     }
     if (reader.type === 'float32' || reader.type === 'float64')
-      return floatConverter(writer, reader.type, this.#options.roundsFloats)
+      return floatConverter(writer, reader.type, this.#options.roundsFloats?.(writer))
     if (reader.type !== 'map') return scalarConverter(writer, reader, logical)
     if (writer.type !== 'map') return never
     const key = reader.keys.type === 'string' ? keyText(writer.keys) : this.resolve(writer.keys, reader.keys, path)

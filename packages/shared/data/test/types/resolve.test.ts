@@ -103,7 +103,7 @@ test('a decimal keeps its amount, unless its digits do not fit', () => {
 })
 
 test('with `roundsFloats`, a float takes the nearest value unless that is infinite', () => {
-  const options = { roundsFloats: true, onMismatch() {} }
+  const options = { roundsFloats: () => true, onMismatch() {} }
   const texts = ['0.33333333333333333333', 'NaN', '1e400', 'NAN']
   expect(texts.map(resolver(textDecimalSchema(undefined, true), of('float64'), options))).toEqual([
     1 / 3,

@@ -2,6 +2,7 @@ import {
   EnvelopeReader,
   fieldOf,
   limitedJsonOf,
+  logicalOf,
   perSchema,
   RecordError,
   resolver,
@@ -71,13 +72,14 @@ export class RowResolver {
   }
 
   #compile(writer: Schema): (value: Value) => Value {
-    const { fields, schemas } = this.#table
+    const { fields, schemas, isDeclared } = this.#table
     const dropsNanos = fields?.some(({ guess }) => guess === 'drops-nanos') === true
     return resolver(writer, readerOf(forMessage(this.#table, writer.name)), {
       // The schema does not tell whether these times have nanoseconds. Any other time that would lose digits is a bad record.
       truncatesTimes: ({ type, name }) =>
         dropsNanos || type === 'struct' || (type === 'string' && (schemas === 'connect' || name === undefined)),
-      roundsFloats: true,
+      // A decimal without a scale is a DOUBLE only for lack of a better type, so it must keep its digits.
+      roundsFloats: (written) => isDeclared === true || logicalOf(written)?.kind !== 'decimal',
       jsonOf: limitedJsonOf,
       onMismatch: ({ path, reader, json }) => this.#report(path, json, reader)
     })
