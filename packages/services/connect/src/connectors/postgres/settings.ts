@@ -1,4 +1,5 @@
 import { addressText } from '@gregor/base'
+import { DEFAULT_PLACEHOLDER } from '@gregor/data/debezium'
 import type { Config, Problem } from '../../kit/index.ts'
 import { filterLevels } from './keys.ts'
 
@@ -72,10 +73,14 @@ const forms: readonly (readonly [key: string, form: RegExp, message: string])[] 
 ]
 
 export function checkSettings(config: Config): Problem[] {
-  const problems = forms.flatMap(([key, form, message]) => {
+  const problems: Problem[] = forms.flatMap(([key, form, message]) => {
     const value = config.optional(key)
     return value === undefined || form.test(value) ? [] : [{ key, message }]
   })
+  if (config.string('unavailable.value.placeholder') !== DEFAULT_PLACEHOLDER) {
+    const message = "Gregor's SQL recognizes only the default placeholder, and would read this one as a column's value."
+    problems.push({ key: 'unavailable.value.placeholder', message, isWarning: true })
+  }
   for (const level of Object.keys(filterLevels)) {
     const [include, exclude] = [`${level}.include.list`, `${level}.exclude.list`]
     if (config.optional(include) && config.optional(exclude))

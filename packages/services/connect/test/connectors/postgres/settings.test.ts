@@ -29,8 +29,11 @@ test.each([
   expect(check({ [key]: value })).toEqual([{ key, message: expect.any(String) }])
 })
 
-test('a Debezium tuning key causes only a warning', () => {
-  expect(check({ 'max.batch.size': '100' })).toMatchObject([{ key: 'max.batch.size', isWarning: true }])
+test.each([
+  ['max.batch.size', '100'],
+  ['unavailable.value.placeholder', 'unchanged']
+])('%s=%s causes only a warning', (key, value) => {
+  expect(check({ [key]: value })).toMatchObject([{ key, isWarning: true }])
 })
 
 test.each([
