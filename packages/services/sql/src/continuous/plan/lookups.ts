@@ -5,9 +5,13 @@
  */
 import type { Column } from '../../engine/database.ts'
 import { quoteName } from '../../engine/quote.ts'
+import { isId } from '../../syntax/analysis/ids.ts'
 import type { StateTable } from './plan.ts'
 
 type Table = Pick<StateTable, 'name' | 'columns' | 'key' | 'lookups'>
+
+/** Plans are compared with their ids renumbered, and a quoted name counts as the user's. */
+const sqlName = (name: string): string => (isId(name) ? name : quoteName(name))
 
 const hashColumn = (index: number): string => `__hash${index}`
 
@@ -17,10 +21,10 @@ export const hashColumnsOf = ({ lookups = [] }: Table): Column[] =>
 /** Equal values have the same hash only if they have the same type. */
 function hashOf({ columns }: Table, lookup: readonly string[], relation: string): string {
   const typeOf = (wanted: string): string => columns.find(({ name }) => name === wanted)!.type
-  return `hash(${lookup.map((name) => `CAST(${relation}.${quoteName(name)} AS ${typeOf(name)})`).join(', ')})`
+  return `hash(${lookup.map((name) => `CAST(${relation}.${sqlName(name)} AS ${typeOf(name)})`).join(', ')})`
 }
 
-const namesOf = ({ columns }: Table): string[] => columns.map(({ name }) => quoteName(name))
+const namesOf = ({ columns }: Table): string[] => columns.map(({ name }) => sqlName(name))
 
 /** The rows in memory, without the hidden columns. */
 export const rowsInMemory = (table: Table): string => `(SELECT ${namesOf(table).join(', ')} FROM ${table.name})`
@@ -38,7 +42,7 @@ export const inserting = (table: Table, rows: string): string =>
 
 /** Returns the condition that a row of the table, as `stored`, has the same values in `columns` as one of `other`. */
 export function isFound(table: Table, stored: string, other: string, columns = table.key): string {
-  const same = columns.map(quoteName).map((name) => `${stored}.${name} IS NOT DISTINCT FROM ${other}.${name}`)
+  const same = columns.map(sqlName).map((name) => `${stored}.${name} IS NOT DISTINCT FROM ${other}.${name}`)
   const index = table.lookups?.findIndex((lookup) => lookup.every((name) => columns.includes(name))) ?? -1
   if (index < 0) return same.join(' AND ') || 'true'
   const lookup = table.lookups![index]!
