@@ -60,13 +60,14 @@ async function run(partitions: readonly (readonly Batch[])[], failureOf = failOn
     startOf: () => 0,
     hasState: () => false,
     stepper: {
-      async run(portions, watermarkMs) {
+      async run(portions, _previousMs, watermarkAfter) {
         result.steps++
         const values = valuesIn(portions)
         const failure = failureOf(values)
         if (failure) throw failure
         result.accepted.push(...values)
-        return { rows: PackedRows.none, rejections: [], times: new Map(), watermarkMs }
+        watermarkAfter(new Map())
+        return { rows: PackedRows.none, rejections: [] }
       }
     }
   })
