@@ -67,7 +67,9 @@ export async function* countedCopies(
   const place = { topic, partition: 0 }
   const end = knownEnd ?? (await endOf(context, topic))
   const skipped = new Set(replaced)
-  const isCounted = (copy: Copy): boolean => isOwn(copy) && !skipped.has(originText(copy.origin))
+  // The last fetch can reach beyond the end.
+  const isCounted = (copy: Copy): boolean =>
+    copy.record.offset < end && isOwn(copy) && !skipped.has(originText(copy.origin))
   async function* pages(start: number): AsyncGenerator<Copy[]> {
     for await (const { records } of replay(context, place, { from: start, end }))
       yield [...records].flatMap((record) => parseCopy(record) ?? []).filter(isCounted)
