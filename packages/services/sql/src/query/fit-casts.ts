@@ -4,7 +4,7 @@ import type { NumberCasts, Site } from '../syntax/number-casts.ts'
 import { commonTypeOf, unsafeCastsOf } from '../tables/inferred/type-effects.ts'
 
 /** Binds the query with some casts, and counts the calls that would round, pad or overflow a DECIMAL. */
-export type Trial = (casts: NumberCasts) => Promise<{ calls: Result<BoundCall[], string>; drawbacks: number }>
+type Trial = (casts: NumberCasts) => Promise<{ calls: Result<BoundCall[], string>; drawbacks: number }>
 
 export interface Trials {
   readonly exact: Trial
