@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { planQuery } from '../../src/continuous/plan/plan-query.ts'
 import type { QueryText } from '../../src/continuous/plan/plan.ts'
+import { clearState } from '../../src/continuous/run/state-cache.ts'
 import { emptyTable } from '../../src/continuous/run/tables.ts'
 import { conversionsOf, convertedRows } from '../../src/continuous/widen/state-conversion.ts'
 import { DuckDatabase } from '../../src/io/duckdb.ts'
@@ -27,7 +28,11 @@ test.each<[QueryText['kind'], string]>([
 ])('the state of the %s %s has a place in the plan for wider columns', async (kind, select) => {
   const before = await planQuery(db, { kind, select }, tablesWith(narrow))
   const after = await planQuery(db, { kind, select }, tablesWith(wide))
-  expect(conversionsOf(before, after)?.map(({ from }) => from)).toEqual(before.state)
+  const conversions = conversionsOf(before, after)!
+  expect(conversions.map(({ from }) => from)).toEqual(before.state)
+  await clearState(db, before.state)
+  for (const conversion of conversions)
+    expect(await db.columnsOf((await convertedRows(db, conversion))!)).toHaveLength(conversion.to.columns.length)
 })
 
 test.each([

@@ -4,6 +4,7 @@ import { quoteName, quoteText } from '../../engine/quote.ts'
 import { parseType, type SqlType, typeText } from '../../engine/types.ts'
 import { gainsDefault } from '../../tables/gained-fields.ts'
 import { isAging } from '../plan/aging.ts'
+import { rowsInMemory } from '../plan/lookups.ts'
 import type { Plan, StateTable } from '../plan/plan.ts'
 import { rowsOnDisk } from '../run/disk-tables.ts'
 import { decodedRows, keyText, valueText } from '../run/state-format.ts'
@@ -47,7 +48,7 @@ export async function convertedRows(
   database: Database,
   { from, to, sources }: TableConversion
 ): Promise<string | undefined> {
-  const rows = isAging(from) ? `(FROM ${from.name} UNION ALL ${rowsOnDisk(from, 'true')})` : from.name
+  const rows = isAging(from) ? `(FROM ${rowsInMemory(from)} UNION ALL ${rowsOnDisk(from, 'true')})` : from.name
   const checks = to.columns.flatMap(({ type }, index) => {
     const source = sources[index]
     return source ? survives(quoteName(source.name), parseType(source.type), parseType(type), 0) : []
