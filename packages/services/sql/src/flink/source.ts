@@ -62,8 +62,9 @@ export class Source {
     if (schemas === 'registry' && !table.isDeclared)
       throw untranslatable(`the values of ${topic}, which use the schema registry,`)
     if (table.keyType === 'UUID') throw untranslatable(`the UUID keys of ${topic}`)
-    if (fields.length > 0)
-      throw untranslatable(`the renamed, defaulted or encoded field ${fields[0]!.names[0]} of ${topic}`)
+    // A guess only says when an inferred column must widen.
+    const mapped = fields.find(({ path, names, guess }) => guess === undefined || names[0] !== path.at(-1))
+    if (mapped) throw untranslatable(`the renamed, defaulted or encoded field ${mapped.names[0]} of ${topic}`)
     this.name = name
     this.table = table
     this.role = role
