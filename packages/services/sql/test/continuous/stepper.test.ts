@@ -30,10 +30,14 @@ async function start(select: string, topics = tables) {
   const written: (Buffer | null)[] = []
   const append = (_topic: string, _partition: number, { key }: NewRecord) => written.push(key && Buffer.from(key))
   const writer = new OutputWriter(context, { append } as unknown as Producer, 'out', config)
-  const feed = async (keys: readonly (Buffer | null)[], row: object = { k: 1, t: '1970-01-01T00:00:00Z' }) => {
+  const feed = async (
+    keys: readonly (Buffer | null)[],
+    row: object = { k: 1, t: '1970-01-01T00:00:00Z' },
+    topic = 'a'
+  ) => {
     const value = Buffer.from(JSON.stringify(row))
     const bytes = buildRecordBatch({ records: keys.map((key) => ({ key, value, headers: [], timestamp: 0 })) })
-    const input = plan.inputs.find(({ table }) => table.topic === 'a')!
+    const input = plan.inputs.find(({ table }) => table.topic === topic)!
     const partition = new InputPartition(input, { partition: 0, topicId: '', offset: 0 })
     const fetch = { records: { bytes, batches: [...batchesOf(bytes)] }, nextOffset: keys.length, highWatermark: 0 }
     partition.accept({ ...fetch, startedAtMs: 0, isCutShort: false })
@@ -53,6 +57,15 @@ async function start(select: string, topics = tables) {
   }
   return { written, feed, closeWindows, restart }
 }
+
+test('a lookup sees each change to its table, however many steps without one came before', async () => {
+  const { written, feed } = await start('SELECT a.k FROM a JOIN c ON a.g = c._key WHERE c.v > 0')
+  for (const v of [1, 0, 2]) {
+    await feed([Buffer.from('x')], { v }, 'c')
+    for (const step of [1, 2, 3]) await feed([Buffer.from(`${v}.${step}`)], { g: 'x' })
+  }
+  expect(written.map(String)).toEqual(['1.1', '1.2', '1.3', '2.1', '2.2', '2.3'])
+})
 
 describe('the record key of a stream', () => {
   const texts = [String.raw`\xFF`, String.raw`\xDEADBEEF`, String.raw`é\x5C\\`, ''].map((text) => Buffer.from(text))

@@ -10,6 +10,8 @@ export class PlanBuilder {
   readonly inputs = new Inputs()
   readonly state: StateTable[] = []
   readonly step: string[] = []
+  /** See `Plan.upkeep`. */
+  readonly upkeep = new Map<string, string>()
   /** What the stages do, in order. */
   readonly shapes = new Set<string>()
   /** The `row_number()` columns that a filter uses to keep only the top rows. */

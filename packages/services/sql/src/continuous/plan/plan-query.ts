@@ -83,6 +83,7 @@ async function planOf(db: Database, query: QueryText, tables: ReadonlyMap<string
       columns: table.columns.map((column) => ({ ...column, label: analyzer.labels.get(column.name) }))
     })),
     step: plan.step,
+    upkeep: plan.upkeep,
     output: { ...output, columns: trimmedFor(tables, output.columns) },
     canForget
   }

@@ -121,6 +121,11 @@ export interface Plan {
   readonly state: readonly StateTable[]
   /** The statements of one step, which create their own temporary tables. They also run without new records if the watermark has advanced. */
   readonly step: readonly string[]
+  /**
+   * The statements that only keep the last values of one input, each with the input's `stepTable`. After a step without
+   * records of that input, they would do the same again.
+   */
+  readonly upkeep: ReadonlyMap<string, string>
   readonly output: PlanOutput
   /** Set if the query has rows for which no single record is to blame. */
   readonly failures?: Failures

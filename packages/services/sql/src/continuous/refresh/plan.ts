@@ -55,6 +55,7 @@ export async function planRefresh(
       inputs: [...new Map(inputs).values()],
       state: [],
       step: [],
+      upkeep: new Map(),
       output: { columns, key: names, isNumbered, addsRank: false, select: await sqlOf(db, bound.original) },
       canForget: false
     }

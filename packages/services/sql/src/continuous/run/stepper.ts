@@ -44,6 +44,8 @@ export class Stepper {
   readonly #inputs: readonly StepInput[]
   readonly #missing: MissingRows | undefined
   #isLoaded = false
+  /** The step tables that were empty in the last step that succeeded. */
+  #idle: readonly string[] = []
 
   constructor(context: Pick<ChildContext, 'call' | 'clock'>, database: AppendableDatabase, options: StepperOptions) {
     this.#context = context
@@ -101,9 +103,15 @@ export class Stepper {
 
   async #attempt(
     { portions, previousMs, watermarkAfter }: Step,
-    statements: readonly string[]
+    step: readonly string[]
   ): Promise<Required<StepOutcome>> {
-    const blamesRecords = this.#options.plan.failures?.blamesRecords ?? true
+    const { inputs, upkeep, failures } = this.#options.plan
+    const blamesRecords = failures?.blamesRecords ?? true
+    const busy = new Set(portions.filter(({ slices }) => slices.length > 0).map(({ partition }) => partition.input))
+    const idle = inputs.filter((input) => !busy.has(input)).map(({ stepTable }) => stepTable)
+    // Most steps of a lookup change no row of the table, but planning its statements would take a fifth of their time.
+    const settled = new Set<string | undefined>(idle.filter((table) => this.#idle.includes(table)))
+    const statements = step.filter((sql) => !settled.has(upkeep.get(sql)))
     const admission: Admission = { rejections: [], times: new Map() }
     await this.#database.run(`BEGIN; ${setTimes(previousMs, previousMs)}`)
     try {
@@ -117,6 +125,7 @@ export class Stepper {
       const { rows, failed: failedRows } = splitUnwritable(all, this.#options, { deletes: this.#missing !== undefined })
       if (blamesRecords && failedRows[0]) throw new StepError(failedRows[0].cause, failedRows[0].message)
       await this.#database.run([...this.#inputs.map(({ reset }) => reset), 'COMMIT'].join(';\n'))
+      this.#idle = idle
       return { ...admission, rows, failedRows, watermarkMs }
     } catch (error) {
       const failure = classified(error)

@@ -36,6 +36,7 @@ export function lastValuesOf(plan: PlanBuilder, scan: Scan): Stage {
     isTable: true,
     keys: [[key]],
     emit: (needed) => {
+      const firstStatement = plan.step.length
       const stored = union(needed, [timestamp, key, partition])
       const deletedAt = plan.types.add('TIMESTAMP')
       const events = scan.table.envelope && eventColumns(plan, scan, input, stored)
@@ -83,6 +84,7 @@ export function lastValuesOf(plan: PlanBuilder, scan: Scan): Stage {
       state.delete(
         `${deletedAt} < now()::TIMESTAMP - INTERVAL 1 DAY AND ${key} IS NOT NULL AND (${hidesValue}) IS NOT TRUE`
       )
+      for (const sql of plan.step.slice(firstStatement)) plan.upkeep.set(sql, input.stepTable)
       // A condition on one column would become a part of the scan, and a join could then not use an index.
       return mapFlow(flow, (from) => `FROM ${from} WHERE if(${deletedAt} IS NULL, true, ${key} <> ${key})`)
     }
