@@ -2,9 +2,10 @@ import { describe, expect, test } from '@jest/globals'
 import { ProducerEpoch, ProducerId } from '@gregor/base'
 import { baseOffsetOf, buildEndTransactionBatch, setBaseOffset, setLeaderEpoch } from '@gregor/protocol'
 import { ManualTime } from '../../../../test/support/manual-time.ts'
+import { seededRandom } from '../../../../test/support/seeded-random.ts'
 import { until } from '../../../../test/support/until.ts'
 import { decodeProducerSnapshot, type LogConfig, memoryFileSystem, OffsetOutOfRangeError } from '../src/index.ts'
-import { append, at, batchOf, epoch, flushed, openLogs, orders, readAll, smallLog } from './support/logs.ts'
+import { append, at, batchOf, epoch, flushed, openLogs, orders, readAll, smallLog, valuesOf } from './support/logs.ts'
 
 const tiered: LogConfig = { ...smallLog, 'segment.bytes': 200, 'remote.storage.enable': true }
 const producer = { producerId: ProducerId(7), producerEpoch: ProducerEpoch(0) }
@@ -59,6 +60,22 @@ describe('local retention', () => {
     log.tier.setTierEndOffset(at(6))
     await log.applyRetention()
     expect([log.logStartOffset, log.localStartOffset, log.sizeBytes]).toEqual([0, 6, 0])
+  })
+
+  test('a power cut while several segments are removed leaves no gap between the others', async () => {
+    for (let seed = 1; seed <= 20; seed++) {
+      const { disk, log } = await sixSegments({ 'local.retention.bytes': 1 })
+      log.tier.setTierEndOffset(at(4))
+      const afterCut = await new Promise<typeof disk>((resolve) => {
+        disk.intercept(({ kind, path }) => {
+          if (kind === 'rename' && path.includes('3.timeindex')) resolve(disk.crash({ random: seededRandom(seed) }))
+        })
+        void log.applyRetention()
+      })
+      const reopened = await (await openLogs(afterCut)).open(orders, tiered)
+      const { localStartOffset } = reopened
+      expect(await valuesOf(reopened, localStartOffset)).toHaveLength(6 - localStartOffset)
+    }
   })
 
   test('a transaction whose records are only in tiered storage stays open after a crash, even if the log has a gap', async () => {

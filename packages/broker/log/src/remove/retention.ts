@@ -267,7 +267,8 @@ async function setAside(state: LogState, services: LogServices, segments: readon
       await services.fileSystem.rename(path, path + DELETED_SUFFIX)
       renamed.push(path + DELETED_SUFFIX)
     }
+    // A tiered log starts before its files. If a power cut undid only an earlier rename, that log would have a gap.
+    if (isTiered(state.config) || segment === segments.at(-1)) await services.fileSystem.syncDirectory(state.directory)
   }
-  await services.fileSystem.syncDirectory(state.directory)
   return renamed
 }
