@@ -66,8 +66,8 @@ async function run(partitions: readonly (readonly Batch[])[], failureOf = failOn
         const failure = failureOf(values)
         if (failure) throw failure
         result.accepted.push(...values)
-        const times = new Map()
-        return { rows: PackedRows.none, rejections: [], times, watermarkMs: watermarkAfter(times) }
+        watermarkAfter(new Map())
+        return { rows: PackedRows.none, rejections: [] }
       }
     }
   })

@@ -1,8 +1,8 @@
-import { type ClientContext, FetchedRecords, partitionText } from '@gregor/client'
+import { type ClientContext, partitionText } from '@gregor/client'
 import type { Plan } from '../plan/plan.ts'
 import { lackedCopies, mayRead } from '../replay/copies.ts'
 import { isPartlyCounted, isRebuilt, type Ledger, leftOutOf } from '../replay/ledger.ts'
-import type { Portion } from '../run/input-partition.ts'
+import { type Portion, recordsOf } from '../run/input-partition.ts'
 import type { Copy } from '../run/rejected.ts'
 
 /**
@@ -27,14 +27,12 @@ export class LeftOutRecords {
     this.#timestamps.set(place, timestamps.set(origin.offset, timestamp))
   }
 
-  offsetsIn({ partition, slices }: Portion): number[] {
-    const timestamps = this.#timestamps.get(partitionText(partition.place))
+  offsetsIn(portion: Portion): number[] {
+    const timestamps = this.#timestamps.get(partitionText(portion.partition.place))
     if (timestamps === undefined) return []
     const offsets: number[] = []
-    for (const { records, endOffset } of slices)
-      for (const { offset, timestamp } of new FetchedRecords(records.bytes, records.batches, records.fromOffset))
-        if (offset < endOffset && timestamps.has(offset) && (timestamps.get(offset) ?? timestamp) === timestamp)
-          offsets.push(offset)
+    for (const { offset, timestamp } of recordsOf(portion))
+      if (timestamps.has(offset) && (timestamps.get(offset) ?? timestamp) === timestamp) offsets.push(offset)
     return offsets
   }
 }

@@ -1,8 +1,7 @@
-import { FetchedRecords, partitionText } from '@gregor/client'
-import type { KafkaRecord } from '@gregor/protocol'
+import { partitionText } from '@gregor/client'
 import { mayHavePlaceholder } from '../../tables/decode/change-reader.ts'
 import type { Plan } from '../plan/plan.ts'
-import type { Portion } from '../run/input-partition.ts'
+import { recordsOf } from '../run/input-partition.ts'
 import type { Copy } from '../run/rejected.ts'
 import type { Progress } from '../run/running-query.ts'
 
@@ -76,10 +75,4 @@ export class ReplacedRows {
       return replaced.flat()
     })
   }
-}
-
-function* recordsOf({ slices }: Portion): Generator<KafkaRecord> {
-  for (const { records, endOffset } of slices)
-    for (const record of new FetchedRecords(records.bytes, records.batches, records.fromOffset))
-      if (record.offset < endOffset) yield record
 }

@@ -1,6 +1,6 @@
 import { detachedCopy } from '@gregor/base'
-import type { Fetched, FetchedRecords, TopicPartition } from '@gregor/client'
-import type { BatchHeader } from '@gregor/protocol'
+import { type Fetched, FetchedRecords, type TopicPartition } from '@gregor/client'
+import type { BatchHeader, KafkaRecord } from '@gregor/protocol'
 import type { PlanInput } from '../plan/plan.ts'
 import { type EpochMark, markAt, type ReadTrail, recordsEndingIn } from './read-trail.ts'
 
@@ -21,6 +21,12 @@ export interface Portion {
   /** The record count. This is only an upper bound, because compaction leaves gaps inside batches. */
   readonly count: number
   readonly endOffset: number
+}
+
+export function* recordsOf({ slices }: Portion): Generator<KafkaRecord> {
+  for (const { records, endOffset } of slices)
+    for (const record of new FetchedRecords(records.bytes, records.batches, records.fromOffset))
+      if (record.offset < endOffset) yield record
 }
 
 interface Fetch {

@@ -1,7 +1,8 @@
 import { groupBy } from '@gregor/base'
-import { FetchedRecords, recordSize, type TopicPartition } from '@gregor/client'
+import { recordSize, type TopicPartition } from '@gregor/client'
 import type { KafkaRecord, NewRecord } from '@gregor/protocol'
 import type { FailedRow } from './failed-rows.ts'
+import { recordsOf } from './input-partition.ts'
 import type { Rejection } from './step-input.ts'
 import { shortMembersOf } from './unwritable-rows.ts'
 
@@ -19,11 +20,9 @@ export function rejectedRecords(
   const records: NewRecord[] = []
   for (const [portion, own] of groupBy(rejections, (rejection) => rejection.portion)) {
     const byOffset = new Map(own.map((rejection) => [rejection.offset, rejection]))
-    for (const { records: fetched, endOffset } of portion.slices) {
-      for (const record of new FetchedRecords(fetched.bytes, fetched.batches, fetched.fromOffset)) {
-        const rejection = record.offset < endOffset ? byOffset.get(record.offset) : undefined
-        if (rejection !== undefined) records.push({ ...copyOf(record, rejection, bytesMax), timestamp })
-      }
+    for (const record of recordsOf(portion)) {
+      const rejection = byOffset.get(record.offset)
+      if (rejection !== undefined) records.push({ ...copyOf(record, rejection, bytesMax), timestamp })
     }
   }
   return records

@@ -15,11 +15,10 @@ import { emptyChangedKeys, emptyState, timestampOf } from './tables.ts'
 import { type OutputLimits, splitUnwritable } from './unwritable-rows.ts'
 import type { StepTimes } from './watermark.ts'
 
-export interface StepOutcome extends Admission {
+export interface StepOutcome extends Pick<Admission, 'rejections'> {
   readonly rows: PackedRows
   /** Only for a stream. A view has `missingRows`. */
   readonly failedRows?: readonly FailedRow[]
-  readonly watermarkMs: number
 }
 
 export interface StepperOptions extends OutputLimits {
@@ -126,7 +125,7 @@ export class Stepper {
       if (blamesRecords && failedRows[0]) throw new StepError(failedRows[0].cause, failedRows[0].message)
       await this.#database.run([...this.#inputs.map(({ reset }) => reset), 'COMMIT'].join(';\n'))
       this.#idle = idle
-      return { ...admission, rows, failedRows, watermarkMs }
+      return { rejections: admission.rejections, rows, failedRows }
     } catch (error) {
       const failure = classified(error)
       if (failure instanceof StepError || failure instanceof RebuildNeeded) await this.#database.run('ROLLBACK')
