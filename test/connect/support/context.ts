@@ -7,7 +7,8 @@ import {
   Config,
   type Plugin,
   type RejectedRecord,
-  type SinkContext
+  type SinkContext,
+  type TableState
 } from '../../../packages/services/connect/src/kit/index.ts'
 import { openGuard } from '../../../packages/services/connect/src/safety/io/guard.ts'
 
@@ -22,6 +23,7 @@ export interface ContextOptions extends Partial<Pick<SinkContext, 'name' | 'id' 
 
 export interface TestContext extends SinkContext {
   readonly details: Record<string, string | number | null>
+  readonly tables: Map<string, TableState>
   readonly rejected: { readonly record: RejectedRecord; readonly error: Error }[]
   /** Aborts `stopping`. */
   stop(): void
@@ -47,6 +49,7 @@ export function testContext(
 ): TestContext {
   const stop = new AbortController()
   const details: TestContext['details'] = {}
+  const tables: TestContext['tables'] = new Map()
   const rejected: TestContext['rejected'] = []
   let directory: string | undefined
   return {
@@ -71,6 +74,8 @@ export function testContext(
     },
     details,
     report: (more) => void Object.assign(details, more),
+    tables,
+    reportTable: (name, table) => void (table === null ? tables.delete(name) : tables.set(name, table)),
     rejected,
     reject: async (record, error) => {
       if (!tolerates) throw error

@@ -67,6 +67,14 @@ export interface ConnectorContext extends Pick<ClientContext, 'clock' | 'pause' 
   readonly guard: Guard
 }
 
+export interface TableState {
+  readonly state: 'snapshot' | 'streaming' | 'stopped'
+  /** Why the table is stopped and what to do about it, or why it is being read again. */
+  readonly reason?: string
+  /** The number of rows that the current snapshot has read. */
+  readonly rows?: number
+}
+
 export interface TaskContext extends ConnectorContext {
   /**
    * A re-created connector gets a new id, even if it has the same name. The id also changes when the offsets are
@@ -79,6 +87,11 @@ export interface TaskContext extends ConnectorContext {
   readonly directory: string
   /** Merges details such as `slotRetainedBytes` into the connector's status. */
   readonly report: (details: Readonly<Record<string, string | number | null>>) => void
+  /**
+   * Sets a table's state in the connector's status. Null removes the table. A source reports each of its tables when it
+   * starts.
+   */
+  readonly reportTable: (name: string, state: TableState | null) => void
   /**
    * Applies `errors.tolerance` to a bad record. Resolves if the record becomes a dead letter or is skipped, and rejects
    * if the task must stop.
@@ -118,6 +131,13 @@ export interface SourceBatch {
   readonly offsets: readonly SourceOffset[]
   /** Called after the commit, in batch order. The commit happens promptly even if no further batch is yielded. */
   readonly onCommitted?: () => void | Promise<void>
+  /**
+   * Called before the source is resumed, for a record of this batch that a transform, a converter, the registry or the
+   * topic refuses. The source stops the record's table, and returns the offsets that remember this. They are committed
+   * with `offsets`, and override them. The batch's later records for the same topic are dropped. Without this callback,
+   * the task fails.
+   */
+  readonly onRefused?: (record: ConnectRecord, reason: string) => readonly SourceOffset[]
 }
 
 export interface Source extends Program {
@@ -159,7 +179,8 @@ export interface SinkWriter {
   /**
    * Returns the offsets below which all records are durable. These are `batch.ends`, unless the writer buffers records.
    * An empty batch arrives at least once a second. If this method throws a RecordError, it must not have written any
-   * record of the batch. The runtime then bisects the batch until it finds the bad record.
+   * record of the batch. The runtime then bisects the batch until it finds the bad record. The same holds for a
+   * TableError, after which the runtime holds the topic that causes it and writes the other topics.
    */
   write(batch: SinkBatch): Promise<readonly KafkaOffset[]>
   /**

@@ -74,6 +74,7 @@ async function runTask(
     stopping,
     directory,
     report,
+    reportTable: () => {},
     guard: openGuard(settings.safety)
   }
   const mask = (text: string): string => maskText(text, settings.secrets)
