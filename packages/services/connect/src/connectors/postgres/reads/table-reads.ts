@@ -1,0 +1,17 @@
+/**
+ * Schedules reads of captured tables, and remembers what is known about each. Every call takes effect at the stream's
+ * current position, and becomes durable in the same commit as that position. Tables that are not captured are ignored.
+ */
+export interface TableReads {
+  /** Schedules a read of the whole table. A read that has begun starts again. */
+  request(oid: number, reason: string): void
+  /** Skips the table's changes and shows it as stopped. It is read again after a pause, which grows with each failure. */
+  stop(oid: number, reason: string): void
+  /** Like `stop`, but the table is not read again before `release`. Repeating the call has no further effect. */
+  hold(oid: number, reason: string): void
+  /** Schedules a read of a table that is held. It has no effect on other tables. */
+  release(oid: number): void
+  /** Returns what was last passed to `setFingerprint`, also by an earlier instance of the task. */
+  fingerprintOf(oid: number): string | undefined
+  setFingerprint(oid: number, fingerprint: string): void
+}
