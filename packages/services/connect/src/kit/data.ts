@@ -1,4 +1,5 @@
 import type { Schema, Value } from '@gregor/data'
+import type { ReadMark } from './reads.ts'
 
 export interface Header {
   readonly key: string
@@ -15,6 +16,8 @@ export interface ConnectRecord {
   readonly valueSchema: Schema | null
   readonly value: Value
   readonly headers?: readonly Header[]
+  /** The runtime turns this into headers after the transforms. A transform that makes a row into something else drops it. */
+  readonly read?: ReadMark
 }
 
 export interface KafkaOffset {

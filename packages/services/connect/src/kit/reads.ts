@@ -1,0 +1,68 @@
+import { tryParseJson } from '@gregor/base'
+import type { Header } from './data.ts'
+
+/**
+ * Set by a source on the records of a read of a whole table, and on the table's changes during that read. From the
+ * first record on, the topic mentions every row that the table has, so a copy can remove all other rows once it has
+ * seen the last record. A truncate is a read with one record. A read that is abandoned has no last record.
+ */
+export interface ReadMark {
+  readonly isFirst?: boolean
+  readonly isLast?: boolean
+  /** Set on the last record if the read left out rows that the table has. */
+  readonly isIncomplete?: boolean
+}
+
+/** Where the records of a finished read are. */
+export interface ReadRange {
+  /** Offsets mean nothing in a copy of the topic. */
+  readonly topicId: string
+  /** For each partition, the offset at which the read begins. */
+  readonly starts: readonly number[]
+  readonly isComplete: boolean
+}
+
+/** What the headers of a record say about a read. */
+export interface ReadHeaders {
+  /** Identifies the table among all that share the topic. It is the name of its topic before any transform. */
+  readonly source: string
+  readonly isFirst: boolean
+  /** Set on the last record. */
+  readonly range: ReadRange | undefined
+}
+
+const READ = '__gregor.read'
+const FIRST = '__gregor.read.first'
+const LAST = '__gregor.read.last'
+
+export function headersOfRead({ source, isFirst, range }: ReadHeaders): Header[] {
+  const headers = [{ key: READ, value: Buffer.from(source) }]
+  if (isFirst) headers.push({ key: FIRST, value: Buffer.from('true') })
+  if (range !== undefined) headers.push({ key: LAST, value: Buffer.from(JSON.stringify(range)) })
+  return headers
+}
+
+export function readOfHeaders(headers: readonly Header[] | undefined): ReadHeaders | undefined {
+  if (headers === undefined || headers.length === 0) return undefined
+  const source = textOf(headers, READ)
+  if (source === undefined) return undefined
+  return { source, isFirst: textOf(headers, FIRST) !== undefined, range: rangeOfHeaders(headers) }
+}
+
+/** Returns undefined unless the record is the last one of a read. */
+export function rangeOfHeaders(headers: readonly Header[]): ReadRange | undefined {
+  const text = textOf(headers, LAST)
+  if (text === undefined) return undefined
+  const { topicId, starts, isComplete } = (tryParseJson(text) ?? {}) as Partial<Record<keyof ReadRange, unknown>>
+  if (typeof topicId !== 'string' || !Array.isArray(starts) || starts.length === 0) return undefined
+  return starts.every(isOffset) ? { topicId, starts, isComplete: isComplete === true } : undefined
+}
+
+const isOffset = (value: unknown): value is number => Number.isSafeInteger(value) && (value as number) >= 0
+
+function textOf(headers: readonly Header[], name: string): string | undefined {
+  for (const { key, value } of headers) {
+    if (key === name && value !== null) return Buffer.from(value.buffer, value.byteOffset, value.length).toString()
+  }
+  return undefined
+}
