@@ -1,3 +1,4 @@
+import type { PostgresOptions } from '../../../scripts/tools/postgres.mjs'
 import { until } from '../../sql/support/patience.ts'
 import type { IssuedCertificate } from '../../support/brokers/certificates.ts'
 import { startMariaDb } from './mariadb.ts'
@@ -46,8 +47,8 @@ function sharedSession(open: () => Promise<Session>) {
   }
 }
 
-export async function startPostgresDatabase(): Promise<TestDatabase> {
-  const server = await startTestPostgres()
+export async function startPostgresDatabase(options?: PostgresOptions): Promise<TestDatabase> {
+  const server = await startTestPostgres(options)
   await server.query(
     `CREATE USER sink PASSWORD '${databasePassword}'; CREATE USER guest PASSWORD '${databasePassword}'`
   )
@@ -85,9 +86,9 @@ export async function startPostgresDatabase(): Promise<TestDatabase> {
 }
 
 /** The server's own settings are lax, so that tests show what the sink's session enforces. */
-export async function startMariaDatabase(certificate?: IssuedCertificate): Promise<TestDatabase> {
+export async function startMariaDatabase(certificate?: IssuedCertificate, isMysql = false): Promise<TestDatabase> {
   const tls = certificate ? [`--ssl-cert=${certificate.certificateFile}`, `--ssl-key=${certificate.keyFile}`] : []
-  const server = await startMariaDb(['--sql-mode=NO_BACKSLASH_ESCAPES', '--default-time-zone=+05:00', ...tls])
+  const server = await startMariaDb(['--sql-mode=NO_BACKSLASH_ESCAPES', '--default-time-zone=+05:00', ...tls], isMysql)
   const root = await server.connect()
   await root.query(`CREATE DATABASE shop CHARACTER SET utf8mb4;
     CREATE USER sink IDENTIFIED BY '${databasePassword}', guest IDENTIFIED BY '${databasePassword}';
@@ -116,3 +117,6 @@ export async function startMariaDatabase(certificate?: IssuedCertificate): Promi
     dispose: () => close().then(() => server.dispose())
   }
 }
+
+/** MySQL itself. Its `engine` is `mariadb`, because the tests use the same SQL for both. */
+export const startMysqlDatabase = (): Promise<TestDatabase> => startMariaDatabase(undefined, true)

@@ -20,8 +20,9 @@ export interface TestMariaDb {
   dispose(): Promise<void>
 }
 
-/** Starts MariaDB on loopback, with the given command line options. */
-export async function startMariaDb(options: readonly string[] = []): Promise<TestMariaDb> {
+/** Starts MariaDB, or MySQL from MYSQL_BIN, on loopback with the given command line options. */
+export async function startMariaDb(options: readonly string[] = [], isMysql = false): Promise<TestMariaDb> {
+  const program = isMysql ? join(process.env['MYSQL_BIN']!, 'mysqld') : '/usr/sbin/mariadbd'
   const directory = mkdtempSync(join(tmpdir(), 'gregor-mariadb-'))
   const port = (await freePorts(1))[0]!
   const common = [
@@ -29,11 +30,11 @@ export async function startMariaDb(options: readonly string[] = []): Promise<Tes
     `--datadir=${join(directory, 'data')}`,
     `--tmpdir=${directory}`,
     `--user=${userInfo().username}`,
-    '--innodb-log-file-size=32M',
     // Commits still reach the operating system, so they survive a killed server.
     '--innodb-flush-log-at-trx-commit=2',
-    '--debug-no-sync',
-    '--skip-name-resolve'
+    ...(isMysql
+      ? ['--innodb-redo-log-capacity=32M', '--performance-schema=OFF', '--skip-log-bin', '--mysqlx=OFF']
+      : ['--innodb-log-file-size=32M', '--debug-no-sync', '--skip-name-resolve'])
   ]
   const listening = ['--bind-address=127.0.0.1', `--port=${port}`, `--socket=${join(directory, 'socket')}`]
   const connect = async (database?: string): Promise<Connection> => {
@@ -55,7 +56,7 @@ export async function startMariaDb(options: readonly string[] = []): Promise<Tes
   const killAtExit = () => child.kill('SIGKILL')
   const start = async () => {
     let output = ''
-    child = spawn('/usr/sbin/mariadbd', [...common, ...listening, ...options], { stdio: ['ignore', 'ignore', 'pipe'] })
+    child = spawn(program, [...common, ...listening, ...options], { stdio: ['ignore', 'ignore', 'pipe'] })
     child.stderr!.on('data', (text) => (output = (output + text).slice(-2000)))
     closed = once(child, 'close')
     process.on('exit', killAtExit)
@@ -70,11 +71,9 @@ export async function startMariaDb(options: readonly string[] = []): Promise<Tes
     killAtExit()
     await closed
   }
-  await promisify(execFile)('mariadb-install-db', [
-    ...common,
-    '--auth-root-authentication-method=normal',
-    '--skip-test-db'
-  ])
+  const run = promisify(execFile)
+  if (isMysql) await run(program, [...common, '--initialize-insecure'])
+  else await run('mariadb-install-db', [...common, '--auth-root-authentication-method=normal', '--skip-test-db'])
   await start()
   return {
     port,
