@@ -3,6 +3,7 @@ import { RecordError } from '@gregor/data'
 import { ErrorCode, type NewRecord } from '@gregor/protocol'
 import { CreateTopicsApi } from '@gregor/protocol/messages/create-topics'
 import type { ChildContext } from '@gregor/runtime/child'
+import type { ReadMark } from '../kit/index.ts'
 import type { TopicLimits } from './calls.ts'
 
 /** New partitions and changed limits are noticed after this time. */
@@ -27,6 +28,7 @@ export interface PlacedRecord extends NewRecord {
   readonly partition: number
   readonly bytes: number
   readonly isDeadLetter?: true
+  readonly read?: { readonly source: string; readonly mark: ReadMark }
 }
 
 export function sizeOf({ key, value, headers }: NewRecord): number {

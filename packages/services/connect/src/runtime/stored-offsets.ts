@@ -14,9 +14,11 @@ export interface StoredState {
   readonly topics: string[]
   /** The entries of `SinkContext.state`. */
   readonly sinkState: Map<string, string>
+  /** What a source's runtime remembers about unfinished reads of tables. */
+  readonly reads: ReadonlyMap<string, string>
 }
 
-const stateRecord = (kind: 'offset' | 'topic' | 'state', name: string, value: string | null): StateRecord => ({
+const stateRecord = (kind: 'offset' | 'topic' | 'state' | 'read', name: string, value: string | null): StateRecord => ({
   key: Buffer.from(`${kind}:${name}`),
   value: value === null ? null : Buffer.from(value)
 })
@@ -33,6 +35,9 @@ export const topicRecord = (topic: string, isUsed: boolean): StateRecord =>
   stateRecord('topic', topic, isUsed ? '{}' : null)
 
 export const sinkStateRecord = (key: string, value: string | null): StateRecord => stateRecord('state', key, value)
+
+export const readRecord = (key: string, value: object | undefined): StateRecord =>
+  stateRecord('read', key, value === undefined ? null : JSON.stringify(value))
 
 /** Builds the state from the records that `replay` visits. */
 export async function readStoredState(
@@ -53,7 +58,8 @@ export async function readStoredState(
       offset: fieldsOf(offset)
     })),
     topics: ofKind('topic').map(([name]) => name),
-    sinkState: new Map(ofKind('state'))
+    sinkState: new Map(ofKind('state')),
+    reads: new Map(ofKind('read'))
   }
 }
 

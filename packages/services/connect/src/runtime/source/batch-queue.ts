@@ -1,6 +1,7 @@
 import { Alarm, type ClientContext } from '@gregor/client'
 import type { SourceBatch } from '../../kit/index.ts'
 import type { PlacedRecord } from '../output-topics.ts'
+import type { StateRecord } from '../stored-offsets.ts'
 
 /** The source is suspended while this many bytes wait for the writer. */
 export const QUEUED_BYTES_MAX = 256 << 10
@@ -10,6 +11,8 @@ const LONG_WAIT_MS = 60_000
 
 export interface EncodedBatch extends Pick<SourceBatch, 'offsets'> {
   readonly records: readonly PlacedRecord[]
+  /** Committed with the offsets. */
+  readonly state?: readonly StateRecord[]
   readonly onCommitted?: SourceBatch['onCommitted']
 }
 

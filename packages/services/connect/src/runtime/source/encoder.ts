@@ -4,12 +4,14 @@ import { plainJson } from '../../values/plain-json.ts'
 import type { BadRecord, Stage } from '../bad-records.ts'
 import type { OutputTopics, PlacedRecord } from '../output-topics.ts'
 import type { Codec } from '../task-parts.ts'
+import type { OwedMarks } from './read-marks.ts'
 
 const KEY_CHARACTERS_SHOWN = 200
 
 export interface EncoderPorts {
   readonly codec: Codec
   readonly topics: Pick<OutputTopics, 'get'>
+  readonly marks: OwedMarks
   readonly onBadRecord: (bad: BadRecord) => Promise<readonly PlacedRecord[]>
 }
 
@@ -20,14 +22,18 @@ export interface EncoderPorts {
 export async function encodeRecords(
   records: readonly ConnectRecord[],
   nowMs: number,
-  { codec, topics, onBadRecord }: EncoderPorts
+  { codec, topics, marks, onBadRecord }: EncoderPorts
 ): Promise<PlacedRecord[]> {
   const placed: PlacedRecord[] = []
-  for (const original of records) {
+  for (const given of records) {
+    const original = marks.addTo(given)
     let stage: Stage = 'TRANSFORMATION'
     try {
       const record = codec.transform(original)
-      if (record === null) continue
+      if (record === null) {
+        marks.keep(original, false)
+        continue
+      }
       stage = 'KAFKA_PRODUCE'
       let topic = topics.get(record.topic)
       if (topic instanceof Promise) topic = await topic
@@ -38,10 +44,13 @@ export async function encodeRecords(
       let value = codec.value.encode(record.topic, record.valueSchema, record.value)
       if (value instanceof Promise) value = await value
       stage = 'KAFKA_PRODUCE'
-      const { timestamp = nowMs, headers = noHeaders } = record
-      placed.push(topic.place({ key, value, timestamp, headers }, record.partition))
+      const { timestamp = nowMs, headers: own = noHeaders, read: mark } = record
+      const headers = mark === undefined ? own : marks.headersOf(original.topic, own)
+      const one = topic.place({ key, value, timestamp, headers }, record.partition)
+      placed.push(mark === undefined ? one : Object.assign(one, { read: { source: original.topic, mark } }))
     } catch (error) {
       if (!(error instanceof RecordError)) throw error
+      marks.keep(original, true)
       placed.push(...(await onBadRecord(badRecord(original, stage, error))))
     }
   }

@@ -1,10 +1,12 @@
 import { onAbort } from '@gregor/base'
+import { endOffsets, retry } from '@gregor/client'
 import { TOPIC_CREATION_PREFIX } from '../../config/common-keys.ts'
 import type { Config, Source, TaskContext } from '../../kit/index.ts'
 import { OutputTopics, type PlacedRecord, type TopicCreation } from '../output-topics.ts'
 import type { TaskParts } from '../task-parts.ts'
 import { BatchQueue, QUEUED_BYTES_MAX } from './batch-queue.ts'
 import { encodeRecords } from './encoder.ts'
+import { OpenReads, OwedMarks } from './read-marks.ts'
 import { writeTransactions } from './write-transactions.ts'
 
 /** Runs a source's task. The source is read while the previous transaction is written. */
@@ -26,6 +28,7 @@ export async function runSource(source: Source, parts: TaskParts): Promise<void>
     clock: kafka.clock,
     stateTopic: kafka.stateTopic,
     usedTopics: new Set(stored.topics),
+    reads: new OpenReads(stored.reads, (topic) => endsOf(topic, parts)),
     onCommitted: (committed) => {
       callbacks = callbacks.then(async () => {
         for (const notify of committed) await notify()
@@ -38,10 +41,20 @@ export async function runSource(source: Source, parts: TaskParts): Promise<void>
   if (failures.length > 0) throw failures[0]
 }
 
+async function endsOf(topic: string, { kafka, producer }: TaskParts) {
+  await producer.flush()
+  return retry(kafka, async () => {
+    const { topicId, partitions } = await kafka.cluster.topic(topic)
+    const places = partitions.map((_, partition) => ({ topic, partition }))
+    return { topicId, starts: (await endOffsets(kafka.cluster, places)).map(({ offset }) => offset) }
+  })
+}
+
 async function read(source: Source, parts: TaskParts, queue: BatchQueue): Promise<void> {
   const { kafka, context, codec, badRecords, stored } = parts
   const topics = new OutputTopics(kafka, creationOf(context.config))
-  const ports = { codec, topics, onBadRecord: badRecords.handle.bind(badRecords) }
+  const marks = new OwedMarks(stored.reads)
+  const ports = { codec, topics, marks, onBadRecord: badRecords.handle.bind(badRecords) }
   // Dead letters are held until the next batch, so that they are committed together with a source position that is past
   // them. If too many accumulate, they are queued without a position.
   const letters: PlacedRecord[] = []
@@ -67,11 +80,17 @@ async function read(source: Source, parts: TaskParts, queue: BatchQueue): Promis
   }
   let isFirst = true
   for await (const { records, offsets, onCommitted } of source.read({ ...context, reject }, stored.offsets)) {
-    if (isFirst) context.report({})
-    isFirst = false
     topics.forgetOld()
     const placed = await encodeRecords(records, kafka.clock.wallMs(), ports)
-    await queue.put({ records: letters.length === 0 ? placed : [...takeLetters(), ...placed], offsets, onCommitted })
+    const state = marks.takeState()
+    if (isFirst || state.length > 0) context.report({ droppedTruncates: marks.emptied.join() || null })
+    isFirst = false
+    await queue.put({
+      records: letters.length === 0 ? placed : [...takeLetters(), ...placed],
+      offsets,
+      state,
+      onCommitted
+    })
     if (queue.isClosed) return
   }
 }

@@ -2,6 +2,7 @@ import type { Clock } from '@gregor/base'
 import { type Producer, unlessFailed } from '@gregor/client'
 import { offsetRecord, type StateRecord, topicRecord } from '../stored-offsets.ts'
 import type { BatchQueue, EncodedBatch } from './batch-queue.ts'
+import type { OpenReads } from './read-marks.ts'
 
 /** Under load, a transaction is committed once it has been open this long. */
 const TRANSACTION_MS = 100
@@ -19,6 +20,7 @@ export interface TransactionPorts {
   readonly stateTopic: string
   /** The topics that the state topic already lists. */
   readonly usedTopics: Set<string>
+  readonly reads: OpenReads
   readonly onCommitted: (callbacks: readonly NonNullable<EncodedBatch['onCommitted']>[]) => void
 }
 
@@ -44,21 +46,27 @@ export async function writeTransactions(queue: BatchQueue, ports: TransactionPor
 }
 
 async function fill(queue: BatchQueue, first: readonly EncodedBatch[], ports: TransactionPorts) {
-  const { producer, clock, usedTopics } = ports
+  const { producer, clock, usedTopics, reads } = ports
   const endMs = clock.monotonicMs() + TRANSACTION_MS
   const callbacks: NonNullable<EncodedBatch['onCommitted']>[] = []
   const state = new Map<string, StateRecord>()
   const store = (record: StateRecord) => state.set(record.key.toString(), record)
   let bytes = 0
   for (let batches = first; batches.length > 0; batches = await queue.take(QUIET_MS)) {
-    for (const { records, offsets, onCommitted } of batches) {
-      for (const record of records) {
+    for (const { records, offsets, state: more = [], onCommitted } of batches) {
+      for (let record of records) {
+        if (reads.concerns(record)) {
+          const [marked, open] = await reads.mark(record)
+          record = marked
+          store(open)
+        }
         bytes += producer.append(record.topic, record.partition, record)
         if (record.isDeadLetter === true || usedTopics.has(record.topic)) continue
         usedTopics.add(record.topic)
         store(topicRecord(record.topic, true))
       }
       for (const offset of offsets) store(offsetRecord(offset))
+      for (const record of more) store(record)
       if (onCommitted !== undefined) callbacks.push(onCommitted)
     }
     await producer.ready()

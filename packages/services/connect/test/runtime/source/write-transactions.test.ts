@@ -2,6 +2,7 @@ import { pause } from '@gregor/base'
 import { describe, expect, test } from '@jest/globals'
 import { ManualTime } from '../../../../../../test/support/manual-time.ts'
 import { BatchQueue, QUEUED_BYTES_MAX } from '../../../src/runtime/source/batch-queue.ts'
+import { OpenReads } from '../../../src/runtime/source/read-marks.ts'
 import { writeTransactions } from '../../../src/runtime/source/write-transactions.ts'
 
 const settle = () => new Promise((resolve) => setImmediate(resolve))
@@ -27,6 +28,7 @@ function start(flush = async () => {}) {
     clock: time,
     stateTopic: 'state',
     usedTopics: new Set(['orders']),
+    reads: new OpenReads(new Map(), () => Promise.reject(new Error('No record has a mark.'))),
     onCommitted: () => events.push('notify')
   })
   const advance = async (ms: number): Promise<void> => {
