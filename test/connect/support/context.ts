@@ -12,7 +12,7 @@ import {
 } from '../../../packages/services/connect/src/kit/index.ts'
 import { openGuard } from '../../../packages/services/connect/src/safety/io/guard.ts'
 
-export interface ContextOptions extends Partial<Pick<SinkContext, 'name' | 'id' | 'task' | 'taskCount'>> {
+export interface ContextOptions extends Partial<Pick<SinkContext, 'name' | 'id' | 'task' | 'taskCount' | 'history'>> {
   /** `connect.file.roots`. Defaults to the system's temporary directory. */
   readonly roots?: readonly string[]
   /** Pass the same map to a task and its successor. */
@@ -41,6 +41,10 @@ function createDirectory(): string {
   return directory
 }
 
+function noTopics(): never {
+  throw new Error('The test has given the context no topics.')
+}
+
 /** Returns a context for running a source or a sink without a broker. */
 export function testContext(
   plugin: Pick<Plugin, 'keys'>,
@@ -57,6 +61,7 @@ export function testContext(
     id: 'first',
     task: 0,
     taskCount: 1,
+    history: { bounds: noTopics, read: noTopics },
     ...identity,
     config: new Config(new Map(Object.entries(given)), plugin.keys),
     guard: openGuard({

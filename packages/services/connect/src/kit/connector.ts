@@ -1,6 +1,7 @@
 import type { ClientContext, ConsumerRecord, TopicPartition } from '@gregor/client'
 import type { Config, ConfigKey, Problem } from './config.ts'
 import type { ConnectRecord, Header, KafkaOffset, SinkRecord } from './data.ts'
+import type { ReadRange } from './reads.ts'
 
 interface PluginBase {
   /** The value of `connector.class`: a short name, or the class name of the connector whose keys and defaults apply. */
@@ -145,7 +146,32 @@ export interface Source extends Program {
   read(context: TaskContext, offsets: readonly SourceOffset[]): AsyncIterable<SourceBatch>
 }
 
+/** A part of a topic. Each list has one offset for each partition, and the ends are exclusive. */
+export interface TopicSpan {
+  readonly topicId: string
+  readonly starts: readonly number[]
+  readonly ends: readonly number[]
+}
+
+/** Reads a sink's topics again, in all partitions, without moving the task's positions. */
+export interface TopicHistory {
+  /** Returns all that the topic has now, including open transactions. */
+  bounds(topic: string): Promise<TopicSpan>
+  /** Applies the converters and transforms. Throws a DataLossError if records of the span have been deleted. */
+  read(
+    topic: string,
+    span: TopicSpan
+  ): AsyncIterable<{
+    readonly records: readonly SinkRecord[]
+    /** The number of records that could not be decoded. */
+    readonly badCount: number
+    /** The number of records that had the headers of a read, before any was filtered out. */
+    readonly markedCount: number
+  }>
+}
+
 export interface SinkContext extends TaskContext {
+  readonly history: TopicHistory
   /** Durable entries that all tasks of the connector share. `put` fails if a successor of this task has started. */
   readonly state: {
     get(key: string): string | undefined
@@ -183,6 +209,8 @@ export interface SinkWriter {
    * TableError, after which the runtime holds the topic that causes it and writes the other topics.
    */
   write(batch: SinkBatch): Promise<readonly KafkaOffset[]>
+  /** Announces the last record of a read before it is written. A transform may still filter that record out. */
+  endRead?(last: KafkaOffset, source: string, range: ReadRange): Promise<void>
   /**
    * Makes all buffered records durable, and returns the same as `write`. It is called before the task stops because of
    * a bad record or lost data. The operator may then skip ahead, which would lose any records that were only buffered.

@@ -3,6 +3,8 @@ import { RecordError } from '@gregor/data'
 import {
   type AssignedPartition,
   DataLossError,
+  rangeOfHeaders,
+  readOfHeaders,
   type Sink,
   type SinkBatch,
   type SinkContext,
@@ -18,6 +20,7 @@ import { decodeRecords, Origin } from './decoder.ts'
 import { endsOf, writeHalving } from './halving.ts'
 import { InputTopics } from './input-topics.ts'
 import { SinkCommits } from './sink-commits.ts'
+import { topicHistory } from './topic-history.ts'
 
 const COMMIT_INTERVAL_MS = 250
 /** How often the task looks for new topics and partitions. */
@@ -132,6 +135,11 @@ export class SinkTask {
       write: async (batch: SinkBatch) => this.#commits.advance(await writer.write(batch)),
       reject: (record: SinkRecord, error: Error) => this.#reject(record, error)
     }
+    for (const origin of writer.endRead === undefined ? [] : origins) {
+      const { headers } = origin.record
+      const read = rangeOfHeaders(headers) && readOfHeaders(headers)
+      if (read?.range !== undefined) await writer.endRead?.(origin, read.source, read.range)
+    }
     const records: SinkRecord[] = []
     const letters: PlacedRecord[] = []
     const onBadRecord = async (bad: BadRecord) => void letters.push(...(await badRecords.handle(bad)))
@@ -149,9 +157,10 @@ export class SinkTask {
   }
 
   #sinkContext(): SinkContext {
-    const { context, stored } = this.#parts
+    const { kafka, codec, context, stored } = this.#parts
     return {
       ...context,
+      history: topicHistory(kafka, codec),
       reject: (record, error) => ('origin' in record ? this.#reject(record, error) : Promise.reject(error)),
       state: {
         get: (key) => stored.sinkState.get(key),
