@@ -24,6 +24,19 @@ export const connectorTopicOf = (name: string): string => JOB_RESOURCE_PREFIX + 
 export const isConnectorTopic = (name: string): boolean =>
   name.startsWith(JOB_RESOURCE_PREFIX) && name.endsWith(CONNECTOR_SUFFIX)
 
+/** A sink connector's group is named as in Kafka Connect. */
+export const SINK_GROUP_PREFIX = 'connect-'
+
+/** Returns the name of the connector that would use the group. */
+export const sinkNameOf = (group: string): string | undefined =>
+  group.startsWith(SINK_GROUP_PREFIX) ? group.slice(SINK_GROUP_PREFIX.length) : undefined
+
+/**
+ * A sink commits each offset with this prefix and the topic id as its metadata, so that the offset is never applied to
+ * a new topic with the same name.
+ */
+export const SINK_OFFSET_PREFIX = 'topicId='
+
 export const isJobResource = (name: string): boolean => name === jobsTopic || name.startsWith(JOB_RESOURCE_PREFIX)
 
 /** Returns the name of the job to which a state topic or a group belongs. Their names end with the job's id. */
@@ -32,3 +45,9 @@ export const jobNameOf = (resource: string): string | undefined => /^__job\.(.+)
 /** Below `JOBS_LEVEL`, any client could have written to a topic named `__jobs`, so its records are not trusted. */
 export const hasJobs = (image: MetadataImage): boolean =>
   image.topicByName(jobsTopic) !== undefined && finalizedLevel(image, gregorVersion) >= JOBS_LEVEL
+
+/** Whether the topic holds connectors' passwords. No client may read it, whatever its permissions. */
+export const holdsSecrets = (image: MetadataImage, topic: string | undefined): boolean =>
+  topic === jobsTopic && hasJobs(image)
+
+export const secretTopicText = `Only brokers can read the topic ${jobsTopic}, because it holds the passwords of connectors`

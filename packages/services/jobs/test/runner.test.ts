@@ -64,6 +64,7 @@ async function broker() {
     kinds: { test: async () => ({ entry: new URL('file:///job.js') }) },
     isIsolated: () => world.isIsolated,
     resources: {
+      limitErasingDelays: async () => {},
       createStateTopic: async () => {},
       deleteTopic: async () => {},
       fence: async () => void world.fenced++,

@@ -3,6 +3,7 @@ import { ConfigResourceType } from '@gregor/config'
 import type { ClusterView, TopicView } from '@gregor/coordinator'
 import {
   finalizedLevel,
+  holdsSecrets,
   type MetadataImage,
   shareGroupsAreOff,
   shareVersion,
@@ -20,7 +21,7 @@ export function clusterView(image: MetadataImage): ClusterView {
       },
       nameOf: (topicId) => image.topics.get(TopicId(topicId))?.name,
       *names() {
-        for (const { name } of image.topics.values()) yield name
+        for (const { name } of image.topics.values()) if (!holdsSecrets(image, name)) yield name
       }
     },
     overrides: (groupId) => image.configOverrides(ConfigResourceType.group, groupId),

@@ -27,6 +27,7 @@ import {
   type FollowerReads,
   type Replicas
 } from '@gregor/replication'
+import { isWithheld } from '../access/secret-topics.ts'
 import { endpointOf, hintedEndpoints } from '../metadata/endpoints.ts'
 import { findPartition, findTopic, unknownTopicCode } from '../metadata/topic-reference.ts'
 import { ResponseMemory } from '../fetch/response-memory.ts'
@@ -72,6 +73,7 @@ const EPOCHS_VERSION = 12
  * - Incremental sessions (KIP-227) are supported. If no slot is free, every fetch is a full fetch (session id 0).
  * - Followers replicate over inter-broker streams, not through this API. A request with a replica id is always
  *   rejected, so that no client can pose as an in-sync replica (CVE-2018-1288).
+ * - Only brokers can read the topic of job definitions, which holds passwords.
  * - Replica id -2 is used by kafka-replica-verification. Every replica serves it from its own log.
  * - A read_committed response lists the aborted transactions that overlap its records; the client drops those records.
  * - With replica.selector.class, the leader redirects the client to an in-sync replica in the client's rack or site,
@@ -126,7 +128,7 @@ function fetch(
     nowOf(ports)
   )
   if (!begun.ok) return failure(begun.error)
-  const plan = planRead(ports.metadata.image, begun.value.partitions, { byId, mayRead: context.mayUseTopic })
+  const plan = planRead(ports.metadata.image, begun.value.partitions, { byId, context })
   const call: Call = { ports, request, context, fetch: begun.value, plan }
   if (plan.entries.length === 0) return respond(call, [])
   const compares =
@@ -244,16 +246,15 @@ interface ReadPlan {
 function planRead(
   image: MetadataImage,
   partitions: readonly FetchPartition[],
-  { byId, mayRead }: { readonly byId: boolean; readonly mayRead: RequestContext['mayUseTopic'] }
+  { byId, context }: { readonly byId: boolean; readonly context: RequestContext }
 ): ReadPlan {
   const entries: FetchEntry[] = []
   const planned = partitions.map((requested): PlannedPartition => {
     const reference = byId ? { id: requested.topic } : { name: requested.topic }
     const topic = findTopic(image, reference)
-    if (mayRead !== undefined) {
-      const name = byId ? topic?.name : requested.topic
-      if (name !== undefined && !mayRead(name)) return { entry: -1, errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED }
-    }
+    const name = byId ? topic?.name : requested.topic
+    if (name !== undefined && (context.mayUseTopic?.(name) === false || isWithheld(image, name, context.connection)))
+      return { entry: -1, errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED }
     if (topic === undefined) return { entry: -1, errorCode: unknownTopicCode(reference) }
     const partition = findPartition(topic, requested.partition)
     if (partition === undefined) return { entry: -1, errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION }

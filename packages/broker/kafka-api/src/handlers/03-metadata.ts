@@ -1,5 +1,6 @@
 import { ZERO_TOPIC_ID, TopicId, type BrokerId, yieldToEventLoop } from '@gregor/base'
 import {
+  holdsSecrets,
   internalTopics,
   isInternalTopic,
   topicNameProblem,
@@ -239,7 +240,8 @@ function topicDescriber(options: {
     errorCode: ErrorCode.NONE,
     name,
     topicId: id,
-    isInternal: isInternalTopic(name),
+    // Clients leave internal topics out when they subscribe to a pattern.
+    isInternal: isInternalTopic(name) || holdsSecrets(image, name),
     partitions: partitions.map((partition) => viewPartition(partition, reachability)),
     topicAuthorizedOperations: operations
   })

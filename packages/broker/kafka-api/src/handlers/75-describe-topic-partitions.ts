@@ -1,5 +1,5 @@
 import { ZERO_TOPIC_ID } from '@gregor/base'
-import { isInternalTopic, topicNameProblem, type MetadataImage, type TopicImage } from '@gregor/metadata'
+import { holdsSecrets, isInternalTopic, topicNameProblem, type MetadataImage, type TopicImage } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import {
   DescribeTopicPartitionsApi,
@@ -61,7 +61,7 @@ function describe(
       continue
     }
     if (space === 0) return { topics, nextCursor: { topicName: name, partitionIndex: start } }
-    topics.push(describeTopic(topic, { start, end: start + space, reachability }))
+    topics.push(describeTopic(image, topic, { start, end: start + space, reachability }))
     const end = Math.min(start + space, topic.partitions.length)
     if (end < topic.partitions.length) return { topics, nextCursor: { topicName: name, partitionIndex: end } }
     space -= Math.max(0, end - start)
@@ -78,6 +78,7 @@ function namesFrom(image: MetadataImage, { topics, cursor }: DescribeTopicPartit
 }
 
 function describeTopic(
+  image: MetadataImage,
   topic: TopicImage,
   { start, end, reachability }: { start: number; end: number; reachability: Reachability }
 ): DescribeTopicPartitionsResponseTopicInput {
@@ -85,7 +86,7 @@ function describeTopic(
     errorCode: ErrorCode.NONE,
     name: topic.name,
     topicId: topic.id,
-    isInternal: isInternalTopic(topic.name),
+    isInternal: isInternalTopic(topic.name) || holdsSecrets(image, topic.name),
     partitions: topic.partitions.slice(start, end).map((partition) => ({
       ...viewPartition(partition, reachability),
       eligibleLeaderReplicas: partition.elr,

@@ -1,9 +1,11 @@
 import { type BrokerId, groupBy, NO_BROKER, PartitionIndex, TopicId } from '@gregor/base'
+import { secretTopicText } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import type { ShareAcknowledgeRequest } from '@gregor/protocol/messages/share-acknowledge'
 import type { ShareFetchRequest } from '@gregor/protocol/messages/share-fetch'
 import type { LeaderHint } from '@gregor/replication'
 import type { AcknowledgeRequest, PartitionResponse } from '@gregor/share'
+import { isWithheld } from '../access/secret-topics.ts'
 import { hintedEndpoints, type NodeEndpoint } from '../metadata/endpoints.ts'
 import type { MetadataSource } from '../ports.ts'
 import type { RequestContext } from '../requests/request-context.ts'
@@ -35,8 +37,10 @@ export function readShareRequest(
       }))
     ),
     refusalOf: ({ topicId }) => {
-      if (mayUseTopic === undefined) return undefined
       const name = metadata.image.topics.get(topicId)?.name
+      if (isWithheld(metadata.image, name, connection))
+        return { errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED, errorMessage: secretTopicText }
+      if (mayUseTopic === undefined) return undefined
       // Reject an unknown topic now, because it could otherwise appear while the fetch is waiting and skip
       // authorization.
       if (name === undefined)

@@ -1,6 +1,6 @@
 import { errorOf } from '@gregor/admin'
-import { actor, type BrokerInside, resourceWords, type Permission } from '@gregor/kafka-api'
-import { brokerPrincipal } from '@gregor/metadata'
+import { actor, type BrokerInside, permissions, resourceWords, type Permission } from '@gregor/kafka-api'
+import { brokerPrincipal, holdsSecrets, secretTopicText } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { type CallPorts, sendCall } from '@gregor/runtime/calls'
 import type { Caller } from '../caller.ts'
@@ -28,10 +28,14 @@ export class Callers {
   }
 
   of(client: Client): Caller {
-    const { broker, relay } = this.#ports
+    const { node, broker, relay } = this.#ports
     const connection = { ...client, id: -1 }
     const authorizer = client.principal === brokerPrincipal ? undefined : broker.authorizer
-    const may: Caller['may'] = (permission, name) => authorizer?.permissionsOf(connection).has(permission, name) ?? true
+    // The broker would refuse the fetch anyway, but without a reason, and after a stream's response has begun.
+    const isWithheld: Caller['may'] = (permission, name) =>
+      permission === permissions.topic.read && holdsSecrets(node.metadata.image, name)
+    const may: Caller['may'] = (permission, name) =>
+      !isWithheld(permission, name) && (authorizer?.permissionsOf(connection).has(permission, name) ?? true)
     const changed: Caller['changed'] = (change) => broker.audit.changed({ ...actor(client), ...change }, ErrorCode.NONE)
     const call: Caller['call'] = (declared, input) =>
       sendCall(this.#callPorts(caller, client), declared, input).catch(asKafkaError)
@@ -41,6 +45,7 @@ export class Callers {
       may,
       lacks: (permission, name) => (may(permission, name) ? undefined : permissionLabel(permission, name)),
       require: (permission, name) => {
+        if (isWithheld(permission, name)) throw new HttpError(403, `${secretTopicText}.`, { code: 40_301 })
         const failure = authorizer?.permissionsOf(connection).check(permission, name)
         if (failure !== undefined) throw new HttpError(403, `${failure.errorMessage}.`, { code: 40_301 })
       },

@@ -16,7 +16,7 @@ export interface RunnerPorts {
   readonly kinds: JobKinds
   /** Whether this broker may have lost partition leadership without knowing it. */
   readonly isIsolated: () => boolean
-  readonly resources: Pick<JobResources, 'createStateTopic' | 'deleteTopic' | 'fence' | 'lagOf'>
+  readonly resources: Pick<JobResources, 'limitErasingDelays' | 'createStateTopic' | 'deleteTopic' | 'fence' | 'lagOf'>
   readonly directories: Directories
   readonly startChild: (program: ChildProgram) => Child
 }

@@ -142,7 +142,7 @@ export class Runner {
   }
 }
 
-/** Removes the cache directories and state topics of jobs that no longer exist. */
+/** Removes the cache directories, state topics and definitions of jobs that no longer exist. */
 async function removeLeftovers(
   store: Pick<JobStore, 'current' | 'leaders'>,
   { node, directories, resources }: RunnerPorts,
@@ -154,6 +154,7 @@ async function removeLeftovers(
   const ids = await directories.list()
   const topics = store.leaders[0] === node.nodeId ? Array.from(image.topics.values(), ({ name }) => name) : []
   const { jobs, unreadable } = await store.current()
+  if (topics.length > 0 && hasJobs(image)) await resources.limitErasingDelays()
   if (unreadable.size > 0) return
   const keptIds = new Set([...Array.from(jobs.values(), ({ id }) => id), ...idsInUse()])
   const keptTopics = new Set(Array.from(jobs.values(), stateTopicOf))

@@ -1,3 +1,4 @@
+import { applyConfigs } from '@gregor/admin/configs'
 import { shareOffsets, totalLag, withLagSeconds } from '@gregor/admin/groups'
 import { groupBy } from '@gregor/base'
 import {
@@ -9,7 +10,7 @@ import {
   KafkaError,
   retry
 } from '@gregor/client'
-import { HttpError, type HttpNode } from '@gregor/http'
+import { HttpError, type HttpNode, topicConfigOf } from '@gregor/http'
 import { finalizedLevel, gregorVersion, internalTopics, jobsTopic } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { DeleteGroupsApi } from '@gregor/protocol/messages/delete-groups'
@@ -40,8 +41,20 @@ const configs = {
   'max.message.bytes': String(8 * MIB)
 }
 
+/** With these configs, a replaced or deleted definition leaves the disk, and so do the passwords in it. */
+const erasingConfigs = {
+  'min.compaction.lag.ms': '0',
+  'max.compaction.lag.ms': '60000',
+  'file.delete.delay.ms': '0'
+}
+
 export const openJobsTopic = (node: HttpNode): InternalTopic =>
-  new InternalTopic(node, { name: jobsTopic, partitions: JOB_PARTITIONS, configs, clientId })
+  new InternalTopic(node, {
+    name: jobsTopic,
+    partitions: JOB_PARTITIONS,
+    configs: { ...configs, ...erasingConfigs },
+    clientId
+  })
 
 export const openStateTopic = (node: HttpNode, job: Parameters<typeof stateTopicOf>[0]): InternalTopic =>
   new InternalTopic(node, { name: stateTopicOf(job), configs, clientId })
@@ -56,6 +69,23 @@ export class JobResources {
 
   createJobsTopic(): Promise<void> {
     return create(openJobsTopic(this.#node))
+  }
+
+  /** Shortens the delays of a jobs topic that 0.3.0 created, or that somebody has changed. */
+  async limitErasingDelays(): Promise<void> {
+    const present: Readonly<Record<string, unknown>> = topicConfigOf(this.#node, jobsTopic)
+    const exceeded = Object.entries(erasingConfigs).filter(([key, most]) => Number(present[key]) > Number(most))
+    if (exceeded.length === 0) return
+    const change = { set: Object.fromEntries(exceeded), unset: [] }
+    await asBroker(this.#node, (session) => applyConfigs(session, { kind: 'topic', name: jobsTopic }, change), {
+      clientId
+    })
+  }
+
+  /** A sink always has a state topic, because that is how group coordinators know that its group is in use. */
+  async clearSinkState(job: JobDefinition): Promise<void> {
+    await this.deleteTopic(stateTopicOf(job))
+    await create(openStateTopic(this.#node, job))
   }
 
   async createStateTopic(job: Pick<JobDefinition, 'name' | 'id' | 'connector'>, least?: StateSettings): Promise<void> {
