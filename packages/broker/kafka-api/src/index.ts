@@ -24,7 +24,8 @@ export type {
   ProducerIdAllocator,
   TransactionPort,
   TransactionVerifier,
-  TransactionWrite
+  TransactionWrite,
+  SinkState
 } from './ports.ts'
 export { ProducerIdManager } from './transactions/producer-id-manager.ts'
 export { ShareStateClient } from './share-state/share-state-client.ts'

@@ -200,6 +200,11 @@ export interface BrokerPorts {
   readonly brokers: BrokerPort
   readonly logDirs: LogDirs
   readonly checkSchemas: CheckSchemas
+  /** Absent if the broker runs no jobs. */
+  readonly sinkState?: SinkState | undefined
   readonly forwardWrites: ForwardWrites
   readonly controller: AdminForwarder & ProducerIdAllocator
 }
+
+/** Looks up a sink connector by name. A paused or stopped sink is `idle`. Rejects if the answer is not known now. */
+export type SinkState = (name: string) => Promise<'running' | 'idle' | 'absent'>

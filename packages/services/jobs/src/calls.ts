@@ -19,6 +19,17 @@ function runnerOf(node: HttpNode): Runner {
   return runner
 }
 
+/** Checks that the node's runner has started, and that it can read the latest definitions. */
+export async function checkRunner(node: HttpNode): Promise<'ready' | 'starting' | 'unavailable'> {
+  if (node.part(runnerSlot).runner === undefined) return 'starting'
+  return storeOf(node)
+    .current()
+    .then(
+      () => 'ready',
+      () => 'unavailable'
+    )
+}
+
 /** The calling broker has already checked its client's permissions. */
 const common = { runsOn: 'named broker', permission: 'brokers', timeoutMs: 8000 } as const
 

@@ -137,7 +137,7 @@ export class Jobs {
     requireChange(caller, previous)
     const next = { ...previous, id: this.#newId(), ...this.#programOf(caller, previous) }
     await this.#change(caller, 'AlterOffsets', previous, next)
-    await this.#resources.remove(previous)
+    if (previous.connector?.type === 'sink') await this.#resources.clearSinkState(previous)
   }
 
   /** When pausing a job, resolves only after its process has exited and its transactional ids are fenced. */

@@ -258,6 +258,7 @@ export function composeNode(resources: NodeResources, node: NodeCallbacks): Node
       shareCoordinator,
       brokers,
       checkSchemas: platform.schemaChecks?.(http.node, prepareBatch) ?? (() => Promise.resolve(undefined)),
+      sinkState: platform.sinkState?.(http.node),
       forwardWrites: links.forwardWrites,
       logDirs: logs
     }

@@ -1,5 +1,11 @@
 import type { Clock, FileSystem, HostPort, Logger, LoggerTree, Metrics, Random, Scheduler } from '@gregor/base'
-import type { CheckSchemas, CreateClientListener, InterceptRequests, PrepareBatchInWorker } from '@gregor/kafka-api'
+import type {
+  CheckSchemas,
+  SinkState,
+  CreateClientListener,
+  InterceptRequests,
+  PrepareBatchInWorker
+} from '@gregor/kafka-api'
 import type { LevelRaftStorageOptions, RaftStorage } from '@gregor/controller'
 import type { HttpNode } from '@gregor/http'
 import type { Links } from '@gregor/link'
@@ -39,6 +45,8 @@ export interface Platform {
   readonly openHttp?: (parts: HttpParts) => Promise<OpenHttp>
   /** Validates records for topics that require registered schemas. If this is absent, all records are accepted. */
   readonly schemaChecks?: (http: () => Promise<HttpNode>, prepareBatch: PrepareBatch) => CheckSchemas
+  /** Looks up sink connectors, if the platform runs jobs. */
+  readonly sinkState?: (http: () => Promise<HttpNode>) => SinkState
   /** Opens the bucket and tiered storage. Called only if `remote.log.storage.system.enable=true`. */
   readonly openTier?: ((parts: TierParts) => NodeTier) | undefined
   /** Loads the cluster link code. Links also need `openHttp`. */

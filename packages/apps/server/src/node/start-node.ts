@@ -37,6 +37,7 @@ import { endpointText } from './listen-problem.ts'
 import { type Readiness, type RunningNode, runNode } from './node.ts'
 import type { Platform } from './platform.ts'
 import { schemaChecks } from './services/schema-checks.ts'
+import { sinkState } from './services/sink-state.ts'
 
 export interface GregorNode {
   /** Resolves when the node is serving clients or, for a controller-only node, when it has joined the quorum. */
@@ -259,6 +260,7 @@ function hostPlatform({
     openLinks,
     openTier,
     schemaChecks,
+    sinkState,
     createClientListener: (options) =>
       createKafkaListener({
         ...options,

@@ -1,3 +1,4 @@
+import { connectorTopicOf, SINK_OFFSET_PREFIX, sinkNameOf } from '@gregor/metadata'
 import { CONSUMER_PROTOCOL_TYPE, GroupStateName } from './classic/classic-group.ts'
 import { isSubscribedTo } from './classic/protocols.ts'
 import { storeEmptyGroup } from './classic/rebalance.ts'
@@ -52,7 +53,7 @@ function expiredOffsets(
   group: string
 ): { readonly expired: GroupRecord[]; readonly remaining: number } {
   const retentionMs = context.settings['offsets.retention.minutes'] * MINUTE_MS
-  const startOf = retentionStart(context, group)
+  const startOf = belongsToSink(context, group) ? () => undefined : retentionStart(context, group)
   const expired: GroupRecord[] = []
   let remaining = 0
   for (const [topic, partitions] of context.state.offsets.topics(group)) {
@@ -68,6 +69,19 @@ function expiredOffsets(
     }
   }
   return { expired, remaining }
+}
+
+/**
+ * The offsets of a sink connector never expire, because the sink would then write its topics again or skip records.
+ * Like the offsets of a source, they are also kept after the connector is deleted.
+ */
+function belongsToSink({ cluster, state }: GroupContext, group: string): boolean {
+  const name = sinkNameOf(group)
+  if (name === undefined) return false
+  if (cluster.topics.byName(connectorTopicOf(name)) !== undefined) return true
+  return [...state.offsets.topics(group)].some(([, partitions]) =>
+    [...partitions.entries()].some(([, { metadata }]) => metadata.startsWith(SINK_OFFSET_PREFIX))
+  )
 }
 
 /**

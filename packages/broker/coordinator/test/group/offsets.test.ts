@@ -243,6 +243,17 @@ describe('offset expiry', () => {
     expect(story.list()).toEqual([])
   })
 
+  test('the offsets of a sink connector do not expire, even after the connector is deleted', () => {
+    const story = new GroupStory({ 'offsets.retention.minutes': 60 })
+    story.topics.create('__job.stopped.connector', 1)
+    story.commitOffsets({ t: [1] }, { groupId: 'connect-stopped' })
+    story.commitOffsets({ t: [2] }, { groupId: 'connect-deleted', metadata: 'topicId=a' })
+    story.commitOffsets({ t: [3] }, { groupId: 'connect-foreign' })
+    story.advance(60 * 60_000 + SWEEP_MS)
+    const groups = ['connect-stopped', 'connect-deleted', 'connect-foreign']
+    expect(groups.map((group) => story.offsets(group))).toEqual([{ 't-0': 1 }, { 't-0': 2 }, {}])
+  })
+
   test('offsets expire at the time specified in the commit, if there is one', () => {
     const story = new GroupStory()
     story.commitOffsets({ t: [1] }, { version: 4, retentionTimeMs: SWEEP_MS })

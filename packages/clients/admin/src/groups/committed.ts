@@ -10,6 +10,7 @@ import {
 } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import { OffsetFetchApi } from '@gregor/protocol/messages/offset-fetch'
+import { inUseText } from './in-use.ts'
 
 /** The last version that identifies topics by name. Later versions use topic ids. */
 const FETCH_BY_NAME_MAX = 9
@@ -51,5 +52,5 @@ export async function commitOffsets(
   if (first === undefined) return
   const what = `cannot commit offsets of group ${group} for ${rejected.map(partitionText).join(', ')}`
   if (first.errorCode !== ErrorCode.UNKNOWN_MEMBER_ID) return checked(first.errorCode, what)
-  throw new KafkaError(`${what}: the group has members: stop its consumers first`, { code: ErrorCode.NON_EMPTY_GROUP })
+  throw new KafkaError(`${what}: the group ${inUseText(group)}`, { code: ErrorCode.NON_EMPTY_GROUP })
 }

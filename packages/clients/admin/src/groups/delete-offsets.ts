@@ -18,6 +18,7 @@ import { withCoordinator } from './coordinator.ts'
 import { namedPartitions } from './reset-offsets.ts'
 import { deleteShareOffsets, shareStarts } from './share-offsets.ts'
 import { groupState } from './state.ts'
+import { inUseText } from './in-use.ts'
 
 export const deleteOffsets = operation({
   name: 'groups delete-offsets',
@@ -79,6 +80,8 @@ export async function deleteCommittedOffsets(
     partitions: items.map(({ partition }) => ({ partitionIndex: partition }))
   }))
   const response = await coordinator.request(OffsetDeleteApi, { groupId: group, topics })
+  if (response.errorCode === ErrorCode.NON_EMPTY_GROUP)
+    throw new KafkaError(`group ${group} ${inUseText(group)}`, { code: response.errorCode })
   checked(response.errorCode, `the offsets of group ${group} were not deleted`)
   for (const { name, partitions } of response.topics) {
     const code = partitions.find(({ errorCode }) => errorCode !== ErrorCode.NONE)?.errorCode

@@ -5,6 +5,7 @@ import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
 import { withCoordinator } from './coordinator.ts'
 import { unknownGroup } from './state.ts'
+import { inUseText } from './in-use.ts'
 
 export const deleteGroup = operation({
   name: 'groups delete',
@@ -19,10 +20,7 @@ export const deleteGroup = operation({
       const code = results[0]?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR
       if (code === ErrorCode.NONE) return { deleted: group }
       if (code === ErrorCode.GROUP_ID_NOT_FOUND) throw unknownGroup(group)
-      const problem =
-        code === ErrorCode.NON_EMPTY_GROUP
-          ? 'has members: stop its consumers first'
-          : `was not deleted: ${responseText(code)}`
+      const problem = code === ErrorCode.NON_EMPTY_GROUP ? inUseText(group) : `was not deleted: ${responseText(code)}`
       throw new KafkaError(`group ${group} ${problem}`, { code })
     })
 })

@@ -1,4 +1,4 @@
-import { connectorTopicOf, JOB_RESOURCE_PREFIX } from '@gregor/metadata'
+import { connectorTopicOf, JOB_RESOURCE_PREFIX, SINK_GROUP_PREFIX } from '@gregor/metadata'
 import type { JobDefinition, StoredJob } from '../job.ts'
 
 type Identity = Pick<JobDefinition, 'name' | 'id' | 'connector'>
@@ -13,7 +13,7 @@ export const stateTopicOf = ({ name, id, connector }: Identity): string =>
   connector === undefined ? `${JOB_RESOURCE_PREFIX}${name}.${id}` : connectorTopicOf(name)
 
 export const groupIdOf = (job: Identity): string =>
-  job.connector === undefined ? stateTopicOf(job) : `connect-${job.name}`
+  job.connector === undefined ? stateTopicOf(job) : SINK_GROUP_PREFIX + job.name
 
 /** The transactional ids do not contain the job's id, so that a job also fences an earlier job with the same name. */
 export const transactionalIdsOf = ({ name, taskCount }: Pick<JobDefinition, 'name' | 'taskCount'>): string[] =>

@@ -61,3 +61,7 @@ export class JobStore {
 const storePart: Part<JobStore> = { open: (node) => new JobStore(node) }
 
 export const storeOf = (node: HttpNode): JobStore => node.part(storePart)
+
+/** Checks no permissions, and does not wait for an election. */
+export const currentJob = async (node: HttpNode, name: string): Promise<StoredJob | undefined> =>
+  (await storeOf(node).current()).jobs.get(name)

@@ -1,6 +1,14 @@
 import { RecordError } from '@gregor/data'
 import { openFormat } from '../../formats/write/index.ts'
-import type { AssignedPartition, KafkaOffset, SinkBatch, SinkContext, SinkRecord, SinkWriter } from '../../kit/index.ts'
+import type {
+  AssignedPartition,
+  GroupOffset,
+  KafkaOffset,
+  SinkBatch,
+  SinkContext,
+  SinkRecord,
+  SinkWriter
+} from '../../kit/index.ts'
 import { type FileSet, type FileSetParts, GrowingSet, PlannedSet } from './file-set.ts'
 import { Layout } from './layout.ts'
 import { PartitionFiles } from './partition-files.ts'
@@ -31,9 +39,9 @@ export class FileWriter implements SinkWriter {
     this.#openTarget = openTarget
   }
 
-  async assign(partitions: readonly AssignedPartition[], committed: readonly KafkaOffset[]): Promise<KafkaOffset[]> {
+  async assign(partitions: readonly AssignedPartition[], committed: readonly GroupOffset[]): Promise<KafkaOffset[]> {
     const { id, state, clock } = this.#context
-    const groupOffsets = new Map(committed.map((it) => [keyOf(it), it.offset]))
+    const groupOffsets = new Map(committed.map((it) => [keyOf(it), it]))
     const positions: KafkaOffset[] = []
     try {
       for (const { topic, partition, topicId } of partitions) {
@@ -43,8 +51,14 @@ export class FileWriter implements SinkWriter {
         const text = state.get(key)
         const progress = text === undefined ? undefined : parseProgress(text)
         if (progress?.owner !== owner) continue
+        const ofGroup = groupOffsets.get(key)
+        if (ofGroup?.isExternal === true) {
+          // Somebody has chosen this offset since the progress was stored, so the progress must never apply again.
+          await state.put(new Map([[key, null]]))
+          continue
+        }
         const { next, plan } = progress
-        if ((groupOffsets.get(key) ?? -1) >= (plan?.end ?? next)) continue
+        if ((ofGroup?.offset ?? -1) >= (plan?.end ?? next)) continue
         const missing = plan && (await missingFiles(await this.#connect(), plan))
         if (plan && missing?.size) files.open = new PlannedSet(next, plan, missing, this.#parts.spool)
         positions.push({ topic, partition, offset: files.open?.first ?? plan?.end ?? next })

@@ -1,16 +1,12 @@
 import { Semaphore } from '@gregor/base'
 import { checked, fetchCommitted, partitionText, retry, unlessFailed } from '@gregor/client'
+import { SINK_OFFSET_PREFIX } from '@gregor/metadata'
 import type { AssignedPartition, GroupOffset, KafkaOffset } from '../../kit/index.ts'
 import type { PlacedRecord } from '../output-topics.ts'
 import type { StateRecord } from '../stored-offsets.ts'
 import type { TaskParts } from '../task-parts.ts'
 
-/**
- * The metadata of a committed offset contains the topic id, so that the offset is never applied to a new topic with the
- * same name.
- */
-const TOPIC_ID_PREFIX = 'topicId='
-/** The group has no members, so an offset expires unless it is committed again within `offsets.retention.minutes`. */
+/** A coordinator of 0.3.0 lets an offset expire unless it is committed again within `offsets.retention.minutes`. */
 const REFRESH_INTERVAL_MS = 30_000
 
 /**
@@ -45,7 +41,7 @@ export class SinkCommits {
       return found.offsets
     })
     return offsets.flatMap(({ topic, partition, offset, metadata = '' }) => {
-      const isExternal = !metadata.startsWith(TOPIC_ID_PREFIX)
+      const isExternal = !metadata.startsWith(SINK_OFFSET_PREFIX)
       return isExternal || metadata === this.#metadataOf(topic) ? [{ topic, partition, offset, isExternal }] : []
     })
   }
@@ -88,7 +84,7 @@ export class SinkCommits {
   }
 
   #metadataOf(topic: string): string {
-    return TOPIC_ID_PREFIX + this.#topicIds.get(topic)
+    return SINK_OFFSET_PREFIX + this.#topicIds.get(topic)
   }
 
   #transaction(fill: () => Promise<void>): Promise<void> {
