@@ -1,45 +1,23 @@
 import { SECRET_MASK } from '@gregor/admin/connect'
 import type { ConfigKey, Problem } from '../kit/index.ts'
 import { keysOf, pluginOf } from './keys.ts'
-import { isOnlyReferences, replaceReferences } from './references.ts'
+import { isOnlyReferences } from './references.ts'
+import { type Hide, isUrl, maskLogin, maskTarget, targetOf } from './url-secrets.ts'
 
 type Values = Readonly<Record<string, string>>
 
 /** A key without a definition is treated as a secret if its name matches this pattern. */
-const secretKey = /password|passphrase|secret|token|credential|jaas/i
-const secretParameter = /pass|pwd|secret|token|credential|auth|signature|^sig$|^code$|key$/i
-/**
- * Stands in for secret references while a URL is searched for secrets, because a reference may contain URL delimiters.
- */
-const PLACEHOLDER = '_'
-const secretsInUrls = [
-  /[?&;](?<name>[\w.-]+)=(?<secret>[^&]*)/dg,
-  // The password may contain an unescaped `@` or `/`. Digits followed by a slash are treated as a port number.
-  /\/\/[^/?#@:[]*:(?!\d+\/)(?<secret>[^?#]*)@/dg,
-  /\/\/(?<secret>[^/?#@:]+)@/dg
-]
-/** A secret shorter than this is masked only as a whole word, because it could occur by chance inside other words. */
-const DISTINCT_CHARACTERS = 8
+const secretKey = /password|passphrase|secret|token|credential|jaas|authorization/i
 
-/** Returns the masked value to show in responses, and adds the masked parts to `secrets`. */
-function maskValue(name: string, value: string, key: ConfigKey | undefined, secrets: string[]): string {
-  const hide = (secret: string): string => {
-    if (isOnlyReferences(secret)) return secret
-    secrets.push(secret)
-    return SECRET_MASK
-  }
-  if (key === undefined ? secretKey.test(name) : key.type === 'PASSWORD') return hide(value)
-  if (!/:\/\/|^\s*jdbc:/.test(value)) return value
-  return secretsInUrls.reduce((url, pattern) => maskMatches(url, pattern, hide), value)
-}
-
-function maskMatches(url: string, pattern: RegExp, hide: (secret: string) => string): string {
-  const matches = [...replaceReferences(url, (text) => PLACEHOLDER.repeat(text.length)).matchAll(pattern)]
-  return matches.reduceRight((masked, { groups, indices }) => {
-    const [start, end] = indices!.groups!['secret']!
-    const isSecret = groups!['name'] === undefined || secretParameter.test(groups!['name'])
-    return isSecret ? masked.slice(0, start) + hide(url.slice(start, end)) + masked.slice(end) : masked
-  }, url)
+function maskValue(name: string, value: string, key: ConfigKey | undefined, hide: Hide): string {
+  if (key === undefined ? secretKey.test(name) : key.type === 'PASSWORD') return hide(value, true)
+  if (!isUrl(value)) return value
+  const url = maskLogin(value, hide)
+  if (key !== undefined && key.isAddress !== true) return url
+  const masked = maskTarget(url, hide)
+  // A path of short segments is still a secret as a whole.
+  if (masked !== url) hide(targetOf(value), true)
+  return masked
 }
 
 function keysByName(values: Values): Map<string, ConfigKey> {
@@ -47,36 +25,36 @@ function keysByName(values: Values): Map<string, ConfigKey> {
   return new Map(plugin && keysOf(plugin, new Map(Object.entries(values))).map((key) => [key.name, key]))
 }
 
-/** Returns a config as responses show it, and the secrets that it contains. References are shown. */
+/** Returns a config as responses show it, and the secrets to mask in messages. References are shown. */
 export function maskConfig(values: Values): { readonly masked: Values; readonly secrets: string[] } {
   const keys = keysByName(values)
-  const secrets: string[] = []
-  const entries = Object.entries(values).map(([name, value]) => [name, maskValue(name, value, keys.get(name), secrets)])
-  return { masked: Object.fromEntries(entries) as Values, secrets }
+  const [certain, possible] = [new Set<string>(), new Set<string>()]
+  const hide: Hide = (secret, isCertain) => {
+    if (isOnlyReferences(secret) || secret === SECRET_MASK) return secret
+    if (isCertain) certain.add(secret).add(secret.replace(/^\s*Bearer +/i, ''))
+    for (const part of isCertain ? partsOf(secret) : [secret]) possible.add(part)
+    return SECRET_MASK
+  }
+  const entries = Object.entries(values).map(([name, value]) => [name, maskValue(name, value, keys.get(name), hide)])
+  const masked = Object.fromEntries(entries) as Values
+  // A path often repeats the name of the topic, which messages must be able to show.
+  const names = new Set(['name', 'topics'].flatMap((key) => values[key]?.split(/[\s,]+/) ?? []))
+  return { masked, secrets: [...certain, ...[...possible].filter((part) => mayBeToken(part) && !names.has(part))] }
 }
 
-/** Masks the secrets in an error message, including their URL-encoded and JSON-escaped forms. */
-export function maskText(text: string, secrets: readonly string[]): string {
-  const forms = secrets
-    .flatMap((secret) => [secret, secret.trim(), JSON.stringify(secret).slice(1, -1), ...urlForms(secret)])
-    .filter((form) => form.trim() !== '')
-    .sort((a, b) => b.length - a.length)
-    .map((form) => {
-      const escaped = form.replaceAll(/[\\^$.*+?()[\]{}|]/g, String.raw`\$&`)
-      return form.length < DISTINCT_CHARACTERS ? String.raw`(?<![^\W_])${escaped}(?![^\W_])` : escaped
-    })
-  return forms.length === 0 ? text : text.replaceAll(new RegExp(forms.join('|'), 'g'), SECRET_MASK)
+/** A server may repeat a token without its prefix, such as `whsec_`, or a login that it has decoded. */
+function partsOf(secret: string): string[] {
+  const login = Buffer.from(/^\s*Basic +(\S+)/i.exec(secret)?.[1] ?? '', 'base64').toString()
+  const words = secret.split(/[\s,]+/).flatMap((word) => [word, word.replace(/^whsec_|^\w+="?(?=[^=])|"$/g, '')])
+  return [...words, login, login.slice(login.indexOf(':') + 1)]
 }
 
-function urlForms(secret: string): string[] {
-  return [encodeURIComponent, decodeURIComponent].flatMap((convert) => {
-    try {
-      return [convert(secret)]
-    } catch {
-      return []
-    }
-  })
-}
+/** Masking short words and numbers would make messages unreadable. */
+const mayBeToken = (part: string): boolean =>
+  part.length >= 8 || (part.length >= 4 && !/^(?:[A-Z]?[a-z]+|\d+)$/.test(part))
+
+/** A password may contain a few asterisks, but more of them are probably left from a mask that was edited. */
+const hasPartOfMask = (value: string): boolean => /^\s*\*+\s*$|\*{3}/.test(value) || value.split('*').length > 4
 
 /**
  * Replaces the masked values that a client sends back with the stored secrets. This is refused if an address has
@@ -84,7 +62,9 @@ function urlForms(secret: string): string[] {
  */
 export function restoreSecrets(values: Values, stored: Values = {}): { config: Values; problems: Problem[] } {
   const shown = new Map(Object.entries(maskConfig(stored).masked))
-  const withMask = Object.keys(values).filter((name) => values[name]!.includes(SECRET_MASK))
+  const isEdited = (name: string): boolean =>
+    shown.get(name)?.includes(SECRET_MASK) === true && values[name] !== stored[name] && hasPartOfMask(values[name]!)
+  const withMask = Object.keys(values).filter((name) => values[name]!.includes(SECRET_MASK) || isEdited(name))
   const kept = withMask.filter((name) => shown.get(name) === values[name])
   const config = { ...values, ...Object.fromEntries(kept.map((name) => [name, stored[name]!])) }
   const moved = [...keysByName(stored).values(), ...keysByName(values).values()].find(
@@ -95,7 +75,7 @@ export function restoreSecrets(values: Values, stored: Values = {}): { config: V
       return [
         {
           key,
-          message: `${key} contains the mask ${SECRET_MASK}, but is not the stored value. Enter the secret again.`
+          message: `${key} contains the mask ${SECRET_MASK} or a part of it, but is not the stored value. Enter the whole value again. If the secret itself has so many asterisks, use a secret reference.`
         }
       ]
     }

@@ -28,8 +28,11 @@ export function KeyField({ name, entry, warning, onChange, ...field }: KeyFieldP
   const hasLines =
     name.endsWith('.private.key') || /\bPEM\b(?! file)/.test(documentation ?? '') || field.value.includes('\n')
   const isReference = /^\$\{(?:file|env):/.test(field.value)
-  // The mask is a placeholder for the whole secret, so typing replaces the mask.
-  const replaceMask = (typed: string): void => onChange(/^\**$/.test(typed) ? '' : typed.replace(SECRET_MASK, ''))
+  // The mask stands for the whole secret, so any edit replaces it. Its dots cannot be confused with typed asterisks.
+  const masked = field.value === SECRET_MASK && {
+    value: '••••••••',
+    onChange: (typed: string) => onChange(typed.replaceAll('•', ''))
+  }
   return (
     <TextField
       {...field}
@@ -39,7 +42,8 @@ export function KeyField({ name, entry, warning, onChange, ...field }: KeyFieldP
       placeholder={preset ?? ''}
       secret={type === 'PASSWORD' && !isReference}
       autocomplete={type === 'PASSWORD' ? 'new-password' : 'off'}
-      onChange={field.value === SECRET_MASK ? replaceMask : onChange}
+      onChange={onChange}
+      {...masked}
     />
   )
 }

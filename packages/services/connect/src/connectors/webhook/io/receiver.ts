@@ -3,25 +3,29 @@ import { connect as connectTcp, isIP, type Socket } from 'node:net'
 import { checkServerIdentity, connect as connectTls, createSecureContext } from 'node:tls'
 import type { Duplex } from 'node:stream'
 import { type HttpCallError, httpRequest } from '@gregor/base/http'
-import type { ConnectorContext } from '../../../kit/index.ts'
+import type { ConnectorContext, QueueSinkContext } from '../../../kit/index.ts'
 import type { WebhookRequest } from '../request.ts'
 import { Unreachable, type WebhookResponse } from '../response.ts'
 
-const TEXT_BYTES_MAX = 300
+const SHOWN_CHARACTERS_MAX = 300
+/** This is far more than is shown, so that a secret that begins in the shown part is complete, and can be masked. */
+const TEXT_BYTES_MAX = 32 << 10
 /** A connection is closed rather than reused if its response is longer than this. */
 const DISCARDED_BYTES_MAX = 64 << 10
 /** Node's servers close an idle connection after five seconds. */
 const IDLE_MS = 4000
 
+type ReceiverContext = Pick<ConnectorContext, 'config' | 'guard'> & Partial<Pick<QueueSinkContext, 'mask'>>
+
 /** Sends requests over reused connections. The guard checks the address of each new connection. */
 export class Receiver {
-  readonly #context: Pick<ConnectorContext, 'config' | 'guard'>
+  readonly #context: ReceiverContext
   readonly #url: URL
   readonly #timeoutMs: number
   readonly #agent = new HttpAgent({ keepAlive: true, timeout: IDLE_MS })
   #secureContext: ReturnType<typeof createSecureContext> | undefined
 
-  constructor(context: Pick<ConnectorContext, 'config' | 'guard'>) {
+  constructor(context: ReceiverContext) {
     this.#context = context
     this.#url = new URL(context.config.string('webhook.url'))
     this.#timeoutMs = context.config.number('webhook.timeout.ms')
@@ -63,7 +67,9 @@ export class Receiver {
     const { stream } = await httpRequest({ ...call, agent: this.#agent, timeoutMs: this.#timeoutMs }).catch(
       ({ reason, cause }: HttpCallError) => Promise.reject(reason === 'timeout' ? this.#timedOut() : cause)
     )
-    return new Promise((resolve) => readResponse(stream, resolve))
+    const response = await new Promise<WebhookResponse>((resolve) => readResponse(stream, resolve))
+    const text = response.status < 300 ? '' : (this.#context.mask?.(response.text) ?? response.text)
+    return { ...response, text: text.slice(0, SHOWN_CHARACTERS_MAX) }
   }
 
   close(): void {
@@ -77,12 +83,15 @@ export class Receiver {
 
 /** The status has arrived, so a later failure of the connection does not change the result. */
 function readResponse(response: IncomingMessage, done: (response: WebhookResponse) => void): void {
-  let text = ''
+  const chunks: Buffer[] = []
   let bytes = 0
   response.on('data', (chunk: Buffer) => {
-    if (bytes < TEXT_BYTES_MAX) text += chunk.toString('utf8', 0, TEXT_BYTES_MAX - bytes)
+    if (bytes < TEXT_BYTES_MAX) chunks.push(chunk)
     if ((bytes += chunk.length) > DISCARDED_BYTES_MAX) response.destroy()
   })
   response.on('error', () => {})
-  response.on('close', () => done({ status: response.statusCode!, retryAfter: response.headers['retry-after'], text }))
+  response.on('close', () => {
+    const text = Buffer.concat(chunks).toString('utf8', 0, TEXT_BYTES_MAX)
+    done({ status: response.statusCode!, retryAfter: response.headers['retry-after'], text })
+  })
 }
