@@ -3,12 +3,17 @@ import type { HttpRequest } from '@gregor/http'
 import { isRegistryUrlKey } from '../converters/keys.ts'
 import type { Config, Plugin, Problem } from '../kit/index.ts'
 import { adminPortsFor } from './child-settings.ts'
+import { inputProblems } from './input-checks.ts'
 
 const loopbackHosts = new Set(['localhost', '127.0.0.1', '::1'])
 
 /** Checks the keys whose valid values depend on this cluster. */
 export async function checkAgainstCluster(request: HttpRequest, plugin: Plugin, config: Config): Promise<Problem[]> {
-  return [...(plugin.isQueue ? deadLetterProblems(request, config) : []), ...(await registryProblems(request, config))]
+  return [
+    ...(plugin.type === 'sink' ? inputProblems(request, config) : []),
+    ...(plugin.isQueue ? deadLetterProblems(request, config) : []),
+    ...(await registryProblems(request, config))
+  ]
 }
 
 /** A share group writes dead letters only to topics with the broker's prefix (KIP-1191). */

@@ -2,6 +2,7 @@ import { connectPath } from '@gregor/admin/connect'
 import { json, type Method, permissions, type Route } from '@gregor/http'
 import { hasJobs } from '@gregor/metadata'
 import type * as handlers from './handlers.ts'
+import { readHealth } from './health.ts'
 
 /** The Kafka Connect version whose API Gregor implements. Clients use it to find out which requests they can make. */
 const CONNECT_VERSION = '4.3.1'
@@ -40,6 +41,14 @@ export const connectRoutes: readonly Route[] = [
         commit: `gregor-${node.version}`,
         kafka_cluster_id: node.metadata.image.clusterId
       })
+  },
+  {
+    method: 'GET',
+    path: `${connectPath}/health`,
+    doc: 'Returns 200 if this broker can handle requests about connectors. It does not check the connectors themselves.',
+    permission: 'none',
+    access: 'guests',
+    handle: readHealth
   },
   route('GET /connectors', 'listConnectors', 'Lists the connectors. `?expand=status` and `?expand=info` add details.'),
   route('POST /connectors', 'createConnector', 'Validates and creates a connector, optionally with `initial_state`.'),

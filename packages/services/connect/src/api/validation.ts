@@ -78,8 +78,9 @@ async function checkLocally(request: HttpRequest, given: ConnectorConfig, previo
   const checked = { config: restored.config, resolved, problems, broker: undefined }
   if (problems.some(isError)) return checked
   const { plugin, config } = configOf(resolved.config)
-  const refusals = await checkAgainstCluster(request, plugin, config)
-  if (refusals.length > 0) return { ...checked, problems: [...problems, ...refusals] }
+  for (const problem of await checkAgainstCluster(request, plugin, config))
+    problems.push({ ...problem, message: maskText(problem.message, resolved.secrets) })
+  if (problems.some(isError)) return checked
   const wanted = plugin.brokerOf?.(config)
   const broker = wanted === 'here' ? (previous?.broker ?? node.nodeId) : wanted
   if (broker === undefined || node.metadata.image.brokers.has(broker as BrokerId)) return { ...checked, broker }

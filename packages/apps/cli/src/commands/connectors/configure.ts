@@ -51,11 +51,16 @@ export const validate = withInput(async (_, client, input, { file }: ClientOptio
   const lines = [
     ...errors.map((error) => `error: ${error}`),
     ...warnings.map((warning) => `warning: ${warning}`),
-    errors.length === 0 ? 'the config is valid' : `the config has ${count(errors.length, 'error')}`
+    `the config ${verdictOf(errors.length, warnings.length)}`
   ]
   const healthy = errors.length === 0
   return { json: { valid: healthy, errors, warnings }, text: printableLines(lines.join('\n')), healthy }
 })
+
+function verdictOf(errors: number, warnings: number): string {
+  if (errors > 0) return `has ${count(errors, 'error')}`
+  return warnings > 0 ? `has ${count(warnings, 'warning')}` : 'is valid'
+}
 
 export const create = withInput(async (session, client, input, options: WaitOptions & { readonly stopped?: true }) => {
   const name = nameIn(input.config)

@@ -57,10 +57,10 @@ export function ConfigForm({ act, onSave, onCancel, ...props }: ConfigFormProps)
 
 function Verdict({ validation }: { readonly validation: Validation }) {
   const { errors, warnings } = problemsIn(validation)
-  const [count, lines] = [errors.length, errors.length > 0 ? errors : warnings]
-  const title = count > 0 ? `The config has ${plural(count, 'error')}.` : 'The config is valid.'
-  const tone = count > 0 ? 'bad' : lines.length > 0 ? 'warn' : 'ok'
-  return <Message tone={tone} value={[title, ...lines].join('\n')} />
+  const [lines, noun, tone] =
+    errors.length > 0 ? ([errors, 'error', 'bad'] as const) : ([warnings, 'warning', 'warn'] as const)
+  if (lines.length === 0) return <Message tone="ok" value="The config is valid." />
+  return <Message tone={tone} value={[`The config has ${plural(lines.length, noun)}.`, ...lines].join('\n')} />
 }
 
 const isRequired = ({ definition }: Entry): boolean => definition?.required === true
