@@ -754,7 +754,7 @@ describe('only MariaDB', () => {
     const trusted = `serverSslCert=${authority.file}`
     expect({
       unverified: await connects('db.test', 'sslMode=REQUIRED'),
-      unknownAuthority: await connects('127.0.0.1', 'sslMode=VERIFY_CA'),
+      unknownAuthority: await connects('127.0.0.1', 'sslMode=VERIFY_IDENTITY'),
       anyName: await connects('db.test', `sslMode=VERIFY_CA&${trusted}`),
       wrongName: await connects('db.test', `sslMode=VERIFY_IDENTITY&${trusted}`),
       wrongAddress: await connects('127.0.0.2', `sslMode=VERIFY_IDENTITY&${trusted}`),

@@ -552,7 +552,7 @@ describe('validation', () => {
   test('verifies the certificate and its host name according to the TLS mode', async () => {
     const trusted = { 'database.sslrootcert': authority.file }
     expect(await validate({ 'database.sslmode': 'require' })).toEqual([])
-    expect(await validate({ 'database.sslmode': 'verify-ca' })).toEqual([problem('database.hostname', 'certificate')])
+    expect(await validate({ 'database.sslmode': 'verify-full' })).toEqual([problem('database.hostname', 'certificate')])
     expect(await validate({ ...trusted, 'database.sslmode': 'verify-ca' })).toEqual([])
     expect(await validate({ ...trusted, 'database.sslmode': 'verify-full' })).toEqual([
       problem('database.hostname', 'altnames')

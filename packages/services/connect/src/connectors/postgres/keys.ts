@@ -32,7 +32,11 @@ export function postgresKeys(isDebezium: boolean): ConfigKey[] {
   const named = (name: string): KeyOptions => (isDebezium ? { default: name } : {})
   const derived = isDebezium ? '' : ' Defaults to `gregor_` and the topic prefix.'
   return [
-    connection('database.hostname', "The server's name or IP address.", { isRequired: true, isAddress: true }),
+    connection(
+      'database.hostname',
+      "The server's name or IP address. Of several `HOST[:PORT]` that are separated by commas, the primary is used.",
+      { isRequired: true, isAddress: true }
+    ),
     connection('database.port', "The server's port.", {
       type: 'INT',
       default: '5432',

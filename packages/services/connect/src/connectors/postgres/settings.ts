@@ -1,7 +1,9 @@
-import { addressText } from '@gregor/base'
+import { addressText, type HostPort } from '@gregor/base'
 import { DEFAULT_PLACEHOLDER } from '@gregor/data/debezium'
 import type { Config, Problem } from '../../kit/index.ts'
+import { parseHosts } from './hosts.ts'
 import { filterLevels } from './keys.ts'
+import { missingRootCertificate } from './ssl-modes.ts'
 
 const NAME_LENGTH_MAX = 63
 
@@ -15,15 +17,15 @@ export const publicationNameOf = (config: Config): string => nameOf(config, 'pub
 /** A slot belongs to the server, not to one of its databases. */
 export function slotClaimOf(config: Config): { key: string; what: string } | undefined {
   if (config.string('snapshot.mode') === 'initial_only') return undefined
-  const host = config
-    .string('database.hostname')
-    .toLowerCase()
-    .replace(/^localhost$/, '127.0.0.1')
-  return {
-    key: 'slot.name',
-    what: `replication slot ${slotNameOf(config)} on ${addressText({ host, port: config.number('database.port') })}`
-  }
+  const servers = hostsOf(config).map(({ host, port }) =>
+    addressText({ host: host.toLowerCase().replace(/^localhost$/, '127.0.0.1'), port })
+  )
+  return { key: 'slot.name', what: `replication slot ${slotNameOf(config)} on ${servers.toSorted().join(', ')}` }
 }
+
+/** Returns no host for a value that `checkSettings` refuses. */
+export const hostsOf = (config: Config): HostPort[] =>
+  parseHosts(config.string('database.hostname'), config.number('database.port')) ?? []
 
 export const hasDebeziumSchemas = (config: Config): boolean => config.string('schema.style') === 'debezium'
 
@@ -77,6 +79,11 @@ export function checkSettings(config: Config): Problem[] {
     const value = config.optional(key)
     return value === undefined || form.test(value) ? [] : [{ key, message }]
   })
+  // A reference to a secret is resolved later, and the result is then checked.
+  if (hostsOf(config).length === 0 && config.optional('database.hostname')?.includes('${') === false)
+    problems.push({ key: 'database.hostname', message: 'Expected HOST or HOST:PORT, or several separated by commas.' })
+  if (config.string('database.sslmode') === 'verify-ca' && !config.optional('database.sslrootcert'))
+    problems.push({ key: 'database.sslrootcert', message: missingRootCertificate('database.sslrootcert') })
   if (config.string('unavailable.value.placeholder') !== DEFAULT_PLACEHOLDER) {
     const message = "Gregor's SQL recognizes only the default placeholder, and would read this one as a column's value."
     problems.push({ key: 'unavailable.value.placeholder', message, isWarning: true })

@@ -1,10 +1,14 @@
+import type { HostPort } from '@gregor/base'
+import { parseHosts } from '../../postgres/hosts.ts'
+import { missingRootCertificate } from '../../postgres/ssl-modes.ts'
+
 export type Engine = 'postgres' | 'mysql'
 type TlsMode = 'disable' | 'prefer' | 'require' | 'verify-ca' | 'verify-full'
 
 export interface JdbcUrl {
   readonly engine: Engine
-  readonly host: string
-  readonly port: number
+  /** Only a Postgres URL can have several. */
+  readonly hosts: readonly HostPort[]
   readonly database: string
   readonly tlsMode: TlsMode
   readonly user: string | undefined
@@ -17,8 +21,7 @@ export interface JdbcUrl {
   readonly ignored: readonly string[]
 }
 
-const FORM =
-  /^jdbc:(postgresql|mysql|mariadb):\/\/(?:\[([\da-f:.]+)\]|([\w.-]+))(?::(\d{1,5}))?\/([^/?;]+)(?:\?(.*))?$/i
+const FORM = /^jdbc:(postgresql|mysql|mariadb):\/\/([^/?]+)\/([^/?;]+)(?:\?(.*))?$/i
 
 const implemented: Record<Engine, readonly string[]> = {
   postgres: ['user', 'password', 'ssl', 'sslmode', 'sslrootcert', 'currentSchema'],
@@ -31,7 +34,7 @@ const implemented: Record<Engine, readonly string[]> = {
  */
 const tuning: Record<Engine, RegExp> = {
   postgres:
-    /^(?:(?:ApplicationName|(?:connect|login|socket)Timeout|prepareThreshold|reWriteBatchedInserts|tcpKeepAlive)=.*|stringtype=unspecified)$/,
+    /^(?:(?:ApplicationName|(?:connect|login|socket)Timeout|prepareThreshold|reWriteBatchedInserts|tcpKeepAlive)=.*|stringtype=unspecified|targetServerType=(?:primary|master))$/,
   mysql:
     /^(?:(?:allowPublicKeyRetrieval|autoReconnect|(?:connect|socket)Timeout|nullCatalogMeansCurrent|rewriteBatchedStatements|tcpKeepAlive|useUnicode)=.*|characterEncoding=(?:utf|UTF)-?8|(?:serverTimezone|connectionTimeZone)=UTC|allow(?:Load)?LocalInfile=false)$/
 }
@@ -46,11 +49,13 @@ const tlsModes: readonly (readonly [RegExp, TlsMode])[] = [
 
 /** Throws if the URL is not supported. The message never quotes a value, because the URL may contain a password. */
 export function parseJdbcUrl(url: string): JdbcUrl {
-  const [, scheme, ipv6, name, port, database, query] = FORM.exec(url) ?? []
-  if (scheme === undefined || Number(port) > 65_535) {
+  const [, scheme = '', authority = '', database, query] = FORM.exec(url) ?? []
+  const engine = scheme.toLowerCase() === 'postgresql' ? 'postgres' : 'mysql'
+  const hosts = parseHosts(authority, engine === 'postgres' ? 5432 : 3306)
+  if (hosts === undefined) {
     throw new Error('Expected jdbc:postgresql://HOST:PORT/DATABASE, or the same form with jdbc:mysql or jdbc:mariadb.')
   }
-  const engine = scheme.toLowerCase() === 'postgresql' ? 'postgres' : 'mysql'
+  if (engine === 'mysql' && hosts.length > 1) throw new Error('Only a jdbc:postgresql URL can have several hosts.')
   const parameters = new Map(new URLSearchParams(query))
   const ignored = [...parameters.keys()].filter((key) => !implemented[engine].includes(key))
   const unknown = ignored.find((key) => !tuning[engine].test(`${key}=${parameters.get(key)}`))
@@ -62,14 +67,16 @@ export function parseJdbcUrl(url: string): JdbcUrl {
     throw new Error(`${problem}. Supported are ${implemented[engine].join(', ')}.`)
   }
   const tlsMode = tlsModeOf(parameters, scheme.toLowerCase() === 'mariadb')
-  const caFile = parameters.get('sslrootcert') ?? parameters.get('serverSslCert')
+  const caParameter = engine === 'postgres' ? 'sslrootcert' : 'serverSslCert'
+  const caFile = parameters.get(caParameter) || undefined
+  if (caFile === undefined && tlsMode === 'verify-ca')
+    throw new Error(missingRootCertificate(`the URL parameter ${caParameter}`))
   if (caFile !== undefined && !tlsMode.startsWith('verify')) {
     throw new Error('The certificate file in the URL is used only with the TLS modes verify-ca and verify-full.')
   }
   return {
     engine,
-    host: ipv6 ?? name!,
-    port: Number(port ?? (engine === 'postgres' ? 5432 : 3306)),
+    hosts,
     database: decodeURIComponent(database!),
     tlsMode,
     user: parameters.get('user'),

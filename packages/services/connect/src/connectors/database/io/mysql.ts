@@ -10,9 +10,11 @@ const CONNECT_TIMEOUT_MS = 8000
 const KEEPALIVE_MS = 10_000
 
 export async function connectMysql({ url, user, password }: Settings, guard: Guard): Promise<MysqlConnection> {
-  const { host, port, database, tlsMode, caFile } = url
+  const { hosts, database, tlsMode, caFile } = url
+  const { host, port } = hosts[0]!
   const address = await guard.address(host, port)
-  const ca = caFile === undefined ? {} : { ca: await readFile(await guard.path(caFile), 'utf8') }
+  // As a string, an empty file would stand for the public authorities.
+  const ca = caFile === undefined ? {} : { ca: await readFile(await guard.path(caFile)) }
   const ssl = { ...ca, rejectUnauthorized: tlsMode.startsWith('verify'), verifyIdentity: tlsMode === 'verify-full' }
   const open = async (hasTls: boolean): Promise<MysqlConnection> => {
     const socket = connect({ host: address, port, noDelay: true, keepAlive: true, keepAliveInitialDelay: KEEPALIVE_MS })

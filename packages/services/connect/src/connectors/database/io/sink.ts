@@ -18,12 +18,12 @@ const closingOnError = <Result>(resource: Pick<Database, 'close'>, use: Promise<
 /** Loads only the driver that the URL needs. */
 async function openDatabase(settings: Settings, guard: Guard): Promise<Database> {
   const { url } = settings
-  const explain = explainWrongServer(url, url.engine === 'mysql' ? 'MySQL or MariaDB' : 'PostgreSQL')
   if (url.engine === 'mysql') {
+    const explain = explainWrongServer(url.hosts[0]!, 'MySQL or MariaDB')
     const connection = await (await import('./mysql.ts')).connectMysql(settings, guard).catch(explain)
     return closingOnError(connection, MysqlDatabase.open(connection))
   }
-  const connection = await (await import('./postgres.ts')).connectPostgresSink(settings, guard).catch(explain)
+  const connection = await (await import('./postgres.ts')).connectPostgresSink(settings, guard)
   return closingOnError(connection, PostgresDatabase.open(connection, settings.url.schema))
 }
 

@@ -1,9 +1,9 @@
 import type { EventEmitter } from 'node:events'
 import type { ConnectorContext } from '../../../kit/index.ts'
-import { explainWrongServer } from '../../wrong-server.ts'
 import { type Database, quoted } from '../catalog.ts'
 import { decodeMessage, lsnText, type Message, statusUpdate } from '../pgoutput.ts'
-import { publicationNameOf, slotNameOf } from '../settings.ts'
+import type { SettledConnection } from '../session-settings.ts'
+import { hostsOf, publicationNameOf, slotNameOf } from '../settings.ts'
 import type { SslMode } from '../ssl-modes.ts'
 import { connectPostgres } from './connect.ts'
 
@@ -14,7 +14,7 @@ interface ChangeStream {
   confirm(lsn: number): void
 }
 
-export interface Session extends Database {
+export interface Session extends Database, Pick<SettledConnection, 'set'> {
   /** Starts streaming on a replication connection, and resolves when the server has accepted the slot. */
   replicate(lsn: number): Promise<ChangeStream>
   close(): void
@@ -46,9 +46,8 @@ export async function openSession(
   { isReplication = false, name = 'gregor' } = {}
 ): Promise<Session> {
   const { config, stopping } = context
-  const address = { host: config.string('database.hostname'), port: config.number('database.port') }
-  const client = await connectPostgres(context.guard, {
-    ...address,
+  const { client, query, set } = await connectPostgres(context.guard, {
+    hosts: hostsOf(config),
     database: config.string('database.dbname'),
     user: config.string('database.user'),
     password: config.optional('database.password'),
@@ -58,9 +57,8 @@ export async function openSession(
     sslKey: config.optional('database.sslkey'),
     sslPassword: config.optional('database.sslpassword'),
     applicationName: name,
-    settings,
     isReplication
-  }).catch(explainWrongServer(address, 'PostgreSQL'))
+  })
   const connection = client.connection as typeof client.connection & CopyConnection
   const close = () => {
     stopping.removeEventListener('abort', close)
@@ -70,14 +68,13 @@ export async function openSession(
   // Closing also interrupts a statement that is waiting for a lock.
   stopping.addEventListener('abort', close)
   if (stopping.aborted) close()
-  // Keep the first error, because later queries on a lost connection fail without naming the cause.
-  let whyLost: Error | undefined
-  client.once('error', (error) => (whyLost = error))
+  await set(settings).catch((error: unknown) => {
+    close()
+    throw error
+  })
   return {
-    async rows(text, values = []) {
-      if (whyLost) throw new Error(`The connection to PostgreSQL was lost: ${whyLost.message}`, { cause: whyLost })
-      return (await client.query({ text, values: [...values], rowMode: 'array' })).rows
-    },
+    rows: async (text, values) => (await query(text, values)).rows,
+    set,
     replicate: (lsn) =>
       new Promise((resolve, reject) => {
         const options = `proto_version '1', publication_names '${quoted(publicationNameOf(config))}'`
