@@ -1,7 +1,7 @@
 import type { Caller, HttpNode } from '@gregor/http'
 import type { CallHandlers, ChildProgram } from '@gregor/runtime/children'
 import type { JobDefinition } from './job.ts'
-import type { TaskReport } from './task.ts'
+import type { TableReport, TaskReport } from './task.ts'
 
 /** One run of a job on this broker. */
 export interface JobRun {
@@ -20,6 +20,8 @@ export interface JobKind extends Pick<ChildProgram, 'entry' | 'environment'> {
   readonly stateSettings?: (node: HttpNode, job: JobDefinition) => StateSettings
   /** Called at intervals by the job's broker, also while the job is paused or failed. */
   readonly maintain?: (node: HttpNode, job: JobDefinition) => Promise<void>
+  /** The tables that each task has last saved. The status shows them until the task reports. */
+  readonly savedTables?: (node: HttpNode, job: JobDefinition) => Promise<TableReport[][]>
   /** Details for the job's status that need no process. */
   readonly status?: {
     /** What each task has last saved. */

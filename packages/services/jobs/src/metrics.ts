@@ -52,6 +52,12 @@ export const jobMetrics = defineMetrics({
     help: 'The size of the state at which a continuous query stops',
     labels: ['name', 'medium']
   },
+  stoppedTables: {
+    name: 'gregor_connector_stopped_tables',
+    type: 'gauge',
+    help: 'The tables of a source, or the topics of a sink, that the connector has stopped copying because of an error',
+    labels: ['name']
+  },
   slot: {
     name: 'gregor_connector_slot_retained_bytes',
     type: 'gauge',

@@ -1,11 +1,20 @@
 import type { ChildContext } from '@gregor/runtime/child'
 import type { JobDefinition } from './job.ts'
 
+export interface TableReport {
+  readonly name: string
+  readonly state: 'snapshot' | 'streaming' | 'stopped'
+  readonly reason?: string
+  readonly rows?: number
+}
+
 export interface TaskReport {
   /** A task is `building` while it computes a result that will replace the present one. */
   readonly phase: 'restoring' | 'building' | 'running'
   /** Values to show in the job's status, such as the size of its state. */
   readonly details: Readonly<Record<string, string | number | null>>
+  /** The tables whose state has changed since the task's last report. A state of null removes the table. */
+  readonly changedTables?: readonly (TableReport | { readonly name: string; readonly state: null })[]
 }
 
 /** `stopping` aborts when the task must end, for example because the job was paused or moves to another broker. */

@@ -33,7 +33,7 @@ export interface ConnectorStatus {
   readonly type: ConnectorType
   readonly gregor: Pick<
     JobStatus,
-    'state' | 'owner' | 'broker' | 'restarts' | 'error' | 'lag' | 'memoryBytes' | 'details'
+    'state' | 'owner' | 'broker' | 'restarts' | 'error' | 'lag' | 'memoryBytes' | 'details' | 'tables' | 'tableCount'
   > & {
     readonly class: string
     /** What `DELETE …?cleanup=true` also removes, such as `its replication slot`. */

@@ -1,2 +1,3 @@
 export * from './operations.ts'
-export type { JobStatus } from './status.ts'
+export type { JobStatus, TableStatus } from './status.ts'
+export * from './tables.ts'

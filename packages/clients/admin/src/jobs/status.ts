@@ -2,6 +2,20 @@ import * as s from '../schema.ts'
 
 const details = s.record(s.nullable(s.union([s.string(), s.number()])), 'Figures that depend on the kind.')
 
+const tableStatus = s.object({
+  name: s.string("A source's table, or a sink's topic."),
+  state: s.oneOf(
+    ['snapshot', 'streaming', 'stopped', 'paused', 'waiting'],
+    'A stopped table is retried automatically. The others are `paused` while the connector is paused or stopped, and `waiting` while it is starting or failing.'
+  ),
+  reason: s.optional(s.string('Why the table is stopped, is being read again, or is delayed.')),
+  rows: s.optional(s.integer('The number of rows that the current snapshot has read.')),
+  lag: s.optional(s.integer("The number of the topic's offsets that a sink has not committed.")),
+  task: s.optional(s.integer('The task that has stopped the table.'))
+})
+
+export type TableStatus = s.Infer<typeof tableStatus>
+
 export const jobStatus = s.object({
   name: s.string(),
   kind: s.string('The program that runs the job, such as `sql`.'),
@@ -20,6 +34,10 @@ export const jobStatus = s.object({
     s.object({ task: s.integer(), phase: s.oneOf(['restoring', 'building', 'running']), details }),
     'The tasks that have started.'
   ),
+  tables: s.optional(
+    s.array(tableStatus, "A connector's tables: all that are stopped, and others up to a total of 1000.")
+  ),
+  tableCount: s.optional(s.integer("The number of a connector's tables, including those that are not listed.")),
   groupId: s.string("The group that holds the job's input offsets."),
   stateTopic: s.string("The topic that holds the job's state, if it has any."),
   config: s.record<unknown>(

@@ -1,8 +1,9 @@
 import { entryFile } from '@gregor/base'
-import type { JobKind, JobRun } from '@gregor/jobs'
+import { type JobKind, type JobRun, openStateTopic } from '@gregor/jobs'
 import { checkConfig, type ConnectorJob, maskText } from '../config/index.ts'
 import { registryHandlers, runtimeHandlers } from '../runtime/broker-handlers.ts'
 import type { ChildSettings } from '../runtime/calls.ts'
+import { readStoredState } from '../runtime/stored-offsets.ts'
 import { childSettings, resolveOn } from './child-settings.ts'
 
 export const connectorJobKind: JobKind = {
@@ -13,7 +14,13 @@ export const connectorJobKind: JobKind = {
     ...registryHandlers(run.node, run.owner),
     ...runtimeHandlers(run.node, run.owner, run.job),
     'connect.settings': () => settingsOf(run)
-  })
+  }),
+  async savedTables(node, job) {
+    const { tables } = await readStoredState((visit) => openStateTopic(node, job).replay(visit), 'table:')
+    return Array.from({ length: job.taskCount }, (_, id) =>
+      tables.filter(({ owner, task }) => owner === job.id && task === id).map(({ table }) => table)
+    )
+  }
 }
 
 /** The secrets are read at each start, so a restart picks up a new password. The config is therefore checked again. */

@@ -1,4 +1,5 @@
 import type { ConnectorInfo, ConnectorStatus, ConnectState, WorkerState } from '@gregor/admin/connect'
+import { stoppedTables, stopReasons } from '@gregor/admin/jobs'
 import { addressText, type BrokerId } from '@gregor/base'
 import type { HttpNode } from '@gregor/http'
 import type { JobStatus } from '@gregor/jobs'
@@ -33,7 +34,7 @@ export function statusOf(
   connector: Connector,
   job: JobStatus
 ): ConnectorStatus {
-  const { name, state, owner, broker, restarts, error, lag, memoryBytes, details } = job
+  const { name, state, owner, broker, restarts, error, lag, memoryBytes, details, tables = [], tableCount = 0 } = job
   const endpoint = broker === null ? undefined : node.metadata.image.brokers.get(broker as BrokerId)?.endpoints[0]
   const worker = (shown: Pick<JobStatus, 'state' | 'error'>): WorkerState => ({
     state: states[shown.state],
@@ -48,12 +49,30 @@ export function statusOf(
     connector: worker(job),
     tasks: tasksOf(connector).map((id) => ({ id, ...worker(taskState(job, id)) })),
     type,
-    gregor: { state, owner, broker, restarts, error, lag, memoryBytes, details, class: connectorClass, leavesBehind }
+    gregor: {
+      state,
+      owner,
+      broker,
+      restarts,
+      error,
+      lag,
+      memoryBytes,
+      details,
+      tables,
+      tableCount,
+      class: connectorClass,
+      leavesBehind
+    }
   }
 }
 
-/** The tasks share a process, so they fail together, unless a task reports an error and keeps running. */
+/**
+ * The tasks share a process, so they fail together, unless a task reports an error and keeps running. A task that has
+ * stopped a table is shown as failed, because that is what Kafka Connect's tools and alerts look for.
+ */
 function taskState(job: JobStatus, id: number): Pick<JobStatus, 'state' | 'error'> {
+  const stopped = job.state === 'running' ? stoppedTables(job).filter(({ task }) => task === id) : []
+  if (stopped.length > 0) return { state: 'failed', error: stopReasons(stopped) }
   const hasOwnState =
     job.state === 'failed'
       ? 'error' in job.details && job.details['error'] !== null

@@ -1,3 +1,5 @@
+import { RecordError } from '@gregor/data'
+
 /** Data that the connector had not read is gone. The message says what was lost and how to continue. */
 export class DataLossError extends Error {
   override readonly name = 'DataLossError'
@@ -9,4 +11,14 @@ export class DataLossError extends Error {
  */
 export class TableError extends Error {
   override readonly name = 'TableError'
+  /** Set for a cause that usually goes away by itself, such as a lock. */
+  readonly isBrief: boolean
+
+  constructor(message: string, options?: ErrorOptions & { readonly isBrief?: boolean }) {
+    super(message, options)
+    this.isBrief = options?.isBrief ?? false
+  }
 }
+
+/** A record breaks a foreign key, so it may only have come before another record, such as that of its parent row. */
+export class OrderError extends RecordError {}

@@ -11,13 +11,13 @@ import { openTransforms } from '../transforms/open.ts'
 import { BadRecords } from './bad-records.ts'
 import type { ChildSettings } from './calls.ts'
 import { decodeRecords, Origin } from './sink/decoder.ts'
+import type { Activity } from './sink/backlog.ts'
 import { SinkTask } from './sink/sink-task.ts'
 import { runSource } from './source/run-source.ts'
 import { readStoredState, type StoredState, topicRecord } from './stored-offsets.ts'
 import { SinkCommits } from './sink/sink-commits.ts'
 import type { TaskParts } from './task-parts.ts'
-
-const REPORT_INTERVAL_MS = 100
+import { TaskStatus } from './task-status.ts'
 
 /** The longest pause before a connector retries an unavailable target. */
 const TARGET_PAUSE_MS_MAX = 5000
@@ -29,12 +29,14 @@ export type OpenGuard = (settings: SafetySettings) => Guard
 /** Returns the function that runs each task of the connector in this process. */
 export function connectorTasks(openGuard: OpenGuard): RunTask {
   const restore = sharedRestore()
+  const activity = { busyAtMs: -Infinity }
   let settings: Promise<unknown> | undefined
   return async (kafka) => {
     try {
       await runTask(kafka, (await (settings ??= kafka.call('connect.settings'))) as ChildSettings, {
         openGuard,
-        restore
+        restore,
+        activity
       })
     } catch (cause) {
       if (kafka.stopping.aborted) return
@@ -52,17 +54,25 @@ export const messageOf = (error: Error): string =>
   error.message ||
   (error instanceof AggregateError ? error.errors.map((one) => asError(one).message).join('; ') : error.name)
 
+/** What the tasks of a process share. */
+interface Shared {
+  readonly openGuard: OpenGuard
+  readonly restore: ReturnType<typeof sharedRestore>
+  readonly activity: Activity
+}
+
 async function runTask(
   kafka: JobContext,
   settings: ChildSettings,
-  { openGuard, restore }: { readonly openGuard: OpenGuard; readonly restore: ReturnType<typeof sharedRestore> }
+  { openGuard, restore, activity }: Shared
 ): Promise<void> {
   const { job, task, clock, pause, stopping, directory, call, transactionalId } = kafka
   const { plugin, config } = configOf(settings.config)
   const producer = new Producer(kafka, { transaction: { transactionalId }, batchBytesMax: BATCH_BYTES_MAX })
   const [stored, program] = await Promise.all([producer.initTransactions().then(() => restore(kafka)), plugin.load()])
   const { name, id, taskCount } = job
-  const report = statusReporter(kafka)
+  const mask = (text: string): string => maskText(text, settings.secrets)
+  const status = new TaskStatus(kafka, stored.tables, mask)
   const context = {
     name,
     id,
@@ -73,16 +83,16 @@ async function runTask(
     pause,
     stopping,
     directory,
-    report,
-    reportTable: () => {},
+    report: status.report,
+    reportTable: status.reportTable,
     guard: openGuard(settings.safety)
   }
-  const mask = (text: string): string => maskText(text, settings.secrets)
   const parts: TaskParts = {
     kafka,
     context,
     producer,
     stored,
+    status,
     codec: {
       key: openConverter(config, 'key', call, plugin.printsJson),
       value: openConverter(config, 'value', call, plugin.printsJson),
@@ -91,7 +101,7 @@ async function runTask(
     badRecords: new BadRecords({ ...context, kafka, mask })
   }
   if ('read' in program) return runSource(program, parts)
-  if ('open' in program) return new SinkTask(parts).run(program)
+  if ('open' in program) return new SinkTask(parts, activity).run(program)
   await new SinkCommits(parts).writeState(config.list('topics').map((topic) => topicRecord(topic, true)))
   return program.consume({ ...queueContext(parts), mask })
 }
@@ -128,21 +138,5 @@ function queueContext({ kafka, context, codec }: TaskParts): Omit<QueueSinkConte
       })
       return decoded[0] ?? null
     }
-  }
-}
-
-/** Returns a task's `report`, which merges the details and sends them to the broker at a limited rate. */
-function statusReporter({ report, pause }: Pick<JobContext, 'report' | 'pause'>): TaskContext['report'] {
-  let details = {}
-  let isSending = false
-  const send = async (): Promise<void> => {
-    isSending = true
-    for (let sent; sent !== details; await pause(REPORT_INTERVAL_MS))
-      report({ phase: 'running', details: (sent = details) })
-    isSending = false
-  }
-  return (more) => {
-    details = { ...details, ...more }
-    if (!isSending) void send()
   }
 }

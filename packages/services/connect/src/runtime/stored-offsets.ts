@@ -1,4 +1,5 @@
 import { isJsonObject, JsonNumber, parseJson } from '@gregor/data'
+import type { TableReport } from '@gregor/jobs'
 import type { KafkaRecord } from '@gregor/protocol'
 import type { OffsetFields, SourceOffset } from '../kit/index.ts'
 
@@ -6,6 +7,14 @@ import type { OffsetFields, SourceOffset } from '../kit/index.ts'
 export interface StateRecord {
   readonly key: Buffer
   readonly value: Buffer | null
+}
+
+/** The last state that a task reported for a table. It is only shown, so losing it does no harm. */
+export interface StoredTable {
+  /** The id of the connector, because a source's state topic outlives the connector. */
+  readonly owner: string
+  readonly task: number
+  readonly table: TableReport
 }
 
 export interface StoredState {
@@ -16,9 +25,14 @@ export interface StoredState {
   readonly sinkState: Map<string, string>
   /** What a source's runtime remembers about unfinished reads of tables. */
   readonly reads: ReadonlyMap<string, string>
+  readonly tables: StoredTable[]
 }
 
-const stateRecord = (kind: 'offset' | 'topic' | 'state' | 'read', name: string, value: string | null): StateRecord => ({
+const stateRecord = (
+  kind: 'offset' | 'topic' | 'state' | 'read' | 'table',
+  name: string,
+  value: string | null
+): StateRecord => ({
   key: Buffer.from(`${kind}:${name}`),
   value: value === null ? null : Buffer.from(value)
 })
@@ -39,13 +53,18 @@ export const sinkStateRecord = (key: string, value: string | null): StateRecord 
 export const readRecord = (key: string, value: object | undefined): StateRecord =>
   stateRecord('read', key, value === undefined ? null : JSON.stringify(value))
 
-/** Builds the state from the records that `replay` visits. */
+export const tableRecord = (owner: string, task: number, name: string, table: TableReport | undefined): StateRecord =>
+  stateRecord('table', `${task}:${name}`, table ? JSON.stringify({ owner, task, table } satisfies StoredTable) : null)
+
+/** Builds the state from those records that `replay` visits and whose keys start with `prefix`. */
 export async function readStoredState(
-  replay: (visit: (records: Iterable<KafkaRecord>) => void) => Promise<void>
+  replay: (visit: (records: Iterable<KafkaRecord>) => void) => Promise<void>,
+  prefix = ''
 ): Promise<StoredState> {
   const entries = new Map<string, string>()
   await replay((records) => {
     for (const { key, value } of records) {
+      if (!String(key).startsWith(prefix)) continue
       if (value === null) entries.delete(String(key))
       else entries.set(String(key), value.toString())
     }
@@ -59,7 +78,8 @@ export async function readStoredState(
     })),
     topics: ofKind('topic').map(([name]) => name),
     sinkState: new Map(ofKind('state')),
-    reads: new Map(ofKind('read'))
+    reads: new Map(ofKind('read')),
+    tables: ofKind('table').map(([, text]) => JSON.parse(text) as StoredTable)
   }
 }
 

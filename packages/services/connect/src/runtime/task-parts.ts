@@ -5,6 +5,7 @@ import type { openTransforms } from '../transforms/open.ts'
 import type { TaskContext } from '../kit/index.ts'
 import type { BadRecords } from './bad-records.ts'
 import type { StoredState } from './stored-offsets.ts'
+import type { TaskStatus } from './task-status.ts'
 
 /** The converters and transforms of a connector. */
 export interface Codec {
@@ -19,6 +20,7 @@ export interface TaskParts {
   readonly context: Omit<TaskContext, 'reject'>
   readonly codec: Codec
   readonly badRecords: BadRecords
+  readonly status: TaskStatus
   /** This producer has fenced the task's predecessor. */
   readonly producer: Producer
   /** All tasks of the connector share this object. */

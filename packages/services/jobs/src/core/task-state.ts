@@ -2,7 +2,10 @@ import type { JobStatus } from '@gregor/admin/jobs'
 import type { TaskReport } from '../task.ts'
 
 /** The part of a job's status that only its broker knows. */
-export type LocalStatus = Pick<JobStatus, 'state' | 'restarts' | 'error' | 'lag' | 'memoryBytes' | 'details' | 'tasks'>
+export type LocalStatus = Pick<
+  JobStatus,
+  'state' | 'restarts' | 'error' | 'lag' | 'memoryBytes' | 'details' | 'tasks' | 'tables' | 'tableCount'
+>
 
 const FIRST_PAUSE_MS = 500
 const PAUSE_MS_MAX = 60_000

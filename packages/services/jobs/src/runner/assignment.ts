@@ -1,4 +1,6 @@
+import { stoppedTables, stopReasons } from '@gregor/admin/jobs'
 import { asError, pause } from '@gregor/base'
+import { combineTables } from '../core/tables.ts'
 import { combineReports, type LocalStatus, nextPauseMs } from '../core/task-state.ts'
 import type { StoredJob } from '../job.ts'
 import type { TaskFailure } from '../task.ts'
@@ -49,9 +51,12 @@ export class Assignment {
     const process = this.#process
     const tasks = Array.from(process?.reports ?? [], ([task, report]) => ({ task, ...report }))
     const { state, details } = combineReports(tasks, this.job.taskCount)
+    const ofTasks = Array.from({ length: this.job.taskCount }, (_, task) => [
+      ...(process?.tables.get(task)?.values() ?? this.#saved.tables[task] ?? [])
+    ])
     // A task can keep running while the system that it writes to is down. In that case, the task reports the error
     // itself.
-    const reportedError = typeof details['error'] === 'string' ? details['error'] : undefined
+    const reportedError = typeof details['error'] === 'string' ? details['error'] : errorOfTables(ofTasks, state)
     const memoryBytes = process?.residentBytes ?? null
     const shown = this.#stateOr(reportedError === undefined ? state : 'failed')
     const error = (shown === 'failed' ? reportedError : undefined) ?? this.#errorIn(shown)
@@ -61,7 +66,8 @@ export class Assignment {
       error,
       memoryBytes,
       details: this.#saved.completing(details, state === 'running'),
-      tasks
+      tasks,
+      ...combineTables(ofTasks, shown)
     }
   }
 
@@ -141,4 +147,13 @@ export class Assignment {
       }
     }
   }
+}
+
+/** A job whose tables are all stopped has failed. */
+function errorOfTables(...[ofTasks, state]: Parameters<typeof combineTables>): string | undefined {
+  if (state !== 'running' || !ofTasks.flat().some((table) => table.state === 'stopped')) return undefined
+  const combined = combineTables(ofTasks, state)
+  const stopped = stoppedTables(combined)
+  if (stopped.length !== combined.tableCount) return undefined
+  return stopped.length === 1 ? stopped[0]!.reason : stopReasons(stopped).slice(0, ERROR_CHARACTERS_MAX)
 }

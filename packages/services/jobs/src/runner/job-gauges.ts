@@ -1,3 +1,4 @@
+import { stoppedTables } from '@gregor/admin/jobs'
 import { queryFigures, rejectionRemedies } from '@gregor/admin/jobs/query-figures'
 import type { MetricDefinition } from '@gregor/base'
 import { jobMetrics } from '../metrics.ts'
@@ -10,7 +11,7 @@ type Sample = readonly [metric: MetricDefinition, value: number | undefined, lab
 export class JobGauges {
   readonly #ports: RunnerPorts
   readonly #assignments: () => readonly Assignment[]
-  #lags = new Map<string, number | null>()
+  #lags = new Map<string, number | undefined>()
   #reported: readonly (() => void)[] = []
 
   constructor(ports: RunnerPorts, assignments: () => readonly Assignment[]) {
@@ -22,7 +23,9 @@ export class JobGauges {
   /** This requires requests to other brokers, so it cannot be done during a scrape. */
   async measure(): Promise<void> {
     for (const assignment of this.#assignments()) void assignment.loadSaved()
-    const lags = this.#assignments().map(async ({ job }) => [job.id, await this.#ports.resources.lagOf(job)] as const)
+    const lags = this.#assignments().map(
+      async ({ job }) => [job.id, (await this.#ports.resources.lagOf(job)) ?? undefined] as const
+    )
     this.#lags = new Map(await Promise.all(lags))
   }
 
@@ -30,7 +33,7 @@ export class JobGauges {
     const { metrics } = this.#ports.node
     for (const remove of this.#reported) remove()
     this.#reported = this.#assignments().flatMap((assignment) =>
-      samplesOf(assignment, this.#lags.get(assignment.job.id) ?? undefined).flatMap(([metric, value, more]) => {
+      samplesOf(assignment, this.#lags.get(assignment.job.id)).flatMap(([metric, value, more]) => {
         if (value === undefined) return []
         const labels = { name: assignment.job.name, ...more }
         metrics.gauge(metric, labels).set(value)
@@ -47,6 +50,7 @@ function samplesOf({ job, status }: Assignment, lag: number | undefined): Sample
     [jobMetrics.failing, job.target === 'running' ? Number(state === 'failed' || state === 'unknown') : undefined],
     [jobMetrics.memory, job.target === 'running' ? (memoryBytes ?? 0) : undefined],
     [jobMetrics.lag, lag],
+    [jobMetrics.stoppedTables, job.connector && stoppedTables(status).length],
     [jobMetrics.slot, typeof retained === 'number' ? retained : undefined]
   ]
   const figures = queryFigures(status)

@@ -1,8 +1,8 @@
-import { asError, onAbort, pause, sizeText, within } from '@gregor/base'
+import { asError, entryOf, onAbort, pause, sizeText, within } from '@gregor/base'
 import { type Child, ChildError } from '@gregor/runtime/children'
 import { groupIdOf, stateTopicOf, transactionalIdsOf } from '../core/names.ts'
 import type { StoredJob } from '../job.ts'
-import type { TaskFailure, TaskReport } from '../task.ts'
+import type { TableReport, TaskFailure, TaskReport } from '../task.ts'
 import type { JobStart, ReportCall } from './job-calls.ts'
 import type { RunnerPorts } from './ports.ts'
 
@@ -17,6 +17,8 @@ const HUNG_MS = 60_000
 /** One run of a job's tasks in a child process. */
 export class JobProcess {
   readonly reports = new Map<number, TaskReport>()
+  /** The tables of each task that has reported, by name. The tasks remove secrets from the reasons. */
+  readonly tables = new Map<number, Map<string, TableReport>>()
   /** The time by which all tasks had reported at least once. */
   reportedAtMs: number | undefined
   readonly #job: StoredJob
@@ -84,11 +86,16 @@ export class JobProcess {
     if (!Object.hasOwn(kinds, job.kind)) {
       throw new Error(`Broker ${node.nodeId} cannot run jobs of kind ${job.kind}. Upgrade it, or delete the job.`)
     }
-    const { handlers, stateSettings, maintain: _, ...program } = await kinds[job.kind]!()
+    const { handlers, stateSettings, maintain: _, savedTables: __, ...program } = await kinds[job.kind]!()
     const owner = node.actForJob(job, [stateTopicOf(job), groupIdOf(job), ...transactionalIdsOf(job)])
     const own = {
       createStateTopic: () => resources.createStateTopic(job, stateSettings?.(node, job)),
-      report: ({ task, phase, details }: ReportCall) => {
+      report: ({ task, phase, details, changedTables = [] }: ReportCall) => {
+        const tables = entryOf(this.tables, task, () => new Map<string, TableReport>())
+        for (const table of changedTables) {
+          if (table.state === null) tables.delete(table.name)
+          else tables.set(table.name, table)
+        }
         const masked = Object.entries(details).map(
           ([key, of]) => [key, typeof of === 'string' ? this.#mask(of) : of] as const
         )

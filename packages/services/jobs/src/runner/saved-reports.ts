@@ -1,13 +1,15 @@
 import { asError } from '@gregor/base'
 import { combineDetails } from '../core/task-state.ts'
 import type { StoredJob } from '../job.ts'
-import type { TaskReport } from '../task.ts'
+import type { TableReport, TaskReport } from '../task.ts'
 import type { RunnerPorts } from './ports.ts'
 
 type Details = TaskReport['details']
 
 /** What a job's tasks have saved about themselves. The status shows it while they report nothing newer. */
 export class SavedReports {
+  /** The tables of each task. */
+  tables: readonly (readonly TableReport[])[] = []
   #details: Details | undefined
   #limits: (() => Details) | undefined
   #loading: Promise<void> | undefined
@@ -39,7 +41,8 @@ export class SavedReports {
 
   async #read(): Promise<void> {
     const { node, kinds } = this.#ports
-    const status = (await kinds[this.#job.kind]?.())?.status
+    const { status, savedTables } = (await kinds[this.#job.kind]?.()) ?? {}
+    if (savedTables !== undefined) this.tables = await savedTables(node, this.#job)
     if (status === undefined) return
     this.#limits = () => status.limits(node)
     this.#details = combineDetails(await status.saved(node, this.#job))

@@ -1,3 +1,5 @@
+import { TableError } from '../../kit/index.ts'
+
 export interface TableName {
   /** Undefined for the connection's default. In MySQL, a schema is a database. */
   readonly schema: string | undefined
@@ -5,6 +7,25 @@ export interface TableName {
 }
 
 export const tableText = ({ schema, table }: TableName): string => (schema === undefined ? table : `${schema}.${table}`)
+
+/** The other tables of a task wait while one statement waits for a lock, so the wait is short. */
+export const LOCK_WAIT_SECONDS = 2
+
+const subjectOf = (name: TableName | undefined): string => `The table${name ? ` ${tableText(name)}` : ''}`
+
+export const lockedTable = (name: TableName | undefined): TableError =>
+  new TableError(
+    `${subjectOf(name)} or one of its rows is locked by another session. End that session's transaction.`,
+    {
+      isBrief: true
+    }
+  )
+
+export const unwritableTable = (name: TableName | undefined, cause: Error): TableError =>
+  new TableError(
+    `${subjectOf(name)} cannot be written: ${cause.message.replace(/\.$/, '')}. Correct the table or the user's permissions.`,
+    { cause }
+  )
 
 /** Classifies the column types of both databases according to how their values must be written. */
 export type ColumnKind =
@@ -40,6 +61,8 @@ export interface Column {
   readonly isGenerated: boolean
   /** The column has a case-insensitive collation. */
   readonly ignoresCase?: boolean
+  /** The column's collation treats some different texts as equal, if only those that differ in trailing spaces. */
+  readonly isInexact?: boolean
 }
 
 export interface Table {
@@ -65,7 +88,10 @@ export interface RowSet {
 
 export type Permission = 'SELECT' | 'INSERT' | 'UPDATE' | 'DELETE'
 
-/** One connection. The methods that change rows, and `commit`, reject with a RecordError if a record is at fault. */
+/**
+ * One connection. The methods that change rows, and `commit`, reject with a RecordError if a record is at fault. Any
+ * method rejects with a TableError for a failure that does not affect other tables.
+ */
 export interface Database {
   /** Quotes the parts of a name and joins them with dots. */
   quote(...parts: readonly (string | undefined)[]): string
@@ -92,6 +118,8 @@ export interface Database {
   update(set: RowSet): Promise<Row[]>
   delete(set: RowSet): Promise<void>
   deleteAll(table: Table): Promise<void>
+  /** Checks constraints at the end of this transaction, as far as they allow it. */
+  deferConstraints(): Promise<void>
   commit(): Promise<void>
   close(): Promise<void>
 }

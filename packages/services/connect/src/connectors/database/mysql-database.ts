@@ -1,15 +1,14 @@
+import { groupBy } from '@gregor/base'
 import { RecordError } from '@gregor/data'
+import { OrderError, TableError } from '../../kit/index.ts'
 import type { Cell, Column, ColumnKind, Database, Permission, Row, RowSet, Table, TableName } from './database.ts'
-import { tableText } from './database.ts'
+import { LOCK_WAIT_SECONDS, tableText } from './database.ts'
+import { type MysqlError, throwForRows, throwForTable } from './mysql-errors.ts'
+import { parentsFirst, type SelfReference } from './rows/parents-first.ts'
 
 export interface MysqlConnection {
   query(sql: string): Promise<{ readonly rows: Cell[][]; readonly count: number; readonly warningCount: number }>
   close(): Promise<void>
-}
-
-interface MysqlError extends Error {
-  readonly errno?: number
-  readonly sqlState?: string
 }
 
 const kinds: readonly (readonly [RegExp, ColumnKind])[] = [
@@ -24,24 +23,25 @@ const kinds: readonly (readonly [RegExp, ColumnKind])[] = [
   [/^json$/, 'json']
 ]
 
-/** The SQLSTATE classes for data errors, constraint violations, and the errors that triggers conventionally signal. */
-const ROW_STATES = /^(?:22|23|45)/
-/**
- * Errors that are caused by a row, but whose SQLSTATE is not in `ROW_STATES`. 1643 and 1644 are the default numbers of
- * a trigger's SIGNAL.
- */
-const rowErrors = new Set([1118, 1265, 1364, 1366, 1369, 1526, 1643, 1644, 3819])
 /** Even in strict mode, MySQL reports some truncations and conversions of a value only as warnings or notes. */
 const lossWarnings = new Set(['1264', '1265', '1292', '1366'])
 const accessErrors = new Set([1044, 1049, 1142, 1143])
-const [NO_SUCH_TABLE, SUBQUERY_ROWS, CONCURRENT_DDL] = [1146, 1242, 1684]
+const [NO_SUCH_TABLE, CONCURRENT_DDL] = [1146, 1684]
 const DESCRIBE_ATTEMPTS = 50
 const STATEMENT_BYTES = 1 << 20
 /** With many more conditions in a DELETE, the optimizer may fall back to a table scan. */
 const DELETE_ROWS_MAX = 250
 
-const SESSION = `SET NAMES utf8mb4, time_zone = '+00:00', autocommit = 1, wait_timeout = 120, sql_notes = 1, sql_mode =
+const SESSION = `SET NAMES utf8mb4, time_zone = '+00:00', autocommit = 1, wait_timeout = 120, sql_notes = 1,
+  lock_wait_timeout = ${LOCK_WAIT_SECONDS}, innodb_lock_wait_timeout = ${LOCK_WAIT_SECONDS}, sql_mode =
   'STRICT_ALL_TABLES,NO_ZERO_DATE,NO_ZERO_IN_DATE,ERROR_FOR_DIVISION_BY_ZERO,NO_AUTO_VALUE_ON_ZERO,NO_ENGINE_SUBSTITUTION'`
+
+/** Returns a condition that ignores the column's collation. A CHAR column never keeps trailing spaces. */
+function sameValue({ type, isInexact }: Column, left: string, right: string): string {
+  const bytesOf = (text: string): string =>
+    `CAST(CONVERT(${type === 'char' ? `RTRIM(${text})` : text} USING utf8mb4) AS BINARY)`
+  return isInexact ? `${bytesOf(left)} = ${bytesOf(right)}` : `${left} = ${right}`
+}
 
 /**
  * MySQL and MariaDB. Values are inlined in statements as literals, so a `?` in a name is not treated as a placeholder.
@@ -50,6 +50,7 @@ export class MysqlDatabase implements Database {
   readonly tableOptions: string
   readonly #connection: MysqlConnection
   readonly #packetBytesMax: number
+  readonly #selfReferences = new Map<string, readonly SelfReference[]>()
 
   private constructor(connection: MysqlConnection, packetBytesMax: number, collation: string) {
     this.#connection = connection
@@ -89,7 +90,7 @@ export class MysqlDatabase implements Database {
   }
 
   query(sql: string): ReturnType<Database['query']> {
-    return this.#connection.query(sql)
+    return this.#connection.query(sql).catch(throwForTable)
   }
 
   columnOfType(definition: string): Column {
@@ -109,14 +110,14 @@ export class MysqlDatabase implements Database {
   async describe(name: TableName): Promise<Table | undefined> {
     const quoted = this.quote(name.schema, name.table)
     const described = await this.#show(`SHOW FULL COLUMNS FROM ${quoted}`).catch((error: MysqlError) => {
-      if (error.errno !== NO_SUCH_TABLE && !accessErrors.has(error.errno!)) throw error
+      if (error.errno !== NO_SUCH_TABLE && !accessErrors.has(error.errno!)) throwForTable(error, name)
     })
     if (described === undefined) return undefined
     const engines = await this.query(`SELECT engine FROM information_schema.tables JOIN information_schema.engines
       USING (engine) WHERE transactions = 'NO' AND table_name = ${this.literal(name.table)}
       AND table_schema = ${name.schema === undefined ? 'database()' : this.literal(name.schema)}`)
     if (engines.rows.length > 0) {
-      throw new Error(
+      throw new TableError(
         `The table ${tableText(name)} uses ${engines.rows[0]![0]}, which has no transactions. Use InnoDB.`
       )
     }
@@ -129,6 +130,7 @@ export class MysqlDatabase implements Database {
       ...this.columnOfType(type!),
       name: column!,
       ignoresCase: collation?.endsWith('_ci') === true,
+      isInexact: /^(?:(?:var)?char|\w*text)\b/.test(type!) && !/_(?:nopad|0900)_bin$/.test(collation ?? ''),
       isGenerated: /(?:VIRTUAL|STORED) GENERATED/.test(extra ?? '')
     }))
     return { name, columns, uniqueKeys: [...keys.values()] }
@@ -170,11 +172,13 @@ export class MysqlDatabase implements Database {
     const nameOf = (column: number): string => this.quote(table.columns[column]!.name)
     const assign = (column: number): string => `${nameOf(column)} = VALUES(${nameOf(column)})`
     const first = nameOf(key[0]!)
-    // A conflict on another unique index would update a row with a different key. The subquery turns this into an
-    // error.
+    const isSame = (column: number): string =>
+      sameValue(table.columns[column]!, nameOf(column), `VALUES(${nameOf(column)})`)
+    // A conflict on another unique index, or with a key that is equal only under the collation, would update a row with
+    // a different key. The subquery turns this into an error.
     const guard =
-      table.uniqueKeys.length > 1
-        ? `IF(${key.map(assign).join(' AND ')}, ${first}, (SELECT ${first} UNION ALL SELECT ${first}))`
+      table.uniqueKeys.length > 1 || key.some((column) => table.columns[column]!.isInexact)
+        ? `IF(${key.map(isSame).join(' AND ')}, ${first}, (SELECT ${first} UNION ALL SELECT ${first}))`
         : first
     const assignments = [`${first} = ${guard}`, ...columns.filter((column) => !key.includes(column)).map(assign)]
     return this.#insert(set, ` ${this.onConflict()} ${assignments.join(', ')}`)
@@ -187,25 +191,29 @@ export class MysqlDatabase implements Database {
     const unmatched: Row[] = []
     for (const row of rows) {
       const assignments = this.#equalities(table, others.length === 0 ? key : others, row).join(', ')
-      const condition = this.#equalities(table, key, row).join(' AND ')
-      if ((await this.#write(`UPDATE ${this.#nameOf(table)} SET ${assignments} WHERE ${condition}`)) === 0)
-        unmatched.push(row)
+      const sql = `UPDATE ${this.#nameOf(table)} SET ${assignments} WHERE ${this.#match(table, key, row)}`
+      if ((await this.#write(table, sql)) === 0) unmatched.push(row)
     }
     return unmatched
   }
 
   async delete({ table, key, rows }: RowSet): Promise<void> {
+    const conditions: string[] = []
     for (let start = 0; start < rows.length; start += DELETE_ROWS_MAX) {
-      const conditions = rows
-        .slice(start, start + DELETE_ROWS_MAX)
-        .map((row) => this.#equalities(table, key, row).join(' AND '))
-      await this.#write(`DELETE FROM ${this.#nameOf(table)} WHERE ${conditions.join(' OR ')}`)
+      const some = rows.slice(start, start + DELETE_ROWS_MAX)
+      conditions.push(some.map((row) => this.#match(table, key, row)).join(' OR '))
     }
+    await this.#delete(table, conditions)
   }
 
   /** TRUNCATE would commit the transaction. */
   async deleteAll(table: Table): Promise<void> {
-    await this.#write(`DELETE FROM ${this.#nameOf(table)}`)
+    await this.#delete(table, ['TRUE'])
+  }
+
+  /** MySQL has no deferred constraints. */
+  deferConstraints(): Promise<void> {
+    return Promise.resolve()
   }
 
   async commit(): Promise<void> {
@@ -220,7 +228,7 @@ export class MysqlDatabase implements Database {
   async #show(sql: string): ReturnType<Database['query']> {
     for (let attempt = 1; ; attempt++) {
       try {
-        return await this.query(sql)
+        return await this.#connection.query(sql)
       } catch (error) {
         if ((error as MysqlError).errno !== CONCURRENT_DDL || attempt === DESCRIBE_ATTEMPTS) throw error
         await this.query('DO sleep(0.1)')
@@ -238,15 +246,64 @@ export class MysqlDatabase implements Database {
     )
   }
 
+  /** The plain comparison lets the server use the index. */
+  #match(table: Table, key: readonly number[], row: Row): string {
+    const exact = key.flatMap((at) => {
+      const column = table.columns[at]!
+      return column.isInexact ? sameValue(column, this.quote(column.name), this.literal(row[at] ?? null, column)) : []
+    })
+    return [...this.#equalities(table, key, row), ...exact].join(' AND ')
+  }
+
+  /** InnoDB checks foreign keys row by row, so rows that refer to each other are deleted from the leaves up. */
+  async #delete(table: Table, conditions: readonly string[]): Promise<void> {
+    const run = async (modifier: string): Promise<number> => {
+      let count = 0
+      for (const condition of conditions)
+        count += await this.#write(table, `DELETE ${modifier}FROM ${this.#nameOf(table)} WHERE ${condition}`)
+      return count
+    }
+    await run('').catch(async (error: unknown) => {
+      if (!(error instanceof OrderError) || (await this.#selfReferencesOf(table)).length === 0) throw error
+      while ((await run('IGNORE ')) > 0);
+      await run('')
+    })
+  }
+
+  async #selfReferencesOf(table: Table): Promise<SelfReference[]> {
+    const { schema, table: name } = table.name
+    const { rows } = await this.query(`SELECT constraint_name, column_name, referenced_column_name
+      FROM information_schema.key_column_usage WHERE table_name = ${this.literal(name)}
+      AND table_schema = ${schema === undefined ? 'database()' : this.literal(schema)}
+      AND referenced_table_schema = table_schema AND referenced_table_name = table_name`)
+    const positionOf = (column: Cell | undefined): number => table.columns.findIndex((one) => one.name === column)
+    return Array.from(groupBy(rows, ([constraint]) => constraint).values(), (pairs) => ({
+      from: pairs.map(([, from]) => positionOf(from)),
+      to: pairs.map(([, , to]) => positionOf(to))
+    }))
+  }
+
   /** The server checks permissions when it prepares a statement. */
   #canPrepare(sql: string): Promise<boolean> {
-    return this.query(`PREPARE probe FROM ${this.literal(sql)}`).then(
+    return this.#connection.query(`PREPARE probe FROM ${this.literal(sql)}`).then(
       () => true,
       (error: MysqlError) => (accessErrors.has(error.errno!) ? false : Promise.reject(error))
     )
   }
 
-  async #insert({ table, columns, rows }: RowSet, tail: string): Promise<void> {
+  /** InnoDB checks foreign keys row by row, so rows that refer to each other must be inserted in order. */
+  async #insert(set: RowSet, tail: string): Promise<void> {
+    const references = this.#selfReferences.get(this.#nameOf(set.table)) ?? []
+    const rows = references.length === 0 ? set.rows : parentsFirst(set.rows, references)
+    await this.#insertRows({ ...set, rows }, tail).catch(async (error: unknown) => {
+      // The runtime repeats a write that fails with this error.
+      if (error instanceof OrderError && rows.length > 1)
+        this.#selfReferences.set(this.#nameOf(set.table), await this.#selfReferencesOf(set.table))
+      throw error
+    })
+  }
+
+  async #insertRows({ table, columns, rows }: RowSet, tail: string): Promise<void> {
     const names = columns.map((column) => this.quote(table.columns[column]!.name))
     const head = `INSERT INTO ${this.#nameOf(table)} (${names.join(', ')}) VALUES `
     // A UTF-16 code unit takes up to three bytes in UTF-8.
@@ -255,24 +312,22 @@ export class MysqlDatabase implements Database {
     for (const row of rows) {
       const tuple = `(${columns.map((column) => this.literal(row[column] ?? null, table.columns[column])).join(',')})`
       if (values !== '' && values.length + tuple.length >= lengthMax) {
-        await this.#write(head + values + tail)
+        await this.#write(table, head + values + tail)
         values = ''
       }
       values += values === '' ? tuple : `,${tuple}`
     }
-    await this.#write(head + values + tail)
+    await this.#write(table, head + values + tail)
   }
 
-  async #write(sql: string): Promise<number> {
+  async #write({ name }: Table, sql: string): Promise<number> {
     // The server would close the connection on an oversized packet, which would look like an outage, not a bad record.
     if (3 * sql.length >= this.#packetBytesMax && Buffer.byteLength(sql) + 1 >= this.#packetBytesMax) {
       throw new RecordError(`The row is larger than the server's max_allowed_packet of ${this.#packetBytesMax} bytes.`)
     }
-    const { count, warningCount } = await this.#connection.query(sql).catch((error: MysqlError) => {
-      if (error.errno === SUBQUERY_ROWS) throw new RecordError('Another row has the same value in a unique index.')
-      const isAboutRow = ROW_STATES.test(error.sqlState ?? '') || rowErrors.has(error.errno!)
-      throw isAboutRow ? new RecordError(error.message, { cause: error }) : error
-    })
+    const { count, warningCount } = await this.#connection
+      .query(sql)
+      .catch((error: MysqlError) => throwForRows(error, name))
     if (warningCount === 0) return count
     const loss = (await this.query('SHOW WARNINGS')).rows.find(([, code]) => lossWarnings.has(code!))
     if (loss !== undefined) throw new RecordError(loss[2]!)

@@ -1,15 +1,19 @@
 import { RecordError } from '@gregor/data'
+import { OrderError } from '../../kit/index.ts'
 import {
   type Cell,
   type Column,
   type ColumnKind,
   type Database,
+  LOCK_WAIT_SECONDS,
+  lockedTable,
   type Permission,
   type Row,
   type RowSet,
   type Table,
   type TableName,
-  tableText
+  tableText,
+  unwritableTable
 } from './database.ts'
 
 export interface PostgresConnection {
@@ -41,7 +45,7 @@ const kinds: readonly (readonly [RegExp, ColumnKind])[] = [
 ]
 
 const SESSION = `SET TIME ZONE 'UTC'; SET DateStyle = 'ISO, YMD'; SET standard_conforming_strings = on;
-  SET default_transaction_isolation = 'read committed'; SET lock_timeout = '60s';
+  SET default_transaction_isolation = 'read committed'; SET lock_timeout = '${LOCK_WAIT_SECONDS}s';
   SET idle_in_transaction_session_timeout = '120s'`
 
 /**
@@ -76,12 +80,27 @@ const TARGET_CODES = /^(?:08|25|28|40|42501|5[3578]|XX)/
  */
 const SIZE_CHECKS = /^(?:index_form_tuple|_bt_check_third_page|RelationGetBufferForTuple)/
 
-function classified(error: PostgresError, set?: RowSet): never {
+/**
+ * The SQLSTATEs that concern one table: class 42 (names, types and permissions), 0A000 and 55000 (what a view or a table
+ * does not support), 2BP01 (dependent objects), 3F000 (its schema), 54001 (recursive triggers), 54011 (too many columns)
+ * and 57014 (`statement_timeout`).
+ */
+const TABLE_CODES = /^(?:42|0A000|55000|2BP01|3F000|54001|54011|57014)/
+/** Postgres 18 reports a violated RESTRICT as 23001. */
+const FOREIGN_KEY_CODES = /^(?:23503|23001)/
+
+function throwForTable(error: PostgresError, table?: TableName): never {
+  if (error.code === '55P03') throw lockedTable(table)
+  throw TABLE_CODES.test(error.code ?? '') ? unwritableTable(table, error) : error
+}
+
+function classified(error: PostgresError, set?: RowSet, table = set?.table.name): never {
   const { code = '', routine = '', message, detail } = error
   const isRaised = routine === 'exec_stmt_raise' && !TARGET_CODES.test(code)
   const isAboutRow = isRaised || ROW_CODES.test(code) || (code === '54000' && SIZE_CHECKS.test(routine))
-  if (!isAboutRow) throw error
+  if (!isAboutRow) throwForTable(error, table)
   const text = detail === undefined ? message : `${message}. ${detail}`
+  if (FOREIGN_KEY_CODES.test(code)) throw new OrderError(text, { cause: error })
   throw new RecordError(set && code.startsWith('22') ? withPlace(text, code, set) : text, { cause: error })
 }
 
@@ -123,7 +142,7 @@ export class PostgresDatabase implements Database {
   }
 
   query(sql: string): ReturnType<Database['query']> {
-    return this.#connection.query(sql)
+    return this.#connection.query(sql).catch(throwForTable)
   }
 
   columnOfType(definition: string): Column {
@@ -137,7 +156,9 @@ export class PostgresDatabase implements Database {
 
   async describe(name: TableName): Promise<Table | undefined> {
     const quoted = [this.quote(name.schema, name.table)]
-    const { rows } = await this.#connection.query(COLUMNS, quoted)
+    const { rows } = await this.#connection
+      .query(COLUMNS, quoted)
+      .catch((error: PostgresError) => throwForTable(error, name))
     if (rows.length === 0) return undefined
     const columns = rows.map(([column, type, definition, generated]) => ({
       ...this.columnOfType(definition!),
@@ -198,12 +219,18 @@ export class PostgresDatabase implements Database {
   }
 
   async deleteAll({ name }: Table): Promise<void> {
-    await this.query(`DELETE FROM ${this.quote(name.schema, name.table)}`).catch(classified)
+    await this.#connection
+      .query(`DELETE FROM ${this.quote(name.schema, name.table)}`)
+      .catch((error: PostgresError) => classified(error, undefined, name))
+  }
+
+  async deferConstraints(): Promise<void> {
+    await this.query('SET CONSTRAINTS ALL DEFERRED')
   }
 
   /** Deferred constraints are checked here. */
   async commit(): Promise<void> {
-    await this.query('COMMIT').catch(classified)
+    await this.#connection.query('COMMIT').catch(classified)
   }
 
   close(): Promise<void> {

@@ -36,7 +36,7 @@ export async function validateTarget(config: Config, settings: Settings, databas
     if (loose !== undefined && settings.insertMode !== 'insert') {
       problems.push({
         key,
-        message: `The key column ${loose.name} of ${tableText(name)} is case-insensitive, so keys such as a and A overwrite each other. To keep them apart, give it a binary collation.`,
+        message: `The key column ${loose.name} of ${tableText(name)} is case-insensitive, so a record with the key A is a bad record if the table has a row with the key a. To keep them apart, give it a binary collation.`,
         isWarning: true
       })
     }

@@ -1,23 +1,24 @@
-import { Consumer, type FetchPosition, logPlace, offsetsAt, retry, without } from '@gregor/client'
+import { groupBy } from '@gregor/base'
+import { Consumer, type FetchPosition, logPlace, offsetsAt, partitionText, retry, without } from '@gregor/client'
 import { RecordError } from '@gregor/data'
 import {
   type AssignedPartition,
   DataLossError,
   rangeOfHeaders,
   readOfHeaders,
+  type KafkaOffset,
   type Sink,
-  type SinkBatch,
   type SinkContext,
   type SinkRecord,
   type SinkWriter
 } from '../../kit/index.ts'
-import type { BadRecord } from '../bad-records.ts'
-import type { PlacedRecord } from '../output-topics.ts'
 import { sinkStateRecord, topicRecord } from '../stored-offsets.ts'
 import type { TaskParts } from '../task-parts.ts'
+import { type Activity, Backlog } from './backlog.ts'
+import { BatchDecoder } from './batch-decoder.ts'
 import { type RawBatch, rawBatches } from './batches.ts'
-import { decodeRecords, Origin } from './decoder.ts'
-import { endsOf, writeHalving } from './halving.ts'
+import { Origin } from './decoder.ts'
+import { Holds } from './holds.ts'
 import { InputTopics } from './input-topics.ts'
 import { SinkCommits } from './sink-commits.ts'
 import { topicHistory } from './topic-history.ts'
@@ -36,12 +37,22 @@ export class SinkTask {
   readonly #commits: SinkCommits
   readonly #inputs: InputTopics
   readonly #consumer: Consumer
+  readonly #decoder: BatchDecoder
+  readonly #holds: Holds
+  readonly #activity: Activity
+  /** The positions that the consumer has found to be outside their partitions. */
+  readonly #lost = new Map<string, { readonly position: KafkaOffset; readonly error: Error }>()
+  /** The topics that are new, or that had an obstacle at the last report. */
+  #unreported = new Set<string>()
+  #partitionCount = 0
   #discoveredAtMs = -Infinity
   #committedAtMs = -Infinity
   #committing: Promise<void> = Promise.resolve()
 
-  constructor(parts: TaskParts) {
+  constructor(parts: TaskParts, activity: Activity) {
     this.#parts = parts
+    this.#activity = activity
+    this.#decoder = new BatchDecoder(parts)
     this.#commits = new SinkCommits(parts)
     this.#inputs = new InputTopics(parts.context)
     this.#consumer = new Consumer(parts.kafka, {
@@ -51,18 +62,31 @@ export class SinkTask {
       fetchBytesMax: FETCH_BYTES_MAX,
       leadersAgeMsMax: DISCOVERY_MS,
       outOfRange: (position, log) => {
-        throw lostRecords(position, log)
+        this.#lost.set(partitionText(position), { position, error: lostRecords(position, log) })
+        return position.offset
       }
     })
+    this.#holds = new Holds(this.#consumer, parts.kafka.clock)
   }
 
   async run(sink: Sink): Promise<void> {
     const writer = await sink.open(this.#sinkContext())
+    const { clock, config, stopping } = this.#parts.context
+    const flush = async (): Promise<void> => this.#commits.advance((await writer.flush?.()) ?? [])
+    const backlog = new Backlog({
+      clock,
+      consumer: this.#consumer,
+      holds: this.#holds,
+      activity: this.#activity,
+      tolerates: config.optional('errors.tolerance') === 'all',
+      write: async (batch) => this.#commits.advance(await writer.write(batch)),
+      reject: (record, error) => this.#reject(record, error),
+      flush
+    })
     try {
-      while (!this.#parts.kafka.stopping.aborted) await this.#step(writer)
+      while (!stopping.aborted) await this.#step(writer, backlog)
     } catch (error) {
-      if (error instanceof RecordError || error instanceof DataLossError)
-        this.#commits.advance((await writer.flush?.()) ?? [])
+      if (error instanceof RecordError || error instanceof DataLossError) await flush()
       throw error
     } finally {
       // The offsets before a bad record are committed too, so that the task restarts at that record.
@@ -70,14 +94,31 @@ export class SinkTask {
     }
   }
 
-  async #step(writer: SinkWriter): Promise<void> {
+  async #step(writer: SinkWriter, backlog: Backlog): Promise<void> {
     const { clock, stopping } = this.#parts.kafka
-    if (clock.monotonicMs() - this.#discoveredAtMs >= DISCOVERY_MS) await this.#discover(writer)
-    const fetched = await this.#consumer.poll(this.#commits.hasUncommitted ? { waitMs: COMMIT_INTERVAL_MS } : {})
+    if (clock.monotonicMs() - this.#discoveredAtMs >= DISCOVERY_MS) {
+      await this.#discover(writer, backlog)
+      this.#reportTopics(backlog)
+      this.#parts.status.dropInherited()
+    }
+    this.#holds.retryDue()
+    const hasWork = this.#commits.hasUncommitted || this.#holds.size > 0
+    const fetched = await this.#consumer.poll({
+      waitMs: Math.min(backlog.dueInMs, hasWork ? COMMIT_INTERVAL_MS : Infinity)
+    })
+    const bytes = fetched.reduce((sum, { records }) => sum + records.bytes.length, 0)
+    if (this.#holds.size > 0 || bytes >= FETCH_BYTES_MAX / 2) this.#activity.busyAtMs = clock.monotonicMs()
+    const lost = [...this.#lost.values()]
+    this.#lost.clear()
     for (const batch of rawBatches(fetched)) {
       if (stopping.aborted) return
-      await this.#process(batch, writer)
+      await this.#process(batch, writer, backlog)
     }
+    for (const { position, error } of lost) await backlog.hold(position, error)
+    await backlog.retry()
+    this.#reportTopics(backlog)
+    const states = this.#parts.status.takeUnsaved()
+    if (states.length > 0) await this.#commits.writeState(states)
     if (clock.monotonicMs() - this.#committedAtMs < COMMIT_INTERVAL_MS) return
     await this.#committing
     this.#committedAtMs = clock.monotonicMs()
@@ -86,23 +127,27 @@ export class SinkTask {
     this.#committing.catch(() => {})
   }
 
-  async #discover(writer: SinkWriter): Promise<void> {
+  async #discover(writer: SinkWriter, backlog: Backlog): Promise<void> {
     const { kafka, context } = this.#parts
     const isFirst = this.#discoveredAtMs === -Infinity
     const added = await retry(kafka, async () =>
       this.#inputs.update((await kafka.cluster.metadata(this.#inputs.names)).topics)
     )
-    if (added.length > 0) await this.#assign(added, writer, isFirst)
+    if (added.length > 0) backlog.start(await this.#assign(added, writer, isFirst))
     this.#discoveredAtMs = kafka.clock.monotonicMs()
     const { missing } = this.#inputs
     context.report({
-      partitions: this.#consumer.positions.length,
+      partitions: (this.#partitionCount += added.length),
       missingTopics: missing.length > 0 ? missing.join() : null
     })
   }
 
-  async #assign(partitions: readonly AssignedPartition[], writer: SinkWriter, isFirst: boolean): Promise<void> {
-    const { kafka, context, stored } = this.#parts
+  async #assign(
+    partitions: readonly AssignedPartition[],
+    writer: SinkWriter,
+    isFirst: boolean
+  ): Promise<KafkaOffset[]> {
+    const { kafka, context, stored, status } = this.#parts
     const committed = await this.#commits.load(partitions)
     const ofTarget = await writer.assign(partitions, committed)
     const known = [...ofTarget, ...without(committed, ofTarget)]
@@ -119,6 +164,13 @@ export class SinkTask {
     ]
     const starts = [...known, ...fresh].map(({ topic, partition, offset }) => ({ topic, partition, offset }))
     this.#consumer.assign(starts)
+    const stopped = starts.filter(({ topic }) => status.inheritedStop(topic) !== undefined)
+    const ends = await retry(kafka, () => offsetsAt(kafka.cluster, stopped, logPlace.latest, { readCommitted: true }))
+    const endOf = new Map(ends.map((end) => [partitionText(end), end.offset]))
+    for (const start of stopped)
+      if (start.offset !== endOf.get(partitionText(start)))
+        this.#holds.inherit(start, status.inheritedStop(start.topic)!)
+    for (const { topic } of starts) this.#unreported.add(topic)
     // This write fails if a successor has started, so the target never stores a position that is out of date.
     const topics = new Set(partitions.map(({ topic }) => topic))
     await this.#commits.writeState(Array.from(topics, (topic) => topicRecord(topic, true)))
@@ -127,28 +179,40 @@ export class SinkTask {
     // records before the first write.
     this.#commits.advance(starts)
     await this.#commits.commitOffsets()
+    return starts
   }
 
-  async #process({ origins, ends }: RawBatch, writer: SinkWriter): Promise<void> {
-    const { codec, badRecords } = this.#parts
-    const ports = {
-      write: async (batch: SinkBatch) => this.#commits.advance(await writer.write(batch)),
-      reject: (record: SinkRecord, error: Error) => this.#reject(record, error)
-    }
+  async #process(raw: RawBatch, writer: SinkWriter, backlog: Backlog): Promise<void> {
+    const isWanted = (place: KafkaOffset): boolean => !this.#holds.isSuspended(place)
+    const { origins, ends } = raw.ends.every(isWanted)
+      ? raw
+      : { origins: raw.origins.filter(isWanted), ends: raw.ends.filter(isWanted) }
     for (const origin of writer.endRead === undefined ? [] : origins) {
       const { headers } = origin.record
       const read = rangeOfHeaders(headers) && readOfHeaders(headers)
       if (read?.range !== undefined) await writer.endRead?.(origin, read.source, read.range)
     }
-    const records: SinkRecord[] = []
-    const letters: PlacedRecord[] = []
-    const onBadRecord = async (bad: BadRecord) => void letters.push(...(await badRecords.handle(bad)))
-    const failure = await decodeRecords(origins, records, { codec, onBadRecord }).catch((error: unknown) => ({ error }))
+    const { batch, letters, stops } = await this.#decoder.decode({ origins, ends })
     // The target may store offsets itself, so dead letters must be durable before the records are written to the
     // target.
     if (letters.length > 0) await this.#commits.write(letters)
-    await writeHalving({ records, ends: failure === undefined ? ends : endsOf(records) }, ports)
-    if (failure !== undefined) throw failure.error
+    await backlog.write(batch)
+    for (const { position, error } of stops) await backlog.hold(position, error)
+  }
+
+  /** A topic is shown as stopped if any of its partitions is. */
+  #reportTopics(backlog: Backlog): void {
+    const { clock, reportTable } = this.#parts.context
+    const obstacles = backlog.obstacles.sort(
+      (a, b) => Number(a.stoppedAtMs > b.stoppedAtMs) - Number(a.stoppedAtMs < b.stoppedAtMs)
+    )
+    const byTopic = groupBy(obstacles, ({ topic }) => topic)
+    for (const topic of this.#unreported) if (!byTopic.has(topic)) reportTable(topic, { state: 'streaming' })
+    for (const [topic, [first]] of byTopic) {
+      const isStopped = clock.monotonicMs() >= first!.stoppedAtMs
+      reportTable(topic, isStopped ? { state: 'stopped', reason: first!.reason } : { state: 'streaming' })
+    }
+    this.#unreported = new Set(byTopic.keys())
   }
 
   async #reject({ origin }: SinkRecord, error: Error): Promise<void> {

@@ -33,15 +33,17 @@ export class BatchQueue {
     return this.#isClosed
   }
 
-  /**
-   * Resolves when there is space for another batch. A closed queue drops the batch, and the next instance of the task
-   * reads it again.
-   */
-  async put(batch: EncodedBatch): Promise<void> {
+  /** A closed queue drops the batch, and the next instance of the task reads it again. */
+  add(batch: EncodedBatch): void {
     if (this.#isClosed) return
     this.#batches.push(batch)
     this.#bytes += batch.records.reduce((sum, { bytes }) => sum + bytes, BATCH_OVERHEAD_BYTES)
     this.#filled.ring()
+  }
+
+  /** Adds a batch, and resolves when there is space for another one. */
+  async put(batch: EncodedBatch): Promise<void> {
+    this.add(batch)
     while (this.#bytes >= QUEUED_BYTES_MAX && !this.isClosed) {
       this.#emptied.reset()
       await this.#emptied.sleep(LONG_WAIT_MS)

@@ -1,9 +1,10 @@
 import { RecordError } from '@gregor/data'
-import type { ConnectRecord } from '../../kit/index.ts'
+import { type ConnectRecord, type SourceBatch, type SourceOffset, TableError } from '../../kit/index.ts'
 import { plainJson } from '../../values/plain-json.ts'
 import type { BadRecord, Stage } from '../bad-records.ts'
 import type { OutputTopics, PlacedRecord } from '../output-topics.ts'
 import type { Codec } from '../task-parts.ts'
+import type { EncodedBatch } from './batch-queue.ts'
 import type { OwedMarks } from './read-marks.ts'
 
 const KEY_CHARACTERS_SHOWN = 200
@@ -19,13 +20,16 @@ export interface EncoderPorts {
  * Applies the transforms and converters. This function awaits only when it encounters a new topic, a new schema or a
  * bad record.
  */
-export async function encodeRecords(
-  records: readonly ConnectRecord[],
+export async function encodeBatch(
+  { records, offsets, onRefused }: SourceBatch,
   nowMs: number,
   { codec, topics, marks, onBadRecord }: EncoderPorts
-): Promise<PlacedRecord[]> {
+): Promise<EncodedBatch> {
   const placed: PlacedRecord[] = []
+  /** The offsets that stop a table, by the table's topic. */
+  const stops = new Map<string, readonly SourceOffset[]>()
   for (const given of records) {
+    if (stops.size > 0 && stops.has(given.topic)) continue
     const original = marks.addTo(given)
     let stage: Stage = 'TRANSFORMATION'
     try {
@@ -49,12 +53,17 @@ export async function encodeRecords(
       const one = topic.place({ key, value, timestamp, headers }, record.partition)
       placed.push(mark === undefined ? one : Object.assign(one, { read: { source: original.topic, mark } }))
     } catch (error) {
-      if (!(error instanceof RecordError)) throw error
-      marks.keep(original, true)
-      placed.push(...(await onBadRecord(badRecord(original, stage, error))))
+      try {
+        if (!(error instanceof RecordError)) throw error
+        placed.push(...(await onBadRecord(badRecord(original, stage, error))))
+        marks.keep(original, true)
+      } catch (refusal) {
+        if (onRefused === undefined || !(refusal instanceof RecordError || refusal instanceof TableError)) throw refusal
+        stops.set(given.topic, onRefused(given, refusal.message))
+      }
     }
   }
-  return placed
+  return { records: placed, offsets: stops.size === 0 ? offsets : [...offsets, ...[...stops.values()].flat()] }
 }
 
 const noHeaders: NonNullable<ConnectRecord['headers']> = []

@@ -5,7 +5,7 @@ import type { Config, Source, TaskContext } from '../../kit/index.ts'
 import { OutputTopics, type PlacedRecord, type TopicCreation } from '../output-topics.ts'
 import type { TaskParts } from '../task-parts.ts'
 import { BatchQueue, QUEUED_BYTES_MAX } from './batch-queue.ts'
-import { encodeRecords } from './encoder.ts'
+import { encodeBatch } from './encoder.ts'
 import { OpenReads, OwedMarks } from './read-marks.ts'
 import { writeTransactions } from './write-transactions.ts'
 
@@ -51,7 +51,7 @@ async function endsOf(topic: string, { kafka, producer }: TaskParts) {
 }
 
 async function read(source: Source, parts: TaskParts, queue: BatchQueue): Promise<void> {
-  const { kafka, context, codec, badRecords, stored } = parts
+  const { kafka, context, codec, badRecords, stored, status } = parts
   const topics = new OutputTopics(kafka, creationOf(context.config))
   const marks = new OwedMarks(stored.reads)
   const ports = { codec, topics, marks, onBadRecord: badRecords.handle.bind(badRecords) }
@@ -78,10 +78,12 @@ async function read(source: Source, parts: TaskParts, queue: BatchQueue): Promis
     }
     if (letterBytes >= QUEUED_BYTES_MAX) await queue.put({ records: takeLetters(), offsets: [] })
   }
+  status.onUnsaved = () => queue.add({ records: [], offsets: [], state: status.takeUnsaved() })
   let isFirst = true
-  for await (const { records, offsets, onCommitted } of source.read({ ...context, reject }, stored.offsets)) {
+  for await (const batch of source.read({ ...context, reject }, stored.offsets)) {
+    if (isFirst) status.dropInherited()
     topics.forgetOld()
-    const placed = await encodeRecords(records, kafka.clock.wallMs(), ports)
+    const { records: placed, offsets } = await encodeBatch(batch, kafka.clock.wallMs(), ports)
     const state = marks.takeState()
     if (isFirst || state.length > 0) context.report({ droppedTruncates: marks.emptied.join() || null })
     isFirst = false
@@ -89,7 +91,7 @@ async function read(source: Source, parts: TaskParts, queue: BatchQueue): Promis
       records: letters.length === 0 ? placed : [...takeLetters(), ...placed],
       offsets,
       state,
-      onCommitted
+      onCommitted: batch.onCommitted
     })
     if (queue.isClosed) return
   }
