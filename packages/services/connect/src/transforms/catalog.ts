@@ -5,6 +5,7 @@ import { insertField } from './insert-field.ts'
 import { forKeyAndValue } from './key-or-value.ts'
 import { maskField } from './mask-field.ts'
 import { newRecordState } from './new-record-state.ts'
+import { outboxRouter } from './outbox/router.ts'
 import { replaceField } from './replace-field.ts'
 import { filter, predicates, regexRouter } from './routing.ts'
 
@@ -23,6 +24,7 @@ export const transformFamily: Family<Transform> = {
     valueToKey,
     filter,
     newRecordState,
+    outboxRouter,
     ...[extractField, hoistField, insertField, maskField, replaceField].flatMap(forKeyAndValue)
   ],
   keys: [

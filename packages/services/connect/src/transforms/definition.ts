@@ -11,6 +11,12 @@ export interface Definition<Step> {
   readonly className: string
   readonly keys: readonly Omit<ConfigKey, 'group'>[]
   readonly check?: (config: Config, plugin: Plugin) => Problem[]
+  /** The names of the fields that the transform hides or renames, by config key. */
+  readonly namedFields?: (config: Config) => Readonly<Record<string, readonly string[]>>
+  /** Whether the transform keeps values from leaving the connector. */
+  readonly hidesValues?: (config: Config) => boolean
+  /** Set if the result is not a form of the row, but something that the row describes. */
+  readonly replacesRow?: true
   readonly open: (config: Config) => Step
 }
 

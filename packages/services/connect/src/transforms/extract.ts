@@ -1,5 +1,14 @@
-import { fieldIndexes, isMap, perSchema, RecordError, type StructSchema, type TypedValue } from '@gregor/data'
+import {
+  fieldIndexes,
+  isMap,
+  perSchema,
+  RecordError,
+  type StructSchema,
+  type TypedValue,
+  type Value
+} from '@gregor/data'
 import type { Config } from '../kit/index.ts'
+import { isChangeEvent } from './change-events.ts'
 import { type Definition, replaceNullKey, type Transform } from './definition.ts'
 import type { PartTransform } from './key-or-value.ts'
 import { notAnObject, onFields, type Row, structOf, valueAt } from './structs.ts'
@@ -22,13 +31,23 @@ function pathOf(config: Config): string[] | undefined {
 
 function indexOf(schema: StructSchema, name: string): number {
   const index = fieldIndexes(schema).get(name)
-  if (index === undefined) throw new RecordError(`The data has no field named ${name}.`)
-  return index
+  return index ?? missing(name)
+}
+
+function missing(name: string): never {
+  throw new RecordError(
+    `The data has no field named ${name}. For a column of a change event, apply ExtractNewRecordState first.`
+  )
+}
+
+/** Kafka reads a missing member as null, which would turn every change event into a tombstone or a null key. */
+function memberOf(map: ReadonlyMap<Value, Value>, name: string): Value {
+  return map.get(name) ?? (!map.has(name) && isChangeEvent({ schema: null, value: map }) ? missing(name) : null)
 }
 
 export function extract({ schema, value }: TypedValue, name: string, replacesNull: boolean): TypedValue {
   if (schema === null)
-    return { schema, value: value === null ? null : isMap(value) ? (value.get(name) ?? null) : notAnObject() }
+    return { schema, value: value === null ? null : isMap(value) ? memberOf(value, name) : notAnObject() }
   if (schema.type !== 'struct') return notAnObject()
   const index = indexOf(schema, name)
   const field = schema.fields[index]!
@@ -79,7 +98,7 @@ export const valueToKey: Definition<Transform> = {
     const names = [...new Set(config.list('fields'))]
     const replacesNull = config.boolean(replaceNullKey.name)
     const keyOf = onFields(
-      (map) => new Map(names.map((name) => [name, map.get(name) ?? null])),
+      (map) => new Map(names.map((name) => [name, memberOf(map, name)])),
       (schema) => {
         const indexes = names.map((name) => indexOf(schema, name))
         return {

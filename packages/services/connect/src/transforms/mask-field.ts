@@ -1,20 +1,25 @@
 import {
   decimalBytes,
+  fieldOf,
   isConnectTime,
   isList,
   isMap,
   JsonNumber,
   logicalTypes,
   parseDecimal,
+  perSchema,
   RecordError,
   scaledInteger,
   scaleOf,
   type Schema,
+  type TypedValue,
   type Value
 } from '@gregor/data'
 import { javaFloatText } from '../values/java-text.ts'
+import { columnOf, isChangeEvent, isColumn, onRows } from './change-events.ts'
 import { replaceNullKey } from './definition.ts'
 import type { PartTransform } from './key-or-value.ts'
+import { changeField } from './nested-fields.ts'
 import { onFields, withDefaults } from './structs.ts'
 
 /** Returns undefined if a value of this type cannot be masked, or cannot hold the replacement. */
@@ -54,7 +59,7 @@ function untypedMask(value: Value, replacement: string | undefined): Value | und
 export const maskField: PartTransform = {
   className: 'org.apache.kafka.connect.transforms.MaskField',
   keys: [
-    { name: 'fields', type: 'LIST', isRequired: true, doc: 'The fields to mask.' },
+    { name: 'fields', type: 'LIST', isRequired: true, doc: 'The fields to mask, or the columns of a change event.' },
     {
       name: 'replacement',
       type: 'STRING',
@@ -62,37 +67,50 @@ export const maskField: PartTransform = {
     },
     replaceNullKey
   ],
+  namedFields: (config) => ({ fields: config.list('fields') }),
+  hidesValues: () => true,
   open(config) {
-    const names = new Set(config.list('fields'))
+    const names = config.list('fields')
+    const columns = names.map(columnOf)
     const replacement = config.optional('replacement') || undefined
     const replacesNull = config.boolean(replaceNullKey.name)
-    const unmaskable = (name: string): never => {
+    const maskFor = perSchema((schema) => ({ mask: maskOf(schema, replacement) }))
+    const masked = ({ schema, value }: TypedValue, name: string): Value => {
+      const mask = value === null ? null : schema ? maskFor(schema).mask : untypedMask(value, replacement)
+      if (mask !== undefined) return mask
       throw new RecordError(`The type of field ${name} cannot be masked${replacement ? ' with this replacement' : ''}.`)
     }
-    const mask = onFields(
-      (map) => {
-        const result = new Map(map)
-        for (const name of names) {
-          const value = map.get(name) ?? null
-          result.set(name, value === null ? null : (untypedMask(value, replacement) ?? unmaskable(name)))
-        }
-        return result
-      },
-      (schema) => {
-        const masks = schema.fields.flatMap((field, index) =>
-          names.has(field.name) ? [{ index, name: field.name, mask: maskOf(field.schema, replacement) }] : []
-        )
-        return {
-          schema,
-          apply(row) {
-            const result = withDefaults(schema, row, replacesNull)
-            for (const { index, name, mask } of masks)
-              if (result[index] !== null) result[index] = mask ?? unmaskable(name)
-            return result
-          }
-        }
-      }
+    const maskAll = (wanted: readonly string[]) => (data: TypedValue) => {
+      let { value } = data
+      for (const name of wanted) value = changeField({ ...data, value }, name, (one) => masked(one, name)) ?? value
+      return { ...data, value }
+    }
+    const maskPlain = maskAll(names)
+    const envelopeNames = names.filter((name) => !isColumn(name))
+    const maskRows = onRows(maskAll(columns))
+    const fillDefaults = onFields(
+      (map) => map,
+      (schema) => ({ schema, apply: (row) => withDefaults(schema, row, replacesNull) })
     )
-    return (data) => (data.value === null ? data : mask(data))
+    return (data, { keySchema, key }) => {
+      if (data.value === null) return data
+      if (!isChangeEvent(data)) return withMissingAsNull(maskPlain(fillDefaults(data)), names)
+      for (const name of columns) {
+        const inKey = fieldOf(keySchema, key, name)
+        if (inKey && inKey.value !== masked(inKey, name))
+          throw new RecordError(`The column ${name} is part of the record's key, which would still show it.`)
+      }
+      // A column can have the name of a field of the envelope, such as `source`.
+      const rows = ['before', 'after'].flatMap((name) => fieldOf(data.schema, data.value, name) ?? [])
+      const isInRow = (name: string) => rows.some((row) => fieldOf(row.schema, row.value, name))
+      return maskAll(envelopeNames.filter((name) => !isInRow(name)))(maskRows(data))
+    }
   }
+}
+
+/** Kafka's transform adds the fields that a JSON object lacks. */
+function withMissingAsNull({ schema, value }: TypedValue, names: readonly string[]): TypedValue {
+  if (!isMap(value)) return { schema, value }
+  const missing = names.filter((name) => !value.has(name) && !name.includes('.'))
+  return { schema, value: new Map([...value, ...missing.map((name) => [name, null] as const)]) }
 }

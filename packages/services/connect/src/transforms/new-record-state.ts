@@ -1,6 +1,7 @@
 import { bufferOf, fieldOf, perSchema, RecordError, type StructSchema } from '@gregor/data'
 import type { Config, ConnectRecord, Header } from '../kit/index.ts'
 import { javaText } from '../values/java-text.ts'
+import { isChangeEvent } from './change-events.ts'
 import { type Definition, replaceNullKey, type Transform } from './definition.ts'
 import { FIELD_REFERENCE, parseReference, resolveReference } from './envelope-fields.ts'
 import { extract } from './extract.ts'
@@ -110,7 +111,7 @@ function open(config: Config): Transform {
 
 /** Debezium would pass such a record on unchanged, and the sink would then receive the envelope instead of the row. */
 function requireNoEnvelope(record: ConnectRecord): ConnectRecord {
-  if (['op', 'source', 'after'].some((name) => fieldOf(null, record.value, name) === undefined)) return record
+  if (!isChangeEvent({ schema: null, value: record.value })) return record
   throw new RecordError(
     'The change event has no schema. Write the topic with schemas, or apply this transform in the source connector.'
   )
@@ -122,7 +123,7 @@ function topicOf(value: ConnectRecord['value'] | undefined, field: string): stri
   return value.trim() === '' ? '' : value
 }
 
-function headerOf(key: string, schema: ConnectRecord['valueSchema'], value: ConnectRecord['value']): Header {
+export function headerOf(key: string, schema: ConnectRecord['valueSchema'], value: ConnectRecord['value']): Header {
   if (value === null) return { key, value }
   const text = value instanceof Uint8Array ? bufferOf(value).toString('base64') : javaText(schema, value)
   return { key, value: Buffer.from(text) }

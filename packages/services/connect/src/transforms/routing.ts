@@ -1,4 +1,4 @@
-import type { ConnectRecord } from '../kit/index.ts'
+import type { Config, ConnectRecord, Problem } from '../kit/index.ts'
 import type { Definition, Transform } from './definition.ts'
 import { checked, javaRegex, parseReplacement, perTopic } from './java-regex.ts'
 
@@ -18,26 +18,33 @@ export const regexRouter: Definition<Transform> = {
       doc: 'The new topic name. `$1` refers to the first capture group.'
     }
   ],
-  check(config) {
-    const regex = javaRegex(config.string('regex'))
-    if (typeof regex === 'string') return [{ key: 'regex', message: regex }]
-    const parts = parseReplacement(regex, config.string('replacement'))
-    return typeof parts === 'string' ? [{ key: 'replacement', message: parts }] : []
-  },
+  check: (config) => checkRoute(config, ''),
   open(config) {
-    const regex = checked(javaRegex(config.string('regex')))
-    const parts = checked(parseReplacement(regex, config.string('replacement')))
-    const route = perTopic((topic) => {
-      if (!regex.matches(topic)) return topic
-      // Kafka replaces the first match, which is shorter than the topic name if the expression ends with a lazy
-      // quantifier.
-      const match = regex.matcher(topic)
-      match.find()
-      const replaced = parts.map((part) => (typeof part === 'string' ? part : (match.group(part) ?? ''))).join('')
-      return replaced + topic.slice(match.end())
-    })
+    const route = openRoute(config, '')
     return (record) => ({ ...record, topic: route(record.topic) })
   }
+}
+
+/** Checks the keys `regex` and `replacement` after the prefix. */
+export function checkRoute(config: Config, prefix: string): Problem[] {
+  const regex = javaRegex(config.string(`${prefix}regex`))
+  if (typeof regex === 'string') return [{ key: `${prefix}regex`, message: regex }]
+  const parts = parseReplacement(regex, config.string(`${prefix}replacement`))
+  return typeof parts === 'string' ? [{ key: `${prefix}replacement`, message: parts }] : []
+}
+
+export function openRoute(config: Config, prefix: string): (topic: string) => string {
+  const regex = checked(javaRegex(config.string(`${prefix}regex`)))
+  const parts = checked(parseReplacement(regex, config.string(`${prefix}replacement`)))
+  return perTopic((topic) => {
+    if (!regex.matches(topic)) return topic
+    // Kafka replaces the first match, which is shorter than the topic name if the expression ends with a lazy
+    // quantifier.
+    const match = regex.matcher(topic)
+    match.find()
+    const replaced = parts.map((part) => (typeof part === 'string' ? part : (match.group(part) ?? ''))).join('')
+    return replaced + topic.slice(match.end())
+  })
 }
 
 export const filter: Definition<Transform> = {
