@@ -94,7 +94,7 @@ export function postgresKeys(isDebezium: boolean): ConfigKey[] {
     ),
     records(
       'schema.style',
-      "`debezium` writes exactly Debezium's schemas. With `gregor`, the schemas of decimal strings include the precision and scale, unknown types become strings, and computed column defaults are omitted.",
+      "`debezium` writes exactly Debezium's schemas. `gregor` differs from them where they would lose or invent a value.",
       { choices: ['gregor', 'debezium'], default: isDebezium ? 'debezium' : 'gregor' }
     ),
     records(
@@ -102,7 +102,11 @@ export function postgresKeys(isDebezium: boolean): ConfigKey[] {
       "How dates and times are represented. `connect` uses Kafka Connect's types, which have only millisecond precision.",
       oneOf('adaptive', 'adaptive_time_microseconds', 'microseconds', 'connect')
     ),
-    records('interval.handling.mode', 'Intervals as microseconds or as ISO 8601 text.', oneOf('numeric', 'string')),
+    records(
+      'interval.handling.mode',
+      'Intervals as ISO 8601 text or as microseconds. If you set `numeric` yourself, a month counts as 30.4375 days.',
+      { choices: ['string', 'numeric'], default: isDebezium ? 'numeric' : 'string' }
+    ),
     records('binary.handling.mode', 'The form of `bytea` values.', oneOf('bytes', 'base64', 'base64-url-safe', 'hex')),
     records('hstore.handling.mode', 'The form of `hstore` values.', oneOf('json', 'map')),
     records(

@@ -30,7 +30,7 @@ export const hostsOf = (config: Config): HostPort[] =>
 export const hasDebeziumSchemas = (config: Config): boolean => config.string('schema.style') === 'debezium'
 
 /** As in Debezium, a pattern must match the whole name, case is ignored, and `\,` is a comma within a pattern. */
-const patternsOf = (config: Config, key: string): RegExp[] =>
+export const patternsOf = (config: Config, key: string): RegExp[] =>
   (config.optional(key) ?? '')
     .split(/(?<!\\),/)
     .map((pattern) => pattern.trim().replaceAll('\\,', ','))

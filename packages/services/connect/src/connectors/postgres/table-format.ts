@@ -1,12 +1,13 @@
-import { RecordError, type Schema, type Value } from '@gregor/data'
+import { RecordError, type StructSchema, type Value } from '@gregor/data'
 import type { Config, ConnectRecord, Header } from '../../kit/index.ts'
 import { plainJson } from '../../values/plain-json.ts'
 import { envelopeSchema, FORMAT_VERSION, type RowEvent } from './envelope.ts'
+import { type Field, keyFieldOf, rowFieldOf } from './fields.ts'
+import { type CompletedChange, rowAfter } from './large-values/gaps.ts'
 import type { RowChange, Tuple } from './pgoutput.ts'
-import { filterOf, fullName, hasDebeziumSchemas, type TableName, topicOf } from './settings.ts'
-import type { ColumnType } from './types/column-type.ts'
-import { columnTypeOf, type PostgresType } from './types/lookup.ts'
-import { defaultOf, isComputed, placeholderOf } from './types/substitutes.ts'
+import { RowForm } from './row-form.ts'
+import { filterOf, fullName, type TableName, topicOf } from './settings.ts'
+import type { PostgresType } from './types/lookup.ts'
 
 export interface Column {
   readonly name: string
@@ -19,25 +20,6 @@ export interface TableShape extends TableName {
   /** In the order of the values in a tuple. */
   readonly columns: readonly Column[]
   readonly key: readonly string[]
-}
-
-interface Field extends ColumnType {
-  readonly name: string
-  readonly index: number
-  /** The value that is written in place of NULL. */
-  readonly absent: Value
-  readonly placeholder: Value | undefined
-}
-
-function fieldOf(config: Config, { name, type, isOptional, defaultExpression }: Column, index: number): Field[] {
-  const column = columnTypeOf(config, type)
-  if (!column) return []
-  const hasDefault = defaultExpression !== null && (hasDebeziumSchemas(config) || !isComputed(defaultExpression))
-  const fallback = hasDefault ? defaultOf(type, column, defaultExpression) : undefined
-  const optional = isOptional || column.schema.optional
-  const schema = { ...column.schema, optional, ...(fallback !== undefined && { default: fallback }) }
-  const placeholder = placeholderOf(schema, config.string('unavailable.value.placeholder'))
-  return [{ ...column, schema, name, index, absent: optional ? null : (fallback ?? column.zero), placeholder }]
 }
 
 /** Turns the rows of one version of a table into records. */
@@ -53,8 +35,8 @@ export class TableFormat {
   readonly #keyFields: readonly Field[]
   /** For each column, whether the config lets its values leave the database. */
   readonly #isChosen: readonly boolean[]
-  readonly #keySchema: Schema | null
-  readonly #valueSchema: Schema
+  readonly #keys: RowForm | undefined
+  readonly #rows: RowForm
 
   constructor(config: Config, shape: TableShape) {
     this.shape = shape
@@ -63,8 +45,10 @@ export class TableFormat {
     this.#hasTombstones = config.boolean('tombstones.on.delete')
     const hasColumn = filterOf(config, 'column')
     const qualified = ({ name }: { name: string }) => `${fullName(shape)}.${name}`
-    const all = shape.columns.flatMap((column, index) => fieldOf(config, column, index))
-    const converted = new Map(all.map((field) => [field.name, field]))
+    const all = shape.columns.flatMap(
+      (column, index) => rowFieldOf(config, column, index, shape.key.includes(column.name)) ?? []
+    )
+    const converted = new Set(all.map(({ name }) => name))
     this.skippedColumns = shape.columns
       .filter(({ name }) => !converted.has(name))
       .map(qualified)
@@ -72,23 +56,24 @@ export class TableFormat {
     this.#fields = all.filter((field) => hasColumn(qualified(field)))
     this.#isChosen = shape.columns.map((column) => shape.key.includes(column.name) || hasColumn(qualified(column)))
     this.#keyFields = shape.key.map((name) => {
-      const field = converted.get(name)
+      const index = shape.columns.findIndex((column) => column.name === name)
+      const field = index < 0 ? undefined : keyFieldOf(config, shape.columns[index]!, index)
       if (field) return field
-      throw new Error(
+      throw new RecordError(
         `The key column ${qualified({ name })} is generated, unpublished or of an unknown type. For an unknown type, set include.unknown.datatypes to true.`
       )
     })
     const name = topicOf(config, shape)
-    const struct = (suffix: string, fields: readonly Field[], optional: boolean) =>
-      ({
-        type: 'struct',
-        optional,
-        name: `${name}.${suffix}`,
-        fields: fields.map((field) => ({ name: field.name, schema: field.schema }))
-      }) as const
+    const struct = (suffix: string, fields: StructSchema['fields'], optional: boolean) =>
+      ({ type: 'struct', optional, name: `${name}.${suffix}`, fields }) as const
     this.#topic = name
-    this.#keySchema = shape.key.length > 0 ? struct('Key', this.#keyFields, false) : null
-    this.#valueSchema = envelopeSchema(`${name}.Envelope`, struct('Value', this.#fields, true))
+    this.#keys =
+      shape.key.length > 0
+        ? new RowForm(fullName(shape), this.#keyFields, (fields) => struct('Key', fields, false))
+        : undefined
+    this.#rows = new RowForm(fullName(shape), this.#fields, (fields) =>
+      envelopeSchema(`${name}.Envelope`, struct('Value', fields, true))
+    )
   }
 
   /** Returns a copy of the change for a dead letter, with the values of excluded columns set to null. */
@@ -103,48 +88,58 @@ export class TableFormat {
   }
 
   read(row: Tuple, event: RowEvent): ConnectRecord {
-    return this.#record(this.#key(row), this.#envelope('r', null, row, event))
+    return this.#record('r', null, row, event)
   }
 
   truncate(event: RowEvent): ConnectRecord {
-    return { ...this.#record(null, this.#envelope('t', null, null, event)), keySchema: null }
+    return this.#record('t', null, null, event)
   }
 
-  change({ tag, before, after: sent }: RowChange, event: RowEvent): ConnectRecord[] {
+  change(change: CompletedChange, event: RowEvent): ConnectRecord[] {
+    const records = this.#change(change, event)
+    if (!change.headers) return records
+    const last = records.at(-1)!
+    return records.with(-1, { ...last, headers: [...(last.headers ?? []), ...change.headers] })
+  }
+
+  #change(change: RowChange, event: RowEvent): ConnectRecord[] {
+    const { tag, before, after: sent } = change
     if (!sent) return this.#delete(before!, event)
-    if (!before) return [this.#record(this.#key(sent), this.#envelope(tag === 'INSERT' ? 'c' : 'u', null, sent, event))]
-    const after = sent.map((text, index) => (text === undefined ? (before[index] ?? undefined) : text))
-    const key = this.#key(after)
+    if (!before) return [this.#record(tag === 'INSERT' ? 'c' : 'u', null, sent, event)]
+    const after = rowAfter(change)
     if (this.#keyFields.every(({ index }) => before[index] === after[index]))
-      return [this.#record(key, this.#envelope('u', before, after, event))]
-    const header = (name: string, value: Value): Header[] => [
-      { key: name, value: Buffer.from(plainJson(this.#keySchema, value)) }
+      return [this.#record('u', before, after, event)]
+    const header = (name: string, { keySchema, key }: ConnectRecord): Header[] => [
+      { key: name, value: Buffer.from(plainJson(keySchema, key)) }
     ]
-    const created = this.#record(key, this.#envelope('c', null, after, event))
+    const [deleted, created] = [this.#delete(before, event), this.#record('c', null, after, event)]
     return [
-      ...this.#delete(before, event).map((record) => ({ ...record, headers: header('__debezium.newkey', key) })),
-      { ...created, headers: header('__debezium.oldkey', this.#key(before)) }
+      ...deleted.map((record) => ({ ...record, headers: header('__debezium.newkey', created) })),
+      { ...created, headers: header('__debezium.oldkey', deleted[0]!) }
     ]
   }
 
   #delete(row: Tuple, event: RowEvent): ConnectRecord[] {
-    const record = this.#record(this.#key(row), this.#envelope('d', row, null, event))
+    const record = this.#record('d', row, null, event)
     return this.#hasTombstones ? [record, { ...record, valueSchema: null, value: null }] : [record]
   }
 
-  #record(key: Value, value: Value): ConnectRecord {
-    return { topic: this.#topic, keySchema: this.#keySchema, key, valueSchema: this.#valueSchema, value }
+  #record(op: string, before: Tuple | null, after: Tuple | null, event: RowEvent): ConnectRecord {
+    const row = after ?? before
+    const [keySchema, key] = row && this.#keys ? this.#keys.convert(row) : [null, null]
+    const [valueSchema, old, current] = this.#rows.convert(before, after)
+    const { now } = event
+    const value = [old, current, this.#source(event), null, op, now.ms, now.us, now.ns]
+    const record = { topic: this.#topic, keySchema, key, valueSchema, value }
+    // Without a key, only a single partition keeps the changes of a row in order.
+    return this.#keys ? record : { ...record, partition: 0 }
   }
 
-  #key(row: Tuple): Value {
-    return this.#keySchema && this.#values(this.#keyFields, row)
-  }
-
-  #envelope(op: string, before: Tuple | null, after: Tuple | null, { provenance, lsn, mark, now }: RowEvent): Value {
+  #source({ provenance, lsn, mark }: RowEvent): Value {
     const { time, txId, previousLsn, origin } = provenance
     const sequence = previousLsn === null ? `[null,"${lsn}"]` : `["${previousLsn}","${lsn}"]`
     const { schema, name } = this.shape
-    const source = [
+    return [
       FORMAT_VERSION,
       'postgresql',
       this.#prefix,
@@ -162,23 +157,5 @@ export class TableFormat {
       origin?.name ?? null,
       origin?.lsn ?? null
     ]
-    const [old, current] = [before && this.#values(this.#fields, before), after && this.#values(this.#fields, after)]
-    return [old, current, source, null, op, now.ms, now.us, now.ns]
-  }
-
-  #values(fields: readonly Field[], row: Tuple): Value {
-    return fields.map((field) => {
-      const text = row[field.index]
-      try {
-        if (text !== undefined) return text === null ? field.absent : field.parse(text)
-        if (field.placeholder !== undefined) return field.placeholder
-        throw new RecordError(
-          'PostgreSQL omitted an unchanged large value, and its type has no placeholder. Set REPLICA IDENTITY FULL on the table.'
-        )
-      } catch (error) {
-        if (!(error instanceof RecordError)) throw error
-        throw new RecordError(`Column ${fullName(this.shape)}.${field.name}: ${error.message}`)
-      }
-    })
   }
 }

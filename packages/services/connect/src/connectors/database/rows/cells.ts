@@ -7,6 +7,7 @@ import {
   isMap,
   JsonNumber,
   parseDecimal,
+  parseJson,
   RecordError,
   scaledInteger,
   type Schema,
@@ -15,9 +16,11 @@ import {
   type Value
 } from '@gregor/data'
 import { logicalText, plainJson } from '../../../values/plain-json.ts'
+import { postgresTypeOf } from '../../../values/postgres-type.ts'
 import type { Engine } from '../config/jdbc-url.ts'
 import type { Column } from '../database.ts'
-import { fitTemporal, intervalText, untypedTemporal } from './times.ts'
+import { checkMysqlNumbers } from './json-numbers.ts'
+import { fitTemporal, intervalMicros, intervalText, tooPrecise, untypedTemporal } from './times.ts'
 
 /** Converts a value that is not null to the text that the database reads, or throws a RecordError. */
 export type Encoder = (value: Value) => string
@@ -43,10 +46,17 @@ export function encoderOf(conversion: Conversion): Encoder {
   const text = textEncoder(schema, engine)
   if (column.isArray) return arrayEncoder(conversion, text)
   const isTemporal = schema !== null && temporalOf(schema) !== undefined
+  const source = postgresTypeOf(schema)
+  if (source === 'varbit' && engine === 'mysql' && column.kind !== 'text') {
+    return () => {
+      throw new RecordError('The column cannot keep the length of a bit string. Change it to a text type.')
+    }
+  }
   switch (column.kind) {
     case 'integer':
     case 'decimal':
     case 'float':
+      if (schema?.name === debeziumTypes.interval) return (value) => intervalMicros(value as string)
       return numberEncoder(conversion, isTemporal ? textEncoder(null, engine) : text)
     case 'date':
     case 'time':
@@ -56,15 +66,8 @@ export function encoderOf(conversion: Conversion): Encoder {
         const iso = !isTemporal && isNumber(value) ? untypedTemporal(text(value), column, isEnvelope) : text(value)
         return fitTemporal(iso, column, engine)
       }
-    case 'interval': {
-      const isNanos = schema?.name === debeziumTypes.nanoDuration
-      const isMicros = schema?.name === debeziumTypes.microDuration || (schema === null && isEnvelope)
-      if (isNanos) return (value) => intervalText(BigInt(value as number | bigint) / 1000n)
-      return (value) => {
-        const given = text(value)
-        return isMicros && isNumber(value) && /^-?\d+$/.test(given) ? intervalText(BigInt(given)) : given
-      }
-    }
+    case 'interval':
+      return (value) => (isNumber(value) ? durationOf(conversion, text(value)) : text(value))
     case 'bytes':
       return (value) => bytesOf(schema, value, text).toString('hex')
     case 'bits':
@@ -72,20 +75,37 @@ export function encoderOf(conversion: Conversion): Encoder {
     case 'json':
       return (value) => {
         // Debezium sends a JSON column as a string. Any other string is written as a JSON string value.
-        const isDocument = typeof value === 'string' && (isEnvelope || isJsonText(schema, value))
-        return isDocument ? text(value) : plainJson(schema, value)
+        const isDocument =
+          typeof value === 'string' && !source?.endsWith('[]') && (isEnvelope || isJsonText(schema, value))
+        const json = isDocument ? text(value) : plainJson(schema, value)
+        return engine === 'mysql' ? checkMysqlNumbers(json) : json
       }
     case 'hstore':
       return (value) => hstoreOf(value, text)
-    case 'point':
+    case 'point': {
+      const coordinate = textEncoder(null, engine)
       return (value) => {
         const [x, y] = ['x', 'y'].map((name) => fieldOf(schema, value, name)?.value)
-        return x === undefined || y === undefined ? text(value) : `(${plainJson(null, x)},${plainJson(null, y)})`
+        return x === undefined || y === undefined ? text(value) : `(${coordinate(x)},${coordinate(y)})`
       }
-    case 'boolean':
+    }
     case 'text':
+      if (source === 'hstore' && engine === 'postgres') return (value) => hstoreOf(value, text)
+      // MariaDB's JSON type is text that must be valid JSON.
+      return source?.endsWith('[]') && engine === 'mysql' ? (value) => plainJson(schema, value) : text
+    case 'boolean':
       return text
   }
+}
+
+function durationOf({ schema, isEnvelope }: Conversion, number: string): string {
+  if (schema?.name === debeziumTypes.nanoDuration) {
+    if (BigInt(number) % 1000n !== 0n) throw tooPrecise()
+    return intervalText(BigInt(number) / 1000n)
+  }
+  const isMicros = schema?.name === debeziumTypes.microDuration || (schema === null && isEnvelope) || number === '0'
+  if (isMicros && /^-?\d+$/.test(number)) return intervalText(BigInt(number))
+  throw new RecordError('The number has no unit. Send an interval as an ISO 8601 string, such as PT90S.')
 }
 
 function isJsonText(schema: Schema | null, text: string): boolean {
@@ -97,7 +117,8 @@ function isJsonText(schema: Schema | null, text: string): boolean {
  * The maximum float value is printed in full, because its shortest decimal form is slightly larger and MySQL rejects
  * that form.
  */
-const floatText = (float: number): string => String(Math.abs(float) === FLOAT_MAX ? float : shortestFloat(float))
+const floatText = (float: number): string =>
+  Object.is(float, -0) ? '-0' : String(Math.abs(float) === FLOAT_MAX ? float : shortestFloat(float))
 
 function textEncoder(schema: Schema | null, engine: Engine): Encoder {
   const logical = schema === null ? undefined : logicalText(schema)
@@ -158,21 +179,20 @@ function bitsOf({ schema, column, isEnvelope }: Conversion, value: Value, text: 
   if (typeof value === 'boolean') return value ? '1' : '0'
   if (value instanceof Uint8Array || (schema === null && isEnvelope)) {
     const hex = Buffer.from(bytesOf(schema, value, text).toReversed()).toString('hex')
-    return BigInt(`0x0${hex}`)
-      .toString(2)
-      .padStart(column.scale ?? 0, '0')
+    const length = column.scale ?? (postgresTypeOf(schema) === 'bit' ? Number(schema!.parameters?.['length']) : 0)
+    return (hex === '' ? '' : BigInt(`0x${hex}`).toString(2)).padStart(length, '0')
   }
   if (typeof value === 'string' && /^[01]*$/.test(value)) return value
   throw new RecordError('A bit string must consist of 0 and 1.')
 }
 
+/** Returns the text as Postgres prints it, so that it also suits a text column. */
 function hstoreOf(value: Value, text: Encoder): string {
-  let entries: Iterable<readonly [Value, Value]>
-  if (isMap(value)) entries = value
-  else if (typeof value === 'string' && isJsonText(null, value)) entries = Object.entries(JSON.parse(value) as object)
-  else throw new RecordError('The value is not a map.')
+  const parsed = typeof value === 'string' ? parseJson(value) : undefined
+  const entries = parsed?.ok ? parsed.value : value
+  if (!isMap(entries)) throw new RecordError('The value is not a map.')
   const part = (item: Value): string => (item === null ? 'NULL' : quoted(text(item)))
-  return Array.from(entries, ([key, item]) => `${part(key)}=>${part(item)}`).join(',')
+  return Array.from(entries, ([key, item]) => `${part(key)}=>${part(item)}`).join(', ')
 }
 
 function arrayEncoder(conversion: Conversion, text: Encoder): Encoder {

@@ -10,6 +10,7 @@ import {
   textDecimalOf,
   type Value
 } from '@gregor/data'
+import { postgresTypeOf } from '../../../values/postgres-type.ts'
 import type { Engine } from '../config/jdbc-url.ts'
 
 /** The type in Postgres and in MySQL. */
@@ -55,6 +56,22 @@ const logical = new Map<string | undefined, Types>([
   [debeziumTypes.zonedTimestamp, instant]
 ])
 
+const sameNames = `bpchar inet cidr macaddr macaddr8 int4range int8range numrange tsrange tstzrange daterange json money
+  varbit numeric bytea date time timestamp timestamptz timetz interval uuid jsonb xml point`
+
+/** The types in a Postgres target, by their names in a Postgres source. Every other type is copied as text. */
+const postgresTypes = new Map([
+  ...sameNames.split(/\s+/).map((name) => [name, name] as const),
+  ['bit', 'varbit'],
+  ['bool', 'boolean'],
+  ['int2', 'smallint'],
+  ['int4', 'integer'],
+  ['int8', 'bigint'],
+  ['oid', 'bigint'],
+  ['float4', 'real'],
+  ['float8', 'double precision']
+])
+
 /** MySQL can index only columns with a maximum length. Up to three columns of these types fit into one primary key. */
 const mysqlKeys = new Map([
   ['longtext', 'varchar(255)'],
@@ -68,6 +85,15 @@ export function columnType(engine: Engine, schema: Schema | null, sample: Value,
 }
 
 function typesOfSchema(schema: Schema): Types {
+  const [source, types] = [postgresTypeOf(schema), typesOfForm(schema)]
+  if (source === undefined) return types
+  if (source.endsWith('[]')) return [`${postgresTypes.get(source.slice(0, -2)) ?? 'text'}[]`, 'json']
+  if (source === 'bit') return [`bit(${Number(schema.parameters?.['length'] ?? 1)})`, types[1]]
+  // MySQL's JSON type would sort the members, and drop duplicates and whitespace.
+  return [postgresTypes.get(source) ?? 'text', source === 'json' ? 'longtext' : types[1]]
+}
+
+function typesOfForm(schema: Schema): Types {
   const time = temporalOf(schema)
   // Debezium's and Confluent's sinks store Kafka Connect's timestamp type without a time zone.
   if (time !== undefined)

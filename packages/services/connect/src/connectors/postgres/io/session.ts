@@ -23,7 +23,7 @@ export interface Session extends Database, Pick<SettledConnection, 'set'> {
 /** These override server and role defaults that could change the text format of values or abort long reads. */
 const settings = {
   DateStyle: 'ISO',
-  IntervalStyle: 'iso_8601',
+  IntervalStyle: 'postgres',
   TimeZone: 'UTC',
   bytea_output: 'hex',
   extra_float_digits: '3',

@@ -1,10 +1,19 @@
 import { debeziumTypes, type Schema } from '@gregor/data'
 import type { Config } from '../../../kit/index.ts'
+import { withPostgresType } from '../../../values/postgres-type.ts'
 import { hasDebeziumSchemas } from '../settings.ts'
-import { type ColumnType, enumSchema, named, plain } from './column-type.ts'
+import { type ColumnType, enumSchema, type Fidelity, named, plain } from './column-type.ts'
 import { bitsType, moneyType, numericType, parseInt64 } from './numbers.ts'
 import { arrayType, binaryType, geometryType, hstoreType, pointType } from './structures.ts'
-import { dateType, intervalType, timestampType, timeType, zonedTimestampType, zonedTimeType } from './times.ts'
+import {
+  dateType,
+  numericIntervalType,
+  textIntervalType,
+  timestampType,
+  timeType,
+  zonedTimestampType,
+  zonedTimeType
+} from './times.ts'
 
 /** A type from the catalog. A domain is described by its base type. */
 export interface PostgresType {
@@ -15,13 +24,13 @@ export interface PostgresType {
   readonly element?: PostgresType | undefined
 }
 
-export const NIL_UUID = '00000000-0000-0000-0000-000000000000'
-
 const textType = (schema: Schema): ColumnType => ({ schema, parse: (text) => text, zero: '' })
 const namedText = (name: string) => textType(named('string', name))
 const int64: ColumnType = { schema: plain('int64'), parse: parseInt64, zero: 0 }
-const plainTexts =
-  'text varchar bpchar char name citext isbn inet cidr macaddr macaddr8 int4range int8range numrange tsrange tstzrange daterange'
+const specialTexts = 'bpchar inet cidr macaddr macaddr8 int4range int8range numrange tsrange tstzrange daterange'
+const plainTexts = `text varchar char name citext isbn ${specialTexts}`
+/** The types that share their schema with another type. */
+const ambiguousTypes = new Set(`json money bit varbit hstore ${specialTexts}`.split(' '))
 
 const fixedTypes = new Map<string, ColumnType>([
   ...plainTexts.split(' ').map((name) => [name, textType(plain('string'))] as const),
@@ -38,7 +47,6 @@ const fixedTypes = new Map<string, ColumnType>([
   ['xml', namedText(debeziumTypes.xml)],
   ['ltree', namedText(debeziumTypes.ltree)],
   ['tsvector', namedText(debeziumTypes.tsvector)],
-  ['timetz', zonedTimeType],
   ['point', pointType],
   ['geometry', geometryType('Geometry')],
   ['geography', geometryType('Geography')]
@@ -52,13 +60,27 @@ export function columnTypeOf(config: Config, type: PostgresType): ColumnType | u
   return binaryType(config.string('binary.handling.mode'), (text) => Buffer.from(text))
 }
 
-function knownType(config: Config, { name, modifier, labels, element }: PostgresType): ColumnType | undefined {
+const fidelityOf = (config: Config): Fidelity =>
+  hasDebeziumSchemas(config) ? (config.given.has('schema.style') ? 'lossy' : 'checked') : 'exact'
+
+function knownType(config: Config, type: PostgresType): ColumnType | undefined {
+  const { name, labels, element } = type
   if (labels) return textType(enumSchema(labels))
   if (element) {
     // PostGIS separates the elements of its arrays with colons.
     const items = element.name.startsWith('geo') ? undefined : knownType(config, element)
-    return items && arrayType(items)
+    return items && arrayType(items, fidelityOf(config))
   }
+  const scalar = scalarType(config, type)
+  if (!scalar || hasDebeziumSchemas(config) || !ambiguousTypes.has(name)) return scalar
+  return { ...scalar, schema: withPostgresType(scalar.schema, hasVaryingBits(type) ? 'varbit' : name) }
+}
+
+const hasVaryingBits = ({ name, modifier }: PostgresType): boolean =>
+  name === 'varbit' || (name === 'bit' && modifier < 0)
+
+function scalarType(config: Config, type: PostgresType): ColumnType | undefined {
+  const { name, modifier } = type
   const timeMode = config.string('time.precision.mode')
   switch (name) {
     case 'numeric':
@@ -67,7 +89,7 @@ function knownType(config: Config, { name, modifier, labels, element }: Postgres
       return moneyType(config, modifier)
     case 'bit':
     case 'varbit':
-      return bitsType(modifier)
+      return bitsType(modifier, hasVaryingBits(type), fidelityOf(config))
     case 'bytea':
       return binaryType(config.string('binary.handling.mode'), (text) => Buffer.from(text.slice(2), 'hex'))
     case 'date':
@@ -78,15 +100,14 @@ function knownType(config: Config, { name, modifier, labels, element }: Postgres
       return timestampType(timeMode, modifier)
     case 'timestamptz':
       return zonedTimestampType(modifier)
+    case 'timetz':
+      return zonedTimeType(fidelityOf(config))
     case 'interval':
-      return intervalType(config.string('interval.handling.mode'), !hasDebeziumSchemas(config))
+      return config.string('interval.handling.mode') === 'string'
+        ? textIntervalType
+        : numericIntervalType(config.given.has('interval.handling.mode'))
     case 'hstore':
       return hstoreType(config.string('hstore.handling.mode'))
-    case 'json':
-    case 'jsonb':
-    case 'uuid':
-      // Debezium's fallback is an empty string, which is not valid for these types, so a sink could not store it.
-      return { ...fixedTypes.get(name)!, zero: hasDebeziumSchemas(config) ? '' : name === 'uuid' ? NIL_UUID : '{}' }
     default:
       return fixedTypes.get(name)
   }

@@ -9,7 +9,7 @@ import {
 } from '@gregor/data'
 import type { Config } from '../../../kit/index.ts'
 import { hasDebeziumSchemas } from '../settings.ts'
-import { type ColumnType, fieldsOf, named, plain } from './column-type.ts'
+import { type ColumnType, type Fidelity, fieldsOf, lossy, named, plain } from './column-type.ts'
 
 const SAFE_DIGITS_MAX = 15
 /** The type modifier of `numeric` includes the size of a value's header. */
@@ -86,7 +86,17 @@ export function moneyType(config: Config, scale: number): ColumnType {
   return { ...decimal, parse }
 }
 
-export function bitsType(length: number): ColumnType {
+/** `length` is -1 if there is no limit. */
+export function bitsType(length: number, isVarying: boolean, fidelity: Fidelity): ColumnType {
+  if (isVarying && fidelity === 'exact') return { schema: plain('string'), parse: (text) => text, zero: '' }
+  const type = numberedBits(length)
+  if (!isVarying || fidelity === 'lossy') return type
+  // A reader pads the number with zeros to the length in the schema.
+  const isKept = (text: string) => (length < 0 ? !text.startsWith('0') : text.length === length)
+  return { ...type, parse: (text) => (isKept(text) ? type.parse(text) : lossy('the length of this bit string')) }
+}
+
+function numberedBits(length: number): ColumnType {
   if (length === 1) return { schema: plain('boolean'), parse: (text) => text === '1', zero: false }
   return {
     schema: {

@@ -1,22 +1,19 @@
-import { debeziumTypes, RecordError } from '@gregor/data'
-import { type ColumnType, fieldsOf, named, optional, plain } from './column-type.ts'
+import { debeziumTypes } from '@gregor/data'
+import { type ColumnType, type Fidelity, fieldsOf, lossy, named, optional, plain, unfit } from './column-type.ts'
 
 const unescaped = (text: string): string => text.replaceAll(/\\(.)/gs, '$1')
 
-export function arrayType(element: ColumnType): ColumnType {
+export function arrayType(element: ColumnType, fidelity: Fidelity): ColumnType {
   // Debezium's schema for an array of enums does not allow NULL elements.
-  const schema = element.schema.name === debeziumTypes.enum ? element.schema : optional(element.schema)
-  const absent = () => {
-    if (schema.optional) return null
-    throw new RecordError('An array of enums cannot have a NULL element. Add the column to column.exclude.list.')
-  }
+  const hasNulls = fidelity === 'exact' || element.schema.name !== debeziumTypes.enum
+  const schema = hasNulls ? optional(element.schema) : element.schema
+  const absent = () => (hasNulls ? null : unfit('a NULL in an array of enums'))
   const parse = (text: string) => {
-    // An array whose first index is not 1 starts with its bounds, as in `[0:1]={1,2}`.
     const items = text.slice(text.indexOf('{') + 1, -1)
-    if (items.startsWith('{'))
-      throw new RecordError(
-        'An array with several dimensions cannot be written. Add the column to column.exclude.list.'
-      )
+    if (items.startsWith('{')) unfit('an array with several dimensions')
+    // An array whose first index is not 1 starts with its bounds, as in `[0:1]={1,2}`.
+    if (text.startsWith('[') && fidelity !== 'lossy')
+      (fidelity === 'exact' ? unfit : lossy)('an array whose first index is not 1')
     return Array.from(items.matchAll(/"([^"\\]*(?:\\.[^"\\]*)*)"|[^,]+/gs), ([bare, quoted]) =>
       bare === 'NULL' ? absent() : element.parse(quoted === undefined ? bare : unescaped(quoted))
     )

@@ -1,7 +1,17 @@
-import { debeziumTypes, decimalBytes, logicalTypes, RecordError, scaleOf, type Schema, type Value } from '@gregor/data'
+import {
+  debeziumTypes,
+  decimalBytes,
+  isDebeziumTime,
+  isTextDecimal,
+  logicalTypes,
+  RecordError,
+  scaleOf,
+  type Schema,
+  type Value
+} from '@gregor/data'
 import { uuidOf } from '@gregor/data/debezium'
 import type { ColumnType } from './column-type.ts'
-import { NIL_UUID, type PostgresType } from './lookup.ts'
+import type { PostgresType } from './lookup.ts'
 
 /**
  * The types whose default value Debezium includes in the schema. Each type maps to the text that is substituted for a
@@ -14,12 +24,12 @@ const computedDefaults = new Map([
   ['bool', 'false'],
   ['json', '{}'],
   ['jsonb', '{}'],
-  ['uuid', NIL_UUID],
+  ['uuid', '00000000-0000-0000-0000-000000000000'],
   ['date', '1970-01-01'],
   ['time', '00:00:00'],
   ['timestamp', '1970-01-01 00:00:00'],
   ['timestamptz', '1970-01-01 00:00:00+00'],
-  ['interval', 'PT0S']
+  ['interval', '00:00:00']
 ])
 
 export const isComputed = (expression: string): boolean =>
@@ -61,4 +71,12 @@ export function placeholderOf(schema: Schema, text: string): Value | undefined {
   if (/^(?:int|float)/.test(schema.items.type)) return [...Buffer.from(text)]
   const item = schema.items.name === debeziumTypes.uuid ? uuidOf(Buffer.from(text)) : placeholderOf(schema.items, text)
   return item === undefined ? undefined : [item]
+}
+
+/** Whether a reader can tell the placeholder from data. In an array of numbers, for example, it is just numbers. */
+export function showsPlaceholder(schema: Schema): boolean {
+  if (schema.type === 'array') return showsPlaceholder(schema.items)
+  if (schema.type === 'bytes' || schema.type === 'map') return schema.name === undefined
+  const isTyped = isTextDecimal(schema) || isDebeziumTime(schema.name) || schema.name === debeziumTypes.uuid
+  return schema.type === 'string' && !isTyped
 }

@@ -8,9 +8,9 @@ import {
   RecordError,
   type Value
 } from '@gregor/data'
-import { type ColumnType, named } from './column-type.ts'
+import { type ColumnType, type Fidelity, lossy, named, unfit } from './column-type.ts'
 
-// The parsers expect the session settings DateStyle=ISO, IntervalStyle=iso_8601 and TimeZone=UTC.
+// The parsers expect the session settings DateStyle=ISO, IntervalStyle=postgres and TimeZone=UTC.
 
 const DAY_SECONDS = 86_400
 const MONTH_DAYS = 365.25 / 12
@@ -58,8 +58,7 @@ export function timestampType(mode: string, precision: number): ColumnType {
     const [days, time] = [epochDays(text), Math.floor(microsOfDay(text, text.indexOf(' ') + 1) / unitUs)]
     if (Number.isSafeInteger((Math.abs(days) + 1) * perDay)) return days * perDay + time
     const exact = BigInt(days) * BigInt(perDay) + BigInt(time)
-    if (exact !== BigInt.asIntN(64, exact)) throw new RecordError(`${text} is out of range for a 64-bit timestamp.`)
-    return exact
+    return exact < infiniteUnits.infinity ? exact : unfit('a timestamp after the year 294246')
   }
   const name = isMillis ? debeziumTypes.timestamp : debeziumTypes.microTimestamp
   return { schema: named('int64', mode === 'connect' ? logicalTypes.timestamp : name), parse, zero: 0 }
@@ -77,39 +76,54 @@ export function zonedTimestampType(precision: number): ColumnType {
   return { schema: named('string', debeziumTypes.zonedTimestamp), parse, zero: '1970-01-01T00:00:00Z' }
 }
 
-export const zonedTimeType: ColumnType = {
-  schema: named('string', debeziumTypes.zonedTime),
-  parse: (text) => {
-    if (text === '24:00:00+00') return '24:00:00Z'
+export function zonedTimeType(fidelity: Fidelity): ColumnType {
+  const parse = (text: string) => {
+    if (text.endsWith('+00')) return `${text.slice(0, -'+00'.length)}Z`
+    if (fidelity === 'exact') return /[+-]\d\d$/.test(text) ? `${text}:00` : text
+    if (fidelity === 'checked') lossy('the offset of a time with a time zone')
     const [, fraction = '', sign, hours, minutes = 0, seconds = 0] = /(\.\d+)?([+-])(\d+):?(\d+)?:?(\d+)?$/.exec(text)!
     const offset = (sign === '-' ? -1 : 1) * (3600 * Number(hours) + 60 * Number(minutes) + Number(seconds))
     const utc = new Date(1000 * (Math.floor(microsOfDay(text, 0) / 1e6) - offset))
     return `${utc.toISOString().slice(11, 19)}${fraction}Z`
-  },
-  zero: '00:00:00Z'
+  }
+  return { schema: named('string', debeziumTypes.zonedTime), parse, zero: '00:00:00Z' }
 }
 
-const intervalForm = /^P(?:(-?\d+)Y)?(?:(-?\d+)M)?(?:(-?\d+)D)?(?:T(?:(-?\d+)H)?(?:(-?\d+)M)?(?:(-?[\d.]+)S)?)?$/
+const intervalForm =
+  /^(?:([+-]?\d+) years? ?)?(?:([+-]?\d+) mons? ?)?(?:([+-]?\d+) days? ?)?(?:([+-]?)(\d+):(\d\d):([\d.]+))?$/
 
-/** Debezium truncates a double, so that 1.001 seconds become 1,000,999 microseconds. `isExact` avoids that. */
-export function intervalType(mode: string, isExact: boolean): ColumnType {
-  const parse = (text: string): Value => {
-    const parts = intervalForm.exec(text)
-    if (!parts) throw new RecordError(`The interval ${text} cannot be written as a duration.`)
-    const [, years = 0, months = 0, days = 0, hours = 0, minutes = 0, seconds = 0] = parts
-    if (mode === 'string') return `P${years}Y${months}M${days}DT${hours}H${minutes}M${seconds}S`
-    const allDays = (12 * Number(years) + Number(months)) * MONTH_DAYS + Number(days)
-    const wholeSeconds = ((24 * allDays + Number(hours)) * 60 + Number(minutes)) * 60
-    const micros = isExact
-      ? BigInt(wholeSeconds) * 1_000_000n + BigInt(Math.round(Number(seconds) * 1e6))
-      : BigInt(Math.trunc((wholeSeconds + Number(seconds)) * 1e6))
-    if (micros !== BigInt.asIntN(64, micros))
-      throw new RecordError(
-        `The interval ${text} is too long to represent in microseconds. Set interval.handling.mode to string.`
-      )
-    return int64Value(micros)
+/** Returns the years, months, days, hours, minutes and seconds, or undefined for an infinite interval. */
+function intervalParts(text: string): [number, number, number, number, number, number] | undefined {
+  const match = intervalForm.exec(text)
+  if (!match) return undefined
+  const [, years = 0, months = 0, days = 0, sign = '', hours = 0, minutes = 0, seconds = 0] = match
+  const signed = (part: string | number) => Number(`${sign}${part}`)
+  return [Number(years), Number(months), Number(days), signed(hours), signed(minutes), signed(seconds)]
+}
+
+export const textIntervalType: ColumnType = {
+  schema: named('string', debeziumTypes.interval),
+  parse: (text) => {
+    const parts = intervalParts(text)
+    return parts ? `P${parts[0]}Y${parts[1]}M${parts[2]}DT${parts[3]}H${parts[4]}M${parts[5]}S` : text
+  },
+  zero: 'P0Y0M0DT0H0M0S'
+}
+
+/** A day counts as 24 hours, as in PostgreSQL's comparisons. A month has no fixed length. */
+export function numericIntervalType(approximatesMonths: boolean): ColumnType {
+  const refuse = (what: string, alternative = ''): never => {
+    throw new RecordError(
+      `An interval ${what} cannot be written as microseconds. Set interval.handling.mode to string${alternative}.`
+    )
   }
-  const schema =
-    mode === 'string' ? named('string', debeziumTypes.interval) : named('int64', debeziumTypes.microDuration)
-  return { schema, parse, zero: parse('PT0S') }
+  const parse = (text: string): Value => {
+    const [years, months, days, hours, minutes, seconds] = intervalParts(text) ?? refuse('without an end')
+    if ((years !== 0 || months !== 0) && !approximatesMonths)
+      refuse('with months or years', `, or to numeric to count a month as ${MONTH_DAYS} days`)
+    const allDays = (12 * years + months) * MONTH_DAYS + days
+    const micros = BigInt(((24 * allDays + hours) * 60 + minutes) * 60) * 1_000_000n + BigInt(Math.round(seconds * 1e6))
+    return micros === BigInt.asIntN(64, micros) ? int64Value(micros) : refuse('of this length')
+  }
+  return { schema: named('int64', debeziumTypes.microDuration), parse, zero: 0 }
 }

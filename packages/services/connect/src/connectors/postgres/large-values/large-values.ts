@@ -1,0 +1,113 @@
+import type { Header, TaskContext } from '../../../kit/index.ts'
+import { NEWER_HEADER, UNAVAILABLE_HEADER } from '../../../values/large-value-headers.ts'
+import type { Database } from '../catalog.ts'
+import type { Message, Relation, RowChange } from '../pgoutput.ts'
+import { filterOf, fullName, hasDebeziumSchemas, tableFilterOf } from '../settings.ts'
+import { type CompletedChange, type Gap, identityOf, replacementsIn, rowAfter } from './gaps.ts'
+import { LookAhead, type Messages } from './look-ahead.ts'
+import { type CurrentRow, lookUp } from './lookup.ts'
+
+const GAPS_MAX = 500
+const BATCH_CHARACTERS = 1 << 20
+/** The OIDs of `smallint[]`, `real[]`, `double precision[]` and `numeric`, for which Debezium has no placeholder. */
+const typesWithoutPlaceholder = new Set([1005, 1021, 1022, 1700])
+
+export interface LargeValuePorts {
+  readonly open: () => Promise<Database>
+  /** Called for a table whose records lack values that no later record will bring. */
+  readonly readAgain: (oid: number, reason: string) => void
+}
+
+/**
+ * Completes updates with the large values that PostgreSQL leaves out because they did not change. It reads them from
+ * the table, and then looks ahead in the stream to make sure that no later change had replaced them. If one has, the old
+ * value exists nowhere any more and stays missing, but that later change brings every copy up to date.
+ */
+export class LargeValues implements Messages {
+  readonly #context: TaskContext
+  readonly #ports: LargeValuePorts
+  readonly #stream: LookAhead
+  readonly #relations = new Map<number, Relation>()
+  readonly #isWanted: (change: RowChange, relation: Relation, column: number) => boolean
+  #database: Database | undefined
+  #txId = 0
+  /** Adapts to the size of the values, which is not known in advance. */
+  #gapsMax = 4
+
+  constructor(context: TaskContext, stream: Messages, ports: LargeValuePorts) {
+    const { config } = context
+    this.#context = context
+    this.#ports = ports
+    this.#stream = new LookAhead(stream)
+    const [hasTable, hasColumn] = [tableFilterOf(config), filterOf(config, 'column')]
+    const [hasUpdates, isDebezium] = [!config.list('skipped.operations').includes('u'), hasDebeziumSchemas(config)]
+    this.#isWanted = ({ tag, before }, relation, column) => {
+      const { name, typeOid } = relation.columns[column]!
+      // Debezium's placeholder tells a sink to keep the value, which it cannot do for a row with a new key.
+      if (isDebezium && tag === 'UPDATE' && !before && !typesWithoutPlaceholder.has(typeOid)) return false
+      return (hasUpdates || tag !== 'UPDATE') && hasTable(relation) && hasColumn(`${fullName(relation)}.${name}`)
+    }
+  }
+
+  async take(): Promise<Message[]> {
+    const messages = await this.#stream.take()
+    const gaps = this.#gapsIn(messages)
+    if (gaps.length === 0) return messages
+    if (gaps.length === this.#gapsMax) this.#stream.putBack(messages.splice(gaps.at(-1)!.at + 1))
+    const { rows, failures, lsn } = await lookUp(await this.#connect(), gaps, this.#context.pause)
+    for (const [oid, cause] of failures)
+      this.#ports.readAgain(oid, `Unchanged large values could not be read: ${cause}.`)
+    const isCertain = await this.#stream.reach(lsn)
+    const isReplaced = replacementsIn([...messages, ...this.#stream.waiting], gaps)
+    let characters = 1
+    for (const gap of gaps) {
+      const row = rows.get(gap)
+      messages[gap.at] = completed(gap, row, isReplaced, isCertain || row?.txId === gap.txId)
+      for (const text of row?.values ?? []) characters += text?.length ?? 0
+    }
+    this.#gapsMax = Math.min(GAPS_MAX, 4 * this.#gapsMax, Math.ceil((gaps.length * BATCH_CHARACTERS) / characters))
+    return messages
+  }
+
+  #gapsIn(messages: readonly Message[]): Gap[] {
+    const gaps: Gap[] = []
+    for (let at = 0; at < messages.length && gaps.length < this.#gapsMax; at++) {
+      const change = messages[at]!
+      if (change.tag === 'begin') this.#txId = change.txId
+      else if (change.tag === 'relation') this.#relations.set(change.oid, change)
+      else if ((change.tag === 'UPDATE' || change.tag === 'INSERT') && change.after!.includes(undefined)) {
+        const [relation, row] = [this.#relations.get(change.oid)!, rowAfter(change)]
+        const columns = [...row.keys()].filter((one) => row[one] === undefined && this.#isWanted(change, relation, one))
+        if (columns.length > 0)
+          gaps.push({ at, change, relation, txId: this.#txId, key: identityOf(relation, row), columns })
+      }
+    }
+    return gaps
+  }
+
+  async #connect(): Promise<Database> {
+    if (this.#database) return this.#database
+    this.#database = await this.#ports.open()
+    // The other tables wait while this session waits for a lock.
+    await this.#database.rows("SET lock_timeout = '500ms'")
+    return this.#database
+  }
+}
+
+function completed(
+  gap: Gap,
+  row: CurrentRow | undefined,
+  isReplaced: (gap: Gap, column: number) => boolean,
+  isCertain: boolean
+): CompletedChange {
+  const after = [...gap.change.after!]
+  for (const [at, column] of gap.columns.entries())
+    if (!isReplaced(gap, column)) after[column] = row?.values[at] ?? undefined
+  const header = (key: string, isMissing: boolean): Header[] => {
+    const columns = gap.columns.filter((column) => (after[column] === undefined) === isMissing)
+    const names = columns.map((column) => gap.relation.columns[column]!.name)
+    return names.length > 0 ? [{ key, value: Buffer.from(JSON.stringify(names)) }] : []
+  }
+  const headers = [...header(UNAVAILABLE_HEADER, true), ...(isCertain ? [] : header(NEWER_HEADER, false))]
+  return { ...gap.change, after, ...(headers.length > 0 && { headers }) }
+}

@@ -1,0 +1,16 @@
+import { tryParseJson } from '@gregor/base'
+import { bufferOf } from '@gregor/data'
+import type { ConnectRecord } from '../kit/index.ts'
+
+// The value of each header is a JSON array of column names.
+
+/** The columns whose unchanged large values the source could not read. A later record has the row's current state. */
+export const UNAVAILABLE_HEADER = '__gregor.unavailable'
+/** The columns whose values were read from the table so long after the change that a later change may have set them. */
+export const NEWER_HEADER = '__gregor.newer'
+
+export function unavailableColumns({ headers }: ConnectRecord): readonly unknown[] | undefined {
+  const value = headers?.find(({ key }) => key === UNAVAILABLE_HEADER)?.value
+  const names = value ? tryParseJson(bufferOf(value).toString()) : undefined
+  return Array.isArray(names) ? names : undefined
+}
