@@ -85,7 +85,8 @@ describe('the snapshot', () => {
     while (!run.records.some(({ value }) => (value as unknown[])[4] === 'c')) await insert()
     await writer.end()
     await run.changes(count)
-    expect(run.values.map((value) => value!.after!['id'])).toEqual(range(count))
+    await run.streaming()
+    expect(run.values.map((value) => Number(value!.after!['id'])).toSorted((a, b) => a - b)).toEqual(range(count))
   })
 
   test('continues after its last key, and marks its first and last rows', async () => {
@@ -93,8 +94,10 @@ describe('the snapshot', () => {
       CREATE TABLE pairs (word text, n int, PRIMARY KEY (n, word)); INSERT INTO pairs SELECT 'it''s ' || n, n % 3 FROM generate_series(1, 100) n`)
     const all: SourceRun[] = []
     while (all.at(-1)?.offsets[0]?.offset?.['snapshot'] ?? all.length === 0) {
-      all.push(start({}, { offsets: all.at(-1)?.offsets ?? [], crashesAt: afterOneBatch }))
-      await all.at(-1)!.ended
+      const run = start({}, { offsets: all.at(-1)?.offsets ?? [], crashesAt: afterOneBatch })
+      all.push(run)
+      await run.until('it has written a batch', () => run.records[0] ?? run.context.details['phase'] === 'streaming')
+      await run.stop()
     }
     const values = all.flatMap((run) => run.values)
     expect(all.length).toBeGreaterThan(3)
@@ -107,18 +110,18 @@ describe('the snapshot', () => {
     ])
   })
 
-  test('is followed by the changes that were made while it was interrupted', async () => {
+  test('continues after the changes that were made while it was interrupted', async () => {
     await sql("INSERT INTO items SELECT n, 'old' FROM generate_series(1, 20) n")
     const first = start({}, { crashesAt: afterOneBatch })
     await first.ended
     await sql("UPDATE items SET word = 'new' WHERE id = 1; DELETE FROM items WHERE id = 20")
     expect(await start({}, { offsets: first.offsets }).changes(6)).toEqual([
-      'r 17,old',
-      'r 18,old',
-      'r 19,old',
       'u 1,new',
       'd 20,',
-      'tombstone'
+      'tombstone',
+      'r 17,old',
+      'r 18,old',
+      'r 19,old'
     ])
   })
 
@@ -311,8 +314,7 @@ describe('tables', () => {
     Object.assign(first.context.clock, { monotonicMs: () => performance.now() + 60_000 })
     await until('the table is published', async () => (await published()).includes('later'))
     const second = start({}, { offsets: await first.stop() })
-    const waiting = "SELECT FROM pg_stat_activity WHERE query LIKE 'SELECT transactionid FROM pg_locks%'"
-    await until('the task waits for the transaction', async () => (await sql(waiting)).length > 0)
+    await second.until('the read waits', () => second.context.tables.get('public.later')?.reason?.includes('It waits'))
     await writer.query('COMMIT')
     await writer.end()
     expect(await second.changes(2)).toEqual(['r 1', 'r 2'])

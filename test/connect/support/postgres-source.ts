@@ -59,9 +59,14 @@ export class SourceRun {
 
   async #run({ crashesAt }: RunOptions): Promise<void> {
     for await (const batch of postgresSource.read(this.context, this.offsets)) {
-      if (await crashesAt?.(batch, this)) return
-      this.records.push(...batch.records)
-      if (batch.offsets.length > 0) this.offsets = batch.offsets
+      // The runtime does not tell a topic without records that its table is empty.
+      const isNeeded = ({ read, topic }: ConnectRecord) =>
+        !read?.isEmpty || this.records.some((earlier) => earlier.topic === topic)
+      const records = batch.records.filter(isNeeded)
+      if (await crashesAt?.({ ...batch, records }, this)) return
+      this.records.push(...records)
+      const stored = new Map([...this.offsets, ...batch.offsets].map((one) => [JSON.stringify(one.partition), one]))
+      this.offsets = [...stored.values()].filter(({ offset }) => offset !== null)
       await batch.onCommitted?.()
     }
   }

@@ -11,6 +11,8 @@ export interface ReadMark {
   readonly isLast?: boolean
   /** Set on the last record if the read left out rows that the table has. */
   readonly isIncomplete?: boolean
+  /** Set on the only record of a read that found no rows. It is not needed in a topic that has never had a record. */
+  readonly isEmpty?: boolean
 }
 
 /** Where the records of a finished read are. */

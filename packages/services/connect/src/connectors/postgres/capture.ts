@@ -1,59 +1,68 @@
-import { DataLossError, type SourceBatch, type TaskContext } from '../../kit/index.ts'
+import { DataLossError, type SourceBatch, type SourceOffset, type TaskContext } from '../../kit/index.ts'
 import { Catalog } from './catalog.ts'
 import { ChangeReader } from './changes.ts'
 import { openSession, type Session } from './io/session.ts'
 import { keyConflicts } from './key-conflicts.ts'
 import { Monitor } from './monitor.ts'
-import { offsetsOf, type Position } from './position.ts'
-import { abridged, planTables, publish, type TablePlan } from './publication.ts'
-import { fullName, publicationNameOf, slotNameOf } from './settings.ts'
-import { createSlot, dropSlot, freeSlot, lossOf, readSlot, type Slot } from './slot.ts'
-import { readSnapshot } from './snapshot.ts'
+import { type Position, positionOf } from './position.ts'
+import { abridged, planTables, publish, type PublishedTable, type TablePlan } from './publication.ts'
+import { syncTables } from './reads/arrivals.ts'
+import { requestsOf } from './reads/entries.ts'
+import { Inbox } from './reads/inbox.ts'
+import { batchOf, Output } from './reads/output.ts'
+import { TableReader } from './reads/reader.ts'
+import { Schedule } from './reads/schedule.ts'
+import { SharedSnapshot } from './reads/shared-snapshot.ts'
+import { fullName } from './settings.ts'
+import { lossOf, readSlot } from './slot.ts'
+import { commit, startPosition } from './start.ts'
 
 /** While the captured tables have no changes, the position is committed this often so that the slot can advance. */
 const QUIET_COMMIT_INTERVAL_MS = 2000
 const TABLE_CHECK_INTERVAL_MS = 10_000
-const TRANSACTION_CHECK_INTERVAL_MS = 100
 const NAME_LENGTH_MAX = 63
-const beginSnapshot = 'BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY'
 
-/** One pass of the task: it prepares the publication and the slot, reads the pending tables, and streams changes. */
+interface Parts {
+  readonly database: Session
+  readonly monitor: Monitor
+  readonly schedule: Schedule
+}
+
+/** Runs the task: it prepares the publication and the slot, streams changes, and reads tables beside the stream. */
 export class Capture {
   readonly #context: TaskContext
-  readonly #mode: string
   /** The application name by which the next instance of this task recognizes these connections. */
   readonly #name: string
   readonly #sessions: Session[] = []
+  /** The tables that can be read now. */
+  #tables = new Map<number, PublishedTable>()
 
   constructor(context: TaskContext) {
     this.#context = context
-    this.#mode = context.config.string('snapshot.mode')
     this.#name = `gregor ${context.id} ${context.name}`.replaceAll(/[^ -~]/g, '?').slice(0, NAME_LENGTH_MAX)
   }
 
-  /**
-   * Returns the current position when it finds new tables to publish, so that the caller can start another pass.
-   * Returns undefined if there is nothing more to read.
-   */
-  async *run(saved: Position | undefined): AsyncGenerator<SourceBatch, Position | undefined> {
+  /** Returns only if there is nothing more to read. */
+  async *run(offsets: readonly SourceOffset[]): AsyncGenerator<SourceBatch> {
+    const context = this.#context
+    const saved = positionOf(context.config, offsets)
     const ended = new AbortController()
     try {
       const database = await this.#open()
-      const monitor = new Monitor(this.#context, await this.#open())
-      const isStreaming = this.#mode !== 'initial_only'
-      if (isStreaming) void monitor.watchSlot(ended.signal)
-      const plan = await this.#plan(database)
-      const position = isStreaming
-        ? yield* this.#prepare(database, plan, saved)
-        : (saved ?? { lsn: 0, snapshot: { tables: undefined } })
-      if (position.snapshot) {
-        // If an exported snapshot was imported, the transaction has already begun, and PostgreSQL only warns.
-        await database.rows(beginSnapshot)
-        const { tables } = await planTables(database, this.#context.config)
-        yield* readSnapshot(this.#context, { database, monitor, tables, position })
-        await database.rows('COMMIT')
+      const monitor = new Monitor(context, await this.#open())
+      if (context.config.string('snapshot.mode') === 'initial_only') {
+        const position = saved ?? { lsn: 0, snapshot: { tables: undefined } }
+        return yield* this.#readOnce(
+          { database, monitor, schedule: new Schedule(context, offsets, position) },
+          position
+        )
       }
-      return isStreaming ? yield* this.#stream(database, monitor, position, plan) : undefined
+      void monitor.watchSlot(ended.signal)
+      const isRequested = requestsOf(context.config, offsets).some(({ oids }) => oids.length === 0)
+      const [plan, openReplication] = [await this.#plan(database), () => this.#open(true)]
+      const start = { context, database, openReplication, name: this.#name, plan, isRequested }
+      const position = yield* startPosition(start, saved)
+      yield* this.#stream({ database, monitor, schedule: new Schedule(context, offsets, position) }, position)
     } finally {
       ended.abort()
       for (const session of this.#sessions) session.close()
@@ -73,118 +82,88 @@ export class Capture {
     return plan
   }
 
-  async *#prepare(
-    database: Session,
-    plan: TablePlan,
-    saved: Position | undefined
-  ): AsyncGenerator<SourceBatch, Position> {
-    const { config } = this.#context
-    const slot = await freeSlot(database, this.#context, this.#name)
-    if (!saved) return yield* this.#begin(database, plan, slot)
-    const lostPublication = `The publication ${publicationNameOf(config)} no longer exists, so the slot cannot be read. To continue with a new snapshot, stop the connector, reset its offsets and resume it.`
-    const loss = lossOf(config, slot, saved) ?? (plan.publication ? undefined : lostPublication)
-    if (loss && this.#mode !== 'when_needed') throw new DataLossError(loss)
-    if (loss) return yield* this.#begin(database, plan, slot)
-    if (plan.additions.length === 0 || !this.#hasSnapshots || (saved.snapshot && !saved.snapshot.tables)) {
-      await publish(database, config, plan)
-      // The previous task may have ended before its temporary slot was ready. A resumed snapshot must work without a
-      // spare slot, so this code waits for the open transactions directly.
-      if (saved.snapshot?.tables) await this.#awaitOpenTransactions(new Catalog(database))
-      return saved
-    }
-    const tables = new Set([...(saved.snapshot?.tables ?? []), ...plan.additions.map(({ oid }) => oid)])
-    const position = { ...saved, snapshot: { ...saved.snapshot, tables: [...tables] } }
-    // Commit first. Once the tables are in the publication, only this offset records that they still need a snapshot.
-    yield* this.#commit(position)
-    await publish(database, config, plan)
-    // Transactions that are still open may have written to these tables before they were published. Creating a
-    // temporary slot waits for those transactions, so that the snapshot includes their writes.
-    await this.#importSnapshot(database, true)
-    return position
+  /** Brings the schedule and the publication in line with the tables that match the filters. */
+  async *#checkTables({ database, schedule }: Parts, position: Position): AsyncGenerator<SourceBatch> {
+    const { config, report } = this.#context
+    const plan = await this.#plan(database)
+    await syncTables(schedule, plan.tables, { config, database, plan })
+    // Commit first. Once a table is in the publication, only the offsets record that it has not been read.
+    if (schedule.hasUnsaved) yield* commit(this.#context, { records: [], offsets: schedule.takeOffsets(position) })
+    const isStart = this.#tables.size === 0
+    await publish(database, config, isStart ? plan : { ...plan, removals: [] })
+    this.#tables = new Map(plan.tables.map((table) => [table.oid, table]))
+    const renamed = (isStart ? [] : plan.removals).map(
+      (table) => `${fullName(table)} was renamed and no longer matches the table filter`
+    )
+    report({ skippedTables: abridged([...renamed, ...plan.skipped]) || null })
   }
 
-  async #awaitOpenTransactions(catalog: Catalog): Promise<void> {
-    const { pause, stopping } = this.#context
-    const earlier = new Set(await catalog.openTransactions())
-    while ((await catalog.openTransactions()).some((id) => earlier.has(id))) {
-      await pause(TRANSACTION_CHECK_INTERVAL_MS, stopping)
-      stopping.throwIfAborted()
-    }
+  async #openReader({ database, monitor, schedule }: Parts, wake: () => void, sharedSnapshot?: SharedSnapshot) {
+    const tableOf = (oid: number) => this.#tables.get(oid)
+    const ports = { database: await this.#open(), control: database, monitor, tableOf, wake, sharedSnapshot }
+    return new TableReader(this.#context, schedule, ports)
   }
 
-  get #hasSnapshots(): boolean {
-    return this.#mode !== 'no_data' && this.#mode !== 'never'
-  }
-
-  async *#begin(database: Session, plan: TablePlan, slot: Slot | undefined): AsyncGenerator<SourceBatch, Position> {
-    if (slot?.isLost) await dropSlot(database, this.#context.config)
-    await publish(database, this.#context.config, plan)
-    const hasSlot = slot?.isLost === false
-    // A slot cannot decode changes that were made before the publication was created.
-    const isContinued = hasSlot && plan.publication && !this.#hasSnapshots
-    const lsn = isContinued ? slot.confirmedLsn! : await this.#importSnapshot(database, hasSlot)
-    if (!this.#hasSnapshots) await database.rows('COMMIT')
-    const position = { lsn, snapshot: this.#hasSnapshots ? { tables: undefined } : undefined }
-    yield* this.#commit(position)
-    return position
-  }
-
-  /** Creates a slot, and begins a transaction that sees exactly the commits before the returned LSN. */
-  async #importSnapshot(database: Session, isTemporary: boolean): Promise<number> {
-    const replication = await this.#open(true)
-    const [[pid]] = (await replication.rows('SELECT pg_backend_pid()')) as [[string]]
-    const name = isTemporary ? `gregor_snapshot_${pid}` : slotNameOf(this.#context.config)
-    const { lsn, snapshotName } = await createSlot(replication, name, isTemporary)
-    await database.rows(`${beginSnapshot}; SET TRANSACTION SNAPSHOT '${snapshotName}'`)
-    replication.close()
-    return lsn
-  }
-
-  async *#commit(position: Position): AsyncGenerator<SourceBatch> {
-    const { config, pause, stopping } = this.#context
-    const committed = new AbortController()
-    yield { records: [], offsets: offsetsOf(config, position), onCommitted: () => committed.abort() }
-    while (!committed.signal.aborted) {
-      stopping.throwIfAborted()
-      await pause(QUIET_COMMIT_INTERVAL_MS, committed.signal)
-    }
-  }
-
-  async *#stream(
-    database: Session,
-    monitor: Monitor,
-    start: Position,
-    plan: TablePlan
-  ): AsyncGenerator<SourceBatch, Position> {
-    const { config, clock, report } = this.#context
+  async *#stream(parts: Parts, start: Position): AsyncGenerator<SourceBatch> {
+    const { database, monitor, schedule } = parts
+    const { config, clock } = this.#context
+    yield* this.#checkTables(parts, start)
     const stream = await (await this.#open(true)).replicate(start.lsn)
-    // The slot may have been recreated during the snapshot. That cannot happen now that this connection is using it.
+    // The slot may have been recreated since it was checked. That cannot happen now that this connection is using it.
     const loss = lossOf(config, await readSlot(database, config), start)
     if (loss) throw new DataLossError(loss)
-    report({ phase: 'streaming', snapshotTablesLeft: null, skippedTables: abridged(plan.skipped) || null })
-    const reader = new ChangeReader(this.#context, new Catalog(database), monitor, start)
+    const inbox = new Inbox()
+    const reader = await this.#openReader(parts, inbox.wake)
+    const changes = new ChangeReader(
+      this.#context,
+      { catalog: new Catalog(database), monitor, schedule, reader },
+      start
+    )
     yield { records: [], offsets: [], onCommitted: () => stream.confirm(start.lsn) }
     let [yieldedLsn, yieldedMs, checkedMs] = [start.lsn, -Infinity, clock.monotonicMs()]
     for (;;) {
-      const messages = await stream.take()
-      const records = await reader.read(messages)
-      const { position } = reader
+      schedule.report()
+      const messages = await inbox.take(stream, !reader.hasWork)
+      const output = new Output()
+      await changes.read(messages, output)
+      const { position } = changes
+      await reader.step(position.lsn, output)
       const nowMs = clock.monotonicMs()
       // A server that is shutting down waits until the client has confirmed all of its WAL.
       const isUrgent = messages.some((message) => message.tag === 'keepalive' && message.wantsReply)
       const isDue = position.lsn > yieldedLsn && (isUrgent || nowMs - yieldedMs >= QUIET_COMMIT_INTERVAL_MS)
-      if (records.length > 0 || isDue) {
+      if (output.records.length > 0 || schedule.hasUnsaved || isDue) {
         // An LSN is confirmed only after its offset is committed, so a slot ahead of the offset means lost changes.
-        yield { records, offsets: offsetsOf(config, position), onCommitted: () => stream.confirm(position.lsn) }
+        yield { ...batchOf(config, output, schedule, position), onCommitted: () => stream.confirm(position.lsn) }
         yieldedLsn = position.lsn
         yieldedMs = nowMs
       }
       if (nowMs - checkedMs < TABLE_CHECK_INTERVAL_MS) continue
       checkedMs = nowMs
-      const { additions, removals, skipped } = await this.#plan(database)
-      if (additions.length > 0) return position
-      const renamed = removals.map((table) => `${fullName(table)} was renamed and no longer matches the table filter`)
-      report({ skippedTables: abridged([...renamed, ...skipped]) || null })
+      yield* this.#checkTables(parts, position)
     }
+  }
+
+  /** Reads the tables without a slot. */
+  async *#readOnce(parts: Parts, position: Position): AsyncGenerator<SourceBatch> {
+    const { database, schedule } = parts
+    const { config, clock, pause, stopping } = this.#context
+    const [inbox, snapshot] = [new Inbox(), new SharedSnapshot(await this.#open())]
+    const reader = await this.#openReader(parts, inbox.wake, snapshot)
+    const ticks = { take: () => pause(QUIET_COMMIT_INTERVAL_MS / 2).then(() => []) }
+    let checkedMs = -Infinity
+    do {
+      if (clock.monotonicMs() - checkedMs >= TABLE_CHECK_INTERVAL_MS) {
+        checkedMs = clock.monotonicMs()
+        const plan = await this.#plan(database)
+        await syncTables(schedule, plan.tables, { config, database, plan })
+        this.#tables = new Map(plan.tables.map((table) => [table.oid, table]))
+      }
+      await inbox.take(ticks, !reader.hasWork)
+      const output = new Output()
+      await reader.step(position.lsn, output)
+      if (output.records.length > 0 || schedule.hasUnsaved) yield batchOf(config, output, schedule, position)
+      schedule.report()
+    } while (schedule.unfinished.size > 0 && !stopping.aborted)
   }
 }

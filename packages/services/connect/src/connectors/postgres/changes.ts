@@ -1,24 +1,35 @@
-import type { ConnectRecord, TaskContext } from '../../kit/index.ts'
+import { asError } from '@gregor/base'
+import { RecordError } from '@gregor/data'
+import type { TaskContext } from '../../kit/index.ts'
 import type { Catalog } from './catalog.ts'
 import { type Instant, instantOf, type Provenance } from './envelope.ts'
 import type { Monitor } from './monitor.ts'
-import { type Change, lsnText, type Message, type Relation } from './pgoutput.ts'
+import { type Change, lsnText, type Message, type Relation, type RowChange, type Tuple } from './pgoutput.ts'
 import type { PartialTransaction, Position } from './position.ts'
+import { layoutOf } from './reads/layout.ts'
+import { type FormattedTable, type Output, suspectOf } from './reads/output.ts'
+import type { TableReader } from './reads/reader.ts'
+import type { Schedule } from './reads/schedule.ts'
 import { tableFilterOf } from './settings.ts'
-import type { TableFormat } from './table-format.ts'
 
 const VISIBILITY_ATTEMPTS = 250
 const VISIBILITY_PAUSE_MS = 20
-const operationLetters = { INSERT: 'c', UPDATE: 'u', DELETE: 'd', TRUNCATE: 't' } as const
+const operationLetters = { INSERT: 'c', UPDATE: 'u', DELETE: 'd' } as const
+
+export interface ChangePorts {
+  readonly catalog: Catalog
+  readonly monitor: Monitor
+  readonly schedule: Schedule
+  readonly reader: TableReader
+}
 
 /** Converts replication messages to records, and tracks the position that has been reached. */
 export class ChangeReader {
   readonly #context: TaskContext
-  readonly #catalog: Catalog
-  readonly #monitor: Monitor
+  readonly #ports: ChangePorts
   readonly #skippedOperations: readonly string[]
-  /** The formats of the captured tables, by OID. */
-  readonly #formats = new Map<number, TableFormat>()
+  /** The formats of the captured tables, by OID, or why a table has none. */
+  readonly #tables = new Map<number, FormattedTable | { readonly problem: string }>()
   #lsn: number
   #commitLsn: number
   /**
@@ -28,10 +39,9 @@ export class ChangeReader {
   #previous: PartialTransaction | undefined
   #transaction: Provenance | undefined
 
-  constructor(context: TaskContext, catalog: Catalog, monitor: Monitor, position: Position) {
+  constructor(context: TaskContext, ports: ChangePorts, position: Position) {
     this.#context = context
-    this.#catalog = catalog
-    this.#monitor = monitor
+    this.#ports = ports
     this.#skippedOperations = context.config.list('skipped.operations')
     this.#lsn = this.#commitLsn = position.lsn
     this.#written = position.partial
@@ -41,9 +51,8 @@ export class ChangeReader {
     return { lsn: this.#lsn, partial: this.#written }
   }
 
-  async read(messages: readonly Message[]): Promise<ConnectRecord[]> {
+  async read(messages: readonly Message[], output: Output): Promise<void> {
     const now = instantOf(1000 * this.#context.clock.wallMs())
-    const records: ConnectRecord[] = []
     for (const message of messages) {
       switch (message.tag) {
         case 'relation':
@@ -65,23 +74,31 @@ export class ChangeReader {
           // Between transactions, a keepalive means that every transaction that committed before its LSN has arrived.
           if (!this.#transaction) this.#lsn = Math.max(this.#lsn, message.lsn)
           break
+        case 'TRUNCATE':
+          if (this.#advance(message)) this.#truncate(message, now, output)
+          break
         default:
           try {
-            if (this.#advance(message)) records.push(...this.#recordsOf(message, now))
+            if (this.#advance(message)) this.#change(message, now, output)
           } catch (error) {
-            const shown =
-              message.tag === 'TRUNCATE' ? message : this.#formats.get(message.oid)?.withoutExcluded(message)
-            await this.#monitor.reject(`the change at LSN ${lsnText(message.lsn)}`, shown, error)
+            await this.#reject(message, error)
           }
       }
     }
-    return records
   }
 
   async #describe(relation: Relation): Promise<void> {
-    if (!tableFilterOf(this.#context.config)(relation)) return void this.#formats.delete(relation.oid)
+    const { catalog, monitor, schedule } = this.#ports
+    const { oid } = relation
+    this.#tables.delete(oid)
+    if (!tableFilterOf(this.#context.config)(relation)) return schedule.skip(oid)
     await this.#awaitVisibility()
-    this.#formats.set(relation.oid, this.#monitor.formatOf(await this.#catalog.describeRelation(relation)))
+    const shape = await catalog.describeRelation(relation)
+    try {
+      this.#tables.set(oid, { oid, format: monitor.formatOf(shape) })
+    } catch (error) {
+      this.#tables.set(oid, { problem: asError(error).message })
+    }
   }
 
   /**
@@ -92,7 +109,7 @@ export class ChangeReader {
   async #awaitVisibility(): Promise<void> {
     const txId = this.#transaction?.txId ?? null
     if (txId === null) return
-    const isOpen = async (): Promise<boolean> => (await this.#catalog.openTransactions()).includes(txId)
+    const isOpen = async (): Promise<boolean> => (await this.#ports.catalog.openTransactions()).includes(txId)
     for (let attempt = 0; attempt < VISIBILITY_ATTEMPTS && (await isOpen()); attempt++)
       await this.#context.pause(VISIBILITY_PAUSE_MS)
   }
@@ -108,20 +125,53 @@ export class ChangeReader {
     return true
   }
 
-  #recordsOf(change: Change, now: Instant): ConnectRecord[] {
-    if (this.#skippedOperations.includes(operationLetters[change.tag])) return []
-    const event = { provenance: this.#transaction!, lsn: change.lsn, mark: 'false', now } as const
-    if (change.tag === 'TRUNCATE') return change.oids.flatMap((oid) => this.#formats.get(oid)?.truncate(event) ?? [])
-    const { oid, after } = change
-    const format = this.#formats.get(oid)
-    if (!format) return []
-    if (!after || !format.hasForbiddenNull(after)) return format.change(change, event)
-    // The column became NOT NULL after this change was made.
-    const columns = format.shape.columns.map((column, index) =>
-      after[index] === null ? { ...column, isOptional: true } : column
+  #truncate({ oids, lsn }: Change & { tag: 'TRUNCATE' }, now: Instant, output: Output): void {
+    const { schedule, reader } = this.#ports
+    for (const oid of oids) {
+      const [table, entry] = [this.#tables.get(oid), schedule.entries.get(oid)]
+      const read = entry && reader.readOf(entry)
+      if (read?.isBegun && read.progress.stage !== 'peek') read.restart('It was truncated while it was being read.')
+      if (!table || 'problem' in table || entry?.stop || this.#skippedOperations.includes('t')) continue
+      const record = table.format.truncate({ provenance: this.#transaction!, lsn, mark: 'false', now })
+      output.add({ ...record, read: { isFirst: true, isLast: true } }, table, null)
+    }
+  }
+
+  #change(sent: RowChange, now: Instant, output: Output): void {
+    const { schedule, reader } = this.#ports
+    const known = this.#tables.get(sent.oid)
+    const entry = schedule.entries.get(sent.oid)
+    if (!known || (entry?.stop && !entry.read) || this.#skippedOperations.includes(operationLetters[sent.tag])) return
+    if ('problem' in known) return schedule.stop(sent.oid, known.problem)
+    const read = entry && reader.readOf(entry)
+    const layout = read && layoutOf(this.#context.config, known.format.shape)
+    const change = read ? read.filter(sent, this.#transaction!.txId!, layout!) : sent
+    if (!change) return
+    const table = change.after && known.format.hasForbiddenNull(change.after) ? this.#relax(known, change.after) : known
+    const records = table.format.change(change, { provenance: this.#transaction!, lsn: change.lsn, mark: 'false', now })
+    for (const record of read?.written(records, change, layout!) ?? records)
+      output.add(record, table, change.after ?? change.before)
+  }
+
+  /** A column became NOT NULL after this row was written. */
+  #relax({ oid, format: { shape } }: FormattedTable, row: Tuple): FormattedTable {
+    const columns = shape.columns.map((column, index) =>
+      row[index] === null ? { ...column, isOptional: true } : column
     )
-    const relaxed = this.#monitor.formatOf({ ...format.shape, columns })
-    this.#formats.set(oid, relaxed)
-    return relaxed.change(change, event)
+    const table = { oid, format: this.#ports.monitor.formatOf({ ...shape, columns }) }
+    this.#tables.set(oid, table)
+    return table
+  }
+
+  /** Unless the change can be skipped as a bad record, it stops its table. */
+  async #reject(change: RowChange, error: unknown): Promise<void> {
+    const { monitor, schedule } = this.#ports
+    const table = this.#tables.get(change.oid) as FormattedTable
+    try {
+      await monitor.reject(`the change at LSN ${lsnText(change.lsn)}`, table.format.withoutExcluded(change), error)
+    } catch (refusal) {
+      if (!(refusal instanceof RecordError)) throw refusal
+      schedule.stop(change.oid, refusal.message, suspectOf(this.#context.config, table, change.after ?? change.before))
+    }
   }
 }

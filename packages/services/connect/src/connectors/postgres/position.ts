@@ -21,10 +21,15 @@ export interface Position {
   readonly lsn: number
   readonly partial?: PartialTransaction | undefined
   readonly snapshot?: SnapshotProgress | undefined
+  /** The highest OID of any table seen so far. It is set only if the tables have offsets of their own. */
+  readonly newestTable?: number | undefined
 }
 
-/** Returns the position in Debezium's offset format, with two additional fields during a snapshot. */
-export function offsetsOf(config: Config, { lsn, partial, snapshot }: Position): SourceOffset[] {
+export const takesSnapshots = (config: Config): boolean =>
+  !['no_data', 'never'].includes(config.string('snapshot.mode'))
+
+/** Returns the position in Debezium's offset format, with additional fields that Debezium ignores. */
+export function offsetsOf(config: Config, { lsn, partial, snapshot, newestTable }: Position): SourceOffset[] {
   const last = partial?.lsn ?? lsn
   const offset: OffsetFields = {
     lsn: last,
@@ -34,7 +39,8 @@ export function offsetsOf(config: Config, { lsn, partial, snapshot }: Position):
     ...(partial && { txId: partial.txId, lsn_events_processed: partial.count }),
     ...(snapshot && { snapshot: 'INITIAL', snapshot_completed: false, last_snapshot_record: false }),
     ...(snapshot?.tables && { snapshot_tables: snapshot.tables.join(',') }),
-    ...(snapshot?.key && { snapshot_key: JSON.stringify(snapshot.key) })
+    ...(snapshot?.key && { snapshot_key: JSON.stringify(snapshot.key) }),
+    ...(newestTable !== undefined && { newest_table: newestTable })
   }
   return [{ partition: { server: config.string('topic.prefix') }, offset }]
 }
@@ -53,6 +59,7 @@ export function positionOf(config: Config, offsets: readonly SourceOffset[]): Po
     Boolean(snapshot) && offset['snapshot_completed'] !== true && offset['last_snapshot_record'] !== true
   return {
     lsn: integer('lsn_commit', 'lsn_proc', 'lsn'),
+    newestTable: 'newest_table' in offset ? integer('newest_table') : undefined,
     partial: ['INSERT', 'UPDATE', 'DELETE', 'TRUNCATE'].includes(operation)
       ? {
           txId: integer('txId'),

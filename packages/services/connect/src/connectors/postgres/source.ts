@@ -2,7 +2,6 @@ import type { ConnectorContext, Source } from '../../kit/index.ts'
 import { Capture } from './capture.ts'
 import { quoted, select } from './catalog.ts'
 import { openSession } from './io/session.ts'
-import { positionOf } from './position.ts'
 import { commentOf, readPublication } from './publication.ts'
 import { publicationNameOf, slotNameOf } from './settings.ts'
 import { dropSlot, freeSlot } from './slot.ts'
@@ -14,11 +13,8 @@ export const postgresSource: Source = {
   validate,
   cleanUp,
   async *read(context, offsets) {
-    let position = positionOf(context.config, offsets)
     try {
-      do position = yield* new Capture(context).run(position)
-      while (position)
-      context.report({ phase: 'finished', snapshotTablesLeft: null })
+      yield* new Capture(context).run(offsets)
       while (!context.stopping.aborted) await context.pause(IDLE_PAUSE_MS, context.stopping)
     } catch (error) {
       // Stopping closes the connections, which makes the current statement fail.

@@ -5,6 +5,8 @@
 export interface TableReads {
   /** Schedules a read of the whole table. A read that has begun starts again. */
   request(oid: number, reason: string): void
+  /** Sends one row again, so that the table's topic shows its current columns. */
+  peek(oid: number): void
   /** Skips the table's changes and shows it as stopped. It is read again after a pause, which grows with each failure. */
   stop(oid: number, reason: string): void
   /** Like `stop`, but the table is not read again before `release`. Repeating the call has no further effect. */
