@@ -43,7 +43,7 @@ beforeAll(async () => {
     })
   )
   const url = await startReceiver((body, headers) => {
-    delivered.set(headers['webhook-id'] as string, body)
+    delivered.set((headers['webhook-id'] as string).replace(/-\w+$/, ''), body)
     return [200]
   })
   const config = {

@@ -84,7 +84,11 @@ describe('webhook-sink', () => {
     expected = 'Bearer top-secret'
     expect((await connect.until('shop.keys', 'RUNNING')).gregor.restarts).toBe(0)
     expect(events).toEqual([
-      ['shop%2Ekeys-0-0', expect.objectContaining({ name: 'Zoë' }), '{"id":9007199254740993,"name":"Zoë"}']
+      [
+        expect.stringMatching(/^shop%2Ekeys-0-0-[\da-f]+$/),
+        expect.objectContaining({ name: 'Zoë' }),
+        '{"id":9007199254740993,"name":"Zoë"}'
+      ]
     ])
     expect(await connect.read('dlq.connect-shop.keys')).toEqual([])
   })

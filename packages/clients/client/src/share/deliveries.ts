@@ -10,7 +10,7 @@ export interface SharePartition extends TopicPartition {
 }
 
 /** A record that this member has acquired with a time-limited lock. */
-export interface Delivery extends AcquiredRecord, TopicPartition {
+export interface Delivery extends AcquiredRecord, SharePartition {
   /** Identifies this delivery in `acknowledge`. A redelivery of the same record gets a different number. */
   readonly lock: number
   /** How long the lock lasts unless it is renewed. */

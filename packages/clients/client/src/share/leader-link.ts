@@ -181,7 +181,7 @@ export class LeaderLink {
         for (const record of records) {
           const maySurvive = keepsEveryLock || record.key !== null
           const lock = this.#locks.add({ ...at, offset: record.offset }, this.#leader, { lockMs, maySurvive })
-          deliveries.push({ ...record, topic, partition, lock, lockMs })
+          deliveries.push({ ...record, topicId, topic, partition, lock, lockMs })
         }
         for (const { offset, kind, why } of own) {
           skipped.push({ ...at, offset, type: SKIPS[kind], errorText: why })

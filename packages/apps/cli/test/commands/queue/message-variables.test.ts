@@ -2,7 +2,16 @@ import { expect, test } from '@jest/globals'
 import type { Delivery } from '../../../../../clients/client/src/share/deliveries.ts'
 import { messageVariables } from '../../../src/commands/queue/message-variables.ts'
 
-const place = { topic: 'mails', partition: 1, offset: 17, timestamp: 99, deliveryCount: 2, lock: 1, lockMs: 1 }
+const place = {
+  topicId: 'id',
+  topic: 'mails',
+  partition: 1,
+  offset: 17,
+  timestamp: 99,
+  deliveryCount: 2,
+  lock: 1,
+  lockMs: 1
+}
 const variablesOf = (record: Partial<Delivery>) =>
   messageVariables('mail', { ...place, key: null, value: null, headers: [], unpackedBytes: 0, ...record })
 

@@ -89,6 +89,7 @@ const delivery = (offset: number, key?: string): Delivery => ({
   deliveryCount: 1,
   lock: offset,
   lockMs,
+  topicId: 'id',
   unpackedBytes: 0
 })
 

@@ -18,6 +18,12 @@ const keys: readonly ConfigKey[] = [
     doc: 'The key for signing requests, in the Standard Webhooks format: `whsec_`, followed by at least 24 bytes in Base64. Without it, requests are not signed.'
   },
   {
+    name: 'webhook.secret.previous',
+    type: 'PASSWORD',
+    group,
+    doc: 'A second key for signing requests while the secret is being rotated. Each request then has a signature for each key.'
+  },
+  {
     name: 'webhook.authorization',
     type: 'PASSWORD',
     group,
@@ -54,6 +60,13 @@ const keys: readonly ConfigKey[] = [
     min: 100,
     max: 600_000,
     doc: 'How long to wait for a response before the request is repeated.'
+  },
+  {
+    name: 'webhook.max.attempts',
+    type: 'INT',
+    group,
+    min: 1,
+    doc: 'The number of failed requests after which a record is treated as a bad record. Requests during an outage (no connection, or status 401, 429, 502 or 503) do not count. By default, there is no limit.'
   },
   {
     name: 'errors.tolerance',
@@ -96,11 +109,11 @@ export const webhookPlugins: readonly Plugin[] = [
 function check(config: Config): Problem[] {
   const messages: Record<string, string | undefined> = {
     'webhook.url': urlProblem(config.optional('webhook.url')),
-    'webhook.secret': unlessMatched(
-      config.optional('webhook.secret')?.trim(),
-      /^(?:whsec_)?[A-Za-z0-9+/]{32,}={0,2}$/,
-      'The secret must be whsec_, followed by at least 24 bytes in Base64. Create the bytes with: openssl rand -base64 32'
-    ),
+    'webhook.secret': secretProblem(config.optional('webhook.secret')),
+    'webhook.secret.previous':
+      config.optional('webhook.secret.previous') && !config.optional('webhook.secret')
+        ? 'Set webhook.secret to the new secret, or move this secret there.'
+        : secretProblem(config.optional('webhook.secret.previous')),
     'webhook.authorization': unlessMatched(
       config.optional('webhook.authorization')?.trim(),
       /^[ -~]+$/,
@@ -127,6 +140,13 @@ const isPlaceholder = (value: string): boolean => /\$\{\w+:|^\*+$/.test(value)
 
 const unlessMatched = (value: string | undefined, pattern: RegExp, message: string): string | undefined =>
   !value || isPlaceholder(value) || pattern.test(value) ? undefined : message
+
+const secretProblem = (secret: string | undefined): string | undefined =>
+  unlessMatched(
+    secret?.trim(),
+    /^(?:whsec_)?[A-Za-z0-9+/]{32,}={0,2}$/,
+    'The secret must be whsec_, followed by at least 24 bytes in Base64. Create the bytes with: openssl rand -base64 32'
+  )
 
 function urlProblem(text: string | undefined): string | undefined {
   if (!text || isPlaceholder(text)) return undefined

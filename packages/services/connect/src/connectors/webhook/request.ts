@@ -1,6 +1,8 @@
-import { createHmac } from 'node:crypto'
+import { createHash, createHmac } from 'node:crypto'
+import { entryOf } from '@gregor/base'
+import type { Delivery } from '@gregor/client'
 import { jsonPrinter, type Schema, type Value } from '@gregor/data'
-import type { Config, KafkaOffset, SinkRecord } from '../../kit/index.ts'
+import type { Config, SinkRecord } from '../../kit/index.ts'
 
 /** Many servers reject a request whose headers exceed 8 KiB, and would also reject every retry. */
 const KEY_HEADER_CHARACTERS_MAX = 2048
@@ -13,17 +15,29 @@ export interface WebhookRequest {
   readonly body: Uint8Array
 }
 
-/** The Standard Webhooks specification forbids dots in an id, because they separate the signed parts. */
-const webhookId = ({ topic, partition, offset }: KafkaOffset): string =>
-  `${topic.replaceAll('.', '%2E')}-${partition}-${offset}`
+/**
+ * Returns a function that gives each record its `webhook-id`. An offset is used again in another cluster, in a topic
+ * that was created again, and in a log that lost its end, so the id also depends on the topic's id and the record's
+ * timestamp. Two connectors may send different bodies for one record, so it depends on the connector's name too.
+ */
+export function webhookIds(connector: string): (delivery: Delivery) => string {
+  const scopes = new Map<string, string>()
+  return ({ topic, topicId, partition, offset, timestamp }) => {
+    const scope = entryOf(scopes, topicId, () =>
+      createHash('sha256').update(`${topicId}:${connector}`).digest('hex').slice(0, 16)
+    )
+    // The Standard Webhooks specification forbids dots in an id, because they separate the signed parts.
+    return `${topic.replaceAll('.', '%2E')}-${partition}-${offset}-${scope}${Math.max(0, timestamp).toString(16)}`
+  }
+}
 
 /** Returns the parts of a record's request that are the same for every attempt. */
-export function requestOf(record: SinkRecord): WebhookRequest {
+export function requestOf(record: SinkRecord, id: string): WebhookRequest {
   const { type, bytes: body } = contentOf(record.valueSchema, record.value)
   const headers: Record<string, string> = {
     'content-type': type,
     'content-length': String(body.length),
-    'webhook-id': webhookId(record.origin),
+    'webhook-id': id,
     'kafka-topic': percentEncoded(Buffer.from(record.topic))
   }
   const key = record.key === null ? undefined : percentEncoded(contentOf(record.keySchema, record.key).bytes)
@@ -45,8 +59,10 @@ const percentEncoded = (bytes: Uint8Array): string =>
 
 /** Returns a function that adds the authorization header, the timestamp and the signature before each attempt. */
 export function signer(config: Config): (request: WebhookRequest, nowMs: number) => WebhookRequest {
-  const secret = config.optional('webhook.secret')?.trim()
-  const key = secret ? Buffer.from(secret.replace(/^whsec_/, ''), 'base64') : undefined
+  const keys = ['webhook.secret', 'webhook.secret.previous'].flatMap((name) => {
+    const secret = config.optional(name)?.trim()
+    return secret ? [Buffer.from(secret.replace(/^whsec_/, ''), 'base64')] : []
+  })
   const authorization = config.optional('webhook.authorization')?.trim()
   const common = {
     'user-agent': 'gregor-webhook-sink',
@@ -55,10 +71,9 @@ export function signer(config: Config): (request: WebhookRequest, nowMs: number)
   return ({ headers, body }, nowMs) => {
     const timestamp = String(Math.floor(nowMs / 1000))
     const signed: Record<string, string> = { ...common, ...headers, 'webhook-timestamp': timestamp }
-    if (key !== undefined) {
-      const hmac = createHmac('sha256', key).update(`${headers['webhook-id']}.${timestamp}.`).update(body)
-      signed['webhook-signature'] = `v1,${hmac.digest('base64')}`
-    }
+    const signatureOf = (key: Buffer): string =>
+      `v1,${createHmac('sha256', key).update(`${headers['webhook-id']}.${timestamp}.`).update(body).digest('base64')}`
+    if (keys.length > 0) signed['webhook-signature'] = keys.map(signatureOf).join(' ')
     return { headers: signed, body }
   }
 }

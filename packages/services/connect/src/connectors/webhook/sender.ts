@@ -1,4 +1,5 @@
 import { asError, backoffMs, Semaphore } from '@gregor/base'
+import { count } from '@gregor/base/format'
 import { Alarm } from '@gregor/client'
 import type { TaskContext } from '../../kit/index.ts'
 import { signer, type WebhookRequest } from './request.ts'
@@ -11,12 +12,13 @@ export type Post = (request: WebhookRequest) => Promise<WebhookResponse>
 type ReceiverState = 'up' | 'down' | 'unknown'
 type SenderContext = Pick<TaskContext, 'config' | 'clock' | 'pause' | 'stopping'>
 
-/** Retries each request until the receiver accepts or permanently rejects it. */
+/** Retries each request until the receiver accepts or permanently rejects it, or its attempts are used up. */
 export class Sender {
   readonly #context: SenderContext
   readonly #post: Post
   readonly #sign: ReturnType<typeof signer>
   readonly #slots: Semaphore
+  readonly #attemptsMax: number
   /** The alarms of the requests that are waiting for their next attempt. */
   readonly #sleeping = new Set<Alarm>()
   readonly #failing = new Map<WebhookRequest, string>()
@@ -29,6 +31,7 @@ export class Sender {
     this.#post = post
     this.#sign = signer(context.config)
     this.#slots = new Semaphore(context.config.number('webhook.max.in.flight'))
+    this.#attemptsMax = Number(context.config.optional('webhook.max.attempts') || Infinity)
     context.stopping.addEventListener('abort', () => this.#wakeAll())
   }
 
@@ -54,7 +57,7 @@ export class Sender {
   async send(request: WebhookRequest, isHeld: () => boolean): Promise<Exclude<Result, { kind: 'failed' }> | undefined> {
     const { clock } = this.#context
     try {
-      for (let failures = 0; ; failures++) {
+      for (let failures = 0, attempts = 0; ; failures++) {
         const result = await this.#slots.run(() => this.#attempt(request, isHeld))
         if (result === undefined) return undefined
         if (result.kind !== 'failed') {
@@ -65,6 +68,12 @@ export class Sender {
         }
         this.#receiver = result.isOutage ? 'down' : 'unknown'
         this.#failure.abort()
+        // An outage says nothing about the record, and would otherwise turn the whole backlog into dead letters.
+        if (!result.isOutage && ++attempts >= this.#attemptsMax)
+          return {
+            kind: 'refused',
+            why: `Gave up after ${count(attempts, 'attempt')} (webhook.max.attempts). ${result.why}`
+          }
         // The first failure is not reported unless it has a long Retry-After. Single failures are common, for example
         // when the receiver has just closed an idle connection.
         if (failures > 0 || this.#pausedUntilMs - clock.monotonicMs() > backoff.maxMs) {

@@ -3,7 +3,7 @@ import { Alarm, type Delivery, KafkaError, recordSize, type ShareConsumer } from
 import { RecordError } from '@gregor/data'
 import { ErrorCode } from '@gregor/protocol'
 import { DataLossError, type QueueSinkContext } from '../../kit/index.ts'
-import { requestOf, type WebhookRequest } from './request.ts'
+import { requestOf, webhookIds, type WebhookRequest } from './request.ts'
 import type { Sender } from './sender.ts'
 
 /**
@@ -24,7 +24,7 @@ const PROBE_MS = 5000
 
 export type WorkerContext = Pick<
   QueueSinkContext,
-  'config' | 'clock' | 'pause' | 'stopping' | 'report' | 'decode' | 'mask'
+  'name' | 'config' | 'clock' | 'pause' | 'stopping' | 'report' | 'decode' | 'mask'
 >
 export type Queue = Pick<ShareConsumer, 'take' | 'acknowledge' | 'obstacle'>
 
@@ -44,6 +44,7 @@ export class Worker {
   readonly #context: WorkerContext
   readonly #queue: Queue
   readonly #sender: Sender
+  readonly #idOf: ReturnType<typeof webhookIds>
   readonly #held = new Map<Held, Promise<void>>()
   readonly #alarm: Alarm
   readonly #failures: unknown[] = []
@@ -58,6 +59,7 @@ export class Worker {
     this.#context = context
     this.#queue = queue
     this.#sender = sender
+    this.#idOf = webhookIds(context.name)
     this.#alarm = new Alarm(context.pause)
   }
 
@@ -136,7 +138,7 @@ export class Worker {
     let request: WebhookRequest | null
     try {
       const record = await decode(delivery)
-      request = record && requestOf(record)
+      request = record && requestOf(record, this.#idOf(delivery))
     } catch (error) {
       if (!(error instanceof RecordError)) throw error
       return this.#refuse(delivery, error.message)

@@ -19,13 +19,15 @@ function unreachable(): WebhookResponse {
 function start(
   count: number,
   respond: (offset: number) => WebhookResponse,
-  renewal: Outcome = { status: 'done', lockMs }
+  renewal: Outcome = { status: 'done', lockMs },
+  given: Record<string, string> = {}
 ) {
   const time = new ManualTime()
   const state = { taken: 0, requests: 0, verdicts: [] as string[], details: {} }
   const context: WorkerContext = {
+    name: 'hook',
     mask: (text) => text,
-    config: new Config(new Map(), webhookPlugins[0]!.keys),
+    config: new Config(new Map(Object.entries(given)), webhookPlugins[0]!.keys),
     clock: time,
     pause: (delayMs, until) => pause(time, delayMs, until),
     stopping: new AbortController().signal,
@@ -47,6 +49,7 @@ function start(
         const offset = state.taken++
         return {
           topic: 'orders',
+          topicId: 'first',
           partition: 0,
           offset,
           timestamp: 0,
@@ -122,6 +125,17 @@ describe('the webhook worker', () => {
     const { advance, accepted } = start(600, (offset) => responseOf(offset === 0 ? 500 : 200))
     await advance(7)
     expect(accepted()).toBe(599)
+  })
+
+  test('rejects a record after webhook.max.attempts failures, not counting those of an outage', async () => {
+    const statuses = [503, 500, 429, 503, 500, 502, 500, 200]
+    const { state, advance } = start(1, () => responseOf(statuses.shift()!), undefined, { 'webhook.max.attempts': '3' })
+    await advance(60)
+    expect([state.requests, state.verdicts.filter((verdict) => verdict !== 'renew')]).toEqual([7, ['reject']])
+    expect(state.details).toMatchObject({
+      error: null,
+      lastBadRecord: expect.stringMatching(/offset 0 .*Gave up after 3 attempts.*status 500/)
+    })
   })
 
   test('rejects a record that cannot be printed as JSON, and delivers the others', async () => {

@@ -1,0 +1,26 @@
+import type { Delivery } from '@gregor/client'
+import { expect, test } from '@jest/globals'
+import { Webhook } from 'standardwebhooks'
+import { webhookPlugins } from '../../../src/connectors/webhook/plugins.ts'
+import { signer, webhookIds } from '../../../src/connectors/webhook/request.ts'
+import { Config } from '../../../src/kit/index.ts'
+
+test('a webhook-id is the same for each delivery of a record, and differs for any other record at its offset', () => {
+  const record = { topic: 'shop.orders', topicId: 'first', partition: 1, offset: 7, timestamp: 1000 } as Delivery
+  const id = webhookIds('hook')(record)
+  expect(id).toMatch(/^shop%2Eorders-1-7-[\da-f]+$/)
+  expect(webhookIds('hook')({ ...record, deliveryCount: 2, lock: 9 })).toBe(id)
+  const others = [{ topicId: 'second' }, { timestamp: 1001 }].map((it) => webhookIds('hook')({ ...record, ...it }))
+  expect(new Set([id, ...others, webhookIds('other')(record)]).size).toBe(4)
+})
+
+test('during a rotation, a receiver can verify a request with either secret', () => {
+  const [current = '', previous = '', other = ''] = ['a', 'b', 'c'].map(
+    (fill) => `whsec_${Buffer.alloc(32, fill).toString('base64')}`
+  )
+  const given = new Map(Object.entries({ 'webhook.secret': current, 'webhook.secret.previous': previous }))
+  const sign = signer(new Config(given, webhookPlugins[0]!.keys))
+  const { headers } = sign({ headers: { 'webhook-id': 'id' }, body: Buffer.from('7') }, Date.now())
+  expect([current, previous].map((secret) => new Webhook(secret).verify('7', headers))).toEqual([7, 7])
+  expect(() => new Webhook(other).verify('7', headers)).toThrow('No matching signature')
+})
