@@ -22,7 +22,8 @@ test('a broker reads CSV over SFTP, stops at a bad row, and resumes at that row 
     format: 'csv',
     'key.field': 'id',
     'csv.column.types': 'amount:decimal(2)',
-    'poll.interval.ms': '50'
+    'poll.interval.ms': '50',
+    'file.quiet.ms': '50'
   }
   const unconfirmed = await connect.send('POST /connectors', {
     name: 'orders',

@@ -263,13 +263,86 @@ test('a bad row stops the task with an error that gives the file and line, and t
 
 test('a file left in place is resumed if lines are added, and read from its start if rewritten', async () => {
   const connector = new Connector({ 'after.read': 'leave' })
-  for (const content of ['1\n2', '1\n2\n3\n', '1\n2\n3\n4', '1\n2\n3\n45', '6\n']) {
+  for (const content of ['1\n2', '1\n2\n3\n', '1\n2\n3\n4', '6\n']) {
     connector.write('a', content)
     await connector.run()
     utimesSync(connector.path('a'), 1000, 1000)
     await connector.run()
   }
-  expect(connector.values.join(' ')).toBe('1 2 3 4 1 2 3 45 6')
+  expect(connector.values.join(' ')).toBe('1 2 3 4 6')
+})
+
+describe('an upload that pauses', () => {
+  const sync = 's'.repeat(16)
+  const csv = 'id,text,amount\r\n1,"a\n""é""",2500\r\n2,上,30'
+  const rows = ['{"id":"1","text":"a\\n\\"é\\"","amount":"2500"}', '{"id":"2","text":"上","amount":"30"}']
+  const avro = `Obj\u0001\u0002\u0016avro.schema\n"int"\0${sync}\u0004\u0004\u0002\u0004${sync}\u0002\u0002\u0006${sync}`
+  /** A listing takes a minute, so the upload below pauses for two listings and is then left alone for longer. */
+  const patient = { 'file.quiet.ms': '180000' }
+  const upload = async (connector: Connector, content: Buffer, cut: number) => {
+    writeFileSync(connector.path('a'), content.subarray(0, cut))
+    const afterListing = (count: number) => count === 3 && appendFileSync(connector.path('a'), content.subarray(cut))
+    await connector.run({ listings: 8, afterListing })
+    return [connector.values, readdirSync(connector.directory)]
+  }
+
+  test.each([
+    ['csv', Buffer.from(csv), rows],
+    ['csv', Buffer.from(`\ufeff${csv}`, 'utf16le'), rows],
+    ['jsonl', Buffer.from('{"a":{"é":1}}\n2500\n"x"\n30'), ['{"a":{"é":1}}', '2500', '"x"', '30']],
+    ['avro', Buffer.from(avro), ['1', '2', '3']]
+  ])('after any byte of a %s file gives each row once and whole (%#)', async (format, content, values) => {
+    for (let cut = 1; cut < content.length; cut++) {
+      const result = await upload(new Connector({ ...patient, format }), content, cut)
+      expect([cut, ...result]).toEqual([cut, values, ['processed']])
+    }
+  })
+
+  test.each(names)('in a value is waited for over %s', async (name) => {
+    const connector = new Connector({ ...patient, format: 'csv' }, servers[name])
+    const content = Buffer.from(csv)
+    expect(await upload(connector, content, content.indexOf('00'))).toEqual([rows, ['processed']])
+  })
+
+  test('keeps later files waiting, so that they stay in order', async () => {
+    const connector = new Connector(patient)
+    connector.write('a', '1')
+    connector.write('b', '2\n')
+    await connector.run({ listings: 3 })
+    expect([connector.values, connector.details['waitingFiles']]).toEqual([[], 2])
+    await connector.run({ listings: 4 })
+    expect(connector.values).toEqual(['1', '2'])
+  })
+
+  test('forever is reported, and a restarted task does not wait again', async () => {
+    const connector = new Connector({ ...patient, format: 'parquet' })
+    connector.write('a', 'PAR1')
+    await connector.run({ listings: 3 })
+    await expect(connector.run({ listings: 4 })).rejects.toThrow('it is truncated')
+    await expect(connector.run()).rejects.toThrow('it is truncated')
+  })
+
+  const continueLate = (connector: Connector, rest: string) =>
+    connector.run({
+      listings: 6,
+      afterListing: (at) => at === 3 && appendFileSync(connector.path('processed/a'), rest)
+    })
+
+  test.each(names)('until its file was moved is read to its end over %s', async (name) => {
+    const connector = new Connector({}, servers[name])
+    connector.write('a', '1\n')
+    await continueLate(connector, '2\n')
+    expect([connector.values, readdirSync(connector.path('processed'))]).toEqual([['1', '2'], ['a']])
+  })
+
+  test('until its cut value was read stops the task, and dead letters let it continue with the whole line', async () => {
+    const connector = new Connector()
+    connector.write('a', '1\n25')
+    await expect(continueLate(connector, '00\n3\n')).rejects.toThrow('Line 2 became longer after it had been read')
+    await expect(connector.run()).rejects.toThrow('Line 2 became longer')
+    await connector.run({ tolerates: true })
+    expect([connector.values, connector.letters.length]).toEqual([['1', '25', '2500', '3'], 1])
+  })
 })
 
 test('if a file disappears before it is fully read, the task stops until the file is back', async () => {

@@ -24,6 +24,7 @@ export function openConverter(config: Config, part: Part, call: Call, printsJson
     return jsonConverter({
       isNullTombstone: isNative,
       hasSchemas: isOn('schemas.enable'),
+      hasTextTimes: printsJson && !config.given.has(key) && !isOn('schemas.enable'),
       hasNumericDecimals,
       replacesNull: isOn('replace.null.with.default'),
       schemaContent: config.optional(`${key}.schema.content`)

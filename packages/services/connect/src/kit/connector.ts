@@ -24,7 +24,10 @@ interface PluginBase {
    * schemas.
    */
   readonly needsSchemas?: true
-  /** Set for a sink that only prints values as JSON, so that it can take types that Kafka Connect lacks. */
+  /**
+   * Set for a sink that only prints values as JSON, so that it can take types that Kafka Connect lacks, and for a source
+   * whose default format is plain JSON, so that its dates and times are written as text.
+   */
   readonly printsJson?: true
   /** Set if the connector never runs more than one task. */
   readonly isSingleTask?: true

@@ -116,7 +116,7 @@ export class RowSplitter {
     const start = `line ${line} has a quote that is`
     if (this.#openBytes > bytesMax)
       return { reason: 'long-quote', message: `${start} not closed within ${bytesMax} bytes` }
-    return isEnd ? malformed(`${start} never closed`) : undefined
+    return isEnd ? { reason: 'open-quote', message: `${start} never closed` } : undefined
   }
 
   /** `quoted` lists those of the whole rows that have quotes, all of them valid. */

@@ -1,6 +1,6 @@
 /** The reasons that a front end can give advice for, by naming one of its own settings. */
 type Cause =
-  | { readonly reason: 'malformed' | 'encoding' | 'json' | 'long-quote' }
+  | { readonly reason: 'malformed' | 'encoding' | 'json' | 'long-quote' | 'open-quote' }
   | { readonly reason: 'not-utf8'; readonly word: string }
   | { readonly reason: 'binary'; readonly format: 'avro' | 'parquet' }
   | { readonly reason: 'long-line'; readonly line: number; readonly bytesMax: number }

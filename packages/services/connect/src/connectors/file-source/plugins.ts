@@ -41,11 +41,17 @@ const keys: readonly ConfigKey[] = [
       doc: 'The pause between two directory listings. A file is read once its size and modification time have stayed the same for this long.'
     },
     {
+      name: 'file.quiet.ms',
+      type: 'INT',
+      min: 0,
+      doc: 'The longest pause of an upload. A file must stay the same for this long before it is moved or deleted, and before an end that may be incomplete is read. The default is 12 times `poll.interval.ms`, but at least 10 s and at most a minute.'
+    },
+    {
       name: 'after.read',
       type: 'STRING',
       default: 'move',
       choices: ['move', 'delete', 'leave'],
-      doc: 'What happens to a file after its records are committed.'
+      doc: 'What happens to a file after its records are committed and `file.quiet.ms` has passed.'
     },
     {
       name: 'move.directory',
@@ -162,6 +168,7 @@ export const fileSourcePlugins: readonly Plugin[] = [
     doc: 'Reads CSV, JSON lines, Avro or Parquet files from a local directory, SFTP or FTP(S), exactly once.',
     keys,
     isSingleTask: true,
+    printsJson: true,
     check,
     checkOffset: (offset) => void progressOf(offset),
     brokerOf: brokerOfTransport,

@@ -13,6 +13,8 @@ export interface Progress extends FileVersion, Position {
    * whether the content has changed too.
    */
   readonly fileChecksum?: number
+  /** 1 if this version has stayed the same for `file.quiet.ms`, so that a restarted task need not wait again. */
+  readonly quiet?: number
 }
 
 export const isSameVersion = (a: FileVersion | undefined, b: FileVersion): boolean =>

@@ -1,6 +1,7 @@
 import { fieldOf, RecordError } from '@gregor/data'
 import {
   type BadRow,
+  CutFile,
   type FileReader,
   type FileRow,
   fileStart,
@@ -38,19 +39,25 @@ export const wholeFile = (name: string): RejectedRecord => ({
   headers: headersOf(name)
 })
 
-/** Yields the records of a file. Returns early if the file changes, and the caller then waits until it is stable. */
+/**
+ * Yields the records of a file. Returns early if the file changes, and the caller then waits until it is stable. Ends
+ * with `cut` if the file `mayGrow` and its end may be incomplete.
+ */
 export async function* readFile(
   { context, transport, reader }: Reading,
   entry: FileEntry,
-  earlier: Progress | undefined
-): AsyncGenerator<Step> {
+  earlier: Progress | undefined,
+  mayGrow: boolean
+): AsyncGenerator<Step | 'cut'> {
   const { name, size, modifiedMs } = entry
-  const file = new StableFile(transport, entry)
+  const file = new StableFile(transport, entry, mayGrow)
   const recordOf = recordMaker(context.config, name)
   let position = fileStart
+  // Before a failure, the offset must say that the file is quiet. Each restart would otherwise wait and look healthy.
+  let mustStoreQuiet = false
   const step = (records: readonly ConnectRecord[], state: Progress['state']): Step => ({
     records,
-    progress: { ...position, size, modifiedMs, state }
+    progress: { ...position, size, modifiedMs, state, quiet: Number(!mayGrow) }
   })
 
   const onTitle = (line: number): void =>
@@ -63,8 +70,9 @@ export async function* readFile(
     for (const row of rows) {
       const record = 'problem' in row ? row : recordOf(row)
       if ('problem' in record) {
-        if (records.length > 0) yield step(records, 'reading')
+        if (records.length > 0 || mustStoreQuiet) yield step(records, 'reading')
         records = []
+        mustStoreQuiet = false
         const rejected = { place: name, bytes: record.bytes, headers: headersOf(name, row.line) }
         await context.reject(rejected, new RecordError(`${record.problem}.`))
       } else records.push(record)
@@ -84,9 +92,12 @@ export async function* readFile(
       yield { records: [], progress: { ...earlier, modifiedMs } }
       return
     }
-    if (earlier !== undefined) position = await startOf(context, file, entry, earlier)
-    for await (const rows of reader(file, position, onTitle)) {
+    const { from, skippedLines = 0 } = await startOf(context, file, entry, earlier)
+    position = from
+    mustStoreQuiet = !mayGrow && skippedLines === 0
+    for await (const all of reader(file, position, onTitle)) {
       if (context.stopping.aborted) return
+      const rows = skippedLines === 0 ? all : all.filter(({ next }) => next.line > skippedLines)
       if (rows.length === 0) continue
       await file.check()
       yield* stepsOf(rows)
@@ -97,18 +108,35 @@ export async function* readFile(
     if (context.stopping.aborted) return
     // A file that changes or disappears during a transfer can cause any error.
     if (error instanceof FileChanged || !isSameVersion(await transport.stat(name).catch(() => entry), entry)) return
+    if (mayGrow && error instanceof CutFile) return yield 'cut'
     if (!(error instanceof UnreadableFile)) throw error
+    if (mustStoreQuiet) yield step([], 'reading')
     const rest = position.line > 0 ? ` after line ${position.line}` : ''
     await context.reject(wholeFile(name), new RecordError(`The file cannot be read${rest}: ${error.message}.`))
     yield step([], 'failed')
   }
 }
 
-async function startOf(context: TaskContext, file: StableFile, entry: FileEntry, earlier: Progress): Promise<Position> {
-  if (isSameVersion(earlier, entry)) return earlier
-  if (earlier.line === 0) return fileStart
-  if (await file.continues(earlier)) return earlier
-  if (earlier.state !== 'reading') return fileStart
+async function startOf(
+  context: TaskContext,
+  file: StableFile,
+  entry: FileEntry,
+  earlier: Progress | undefined
+): Promise<{ readonly from: Position; readonly skippedLines?: number }> {
+  if (earlier === undefined || earlier.line === 0) return { from: fileStart }
+  if (isSameVersion(earlier, entry)) return { from: earlier }
+  if (await file.continues(earlier)) {
+    if (!(await file.extendsLine(earlier))) return { from: earlier }
+    await file.check()
+    await context.reject(
+      wholeFile(entry.name),
+      new DataLossError(
+        `Line ${earlier.line} became longer after it had been read, so its record is incomplete. The upload paused for longer than file.quiet.ms: raise that, or upload under a temporary name. To continue with the whole line, set errors.tolerance=all, or stop the connector and remove the offset of that file to read all of it again.`
+      )
+    )
+    return { from: fileStart, skippedLines: earlier.line - 1 }
+  }
+  if (earlier.state !== 'reading') return { from: fileStart }
   await file.check()
   await context.reject(
     wholeFile(entry.name),
@@ -116,7 +144,7 @@ async function startOf(context: TaskContext, file: StableFile, entry: FileEntry,
       `The file was replaced after its first ${earlier.line} lines had been read, so the rest of the earlier file is lost. To read the new file from its start, stop the connector and remove the offset of that file.`
     )
   )
-  return fileStart
+  return { from: fileStart }
 }
 
 const headersOf = (file: string, line?: number): Header[] => [

@@ -1,5 +1,4 @@
-import { crc32 } from 'node:zlib'
-import { bytesOf } from '../../formats/read/byte-stream.ts'
+import { bytesOf, checksumOf } from '../../formats/read/byte-stream.ts'
 import type { InputFile, Position } from '../../formats/read/reader.ts'
 import type { FileEntry, Transport } from '../../transports/index.ts'
 import { isSameVersion } from './progress.ts'
@@ -16,12 +15,14 @@ const HEAD_BYTES = 128 << 10
 /** One version of a file. */
 export class StableFile implements InputFile {
   readonly size: number
+  readonly mayGrow: boolean
   readonly #transport: Transport
   readonly #entry: FileEntry
   #head: Buffer | undefined
 
-  constructor(transport: Transport, entry: FileEntry) {
+  constructor(transport: Transport, entry: FileEntry, mayGrow = false) {
     this.size = entry.size
+    this.mayGrow = mayGrow
     this.#transport = transport
     this.#entry = entry
   }
@@ -38,20 +39,25 @@ export class StableFile implements InputFile {
     if (!isSameVersion(await this.#transport.stat(this.#entry.name), this.#entry)) throw new FileChanged()
   }
 
-  async checksum(end = this.size): Promise<number> {
-    let checksum = 0
-    for await (const chunk of this.read(0, end)) checksum = crc32(chunk, checksum)
-    return checksum
+  checksum(end = this.size): Promise<number> {
+    return checksumOf(this, end)
   }
 
-  /** Returns whether this text file still starts with the complete lines that were read from an earlier version. */
-  async continues({ byte, checksum }: Position): Promise<boolean> {
-    if (checksum === undefined || byte > this.size) return false
-    const actual = await this.checksum(byte)
-    if (actual !== checksum || byte === this.size) return actual === checksum
-    // The last line of the earlier version may have been incomplete. In UTF-16, a line break also has a zero byte.
-    const around = await bytesOf(this.read(Math.max(0, byte - 2), Math.min(this.size, byte + 2)))
-    return /^(?:..0[ad]|0[ad]00|....(?:00)?0[ad])/.test(around.toString('hex'))
+  /** Returns whether this file still starts with the bytes that were read from an earlier version. */
+  async continues({ byte, checksum, blockEnd = byte, blockChecksum = checksum }: Position): Promise<boolean> {
+    return blockChecksum !== undefined && blockEnd <= this.size && (await this.checksum(blockEnd)) === blockChecksum
+  }
+
+  /** Returns whether the last line that was read from an earlier version of this text file has become longer. */
+  async extendsLine({ byte, checksum }: Position): Promise<boolean> {
+    if (checksum === undefined || byte === this.size) return false
+    // In UTF-16, a line break also has a zero byte.
+    const [before, after] = [await this.#hex(byte - 2, byte), await this.#hex(byte, byte + 2)]
+    return !/0[ad](?:00)?$/.test(before) && !/^(?:00)?0[ad]/.test(after)
+  }
+
+  async #hex(start: number, end: number): Promise<string> {
+    return (await bytesOf(this.read(Math.max(0, start), Math.min(this.size, end)))).toString('hex')
   }
 
   async *#exactly(start: number, end: number): AsyncGenerator<Buffer> {

@@ -1,7 +1,9 @@
 import { asError, compilePattern, type Pattern } from '@gregor/base'
 import { DataLossError, type SourceBatch, type SourceOffset } from '../../kit/index.ts'
 import type { FileEntry } from '../../transports/index.ts'
+import { MovedFiles } from './moved-files.ts'
 import { isSameVersion, offsetOf, type Progress, progressOf } from './progress.ts'
+import { QuietFiles, quietMsOf } from './quiet-files.ts'
 import { type Reading, readFile, wholeFile } from './read-file.ts'
 import { StableFile } from './stable-file.ts'
 
@@ -15,20 +17,25 @@ const FORGET_AFTER_MS = 600_000
 const FILES_PER_COMMIT = 200
 const NAMES_SHOWN = 5
 
-/** Lists a directory repeatedly, reads the files that have stopped changing, and removes them after the commit. */
+/**
+ * Lists a directory repeatedly, and reads the files that have stopped changing. Such a file may be an upload that has
+ * paused. So until it is quiet, nothing is read that more bytes could change, and the file is not removed.
+ */
 export class Watcher {
   readonly #reading: Reading
   readonly #afterRead: string
   readonly #matches: Pattern
   /** The latest yielded position of each file. Files are removed only after all of these have been committed. */
   readonly #progress: Map<string, Progress>
-  #listed = new Map<string, FileEntry>()
+  readonly #listed: QuietFiles
+  readonly #moved = new MovedFiles()
   #missingSinceMs = new Map<string, number>()
   #cleanUpError: string | null = null
 
   constructor(reading: Reading, offsets: readonly SourceOffset[]) {
-    const { config } = reading.context
+    const { config, clock } = reading.context
     this.#reading = reading
+    this.#listed = new QuietFiles(clock, quietMsOf(config))
     this.#afterRead = config.string('after.read')
     this.#matches = compilePattern(config.string('file.pattern')) as Pattern
     this.#progress = new Map(offsets.filter(({ offset }) => offset !== null).map(progressOf))
@@ -37,10 +44,10 @@ export class Watcher {
   async *batches(): AsyncGenerator<SourceBatch> {
     const { context, transport } = this.#reading
     while (!context.stopping.aborted) {
-      const previous = this.#listed
+      yield* this.#takeBack()
       const isWanted = (name: string): boolean => !unfinishedName.test(name) && this.#matches(name)
       const { files, skipped } = await transport.list((name) => this.#progress.has(name) || isWanted(name))
-      this.#listed = new Map(files.map((file) => [file.name, file]))
+      this.#listed.list(files)
       const wanted = files.filter(({ name }) => isWanted(name))
       this.#cleanUpError = null
       yield* this.#forgetMissing(new Set(skipped))
@@ -48,13 +55,14 @@ export class Watcher {
       this.#report(wanted, skipped)
       // Skip empty files, because an upload often starts by creating one.
       const ready = wanted.filter(
-        (file) => file.size > 0 && isSameVersion(previous.get(file.name), file) && this.#stateOf(file) === 'reading'
+        (file) => file.size > 0 && this.#listed.isStable(file.name) && this.#stateOf(file) === 'reading'
       )
       const rank = ({ name }: FileEntry): number => (this.#progress.get(name)?.state === 'reading' ? 0 : 1)
       ready.sort((a, b) => rank(a) - rank(b) || a.modifiedMs - b.modifiedMs || (a.name < b.name ? -1 : 1))
       for (let at = 0; at < ready.length && !context.stopping.aborted; at += FILES_PER_COMMIT) {
-        yield* this.#read(ready.slice(at, at + FILES_PER_COMMIT))
+        const isWaiting = yield* this.#read(ready.slice(at, at + FILES_PER_COMMIT))
         this.#report(wanted, skipped)
+        if (isWaiting) break
       }
       await context.pause(context.config.number('poll.interval.ms'))
     }
@@ -65,29 +73,71 @@ export class Watcher {
     return isSameVersion(progress, file) ? progress!.state : 'reading'
   }
 
+  #isQuiet(file: FileEntry): boolean {
+    const progress = this.#progress.get(file.name)
+    return this.#listed.isQuiet(file.name) || (progress?.quiet === 1 && isSameVersion(progress, file))
+  }
+
   #set(name: string, progress: Progress | undefined): SourceOffset {
     if (progress === undefined) this.#progress.delete(name)
     else this.#progress.set(name, progress)
     return offsetOf(name, progress)
   }
 
-  async *#read(files: readonly FileEntry[]): AsyncGenerator<SourceBatch> {
+  /** Returns true if a file has to become quiet first. The later files then wait too, so that they keep their order. */
+  async *#read(files: readonly FileEntry[]): AsyncGenerator<SourceBatch, boolean> {
     const { stopping } = this.#reading.context
+    let count = 0
     for (const file of files) {
-      if (stopping.aborted) return
-      for await (const { records, progress } of readFile(this.#reading, file, this.#progress.get(file.name)))
-        yield { records, offsets: [this.#set(file.name, progress)] }
+      if (stopping.aborted || !(yield* this.#readFile(file))) break
+      count++
     }
+    if (stopping.aborted) return true
+    if (count > 0) yield* this.#commit([])
+    yield* this.#cleanUp(files.slice(0, count))
+    return count < files.length
+  }
+
+  /** Returns false if the rest of the file can be read only when it is quiet. */
+  async *#readFile(file: FileEntry): AsyncGenerator<SourceBatch, boolean> {
+    const { name } = file
+    const mayGrow = !this.#isQuiet(file)
+    if (mayGrow && this.#listed.isCut(name)) return false
+    for await (const step of readFile(this.#reading, file, this.#progress.get(name), mayGrow)) {
+      if (step === 'cut') {
+        this.#listed.noteCut(name)
+        return false
+      }
+      yield { records: step.records, offsets: [this.#set(name, step.progress)] }
+    }
+    return true
+  }
+
+  /** Returns a file to the directory if its upload has continued after it was moved. */
+  async *#takeBack(): AsyncGenerator<SourceBatch> {
+    const { context, transport } = this.#reading
+    for await (const { name, path, progress } of this.#moved.grown(transport, context.clock.monotonicMs())) {
+      const isFree = !this.#progress.has(name) && (await transport.stat(name)) === undefined
+      const target = isFree ? name : this.#numbered(name)
+      // Without its position, the file would be read from its start.
+      yield* this.#commit([this.#set(target, progress)])
+      if (!context.stopping.aborted && !(await transport.rename(path, target)))
+        yield { records: [], offsets: [this.#set(target, undefined)] }
+    }
+  }
+
+  /** Waits until these offsets and all earlier batches are committed, or the task stops. */
+  async *#commit(offsets: readonly SourceOffset[]): AsyncGenerator<SourceBatch> {
+    const { stopping } = this.#reading.context
     let wake!: () => void
     const committed = new Promise<void>((resolve) => (wake = resolve))
     stopping.addEventListener('abort', wake)
     try {
-      yield { records: [], offsets: [], onCommitted: wake }
+      yield { records: [], offsets, onCommitted: wake }
       if (!stopping.aborted) await committed
     } finally {
       stopping.removeEventListener('abort', wake)
     }
-    yield* this.#cleanUp(files)
   }
 
   /**
@@ -99,14 +149,14 @@ export class Watcher {
     const offsets: SourceOffset[] = []
     for (const file of files.filter((other) => this.#stateOf(other) === 'done')) {
       if (context.stopping.aborted) break
-      if (this.#afterRead === 'leave') {
+      if (this.#afterRead === 'leave' || !this.#isQuiet(file)) {
         offsets.push(...(await this.#noteContent(file)))
         continue
       }
       try {
         if (!isSameVersion(await transport.stat(file.name), file)) continue
         await (this.#afterRead === 'delete' ? transport.remove(file.name) : this.#move(file))
-        this.#listed.delete(file.name)
+        this.#listed.remove(file.name)
         offsets.push(this.#set(file.name, undefined))
       } catch (error) {
         this.#cleanUpError = `${file.name} was read, but cannot be removed: ${asError(error).message}`
@@ -119,12 +169,13 @@ export class Watcher {
   }
 
   /**
-   * Stores the checksum of a finished binary file that stays in the directory. Text files already have a checksum in
+   * Stores the checksum of a finished Parquet file that stays in the directory. Other files already have a checksum in
    * their position. If the read fails, it is retried after the next listing.
    */
   async #noteContent(entry: FileEntry): Promise<SourceOffset[]> {
     const progress = this.#progress.get(entry.name)!
-    if (progress.line === 0 || (progress.checksum ?? progress.fileChecksum) !== undefined) return []
+    if (progress.line === 0 || (progress.checksum ?? progress.blockChecksum ?? progress.fileChecksum) !== undefined)
+      return []
     const file = new StableFile(this.#reading.transport, entry)
     try {
       const fileChecksum = await file.checksum()
@@ -139,9 +190,21 @@ export class Watcher {
   async #move({ name }: FileEntry): Promise<void> {
     const { context, transport } = this.#reading
     const directory = context.config.string('move.directory')
-    const numbered = name.replace(/(?:\.[^.]*)?$/, (extension) => `.${Math.floor(context.clock.wallMs())}${extension}`)
-    for (const target of [name, numbered]) if (await transport.rename(name, `${directory}/${target}`)) return
-    throw new Error(`${directory}/${numbered} exists.`)
+    const paths = [name, this.#numbered(name)].map((target) => `${directory}/${target}`)
+    for (const path of paths) {
+      if (await transport.rename(name, path))
+        return this.#moved.add({
+          name,
+          path,
+          progress: this.#progress.get(name)!,
+          movedMs: context.clock.monotonicMs()
+        })
+    }
+    throw new Error(`${paths[1]} exists.`)
+  }
+
+  #numbered(name: string): string {
+    return name.replace(/(?:\.[^.]*)?$/, (end) => `.${Math.floor(this.#reading.context.clock.wallMs())}${end}`)
   }
 
   async *#forgetMissing(skipped: ReadonlySet<string>): AsyncGenerator<SourceBatch> {
@@ -153,7 +216,7 @@ export class Watcher {
       if (this.#listed.has(name) || skipped.has(name)) continue
       const sinceMs = earlier.get(name) ?? nowMs
       this.#missingSinceMs.set(name, sinceMs)
-      if (state === 'reading') {
+      if (state === 'reading' && line > 0) {
         // A program that replaces a file may delete it first.
         if (!earlier.has(name)) continue
         await context.reject(

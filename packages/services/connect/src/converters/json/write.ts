@@ -3,7 +3,9 @@ import {
   envelopeTypeName,
   isList,
   isMap,
+  isTime,
   JsonNumber,
+  logicalOf,
   logicalTypes,
   mismatch,
   Mismatch,
@@ -16,6 +18,7 @@ import {
   wrongType
 } from '@gregor/data'
 import { javaDecimalText, javaFloatText } from '../../values/java-text.ts'
+import { logicalText } from '../../values/plain-json.ts'
 
 export type JsonWriter = (value: Value) => string
 
@@ -24,6 +27,8 @@ export interface WriteOptions {
   readonly replacesNull: boolean
   /** Confluent's converter writes the entries of a map as objects with `key` and `value`, instead of as pairs. */
   readonly hasEntryObjects?: boolean
+  /** Whether dates and times are ISO 8601 text, instead of numbers that mean nothing without their schema. */
+  readonly hasTextTimes?: boolean
 }
 
 // oxlint-disable-next-line no-control-regex
@@ -77,7 +82,8 @@ const writeEntries = (map: ReadonlyMap<Value, Value>, writeKey: JsonWriter, writ
 export function jsonWriters({
   hasNumericDecimals,
   replacesNull,
-  hasEntryObjects
+  hasEntryObjects,
+  hasTextTimes
 }: WriteOptions): (schema: Schema) => JsonWriter {
   const writerOf = perSchema((schema): JsonWriter => {
     const write = compile(schema)
@@ -89,6 +95,8 @@ export function jsonWriters({
 
   function compile(schema: Schema): JsonWriter {
     const wrong = (): never => wrongType(schema)
+    const timeText = hasTextTimes && isTime(logicalOf(schema)) ? logicalText(schema) : undefined
+    if (timeText !== undefined) return (value) => `"${timeText(value)}"`
     switch (schema.type) {
       case 'string':
         return (value) => (typeof value === 'string' ? quote(value) : wrong())

@@ -2,8 +2,16 @@ import { crc32, inflateRawSync } from 'node:zlib'
 import { CompressionCodec, decompress, prepareZstd } from '@gregor/protocol'
 import { AvroReader } from '@gregor/schemas/engine'
 import { avroFileValues } from '../../converters/registry/formats.ts'
-import { ByteStream, decoding, tooLarge } from './byte-stream.ts'
-import { type FileReader, type FileRow, GROUP_BYTES, GROUP_ROWS, type InputFile, UnreadableFile } from './reader.ts'
+import { ByteStream, checksumOf, decoding, tooLarge } from './byte-stream.ts'
+import {
+  CutFile,
+  type FileReader,
+  type FileRow,
+  GROUP_BYTES,
+  GROUP_ROWS,
+  type InputFile,
+  UnreadableFile
+} from './reader.ts'
 
 const MAGIC = 'Obj\u0001'
 const SYNC_BYTES = 16
@@ -44,8 +52,11 @@ function parseHeader(input: AvroReader): { readonly metadata: ReadonlyMap<string
 async function headerOf(file: InputFile, bytesMax: number) {
   const stream = new ByteStream(file.read(0, file.size), 0)
   try {
-    if ((await stream.peek(MAGIC.length)).toString('latin1', 0, MAGIC.length) !== MAGIC)
-      throw new UnreadableFile('it is not an Avro container file; check format and file.pattern')
+    const start = (await stream.peek(MAGIC.length)).toString('latin1', 0, MAGIC.length)
+    if (start !== MAGIC) {
+      const Unreadable = MAGIC.startsWith(start) ? CutFile : UnreadableFile
+      throw new Unreadable('it is not an Avro container file; check format and file.pattern')
+    }
     return { ...(await stream.header(bytesMax, measured(parseHeader))), end: stream.position }
   } finally {
     await stream.close()
@@ -71,6 +82,8 @@ export function avroReader(bytesMax: number): FileReader {
     const start = Math.max(end, from.byte)
     const stream = new ByteStream(file.read(start, file.size), start)
     let line = from.line - (from.blockRows ?? 0)
+    let blockEnd = from.blockEnd ?? start
+    let blockChecksum = from.blockChecksum ?? (await checksumOf(file, start))
     let rows: FileRow[] = []
     let groupStart = 0
     let expandedBytes = 0
@@ -78,14 +91,18 @@ export function avroReader(bytesMax: number): FileReader {
       while (stream.position < file.size) {
         const byte = stream.position
         const part = `the block at byte ${byte}`
-        const [count, size] = await stream.header(
-          32,
-          measured((input) => [input.count(), input.count()] as const)
-        )
+        const [[count, size], head] = await stream.header(32, (bytes) => {
+          const [counts, length] = measured((input) => [input.count(), input.count()] as const)(bytes)
+          return [[counts, bytes.subarray(0, length)] as const, length]
+        })
         if (count < 0 || size < 0) throw new UnreadableFile(`${part} is damaged`)
         if (Math.max(count, size) > bytesMax) throw tooLarge(part, bytesMax)
         const data = await stream.take(size)
         if (!sync.equals(await stream.take(SYNC_BYTES))) throw new UnreadableFile(`${part} is damaged`)
+        if (stream.position > blockEnd) {
+          blockChecksum = [head, data, sync].reduce((sum, bytes) => crc32(bytes, sum), blockChecksum)
+          blockEnd = stream.position
+        }
         const block = decoding(`${part}, whose size is limited to block.max.bytes (${bytesMax}),`, () =>
           expand(data, bytesMax)
         )
@@ -94,7 +111,8 @@ export function avroReader(bytesMax: number): FileReader {
         for (let blockRows = 1; blockRows <= count; blockRows++) {
           const value = decoding(part, () => read(input))
           if (blockRows === count && input.left > 0) throw new UnreadableFile(`${part} is longer than its rows`)
-          if (++line > from.line) rows.push({ line, schema, value, next: { byte, line, blockRows } })
+          if (++line > from.line)
+            rows.push({ line, schema, value, next: { byte, line, blockRows, blockEnd, blockChecksum } })
           if (rows.length < GROUP_ROWS && expandedBytes - input.left - groupStart < GROUP_BYTES) continue
           yield rows
           rows = []

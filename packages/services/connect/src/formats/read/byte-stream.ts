@@ -1,5 +1,6 @@
+import { crc32 } from 'node:zlib'
 import { asError } from '@gregor/base'
-import { UnreadableFile } from './reader.ts'
+import { CutFile, type InputFile, UnreadableFile } from './reader.ts'
 
 /** Gives a parser as many contiguous bytes of a stream as it asks for. */
 export class ByteStream {
@@ -27,7 +28,7 @@ export class ByteStream {
 
   async take(length: number): Promise<Buffer> {
     const bytes = await this.peek(length)
-    if (bytes.length < length) throw new UnreadableFile(`it is truncated or damaged at byte ${this.position}`)
+    if (bytes.length < length) throw new CutFile(`it is truncated or damaged at byte ${this.position}`)
     this.#buffer = bytes.subarray(length)
     this.position += length
     return bytes.subarray(0, length)
@@ -43,7 +44,7 @@ export class ByteStream {
         return header
       } catch (error) {
         if (bytes.length < wanted || bytes.length >= bytesMax)
-          throw new UnreadableFile(`it is truncated or damaged at byte ${this.position}`, { cause: error })
+          throw new CutFile(`it is truncated or damaged at byte ${this.position}`, { cause: error })
         wanted = 2 * bytes.length
       }
     }
@@ -66,6 +67,13 @@ export function decoding<Value>(part: string, decode: () => Value): Value {
 
 export const tooLarge = (part: string, bytesMax: number): UnreadableFile =>
   new UnreadableFile(`${part} is larger than block.max.bytes (${bytesMax}); raise that limit, or write smaller blocks`)
+
+/** Returns the CRC-32 of the bytes before `end`. */
+export async function checksumOf(file: InputFile, end: number): Promise<number> {
+  let checksum = 0
+  for await (const chunk of file.read(0, end)) checksum = crc32(chunk, checksum)
+  return checksum
+}
 
 export async function bytesOf(chunks: AsyncIterable<Buffer>): Promise<Buffer> {
   const parts: Buffer[] = []

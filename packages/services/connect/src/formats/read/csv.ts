@@ -11,8 +11,8 @@ import {
 } from '@gregor/data/csv'
 import type { TextOptions } from '@gregor/data/text'
 import { stringType } from './csv-types.ts'
-import { type FileReader, fileStart, UnreadableFile } from './reader.ts'
-import { explained, linesFrom, textReader } from './text.ts'
+import { CutFile, type FileReader, fileStart, UnreadableFile } from './reader.ts'
+import { endsWithLineFeed, explained, linesFrom, textReader } from './text.ts'
 
 export function csvReader(options: CsvOptions & TextOptions, types: ReadonlyMap<string, Schema>): FileReader {
   const declared: StructSchema = {
@@ -22,6 +22,8 @@ export function csvReader(options: CsvOptions & TextOptions, types: ReadonlyMap<
     fields: Array.from(types, ([name, schema]) => ({ name, schema, default: null }))
   }
   return textReader(async function* (file, from, onTitle) {
+    // No row is read early, because a cut line could also mislead the search for the separator and the header.
+    if (file.mayGrow && !(await endsWithLineFeed(file, options))) throw new CutFile('its last line has no line break')
     let schema = declared
     const converterOf = (layout: Layout, notation: Notation) => {
       const columns = valueColumns(titlesOf(layout), declared, layout)

@@ -1,14 +1,25 @@
-import { isJsonArray, isJsonObject, parseJson } from '@gregor/data'
+import { isJsonArray, isJsonObject, JsonNumber, parseJson } from '@gregor/data'
 import type { Line, TextOptions } from '@gregor/data/text'
-import { type FileReader, type FileRow, UnreadableFile } from './reader.ts'
+import { CutFile, type FileReader, type FileRow, UnreadableFile } from './reader.ts'
 import { explained, linesFrom, textReader } from './text.ts'
 
 /** Each line that is not blank is one value without a schema. */
 export const jsonLinesReader = (options: TextOptions): FileReader =>
   textReader(async function* (file, from) {
-    for await (const lines of linesFrom(file, from, options))
-      yield lines.filter(({ text, problem }) => problem !== undefined || text.trim() !== '').map(rowOf)
+    for await (const lines of linesFrom(file, from, options)) {
+      const filled = lines.filter(({ text, problem }) => problem !== undefined || text.trim() !== '')
+      const isCut = file.mayGrow === true && filled.length > 0 && mayBeCut(filled.at(-1)!)
+      yield (isCut ? filled.slice(0, -1) : filled).map(rowOf)
+      if (isCut) throw new CutFile('its last line has no line break')
+    }
   })
+
+/** Every JSON value but a number shows where it ends. */
+function mayBeCut({ hasBreak, text, problem }: Line): boolean {
+  if (hasBreak) return false
+  const json = parseJson(text)
+  return problem !== undefined || !json.ok || typeof json.value === 'number' || json.value instanceof JsonNumber
+}
 
 function rowOf({ line, text, bytes, problem, next }: Line): FileRow {
   if (problem !== undefined) return { line, next, bytes, problem: explained(problem) }

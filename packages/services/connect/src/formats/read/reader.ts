@@ -2,6 +2,8 @@ import type { Schema, Value } from '@gregor/data'
 
 export interface InputFile {
   readonly size: number
+  /** Set while the file may be an upload that has paused. A reader then yields no row that more bytes could change. */
+  readonly mayGrow?: boolean
   /** Yields exactly the bytes from `start` up to `end`, or throws. */
   read(start: number, end: number): AsyncIterable<Buffer>
 }
@@ -16,6 +18,9 @@ export interface Position {
   readonly checksum?: number
   /** Avro only: how many rows of the block have been read. */
   readonly blockRows?: number
+  /** Avro only: the end of that block, and the CRC-32 of the bytes before that end. */
+  readonly blockEnd?: number
+  readonly blockChecksum?: number
   /** CSV only: the decimal mark that was detected in earlier rows. */
   readonly decimalMark?: 'point' | 'comma'
 }
@@ -54,6 +59,9 @@ export type FileReader = (
 export class UnreadableFile extends Error {
   override readonly name = 'UnreadableFile'
 }
+
+/** The file ends at a place where more bytes may follow. */
+export class CutFile extends UnreadableFile {}
 
 /** A group of rows ends when it reaches one of these limits. */
 export const GROUP_BYTES = 1 << 20

@@ -1,18 +1,39 @@
-import { HEAD_BYTES, type Line, linesOf, type TextOptions, type TextProblem, UnreadableText } from '@gregor/data/text'
+import {
+  encodingOf,
+  HEAD_BYTES,
+  type Line,
+  linesOf,
+  type TextOptions,
+  type TextProblem,
+  UnreadableText
+} from '@gregor/data/text'
 import { bytesOf } from './byte-stream.ts'
-import { type FileReader, type InputFile, type Position, UnreadableFile } from './reader.ts'
+import { CutFile, type FileReader, type InputFile, type Position, UnreadableFile } from './reader.ts'
 
 export async function* linesFrom(file: InputFile, from: Position, options: TextOptions): AsyncGenerator<Line[]> {
   const head = from.byte === 0 ? undefined : await bytesOf(file.read(0, Math.min(HEAD_BYTES, file.size)))
   yield* linesOf(file.read(from.byte, file.size), options, from, head)
 }
 
+/** A carriage return does not count, because it may be the first half of CRLF. */
+export async function endsWithLineFeed(file: InputFile, { encoding }: TextOptions): Promise<boolean> {
+  const head = await bytesOf(file.read(0, Math.min(HEAD_BYTES, file.size)))
+  const lineFeed = utf16LineFeeds[encodingOf(head, encoding) ?? ''] ?? '0a'
+  const length = lineFeed.length / 2
+  const tail = await bytesOf(file.read(Math.max(0, file.size - length), file.size))
+  return file.size % length === 0 && tail.toString('hex') === lineFeed
+}
+
+const utf16LineFeeds: Readonly<Record<string, string>> = { 'utf-16le': '0a00', 'utf-16be': '000a' }
+
 export const textReader = (reader: FileReader): FileReader =>
   async function* (...reading) {
     try {
       yield* reader(...reading)
     } catch (error) {
-      throw error instanceof UnreadableText ? new UnreadableFile(explained(error.problem), { cause: error }) : error
+      if (!(error instanceof UnreadableText)) throw error
+      const Unreadable = error.problem.reason === 'open-quote' ? CutFile : UnreadableFile
+      throw new Unreadable(explained(error.problem), { cause: error })
     }
   }
 

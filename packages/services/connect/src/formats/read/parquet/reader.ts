@@ -1,7 +1,15 @@
 import { prepareZstd } from '@gregor/protocol'
 import { type ColumnMetaData, type FileMetaData, parquetMetadata, parquetSchema, type RowGroup } from 'hyparquet'
 import { bytesOf, ByteStream, decoding, tooLarge } from '../byte-stream.ts'
-import { type FileReader, type FileRow, GROUP_BYTES, GROUP_ROWS, type InputFile, UnreadableFile } from '../reader.ts'
+import {
+  CutFile,
+  type FileReader,
+  type FileRow,
+  GROUP_BYTES,
+  GROUP_ROWS,
+  type InputFile,
+  UnreadableFile
+} from '../reader.ts'
 import { assemblerOf } from './assembler.ts'
 import { compressors } from './codecs.ts'
 import type { Column } from './column.ts'
@@ -17,7 +25,7 @@ async function metadataOf(file: InputFile, bytesMax: number): Promise<FileMetaDa
   if (magic === 'PARE') throw new UnreadableFile('it is encrypted')
   const length = magic === 'PAR1' ? trailer.readUInt32LE() + TRAILER_BYTES : Infinity
   if (length > file.size)
-    throw new UnreadableFile('it is truncated, or it is not a Parquet file; check format and file.pattern')
+    throw new CutFile('it is truncated, or it is not a Parquet file; check format and file.pattern')
   if (length > bytesMax) throw tooLarge('its footer', bytesMax)
   const footer = await bytesOf(file.read(file.size - length, file.size))
   return decoding('its footer', () => parquetMetadata(new Uint8Array(footer).buffer, { geoparquet: false }))
