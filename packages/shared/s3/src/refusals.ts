@@ -46,12 +46,12 @@ export function refusalError(address: S3Address, refusal: Refusal): BucketError 
   }
   if (badCredentials.test(code))
     return new BucketError('forbidden', `${bucket} rejects the credentials ${detail}`, { culprit: 'credentials' })
-  if (refusal.headers?.['if-none-match'] !== undefined && [400, 405, 501].includes(status))
-    return new BucketError('condition-refused', `${bucket} rejects a conditional write ${detail}`)
   if (/kms/i.test(errorSummary(status, body))) {
     const message = `${bucket} cannot use its encryption key for ${action} ${detail}`
     return new BucketError('forbidden', message, { culprit: 'encryptionKey' })
   }
+  if (refusal.headers?.['if-none-match'] !== undefined && [400, 405, 501].includes(status))
+    return new BucketError('condition-refused', `${bucket} rejects a conditional write ${detail}`)
   if (status === 401 || status === 403)
     return new BucketError('forbidden', `${bucket} denies ${action} ${detail}`, { culprit: 'permissions' })
   if (status < 400 || code === '' || code === 'AuthorizationHeaderMalformed')

@@ -5,6 +5,7 @@ import type { HttpNode, HttpRequest, Part } from '@gregor/http'
 import type { ConnectorJob } from '../config/index.ts'
 import type { ChildSettings } from '../runtime/calls.ts'
 import type { SafetySettings } from '../safety/settings.ts'
+import { awsCredentialsFor } from './io/aws-credentials.ts'
 import { secretSources } from './io/secret-sources.ts'
 import { type ResolvedConfig, resolveSecrets } from './resolve-secrets.ts'
 
@@ -28,7 +29,8 @@ export const resolveOn = (node: HttpNode, config: ConnectorJob['config']): Promi
   resolveSecrets(config, secretSources(node.config.values['connect.secrets.dir']))
 
 export async function childSettings(asker: Asker, { config, secrets }: ResolvedConfig): Promise<ChildSettings> {
-  return { config, secrets, safety: safetyOf(asker.node, await adminPortsFor(asker)) }
+  const awsCredentials = awsCredentialsFor(config, asker.node.config.values['connect.s3.credentials'])
+  return { config, secrets, safety: { ...safetyOf(asker.node, await adminPortsFor(asker)), awsCredentials } }
 }
 
 /** Looks up the admin ports only once per request, because several validation steps need them. */

@@ -1,4 +1,5 @@
 import type { ClientContext, ConsumerRecord, TopicPartition } from '@gregor/client'
+import type { CredentialSource } from '@gregor/s3/client'
 import type { Config, ConfigKey, Problem } from './config.ts'
 import type { ConnectRecord, Header, KafkaOffset, SinkRecord } from './data.ts'
 import type { ReadRange } from './reads.ts'
@@ -62,6 +63,8 @@ export interface Guard {
    * exist.
    */
   path(path: string): Promise<string>
+  /** The broker's own credentials, if `connect.s3.credentials` lets connectors use them. */
+  readonly awsCredentials?: CredentialSource | undefined
 }
 
 export interface ConnectorContext extends Pick<ClientContext, 'clock' | 'pause' | 'stopping'> {

@@ -1,4 +1,5 @@
 import type { HostPort } from '@gregor/base'
+import type { CredentialSource } from '@gregor/s3/client'
 
 /** The settings that the broker passes to a connector's process to restrict the addresses and files that it may use. */
 export interface SafetySettings {
@@ -12,4 +13,6 @@ export interface SafetySettings {
   readonly fileRoots: readonly string[]
   /** Directories that are forbidden even inside a root: the log dirs and `connect.secrets.dir`. */
   readonly closedDirectories: readonly string[]
+  /** `connect.s3.credentials`. It is set only for a connector that needs them. */
+  readonly awsCredentials?: CredentialSource | undefined
 }

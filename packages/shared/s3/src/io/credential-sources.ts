@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { asError } from '@gregor/base'
+import { AwsV4Signer } from 'aws4fetch'
 import { bodyOf, BucketError } from '../bucket.ts'
 import type { Credentials } from '../credentials.ts'
 import { errorSummary } from '../refusals.ts'
@@ -13,6 +14,15 @@ export interface CredentialSource {
   readonly source: keyof typeof sourcesByName
   /** Environment variables, with the standard AWS names. */
   readonly environment: Readonly<Record<string, string | undefined>>
+}
+
+/** A role that is assumed with the given credentials. */
+export interface Role {
+  readonly arn: string
+  readonly sessionName: string
+  readonly externalId?: string | undefined
+  /** The URL of the token service. Defaults to that of AWS in the bucket's region. */
+  readonly endpoint?: string | undefined
 }
 
 interface SourceContext extends Pick<CredentialSource, 'environment'> {
@@ -34,11 +44,51 @@ export async function fetchCredentials(
     if ('source' in given) return credentialsOf(await sourcesByName[given.source]({ ...context, ...given }))
     return credentialsOf(fieldsOf({ AccessKeyId: given.accessKeyId, SecretAccessKey: given.secretAccessKey }))
   } catch (cause) {
-    const message = `there are no credentials for the bucket: ${asError(cause).message}`
-    const isTransient = cause instanceof BucketError && cause.isTransient
-    const details = { culprit: 'credentialSource', isTransient, cause } as const
-    throw new BucketError(isTransient ? 'unavailable' : 'forbidden', message, details)
+    throw failureOf('there are no credentials for the bucket', cause)
   }
+}
+
+export async function assumeRole(
+  { arn, sessionName, externalId, endpoint }: Role,
+  credentials: Credentials,
+  context: Omit<SourceContext, 'environment'>
+): Promise<Credentials> {
+  const { region } = context
+  const form = { Action: 'AssumeRole', RoleArn: arn, RoleSessionName: sessionName }
+  try {
+    const { text: body, ...request } = stsRequest(
+      endpoint,
+      region,
+      externalId ? { ...form, ExternalId: externalId } : form
+    )
+    const signer = new AwsV4Signer({ ...credentials, ...request, url: request.url.href, body, service: 'sts', region })
+    const headers = Object.fromEntries((await signer.sign()).headers)
+    return credentialsOf(stsFields(await fetchText(context, { ...request, headers })))
+  } catch (cause) {
+    throw failureOf(`the role ${arn} cannot be assumed`, cause)
+  }
+}
+
+function failureOf(what: string, cause: unknown): BucketError {
+  const isTransient = cause instanceof BucketError && cause.isTransient
+  const details = { culprit: 'credentialSource', isTransient, cause } as const
+  return new BucketError(isTransient ? 'unavailable' : 'forbidden', `${what}: ${asError(cause).message}`, details)
+}
+
+function stsRequest(endpoint: string | undefined, region: string, form: Readonly<Record<string, string>>) {
+  const domain = region.startsWith('cn-') ? 'amazonaws.com.cn' : 'amazonaws.com'
+  const text = new URLSearchParams({ Action: form['Action']!, Version: '2011-06-15', ...form }).toString()
+  return {
+    method: 'POST',
+    url: new URL(endpoint ?? `https://sts.${region}.${domain}`),
+    headers: { 'content-type': 'application/x-www-form-urlencoded' },
+    body: bodyOf(Buffer.from(text)),
+    text
+  } as const
+}
+
+function stsFields(xml: string): Fields {
+  return (name) => textOf(xml, name === 'Token' ? 'SessionToken' : name)
 }
 
 function credentialsOf(fields: Fields): Credentials {
@@ -63,22 +113,14 @@ function ofKeys({ environment }: SourceContext): Fields {
 
 async function ofWebIdentity(sources: SourceContext): Promise<Fields> {
   const { environment, region } = sources
-  const form = new URLSearchParams({
+  const request = stsRequest(environment['AWS_ENDPOINT_URL_STS'], region, {
     Action: 'AssumeRoleWithWebIdentity',
-    Version: '2011-06-15',
     RoleArn: required(sources, 'AWS_ROLE_ARN'),
     RoleSessionName: environment['AWS_ROLE_SESSION_NAME'] ?? 'gregor',
     // Kubernetes replaces the token file before the token expires.
     WebIdentityToken: await readToken(required(sources, 'AWS_WEB_IDENTITY_TOKEN_FILE'))
   })
-  const domain = region.startsWith('cn-') ? 'amazonaws.com.cn' : 'amazonaws.com'
-  const xml = await fetchText(sources, {
-    method: 'POST',
-    url: new URL(environment['AWS_ENDPOINT_URL_STS'] ?? `https://sts.${region}.${domain}`),
-    headers: { 'content-type': 'application/x-www-form-urlencoded' },
-    body: bodyOf(Buffer.from(form.toString()))
-  })
-  return (name) => textOf(xml, name === 'Token' ? 'SessionToken' : name)
+  return stsFields(await fetchText(sources, request))
 }
 
 async function ofContainer(sources: SourceContext): Promise<Fields> {
@@ -110,7 +152,7 @@ async function ofInstance(sources: SourceContext): Promise<Fields> {
   return jsonFields(await get(await get('')))
 }
 
-async function fetchText({ send }: SourceContext, request: Omit<HttpRequest, 'signal'>): Promise<string> {
+async function fetchText({ send }: Pick<SourceContext, 'send'>, request: Omit<HttpRequest, 'signal'>): Promise<string> {
   const { status, body } = await send(request)
   const text = body.toString().trim()
   if (status === 200) return text

@@ -6,7 +6,7 @@ import { addressOf, type S3Address, type S3Place, urlOf } from '../address.ts'
 import { RenewedCredentials } from '../credentials.ts'
 import { refusalError, type S3Action, unexpectedResponse } from '../refusals.ts'
 import { parseList } from '../xml.ts'
-import { type AccessKey, type CredentialSource, fetchCredentials } from './credential-sources.ts'
+import { type AccessKey, assumeRole, type CredentialSource, fetchCredentials, type Role } from './credential-sources.ts'
 import { type HttpResponse, HttpClient, type HttpRequest, type Resolve } from './http-client.ts'
 
 export type { CredentialSource }
@@ -14,11 +14,17 @@ export type { CredentialSource }
 export interface S3Options extends S3Place {
   /** With an access key, the client never uses the credentials of its host. */
   readonly credentials: AccessKey | CredentialSource
+  readonly role?: Role | undefined
+  /** How the store encrypts new objects. Without it, the bucket's default applies. */
+  readonly encryption?: { readonly algorithm: string; readonly kmsKeyId?: string | undefined } | undefined
   /** How long a request may go without progress. */
   readonly timeoutMs: number
   /** The maximum backoff for each retry. */
   readonly retryPausesMs?: readonly number[]
-  /** Replaces the system's name resolution for every request, even if the host is an IP address. */
+  /**
+   * Replaces the system's name resolution, even if the host is an IP address. It does not apply to a `CredentialSource`,
+   * whose addresses come from the host's environment.
+   */
   readonly resolve?: Resolve
 }
 
@@ -47,27 +53,44 @@ export const openS3Bucket = (options: S3Options): S3Bucket => new S3Client(optio
 class S3Client implements S3Bucket {
   readonly #address: S3Address
   readonly #http: HttpClient
+  readonly #hostHttp: HttpClient
+  readonly #encryptionHeaders: Readonly<Record<string, string>>
   readonly #credentials: RenewedCredentials
   readonly #retryPausesMs: readonly number[]
   readonly #closed = new AbortController()
   /** The signer derives one signing key for each combination of secret and day. */
   readonly #signingKeys = new Map<string, ArrayBuffer>()
 
-  constructor({ credentials, timeoutMs, retryPausesMs = RETRY_PAUSES_MS, resolve, ...place }: S3Options) {
+  constructor(options: S3Options) {
+    const { credentials, role, encryption, timeoutMs, retryPausesMs = RETRY_PAUSES_MS, resolve, ...place } = options
     this.#address = addressOf(place)
     this.#http = new HttpClient(timeoutMs, resolve)
+    this.#hostHttp = resolve === undefined ? this.#http : new HttpClient(timeoutMs)
+    this.#encryptionHeaders = {
+      ...(encryption && { 'x-amz-server-side-encryption': encryption.algorithm }),
+      ...(encryption?.kmsKeyId && { 'x-amz-server-side-encryption-aws-kms-key-id': encryption.kmsKeyId })
+    }
     this.#retryPausesMs = retryPausesMs
     const { signal } = this.#closed
     setMaxListeners(Infinity, signal)
-    const send = (request: Omit<HttpRequest, 'signal'>) => this.#http.send({ ...request, signal })
-    const { region } = this.#address
-    this.#credentials = new RenewedCredentials(() => fetchCredentials(credentials, { region, send }), Date.now)
+    const through = (http: HttpClient) => ({
+      region: this.#address.region,
+      send: (request: Omit<HttpRequest, 'signal'>) => http.send({ ...request, signal })
+    })
+    this.#credentials = new RenewedCredentials(async () => {
+      const own = await fetchCredentials(credentials, through(this.#hostHttp))
+      return role === undefined ? own : assumeRole(role, own, through(this.#http))
+    }, Date.now)
   }
 
   async put(key: string, body: ObjectBody, { ifAbsent, signal }: Parameters<Bucket['put']>[2] = {}): Promise<void> {
     const checksum = Buffer.alloc(4)
     checksum.writeUInt32BE(body.crc32c >>> 0)
-    const headers = { 'x-amz-checksum-crc32c': checksum.toString('base64'), ...(ifAbsent && { 'if-none-match': '*' }) }
+    const headers = {
+      ...this.#encryptionHeaders,
+      'x-amz-checksum-crc32c': checksum.toString('base64'),
+      ...(ifAbsent && { 'if-none-match': '*' })
+    }
     const response = await this.#call({ action: 's3:PutObject', method: 'PUT', key, headers, body, signal })
     // Require an ETag, because local segments are deleted after an upload. A server that returns 200 for every request
     // must not be mistaken for a bucket.
@@ -131,6 +154,7 @@ class S3Client implements S3Bucket {
   close(): void {
     this.#closed.abort(new BucketError('unavailable', 'the connection to the bucket is closed'))
     this.#http.close()
+    this.#hostHttp.close()
   }
 
   /** Returns a successful response. Every call is safe to retry, because a repeated put writes the same bytes. */

@@ -1,4 +1,5 @@
 import type { Config, ConfigKey, Problem } from '../../kit/index.ts'
+import { accessKeys, checkAccess } from './s3-access-keys.ts'
 
 const group = 'Bucket'
 
@@ -28,20 +29,6 @@ export function s3Keys(defaults: Readonly<Record<string, string>>): ConfigKey[] 
       doc: "The URL of an S3-compatible store, without the bucket. The default is AWS's endpoint for the region."
     },
     {
-      name: 'aws.access.key.id',
-      type: 'STRING',
-      group,
-      isRequired: true,
-      doc: "The access key. The connector never uses the broker's credentials or the host's IAM role."
-    },
-    {
-      name: 'aws.secret.access.key',
-      type: 'PASSWORD',
-      group,
-      isRequired: true,
-      doc: 'The secret for aws.access.key.id.'
-    },
-    {
       name: 's3.path.style.access.enabled',
       type: 'BOOLEAN',
       group,
@@ -54,7 +41,8 @@ export function s3Keys(defaults: Readonly<Record<string, string>>): ConfigKey[] 
       group,
       default: 'topics',
       doc: "The prefix of all objects, which may be empty. Each topic's directory is below it."
-    }
+    },
+    ...accessKeys
   ]
   return keys.map((key) => (key.name in defaults ? { ...key, default: defaults[key.name]! } : key))
 }
@@ -88,10 +76,11 @@ const forms: readonly (readonly [key: string, pattern: RegExp, expected: string]
 ]
 
 export function checkS3(config: Config): Problem[] {
-  return forms.flatMap(([key, pattern, expected]) => {
+  const malformed = forms.flatMap(([key, pattern, expected]) => {
     const value = config.optional(key)
     if (value === undefined) return []
     const isValid = pattern.test(value) && (key !== 'store.url' || value === '' || URL.canParse(value))
     return isValid ? [] : [{ key, message: `${key} must be ${expected}.` }]
   })
+  return [...malformed, ...checkAccess(config)]
 }

@@ -25,7 +25,8 @@ const addressPorts: AddressPorts = {
 
 export const openGuard = (settings: SafetySettings): Guard => ({
   address: (host, port) => allowedAddress({ host, port }, settings, addressPorts),
-  path: (path) => allowedPath(path, settings, resolveLinks)
+  path: (path) => allowedPath(path, settings, resolveLinks),
+  awsCredentials: settings.awsCredentials
 })
 
 async function resolveLinks(path: string, linksLeft = LINKS_MAX): Promise<string> {

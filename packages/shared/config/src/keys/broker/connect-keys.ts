@@ -18,6 +18,12 @@ export const connectKeys = configKeys({
     own: true,
     doc: "The host names and networks to which connectors may connect. Empty = all except link-local, metadata and loopback addresses, and the cluster's own ports. Loopback is allowed if the broker itself listens only on loopback."
   }),
+  'connect.s3.credentials': stringKey({
+    defaultValue: 'none',
+    own: true,
+    allowed: ['none', 'keys', 'web-identity', 'container', 'instance'],
+    doc: 'The AWS credentials of this broker that S3 sinks without an access key may use. Everybody who may create a connector can then write with them, and assume the roles that they can assume. With "keys", they are AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the environment. The other values select a role, as in gregor.tier.credentials.'
+  }),
   'connect.file.roots': listKey({
     defaultValue: [],
     own: true,
