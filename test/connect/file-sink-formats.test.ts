@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 
 import { afterAll, describe, expect, test } from '@jest/globals'
+import { parquetMetadata } from 'hyparquet'
 import { decimalBytes, inUtc, logicalTypes, parseJson, type Schema, textDecimalSchema, type Value } from '@gregor/data'
 import { seededRandom } from '../support/seeded-random.ts'
 import { type Content, filesBelow, loadSink, readInPython, runSink } from './support/file-sink.ts'
@@ -150,6 +151,18 @@ describe('Parquet and Avro', () => {
     expect(avro.columns).toEqual(mapValues(columns, ([, , , text, other]) => [other ?? text, null]))
   })
 
+  test('annotate times for readers that know only the legacy types of Parquet', async () => {
+    const { schema } = parquetMetadata(new Uint8Array(readFileSync(await write({ format: 'parquet' }, typed))).buffer)
+    expect(Object.fromEntries(schema.map(({ name, converted_type: type }) => [name, type]))).toMatchObject({
+      time: 'TIME_MILLIS',
+      micro_time: 'TIME_MICROS',
+      instant: 'TIMESTAMP_MILLIS',
+      local: 'TIMESTAMP_MICROS',
+      zoned: 'TIMESTAMP_MICROS',
+      nanos: undefined
+    })
+  })
+
   test('can be read with each compression, across many row groups and blocks', async () => {
     const schema = struct({ id: of('int64', { optional: false }), text: of('string') })
     const contents = Array.from({ length: 9000 }, (_, id) => ({
@@ -223,7 +236,8 @@ describe('Parquet and Avro', () => {
       ratio: 'double',
       exact: 'decimal128(38, 1)',
       nested: 'struct<a: list<element: bool>, __proto__: string>',
-      ...Object.fromEntries(['mixed', 'never', 'blank', 'ids', 'late'].map((name) => [name, 'string']))
+      never: 'null',
+      ...Object.fromEntries(['mixed', 'blank', 'ids', 'late'].map((name) => [name, 'string']))
     })
     expect(parquet.columns).toEqual({
       id: ['9007199254740993', '-1'],
@@ -246,8 +260,20 @@ describe('Parquet and Avro', () => {
     ])
     const second = (text: string) => [null, text, null]
     const value = ['text', null, '5']
-    expect(parquet.columns).toEqual({ value, 'a.b': second('1'), a_b: second('2'), '': second('3'), '1ü': second('4') })
-    expect(avro.columns).toEqual({ value, a_b_2: second('1'), a_b: second('2'), _: second('3'), _1_: second('4') })
+    expect(parquet.columns).toEqual({
+      value,
+      'a.b': second('1.0'),
+      a_b: second('2.0'),
+      '': second('3.0'),
+      '1ü': second('4.0')
+    })
+    expect(avro.columns).toEqual({
+      value,
+      a_b_2: second('1.0'),
+      a_b: second('2.0'),
+      _: second('3.0'),
+      _1_: second('4.0')
+    })
   })
 
   test('use the newest schema for records whose schemas alternate, and keep removed fields', async () => {
@@ -309,13 +335,16 @@ describe('CSV', () => {
   )
 
   test('prevents spreadsheets from interpreting text as a formula or a number', async () => {
-    expect(readFileSync(await write({ format: 'csv', 'csv.delimiter': ';' }, contents), 'utf8')).toBe(
-      `\ufeff'=name;n;zip;more\r\n'=1+1;-1.5;'01234;\r\n"a;""b""\nc";;"";"{""a"":[1]}"\r\n`
-    )
+    expect(
+      readFileSync(
+        await write({ format: 'csv', 'csv.delimiter': ';', 'csv.for.spreadsheets': 'true' }, contents),
+        'utf8'
+      )
+    ).toBe(`\ufeff'=name;n;zip;more\r\n'=1+1;-1.5;'01234;\r\n"a;""b""\nc";;"";"{""a"":[1]}"\r\n`)
   })
 
   test('keeps the values unchanged for other programs, even with gzip or with a null in a single-column file', async () => {
-    const config = { format: 'csv', 'csv.for.spreadsheets': 'false', compression: 'gzip' }
+    const config = { format: 'csv', compression: 'gzip' }
     const paths = [
       await write(config, contents),
       await write(config, json('{"a":null}', '{"a":1}')),
@@ -323,6 +352,7 @@ describe('CSV', () => {
     ]
     const [plain, single, all] = await readInPython(paths)
     expect(plain!.columns['=name']).toEqual(['=1+1', 'a;"b"\nc'])
+    expect(String(gunzipSync(readFileSync(paths[0]!)))).toMatch(/^=name,n,zip,more\r\n=1\+1,-1.5,01234,\r\n/)
     expect(single!.columns).toEqual({ a: [null, '1'] })
     for (const name of ['long', 'date', 'instant', 'local', 'price'])
       expect(all!.columns[name]![0]).toBe(columns[name]![3])

@@ -30,7 +30,7 @@ export {
 } from './json/value.ts'
 export * from './types/access.ts'
 export * from './types/decimal.ts'
-export { Inference } from './types/inference.ts'
+export { Inference, unknownType } from './types/inference.ts'
 export * from './types/logical.ts'
 export { mergeSchemas } from './types/merge.ts'
 export * from './types/mismatch.ts'

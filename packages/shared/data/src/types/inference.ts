@@ -1,6 +1,7 @@
 import { compareDecimals, parseDecimal } from '../json/decimal-number.ts'
 import { JsonNumber } from '../json/value.ts'
 import { decimalSchema, PRECISION_MAX } from './decimal.ts'
+import { decimalTypeOf, isGroup, logicalOf } from './logical.ts'
 import type { Schema, Value } from './schema.ts'
 
 /** An object that exceeds one of these limits probably uses data as its keys. It is stored as JSON text. */
@@ -8,6 +9,13 @@ const ROOT_FIELDS_MAX = 1000
 const NESTED_FIELDS_MAX = 200
 const ALL_FIELDS_MAX = 5000
 const DEPTH_MAX = 16
+
+/** Whole numbers with these names, or with as many digits as a time in milliseconds, are unlikely to get a fraction. */
+const identifier = /(?:^|[_. -])(?:ids?|IDs?|key|offset|partition)$|[a-z]I[dD]s?$/
+const IDENTIFIER_DIGITS = 13
+
+/** The type of values that have all been null. */
+export const unknownType: Schema = { type: 'string', optional: true, name: 'gregor.Unknown' }
 
 type Kind = 'null' | 'boolean' | 'number' | 'string' | 'bytes' | 'array' | 'object'
 
@@ -45,17 +53,47 @@ export class Inference {
     }
   }
 
-  get schema(): Schema {
+  /**
+   * Keeps the types of `known`, which earlier values got, wherever they hold these values. With `expectsFractions`, whole
+   * numbers become doubles, because JSON does not tell 10 from 10.0, and later values may be 10.75.
+   */
+  schema(known: Schema | undefined, expectsFractions: boolean, name = ''): Schema {
     const optional = true
-    if (this.#items !== undefined) return { type: 'array', optional, items: this.#items.schema }
-    if (this.#fields !== undefined) {
-      return { type: 'struct', optional, fields: [...this.#fields].map(([name, { schema }]) => ({ name, schema })) }
+    const isText = known?.type === 'string' && known.name === undefined && logicalOf(known) === undefined
+    if (this.#kind === 'null') return unknownType
+    if (isText) return { type: 'string', optional }
+    if (this.#items !== undefined) {
+      const items = this.#items.schema(known?.type === 'array' ? known.items : undefined, expectsFractions, name)
+      return { type: 'array', optional, items }
     }
+    const knownFields = known !== undefined && isGroup(known) ? known.fields : []
+    if (this.#fields !== undefined) {
+      const earlier = new Map(knownFields.map((field) => [field.name, field.schema]))
+      const fields = Array.from(this.#fields, ([key, field]) => ({
+        name: key,
+        schema: field.schema(earlier.get(key), expectsFractions, key)
+      }))
+      return { type: 'struct', optional, fields }
+    }
+    if (this.#kind === 'object' && knownFields.length > 0) return known!
     if (this.#kind === 'boolean' || this.#kind === 'bytes') return { type: this.#kind, optional }
     if (this.#kind !== 'number') return { type: 'string', optional }
-    if (this.#isInt64 || this.#isDouble) return { type: this.#isInt64 ? 'int64' : 'float64', optional }
+    if (known !== undefined && this.#fitsNumbers(known)) return known
+    const mayGetFraction = expectsFractions && this.#wholeDigits < IDENTIFIER_DIGITS && !identifier.test(name)
+    if (this.#isInt64 && !mayGetFraction) return { type: 'int64', optional }
+    if (this.#isDouble) return { type: 'float64', optional }
     if (this.#wholeDigits + this.#scale > PRECISION_MAX) return { type: 'string', optional }
     return decimalSchema({ precision: PRECISION_MAX, scale: this.#scale }, optional)
+  }
+
+  #fitsNumbers(schema: Schema): boolean {
+    const logical = logicalOf(schema)
+    if (logical === undefined)
+      return schema.type === 'int64' ? this.#isInt64 : schema.type === 'float64' && this.#isDouble
+    const decimal = schema.type === 'bytes' ? decimalTypeOf(logical) : undefined
+    return (
+      decimal !== undefined && this.#scale <= decimal.scale && this.#wholeDigits <= decimal.precision - decimal.scale
+    )
   }
 
   #useText(): void {

@@ -78,7 +78,7 @@ export class GrowingSet implements FileSet {
   add({ record, row, directory, timeMs }: PreparedRecord): OpenFile {
     const { settings, layout, spool } = this.#parts
     const key = settings.separatesSchemas ? `${directory}\n${signatureOf(row.schema)}` : directory
-    const file = entryOf(this.files, key, () => new OpenFile(`${directory}/${layout.fileNameOf(record.origin)}`, spool))
+    const file = entryOf(this.files, key, () => new OpenFile(`${directory}/${layout.fileNameOf(record)}`, spool))
     const { offset } = record.origin
     const followsGap = offset > this.#next
     if (followsGap) this.#gaps.push(this.#next)

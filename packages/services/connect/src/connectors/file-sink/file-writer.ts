@@ -4,6 +4,7 @@ import type {
   AssignedPartition,
   GroupOffset,
   KafkaOffset,
+  ReadRange,
   SinkBatch,
   SinkContext,
   SinkRecord,
@@ -77,6 +78,22 @@ export class FileWriter implements SinkWriter {
     return this.#publish(ends.map((end) => this.#partitionOf(end)))
   }
 
+  /** The rows that a read of a table leaves out have been deleted, and no record says so. This file does. */
+  async endRead(last: KafkaOffset, source: string, { starts, isComplete }: ReadRange): Promise<void> {
+    if (!isComplete || starts.every((start) => start === 0)) return
+    const { spool, layout } = this.#parts
+    const file = spool.create()
+    async function* content(): AsyncIterable<Uint8Array> {
+      yield Buffer.from(`${JSON.stringify({ source, topic: last.topic, starts })}\n`)
+    }
+    try {
+      await (await this.#connect()).create(layout.readPathOf(last), await file.store(content()), spool.tag)
+    } finally {
+      await this.#disconnect()
+      await file.remove()
+    }
+  }
+
   flush(): Promise<KafkaOffset[]> {
     for (const partition of this.#partitions.values()) partition.close()
     return this.#publish([])
@@ -146,7 +163,7 @@ export class FileWriter implements SinkWriter {
       while (waiting.length > 0 && !this.#context.stopping.aborted) {
         const group = waiting.splice(0, SETS_PER_COMMIT)
         const sets = group.map(({ closed }) => closed[0]!)
-        const paths = await publish(sets, this.#parts.spool.tag, this.#context.state, () => this.#connect())
+        const paths = await publish(sets, this.#parts, this.#context.state, () => this.#connect())
         this.#figures.filesWritten += paths.length
         this.#figures.lastFile = paths.at(-1) ?? this.#figures.lastFile
         for (const partition of group) {

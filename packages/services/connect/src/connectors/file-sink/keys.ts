@@ -49,8 +49,8 @@ export const fileKeys = (format: string): ConfigKey[] => [
     name: 'csv.for.spreadsheets',
     type: 'BOOLEAN',
     group: 'Format',
-    default: 'true',
-    doc: 'Whether CSV files are prepared for spreadsheets. If so, each file starts with a byte order mark, and text that a spreadsheet would convert or run as a formula is prefixed with an apostrophe. Turn it off if only programs read the files.'
+    default: 'false',
+    doc: 'Whether CSV files are prepared for spreadsheets. If so, each file starts with a byte order mark, and text that a spreadsheet would convert or run as a formula is prefixed with an apostrophe. Turn it on if people open the files, and leave it off if programs read them.'
   },
   {
     name: 'behavior.on.null.values',
@@ -167,8 +167,12 @@ export function checkFiles(config: Config): Problem[] {
   if (config.optional('compression') === 'snappy' && (format === 'json' || format === 'csv')) {
     problems.push({ key: 'compression', message: `The format ${format} supports only gzip compression.` })
   }
-  if (format !== 'csv')
-    problems.push(...unusedKeys(config, keys, ['csv.delimiter', 'csv.for.spreadsheets'], 'format=csv'))
+  if (format !== 'csv') {
+    problems.push(...unusedKeys(config, keys, ['csv.delimiter'], 'format=csv'))
+    // A stored config can have this key with either value, because each of them has been its default.
+    for (const problem of unusedKeys(config, keys, ['csv.for.spreadsheets'], 'format=csv'))
+      problems.push({ ...problem, isWarning: true })
+  }
   if (config.string('partition.by') === 'none') {
     problems.push(...unusedKeys(config, keys, ['timestamp.field', 'timezone'], 'partition.by=day or partition.by=hour'))
   }

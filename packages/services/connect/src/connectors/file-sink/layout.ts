@@ -5,6 +5,8 @@ import type { SinkSettings } from './settings.ts'
 
 /** Spark, Hive and pyarrow skip a directory whose name starts with an underscore. */
 const TOMBSTONES = '_tombstones'
+/** DuckDB does not skip that directory, so these files must not match a pattern for the others, such as `*.parquet`. */
+export const TOMBSTONES_EXTENSION = '.tombstones'
 /** File systems limit a name to 255 bytes. S3 limits a key to 1,024 bytes, including the prefix and the file name. */
 const NAME_BYTES_MAX = 255
 const FIELDS_BYTES_MAX = 512
@@ -51,9 +53,18 @@ export class Layout {
   }
 
   /** Uses the record's original topic, because a transform may route several topics to the same name. */
-  fileNameOf({ topic, partition, offset }: KafkaOffset): string {
-    const { delimiter, offsetDigits, extension } = this.#settings.naming
-    return [topic, partition, String(offset).padStart(offsetDigits, '0')].join(delimiter) + extension
+  fileNameOf({ origin, value }: SinkRecord): string {
+    return this.#stemOf(origin) + this.#settings.naming.extension + (value === null ? TOMBSTONES_EXTENSION : '')
+  }
+
+  /** Returns the path of the file that describes the read of a table that ends with this record. */
+  readPathOf(last: KafkaOffset): string {
+    return `_reads/${this.#stemOf(last)}.read`
+  }
+
+  #stemOf({ topic, partition, offset }: KafkaOffset): string {
+    const { delimiter, offsetDigits } = this.#settings.naming
+    return [topic, partition, String(offset).padStart(offsetDigits, '0')].join(delimiter)
   }
 
   #partitioner(): (record: SinkRecord, timeMs: number) => string {

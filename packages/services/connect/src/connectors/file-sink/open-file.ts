@@ -1,6 +1,6 @@
 import { entryOf } from '@gregor/base'
 import { perSchema, type Schema } from '@gregor/data'
-import { type FileFormat, type Row, sizeOf } from '../../formats/write/index.ts'
+import { type FileFormat, type Row, type Rows, sizeOf } from '../../formats/write/index.ts'
 import type { Chunk, EncodedFile, Spool, SpoolFile } from './ports.ts'
 
 /** A chunk is read back into memory as a whole. */
@@ -55,7 +55,10 @@ export class OpenFile {
     this.#spooledBytes = this.sizeBytes
   }
 
-  async encode(format: FileFormat): Promise<{ encoded: EncodedFile; starts: number[] }> {
+  async encode(
+    format: FileFormat,
+    columns?: Pick<Rows, 'known' | 'onColumns'>
+  ): Promise<{ encoded: EncodedFile; starts: number[] }> {
     this.spool()
     const [schemas, spooled] = [this.#schemas, this.#spooled]
     let starts: number[] = []
@@ -66,7 +69,7 @@ export class OpenFile {
         yield chunk.values.map((value, at) => ({ schema: schemas[chunk.schemas[at]!]!, value }))
       }
     }
-    const encoded = await spooled.store(format.encode({ schemas, chunks }))
+    const encoded = await spooled.store(format.encode({ schemas, chunks, ...columns }))
     return { encoded, starts }
   }
 

@@ -1,9 +1,13 @@
 import { asError, Semaphore } from '@gregor/base'
+import type { StructSchema } from '@gregor/data'
 import { crc32c } from '@gregor/protocol'
 import type { SinkContext } from '../../kit/index.ts'
-import type { FileSet } from './file-set.ts'
-import type { EncodedFile, Target } from './ports.ts'
+import type { FileSet, FileSetParts } from './file-set.ts'
+import { TOMBSTONES_EXTENSION } from './layout.ts'
+import type { OpenFile } from './open-file.ts'
+import type { EncodedFile, Spool, Target } from './ports.ts'
 import { type Plan, type PlannedFile, printProgress } from './progress.ts'
+import { columnsKeyOf, leadFilesOf, type TopicColumns, withFile } from './topic-columns.ts'
 
 export interface ClosedSet {
   /** The key and the `owner` field of the partition's entry in the connector's state. */
@@ -18,8 +22,18 @@ interface Upload {
   readonly encoded: EncodedFile
 }
 
+/** What one call of `publish` has to write. */
+interface Work {
+  readonly state: SinkContext['state']
+  /** Whether a topic's files are made to be read as one table. */
+  readonly sharesColumns: boolean
+  readonly uploads: Upload[]
+  readonly leadFiles: Map<string, { readonly schema: StructSchema; readonly format: FileSet['format'] }>
+}
+
 /**
  * Encoding is CPU-bound and needs a lot of memory, so only one file is encoded at a time across all tasks in a process.
+ * This also makes the tasks change a topic's columns one at a time.
  */
 const encoding = new Semaphore(1)
 
@@ -31,19 +45,22 @@ const checksumOf = (file: Pick<EncodedFile, 'sizeBytes' | 'crc32c'>): string => 
  */
 export async function publish(
   closed: readonly ClosedSet[],
-  tag: string,
+  { spool, settings }: Pick<FileSetParts, 'spool' | 'settings'>,
   state: SinkContext['state'],
   connect: () => Promise<Target>
 ): Promise<string[]> {
   const plans = new Map<string, string>()
+  const { tag } = spool
   const uploads: Upload[] = []
+  const work: Work = { state, sharesColumns: !settings.separatesSchemas, uploads, leadFiles: new Map() }
   for (const { key, owner, set, end } of closed) {
-    plans.set(key, printProgress({ owner, next: set.first, plan: { ...(await encode(set, uploads)), end, tag } }))
+    plans.set(key, printProgress({ owner, next: set.first, plan: { ...(await encode(set, work)), end, tag } }))
   }
   // Connect before committing the plans. A committed plan cannot be changed, so it would miss any config changes that
   // are made while the target is down.
   const target = await connect()
   await state.put(plans)
+  await writeLeadFiles(work, target, spool)
   await eachAtOnce(target, uploads, async ({ file, encoded }) => {
     // Checking for the file first also prevents overwriting unrelated files in a store that ignores If-None-Match.
     if ((await isWritten(target, file)) || (await target.create(file.path, encoded, tag))) return
@@ -55,23 +72,46 @@ export async function publish(
   return uploads.map(({ file }) => file.path)
 }
 
-async function encode(set: FileSet, uploads: Upload[]): Promise<Pick<Plan, 'format' | 'files' | 'gaps'>> {
+async function encode(set: FileSet, work: Work): Promise<Pick<Plan, 'format' | 'files' | 'gaps'>> {
   const files = new Map(set.plan?.files.map((file) => [file.path, file]))
   for (const open of set.files.values()) {
-    const { encoded, starts } = await encoding
-      .run(() => open.encode(set.format))
-      .catch((cause: unknown) => {
-        // This must not be a RecordError, because the runtime would then pass the same records to the writer again.
-        throw new Error(`Cannot encode ${open.path} in the spool on the broker's disk: ${asError(cause).message}`, {
-          cause
-        })
-      })
+    const { encoded, starts } = await encoding.run(() => encodeFile(open, set, work))
     const before = files.get(open.path) ?? { path: open.path, starts, checksums: [] }
     const file = { ...before, checksums: [...new Set([...before.checksums, checksumOf(encoded)])] }
     files.set(file.path, file)
-    uploads.push({ file, encoded })
+    work.uploads.push({ file, encoded })
   }
   return { format: set.formatSettings, files: [...files.values()], gaps: set.gaps }
+}
+
+/** Encodes a file with the columns of its topic's earlier files, and adds its own columns to them. */
+async function encodeFile(open: OpenFile, { format }: FileSet, work: Work): ReturnType<OpenFile['encode']> {
+  const { path } = open
+  const [key, isShared] = [columnsKeyOf(path), work.sharesColumns && !path.endsWith(TOMBSTONES_EXTENSION)]
+  const stored = isShared ? work.state.get(key) : undefined
+  let columns = stored === undefined ? undefined : (JSON.parse(stored) as TopicColumns)
+  const onColumns = (own: StructSchema): void => void (columns = withFile(columns, path, own))
+  const result = await open
+    .encode(format, isShared ? { known: columns?.schema, onColumns } : {})
+    .catch((cause: unknown) => {
+      // This must not be a RecordError, because the runtime would then pass the same records to the writer again.
+      throw new Error(`Cannot encode ${path} in the spool on the broker's disk: ${asError(cause).message}`, { cause })
+    })
+  if (columns === undefined) return result
+  const text = JSON.stringify(columns)
+  if (text !== stored) await work.state.put(new Map([[key, text]]))
+  for (const [leadPath, schema] of leadFilesOf(columns, path)) work.leadFiles.set(leadPath, { schema, format })
+  return result
+}
+
+/** A lead file has no records, so it needs no plan, and it does not matter which task writes it. */
+async function writeLeadFiles({ leadFiles }: Work, target: Target, spool: Spool): Promise<void> {
+  for (const [path, { schema, format }] of leadFiles) {
+    if ((await target.sizeOf(path)) !== undefined) continue
+    const file = spool.create()
+    await target.create(path, await file.store(format.encode({ schemas: [schema], async *chunks() {} })), spool.tag)
+    await file.remove()
+  }
 }
 
 /** Removes the temporary files of the task that committed the plan, and returns the files that it did not write. */

@@ -94,6 +94,6 @@ export function avroFileValues(text: string): {
   const { root } = parseAvro({ type: 'AVRO', text, references: [] }, false)
   const mapped = avroReader(root, 'connect')
   if (isConnectSchema(mapped.schema)) return mapped
-  const { schema, read } = avroReader(root, 'bare')
+  const { schema, read } = avroReader(root, 'full')
   return { schema: null, read: (input) => withoutSchema({ schema, value: read(input) }) }
 }

@@ -34,7 +34,7 @@ export function csvFormat({ delimiter, isForSpreadsheets }: CsvSettings): FileFo
       return tableRow(row)
     },
     async *encode(rows) {
-      const { schema, chunks } = await tableOf(rows)
+      const { schema, chunks } = await tableOf(rows, false)
       const cells = schema.fields.map((field) => cellOf(field.schema))
       // Readers skip an empty line, so if there is only one column, a null is written like an empty string.
       const absent = cells.length === 1 ? '' : null

@@ -1,4 +1,4 @@
-import type { Schema, Value } from '@gregor/data'
+import type { Schema, StructSchema, Value } from '@gregor/data'
 
 export interface Row {
   readonly schema: Schema | null
@@ -10,6 +10,10 @@ export interface Rows {
   /** The distinct schemas of the rows, in the order of their first use. */
   readonly schemas: readonly (Schema | null)[]
   chunks(): AsyncIterable<readonly Row[]>
+  /** The columns of the earlier files that are read together with this one. */
+  readonly known?: StructSchema | undefined
+  /** Called with the file's columns, if the format has any. */
+  readonly onColumns?: (columns: StructSchema) => void
 }
 
 export interface FileFormat {

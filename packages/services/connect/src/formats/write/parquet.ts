@@ -3,6 +3,7 @@ import { ByteWriter, ParquetWriter, type SchemaElement } from 'hyparquet-writer'
 import { decimalTypeOf, isGroup, isTime, logicalOf, type Schema, unitOf, type Value } from '@gregor/data'
 import { storageOf } from './columns.ts'
 import type { Compression, FileFormat } from './format.ts'
+import { isUnknown } from './known-columns.ts'
 import { sizeOf, tableOf, typedRow } from './table.ts'
 
 /** A row group is built in memory, where it takes many times its encoded size. */
@@ -111,11 +112,16 @@ function typeOf(stored: Schema): Omit<SchemaElement, 'name'> {
       precision <= 18 ? { type: 'INT64' as const } : { type: 'FIXED_LEN_BYTE_ARRAY' as const, type_length: 16 }
     return { ...storage, converted_type: 'DECIMAL', precision, scale }
   }
+  if (isUnknown(stored)) return { type: 'INT32', logical_type: { type: 'NULL' } }
   if (stored.type === 'string') return { type: 'BYTE_ARRAY', converted_type: 'UTF8' }
   if (!isTime(logical)) return { type: physicalTypes[stored.type] ?? 'INT32' }
   if (logical.kind === 'date') return { type: 'INT32', converted_type: 'DATE' }
   const unit = units[unitOf(logical)]
-  if (logical.kind === 'timestamp')
-    return { type: 'INT64', logical_type: { type: 'TIMESTAMP', isAdjustedToUTC: logical.isInstant, unit } }
-  return { type: unit === 'MILLIS' ? 'INT32' : 'INT64', logical_type: { type: 'TIME', isAdjustedToUTC: false, unit } }
+  const type = logical.kind === 'timestamp' ? 'TIMESTAMP' : 'TIME'
+  return {
+    type: type === 'TIME' && unit === 'MILLIS' ? 'INT32' : 'INT64',
+    logical_type: { type, isAdjustedToUTC: type === 'TIMESTAMP' && logical.isInstant, unit },
+    // The format requires the legacy annotation too, even for local times. Older readers otherwise see plain integers.
+    ...(unit !== 'NANOS' && { converted_type: `${type}_${unit}` as const })
+  }
 }

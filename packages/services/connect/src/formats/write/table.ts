@@ -11,6 +11,7 @@ import {
 } from '@gregor/data'
 import { fromSchemaless, projection, storageOf } from './columns.ts'
 import type { Row, Rows } from './format.ts'
+import { padded } from './known-columns.ts'
 
 /** Rows that have been converted to one schema. */
 export interface Table {
@@ -79,17 +80,23 @@ function compilePresentCheck(schema: Schema, name: string): (value: Value) => un
 
 /**
  * Takes rows from `tableRow`, and converts them to a single schema. That schema is the newest of the rows' schemas,
- * widened to fit every row.
+ * widened to fit every row. `isTyped` is false for a format that stores no types, so that they need not suit other files.
  */
-export async function tableOf(rows: Rows): Promise<Table> {
+export async function tableOf(rows: Rows, isTyped = true): Promise<Table> {
   const schemas = rows.schemas.filter((it) => it !== null).toSorted((a, b) => (a.version ?? 0) - (b.version ?? 0))
+  let { known } = rows
   let hasColumns = true
   if (rows.schemas.includes(null)) {
-    const inferred = await inferredSchema(rows)
+    const { inference, isTooSparse } = await infer(rows)
+    const own = inference.schema(isTyped ? known : undefined, isTyped)
+    if (isTooSparse(padded(own, known))) known = undefined
+    const inferred = isTooSparse(own) ? text : own
     hasColumns = inferred.type === 'struct'
     schemas.unshift(wrapped(inferred))
   }
-  const schema = schemas.reduce((older, newer) => mergeSchemas(older, newer, text)) as StructSchema
+  const merged = schemas.reduce((older, newer) => mergeSchemas(older, newer, text))
+  const schema = padded(merged, known) as StructSchema
+  rows.onColumns?.(schema)
   const schemaless = fromSchemaless(schema)
   const projectionOf = perSchema((from) => projection(from, schema))
   const convert = (row: Row): Value => {
@@ -104,13 +111,13 @@ export async function tableOf(rows: Rows): Promise<Table> {
   return { schema, chunks: chunks() }
 }
 
-function columnCount(schema: Schema): number {
+export function columnCount(schema: Schema): number {
   if (schema.type === 'array') return columnCount(schema.items)
   return isGroup(schema) ? schema.fields.reduce((sum, field) => sum + columnCount(field.schema), 0) : 1
 }
 
-/** Returns a string schema if the objects have too many different keys to be stored as columns. */
-async function inferredSchema(rows: Rows): Promise<Schema> {
+/** `isTooSparse` says whether the objects have too few of a schema's keys to be stored in its columns. */
+async function infer(rows: Rows): Promise<{ inference: Inference; isTooSparse: (schema: Schema) => boolean }> {
   const inference = new Inference()
   let [count, bytes] = [0, 0]
   for await (const chunk of rows.chunks()) {
@@ -121,10 +128,11 @@ async function inferredSchema(rows: Rows): Promise<Schema> {
       bytes += sizeOf(value)
     }
   }
-  const { schema } = inference
-  const columns = columnCount(schema)
-  const isTooSparse = count * columns > bytes && count * columns ** 2 > SPARSE_COST_MAX
-  return isTooSparse ? text : schema
+  const isTooSparse = (schema: Schema): boolean => {
+    const columns = columnCount(schema)
+    return count * columns > bytes && count * columns ** 2 > SPARSE_COST_MAX
+  }
+  return { inference, isTooSparse }
 }
 
 /** Estimates the number of bytes that a value takes without compression. */

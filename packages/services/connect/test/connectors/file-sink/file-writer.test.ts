@@ -125,7 +125,9 @@ describe('tombstones', () => {
   test('are written with their key and offset by default', async () => {
     const world = new World()
     expect(await directoriesOf({}, records, world)).toEqual(['orders', 'orders/_tombstones'])
-    expect(String(world.files.get('orders/_tombstones/orders+0+0000000001.json'))).toBe('{"key":"gone","offset":1}\n')
+    expect(String(world.files.get('orders/_tombstones/orders+0+0000000001.json.tombstones'))).toBe(
+      '{"key":"gone","offset":1}\n'
+    )
   })
 
   test("are bad records if the connector uses Confluent's class name", async () => {
@@ -139,6 +141,20 @@ describe('tombstones', () => {
     expect(await directoriesOf({ 'behavior.on.null.values': 'ignore' }, records, world)).toEqual(['orders'])
     expect(world.details['tombstonesIgnored']).toBe(1)
   })
+})
+
+test('notes where a read of a table starts, unless it is incomplete or replaces nothing', async () => {
+  const world = new World()
+  const { writer } = await world.start({})
+  const end = (offset: number, starts: number[], isComplete = true) =>
+    writer.endRead({ topic: 'orders', partition: 0, offset }, 'shop.orders', { topicId: 'first', starts, isComplete })
+  await end(3, [0, 0])
+  await end(6, [4, 0], false)
+  await end(9, [7, 2])
+  await end(9, [7, 2])
+  expect(Array.from(world.files, ([path, bytes]) => [path, JSON.parse(String(bytes))])).toEqual([
+    ['_reads/orders+0+0000000009.read', { source: 'shop.orders', topic: 'orders', starts: [7, 2] }]
+  ])
 })
 
 describe('directories', () => {
