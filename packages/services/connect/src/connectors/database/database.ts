@@ -1,4 +1,5 @@
 import { TableError } from '../../kit/index.ts'
+import type { Engine } from './config/jdbc-url.ts'
 
 export interface TableName {
   /** Undefined for the connection's default. In MySQL, a schema is a database. */
@@ -93,6 +94,7 @@ export type Permission = 'SELECT' | 'INSERT' | 'UPDATE' | 'DELETE'
  * method rejects with a TableError for a failure that does not affect other tables.
  */
 export interface Database {
+  readonly engine: Engine
   /** Quotes the parts of a name and joins them with dots. */
   quote(...parts: readonly (string | undefined)[]): string
   literal(cell: Cell, column?: Column): string

@@ -47,6 +47,7 @@ function sameValue({ type, isInexact }: Column, left: string, right: string): st
  * MySQL and MariaDB. Values are inlined in statements as literals, so a `?` in a name is not treated as a placeholder.
  */
 export class MysqlDatabase implements Database {
+  readonly engine = 'mysql'
   readonly tableOptions: string
   readonly #connection: MysqlConnection
   readonly #packetBytesMax: number

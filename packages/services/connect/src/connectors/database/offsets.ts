@@ -1,6 +1,6 @@
-import { asError } from '@gregor/base'
 import type { AssignedPartition, GroupOffset, KafkaOffset } from '../../kit/index.ts'
 import type { Database, TableName } from './database.ts'
+import { canUseOwnTable, openOwnTable } from './own-tables.ts'
 
 export const offsetsTable: TableName = { schema: undefined, table: 'gregor_connect_offsets' }
 
@@ -14,15 +14,12 @@ const DEFINITION = `(
   connector_id varchar(128),
   PRIMARY KEY (connector, topic_id, partition_id))`
 
+const PERMISSIONS = ['SELECT', 'INSERT', 'UPDATE'] as const
+const TAKEN_OVER = `Another task has taken over a partition, or its row in ${offsetsTable.table} was deleted.`
+
 /** Returns whether the user can read and write the offsets table, or can create the table if it does not exist. */
-export async function canStoreOffsets(database: Database): Promise<boolean> {
-  const table = await database.describe(offsetsTable)
-  if (table === undefined) return database.canCreate(offsetsTable)
-  for (const permission of ['SELECT', 'INSERT', 'UPDATE'] as const) {
-    if (!(await database.isAllowed(table, permission))) return false
-  }
-  return true
-}
+export const canStoreOffsets = (database: Database): Promise<boolean> =>
+  canUseOwnTable(database, offsetsTable, PERMISSIONS)
 
 interface Claim {
   readonly topicId: string
@@ -36,26 +33,51 @@ interface Claim {
 export class StoredOffsets {
   readonly #database: Database
   readonly #connector: { readonly id: string; readonly name: string }
-  readonly #claims = new Map<string, Claim>()
+  readonly #claims: Map<string, Claim>
 
-  private constructor(database: Database, connector: { readonly id: string; readonly name: string }) {
+  private constructor(
+    database: Database,
+    connector: { readonly id: string; readonly name: string },
+    claims = new Map<string, Claim>()
+  ) {
+    this.#claims = claims
     this.#database = database
     this.#connector = connector
   }
 
   /** Returns undefined if the user lacks a required permission on the offsets table. */
   static async open(database: Database, id: string, name: string): Promise<StoredOffsets | undefined> {
-    if (!(await canStoreOffsets(database))) return undefined
-    if ((await database.describe(offsetsTable)) === undefined) {
-      try {
-        await database.query(`CREATE TABLE ${offsetsTable.table} ${DEFINITION}${database.tableOptions}`)
-      } catch (error) {
-        // Another task may have created it at the same time.
-        if ((await database.describe(offsetsTable)) === undefined) throw asError(error)
-      }
-      if (!(await canStoreOffsets(database))) return undefined
-    }
-    return new StoredOffsets(database, { id, name })
+    const isUsable = await openOwnTable(database, offsetsTable, DEFINITION, PERMISSIONS)
+    return isUsable ? new StoredOffsets(database, { id, name }) : undefined
+  }
+
+  /** Returns the same task's offsets on another connection. */
+  on(database: Database): StoredOffsets {
+    return new StoredOffsets(database, this.#connector, this.#claims)
+  }
+
+  /** Returns the next offset of each partition of a topic, whichever task has it. */
+  async positionsOf({ topicId }: Pick<AssignedPartition, 'topicId'>): Promise<number[]> {
+    const text = (value: string): string => this.#database.literal(value)
+    const { id, name } = this.#connector
+    // An offset from before a reset belongs to another id.
+    const { rows } = await this.#database.query(
+      `SELECT partition_id, next_offset FROM ${offsetsTable.table}
+       WHERE connector = ${text(name)} AND topic_id = ${text(topicId)} AND connector_id = ${text(id)}`
+    )
+    const offsets = new Map(rows.map(([partition, offset]) => [Number(partition), Number(offset)]))
+    return Array.from({ length: Math.max(-1, ...offsets.keys()) + 1 }, (_, partition) => offsets.get(partition) ?? 0)
+  }
+
+  /** Fails if this task has lost the partition. Otherwise, it keeps it until the transaction ends. */
+  async fence(place: AssignedPartition): Promise<number[]> {
+    const database = this.#database
+    const { rows } = await database.query(
+      `SELECT epoch FROM ${offsetsTable.table} WHERE connector = ${database.literal(this.#connector.name)}
+       AND topic_id = ${database.literal(place.topicId)} AND partition_id = ${place.partition} FOR UPDATE`
+    )
+    if (rows[0]?.[0] !== this.#claims.get(`${place.topic} ${place.partition}`)!.epoch) throw new Error(TAKEN_OVER)
+    return this.positionsOf(place)
   }
 
   /** Fences earlier owners of these partitions, and returns the stored offsets that take precedence over the group's. */
@@ -105,8 +127,6 @@ export class StoredOffsets {
       `UPDATE ${offsetsTable.table} SET next_offset = CASE ${cases.join(' ')} END, connector_id = ${database.literal(id)}
        WHERE connector = ${database.literal(name)} AND (${conditions.join(' OR ')})`
     )
-    if (count !== ends.length) {
-      throw new Error(`Another task has taken over a partition, or its row in ${offsetsTable.table} was deleted.`)
-    }
+    if (count !== ends.length) throw new Error(TAKEN_OVER)
   }
 }

@@ -114,6 +114,7 @@ function withPlace(text: string, code: string, { table, columns, rows }: RowSet)
 
 /** Sends each column as one array of text, so that a statement has the same plan for any number of rows. */
 export class PostgresDatabase implements Database {
+  readonly engine = 'postgres'
   readonly tableOptions = ''
   readonly #connection: PostgresConnection
 

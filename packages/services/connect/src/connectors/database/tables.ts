@@ -1,44 +1,50 @@
 import { entryOf, groupBy } from '@gregor/base'
 import { RecordError } from '@gregor/data'
-import type { Settings } from './config/settings.ts'
-import { type Database, type Table, type TableName, tableText } from './database.ts'
-import { encoderOf } from './rows/cells.ts'
-import type { Change } from './rows/changes.ts'
+import { TableError } from '../../kit/index.ts'
+import { type Table, type TableName, tableText } from './database.ts'
+import { addColumns, missingTableMessage } from './evolution/add-columns.ts'
+import { encodingsOf, type Evolving, followColumns, isCopy } from './evolution/follow-columns.ts'
+import { followKey } from './evolution/follow-key.ts'
+import type { Feed } from './facts.ts'
+import { decide, type FeedParts, isDecisive, registerFeeds } from './feeds.ts'
+import { isWrite, type Change } from './rows/changes.ts'
 import { Mapping } from './rows/mapping.ts'
 import { type Step, TableChanges } from './rows/merge.ts'
-import { type NewColumn, newColumns } from './rows/new-columns.ts'
+import { newColumns } from './rows/new-columns.ts'
 import type { Shape } from './rows/shapes.ts'
+import { TableMemory } from './table-memory.ts'
 
 interface Target {
-  readonly table: Table
-  readonly mappings: WeakMap<Shape, Mapping>
+  table: Table
+  memory: TableMemory
+  mappings: WeakMap<Shape, Mapping>
+  /** The shapes that the table has been fitted to, each with the columns that its rows clear. */
+  readonly fitted: WeakMap<Shape, readonly string[]>
+  readonly feeds: WeakSet<Feed>
 }
 
 /**
- * Debezium uses these placeholder values in a schema when a column has a computed default, such as `gen_random_uuid()`
- * or `now()`.
- */
-const COMPUTED_DEFAULT = /^(?:0{8}-[0-]{27}|1970-01-01[0:.TZ]*)$/
-
-export function missingTableMessage(name: TableName, { flavor }: Settings): string {
-  const setting = flavor === 'debezium' ? 'schema.evolution=basic' : 'auto.create=true'
-  return `The table ${tableText(name)} does not exist, or the user has no permission on it. Create it, or set ${setting}.`
-}
-
-/**
- * Describes, creates and extends tables. This is done outside of transactions, because MySQL implicitly commits before
+ * Describes, creates and alters tables. This is done outside of transactions, because MySQL implicitly commits before
  * any DDL statement.
  */
 export class Tables {
-  readonly #database: Database
-  readonly #settings: Settings
+  readonly #parts: FeedParts
   readonly #targets = new Map<string, Target>()
-  readonly #seenShapes = new WeakSet<Shape>()
   readonly #ids = new WeakMap<TableName, string>()
+  readonly #waiting = new Map<string, TableMemory>()
 
-  constructor(database: Database, settings: Settings) {
-    this.#database = database
-    this.#settings = settings
+  constructor(parts: FeedParts) {
+    this.#parts = parts
+  }
+
+  /** The tables whose changes are skipped until a read ends. */
+  get waiting(): string[] {
+    return [...this.#waiting.keys()]
+  }
+
+  async checkWaiting(): Promise<void> {
+    for (const [name, memory] of this.#waiting)
+      if ((await memory.reload()).all('deferred').length === 0) this.#waiting.delete(name)
   }
 
   /** Returns the statements for these changes, table by table. */
@@ -46,17 +52,17 @@ export class Tables {
     const steps: Step[] = []
     const idOf = ({ table }: Change): string => entryOf(this.#ids, table, () => JSON.stringify(table))
     for (const [id, ofTable] of groupBy(changes, idOf)) {
-      // If the records have a new shape, a column's type may have changed too, and the old type could round its values.
-      if (ofTable.some(({ shape }) => !this.#seenShapes.has(shape))) {
-        this.#targets.delete(id)
-        for (const { shape } of ofTable) this.#seenShapes.add(shape)
-      }
       const wasCached = this.#targets.has(id)
-      const planned = await this.#planTable(id, ofTable).catch((error: unknown) => {
-        // The user may have altered the table since it was described.
-        if (!(error instanceof RecordError && wasCached)) throw error
-        this.#targets.delete(id)
-        return this.#planTable(id, ofTable)
+      const attempt = (): Promise<Step[]> =>
+        this.#planTable(id, ofTable).catch((error: unknown) => {
+          this.#targets.delete(id)
+          throw error
+        })
+      const planned = await attempt().catch((error: unknown) => {
+        // The user may have altered or dropped the table since it was described.
+        if (!(wasCached && (error instanceof RecordError || (error instanceof TableError && !error.isBrief))))
+          throw error
+        return attempt()
       })
       for (const step of planned) steps.push(step)
     }
@@ -68,100 +74,103 @@ export class Tables {
   }
 
   async #planTable(id: string, changes: readonly Change[]): Promise<Step[]> {
+    const { settings } = this.#parts
+    const cached = this.#targets.get(id)
+    const target = cached ?? (await this.#open(changes))
+    if (target === undefined) return []
+    this.#targets.set(id, target)
+    const [shapes, feeds] = [new Set<Shape>(), new Set<Feed>()]
+    for (const { shape, feed, action } of changes) {
+      if (action !== 'truncate' && !target.fitted.has(shape)) shapes.add(shape)
+      if (!target.feeds.has(feed)) feeds.add(feed)
+    }
+    // If the records have a new shape, a column's type may have changed too, and the old type could round its values.
+    if (cached !== undefined && shapes.size > 0) await this.#describe(target)
+    const needsFacts = changes.some(isDecisive) || [...shapes].some(({ fields }) => fields[0]!.schema !== null)
+    if (cached !== undefined && needsFacts) target.memory = await target.memory.reload()
+    if (feeds.size > 0) target.memory = await registerFeeds(this.#parts, target.table, target.memory, [...feeds])
+    for (const feed of feeds) target.feeds.add(feed)
+    const rows = changes.filter(({ action }) => action !== 'truncate')
+    if (newColumns(settings, target.table, rows, (shape) => this.#mappingOf(target, shape).missing).length > 0) {
+      await this.#describe(target)
+      await addColumns(this.#evolving(target), rows)
+      await this.#describe(target)
+    }
+    for (const shape of shapes) await this.#fit(target, shape)
+    return this.#merge(target, changes)
+  }
+
+  /** Returns undefined if the table does not exist and need not. */
+  async #open(changes: readonly Change[]): Promise<Target | undefined> {
+    const { database, settings, facts } = this.#parts
     const name = changes[0]!.table
-    let target = this.#targets.get(id) ?? (await this.#describe(id, name))
-    if (target === undefined) {
-      if (!this.#settings.canCreate) throw new Error(missingTableMessage(name, this.#settings))
+    const memory = await TableMemory.load(database, facts, name)
+    let table = await database.describe(name)
+    if (table === undefined) {
+      if (!settings.canCreate && !changes.every(({ action, read }) => action === 'truncate' && read !== undefined))
+        throw new TableError(missingTableMessage(name, settings))
       // A table that does not exist has no rows to delete.
-      const writes = changes.filter(({ action }) => action === 'create' || action === 'write')
-      if (writes.length === 0) return []
-      target = await this.#define(id, name, undefined, writes)
+      const writes = changes.filter(isWrite)
+      if (writes.length === 0) return undefined
+      // These facts are about an earlier table with this name.
+      await memory.remove((['earlier', 'column', 'key'] as const).flatMap((kind) => memory.all(kind)))
+      table = await addColumns({ database, settings, memory, table: { name, columns: [], uniqueKeys: [] } }, writes)
     }
-    if (this.#newColumns(target, changes).length > 0) {
-      target = await this.#define(id, name, (await this.#describe(id, name)) ?? target, changes)
+    return { table, memory, mappings: new WeakMap(), fitted: new WeakMap(), feeds: new WeakSet() }
+  }
+
+  async #describe(target: Target): Promise<void> {
+    const { name } = target.table
+    const table = await this.#parts.database.describe(name)
+    if (table === undefined) throw new TableError(missingTableMessage(name, this.#parts.settings))
+    target.table = table
+    target.mappings = new WeakMap()
+  }
+
+  async #fit(target: Target, shape: Shape): Promise<void> {
+    // A delete has only the key's fields, so it says nothing about the other columns.
+    const isRow = shape.isRow && isCopy(shape, target.memory)
+    const columns = isRow ? await followColumns(this.#evolving(target), shape) : undefined
+    if (columns?.isAltered) await this.#describe(target)
+    const key = await followKey(this.#evolving(target), shape)
+    if (key === 'altered') await this.#describe(target)
+    if (key === 'deferred') await target.memory.add([{ kind: 'deferred', topic: shape.topic }])
+    target.fitted.set(shape, columns?.cleared ?? [])
+    target.mappings.delete(shape)
+  }
+
+  async #merge(target: Target, changes: readonly Change[]): Promise<Step[]> {
+    const { memory, table } = target
+    const merged = new TableChanges(table, this.#parts.settings.insertMode)
+    const deferred = new Set(memory.all('deferred').map(({ topic }) => topic))
+    for (const [index, change] of changes.entries()) {
+      const { topic } = change.feed
+      if (deferred.has(topic)) continue
+      const decision = isDecisive(change) ? await decide(this.#evolving(target), change, index > 0) : 'apply'
+      if (decision === 'defer') {
+        await memory.add([{ kind: 'deferred', topic }])
+        deferred.add(topic)
+      } else if (change.action !== 'truncate') merged.add(change, this.#mappingOf(target, change.shape))
+      else if (decision === 'apply') merged.truncate()
     }
-    const merged = new TableChanges(target.table, this.#settings.insertMode)
-    for (const change of changes) merged.add(change, this.#mappingOf(target, change.shape))
+    if (deferred.size > 0) this.#waiting.set(tableText(table.name), memory)
     return merged.steps()
   }
 
-  async #describe(id: string, name: TableName): Promise<Target | undefined> {
-    const table = await this.#database.describe(name)
-    if (table === undefined) return undefined
-    const target = { table, mappings: new WeakMap() }
-    this.#targets.set(id, target)
-    return target
+  #evolving({ table, memory }: Target): Evolving {
+    return { database: this.#parts.database, settings: this.#parts.settings, table, memory }
   }
 
-  #mappingOf({ table, mappings }: Target, shape: Shape): Mapping {
+  #mappingOf(target: Target, shape: Shape): Mapping {
+    const { table, memory, mappings, fitted } = target
     return entryOf(mappings, shape, () => {
-      const mapping = new Mapping(this.#settings, table, shape)
-      if (table.columns.length === 0 || shape.keyCount === 0) return mapping
+      const options = { cleared: fitted.get(shape) ?? [], encodings: encodingsOf(this.#evolving(target), shape) }
+      const mapping = new Mapping(this.#parts.settings, table, shape, options)
       const absent = shape.fields[mapping.key.indexOf(-1)]
-      if (absent !== undefined) {
+      // A new key column is added only if the key has changed. Otherwise the config is probably wrong.
+      if (absent !== undefined && memory.all('key', shape.topic).length === 0)
         throw new RecordError(`The table ${tableText(table.name)} has no column for the key field ${absent.name}.`)
-      }
-      const key = mapping.key.map((column) => table.columns[column]!.name)
-      const isKey = (names: readonly string[]): boolean =>
-        names.length === key.length && names.every((name) => key.includes(name))
-      // Without a unique index on the key, MySQL would insert a second row instead of updating the existing one.
-      if (this.#settings.insertMode === 'upsert' && !table.uniqueKeys.some(isKey)) {
-        throw new Error(`Upserts need a primary key or unique index on ${tableText(table.name)} (${key.join(', ')}).`)
-      }
       return mapping
     })
-  }
-
-  #newColumns(target: Target, changes: readonly Change[]): NewColumn[] {
-    return newColumns(this.#settings, target.table, changes, (shape) => this.#mappingOf(target, shape).missing)
-  }
-
-  /** Creates the table, or adds the columns that `existing` lacks. */
-  async #define(
-    id: string,
-    name: TableName,
-    existing: Target | undefined,
-    changes: readonly Change[]
-  ): Promise<Target> {
-    const database = this.#database
-    const before = existing ?? { table: { name, columns: [], uniqueKeys: [] }, mappings: new WeakMap() }
-    const columns = this.#newColumns(before, changes)
-    if (columns.length === 0) {
-      if (existing !== undefined) return existing
-      throw new RecordError(`The table ${tableText(name)} cannot be created from a record whose fields are all null.`)
-    }
-    const table = database.quote(name.schema, name.table)
-    const keyCount = changes[0]!.shape.keyCount
-    const key = columns.slice(0, keyCount).map((column) => database.quote(column.name))
-    const firstAdded = existing === undefined ? changes[0]!.shape.fields.length : 0
-    const definitions = columns.map(
-      (column, at) => `${database.quote(column.name)} ${column.type}${at < firstAdded ? '' : this.#defaultOf(column)}`
-    )
-    const sql =
-      existing === undefined
-        ? `CREATE TABLE ${table} (${definitions.join(', ')}${keyCount === 0 ? '' : `, PRIMARY KEY (${key.join(', ')})`})${database.tableOptions}`
-        : `ALTER TABLE ${table} ${definitions.map((text) => `ADD COLUMN ${text}`).join(', ')}`
-    const failure = await database.query(sql).then(
-      () => undefined,
-      (error: unknown) => error
-    )
-    const after = await this.#describe(id, name)
-    if (after === undefined) throw failure ?? new Error(missingTableMessage(name, this.#settings))
-    if (failure === undefined) return after
-    // Another task may have changed the table at the same time.
-    if (after.table.columns.length <= before.table.columns.length) throw failure
-    return this.#define(id, name, after, changes)
-  }
-
-  /**
-   * Returns the DEFAULT clause for an added column. Existing rows need the default, because the source sends no events
-   * for them.
-   */
-  #defaultOf({ schema, type }: NewColumn): string {
-    if (schema?.default === undefined || schema.default === null) return ''
-    const column = this.#database.columnOfType(type)
-    const cell = encoderOf({ engine: this.#settings.url.engine, schema, column, isEnvelope: true })(schema.default)
-    if (COMPUTED_DEFAULT.test(cell)) return ''
-    return ` DEFAULT (${this.#database.literal(cell, column)})`
   }
 }

@@ -1,9 +1,9 @@
 import type { Config, Problem } from '../../kit/index.ts'
 import { keyNameIn, type Settings } from './config/settings.ts'
 import { type Database, type Permission, type Table, type TableName, tableText } from './database.ts'
+import { missingTableMessage } from './evolution/add-columns.ts'
 import { canStoreOffsets, offsetsTable } from './offsets.ts'
 import { sourceFieldsOf, tableNameOf } from './rows/table-names.ts'
-import { missingTableMessage } from './tables.ts'
 
 /** Checks the server, the offsets table, and the tables whose names do not depend on the records. */
 export async function validateTarget(config: Config, settings: Settings, database: Database): Promise<Problem[]> {

@@ -1,5 +1,6 @@
 import { asError } from '@gregor/base'
 import type { Config, Problem } from '../../../kit/index.ts'
+import { digestOf } from '../digest.ts'
 import { type JdbcUrl, parseJdbcUrl } from './jdbc-url.ts'
 import { debeziumNames } from './keys.ts'
 
@@ -16,10 +17,14 @@ export interface Settings {
   readonly keyFields: readonly string[]
   readonly onDelete: 'apply' | 'skip' | 'reject'
   readonly onTruncate: 'apply' | 'skip' | 'reject'
+  /** Whether rows that a source's snapshot lacks are deleted. */
+  readonly removesRows: boolean
   readonly included: readonly string[]
   readonly excluded: readonly string[]
   readonly placeholder: string
   readonly nameFormat: string
+  /** Changes whenever a topic's records may go to other tables than before. */
+  readonly routing: string
   /**
    * The sink always quotes names. If the original connector would leave them unquoted, the sink converts them to
    * lowercase, as Postgres would.
@@ -45,6 +50,11 @@ export function settingsOf(config: Config, flavor: Flavor): Settings {
   const isEvolving = config.optional('schema.evolution') === 'basic'
   const isUnquoted =
     flavor === 'debezium' ? !config.boolean('quote.identifiers') : config.optional('quote.sql.identifiers') === 'never'
+  const nameFormat = config.string(named('table.name.format'))
+  const transforms = [...config.given]
+    .filter(([key]) => /^(?:transforms|predicates)\b/.test(key))
+    .map(String)
+    .sort()
   return {
     flavor,
     url,
@@ -55,10 +65,13 @@ export function settingsOf(config: Config, flavor: Flavor): Settings {
     keyFields: config.list(named('pk.fields')),
     onDelete: actionOf('delete.enabled'),
     onTruncate: actionOf('truncate.enabled'),
+    removesRows:
+      config.boolean('delete.enabled') && (!config.given.has('truncate.enabled') || config.boolean('truncate.enabled')),
     included: config.list(flavor === 'confluent' ? 'fields.whitelist' : 'field.include.list'),
     excluded: config.list('field.exclude.list'),
     placeholder: config.string('unavailable.value.placeholder'),
-    nameFormat: config.string(named('table.name.format')),
+    nameFormat,
+    routing: digestOf([nameFormat, isUnquoted, url.schema, transforms]),
     isLowercase: isUnquoted && url.engine === 'postgres',
     canCreate: isEvolving || config.boolean('auto.create'),
     canEvolve: isEvolving || config.boolean('auto.evolve')

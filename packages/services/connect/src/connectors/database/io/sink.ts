@@ -30,8 +30,9 @@ async function openDatabase(settings: Settings, guard: Guard): Promise<Database>
 export const databaseSink = (flavor: Flavor): Sink => ({
   async open(context) {
     const settings = settingsOf(context.config, flavor)
-    const database = await openDatabase(settings, context.guard)
-    return closingOnError(database, DatabaseWriter.open(context, settings, database))
+    const connect = (): Promise<Database> => openDatabase(settings, context.guard)
+    const database = await connect()
+    return closingOnError(database, DatabaseWriter.open(context, settings, database, connect))
   },
 
   async validate({ config, guard }) {

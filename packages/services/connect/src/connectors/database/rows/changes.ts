@@ -1,8 +1,9 @@
 import { entryOf, LruMap } from '@gregor/base'
 import { fieldOf, RecordError, type Schema, type Value } from '@gregor/data'
-import type { SinkRecord } from '../../../kit/index.ts'
+import { type ReadHeaders, readOfHeaders, type SinkRecord } from '../../../kit/index.ts'
 import type { Settings } from '../config/settings.ts'
 import type { TableName } from '../database.ts'
+import type { Feed } from '../facts.ts'
 import { FieldLists, type Fields, noFields, type Shape, shapeOf } from './shapes.ts'
 import { sourceFieldsOf, tableNameOf } from './table-names.ts'
 
@@ -13,12 +14,23 @@ export interface Change {
   readonly shape: Shape
   /** One for each field of the shape. */
   readonly values: readonly Value[]
+  /** Equal feeds of a table are usually the same object. */
+  readonly feed: Feed
+  readonly read: ReadHeaders | undefined
+  readonly offset: number
 }
+
+export const isWrite = ({ action }: Change): boolean => action === 'create' || action === 'write'
+
+/** Returns whether the change makes all earlier rows obsolete, in a table whose rows cannot be told apart by a key. */
+export const startsOver = ({ action, shape, read }: Change): boolean =>
+  read?.isFirst === true && (action === 'truncate' || shape.isKeyless)
 
 interface Route {
   readonly table: TableName
   /** Cached shapes, indexed by the key's fields and then by the value's fields. */
   readonly shapes: Record<'envelope' | 'flat', WeakMap<Fields, WeakMap<Fields, Shape>>>
+  readonly feeds: Map<string, Feed>
 }
 
 const actions = new Map<Value | undefined, Change['action']>([
@@ -28,10 +40,37 @@ const actions = new Map<Value | undefined, Change['action']>([
   ['d', 'delete'],
   ['t', 'truncate']
 ])
-const emptyShape: Shape = { fields: noFields, keyCount: 0, positions: [], isEnvelope: true }
+const emptyShape: Shape = {
+  fields: noFields,
+  keyCount: 0,
+  positions: [],
+  omitted: [],
+  topic: '',
+  isEnvelope: true,
+  isKeyless: false,
+  isRow: false
+}
 const CACHED_ROUTES = 10_000
+const noKey: Fields = []
+const NO_OLD_ROW =
+  'The change event has neither a key nor the old row. Give the source table a primary key, or set REPLICA IDENTITY FULL on it.'
 
 const valuesOf = (value: Value): readonly Value[] => (value instanceof Map ? [...value.values()] : (value as Value[]))
+
+function feedOf({ feeds }: Route, record: SinkRecord, read: ReadHeaders | undefined, isEnvelope: boolean): Feed {
+  const block = isEnvelope ? fieldOf(record.valueSchema, record.value, 'source') : undefined
+  const part = (name: string): string => {
+    const text = fieldOf(block!.schema, block!.value, name)?.value
+    return typeof text === 'string' ? text : ''
+  }
+  const origin = block === undefined ? '' : `${part('name')}.${part('schema') || part('db')}.${part('table')}`
+  const source = read?.source ?? ''
+  return entryOf(feeds, source === '' ? origin : `${source} ${origin}`, () => ({
+    topic: record.origin.topic,
+    source,
+    origin
+  }))
+}
 
 /** Interprets records: Debezium's change events, tombstones, and structs or JSON objects that are rows. */
 export class ChangeReader {
@@ -52,13 +91,13 @@ export class ChangeReader {
   }
 
   /**
-   * Returns `skipped` for a delete or truncate that the config disables, and `redundant` for a record with no effect.
+   * Returns `skipped` for a delete or truncate that the config disables, and `redundant` for a record with no effect. An update in a table without a key is a delete and an insert.
    */
-  read(record: SinkRecord): Change | 'skipped' | 'redundant' {
+  read(record: SinkRecord): Change | Change[] | 'skipped' | 'redundant' {
     const { valueSchema, value } = record
     if (value === null) {
       // A tombstone has no source fields. The preceding delete event has already deleted the row.
-      if (this.#sourceFields.length > 0) return 'redundant'
+      if (this.#sourceFields.length > 0 || this.#isKeyless(record)) return 'redundant'
       return this.#isApplied('delete') ? this.#change(record, 'delete', null, null, false) : 'skipped'
     }
     const op = fieldOf(valueSchema, value, 'op')
@@ -68,10 +107,45 @@ export class ChangeReader {
     }
     const action = actions.get(op!.value)
     if (action === undefined) throw new RecordError('The op field of the change event is not c, r, u, d or t.')
-    if (action === 'create' || action === 'write') return this.#change(record, action, after.schema, after.value, true)
-    if (!this.#isApplied(action)) return 'skipped'
-    if (action === 'delete') return this.#change(record, action, null, null, true)
-    return { action, table: this.#routeOf(record).table, shape: emptyShape, values: [] }
+    if (action === 'truncate') return this.#truncate(record)
+    if (op!.value !== 'c' && op!.value !== 'r' && this.#isKeyless(record)) {
+      const before = fieldOf(valueSchema, value, 'before')
+      if (before === undefined || before.value === null) throw new RecordError(NO_OLD_ROW)
+      const removed = this.#change(record, 'delete', before.schema, before.value, true)
+      return action === 'delete'
+        ? removed
+        : [
+            removed,
+            {
+              ...this.#change(record, action, after.schema, after.value, true),
+              read: removed.read && { ...removed.read, isFirst: false }
+            }
+          ]
+    }
+    if (action !== 'delete') return this.#change(record, action, after.schema, after.value, true)
+    return this.#isApplied(action) ? this.#change(record, action, null, null, true) : 'skipped'
+  }
+
+  #isKeyless({ key }: SinkRecord): boolean {
+    return key === null && this.#settings.onDelete === 'apply'
+  }
+
+  /** A source that marks its reads also sends a truncate for an empty table, so that one is never a bad record. */
+  #truncate(record: SinkRecord): Change | 'skipped' {
+    const { onTruncate, removesRows } = this.#settings
+    const read = readOfHeaders(record.headers)
+    if (!(read === undefined ? this.#isApplied('truncate') : removesRows || onTruncate === 'apply')) return 'skipped'
+    const route = this.#routeOf(record)
+    const feed = feedOf(route, record, read, true)
+    return {
+      action: 'truncate',
+      table: route.table,
+      shape: emptyShape,
+      values: [],
+      feed,
+      read,
+      offset: record.origin.offset
+    }
   }
 
   #isApplied(action: 'delete' | 'truncate'): boolean {
@@ -92,18 +166,24 @@ export class ChangeReader {
     row: Value,
     isEnvelope: boolean
   ): Change {
-    const fields = action === 'delete' ? noFields : row === null ? undefined : this.#rows.of(schema, row)
+    const isKeyless = isEnvelope && this.#isKeyless(record)
+    const fields = action === 'delete' && !isKeyless ? noFields : row === null ? undefined : this.#rows.of(schema, row)
     if (fields === undefined) {
       throw new RecordError("The record's value is not a struct or a JSON object. Check value.converter.")
     }
-    const [keyFields, keyValues] = this.#keyOf(record)
-    const { table, shapes } = this.#routeOf(record)
+    const [keyFields, keyValues] = isKeyless ? [noKey, []] : this.#keyOf(record)
+    const route = this.#routeOf(record)
+    const { table, shapes } = route
+    const { topic, offset } = record.origin
     const byValue = entryOf(shapes[isEnvelope ? 'envelope' : 'flat'], keyFields, () => new WeakMap<Fields, Shape>())
-    const shape = entryOf(byValue, fields, () => shapeOf(this.#settings, record.topic, keyFields, fields, isEnvelope))
+    const shape = entryOf(byValue, fields, () =>
+      shapeOf(this.#settings, record.topic, [keyFields, fields], { topic, isEnvelope, isKeyless })
+    )
     const rowValues = row === null ? [] : valuesOf(row)
     const keyCount = keyValues.length
     const values = shape.positions.map((at) => (at < keyCount ? keyValues[at] : rowValues[at - keyCount]) ?? null)
-    return { action, table, shape, values }
+    const read = readOfHeaders(record.headers)
+    return { action, table, shape, values, feed: feedOf(route, record, read, isEnvelope), read, offset }
   }
 
   #keyOf({ keySchema, key, origin }: SinkRecord): [Fields, readonly Value[]] {
@@ -121,10 +201,15 @@ export class ChangeReader {
 
   #routeOf(record: SinkRecord): Route {
     const source = this.#sourceFields.length === 0 ? undefined : this.#sourceOf(record)
-    const id = source === undefined ? record.topic : JSON.stringify([record.topic, ...source.values()])
+    const { topic, origin } = record
+    const id =
+      source === undefined && topic === origin.topic
+        ? topic
+        : JSON.stringify([topic, origin.topic, ...(source?.values() ?? [])])
     return entryOf(this.#routes, id, () => ({
       table: tableNameOf(this.#settings, record.topic, source),
-      shapes: { envelope: new WeakMap(), flat: new WeakMap() }
+      shapes: { envelope: new WeakMap(), flat: new WeakMap() },
+      feeds: new Map()
     }))
   }
 

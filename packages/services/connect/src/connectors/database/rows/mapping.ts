@@ -21,6 +21,13 @@ export interface MappedRow {
   readonly isPartial: boolean
 }
 
+export interface MappingOptions {
+  /** Columns without a field that every written row sets to NULL. */
+  readonly cleared?: readonly string[]
+  /** Text columns whose values are written as for a column of another type. */
+  readonly encodings?: ReadonlyMap<string, Column>
+}
+
 /** Maps the fields of one shape to the columns of one table. */
 export class Mapping {
   readonly table: Table
@@ -28,6 +35,8 @@ export class Mapping {
   readonly key: readonly number[]
   /** The positions of the shape's fields that have no matching column. */
   readonly missing: readonly number[]
+  /** Equal for mappings that write the same columns. */
+  readonly signature: string
   readonly #shape: Shape
   readonly #targets: readonly number[]
   readonly #encoders: readonly (((value: Value) => string) | undefined)[]
@@ -35,7 +44,7 @@ export class Mapping {
   readonly #isUpsert: boolean
   readonly #empty: Row
 
-  constructor(settings: Settings, table: Table, shape: Shape) {
+  constructor(settings: Settings, table: Table, shape: Shape, { cleared = [], encodings }: MappingOptions = {}) {
     const { columns } = table
     const targets = shape.fields.map(({ name }) => columnIndex(columns, foldName(name, settings)))
     const repeated = targets.findIndex((target, index) => target >= 0 && targets.indexOf(target) < index)
@@ -53,11 +62,19 @@ export class Mapping {
     this.#encoders = shape.fields.map(({ schema }, index) => {
       const column = columns[targets[index]!]
       if (column === undefined || (column.isGenerated && index >= shape.keyCount)) return undefined
-      return encoderOf({ engine: settings.url.engine, schema, column, isEnvelope: shape.isEnvelope })
+      const other = encodings?.get(column.name)
+      const encode = encoderOf({
+        engine: settings.url.engine,
+        schema,
+        column: other ?? column,
+        isEnvelope: shape.isEnvelope
+      })
+      return other?.kind === 'bytes' && !other.isArray ? (value) => `\\x${encode(value)}` : encode
     })
     this.#isPlaceholder = placeholderTest(settings.placeholder)
     this.#isUpsert = settings.insertMode === 'upsert'
-    this.#empty = columns.map(() => undefined)
+    this.#empty = columns.map(({ name }) => (cleared.includes(name) ? null : undefined))
+    this.signature = String(targets)
   }
 
   /** The caller has already checked that any field with no matching column is null. */

@@ -1,3 +1,4 @@
+import { entryOf } from '@gregor/base'
 import type { Settings } from '../config/settings.ts'
 import type { Row, RowSet, Table } from '../database.ts'
 import type { Change } from './changes.ts'
@@ -5,13 +6,26 @@ import type { MappedRow, Mapping } from './mapping.ts'
 
 export type Step =
   | { readonly action: 'truncate'; readonly table: Table }
-  /** A patch is an insert or upsert that leaves out large values. */
-  | { readonly action: 'delete' | 'insert' | 'upsert' | 'update' | 'patch'; readonly set: RowSet }
+  /**
+   * A patch is an insert or upsert that leaves out large values. A refresh is a patch during a read, which brings the
+   * whole row if it is missing. `subtract` deletes one equal row for each row.
+   */
+  | {
+      readonly action: 'delete' | 'insert' | 'upsert' | 'update' | 'patch' | 'refresh' | 'subtract'
+      readonly set: RowSet
+    }
 
 interface Entry {
   readonly exactKey: string
   deleted: Row | undefined
   written: MappedRow | undefined
+  isInRead: boolean
+}
+
+/** For each distinct row of a table without a key, the number of copies that changes add, or remove if negative. */
+interface Balance {
+  readonly signature: string
+  readonly rows: Map<string, { readonly row: Row; copies: number }>
 }
 
 /** Changes to one table in which each key occurs once, so that their order does not matter. */
@@ -30,20 +44,24 @@ export class TableChanges {
   readonly #mode: Settings['insertMode']
   readonly #steps: Step[] = []
   #round: Round | undefined
+  #balance: Balance | undefined
 
   constructor(table: Table, mode: Settings['insertMode']) {
     this.#table = table
     this.#mode = mode
   }
 
+  truncate(): void {
+    this.#endRound()
+    this.#steps.push({ action: 'truncate', table: this.#table })
+  }
+
   add(change: Change, mapping: Mapping): void {
-    if (change.action === 'truncate') {
-      this.#endRound()
-      this.#steps.push({ action: 'truncate', table: this.#table })
-      return
-    }
     const mapped = mapping.map(change)
+    if (change.shape.isKeyless) return this.#count(mapping, mapped.row, change.action === 'delete' ? -1 : 1)
+    if (this.#balance !== undefined) this.#endRound()
     const entry = this.#entryOf(mapping.key, mapped.row)
+    entry.isInRead = change.read !== undefined && !change.read.range
     const { written } = entry
     if (change.action === 'delete') {
       entry.deleted = mapped.row
@@ -61,6 +79,24 @@ export class TableChanges {
     return this.#steps
   }
 
+  #count({ signature }: Mapping, row: Row, copies: number): void {
+    if (this.#balance?.signature !== signature) this.#endRound()
+    this.#balance ??= { signature, rows: new Map() }
+    entryOf(this.#balance.rows, JSON.stringify(row), () => ({ row, copies: 0 })).copies += copies
+  }
+
+  #endBalance(): void {
+    const counted = [...(this.#balance?.rows.values() ?? [])]
+    this.#balance = undefined
+    for (const [action, sign] of [
+      ['subtract', -1],
+      ['insert', 1]
+    ] as const) {
+      const rows = counted.flatMap(({ row, copies }) => Array.from({ length: sign * copies }, () => row))
+      for (const set of rowSets(this.#table, [], rows)) this.#steps.push({ action, set })
+    }
+  }
+
   #entryOf(key: readonly number[], row: Row): Entry {
     if (this.#round !== undefined && this.#round.key !== key && String(this.#round.key) !== String(key))
       this.#endRound()
@@ -70,7 +106,7 @@ export class TableChanges {
     const id = key.length === 0 ? entries.size : this.#looseKey(key, row)
     const entry = entries.get(id)
     if (entry === undefined) {
-      const created = { exactKey, deleted: undefined, written: undefined }
+      const created = { exactKey, deleted: undefined, written: undefined, isInRead: false }
       entries.set(id, created)
       return created
     }
@@ -99,20 +135,22 @@ export class TableChanges {
   }
 
   #endRound(): void {
+    this.#endBalance()
     if (this.#round === undefined) return
     const { key, entries } = this.#round
     this.#round = undefined
-    const [deleted, whole, partial]: [Row[], Row[], Row[]] = [[], [], []]
+    const [deleted, whole, partial, refreshed]: [Row[], Row[], Row[], Row[]] = [[], [], [], []]
     for (const entry of entries.values()) {
       if (entry.deleted !== undefined) deleted.push(entry.deleted)
       if (entry.written === undefined) continue
       const isPatch = entry.written.isPartial && this.#mode !== 'update'
-      ;(isPatch ? partial : whole).push(entry.written.row)
+      ;(!isPatch ? whole : entry.isInRead && this.#mode === 'upsert' ? refreshed : partial).push(entry.written.row)
     }
     for (const [action, rows] of [
       ['delete', deleted],
       [this.#mode, whole],
-      ['patch', partial]
+      ['patch', partial],
+      ['refresh', refreshed]
     ] as const) {
       for (const set of rowSets(this.#table, key, rows)) this.#steps.push({ action, set })
     }

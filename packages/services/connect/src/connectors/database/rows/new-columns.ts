@@ -22,7 +22,7 @@ export interface NewColumn extends RowField {
 export function newColumns(
   settings: Settings,
   table: Table,
-  changes: readonly Change[],
+  changes: readonly Pick<Change, 'shape' | 'values'>[],
   missingOf: (shape: Shape) => readonly number[]
 ): NewColumn[] {
   const { engine } = settings.url

@@ -17,6 +17,14 @@ export interface Shape {
   /** For each field, its index in the concatenation of the record's key values and its row values. */
   readonly positions: readonly number[]
   readonly isEnvelope: boolean
+  /** False for a delete that has only the key's fields. */
+  readonly isRow: boolean
+  /** The topic from which the records were read. */
+  readonly topic: string
+  /** The fields that the field lists leave out. */
+  readonly omitted: readonly string[]
+  /** Set for the change events of a table without a key, whose rows are identified by all their values. */
+  readonly isKeyless: boolean
 }
 
 export const noFields: Fields = []
@@ -54,8 +62,14 @@ function hasNames(object: ReadonlyMap<Value, Value>, fields: Fields): boolean {
 }
 
 /** Selects the key fields and applies the field filters. */
-export function shapeOf(settings: Settings, topic: string, key: Fields, value: Fields, isEnvelope: boolean): Shape {
-  const { keyMode, keyFields, included, excluded } = settings
+export function shapeOf(
+  settings: Settings,
+  topic: string,
+  [key, value]: readonly [Fields, Fields],
+  kind: Pick<Shape, 'topic' | 'isEnvelope' | 'isKeyless'>
+): Shape {
+  const { keyFields, included, excluded } = settings
+  const keyMode = kind.isKeyless ? 'none' : settings.keyMode
   const all = [...key, ...value]
   const candidates = keyMode === 'record_value' ? value : key
   const isNamed = keyFields.length > 0 && keyMode !== 'none'
@@ -71,10 +85,20 @@ export function shapeOf(settings: Settings, topic: string, key: Fields, value: F
     list.includes(name) || list.includes(`${topic}:${name}`)
   // An include-list entry for another topic does not restrict the fields of this topic.
   const isRestricted = included.some((entry) => !entry.includes(':') || entry.startsWith(`${topic}:`))
+  const omitted: string[] = []
   for (const [index, { name }] of value.entries()) {
     const isWanted = (!isRestricted || isIn(included, name)) && !isIn(excluded, name)
-    if (isWanted && !keyNames.includes(name)) positions.push(key.length + index)
+    if (keyNames.includes(name)) continue
+    if (isWanted) positions.push(key.length + index)
+    else omitted.push(name)
   }
   if (positions.length === 0) throw new RecordError('The record has no fields to write.')
-  return { fields: positions.map((position) => all[position]!), keyCount: keyNames.length, positions, isEnvelope }
+  return {
+    fields: positions.map((position) => all[position]!),
+    keyCount: keyNames.length,
+    positions,
+    omitted,
+    isRow: value !== noFields,
+    ...kind
+  }
 }

@@ -11,11 +11,20 @@ function columnsFor(engine: string, field: string): string[] {
     'auto.create': 'true'
   })
   const table = { schema: undefined, table: 'boxes' }
-  const shape = { fields: [{ name: field, schema: null }], keyCount: 0, positions: [0], isEnvelope: false }
+  const shape = {
+    fields: [{ name: field, schema: null }],
+    keyCount: 0,
+    positions: [0],
+    isEnvelope: false,
+    isKeyless: false,
+    isRow: true,
+    topic: 'boxes',
+    omitted: []
+  }
   return newColumns(
     settingsOf(config, 'gregor'),
     { name: table, columns: [], uniqueKeys: [] },
-    [{ action: 'write', table, shape, values: [1] }],
+    [{ shape, values: [1] }],
     () => [0]
   ).map(({ name }) => name)
 }

@@ -1,0 +1,137 @@
+import type { ReadRange } from '../../kit/index.ts'
+import type { Database, TableName } from './database.ts'
+import { digestOf } from './digest.ts'
+import { openOwnTable } from './own-tables.ts'
+
+export const factsTable: TableName = { schema: undefined, table: 'gregor_connect_tables' }
+
+const DEFINITION = `(
+  kind varchar(16) NOT NULL,
+  subject varchar(255) NOT NULL,
+  id varchar(64) NOT NULL,
+  fact text NOT NULL,
+  PRIMARY KEY (subject, kind, id))`
+
+/** Identifies the records of one source table. A part that the records do not reveal is empty. */
+export interface Feed {
+  readonly topic: string
+  /** From the headers of a read. */
+  readonly source: string
+  /** From the `source` field of a change event. */
+  readonly origin: string
+}
+
+/** The subject is the table's full name. All connectors that write to the table share these facts. */
+export type TableFact =
+  | ({ readonly kind: 'writer'; readonly topicId: string } & Feed)
+  /** The first sink has registered. If the table was empty then, `topicId` is the id of that sink's topic. */
+  | { readonly kind: 'began'; readonly topicId: string }
+  /** The table had rows before any sink recorded that it writes to the table. */
+  | { readonly kind: 'earlier' }
+  /** A field has had this type, expressed as the type of the column that the sink would create for it. */
+  | {
+      readonly kind: 'column'
+      readonly topic: string
+      readonly name: string
+      readonly type: string
+      readonly isRequired: boolean
+    }
+  | { readonly kind: 'key'; readonly topic: string; readonly names: readonly string[] }
+  /** The topic's records are skipped. They are written from the topic when the current read has ended. */
+  | { readonly kind: 'deferred'; readonly topic: string }
+  /** The table has no row that this source wrote before this read only. */
+  | ({ readonly kind: 'swept'; readonly topic: string; readonly source: string } & ReadRange)
+
+/** A read whose last record has arrived, and which has not been completely applied yet. */
+export interface EndedRead {
+  readonly kind: 'read'
+  readonly topic: string
+  readonly topicId: string
+  readonly partition: number
+  readonly offset: number
+  readonly source: string
+  readonly range: ReadRange
+}
+
+/** The subject is the connector's name. */
+export type ConnectorFact =
+  | EndedRead
+  /** Keeps a read that cannot be applied in the status while a new task tries again. */
+  | {
+      readonly kind: 'failure'
+      readonly topic: string
+      readonly partition: number
+      readonly source: string
+      readonly reason: string
+    }
+  /** `routing` is a digest of the settings that led from the topic to the table. */
+  | {
+      readonly kind: 'route'
+      readonly topic: string
+      readonly source: string
+      readonly routing: string
+      readonly table: TableName
+    }
+
+export type Fact = TableFact | ConnectorFact
+export type FactOf<Kind extends Fact['kind']> = Extract<Fact, { kind: Kind }>
+
+/** A fact replaces the one with the same id. */
+export function idOf(fact: Fact): string {
+  if (fact.kind === 'read' || fact.kind === 'failure') return digestOf([fact.topic, fact.partition, fact.source])
+  return digestOf(fact.kind === 'swept' ? [fact.topic, fact.source] : fact)
+}
+
+/**
+ * What sinks remember about the tables that they write. It is kept in the target database, so that a restored database
+ * has the facts that match its rows.
+ */
+export class Facts {
+  readonly #database: Database
+
+  constructor(database: Database) {
+    this.#database = database
+  }
+
+  /** Returns undefined if the user lacks a required permission. */
+  static async open(database: Database): Promise<Facts | undefined> {
+    const isUsable = await openOwnTable(database, factsTable, DEFINITION, ['SELECT', 'INSERT', 'UPDATE', 'DELETE'])
+    return isUsable ? new Facts(database) : undefined
+  }
+
+  async about<Kind extends Fact['kind']>(subject: string, kinds: readonly Kind[]): Promise<FactOf<Kind>[]> {
+    const list = kinds.map((kind) => this.#database.literal(kind)).join(', ')
+    const { rows } = await this.#database.query(
+      `SELECT fact FROM ${factsTable.table} WHERE subject = ${this.#database.literal(subject)} AND kind IN (${list}) ORDER BY kind, id`
+    )
+    return rows.map(([text]) => JSON.parse(text!) as FactOf<Kind>)
+  }
+
+  async put(subject: string, facts: readonly Fact[]): Promise<void> {
+    if (facts.length === 0) return
+    const database = this.#database
+    // The order is fixed, so that two tasks cannot deadlock.
+    const sorted = [...new Map(facts.map((fact) => [idOf(fact), fact]))].toSorted(([a], [b]) => (a < b ? -1 : 1))
+    const rows = sorted.map(([id, fact]) =>
+      [fact.kind, subject, id, textOf(fact)].map((cell) => database.literal(cell))
+    )
+    const replaced = database.engine === 'mysql' ? 'VALUES(fact)' : 'excluded.fact'
+    await database.query(
+      `INSERT INTO ${factsTable.table} (kind, subject, id, fact) VALUES ${rows.map((row) => `(${row.join(', ')})`).join(', ')}
+       ${database.onConflict('subject, kind, id')} fact = ${replaced}`
+    )
+  }
+
+  /** Leaves a fact alone if it has been replaced. */
+  async remove(subject: string, facts: readonly Fact[]): Promise<void> {
+    const text = (value: string): string => this.#database.literal(value)
+    for (const fact of facts) {
+      await this.#database.query(
+        `DELETE FROM ${factsTable.table} WHERE subject = ${text(subject)} AND kind = ${text(fact.kind)}
+         AND id = ${text(idOf(fact))} AND fact = ${text(textOf(fact))}`
+      )
+    }
+  }
+}
+
+const textOf = (fact: Fact): string => JSON.stringify(fact)

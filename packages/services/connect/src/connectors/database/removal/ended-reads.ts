@@ -1,0 +1,269 @@
+import { asError } from '@gregor/base'
+import {
+  type AssignedPartition,
+  DataLossError,
+  type KafkaOffset,
+  type ReadRange,
+  type SinkContext
+} from '../../../kit/index.ts'
+import type { Settings } from '../config/settings.ts'
+import { type Database, type TableName, tableText } from '../database.ts'
+import { type EndedRead, type FactOf, Facts, factsTable, idOf } from '../facts.ts'
+import type { StoredOffsets } from '../offsets.ts'
+import { TableMemory } from '../table-memory.ts'
+import type { Turns } from '../turns.ts'
+import { applyRead } from './apply-read.ts'
+import { type Removal, Superseded, TopicCursor } from './read-records.ts'
+
+const CHECK_INTERVAL_MS = 200
+const RETRY_MS = { first: 1000, max: 30_000 }
+const NOTES_SHOWN = 5
+
+interface Entry {
+  readonly read: EndedRead
+  /** The ends of the partitions when the read was first looked at. The whole read is before them. */
+  ends?: readonly number[]
+  dueAtMs: number
+  failures: number
+  /** Why rows remain, and who wrote to the tables then. The read is applied again when the latter changes. */
+  outcome?: { readonly notes: readonly string[]; readonly writers: string }
+}
+
+export interface EndedReadsParts {
+  readonly context: SinkContext
+  readonly settings: Settings
+  readonly turns: Turns
+  /** Both are missing if the user cannot use the sink's own tables. */
+  readonly stores: { readonly facts: Facts; readonly offsets: StoredOffsets } | undefined
+  readonly connect: () => Promise<Database>
+}
+
+/** Applies the reads that end in a task's partitions, in the background, once all partitions have caught up with them. */
+export class EndedReads {
+  readonly #parts: EndedReadsParts
+  readonly #topicIds = new Map<string, string>()
+  readonly #entries = new Map<string, Entry>()
+  readonly #failures = new Map<string, FactOf<'failure'>>()
+  readonly #unrecorded = new Set<string>()
+  #work: Promise<void> | undefined
+  #database: Database | undefined
+  #isClosed = false
+
+  constructor(parts: EndedReadsParts) {
+    this.#parts = parts
+  }
+
+  async assign(partitions: readonly AssignedPartition[]): Promise<void> {
+    const { stores, context } = this.#parts
+    for (const { topic, topicId } of partitions) this.#topicIds.set(topic, topicId)
+    const facts = (await stores?.facts.about(context.name, ['read', 'failure'])) ?? []
+    for (const read of facts.filter((fact) => fact.kind === 'read')) {
+      if (!partitions.some(({ topicId, partition }) => topicId === read.topicId && partition === read.partition))
+        continue
+      this.#entries.set(idOf(read), { read, dueAtMs: 0, failures: 0 })
+      const failure = facts.find((fact) => fact.kind === 'failure' && idOf(fact) === idOf(read))
+      if (failure?.kind === 'failure') this.#showFailure(failure)
+    }
+  }
+
+  async add({ topic, partition, offset }: KafkaOffset, source: string, range: ReadRange): Promise<void> {
+    const { stores, context, settings } = this.#parts
+    if (stores === undefined) {
+      const isTruncated = settings.onTruncate === 'apply' && String(range.starts) === String(offset)
+      if (!isTruncated && range.starts.some((start) => start > 0)) this.#unrecorded.add(topic)
+      return this.#report()
+    }
+    const read = { kind: 'read', topic, topicId: this.#topicIds.get(topic)!, partition, offset, source, range } as const
+    await stores.facts.put(context.name, [read])
+    this.#entries.set(idOf(read), { read, dueAtMs: 0, failures: 0 })
+  }
+
+  /** Starts the work that is due. Call this between batches. */
+  async check(): Promise<void> {
+    const { stores, context } = this.#parts
+    if (stores === undefined || this.#work !== undefined || this.#entries.size === 0) return
+    const nowMs = context.clock.monotonicMs()
+    const due = [...this.#entries.values()].filter(({ dueAtMs }) => dueAtMs <= nowMs)
+    const ready: Entry[] = []
+    for (const entry of due) {
+      entry.dueAtMs = nowMs + CHECK_INTERVAL_MS
+      entry.ends ??= (await context.history.bounds(entry.read.topic)).ends
+      const positions = await stores.offsets.positionsOf(entry.read)
+      if (entry.ends.every((end, partition) => end <= (positions[partition] ?? 0))) ready.push(entry)
+    }
+    if (ready.length > 0) this.#work = this.#applyAll(ready).finally(() => (this.#work = undefined))
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true
+    await this.#disconnect()
+  }
+
+  async #applyAll(entries: readonly Entry[]): Promise<void> {
+    const { context } = this.#parts
+    for (const entry of entries) {
+      const names: string[] = []
+      try {
+        await this.#apply(entry, names)
+        entry.failures = 0
+        entry.dueAtMs = context.clock.monotonicMs() + RETRY_MS.max / 3
+        await this.#clearFailure(entry.read)
+      } catch (error) {
+        // This also ends the transaction.
+        await this.#disconnect()
+        if (this.#isClosed || context.stopping.aborted) return
+        entry.dueAtMs = context.clock.monotonicMs() + Math.min(RETRY_MS.first * 2 ** entry.failures, RETRY_MS.max)
+        // A single failure may be a lock or a lost connection.
+        if (entry.failures++ > 0)
+          await this.#keepFailure(entry.read, reasonOf(names.at(-1) ?? `the table of ${entry.read.topic}`, error))
+      }
+      this.#report()
+    }
+    await this.#disconnect()
+  }
+
+  #showFailure(failure: FactOf<'failure'>): void {
+    this.#failures.set(idOf(failure), failure)
+    this.#parts.context.reportTable(labelOf(failure), { state: 'stopped', reason: failure.reason })
+  }
+
+  async #keepFailure({ topic, partition, source }: EndedRead, reason: string): Promise<void> {
+    const failure = { kind: 'failure', topic, partition, source, reason } as const
+    if (this.#failures.get(idOf(failure))?.reason === reason) return
+    // The database may be the reason.
+    await this.#connect()
+      .then((database) => new Facts(database).put(this.#parts.context.name, [failure]))
+      .catch(() => {})
+    this.#showFailure(failure)
+  }
+
+  async #clearFailure(read: EndedRead): Promise<void> {
+    const failure = this.#failures.get(idOf(read))
+    if (failure === undefined) return
+    await new Facts(await this.#connect()).remove(this.#parts.context.name, [failure])
+    this.#failures.delete(idOf(read))
+    this.#parts.context.reportTable(labelOf(read), null)
+  }
+
+  async #connect(): Promise<Database> {
+    this.#database ??= await this.#parts.connect()
+    if (this.#isClosed) throw new Error('The task has stopped.')
+    return this.#database
+  }
+
+  /** Adds each table to `names` before it works on it. */
+  async #apply(entry: Entry, names: string[]): Promise<void> {
+    const { context, settings, turns, stores } = this.#parts
+    const { read } = entry
+    const database = await this.#connect()
+    const facts = new Facts(database)
+    const isPending = (await facts.about(context.name, ['read'])).some(
+      (other) => JSON.stringify(other) === JSON.stringify(read)
+    )
+    if (!isPending) return this.#drop(entry)
+    const offsets = stores!.offsets.on(database)
+    const shared = {
+      database,
+      settings,
+      read,
+      turns,
+      history: context.history,
+      positions: () => offsets.positionsOf(read),
+      fence: () => offsets.fence(read)
+    }
+    const routed = await this.#tablesOf(read, facts)
+    const removals: Removal[] = []
+    for (const name of routed) {
+      const table = await database.describe(name)
+      if (table !== undefined)
+        removals.push({ ...shared, table, memory: await TableMemory.load(database, facts, name) })
+    }
+    const writers = JSON.stringify(removals.map(({ memory }) => memory.foreignRows(read, database)))
+    if (entry.outcome?.writers === writers) return
+    const notes: string[] = []
+    if (routed.length === 0 && read.range.starts.some((start) => start > 0))
+      notes.push(
+        noteOf(`the table of ${read.topic}`, 'no record of its last snapshot or truncate passed the transforms.')
+      )
+    for (const removal of removals) {
+      const name = tableText(removal.table.name)
+      names.push(name)
+      // A transform may route by time, and then the tables of earlier times have nothing to do with this read.
+      const isUntouched = routed.length > 1 && !(await isInRead(removal))
+      const reason = isUntouched
+        ? `${read.topic} fills several tables, and its last snapshot has no row for this one.`
+        : await applyUnlessSuperseded(removal)
+      if (reason !== undefined) notes.push(noteOf(name, reason))
+    }
+    await this.#forgetEarlier(read, facts)
+    if (notes.length > 0) return void (entry.outcome = { notes, writers })
+    await facts.remove(context.name, [read])
+    this.#drop(entry)
+  }
+
+  #drop(entry: Entry): void {
+    if (this.#entries.get(idOf(entry.read)) === entry) this.#entries.delete(idOf(entry.read))
+  }
+
+  /** Earlier reads that ended in other partitions no longer matter. They may belong to other tasks. */
+  async #forgetEarlier(read: EndedRead, facts: Facts): Promise<void> {
+    const { name } = this.#parts.context
+    const isEarlier = (other: EndedRead): boolean =>
+      other.topic === read.topic &&
+      other.source === read.source &&
+      (other.topicId !== read.topicId || other.offset < (read.range.starts[other.partition] ?? 0))
+    await facts.remove(name, (await facts.about(name, ['read'])).filter(isEarlier))
+  }
+
+  async #tablesOf({ topic, source }: EndedRead, facts: Facts): Promise<TableName[]> {
+    const { context, settings } = this.#parts
+    const routes = (await facts.about(context.name, ['route'])).filter(
+      (one) => one.topic === topic && one.routing === settings.routing
+    )
+    const own = routes.filter((one) => one.source === source)
+    // A transform may drop a truncate, which is the only record of its read.
+    return (own.length > 0 ? own : routes.every((one) => one.source === '') ? routes : []).map(({ table }) => table)
+  }
+
+  #report(): void {
+    const unrecorded = Array.from(this.#unrecorded, (topic) =>
+      noteOf(`the table of ${topic}`, `the user cannot create or use gregor_connect_offsets and ${factsTable.table}.`)
+    )
+    const notes = [
+      ...new Set([...this.#entries.values()].flatMap(({ outcome }) => outcome?.notes ?? [])),
+      ...unrecorded
+    ]
+    const more = notes.length > NOTES_SHOWN ? [`${notes.length - NOTES_SHOWN} more tables are affected.`] : []
+    this.#parts.context.report({ staleRows: [...notes.slice(0, NOTES_SHOWN), ...more].join(' ') || null })
+  }
+
+  async #disconnect(): Promise<void> {
+    const database = this.#database
+    this.#database = undefined
+    await database?.close()
+  }
+}
+
+/** The runtime reports the topic itself, whose records are still written. */
+const labelOf = ({ source }: Pick<EndedRead, 'source'>): string => `${source} (removal of rows)`
+
+const noteOf = (table: string, reason: string): string =>
+  `Rows that the source does not have may remain in ${table}: ${reason}`
+
+function reasonOf(table: string, error: unknown): string {
+  const advice = error instanceof DataLossError ? ' Read the table again with `gregor connectors snapshot`.' : ''
+  return `The source's last snapshot or truncate cannot be applied to ${table}: ${asError(error).message}${advice}`
+}
+
+const applyUnlessSuperseded = (removal: Removal): Promise<string | undefined> =>
+  applyRead(removal).catch(async (error: unknown) => {
+    if (!(error instanceof Superseded)) throw error
+    await removal.database.query('ROLLBACK')
+    return undefined
+  })
+
+async function isInRead(removal: Removal): Promise<boolean> {
+  for await (const changes of new TopicCursor(removal).until(await removal.positions()))
+    if (changes.some(({ read }) => read?.source === removal.read.source)) return true
+  return false
+}
