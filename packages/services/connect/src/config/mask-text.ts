@@ -80,7 +80,8 @@ function encodingsOf(bytes: Buffer): string[] {
       .toString('base64')
       .slice(Math.ceil((4 * shift) / 3), Math.floor((4 * (shift + bytes.length)) / 3))
   )
-  const base64 = [bytes.toString('base64').replace(/=+$/, ''), ...inner]
+  const whole = bytes.toString('base64')
+  const base64 = [whole, whole.replace(/=+$/, ''), ...inner]
   const forUrls = base64.map((form) => form.replaceAll('+', '-').replaceAll('/', '_'))
   return [hex, hex.toUpperCase(), ...base64, ...forUrls].filter((form) => form.length >= DISTINCT_CHARACTERS)
 }

@@ -57,13 +57,13 @@ export function ConfigForm({ act, onSave, onCancel, ...props }: ConfigFormProps)
 
 function Verdict({ validation }: { readonly validation: Validation }) {
   const { errors, warnings } = problemsIn(validation)
-  const [lines, noun, tone] =
-    errors.length > 0 ? ([errors, 'error', 'bad'] as const) : ([warnings, 'warning', 'warn'] as const)
-  if (lines.length === 0) return <Message tone="ok" value="The config is valid." />
-  return <Message tone={tone} value={[`The config has ${plural(lines.length, noun)}.`, ...lines].join('\n')} />
+  const isBad = errors.length > 0
+  const lines = isBad ? errors : warnings
+  const title = `The config ${lines[0] ? `has ${plural(lines.length, isBad ? 'error' : 'warning')}` : 'is valid'}.`
+  return <Message tone={isBad ? 'bad' : lines[0] ? 'warn' : 'ok'} value={[title, ...lines].join('\n')} />
 }
 
-const isRequired = ({ definition }: Entry): boolean => definition?.required === true
+const rankOf = ({ definition }: Entry): number => (definition?.required ? 0 : 1)
 
 interface FieldsProps {
   readonly draft: Draft
@@ -78,14 +78,15 @@ function Fields({ draft, validation, initial }: FieldsProps) {
     added.value.includes(key) || key === 'connector.class' || (key === 'name' && key in initial)
   const entriesIn = (group: string | undefined): Entry[] =>
     validation.configs.filter(({ definition, value }) => definition?.group === group && !isElsewhere(value.name))
+  const unknown = entriesIn(undefined).map(({ value }) => value.name)
   // The field order and the expanded groups are chosen only once, so that no field moves while the user types in it.
   const [start] = useState(() => ({
     first: validation.configs.flatMap(({ definition }) => (definition?.required ? definition.group : [])),
     open: validation.groups.filter((group) => entriesIn(group).some(({ value }) => value.name in initial)),
-    others: entriesIn(undefined).map(({ value }) => value.name)
+    others: unknown
   }))
   const groups = [...new Set([...start.first, ...validation.groups])].filter((group) => entriesIn(group).length > 0)
-  const others = [...new Set([...start.others, ...entriesIn(undefined).map(({ value }) => value.name), ...added.value])]
+  const others = [...new Set([...start.others, ...unknown, ...added.value])]
   const field = (key: string) => (
     <KeyField
       key={key}
@@ -117,7 +118,7 @@ function Fields({ draft, validation, initial }: FieldsProps) {
           <div class="key-fields">
             {entriesIn(group)
               .filter(({ value }) => !start.others.includes(value.name))
-              .toSorted((a, b) => Number(isRequired(b)) - Number(isRequired(a)))
+              .toSorted((a, b) => rankOf(a) - rankOf(b))
               .map(({ value }) => field(value.name))}
           </div>
         </details>

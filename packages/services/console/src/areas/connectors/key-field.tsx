@@ -13,8 +13,8 @@ interface KeyFieldProps {
   readonly onChange: (value: string) => void
 }
 
-export function KeyField({ name, entry, warning, onChange, ...field }: KeyFieldProps) {
-  const { type, required = false, documentation, default_value: preset } = entry?.definition ?? {}
+export function KeyField({ name, entry, warning, ...field }: KeyFieldProps) {
+  const { type, required, documentation, default_value: preset } = entry?.definition ?? {}
   const label = required ? `${name} (required)` : name
   const hint = warning ? <Status tone="warn">{warning}</Status> : documentation && <Sentence value={documentation} />
   const choices = type === 'BOOLEAN' ? ['true', 'false'] : (entry?.value.recommended_values ?? [])
@@ -22,7 +22,7 @@ export function KeyField({ name, entry, warning, onChange, ...field }: KeyFieldP
     // A stored value may be spelled differently from the choices, or be an alias.
     const values = [...new Set([...choices, field.value])].filter((choice) => choice !== '')
     const options = [['', preset ? `Default: ${preset}` : 'Not set'] as const, ...values]
-    return <Select {...field} label={label} hint={hint} options={options} onChange={onChange} />
+    return <Select {...field} label={label} hint={hint} options={options} />
   }
   // A single-line input would remove the line breaks of a pasted key or certificate.
   const hasLines =
@@ -31,7 +31,7 @@ export function KeyField({ name, entry, warning, onChange, ...field }: KeyFieldP
   // The mask stands for the whole secret, so any edit replaces it. Its dots cannot be confused with typed asterisks.
   const masked = field.value === SECRET_MASK && {
     value: '••••••••',
-    onChange: (typed: string) => onChange(typed.replaceAll('•', ''))
+    onChange: (typed: string) => field.onChange(typed.replaceAll('•', ''))
   }
   return (
     <TextField
@@ -42,7 +42,6 @@ export function KeyField({ name, entry, warning, onChange, ...field }: KeyFieldP
       placeholder={preset ?? ''}
       secret={type === 'PASSWORD' && !isReference}
       autocomplete={type === 'PASSWORD' ? 'new-password' : 'off'}
-      onChange={onChange}
       {...masked}
     />
   )
