@@ -47,6 +47,12 @@ test('continues at the saved position, and reads a line that is longer than a ch
   expect(await follow('long.txt', `é\n${long}\n`, { position: 3 }).next()).toEqual([[long], 600_004])
 })
 
+test("accepts the count of characters that Kafka's connector stores, but no other position inside a line", async () => {
+  const content = 'é😀\nnext\n'
+  expect(await follow('moved.txt', content, { position: 4 }).next()).toEqual([['next'], 12])
+  await expect(follow('replaced.txt', content, { position: 8 }).next()).rejects.toThrow('in the middle of a line')
+})
+
 test('starts at the beginning if the stored offset has no position', async () => {
   writeFileSync(join(root, 'unplaced.txt'), 'a\n')
   const source = fileStreamSource.read(contextFor('unplaced.txt'), [

@@ -30,7 +30,9 @@ function savedPosition(filename: string, offsets: readonly SourceOffset[]): numb
 
 async function* read(context: TaskContext, offsets: readonly SourceOffset[]): AsyncGenerator<SourceBatch> {
   const filename = context.config.string('file')
-  let position = savedPosition(filename, offsets)
+  const saved = savedPosition(filename, offsets)
+  let position = saved
+  let isChecked = saved === 0
   let overlap: Buffer = Buffer.alloc(0)
   let length = CHUNK_BYTES
   while (!context.stopping.aborted) {
@@ -40,6 +42,11 @@ async function* read(context: TaskContext, offsets: readonly SourceOffset[]): As
       throw new DataLossError(
         `${filename} was truncated or replaced after ${position} bytes had been read. Lines that the old file had after that position were not read. To read the new file from its start, stop the connector and reset its offsets.`
       )
+    if (chunk !== undefined && !isChecked) {
+      position = await lineStartAt(context, saved)
+      isChecked = true
+      continue
+    }
     context.report({ waitingFor: chunk ? null : filename, unreadBytes: chunk ? chunk.size - position : null })
     const lines = chunk ? completeLines(chunk.bytes, overlap.length) : []
     const end = lines.at(-1)?.end
@@ -55,6 +62,25 @@ async function* read(context: TaskContext, offsets: readonly SourceOffset[]): As
         `The line at byte ${position} of ${filename} is longer than 16 MiB. To skip it, stop the connector and alter its offsets.`
       )
   }
+}
+
+/** Returns the byte at which reading resumes. Kafka's connector stores a number of characters, not of bytes. */
+async function lineStartAt(context: TaskContext, position: number): Promise<number> {
+  const followsBreak = async (at: number) =>
+    /^[\r\n]$/.test((await readChunk(context, at - 1, 1))?.bytes.toString() ?? '')
+  if (await followsBreak(position)) return position
+  let [byte, characters] = [0, 0]
+  while (characters < position) {
+    const bytes = (await readChunk(context, byte, Math.min(CHUNK_BYTES, position - characters)))?.bytes
+    if (bytes === undefined || bytes.length === 0) break
+    // In UTF-8, the first byte of a character shows whether Java counts it once or twice.
+    for (const it of bytes) characters += it >= 0xf0 ? 2 : Number(it < 0x80 || it >= 0xc0)
+    byte += bytes.length
+  }
+  if (characters === position && (await followsBreak(byte))) return byte
+  throw new DataLossError(
+    `The stored position ${position} is in the middle of a line of ${context.config.string('file')}, so the file was probably replaced. Stop the connector, and reset its offsets or set them to the start of a line.`
+  )
 }
 
 async function readChunk(context: TaskContext, start: number, length: number) {

@@ -55,8 +55,12 @@ function text(bytes: Uint8Array): string {
  * Impala and Spark store timestamps as a Julian day and the nanoseconds of that day. The result is in microseconds, so
  * that any year can be represented.
  */
-const int96Micros = (value: bigint): bigint =>
-  (((value >> 64n) - JULIAN_DAY_OF_EPOCH) * NANOS_PER_DAY) / 1000n + BigInt.asUintN(64, value) / 1000n
+function int96Micros(value: bigint): bigint {
+  const nanos = BigInt.asUintN(64, value)
+  if (nanos % 1000n !== 0n)
+    throw new UnreadableFile('an INT96 timestamp has nanoseconds, which would be lost; write the column as TIMESTAMP')
+  return (((value >> 64n) - JULIAN_DAY_OF_EPOCH) * NANOS_PER_DAY + nanos) / 1000n
+}
 
 /** hyparquet's own conversions are not used, because they round decimals and drop microseconds. */
 export function leafTypeOf({
