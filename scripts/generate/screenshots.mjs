@@ -10,6 +10,7 @@ import kafkajs from 'kafkajs'
 import { layOutCluster, startLocalCluster } from '../../packages/apps/server/dist/index.js'
 import { freePortRange } from '../bench/ports.mjs'
 import { launchChromium } from '../tools/chromium.mjs'
+import { saveScreenshot } from './save-screenshot.mjs'
 
 const seconds = Number(process.argv[2] ?? 4) * 60
 const images = fileURLToPath(new URL('../../docs/images', import.meta.url))
@@ -76,7 +77,7 @@ async function photograph() {
   const browser = await launchChromium()
   try {
     const page = await browser.newPage({ viewport: { width: 1280, height: 660 } })
-    const save = (name) => page.screenshot({ path: join(images, `console-${name}.png`), caret: 'initial' })
+    const save = (name) => saveScreenshot(page, join(images, `console-${name}.png`))
     await page.goto(url)
     await page.getByText(/^Group refunds is .* behind/).waitFor()
     await save('overview')

@@ -8,6 +8,7 @@ import kafkajs from 'kafkajs'
 import { layOutCluster, startLocalCluster } from '../../packages/apps/server/dist/index.js'
 import { freePortRange } from '../bench/ports.mjs'
 import { launchChromium } from '../tools/chromium.mjs'
+import { saveScreenshot } from './save-screenshot.mjs'
 
 const docs = fileURLToPath(new URL('../../docs', import.meta.url))
 const [, query] = /```sql\n(.*?)\n```/s.exec(await readFile(join(docs, 'start/sql-tutorial.md'), 'utf8'))
@@ -46,7 +47,7 @@ async function photograph() {
     await page.getByRole('button', { name: 'Run' }).click()
     await page.getByRole('img', { name: /^Line chart/ }).waitFor()
     await page.mouse.move(0, 0)
-    await page.screenshot({ path: join(docs, 'images/console-sql.png'), caret: 'initial' })
+    await saveScreenshot(page, join(docs, 'images/console-sql.png'))
   } finally {
     await browser.close()
   }

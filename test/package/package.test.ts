@@ -123,7 +123,7 @@ describe('the tarball', () => {
     /^(?:docs|examples|proto|deploy\/(?:grafana|prometheus))\/|^[A-Z]+\.md$|(?:README\.md|docker-compose\.yml|iceberg\.xml)$/
 
   test('is small and contains only the necessary files', () => {
-    // The manual accounts for 0.8 MB, and the connectors and their libraries for 0.7 MB.
+    // The manual accounts for 0.6 MB, and the connectors and their libraries for 0.7 MB.
     expect(gregor.size).toBeLessThan(4.5 * megabyte)
     const program = gregor.files.filter(({ path }) => !manual.test(path))
     expect(program.reduce((sum, { size }) => sum + size, 0)).toBeLessThan(12 * megabyte)
