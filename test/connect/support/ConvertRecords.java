@@ -9,9 +9,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.connect.connector.ConnectRecord;
 import org.apache.kafka.connect.data.SchemaAndValue;
 import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.sink.SinkRecord;
+import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.storage.Converter;
 import org.apache.kafka.connect.storage.SimpleHeaderConverter;
 import org.apache.kafka.connect.transforms.Transformation;
@@ -38,23 +40,26 @@ public class ConvertRecords {
     output.flush();
   }
 
-  @SuppressWarnings("unchecked")
+  @SuppressWarnings({"unchecked", "rawtypes"})
   private static JsonNode convert(JsonNode test) throws Exception {
     String topic = test.get("topic").asText();
     Converter reader = converter(test.get("reader"));
     SchemaAndValue key = reader.toConnectData(topic, bytes(test.get("key")));
     SchemaAndValue value = reader.toConnectData(topic, bytes(test.get("value")));
-    SinkRecord record = new SinkRecord(
-        topic, 3, key.schema(), key.value(), value.schema(), value.value(), 42, 1700000000000L, TimestampType.CREATE_TIME);
+    // The outbox router clears the partition, which a sink's record must have.
+    ConnectRecord<?> record = test.at("/transform/type").asText().endsWith("EventRouter")
+        ? new SourceRecord(null, null, topic, key.schema(), key.value(), value.schema(), value.value())
+        : new SinkRecord(
+            topic, 3, key.schema(), key.value(), value.schema(), value.value(), 42, 1700000000000L, TimestampType.CREATE_TIME);
     record.headers().addString("trace", "1");
     boolean isSelected = true;
     if (test.has("predicate")) {
-      Predicate<SinkRecord> predicate = (Predicate<SinkRecord>) create(test.get("predicate"));
+      Predicate predicate = (Predicate) create(test.get("predicate"));
       predicate.configure(settings(test.get("predicate")));
       isSelected = predicate.test(record) != test.get("transform").path("negate").asBoolean();
     }
     if (test.has("transform") && isSelected) {
-      Transformation<SinkRecord> transform = (Transformation<SinkRecord>) create(test.get("transform"));
+      Transformation transform = (Transformation) create(test.get("transform"));
       transform.configure(settings(test.get("transform")));
       record = transform.apply(record);
     }

@@ -79,13 +79,31 @@ function fieldTransform(): Given {
 
 const isMask = (transform: Given): boolean => transform['type']!.includes('Mask')
 
+// Kafka leaves a field that exists only below the top level as it is. Gregor masks it, or rejects the record.
+const hiddenNames = (transform: Given): string[] =>
+  (isMask(transform) ? transform['fields'] : transform['exclude'])?.split(',') ?? []
+
+const namesNestedField = (transform: Given, schema: StructSchema): boolean =>
+  hiddenNames(transform).some(
+    (name) =>
+      !schema.fields.some((field) => field.name === name) &&
+      /"(?:map|struct)"/.test(
+        JSON.stringify(schema.fields, (_, value: unknown) => (typeof value === 'bigint' ? 0 : value))
+      )
+  )
+
+const namesNestedMember = (transform: Given, json: unknown): boolean =>
+  hiddenNames(transform).some(
+    (name) => !Object.hasOwn(Object(json), name) && JSON.stringify(json).includes(`"${name}":`)
+  )
+
 function structCase(): Case {
   const schema = { ...data.struct(), optional: flag() === 'true' }
   const transform = fieldTransform()
   const [key, value] = [envelope(schema), data.pick([envelope(schema), envelope(schema), null])]
   // Kafka cannot mask a tombstone, and it replaces a masked decimal with a zero that has the wrong scale.
   const differs = isMask(transform) && [key, value].some((text) => text === null || /Decimal|"payload":null/.test(text))
-  return differs ? structCase() : { ...base, key, value, transform }
+  return differs || namesNestedField(transform, schema) ? structCase() : { ...base, key, value, transform }
 }
 
 function schemalessCase(): Case {
@@ -94,6 +112,7 @@ function schemalessCase(): Case {
     data.pick([`{"a":${member()},"b":${member()}}`, `{"c":${member()},"a.b":0,"b":${member()}}`, member()])
   const [key, value, transform] = [json(), json(), fieldTransform()]
   if (isMask(transform) && [key, value].includes('null')) return schemalessCase()
+  if ([key, value].some((text) => namesNestedMember(transform, JSON.parse(text)))) return schemalessCase()
   return { ...base, key, value, reader: plain, writer: plain, transform }
 }
 
@@ -183,6 +202,58 @@ function changeCase(): Case {
   }
 }
 
+const payloads = [
+  '{"id": 1, "big": 9007199254740993, "price": 1.5, "ok": true, "note": null, "tags": [], "to": {"city": "Oslo"}}',
+  '{"lines": [{"n": 1, "gift": null}, {"n": 2, "gift": null}], "grid": [[1], []], "words": ["a", null]}',
+  'not JSON',
+  ' ',
+  null
+]
+
+function outboxCase(): Case {
+  const [text, int] = [
+    { type: 'string', optional: true },
+    { type: 'int32', optional: true }
+  ] as const
+  const columns = { id: text, aggregatetype: text, aggregateid: text, type: text, payload: text, n: int }
+  const row = struct('shop.outbox.Value', true, columns)
+  const source = struct('Source', false, { connector: text })
+  const time = { type: 'int64', optional: true } as const
+  const schema = struct('shop.outbox.Envelope', false, { before: row, after: row, source, op: text, ts_ms: time })
+  const state = ['e1', data.pick(['order', 'Customer']), data.pick(['7', null]), 'Created', data.pick(payloads), 2]
+  const op = data.pick(['c', 'c', 'c', 'r', 'u', 'd'])
+  const some = (given: Given): Given => data.pick([{}, given])
+  return {
+    ...base,
+    value:
+      data.pick([0, 1, 2, 3, 4, 5]) === 0
+        ? null
+        : envelope(schema, [null, op === 'd' ? null : state, ['postgresql'], op, 9]),
+    transform: {
+      type: 'io.debezium.transforms.outbox.EventRouter',
+      'table.expand.json.payload': flag(),
+      'table.json.payload.null.behavior': data.pick(['ignore', 'optional_bytes']),
+      'table.json.payload.empty.array.behavior': data.pick(['ignore', 'optional_string']),
+      'route.tombstone.on.empty.payload': flag(),
+      'table.field.additional.missing': data.pick(['error', 'ignore']),
+      ...some({ 'table.op.invalid.behavior': 'fatal' }),
+      ...some({
+        'table.field.event.key': 'n',
+        'table.field.event.id': 'type',
+        'table.field.event.schema.version': 'n'
+      }),
+      ...some({ 'route.topic.regex': '(o.*)', 'route.topic.replacement': '$1.events' }),
+      ...some({
+        'table.fields.additional.placement': data.pick([
+          'type:header:kind,n:header',
+          'type:envelope:kind,n:envelope',
+          'no:header'
+        ])
+      })
+    }
+  }
+}
+
 export const cases = {
   'the JSON converter': times(400, jsonCase),
   'the string converter': times(100, stringCase),
@@ -190,5 +261,6 @@ export const cases = {
   'the field transforms, without schemas': times(300, schemalessCase),
   RegexRouter: routes,
   'Filter and the predicates': times(40, filterCase),
-  ExtractNewRecordState: times(300, changeCase)
+  ExtractNewRecordState: times(300, changeCase),
+  'the outbox router': times(200, outboxCase)
 }

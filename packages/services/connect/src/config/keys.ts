@@ -32,6 +32,7 @@ export function keysOf(plugin: Plugin, given: ReadonlyMap<string, string>): Conf
   const all = [
     ...before,
     ...plugin.keys,
+    ...(plugin.keysIn?.(given) ?? []),
     ...converterKeys(plugin, given),
     ...transformKeys(given),
     ...after,

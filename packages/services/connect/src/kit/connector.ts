@@ -10,6 +10,8 @@ interface PluginBase {
   readonly doc: string
   /** If a key has the same name as a common key, such as `value.converter`, it overrides the common key. */
   readonly keys: readonly ConfigKey[]
+  /** Returns the keys of a config whose names contain parameters, such as `column.mask.with.8.chars`. */
+  readonly keysIn?: (given: ReadonlyMap<string, string>) => readonly ConfigKey[]
   /** Keys that are not implemented but do not affect the data. They cause a warning. Other unknown keys are rejected. */
   readonly tuningKeys?: readonly (string | RegExp)[]
   /**

@@ -15,6 +15,8 @@ export const columnOf = (name: string): string => name.replace(ROW_PREFIX, '')
 
 const isRow = (name: Value): boolean => name === 'before' || name === 'after'
 
+const nullsOf = (schema: Schema): Value => (schema.type === 'struct' ? schema.fields.map(() => null) : null)
+
 /** Returns a function that applies `change` to the old and the new row of a change event. */
 export function onRows(change: (row: TypedValue) => TypedValue): (event: TypedValue) => TypedValue {
   const changed = (schema: Schema | null, value: Value): Value => value && change({ schema, value }).value
@@ -22,7 +24,9 @@ export function onRows(change: (row: TypedValue) => TypedValue): (event: TypedVa
     ...envelope,
     fields: envelope.fields.map(({ name, schema }) => ({
       name,
-      schema: isRow(name) ? { ...change({ schema, value: [] }).schema!, optional: schema.optional } : schema
+      schema: isRow(name)
+        ? { ...change({ schema, value: nullsOf(schema) }).schema!, optional: schema.optional }
+        : schema
     }))
   }))
   return ({ schema, value }) => {

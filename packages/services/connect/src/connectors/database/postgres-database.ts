@@ -57,7 +57,8 @@ const COLUMNS = `WITH RECURSIVE c AS (
     WHERE attrelid = to_regclass($1) AND attnum > 0 AND NOT attisdropped
     UNION ALL
     SELECT attnum, attname, attgenerated, typbasetype, typtypmod FROM c JOIN pg_type t ON t.oid = type AND typtype = 'd')
-  SELECT attname, format_type(type, -1), format_type(type, typmod), attgenerated
+  SELECT attname, format_type(type, -1),
+    regexp_replace(format_type(type, typmod), '^money', format('money(19,%s)', scale(0::money::numeric))), attgenerated
   FROM c JOIN pg_type t ON t.oid = type AND typtype <> 'd' ORDER BY attnum`
 
 const UNIQUE_KEYS = `SELECT (SELECT json_agg(attname) FROM pg_attribute
@@ -272,7 +273,13 @@ const isBytes = ({ kind, isArray }: Column): boolean => kind === 'bytes' && !isA
 const othersOf = ({ columns, key }: RowSet): number[] => columns.filter((column) => !key.includes(column))
 
 function valueOf({ columns }: Table, index: number): string {
-  return isBytes(columns[index]!) ? `decode(v.c${index}, 'hex')` : `v.c${index}::${columns[index]!.type}`
+  const column = columns[index]!
+  if (isBytes(column)) return `decode(v.c${index}, 'hex')`
+  // In many locales, `money` reads a decimal point as a separator of thousands.
+  if (column.type === 'money') return `v.c${index}::numeric::money`
+  if (column.type !== 'money[]') return `v.c${index}::${column.type}`
+  // An array with bounds or several dimensions is the source's own text, with its currency symbols.
+  return `CASE WHEN v.c${index} ~ '^[-0-9.,"{}NUL]*$' THEN v.c${index}::numeric[]::money[] ELSE v.c${index}::money[] END`
 }
 
 function sourceOf({ columns, rows }: RowSet): string {

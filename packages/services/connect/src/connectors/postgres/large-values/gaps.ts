@@ -17,6 +17,8 @@ export interface Gap {
 export interface CompletedChange extends RowChange {
   /** Headers for the record that has the new row. */
   readonly headers?: readonly Header[]
+  /** Set to the reason if values are missing that no later change will bring, so that the table must be read again. */
+  readonly readReason?: string
 }
 
 export const identityOf = ({ columns }: Relation, row: Tuple): Tuple =>

@@ -2,6 +2,7 @@ import type { Header, TaskContext } from '../../../kit/index.ts'
 import { NEWER_HEADER, UNAVAILABLE_HEADER } from '../../../values/large-value-headers.ts'
 import type { Database } from '../catalog.ts'
 import type { Message, Relation, RowChange } from '../pgoutput.ts'
+import type { SettledConnection } from '../session-settings.ts'
 import { filterOf, fullName, hasDebeziumSchemas, tableFilterOf } from '../settings.ts'
 import { type CompletedChange, type Gap, identityOf, replacementsIn, rowAfter } from './gaps.ts'
 import { LookAhead, type Messages } from './look-ahead.ts'
@@ -12,11 +13,7 @@ const BATCH_CHARACTERS = 1 << 20
 /** The OIDs of `smallint[]`, `real[]`, `double precision[]` and `numeric`, for which Debezium has no placeholder. */
 const typesWithoutPlaceholder = new Set([1005, 1021, 1022, 1700])
 
-export interface LargeValuePorts {
-  readonly open: () => Promise<Database>
-  /** Called for a table whose records lack values that no later record will bring. */
-  readonly readAgain: (oid: number, reason: string) => void
-}
+type Open = () => Promise<Database & Pick<SettledConnection, 'set'>>
 
 /**
  * Completes updates with the large values that PostgreSQL leaves out because they did not change. It reads them from
@@ -25,7 +22,7 @@ export interface LargeValuePorts {
  */
 export class LargeValues implements Messages {
   readonly #context: TaskContext
-  readonly #ports: LargeValuePorts
+  readonly #open: Open
   readonly #stream: LookAhead
   readonly #relations = new Map<number, Relation>()
   readonly #isWanted: (change: RowChange, relation: Relation, column: number) => boolean
@@ -34,10 +31,10 @@ export class LargeValues implements Messages {
   /** Adapts to the size of the values, which is not known in advance. */
   #gapsMax = 4
 
-  constructor(context: TaskContext, stream: Messages, ports: LargeValuePorts) {
+  constructor(context: TaskContext, stream: Messages, open: Open) {
     const { config } = context
     this.#context = context
-    this.#ports = ports
+    this.#open = open
     this.#stream = new LookAhead(stream)
     const [hasTable, hasColumn] = [tableFilterOf(config), filterOf(config, 'column')]
     const [hasUpdates, isDebezium] = [!config.list('skipped.operations').includes('u'), hasDebeziumSchemas(config)]
@@ -55,14 +52,15 @@ export class LargeValues implements Messages {
     if (gaps.length === 0) return messages
     if (gaps.length === this.#gapsMax) this.#stream.putBack(messages.splice(gaps.at(-1)!.at + 1))
     const { rows, failures, lsn } = await lookUp(await this.#connect(), gaps, this.#context.pause)
-    for (const [oid, cause] of failures)
-      this.#ports.readAgain(oid, `Unchanged large values could not be read: ${cause}.`)
     const isCertain = await this.#stream.reach(lsn)
     const isReplaced = replacementsIn([...messages, ...this.#stream.waiting], gaps)
     let characters = 1
     for (const gap of gaps) {
       const row = rows.get(gap)
-      messages[gap.at] = completed(gap, row, isReplaced, isCertain || row?.txId === gap.txId)
+      const change = completed(gap, row, isReplaced, isCertain || row?.txId === gap.txId)
+      const failure = failures.get(change.oid)
+      const isLost = failure !== undefined && gap.columns.some((column) => !isReplaced(gap, column))
+      messages[gap.at] = isLost ? withReadReason(change, failure) : change
       for (const text of row?.values ?? []) characters += text?.length ?? 0
     }
     this.#gapsMax = Math.min(GAPS_MAX, 4 * this.#gapsMax, Math.ceil((gaps.length * BATCH_CHARACTERS) / characters))
@@ -87,12 +85,17 @@ export class LargeValues implements Messages {
 
   async #connect(): Promise<Database> {
     if (this.#database) return this.#database
-    this.#database = await this.#ports.open()
+    const database = await this.#open()
     // The other tables wait while this session waits for a lock.
-    await this.#database.rows("SET lock_timeout = '500ms'")
-    return this.#database
+    await database.set({ lock_timeout: '500ms' })
+    return (this.#database = database)
   }
 }
+
+const withReadReason = (change: CompletedChange, cause: string): CompletedChange => ({
+  ...change,
+  readReason: `The large values that an update did not change could not be read: ${cause}.`
+})
 
 function completed(
   gap: Gap,
