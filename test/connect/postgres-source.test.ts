@@ -193,13 +193,15 @@ describe('after a restart, the stream', () => {
     await sql(`INSERT INTO items VALUES (1, NULL); UPDATE items SET word = 'a'; ALTER TABLE items ALTER word SET NOT NULL;
       ALTER TABLE items RENAME id TO code; ALTER TABLE items ADD n int; INSERT INTO items VALUES (2, 'b', 3)`)
     const run = start({}, { offsets })
-    await run.changes(3)
+    await run.changes(5)
     expect(run.values.map((value) => value!.after)).toEqual([
       { id: 1, word: null },
       { id: 1, word: 'a' },
+      { code: 2, word: 'b', n: 3 },
+      { code: 1, word: 'a', n: null },
       { code: 2, word: 'b', n: 3 }
     ])
-    expect(run.records.map(({ key }) => key)).toEqual([[1], [1], [2]])
+    expect(run.records.map(({ key }) => key)).toEqual([[1], [1], [2], [1], [2]])
   })
 })
 
@@ -298,12 +300,12 @@ describe('tables', () => {
     expect(run.context.details['skippedTables']).toContain('public.keyless has no replica identity')
   })
 
-  test('are reported as skipped if they no longer match the include list after a rename', async () => {
+  test('are stopped if they no longer match the include list after a rename', async () => {
     const run = await start({ 'table.include.list': 'public.items' }).streaming()
     await sql('ALTER TABLE items RENAME TO goods')
     Object.assign(run.context.clock, { monotonicMs: () => performance.now() + 60_000 })
-    const skipped = await until('the table is reported', () => run.context.details['skippedTables'])
-    expect(skipped).toContain('public.goods was renamed')
+    const skipped = await until('the table is reported', () => run.context.tables.get('public.items')?.reason)
+    expect(skipped).toContain('public.items was renamed to public.goods')
   })
 
   test('that are created later include the writes of a transaction that stays open during a restart', async () => {
@@ -435,14 +437,9 @@ describe('values', () => {
   })
 
   test('of an unknown type are reported if they are omitted', async () => {
-    await sql(
-      'ALTER TABLE items ADD mark pg_lsn, ADD twice int GENERATED ALWAYS AS (2 * id) STORED; INSERT INTO items VALUES (1)'
-    )
+    await sql('ALTER TABLE items ADD mark pg_lsn; INSERT INTO items VALUES (1)')
     const settings = { 'connector.class': debeziumClass }
-    expect(await validate(settings)).toEqual([
-      warning('include.unknown.datatypes', 'public.items.mark'),
-      warning('column.exclude.list', 'public.items.twice')
-    ])
+    expect(await validate(settings)).toEqual([warning('include.unknown.datatypes', 'public.items.mark')])
     expect((await start(settings).streaming()).context.details['skippedColumns']).toBe('public.items.mark')
   })
 })
@@ -531,15 +528,9 @@ describe('validation', () => {
     expect([await validate(login), await start(login).changes(1)]).toEqual([[], ['r 1,a']])
   })
 
-  test('warns if different rows could get the same topic and key', async () => {
-    await sql(`CREATE TABLE "größe" (id int PRIMARY KEY); CREATE TABLE "grüße" (id int PRIMARY KEY);
-      CREATE TABLE ranks (id int PRIMARY KEY DEFERRABLE); ALTER TABLE ranks REPLICA IDENTITY FULL;
-      CREATE TABLE codes (code int UNIQUE); ALTER TABLE codes REPLICA IDENTITY FULL`)
-    expect(await validate()).toEqual([
-      warning('table.include.list', 'public.ranks is DEFERRABLE'),
-      warning('table.include.list', 'public.codes comes from a unique index that may contain NULL'),
-      warning('table.include.list', 'public.größe, public.grüße share a topic')
-    ])
+  test('warns if a table cannot have its usual topic', async () => {
+    await sql('CREATE TABLE "größe" (id int PRIMARY KEY); CREATE TABLE "grüße" (id int PRIMARY KEY)')
+    expect(await validate()).toEqual([warning('table.include.list', 'The usual topic of public.grüße')])
   })
 
   test('asks for BYPASSRLS if a policy would hide rows', async () => {

@@ -1,12 +1,21 @@
+import { TableError } from '../../kit/index.ts'
 import type { Relation } from './pgoutput.ts'
 import type { TableName } from './settings.ts'
 import type { Column, TableShape } from './table-format.ts'
 import type { PostgresType } from './types/lookup.ts'
 
+const VISIBILITY_ATTEMPTS = 250
+const VISIBILITY_PAUSE_MS = 20
+
 export interface Database {
   /** Runs statements, and returns the rows of a single query with their values as text. */
   rows(sql: string, values?: readonly unknown[]): Promise<(string | null)[][]>
 }
+
+/** The server refused a statement, and the connection is still usable. */
+export const isRefusal = (error: unknown): boolean =>
+  (error as { code?: string; severity?: string }).severity !== undefined &&
+  !/^(?:08|57P)/.test((error as { code: string }).code)
 
 export const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`
 export const quotedTable = ({ schema, name }: TableName): string => `${quoted(schema)}.${quoted(name)}`
@@ -19,81 +28,60 @@ export async function select<Row>(database: Database, sql: string, ...values: un
   return rows.map(([json]) => JSON.parse(json!) as Row)
 }
 
-export interface Table extends TableName {
-  readonly oid: number
-  readonly isPartitioned: boolean
-  readonly isPartition: boolean
-  /** The OIDs of the table's partitions and of the tables that it is a partition of. */
-  readonly relatives: readonly number[]
-  readonly isLogged: boolean
-  readonly hasIdentity: boolean
-  readonly isOwned: boolean
-  readonly isReadable: boolean
-  /** Row-level security applies to the connector's user. */
-  readonly hasPolicies: boolean
-  readonly hasDeferrableKey: boolean
-  /** The table has neither a primary key nor an identity index, and one of its unique indexes allows NULL. */
-  readonly hasNullableKey: boolean
-}
-
-export const listTables = (database: Database): Promise<Table[]> =>
-  select(
-    database,
-    `SELECT c.oid::int8, nspname AS schema, relname AS name, relkind = 'p' AS "isPartitioned",
-       relispartition AS "isPartition", relpersistence = 'p' AS "isLogged", pg_has_role(relowner, 'USAGE') AS "isOwned",
-       has_schema_privilege(n.oid, 'USAGE') AND has_any_column_privilege(c.oid, 'SELECT') AS "isReadable",
-       row_security_active(c.oid) AS "hasPolicies",
-       EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary AND NOT indimmediate) AS "hasDeferrableKey",
-       NOT EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND (indisprimary OR indisreplident)) AND EXISTS (
-         SELECT FROM pg_index JOIN pg_attribute ON attrelid = indrelid AND attnum = ANY (indkey)
-         WHERE indrelid = c.oid AND indisunique AND indpred IS NULL AND indexprs IS NULL AND NOT attnotnull
-       ) AS "hasNullableKey",
-       ARRAY(SELECT relid::oid::int8 FROM (SELECT relid FROM pg_partition_tree(c.oid)
-         UNION SELECT relid FROM pg_partition_ancestors(c.oid)) family WHERE relid <> c.oid) AS relatives,
-       NOT EXISTS (
-         SELECT FROM (SELECT c.oid UNION SELECT relid FROM pg_partition_tree(c.oid)) tree JOIN pg_class leaf USING (oid)
-         WHERE leaf.relkind = 'r' AND leaf.relreplident <> 'f' AND NOT EXISTS (
-           SELECT FROM pg_index WHERE indrelid = leaf.oid AND indimmediate
-             AND CASE leaf.relreplident WHEN 'd' THEN indisprimary WHEN 'i' THEN indisreplident END)
-       ) AS "hasIdentity"
-     FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
-     WHERE relkind IN ('r', 'p') AND relpersistence <> 't' AND nspname NOT IN ('pg_catalog', 'information_schema')
-     ORDER BY nspname, relname`
-  )
-
 interface Attribute extends Omit<Column, 'type'> {
   readonly typeOid: number
   readonly typeModifier: number
   readonly isGenerated: boolean
 }
 
+/** Given a table's OID, `pg_get_expr` would wait for a lock on the table. A default needs none: it names no column. */
 const attributesOf = (database: Database, oid: number): Promise<Attribute[]> =>
   select(
     database,
     `SELECT attname AS name, atttypid::int8 AS "typeOid", atttypmod AS "typeModifier", attgenerated <> '' AS "isGenerated",
-       NOT (attnotnull OR typnotnull) AS "isOptional", pg_get_expr(adbin, adrelid) AS "defaultExpression"
+       NOT (attnotnull OR typnotnull) AS "isOptional",
+       CASE attgenerated WHEN '' THEN pg_get_expr(adbin, 0) END AS "defaultExpression"
      FROM pg_attribute JOIN pg_type t ON t.oid = atttypid LEFT JOIN pg_attrdef ON adrelid = attrelid AND adnum = attnum
      WHERE attrelid = $1 AND attnum > 0 AND NOT attisdropped ORDER BY attnum`,
     oid
   )
 
-/**
- * Returns the columns of the primary key, or else of a unique index. A delete contains only the columns of the replica
- * identity, so the key must be a subset of them.
- */
-async function keyOf(database: Database, oid: number): Promise<string[]> {
-  const indexes = await select<{ columns: string[]; isIdentity: boolean }>(
+/** A delete does not bring the values of generated columns, so their fields are optional unless they are in the key. */
+const relaxed = (attributes: readonly Attribute[], key: readonly string[]): Attribute[] =>
+  attributes.map((column) =>
+    column.isGenerated && !key.includes(column.name) ? { ...column, isOptional: true } : column
+  )
+
+export interface UniqueIndex {
+  readonly oid: number
+  readonly columns: readonly string[]
+  readonly isIdentity: boolean
+  readonly isDeferrable: boolean
+}
+
+/** Returns the indexes of these tables that can serve as a key, the best first. */
+export const uniqueIndexesOf = (database: Database, oids: readonly number[]): Promise<UniqueIndex[]> =>
+  select(
     database,
-    `SELECT indisreplident AS "isIdentity", ARRAY(
+    `SELECT indrelid::int8 AS oid, indisreplident AS "isIdentity", NOT indimmediate AS "isDeferrable", ARRAY(
        SELECT attname FROM unnest(indkey) WITH ORDINALITY k (attnum, n) JOIN pg_attribute USING (attnum)
        WHERE attrelid = indrelid AND n <= indnkeyatts ORDER BY n) AS columns
-     FROM pg_index WHERE indrelid = $1 AND indisunique AND indisvalid AND indpred IS NULL AND indexprs IS NULL
+     FROM pg_index WHERE indrelid = ANY ($1::oid[]) AND indisunique AND indisvalid AND indpred IS NULL AND indexprs IS NULL
      ORDER BY indisprimary DESC, indisreplident DESC, indexrelid::regclass::text`,
-    oid
+    oids
   )
+
+/**
+ * Returns a table's primary key, or else a unique index. A delete contains only the columns of the replica identity, so
+ * the key must be a subset of them.
+ */
+export function keyAmong(indexes: readonly UniqueIndex[]): UniqueIndex | undefined {
   const identity = indexes.find(({ isIdentity }) => isIdentity)?.columns
-  return indexes.find(({ columns }) => !identity || columns.every((name) => identity.includes(name)))?.columns ?? []
+  return indexes.find(({ columns }) => !identity || columns.every((name) => identity.includes(name)))
 }
+
+const keyOf = async (database: Database, oid: number): Promise<readonly string[]> =>
+  keyAmong(await uniqueIndexesOf(database, [oid]))?.columns ?? []
 
 interface TypeRow {
   readonly name: string
@@ -118,26 +106,53 @@ export class Catalog {
     return (await this.#database.rows(locks)).map(([id]) => Number(id))
   }
 
-  /** Generated columns are left out of the shape, because PostgreSQL does not publish their changes. */
-  async describe(table: Table, published?: readonly string[] | null): Promise<TableShape & { generated: string[] }> {
-    const attributes = await attributesOf(this.#database, table.oid)
-    const kept = attributes.filter(({ name, isGenerated }) => !isGenerated && (published?.includes(name) ?? true))
-    const generated = attributes.filter(({ isGenerated }) => isGenerated).map(({ name }) => name)
-    const key = await keyOf(this.#database, table.oid)
-    return { schema: table.schema, name: table.name, columns: await this.#columns(kept), key, generated }
+  /**
+   * PostgreSQL streams a transaction as soon as its commit is flushed, which can be before other sessions see its
+   * changes. The wait is limited, because the commit may be waiting for this connector to confirm it as a synchronous
+   * standby. Returns false if it was in vain.
+   */
+  async awaitVisibility(txIds: ReadonlySet<number>, pause: (delayMs: number) => Promise<unknown>): Promise<boolean> {
+    for (let attempt = 0; attempt < VISIBILITY_ATTEMPTS; attempt++) {
+      if (!(await this.openTransactions()).some((id) => txIds.has(id))) return true
+      await pause(VISIBILITY_PAUSE_MS)
+    }
+    return false
+  }
+
+  async describe(
+    { oid, schema, name, topic }: TableName & { readonly oid: number; readonly topic: string },
+    published?: readonly string[] | null
+  ): Promise<TableShape> {
+    const attributes = await attributesOf(this.#database, oid)
+    const kept = attributes.filter((column) => published?.includes(column.name) ?? true)
+    const key = await keyOf(this.#database, oid)
+    return { schema, name, topic, columns: await this.#columns(relaxed(kept, key)), key }
+  }
+
+  /** Returns the publication's condition for the table's rows, as SQL. If there is one, this locks the table. */
+  async rowFilterOf({ filtered }: { readonly filtered: number | undefined }): Promise<string> {
+    if (filtered === undefined) return 'true'
+    const sql = 'SELECT pg_get_expr(prqual, prrelid) FROM pg_publication_rel WHERE oid = $1'
+    const filter = (await this.#database.rows(sql, [filtered]))[0]?.[0]
+    if (!filter) throw new TableError("The table's row filter in the publication has just changed.")
+    return filter
   }
 
   /**
    * The Relation message lists the columns as they were at the time of the change. Nullability, defaults and the key
    * come from the current catalog, for the columns that still exist.
    */
-  async describeRelation({ oid, schema, name, columns, hasFullIdentity }: Relation): Promise<TableShape> {
+  async describeRelation(
+    { oid, schema, name, columns, hasFullIdentity }: Relation,
+    topic: string
+  ): Promise<TableShape> {
     const current = new Map((await attributesOf(this.#database, oid)).map((column) => [column.name, column]))
     const attributes = columns.map((column) => {
       const known = current.get(column.name)
       const isSame = known?.typeOid === column.typeOid && known.typeModifier === column.typeModifier
       const isOptional = known?.isOptional ?? (hasFullIdentity || !column.isIdentity)
-      return { ...column, isOptional, defaultExpression: isSame ? known.defaultExpression : null }
+      const isGenerated = known?.isGenerated ?? false
+      return { ...column, isOptional, isGenerated, defaultExpression: isSame ? known.defaultExpression : null }
     })
     const identity = columns.filter(({ isIdentity }) => isIdentity).map((column) => column.name)
     const key = await keyOf(this.#database, oid)
@@ -146,12 +161,13 @@ export class Catalog {
     return {
       schema,
       name,
-      columns: await this.#columns(attributes),
+      topic,
+      columns: await this.#columns(relaxed(attributes, key)),
       key: isUsable ? key : hasFullIdentity ? [] : identity
     }
   }
 
-  async #columns(attributes: readonly Omit<Attribute, 'isGenerated'>[]): Promise<Column[]> {
+  async #columns(attributes: readonly Attribute[]): Promise<Column[]> {
     const columns: Column[] = []
     for (const { name, isOptional, defaultExpression, typeOid, typeModifier } of attributes)
       columns.push({ name, isOptional, defaultExpression, type: await this.#type(typeOid, typeModifier) })

@@ -3,6 +3,7 @@ import { RecordError } from '@gregor/data'
 import type { TaskContext } from '../../kit/index.ts'
 import type { Catalog } from './catalog.ts'
 import { type Instant, instantOf, type Provenance } from './envelope.ts'
+import type { Topics } from './follow/topics.ts'
 import type { Monitor } from './monitor.ts'
 import { type Change, lsnText, type Message, type Relation, type RowChange, type Tuple } from './pgoutput.ts'
 import type { PartialTransaction, Position } from './position.ts'
@@ -12,8 +13,6 @@ import type { TableReader } from './reads/reader.ts'
 import type { Schedule } from './reads/schedule.ts'
 import { tableFilterOf } from './settings.ts'
 
-const VISIBILITY_ATTEMPTS = 250
-const VISIBILITY_PAUSE_MS = 20
 const operationLetters = { INSERT: 'c', UPDATE: 'u', DELETE: 'd' } as const
 
 export interface ChangePorts {
@@ -21,6 +20,7 @@ export interface ChangePorts {
   readonly monitor: Monitor
   readonly schedule: Schedule
   readonly reader: TableReader
+  readonly topics: Topics
 }
 
 /** Converts replication messages to records, and tracks the position that has been reached. */
@@ -88,30 +88,18 @@ export class ChangeReader {
   }
 
   async #describe(relation: Relation): Promise<void> {
-    const { catalog, monitor, schedule } = this.#ports
+    const { catalog, monitor, schedule, topics } = this.#ports
     const { oid } = relation
     this.#tables.delete(oid)
     if (!tableFilterOf(this.#context.config)(relation)) return schedule.skip(oid)
-    await this.#awaitVisibility()
-    const shape = await catalog.describeRelation(relation)
+    const txId = this.#transaction?.txId ?? null
+    if (txId !== null) await catalog.awaitVisibility(new Set([txId]), this.#context.pause)
+    const shape = await catalog.describeRelation(relation, topics.of(relation))
     try {
       this.#tables.set(oid, { oid, format: monitor.formatOf(shape) })
     } catch (error) {
       this.#tables.set(oid, { problem: asError(error).message })
     }
-  }
-
-  /**
-   * PostgreSQL streams a transaction as soon as its commit is flushed, which can be before other sessions see its
-   * changes to the catalog. The wait is limited, because the commit may be waiting for this connector to confirm it as
-   * a synchronous standby.
-   */
-  async #awaitVisibility(): Promise<void> {
-    const txId = this.#transaction?.txId ?? null
-    if (txId === null) return
-    const isOpen = async (): Promise<boolean> => (await this.#ports.catalog.openTransactions()).includes(txId)
-    for (let attempt = 0; attempt < VISIBILITY_ATTEMPTS && (await isOpen()); attempt++)
-      await this.#context.pause(VISIBILITY_PAUSE_MS)
   }
 
   /** Returns false if the change was written before the task started. */

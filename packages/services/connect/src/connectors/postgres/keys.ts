@@ -82,7 +82,7 @@ export function postgresKeys(isDebezium: boolean): ConfigKey[] {
     records(
       'skipped.operations',
       'The operations to omit: `c` (insert), `u` (update), `d` (delete), `t` (truncate), or `none`.',
-      { type: 'LIST', default: 't' }
+      { type: 'LIST', default: isDebezium ? 't' : 'none' }
     ),
     records(
       'decimal.handling.mode',

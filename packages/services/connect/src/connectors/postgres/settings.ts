@@ -46,9 +46,6 @@ export function filterOf(config: Config, level: keyof typeof filterLevels): (nam
       : !excluded.some((pattern) => pattern.test(name))
 }
 
-export const topicOf = (config: Config, table: TableName): string =>
-  `${config.string('topic.prefix')}.${fullName(table)}`.replaceAll(/[^\w.-]/g, '_')
-
 export interface TableName {
   readonly schema: string
   readonly name: string
@@ -60,6 +57,10 @@ export function tableFilterOf(config: Config): (table: TableName) => boolean {
   const [hasSchema, hasTable] = [filterOf(config, 'schema'), filterOf(config, 'table')]
   return (table) => hasSchema(table.schema) && hasTable(fullName(table))
 }
+
+/** The include list has the table's name, and not only a pattern that matches it. */
+export const namesTable = (config: Config, table: TableName): boolean =>
+  config.list('table.include.list').some((pattern) => pattern.replaceAll('\\', '') === fullName(table))
 
 export const unmatchedPatterns = (config: Config, tables: readonly TableName[]): string[] =>
   patternsOf(config, 'table.include.list')

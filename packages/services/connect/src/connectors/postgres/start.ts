@@ -1,8 +1,11 @@
 import { DataLossError, type SourceBatch, type TaskContext } from '../../kit/index.ts'
+import type { Fingerprint } from './follow/fingerprint.ts'
+import { publicationLoss } from './follow/memory.ts'
 import type { Session } from './io/session.ts'
 import { offsetsOf, type Position, takesSnapshots } from './position.ts'
-import { publish, type TablePlan } from './publication.ts'
-import { publicationNameOf, slotNameOf } from './settings.ts'
+import type { TablePlan } from './plan.ts'
+import { publish } from './publication.ts'
+import { slotNameOf } from './settings.ts'
 import { createSlot, dropSlot, freeSlot, lossOf, type Slot } from './slot.ts'
 
 const COMMIT_WAIT_MS = 2000
@@ -14,6 +17,7 @@ export interface Start {
   /** The application name by which the next instance of this task recognizes its connections. */
   readonly name: string
   readonly plan: TablePlan
+  readonly fingerprints: ReadonlyMap<number, Fingerprint>
   /** The user has asked for a snapshot of all tables, which makes up for any loss. */
   readonly isRequested: boolean
 }
@@ -24,8 +28,7 @@ export async function* startPosition(start: Start, saved: Position | undefined):
   const { config } = context
   const slot = await freeSlot(database, context, start.name)
   if (!saved) return yield* begin(start, slot)
-  const lostPublication = `The publication ${publicationNameOf(config)} no longer exists, so the slot cannot be read. To continue with a new snapshot, stop the connector, reset its offsets and resume it.`
-  const loss = lossOf(config, slot, saved) ?? (plan.publication ? undefined : lostPublication)
+  const loss = lossOf(config, slot, saved) ?? publicationLoss(config, plan.publication, start.fingerprints)
   if (!loss) return saved
   if (config.string('snapshot.mode') !== 'when_needed' && !start.isRequested) throw new DataLossError(loss)
   return yield* begin(start, slot)

@@ -6,7 +6,7 @@ import { type Field, keyFieldOf, rowFieldOf } from './fields.ts'
 import { type CompletedChange, rowAfter } from './large-values/gaps.ts'
 import type { RowChange, Tuple } from './pgoutput.ts'
 import { RowForm } from './row-form.ts'
-import { filterOf, fullName, type TableName, topicOf } from './settings.ts'
+import { filterOf, fullName, type TableName } from './settings.ts'
 import type { PostgresType } from './types/lookup.ts'
 
 export interface Column {
@@ -17,6 +17,7 @@ export interface Column {
 }
 
 export interface TableShape extends TableName {
+  readonly topic: string
   /** In the order of the values in a tuple. */
   readonly columns: readonly Column[]
   readonly key: readonly string[]
@@ -60,10 +61,10 @@ export class TableFormat {
       const field = index < 0 ? undefined : keyFieldOf(config, shape.columns[index]!, index)
       if (field) return field
       throw new RecordError(
-        `The key column ${qualified({ name })} is generated, unpublished or of an unknown type. For an unknown type, set include.unknown.datatypes to true.`
+        `The key column ${qualified({ name })} is unpublished or of an unknown type. For an unknown type, set include.unknown.datatypes to true.`
       )
     })
-    const name = topicOf(config, shape)
+    const name = shape.topic
     const struct = (suffix: string, fields: StructSchema['fields'], optional: boolean) =>
       ({ type: 'struct', optional, name: `${name}.${suffix}`, fields }) as const
     this.#topic = name
@@ -126,6 +127,10 @@ export class TableFormat {
 
   #record(op: string, before: Tuple | null, after: Tuple | null, event: RowEvent): ConnectRecord {
     const row = after ?? before
+    if (row && this.#keyFields.some(({ index, absent }) => absent === null && row[index] === null))
+      throw new RecordError(
+        `A row of ${fullName(this.shape)} has NULL in its key, which comes from a unique index. Sinks and compaction would keep only one such row. Add a primary key.`
+      )
     const [keySchema, key] = row && this.#keys ? this.#keys.convert(row) : [null, null]
     const [valueSchema, old, current] = this.#rows.convert(before, after)
     const { now } = event

@@ -1,9 +1,11 @@
 import type { Config, ConnectorContext, Problem } from '../../kit/index.ts'
 import { Catalog, type Database, select } from './catalog.ts'
+import { omissionOf } from './follow/obstacles.ts'
+import { plainTopicOf } from './follow/topics.ts'
 import { openSession } from './io/session.ts'
-import { keyConflicts } from './key-conflicts.ts'
-import { abridged, planTables, type TablePlan, unpublishable } from './publication.ts'
-import { filterOf, fullName, slotNameOf, unmatchedPatterns } from './settings.ts'
+import { planTables, type TablePlan, unpublishable } from './plan.ts'
+import { abridged } from './publication.ts'
+import { fullName, namesTable, slotNameOf, unmatchedPatterns } from './settings.ts'
 import { holderText, incompatibleSlot, readSlot } from './slot.ts'
 import { TableFormat } from './table-format.ts'
 
@@ -98,8 +100,8 @@ async function replicationProblems(
       key: 'database.user',
       message: 'The user needs the CREATE privilege on the database to create the publication.'
     })
-  if (publication && !publication.hasAllChanges)
-    problems.push(warning('publication.name', 'The publication omits inserts, updates or deletes.'))
+  const omission = publication && omissionOf(config, publication)
+  if (omission) problems.push({ key: 'publication.name', message: omission })
   return problems
 }
 
@@ -110,14 +112,23 @@ function tableProblems(config: Config, { all, tables, skipped, problems: refusal
   )
   // An unreadable table is an error only if it is listed by name. Otherwise, a new table that matches a pattern would
   // block config updates.
-  const names = config.list(key).map((pattern) => `${pattern.replaceAll('\\', '')} `)
-  const named = skipped.filter((text) => names.some((name) => text.startsWith(name)))
+  const named = skipped.filter((table) => namesTable(config, table))
+  const messages = skipped.map(({ message }) => message)
   const isRefused = named.length > 0 && config.string('publication.autocreate.mode') === 'filtered'
   if (refusals.length === 0 && skipped.length > 0)
-    problems.push(isRefused ? unpublishable(named) : warning(key, `Some tables are not read. ${abridged(skipped)}.`))
+    problems.push(isRefused ? unpublishable(named) : warning(key, `Some tables are not read. ${abridged(messages)}.`))
   else if (tables.length + skipped.length + problems.length === 0)
     problems.push(warning(key, 'The table filter matches none of the existing tables.'))
-  problems.push(...keyConflicts(config, tables).map((message) => warning(key, message)))
+  const moved = tables
+    .filter((table) => table.topic !== plainTopicOf(config.string('topic.prefix'), table))
+    .map(fullName)
+  if (moved.length > 0)
+    problems.push(
+      warning(
+        key,
+        `The usual topic of ${abridged(moved)} is too long or too much like another table's. A hash is added to one of the topic names.`
+      )
+    )
   if (['no_data', 'never'].includes(config.string('snapshot.mode'))) return problems
   const restricted = tables.filter(({ hasPolicies }) => hasPolicies).map(fullName)
   if (restricted.length > 0)
@@ -136,12 +147,10 @@ function tableProblems(config: Config, { all, tables, skipped, problems: refusal
 
 async function columnProblems(config: Config, database: Database, { tables }: TablePlan): Promise<Problem[]> {
   const catalog = new Catalog(database)
-  const hasColumn = filterOf(config, 'column')
   const problems: Problem[] = []
-  const [unknown, generated]: [string[], string[]] = [[], []]
+  const unknown: string[] = []
   for (const table of tables) {
     const shape = await catalog.describe(table, table.columns)
-    generated.push(...shape.generated.map((name) => `${fullName(table)}.${name}`).filter(hasColumn))
     try {
       unknown.push(...new TableFormat(config, shape).skippedColumns)
     } catch (error) {
@@ -153,13 +162,6 @@ async function columnProblems(config: Config, database: Database, { tables }: Ta
       warning(
         'include.unknown.datatypes',
         `Columns of unknown types are omitted unless include.unknown.datatypes is true: ${abridged(unknown)}.`
-      )
-    )
-  if (generated.length > 0)
-    problems.push(
-      warning(
-        'column.exclude.list',
-        `Generated columns are omitted, because PostgreSQL does not publish them: ${abridged(generated)}.`
       )
     )
   return problems

@@ -1,7 +1,7 @@
 import type { Config } from '../../../kit/index.ts'
 import { type Database, select } from '../catalog.ts'
 import { takesSnapshots } from '../position.ts'
-import type { TablePlan } from '../publication.ts'
+import type { TablePlan } from '../plan.ts'
 import { fullName } from '../settings.ts'
 import type { TableEntry } from './entries.ts'
 import type { NamedTable, Schedule } from './schedule.ts'

@@ -1,7 +1,7 @@
 import type { Config } from '../../../kit/index.ts'
 import type { Catalog, Database } from '../catalog.ts'
 import type { Monitor } from '../monitor.ts'
-import type { PublishedTable } from '../publication.ts'
+import type { PublishedTable } from '../plan.ts'
 import { layoutOf } from './layout.ts'
 import type { Merge } from './merge.ts'
 import type { FormattedTable } from './output.ts'
@@ -62,7 +62,7 @@ export async function openWindow(
   const format = monitor.formatOf({ ...whole, columns: layout.columns })
   const isKeyed = layout.keyIndexes.length > 0
   const key = isKeyed ? await keyColumnsOf(database, table.oid, layout) : []
-  const selection: Selection = { table, rowFilter: table.rowFilter, layout, key }
+  const selection: Selection = { table, rowFilter: await catalog.rowFilterOf(table), layout, key }
   const opening = { table: { oid: table.oid, format }, watermark, isKeyed }
   if (progress.stage !== 'rows') {
     const suspect = read.entry.stop?.suspect

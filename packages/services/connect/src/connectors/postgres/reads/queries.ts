@@ -1,5 +1,5 @@
 import { type Database, quoted, quotedTable, select } from '../catalog.ts'
-import type { PublishedTable } from '../publication.ts'
+import type { PublishedTable } from '../plan.ts'
 import { hashSql } from './hash-merge.ts'
 import type { Layout } from './layout.ts'
 
@@ -62,7 +62,7 @@ export const keyColumnsOf = async (database: Database, oid: number, layout: Layo
 
 export interface Selection {
   readonly table: PublishedTable
-  readonly rowFilter: string | null | undefined
+  readonly rowFilter: string
   readonly layout: Layout
   readonly key: readonly KeyColumn[]
 }
@@ -75,7 +75,7 @@ export interface RowQuery {
 }
 
 const listOf = (columns: readonly { name: string }[]): string[] => columns.map(({ name }) => quoted(name))
-const fromOf = ({ table, rowFilter }: Selection): string => `FROM ${sourceOf(table)} WHERE (${rowFilter ?? 'true'})`
+const fromOf = ({ table, rowFilter }: Selection): string => `FROM ${sourceOf(table)} WHERE (${rowFilter})`
 const selectOf = (selection: Selection): string =>
   `SELECT ${listOf(selection.layout.columns).join()} ${fromOf(selection)}`
 const parametersOf = (key: readonly KeyColumn[], row = 0): string =>

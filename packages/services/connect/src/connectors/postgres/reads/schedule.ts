@@ -72,8 +72,9 @@ export class Schedule implements TableReads {
     this.start = undefined
   }
 
-  request(oid: number, reason: string): void {
+  request(oid: number, reason: string, wasUnpublished = false): void {
     if (this.#entries.get(oid)?.stop?.isHeld) return
+    if (wasUnpublished) this.#update(oid, (entry) => (entry.isNew = true))
     this.#update(oid, (entry) => (entry.read = { stage: 'rows', reason, isInitial: entry.read?.isInitial, rows: 0 }))
   }
 
@@ -113,12 +114,9 @@ export class Schedule implements TableReads {
     this.request(oid, 'The table was stopped.')
   }
 
-  fingerprintOf(oid: number): string | undefined {
-    return this.#entries.get(oid)?.fingerprint
-  }
-
   setFingerprint(oid: number, fingerprint: string): void {
-    if (this.fingerprintOf(oid) !== fingerprint) this.#update(oid, (entry) => (entry.fingerprint = fingerprint))
+    if (this.#entries.get(oid)?.fingerprint !== fingerprint)
+      this.#update(oid, (entry) => (entry.fingerprint = fingerprint))
   }
 
   /** Shows why a table's read cannot go on for now. */

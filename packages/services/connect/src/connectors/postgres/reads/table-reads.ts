@@ -3,8 +3,11 @@
  * current position, and becomes durable in the same commit as that position. Tables that are not captured are ignored.
  */
 export interface TableReads {
-  /** Schedules a read of the whole table. A read that has begun starts again. */
-  request(oid: number, reason: string): void
+  /**
+   * Schedules a read of the whole table. A read that has begun starts again. With `wasUnpublished`, it waits for the open
+   * transactions that have written to the table, because the stream may lack their changes.
+   */
+  request(oid: number, reason: string, wasUnpublished?: boolean): void
   /** Sends one row again, so that the table's topic shows its current columns. */
   peek(oid: number): void
   /** Skips the table's changes and shows it as stopped. It is read again after a pause, which grows with each failure. */
@@ -13,7 +16,5 @@ export interface TableReads {
   hold(oid: number, reason: string): void
   /** Schedules a read of a table that is held. It has no effect on other tables. */
   release(oid: number): void
-  /** Returns what was last passed to `setFingerprint`, also by an earlier instance of the task. */
-  fingerprintOf(oid: number): string | undefined
   setFingerprint(oid: number, fingerprint: string): void
 }

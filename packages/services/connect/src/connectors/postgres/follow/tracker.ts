@@ -1,0 +1,162 @@
+import type { Config } from '../../../kit/index.ts'
+import type { PublishedTable, TablePlan } from '../plan.ts'
+import type { TableReads } from '../reads/table-reads.ts'
+import { fullName, namesTable, tableFilterOf, type TableName } from '../settings.ts'
+import { afterTruncate, attachedSince, contentsOf, differenceOf, type Fingerprint } from './fingerprint.ts'
+import { omissionOf } from './obstacles.ts'
+import type { Table } from './table-list.ts'
+import type { Observation } from './watcher.ts'
+
+/** Time for an asynchronous commit, which the catalog shows at once, to reach the stream. */
+const SETTLE_MS = 1000
+
+export interface Moment {
+  /** Every transaction that committed before this LSN has been seen. */
+  readonly lsn: number
+  readonly nowMs: number
+}
+
+export type Named = TableName & { readonly oid: number }
+
+/** Sets the tables that the connector shows, and reads those that are new. */
+export type Sync = (tables: readonly Named[], plan: TablePlan) => Promise<void>
+
+/** Compares each observation of the catalog with the fingerprints, and decides what is read and what is stopped. */
+export class Tracker {
+  readonly #config: Config
+  readonly #reads: TableReads
+  readonly #sync: Sync
+  readonly #fingerprints: Map<number, Fingerprint>
+  /** The differences that the stream may still explain or precede, with the moment at which each was first seen. */
+  #waiting = new Map<number, Moment>()
+  /** For each table, the last column that the stream has described. */
+  readonly #described = new Map<number, number>()
+  #isFirst = true
+
+  constructor(config: Config, reads: TableReads, sync: Sync, fingerprints: ReadonlyMap<number, Fingerprint>) {
+    this.#config = config
+    this.#reads = reads
+    this.#sync = sync
+    this.#fingerprints = new Map(fingerprints)
+  }
+
+  get fingerprints(): ReadonlyMap<number, Fingerprint> {
+    return this.#fingerprints
+  }
+
+  /** Returns true if `apply` would now decide something that it has put off. */
+  isDue(now: Moment): boolean {
+    return this.#waiting.size > 0 && [...this.#waiting.values()].some((since) => hasPassed(since, now))
+  }
+
+  /** Returns the partitions that cause a read unless they are empty. */
+  attached({ tables }: TablePlan): Table[] {
+    return tables.flatMap((table) => {
+      const contents = this.#fingerprints.get(table.oid)?.contents
+      return contents ? attachedSince(contents, table) : []
+    })
+  }
+
+  /** The stream has brought a change with all the table's columns. */
+  noteDescribed({ oid, layout }: PublishedTable): void {
+    this.#described.set(oid, layout.columns.at(-1)?.number ?? 0)
+  }
+
+  /** The next `apply` stores the result. */
+  noteTruncated(table: PublishedTable, txId: number): void {
+    const known = this.#fingerprints.get(table.oid)
+    if (known) this.#fingerprints.set(table.oid, { ...known, contents: afterTruncate(known.contents, table, txId) })
+  }
+
+  async apply({ plan, lsn, refused }: Observation, now: Moment, empty: ReadonlySet<number>): Promise<void> {
+    const earlier = this.#waiting
+    this.#waiting = new Map()
+    const isSettled = (oid: number): boolean => {
+      const since = earlier.get(oid) ?? { lsn, nowMs: now.nowMs }
+      if (!hasPassed(since, now)) this.#waiting.set(oid, { ...since, lsn: Math.min(since.lsn, lsn) })
+      return hasPassed(since, now)
+    }
+    const stopped = this.#stoppedIn(plan, refused)
+    const shown = [...plan.tables, ...plan.skipped.filter(({ oid }) => stopped.has(oid))]
+    const listed = new Map<number, Named>(shown.map((table) => [table.oid, table]))
+    const isChosen = tableFilterOf(this.#config)
+    for (const [oid, known] of this.#fingerprints) {
+      if (listed.has(oid)) continue
+      // The table's last changes may still be on their way.
+      const isLeaving = isChosen(known) && !isSettled(oid)
+      const reason = isChosen(known) && !isLeaving ? departureOf({ ...known, oid }, plan, isChosen) : undefined
+      if (reason) stopped.set(oid, reason)
+      if (reason || isLeaving) listed.set(oid, { oid, schema: known.schema, name: known.name })
+      else this.#fingerprints.delete(oid)
+    }
+    await this.#sync([...listed.values()], plan)
+    for (const [oid, reason] of stopped) this.#reads.hold(oid, reason)
+    for (const table of plan.tables) {
+      if (table.membership === undefined || stopped.has(table.oid)) continue
+      this.#reads.release(table.oid)
+      if (!this.#follow(table, empty, isSettled)) continue
+      const { schema, name, topic } = table
+      this.#fingerprints.set(table.oid, { schema, name, topic, contents: contentsOf(table) })
+    }
+    const publication = plan.publication && { name: plan.publication.name, oid: plan.publication.oid }
+    for (const [oid, known] of this.#fingerprints) {
+      this.#fingerprints.set(oid, { ...known, publication })
+      this.#reads.setFingerprint(oid, JSON.stringify({ ...known, publication }))
+    }
+    this.#isFirst = false
+  }
+
+  #stoppedIn(
+    { publication, tables, additions, skipped }: TablePlan,
+    refused: Observation['refused']
+  ): Map<number, string> {
+    const stopped = new Map<number, string>()
+    // Where users manage the publication, it is their way to choose among the tables that the filter matches.
+    const isManaged = this.#config.string('publication.autocreate.mode') === 'filtered'
+    for (const table of skipped)
+      if (isManaged || table.isPublished || this.#fingerprints.has(table.oid) || namesTable(this.#config, table))
+        stopped.set(table.oid, `${table.message}, or exclude the table.`)
+    for (const table of additions.filter(({ oid }) => refused.has(oid)))
+      stopped.set(
+        table.oid,
+        `${fullName(table)} cannot be added to the publication yet, and the connector keeps trying: ${refused.get(table.oid)}.`
+      )
+    const omission = publication && omissionOf(this.#config, publication)
+    if (omission)
+      for (const table of tables) stopped.set(table.oid, `${fullName(table)} would miss changes. ${omission}`)
+    return stopped
+  }
+
+  /** Returns false if the decision is put off, so that the old fingerprint must stay. */
+  #follow(table: PublishedTable, empty: ReadonlySet<number>, isSettled: (oid: number) => boolean): boolean {
+    const { oid, layout } = table
+    const known = this.#fingerprints.get(oid)
+    const difference = known && differenceOf(known, table, { empty, wasUnwatched: this.#isFirst })
+    if (!difference) return true
+    if (difference.kind === 'columns' && this.#described.get(oid) === layout.columns.at(-1)!.number) return true
+    if (difference.kind !== 'rows' && !isSettled(oid)) return false
+    if (difference.kind !== 'columns')
+      this.#reads.request(oid, difference.reason, known.contents.membership !== table.membership)
+    // One row is enough to show sinks the new columns. Without a key, they would store that row twice.
+    else if (layout.key.length > 0) this.#reads.peek(oid)
+    else this.#reads.request(oid, 'A column was added.')
+    return true
+  }
+}
+
+const hasPassed = (since: Moment, now: Moment): boolean => now.lsn >= since.lsn && now.nowMs - since.nowMs >= SETTLE_MS
+
+/** Returns why a table's topic gets no more changes, or undefined if its name or its rows live on in another table. */
+function departureOf(known: Named, plan: TablePlan, isChosen: (table: TableName) => boolean): string | undefined {
+  const name = fullName(known)
+  if ([...plan.tables, ...plan.skipped].some((other) => other.schema === known.schema && other.name === known.name))
+    return undefined
+  const table = plan.all.find(({ oid }) => oid === known.oid)
+  const remedy = `If that is intended, take ${name} out of table.include.list or add it to table.exclude.list.`
+  if (!table) return `${name} was dropped, and its topic and its copies still have its rows. ${remedy}`
+  if (!isChosen(table))
+    return `${name} was renamed to ${fullName(table)}, which the table filter does not match. ${remedy}`
+  return table.isPartitioned && !plan.publication?.isViaRoot
+    ? `${name} is now published under the names of its partitions. ${remedy}`
+    : undefined
+}
