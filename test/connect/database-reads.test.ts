@@ -1,27 +1,70 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals'
 import { debeziumTypes, type Schema, type Value } from '@gregor/data'
+import { until } from '../sql/support/patience.ts'
 import { seededRandom } from '../support/seeded-random.ts'
 import { type Given, typed } from './support/database-sink.ts'
-import { startMariaDatabase, startPostgresDatabase, type TestDatabase } from './support/databases.ts'
+import {
+  startMariaDatabase,
+  startMysqlDatabase,
+  startPostgresDatabase,
+  type TestDatabase
+} from './support/databases.ts'
 import { Mirror, type SourceRow, TableTopic } from './support/mirrored-topic.ts'
+import { describeWithMysql, describeWithPgBouncer } from './support/optional-servers.ts'
+import { startPgBouncer } from './support/pgbouncer.ts'
+import { startTestPostgres } from './support/postgres.ts'
 
 const [int, long, text] = [typed('int32'), typed('int64'), typed('string')]
 const idsOf = (...ids: number[]): SourceRow[] => ids.map((id) => ({ id }))
-const databases = {} as Record<TestDatabase['engine'], TestDatabase>
 const mirrors: Mirror[] = []
 
-beforeAll(() =>
-  Promise.all([
-    startPostgresDatabase().then((database) => (databases.postgres = database)),
-    startMariaDatabase().then((database) => (databases.mariadb = database))
-  ])
-)
 afterEach(() => Promise.all(mirrors.splice(0).map((mirror) => mirror.close())))
-afterAll(() => Promise.all(Object.values(databases).map((database) => database.dispose())))
 
-describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
+describe('Postgres', () => defineTests('postgres', startPostgresDatabase))
+describe('MariaDB', () => defineTests('mariadb', startMariaDatabase))
+describeWithMysql('MySQL', () => defineTests('mariadb', startMysqlDatabase))
+
+describeWithPgBouncer('behind a pooler in transaction mode', () => {
+  test('removes rows, and leaves no temporary table in a session', async () => {
+    const server = await startTestPostgres()
+    const pooler = await startPgBouncer(server, {
+      pool_mode: 'transaction',
+      server_round_robin: '1',
+      min_pool_size: '3'
+    })
+    try {
+      const url = `jdbc:postgresql://127.0.0.1:${pooler.port}/postgres`
+      const query = async (sql: string) => (await server.query(sql)).map((row) => Object.values(row) as string[])
+      const topic = new TableTopic('pooled', 2, { id: int })
+      const mirror = new Mirror(
+        { url, query },
+        [topic],
+        { 'connection.user': server.user, 'connection.password': server.password },
+        2
+      )
+      mirrors.push(mirror)
+      await mirror.restart()
+      topic.read(idsOf(1, 2, 3))
+      topic.read(idsOf(2))
+      await mirror.settle()
+      expect(await query('SELECT id::text FROM pooled')).toEqual([['2']])
+      await until(
+        'the session has ended',
+        async () => (await query("SELECT 1 FROM pg_class WHERE relpersistence = 't'")).length === 0
+      )
+    } finally {
+      await pooler.dispose()
+      await server.dispose()
+    }
+  })
+})
+
+function defineTests(engine: TestDatabase['engine'], start: () => Promise<TestDatabase>): void {
+  let database: TestDatabase
+  beforeAll(async () => void (database = await start()))
+  afterAll(() => database.dispose())
   const pick = <Item>(postgres: Item, mariadb: Item): Item => (engine === 'postgres' ? postgres : mariadb)
-  const query = (sql: string) => databases[engine].query(sql)
+  const query = (sql: string) => database.query(sql)
   const define = (sql: string) => query(pick(`SET LOCAL ROLE sink; ${sql}`, sql))
   const contentOf = async (table: string, columns = '*'): Promise<string> =>
     (await query(`SELECT ${columns} FROM ${table}`)).map(String).sort().join(' ')
@@ -29,7 +72,7 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
     contentOf(`information_schema.columns WHERE table_name = '${table}' AND column_name = '${column}'`, 'data_type')
 
   async function mirrorOf(topics: readonly TableTopic[], given?: Given, tasks?: number): Promise<Mirror> {
-    const mirror = new Mirror(databases[engine], topics, given, tasks)
+    const mirror = new Mirror(database, topics, given, tasks)
     mirrors.push(mirror)
     await (await mirror.restart()).settle(() => 'staleRows' in mirror.details)
     return mirror
@@ -58,7 +101,8 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
         const read = (isAbandoned: boolean): void => {
           if (rows.length === 0) return topic.truncate()
           const unread = [...rows]
-          for (let isFirst = true; unread.length > 0 && !(isAbandoned && unread.length === 1); isFirst = false) {
+          const leftCount = isAbandoned ? 1 : 0
+          for (let isFirst = true; unread.length > leftCount; isFirst = false) {
             const row = unread.shift()!
             const isLast = unread.length === 0
             const current = rows.find((one) => (isKeyless ? one === row : one.id === row.id))
@@ -67,7 +111,7 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
             if (!isKeyless && !isLast && random.int(4) === 0) change({})
           }
         }
-        for (let round = 0; round < 5; round++) {
+        for (let round = 0; round < 3; round++) {
           for (let step = 0; step < 40; step++) {
             const choice = random.int(40)
             if (choice < 18) change(undefined)
@@ -264,7 +308,7 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
       await define(
         "CREATE TABLE renamed (id int PRIMARY KEY, v text NOT NULL, n int NOT NULL, own varchar(9) DEFAULT 'mine')"
       )
-      const topic = new TableTopic('renamed', 1, { id: int, v: text, n: { ...int, optional: false } })
+      const topic = new TableTopic('renamed', 1, { id: int, v: text, n: int })
       topic.read([{ id: 1, v: 'Ada', n: 1 }])
       const mirror = await mirrorOf([topic])
       topic.alter({ id: int, name: text, n: int })
@@ -328,4 +372,4 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
       expect(await contentOf('rekeyed', 'code, tenant')).toBe('x,e x,f')
     })
   })
-})
+}

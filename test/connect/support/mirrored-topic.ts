@@ -84,7 +84,7 @@ export class TableTopic {
 
 /** Drives the tasks of a database sink as the runtime does, one partition at a time. */
 export class Mirror {
-  readonly #database: TestDatabase
+  readonly #database: Pick<TestDatabase, 'url' | 'query'>
   readonly #topics: readonly TableTopic[]
   readonly #given: Given
   readonly #taskCount: number
@@ -92,9 +92,14 @@ export class Mirror {
   #tasks: { readonly writer: SinkWriter; readonly context: TestContext }[] = []
   #resets = 0
   /** Stands for a transform that filters records out. */
-  passes = (_: SinkRecord): boolean => true
+  passes: (record: SinkRecord) => boolean = () => true
 
-  constructor(database: TestDatabase, topics: readonly TableTopic[], given: Given = {}, taskCount = 1) {
+  constructor(
+    database: Pick<TestDatabase, 'url' | 'query'>,
+    topics: readonly TableTopic[],
+    given: Given = {},
+    taskCount = 1
+  ) {
     this.#database = database
     this.#topics = topics
     this.#given = given

@@ -1,20 +1,6 @@
 import { tryParseJson } from '@gregor/base'
 import type { Header } from './data.ts'
 
-/**
- * Set by a source on the records of a read of a whole table, and on the table's changes during that read. From the
- * first record on, the topic mentions every row that the table has, so a copy can remove all other rows once it has
- * seen the last record. A truncate is a read with one record. A read that is abandoned has no last record.
- */
-export interface ReadMark {
-  readonly isFirst?: boolean
-  readonly isLast?: boolean
-  /** Set on the last record if the read left out rows that the table has. */
-  readonly isIncomplete?: boolean
-  /** Set on the only record of a read that found no rows. It is not needed in a topic that has never had a record. */
-  readonly isEmpty?: boolean
-}
-
 /** Where the records of a finished read are. */
 export interface ReadRange {
   /** Offsets mean nothing in a copy of the topic. */

@@ -1,7 +1,7 @@
 import type { ReadRange } from '../../kit/index.ts'
 import type { Database, TableName } from './database.ts'
 import { digestOf } from './digest.ts'
-import { openOwnTable } from './own-tables.ts'
+import { canUseOwnTable, openOwnTable } from './own-tables.ts'
 
 export const factsTable: TableName = { schema: undefined, table: 'gregor_connect_tables' }
 
@@ -11,6 +11,10 @@ const DEFINITION = `(
   id varchar(64) NOT NULL,
   fact text NOT NULL,
   PRIMARY KEY (subject, kind, id))`
+
+const PERMISSIONS = ['SELECT', 'INSERT', 'UPDATE', 'DELETE'] as const
+
+export const canStoreFacts = (database: Database): Promise<boolean> => canUseOwnTable(database, factsTable, PERMISSIONS)
 
 /** Identifies the records of one source table. A part that the records do not reveal is empty. */
 export interface Feed {
@@ -34,7 +38,6 @@ export type TableFact =
       readonly topic: string
       readonly name: string
       readonly type: string
-      readonly isRequired: boolean
     }
   | { readonly kind: 'key'; readonly topic: string; readonly names: readonly string[] }
   /** The topic's records are skipped. They are written from the topic when the current read has ended. */
@@ -95,7 +98,7 @@ export class Facts {
 
   /** Returns undefined if the user lacks a required permission. */
   static async open(database: Database): Promise<Facts | undefined> {
-    const isUsable = await openOwnTable(database, factsTable, DEFINITION, ['SELECT', 'INSERT', 'UPDATE', 'DELETE'])
+    const isUsable = await openOwnTable(database, factsTable, DEFINITION, PERMISSIONS)
     return isUsable ? new Facts(database) : undefined
   }
 

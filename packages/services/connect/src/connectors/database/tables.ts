@@ -3,7 +3,7 @@ import { RecordError } from '@gregor/data'
 import { TableError } from '../../kit/index.ts'
 import { type Table, type TableName, tableText } from './database.ts'
 import { addColumns, missingTableMessage } from './evolution/add-columns.ts'
-import { encodingsOf, type Evolving, followColumns, isCopy } from './evolution/follow-columns.ts'
+import { encodingsOf, type Evolving, type Fit, followColumns, followNulls, isCopy } from './evolution/follow-columns.ts'
 import { followKey } from './evolution/follow-key.ts'
 import type { Feed } from './facts.ts'
 import { decide, type FeedParts, isDecisive, registerFeeds } from './feeds.ts'
@@ -18,8 +18,8 @@ interface Target {
   table: Table
   memory: TableMemory
   mappings: WeakMap<Shape, Mapping>
-  /** The shapes that the table has been fitted to, each with the columns that its rows clear. */
-  readonly fitted: WeakMap<Shape, readonly string[]>
+  /** The shapes that the table has been fitted to. */
+  readonly fitted: WeakMap<Shape, Fit>
   readonly feeds: WeakSet<Feed>
 }
 
@@ -97,6 +97,10 @@ export class Tables {
       await this.#describe(target)
     }
     for (const shape of shapes) await this.#fit(target, shape)
+    for (const change of rows) {
+      const fit = target.fitted.get(change.shape)!
+      if (fit.required.size > 0 && isWrite(change)) await followNulls(this.#evolving(target), change, fit)
+    }
     return this.#merge(target, changes)
   }
 
@@ -135,7 +139,7 @@ export class Tables {
     const key = await followKey(this.#evolving(target), shape)
     if (key === 'altered') await this.#describe(target)
     if (key === 'deferred') await target.memory.add([{ kind: 'deferred', topic: shape.topic }])
-    target.fitted.set(shape, columns?.cleared ?? [])
+    target.fitted.set(shape, columns ?? { cleared: [], required: new Map() })
     target.mappings.delete(shape)
   }
 
@@ -164,7 +168,10 @@ export class Tables {
   #mappingOf(target: Target, shape: Shape): Mapping {
     const { table, memory, mappings, fitted } = target
     return entryOf(mappings, shape, () => {
-      const options = { cleared: fitted.get(shape) ?? [], encodings: encodingsOf(this.#evolving(target), shape) }
+      const options = {
+        cleared: fitted.get(shape)?.cleared ?? [],
+        encodings: encodingsOf(this.#evolving(target), shape)
+      }
       const mapping = new Mapping(this.#parts.settings, table, shape, options)
       const absent = shape.fields[mapping.key.indexOf(-1)]
       // A new key column is added only if the key has changed. Otherwise the config is probably wrong.

@@ -2,6 +2,7 @@ import type { Config, Problem } from '../../kit/index.ts'
 import { keyNameIn, type Settings } from './config/settings.ts'
 import { type Database, type Permission, type Table, type TableName, tableText } from './database.ts'
 import { missingTableMessage } from './evolution/add-columns.ts'
+import { canStoreFacts, factsTable } from './facts.ts'
 import { canStoreOffsets, offsetsTable } from './offsets.ts'
 import { sourceFieldsOf, tableNameOf } from './rows/table-names.ts'
 
@@ -13,6 +14,12 @@ export async function validateTarget(config: Config, settings: Settings, databas
     problems.push({
       key: keyNameIn(config, settings.flavor, 'connection.user'),
       message: `Records may be written twice after a failure, because the user cannot create or use the table ${offsetsTable.table}. It needs SELECT, INSERT and UPDATE.`,
+      isWarning: true
+    })
+  } else if (settings.removesRows && !(await canStoreFacts(database))) {
+    problems.push({
+      key: keyNameIn(config, settings.flavor, 'connection.user'),
+      message: `Rows that a snapshot lacks cannot be removed, because the user cannot create or use the table ${factsTable.table}. It needs SELECT, INSERT, UPDATE and DELETE.`,
       isWarning: true
     })
   }

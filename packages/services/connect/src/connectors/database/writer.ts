@@ -16,6 +16,7 @@ import { Facts } from './facts.ts'
 import { StoredOffsets } from './offsets.ts'
 import { EndedReads, type EndedReadsParts } from './removal/ended-reads.ts'
 import { type Change, ChangeReader } from './rows/changes.ts'
+import { StepOrder } from './step-order.ts'
 import { noCounts, runStep } from './steps.ts'
 import { Tables } from './tables.ts'
 import { Turns } from './turns.ts'
@@ -31,6 +32,7 @@ export class DatabaseWriter implements SinkWriter {
   readonly #offsets: StoredOffsets | undefined
   readonly #reader: ChangeReader
   readonly #tables: Tables
+  readonly #order: StepOrder
   readonly #turns: Turns
   readonly #reads: EndedReads
   readonly #topicIds = new Map<string, string>()
@@ -53,6 +55,7 @@ export class DatabaseWriter implements SinkWriter {
       connector: context.name,
       topicIds: this.#topicIds
     })
+    this.#order = new StepOrder(database)
     this.#turns = turns
     this.#version = turns.version
     this.#reads = new EndedReads(parts)
@@ -124,7 +127,7 @@ export class DatabaseWriter implements SinkWriter {
     await database.query('BEGIN')
     try {
       await this.#offsets?.advance(ends)
-      for (const step of steps) await runStep(database, step, this.#settings, counts)
+      await this.#order.run(steps, (step) => runStep(database, step, this.#settings, counts))
       await database.commit()
     } catch (error) {
       this.#tables.forget()

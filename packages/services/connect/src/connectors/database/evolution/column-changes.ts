@@ -7,6 +7,7 @@ const synonyms = new Map([
   ['time with time zone', 'timetz'],
   ['bit varying', 'varbit'],
   ['character varying', 'varchar'],
+  ['character', 'bpchar'],
   ['double precision', 'double'],
   ['real', 'float'],
   ['integer', 'int'],
@@ -64,7 +65,7 @@ export function holds(engine: Engine, column: string, field: string): boolean {
   if (has.isArray !== wants.isArray) return false
   // A user who limits the decimal places in Postgres gets an error for a value with more.
   if (has.base === wants.base) return has.size >= wants.size || (has.base === 'numeric' && engine === 'postgres')
-  if (has.base === 'varchar' || has.base === 'text') return ['text', 'varchar', 'char'].includes(wants.base)
+  if (has.base === 'varchar' || has.base === 'text') return ['text', 'varchar', 'char', 'bpchar'].includes(wants.base)
   if (integers.includes(wants.base)) {
     if (integers.includes(has.base)) return integers.indexOf(has.base) >= integers.indexOf(wants.base)
     return has.base === 'numeric' || (has.base === 'double' && wants.base !== 'bigint')

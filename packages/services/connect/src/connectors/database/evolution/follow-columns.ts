@@ -1,6 +1,7 @@
 import type { Settings } from '../config/settings.ts'
 import type { Column, Database, Table } from '../database.ts'
 import type { FactOf } from '../facts.ts'
+import type { Change } from '../rows/changes.ts'
 import { columnType } from '../rows/column-types.ts'
 import { columnIndex } from '../rows/mapping.ts'
 import type { Shape } from '../rows/shapes.ts'
@@ -17,6 +18,13 @@ export interface Evolving {
   readonly memory: TableMemory
 }
 
+/** How a table takes the rows of one shape. */
+export interface Fit {
+  readonly cleared: readonly string[]
+  /** The NOT NULL columns that may be altered, each with the position of its field. */
+  readonly required: Map<string, number>
+}
+
 /** Returns whether records of this shape are whole rows of a source table, with the types of its columns. */
 export const isCopy = (shape: Shape, memory: TableMemory): boolean =>
   shape.fields.length > 0 &&
@@ -29,7 +37,7 @@ export function fieldsOf({ settings, table }: Evolving, { topic, fields }: Shape
     const column = table.columns[columnIndex(table.columns, foldName(name, settings))]
     if (column === undefined || column.isGenerated || schema === null) return []
     const type = columnType(settings.url.engine, schema, null, false)
-    return { kind: 'column', topic, name: column.name, type, isRequired: !schema.optional } as const
+    return { kind: 'column', topic, name: column.name, type } as const
   })
 }
 
@@ -68,12 +76,9 @@ export function encodingsOf(evolving: Evolving, shape: Shape): Map<string, Colum
 
 /**
  * Alters the table so that it stores rows of this shape exactly. A type that the user chose for a column stays until
- * the type changes in the source. Returns whether the table was altered, and the columns to clear.
+ * the type changes in the source.
  */
-export async function followColumns(
-  evolving: Evolving,
-  shape: Shape
-): Promise<{ readonly isAltered: boolean; readonly cleared: readonly string[] }> {
+export async function followColumns(evolving: Evolving, shape: Shape): Promise<Fit & { readonly isAltered: boolean }> {
   const { database, settings, table, memory } = evolving
   const { engine } = database
   const fields = fieldsOf(evolving, shape)
@@ -84,10 +89,6 @@ export async function followColumns(
     await alterations.run(sql, cause)
     alterations = await Alterations.of(database, table.name)
     isAltered = true
-  }
-  const allowNull = async (name: string, cause: string): Promise<void> => {
-    if (alterations.columns.get(name)?.isRequired && !alterations.primaryKey.includes(name))
-      await alter(alterations.allowNull(name), cause)
   }
   for (const field of fields) {
     const { name, type } = field
@@ -101,14 +102,32 @@ export async function followColumns(
           `its column ${name} cannot store the source's ${type} values`
         )
     }
-    const wasRequired = memory.all('column', shape.topic).some((known) => known.name === name && known.isRequired)
-    if (settings.canEvolve && wasRequired && !field.isRequired)
-      await allowNull(name, `the source now allows NULL in ${name}`)
   }
-  for (const name of settings.canEvolve ? droppedColumns(evolving, shape) : [])
-    await allowNull(name, `the source no longer has the column ${name}`)
+  const isRequired = (name: string): boolean =>
+    settings.canEvolve && alterations.columns.get(name)?.isRequired === true && !alterations.primaryKey.includes(name)
+  for (const name of droppedColumns(evolving, shape).filter(isRequired))
+    await alter(alterations.allowNull(name), `the source no longer has the column ${name}`)
+  const required = shape.fields.flatMap(({ name: field }, index) => {
+    const column = table.columns[columnIndex(table.columns, foldName(field, settings))]
+    const isFollowed = index >= shape.keyCount && column?.isGenerated === false && memory.isRead(shape.topic)
+    return isFollowed && isRequired(column.name) ? [[column.name, index] as const] : []
+  })
   await memory.add(fields)
-  return { isAltered, cleared: clearedColumns(evolving, shape, alterations) }
+  return { isAltered, required: new Map(required), cleared: clearedColumns(evolving, shape, alterations) }
+}
+
+/** A schema need not say whether the source allows NULL, so a column keeps NOT NULL until a row has one. */
+export async function followNulls(
+  { database, table }: Evolving,
+  { shape, values, unavailable }: Change,
+  { required }: Fit
+): Promise<void> {
+  for (const [name, index] of required) {
+    if (values[index] !== null || unavailable?.includes(shape.fields[index]!.name)) continue
+    const alterations = await Alterations.of(database, table.name)
+    await alterations.run(alterations.allowNull(name), `the source has a NULL in ${name}`)
+    required.delete(name)
+  }
 }
 
 /** Gives retyped columns the source's type. Every row of the table must have been written with one of these fields. */

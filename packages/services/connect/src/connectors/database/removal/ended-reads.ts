@@ -146,7 +146,12 @@ export class EndedReads {
   }
 
   async #connect(): Promise<Database> {
-    this.#database ??= await this.#parts.connect()
+    if (this.#database === undefined) {
+      this.#database = await this.#parts.connect()
+      // Behind a pooler, an open cursor keeps the session that has the temporary table.
+      if (this.#database.engine === 'postgres')
+        await this.#database.query('DECLARE gregor_session CURSOR WITH HOLD FOR SELECT')
+    }
     if (this.#isClosed) throw new Error('The task has stopped.')
     return this.#database
   }

@@ -1,6 +1,7 @@
 import { entryOf, LruMap } from '@gregor/base'
 import { fieldOf, RecordError, type Schema, type Value } from '@gregor/data'
 import { type ReadHeaders, readOfHeaders, type SinkRecord } from '../../../kit/index.ts'
+import { unavailableColumns } from '../../../values/large-value-headers.ts'
 import type { Settings } from '../config/settings.ts'
 import type { TableName } from '../database.ts'
 import type { Feed } from '../facts.ts'
@@ -18,6 +19,8 @@ export interface Change {
   readonly feed: Feed
   readonly read: ReadHeaders | undefined
   readonly offset: number
+  /** The fields whose large values the source could not read. A later record has them. */
+  readonly unavailable?: readonly unknown[] | undefined
 }
 
 export const isWrite = ({ action }: Change): boolean => action === 'create' || action === 'write'
@@ -183,7 +186,16 @@ export class ChangeReader {
     const keyCount = keyValues.length
     const values = shape.positions.map((at) => (at < keyCount ? keyValues[at] : rowValues[at - keyCount]) ?? null)
     const read = readOfHeaders(record.headers)
-    return { action, table, shape, values, feed: feedOf(route, record, read, isEnvelope), read, offset }
+    return {
+      action,
+      table,
+      shape,
+      values,
+      feed: feedOf(route, record, read, isEnvelope),
+      read,
+      offset,
+      unavailable: unavailableColumns(record)
+    }
   }
 
   #keyOf({ keySchema, key, origin }: SinkRecord): [Fields, readonly Value[]] {

@@ -78,7 +78,7 @@ export class Mapping {
   }
 
   /** The caller has already checked that any field with no matching column is null. */
-  map({ action, values }: Change): MappedRow {
+  map({ action, values, unavailable }: Change): MappedRow {
     const row = this.#empty.slice()
     let isPartial = false
     let index = 0
@@ -89,7 +89,8 @@ export class Mapping {
         if (value === null && isKey) throw new RecordError('A field of the primary key must not be null.')
         const encode = this.#encoders[index]
         if (encode === undefined) continue
-        if (value === null) row[this.#targets[index]!] = null
+        if (!isKey && unavailable?.includes(this.#shape.fields[index]!.name)) isPartial = true
+        else if (value === null) row[this.#targets[index]!] = null
         else if (isKey || !this.#isPlaceholder(value)) row[this.#targets[index]!] = encode(value)
         else if (action === 'create' && this.#isUpsert) throw new RecordError(VALUE_OF_OTHER_KEY)
         else isPartial = true

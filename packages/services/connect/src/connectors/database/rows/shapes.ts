@@ -1,5 +1,6 @@
 import { entryOf, LruMap } from '@gregor/base'
 import { RecordError, type Schema, type Value } from '@gregor/data'
+import { postgresTypeOf } from '../../../values/postgres-type.ts'
 import type { Settings } from '../config/settings.ts'
 
 export interface RowField {
@@ -61,6 +62,12 @@ function hasNames(object: ReadonlyMap<Value, Value>, fields: Fields): boolean {
   return true
 }
 
+/** Only the row's schema names the type of a key column in the source, because the key's bytes must not change. */
+function withColumnType(field: RowField, row: Fields): RowField {
+  const own = row.find(({ name, schema }) => name === field.name && schema?.type === field.schema?.type)
+  return own !== undefined && postgresTypeOf(own.schema) !== undefined ? own : field
+}
+
 /** Selects the key fields and applies the field filters. */
 export function shapeOf(
   settings: Settings,
@@ -94,7 +101,9 @@ export function shapeOf(
   }
   if (positions.length === 0) throw new RecordError('The record has no fields to write.')
   return {
-    fields: positions.map((position) => all[position]!),
+    fields: positions.map((position) =>
+      position < key.length ? withColumnType(all[position]!, value) : all[position]!
+    ),
     keyCount: keyNames.length,
     positions,
     omitted,
