@@ -545,6 +545,15 @@ groups:
           description: 'The query stops at the limit.'
           runbook_url: docs/runbooks/query-state-large.md
 
+      - alert: GregorTableStopped
+        expr: max by (cluster, job, namespace, name) (gregor_connector_stopped_tables) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Connector {{ $labels.name }} has stopped {{ $value }} tables'
+          description: 'Their copies are not updated. Run gregor connectors describe to see the reasons.'
+          runbook_url: docs/runbooks/table-stopped.md
+
       - alert: GregorSlotGrows
         expr: max by (cluster, job, namespace, name) (gregor_connector_slot_retained_bytes) / 2 ^ 30 > 4
         for: 5m

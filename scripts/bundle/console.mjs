@@ -101,6 +101,9 @@ function styles() {
     .join('\n')
     .replaceAll(/\/\*.*?\*\//gs, '')
     .replaceAll(/\s*\n\s*/g, ' ')
+    .replaceAll(/ *([{};]) */g, '$1')
+    .replaceAll(/([:,]) /g, '$1')
+    .replaceAll(';}', '}')
 }
 
 function hashed(name, extension, code) {

@@ -721,10 +721,20 @@ describe('only Postgres', () => {
 describe('only MariaDB', () => {
   const { define, rowsOf, open } = helpersOf('mariadb')
 
-  test('keeps the order of changes to keys that are equal under the collation', async () => {
+  test('never changes the row of another key that is equal under the collation', async () => {
     await define('CREATE TABLE collated (id varchar(9) PRIMARY KEY)')
-    await (await open('collated', upserts)).write(event('c', 'é', {}), event('d', 'E'), event('c', 'b', {}))
-    expect(await rowsOf('collated')).toEqual([['b']])
+    const task = await open('collated', upserts)
+    await task.write(event('c', 'é', {}), event('d', 'E'), event('c', 'b', {}), event('d', 'b'), event('c', 'B', {}))
+    for (const key of ['e', 'b', 'B '])
+      expect(await failureOf(task.write(event('c', key, {})))).toEqual(badRecord(/collation cannot tell/))
+    expect(await rowsOf('collated')).toEqual([['B'], ['é']])
+  })
+
+  test('treats a key that the column cannot hold as a bad record', async () => {
+    await define('CREATE TABLE narrow (id varchar(3) PRIMARY KEY) CHARSET utf8mb3')
+    const task = await open('narrow', upserts)
+    for (const record of [event('d', '😀'), event('c', '😀', {}), event('c', 'abcd', {}), event('c', 'abc ', {})])
+      expect(await failureOf(task.write(record))).toEqual(badRecord(/./))
   })
 
   test('rejects characters, enum values and trailing spaces that the column cannot store', async () => {

@@ -21,8 +21,8 @@ const topic = 'watched'
 const onlySecured = /gregor_certificate_days_left|failed_authentication|quota_throttle_time/
 /** See shared-job.test.ts. */
 const onlyOnSharedHosts = /^gregor_host_broker_up$/
-/** This series needs a Postgres source. test/connect/slot-runbook.test.ts checks it. */
-const onlyWithPostgres = /gregor_connector_slot_retained_bytes/
+/** These series need a connector. slot-runbook.test.ts and table-states.test.ts in test/connect check them. */
+const onlyWithPostgres = /gregor_connector_(?:slot_retained_bytes|stopped_tables)/
 
 let bucket: ForbiddenBucket
 let cluster: TestCluster

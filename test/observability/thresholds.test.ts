@@ -316,6 +316,14 @@ const cases: Readonly<Partial<Record<ConditionId, Case>>> = {
       pausedQuery({ stateBytes: bytes, stateBytesMax: 1000 })
     ]
   },
+  'table-stopped': {
+    at: (n) => {
+      const tables = [{ name: 'public.orders', state: n ? 'stopped' : 'streaming', reason: 'No permission.' }]
+      const job = { name: 'shop', state: 'running', details: {}, tables }
+      const series = gauge('gregor_connector_stopped_tables', n, 'name="shop"')
+      return [series, { jobs: { value: [job as unknown as JobStatus] } }]
+    }
+  },
   'slot-grows': {
     values: [4 * 2 ** 30, 5 * 2 ** 30],
     at: (bytes) => {

@@ -1,5 +1,5 @@
 export { ByteWriter as AvroWriter } from './avro/binary.ts'
 export { avroTypeOf } from './avro/write.ts'
 export { schemaGuid } from './guid.ts'
-export { AVRO_NAMESPACE, AVRO_PRECISION, PROTOBUF_PARAMETER } from './names.ts'
+export { AVRO_NAMESPACE, AVRO_PRECISION, PROTOBUF_NULL_OFFSET, PROTOBUF_PARAMETER } from './names.ts'
 export * from './types.ts'

@@ -9,3 +9,8 @@ export const AVRO_NAMESPACE = 'io.confluent.connect.avro'
 export const AVRO_PRECISION = 64
 /** The prefix of the Protobuf field options that hold the parameters of a Kafka Connect schema. */
 export const PROTOBUF_PARAMETER = 'connect.parameters.'
+/**
+ * Protobuf cannot tell a null list from an empty one. A converter marks a null with an undeclared field, whose number is
+ * the list's number plus this. Other readers ignore that field.
+ */
+export const PROTOBUF_NULL_OFFSET = 268_000_000

@@ -1,5 +1,6 @@
 import { count } from '@gregor/base/format'
 import type { JobStatus } from '../jobs/status.ts'
+import { stoppedTables, stopReasons } from '../jobs/tables.ts'
 import { type CheckResult, notChecked, type Observation, whyUnanswered } from './check.ts'
 import { queryObservations, upstreamObservations } from './check-queries.ts'
 import { conditions } from './conditions.ts'
@@ -12,7 +13,7 @@ export function checkJobs({ jobs, vitals }: Facts): CheckResult | undefined {
   const unknown = jobs.value.some(({ state }) => state === 'unknown') ? whyUnanswered({ vitals }) : undefined
   const troubled = jobs.value.filter(({ state }) => state === 'failed' || (state === 'unknown' && !unknown))
   const observations = [...troubled.map(observationOf), ...upstreamObservations(jobs.value)]
-  for (const observe of [queryObservations, slotObservations, skipObservations])
+  for (const observe of [queryObservations, tableObservations, slotObservations, skipObservations])
     observations.push(...jobs.value.flatMap(observe))
   const running = jobs.value.filter(({ state }) => state === 'running').length
   return { summary: `${running} of ${count(jobs.value.length, 'job')} running`, observations, unknown }
@@ -31,6 +32,25 @@ function observationOf({ name, kind, state, restarts, error }: JobStatus): Obser
     todo: `run \`gregor ${noun}s describe ${name}\` and fix the cause; the ${noun} is restarted automatically`,
     subjects: [noun === 'connector' ? { type: 'connector', connector: name } : { type: 'jobs' }]
   }
+}
+
+const REASONS_SHOWN = 3
+
+function tableObservations(job: JobStatus): Observation[] {
+  const { name } = job
+  const stopped = stoppedTables(job)
+  // The error of a failed connector already has the reasons.
+  if (stopped.length === 0 || job.state === 'failed') return []
+  return [
+    {
+      condition: 'table-stopped',
+      key: name,
+      title: `connector ${name} has stopped ${count(stopped.length, 'table')}`,
+      detail: stopReasons(stopped.slice(0, REASONS_SHOWN)).replaceAll('\n', ' ').replace(/\.$/, ''),
+      todo: `run \`gregor connectors describe ${name}\` and fix the cause; a stopped table is retried automatically`,
+      subjects: [{ type: 'connector', connector: name }]
+    }
+  ]
 }
 
 const omissions = Object.entries({

@@ -106,6 +106,7 @@ export const conditions = {
     'The state of a continuous query is larger than {} times its limit.',
     0.8
   ),
+  'table-stopped': problemAlert('warning', 'A connector has stopped copying a table or a topic.'),
   'connector-skips': see('job-fails', remark('warning', 'A connector is skipping tables, files or records.')),
   'slot-grows': remarkAlert('warning', "A connector's replication slot retains more than {} GiB in PostgreSQL.", 4),
   'queue-expires': problemAlert('warning', 'A queued record is older than {} times `retention.ms`.', 0.8),

@@ -1,6 +1,6 @@
 import { entryFile } from '@gregor/base'
 import { type JobKind, type JobRun, openStateTopic } from '@gregor/jobs'
-import { checkConfig, type ConnectorJob, maskText } from '../config/index.ts'
+import { checkConfig, type ConnectorJob, maskText, pluginOf } from '../config/index.ts'
 import { registryHandlers, runtimeHandlers } from '../runtime/broker-handlers.ts'
 import type { ChildSettings } from '../runtime/calls.ts'
 import { readStoredState } from '../runtime/stored-offsets.ts'
@@ -11,7 +11,7 @@ export const connectorJobKind: JobKind = {
   // Using a single arena saves memory, because glibc's allocator retains freed buffers separately in each arena.
   environment: { MALLOC_ARENA_MAX: '1' },
   handlers: (run) => ({
-    ...registryHandlers(run.node, run.owner),
+    ...registryHandlers(run.node, run.owner, pluginOf(run.job.connector!.class)?.needsSchemas === true),
     ...runtimeHandlers(run.node, run.owner, run.job),
     'connect.settings': () => settingsOf(run)
   }),

@@ -73,7 +73,7 @@ function subKeysOf(chosen: string | undefined, part: Part, plugin: Plugin): SubK
   const scrub = flag(
     'scrub.invalid.names',
     false,
-    'Whether a source connector replaces characters that the format forbids in names.'
+    "Whether a source connector replaces characters that the format forbids in names with underscores, as Confluent's converter does. Otherwise they are escaped, and a sink gets the original names."
   )
   const content: SubKey = {
     name: 'schema.content',

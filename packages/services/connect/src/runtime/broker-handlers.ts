@@ -1,4 +1,5 @@
 import { err, ok } from '@gregor/base'
+import { ConfigResourceType } from '@gregor/config'
 import { type Caller, HttpError, type HttpNode, permissions, topicConfigOf } from '@gregor/http'
 import type { JobDefinition } from '@gregor/jobs'
 import { readRulesOf, registryOf } from '@gregor/registry'
@@ -15,12 +16,24 @@ export const runtimeHandlers = (node: HttpNode, owner: Caller, job: Pick<JobDefi
   'connect.topicLimits': ({ topic }: { readonly topic: string }): TopicLimits => {
     owner.require(permissions.topic.describe, topic)
     const config = topicConfigOf(node, topic)
-    return { bytesMax: config['max.message.bytes'], isCompacted: config['cleanup.policy'].includes('compact') }
+    const hasOwnLimit = node.metadata.image.configOverrides(ConfigResourceType.topic, topic).has('max.message.bytes')
+    const lacking = owner.lacks(permissions.topic.write, topic)
+    return {
+      bytesMax: config['max.message.bytes'],
+      requestBytesMax: node.config.values['socket.request.max.bytes'],
+      isCompacted: config['cleanup.policy'].includes('compact'),
+      isAdjustable: !hasOwnLimit && owner.may(permissions.topic.alterConfigs, topic),
+      refusal: lacking && `${owner.principal} needs the permission ${lacking}. Grant it with \`gregor acls add\`.`
+    }
   }
 })
 
 /** Returns the broker's side of `RegistryCalls`. `caller` is the connector's owner. */
-export function registryHandlers(node: HttpNode, caller: Caller): Pick<RegistryCalls, keyof RegistryCalls> {
+export function registryHandlers(
+  node: HttpNode,
+  caller: Caller,
+  skipsDefaultLevel: boolean
+): Pick<RegistryCalls, keyof RegistryCalls> {
   return {
     async 'connect.schema'({ tag, topic }) {
       const schema = await registryOf(node).schemaInTopic(caller, tag, topic)
@@ -31,14 +44,16 @@ export function registryHandlers(node: HttpNode, caller: Caller): Pick<RegistryC
     async 'connect.schemaId'({ subject, normalize, mayRegister, ...schema }) {
       const registry = registryOf(node)
       const failure = `Cannot ${mayRegister ? 'register' : 'find'} the schema under the subject ${subject}`
-      const found = await registry[mayRegister ? 'register' : 'lookUp'](caller, subject, schema, { normalize }).catch(
-        (error: unknown) => {
-          throw error instanceof HttpError ? new Error(`${failure}: ${error.message}`) : error
-        }
-      )
-      const reason = registry.whyNotWritable(found, [subject])
-      if (reason !== undefined) throw new Error(reason)
-      return found.id
+      try {
+        const options = { normalize, skipsDefaultLevel }
+        const found = await registry[mayRegister ? 'register' : 'lookUp'](caller, subject, schema, options)
+        return registry.whyNotWritable(found, [subject]) ?? found.id
+      } catch (error) {
+        if (!(error instanceof HttpError)) throw error
+        if (error.status >= 500) throw new Error(`${failure}: ${error.message}`, { cause: error })
+        const advice = error.status === 409 ? " To accept the new schema, set the subject's compatibility to NONE." : ''
+        return `${failure}: ${error.message}${advice}`
+      }
     }
   }
 }

@@ -17,5 +17,10 @@ export interface ValidationCall extends ChildSettings {
 /** The result of the call `connect.topicLimits`. */
 export interface TopicLimits {
   readonly bytesMax: number
+  readonly requestBytesMax: number
   readonly isCompacted: boolean
+  /** Whether `bytesMax` is only the broker's default, and the connector's owner may change it for the topic. */
+  readonly isAdjustable?: boolean
+  /** Why the topic accepts no records from the connector. */
+  readonly refusal?: string | undefined
 }

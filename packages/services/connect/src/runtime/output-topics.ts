@@ -1,14 +1,20 @@
-import { checked, partitionOfKey, retry, unlessCode } from '@gregor/client'
+import { checked, KafkaError, partitionOfKey, retry, unlessCode } from '@gregor/client'
+import { ConfigResourceType } from '@gregor/config'
 import { RecordError } from '@gregor/data'
 import { ErrorCode, type NewRecord } from '@gregor/protocol'
 import { CreateTopicsApi } from '@gregor/protocol/messages/create-topics'
+import { IncrementalAlterConfigsApi } from '@gregor/protocol/messages/incremental-alter-configs'
 import type { ChildContext } from '@gregor/runtime/child'
-import type { ReadMark } from '../kit/index.ts'
+import { type ReadMark, TableError } from '../kit/index.ts'
 import type { TopicLimits } from './calls.ts'
 
 /** New partitions and changed limits are noticed after this time. */
 const REFRESH_MS = 30_000
 const CREATION_MS = 15_000
+/** The time for the leaders to learn of a changed limit. */
+const PROPAGATION_MS = 1000
+/** A request needs room for its header, and for the other batches that it may carry. */
+const REQUEST_OVERHEAD_SHARE = 0.1
 /**
  * Upper bounds for the size of a batch header plus one record's fixed fields, and of a record header's length fields.
  */
@@ -61,6 +67,10 @@ export class OutputTopic {
       throw new RecordError(
         `The record needs ${bytes} bytes, but topic ${topic} allows ${limits.bytesMax}. Raise the topic's max.message.bytes.`
       )
+    if (bytes > limits.requestBytesMax * (1 - REQUEST_OVERHEAD_SHARE))
+      throw new RecordError(
+        `The record needs ${bytes} bytes, which is too much for a request of ${limits.requestBytesMax}. Raise the brokers' socket.request.max.bytes.`
+      )
     if (key === null && limits.isCompacted)
       throw new RecordError(
         `The record has no key, but topic ${topic} is compacted. Set a key, for example with the ValueToKey transform.`
@@ -76,6 +86,13 @@ export class OutputTopic {
     this.#unkeyedBytes += Math.min(bytes, STICKY_BYTES)
     return partition
   }
+}
+
+/** A broker's refusal, such as for a missing permission or by a policy, concerns only this topic. */
+function throwForTopic(error: unknown): never {
+  throw error instanceof KafkaError && error.code !== undefined && !error.retriable
+    ? new TableError(error.message, { cause: error })
+    : error
 }
 
 /** Looks up the topics that a task writes to, and creates those that are missing. */
@@ -104,6 +121,27 @@ export class OutputTopics {
     return this.#topics.get(name) ?? this.#open(name)
   }
 
+  /**
+   * Returns the topic with its current limits, for a record that exceeds the known ones. A topic that has no size limit
+   * of its own gets the one that a new topic would get.
+   */
+  async makeRoom(name: string, bytes: number): Promise<OutputTopic> {
+    const topic = await this.#open(name)
+    const value = this.#creation.get('max.message.bytes')
+    if (bytes <= topic.limits.bytesMax || !topic.limits.isAdjustable || !(bytes <= Number(value))) return topic
+    const configs = [{ name: 'max.message.bytes', value: value!, configOperation: 0 }]
+    const resources = [{ resourceType: ConfigResourceType.topic, resourceName: name, configs }]
+    await retry(this.#context, async () => {
+      const { responses } = await this.#context.cluster.request(IncrementalAlterConfigsApi, {
+        resources,
+        validateOnly: false
+      })
+      checked(responses[0]!.errorCode, `The size limit of topic ${name} cannot be raised`, responses[0]!.errorMessage)
+    }).catch(throwForTopic)
+    await this.#context.pause(PROPAGATION_MS)
+    return this.#open(name)
+  }
+
   async #open(name: string): Promise<OutputTopic> {
     const context = this.#context
     if (!/^[\w.-]{1,249}$/.test(name) || /^\.\.?$/.test(name))
@@ -115,8 +153,9 @@ export class OutputTopics {
       if (existing !== undefined) return existing
       await this.#create(name)
       return context.cluster.topic(name)
-    })
+    }).catch(throwForTopic)
     const limits = (await context.call('connect.topicLimits', { topic: name })) as TopicLimits
+    if (limits.refusal !== undefined) throw new TableError(limits.refusal)
     const topic = new OutputTopic(name, partitions.length, limits, this.#refreshes)
     this.#topics.set(name, topic)
     return topic

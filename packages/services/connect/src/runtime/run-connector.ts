@@ -89,6 +89,7 @@ async function runTask(
   }
   const parts: TaskParts = {
     kafka,
+    plugin,
     context,
     producer,
     stored,

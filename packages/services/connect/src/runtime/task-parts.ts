@@ -2,7 +2,7 @@ import type { Producer } from '@gregor/client'
 import type { TaskContext as JobContext } from '@gregor/jobs'
 import type { Converter } from '../converters/open.ts'
 import type { openTransforms } from '../transforms/open.ts'
-import type { TaskContext } from '../kit/index.ts'
+import type { Plugin, TaskContext } from '../kit/index.ts'
 import type { BadRecords } from './bad-records.ts'
 import type { StoredState } from './stored-offsets.ts'
 import type { TaskStatus } from './task-status.ts'
@@ -17,6 +17,7 @@ export interface Codec {
 /** The objects that are passed to a source or sink loop when its task starts. */
 export interface TaskParts {
   readonly kafka: JobContext
+  readonly plugin: Plugin
   readonly context: Omit<TaskContext, 'reject'>
   readonly codec: Codec
   readonly badRecords: BadRecords

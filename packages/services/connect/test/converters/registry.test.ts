@@ -89,10 +89,9 @@ describe('generated records', () => {
     }
   })
 
-  test('keep their values through protobuf, except that a null collection becomes empty', async () => {
+  test('keep their values through protobuf', async () => {
     const data = new DataGenerator(seededRandom(2), { nestsCollections: false })
-    const normalized = (json: string): string =>
-      json.replaceAll(/(?<=:)(?:\[\]|\{\})/g, 'null').replaceAll(/\.0*(?=[Z"])|Z(?=")/g, '')
+    const normalized = (json: string): string => json.replaceAll(/\.0*(?=[Z"])|Z(?=")/g, '')
     for (let round = 0; round < rounds; round++) {
       const schema = data.struct(3)
       const value = data.value(schema)
@@ -115,6 +114,15 @@ describe.each(['avro', 'protobuf', 'json-schema'])('the converter %s', (name) =>
     expect(checkCompatibility({ level: 'BACKWARD', candidate: second.source, earlier })).toMatchObject({
       value: { messages: [] }
     })
+  })
+
+  test('returns the original names of fields', async () => {
+    const names = ['order date', 'order_date', 'order_X0020_date', 'a_X0041 ', 'größe', '2nd', '😀', 'a.b', '__proto__']
+    const fields = names.map((field) => ({ name: field, schema: { type: 'int32', optional: true } as const }))
+    const inner = { ...row, name: 'my-db.2024.order items', fields }
+    const schema = { ...envelope, fields: [{ name: 'the row', schema: inner }] }
+    const value = [names.map((_, index) => index)]
+    expect((await roundTrip(name, schema, value)).json).toBe(plainJson(schema, value))
   })
 
   test('keeps a null in a field that has a default', async () => {
@@ -208,14 +216,17 @@ describe('Avro', () => {
     expect(decoded).toEqual({ before: null, after: { id: 7, status: 'new', total: Buffer.from('fb1e', 'hex') } })
   })
 
-  test('rejects an invalid name unless scrub.invalid.names is set', async () => {
+  test('scrubs invalid names if scrub.invalid.names is set, but never gives two fields one name', async () => {
     const schema: Schema = {
       type: 'struct',
       name: 'my-db.2024',
       optional: false,
       fields: [{ name: 'größe', schema: row }]
     }
-    await expect(roundTrip('avro', schema, [null])).rejects.toThrow('scrub.invalid.names')
+    const fields = ['a-b', 'a b'].map((name) => ({ name, schema: row }))
+    await expect(
+      roundTrip('avro', { ...schema, fields }, [null, null], { 'scrub.invalid.names': 'true' })
+    ).rejects.toThrow('"a-b" and "a b" would both be named a_b')
     const { source } = await roundTrip('avro', schema, [null], { 'scrub.invalid.names': 'true' })
     expect(JSON.parse(source.text)).toMatchObject({
       name: 'x2024',

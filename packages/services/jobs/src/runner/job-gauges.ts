@@ -24,7 +24,7 @@ export class JobGauges {
   async measure(): Promise<void> {
     for (const assignment of this.#assignments()) void assignment.loadSaved()
     const lags = this.#assignments().map(
-      async ({ job }) => [job.id, (await this.#ports.resources.lagOf(job)) ?? undefined] as const
+      async ({ job }) => [job.id, (await this.#ports.resources.lagOf(job))?.total] as const
     )
     this.#lags = new Map(await Promise.all(lags))
   }

@@ -63,7 +63,13 @@ export class Runner {
           within(node.scheduler, LOOKUP_TIMEOUT_MS, asked.loadSaved())
         ])
         const assignment = this.#assignments.get(name)
-        return assignment?.isStopped === false ? { ...assignment.status, lag: lag ?? null } : null
+        if (assignment?.isStopped !== false) return null
+        const { status } = assignment
+        const tables = status.tables?.map((table) => {
+          const own = lag?.ofTopics?.get(table.name)
+          return own === undefined ? table : { ...table, lag: own }
+        })
+        return { ...status, lag: lag?.total ?? null, ...(tables && { tables }) }
       })
     )
   }

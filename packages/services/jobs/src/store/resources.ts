@@ -59,6 +59,11 @@ export const openJobsTopic = (node: HttpNode): InternalTopic =>
 export const openStateTopic = (node: HttpNode, job: Parameters<typeof stateTopicOf>[0]): InternalTopic =>
   new InternalTopic(node, { name: stateTopicOf(job), configs, clientId })
 
+interface Lag {
+  readonly total: number
+  readonly ofTopics?: ReadonlyMap<string, number>
+}
+
 /** Manages the topics, groups and transactional ids of jobs, on behalf of the broker. */
 export class JobResources {
   readonly #node: HttpNode
@@ -144,10 +149,10 @@ export class JobResources {
   }
 
   /** Returns null if the job has not committed any offsets, or if they cannot be read now. */
-  async lagOf(job: JobDefinition): Promise<number | null> {
+  async lagOf(job: JobDefinition): Promise<Lag | null> {
     if (job.connector?.type === 'source' || !this.#exists(internalTopics.consumerOffsets)) return null
     const groupId = groupIdOf(job)
-    const measure = async (context: ClientContext): Promise<number | null> => {
+    const measure = async (context: ClientContext): Promise<Lag | null> => {
       const { cluster, pause } = context
       const coordinator = await cluster.coordinator(groupId, pause)
       const request = { groups: [{ groupId, topics: null }], requireStable: false }
@@ -164,7 +169,12 @@ export class JobResources {
         return { ...place, ...offsets, lag: Math.max(0, end - offset), lagSeconds: null }
       })
       // Reading the oldest unread record shows whether only transaction markers remain.
-      return totalLag((await withLagSeconds(context, [lags])).flat())
+      const exact = (await withLagSeconds(context, [lags])).flat()
+      const ofTopics = Array.from(
+        groupBy(exact, ({ topic }) => topic),
+        ([topic, own]) => [topic, totalLag(own)] as const
+      )
+      return { total: totalLag(exact), ofTopics: new Map(ofTopics) }
     }
     return this.#retry(measure, { retryTimeoutMs: 0 }).catch(() => null)
   }
@@ -203,12 +213,12 @@ function create(topic: InternalTopic): Promise<void> {
   })
 }
 
-async function shareLagOf(coordinator: Connection, group: string): Promise<number | null> {
+async function shareLagOf(coordinator: Connection, group: string): Promise<Lag | null> {
   const offsets = await shareOffsets(coordinator, group)
   const lags = offsets.flatMap(({ lag }) => lag ?? [])
   // A sum over some of the partitions would look like the whole lag.
   const isPartial = offsets.some(
     ({ startOffset, lag, errorCode }) => lag === null && (startOffset !== null || errorCode !== ErrorCode.NONE)
   )
-  return lags.length === 0 || isPartial ? null : lags.reduce((sum, lag) => sum + lag)
+  return lags.length === 0 || isPartial ? null : { total: lags.reduce((sum, lag) => sum + lag) }
 }

@@ -40,7 +40,9 @@ export function protoCodec(schema: ProtoSchema): Codec {
           mapper.root(typeAt(typeof message === 'object' ? message : findMessage(messages, message).indexes)).schema,
         read({ bytes, indexes }) {
           const type = typeAt(indexes)
-          return decoding(type, () => mapper.read(type, decode(type, bytes, dialect === 'exact'), bytes.length))
+          return decoding(type, () =>
+            mapper.read(type, decode(type, bytes, dialect === 'exact' || dialect === 'connect'), bytes.length)
+          )
         }
       }
     },

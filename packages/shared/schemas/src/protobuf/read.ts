@@ -13,7 +13,7 @@ import {
 } from '@gregor/data'
 import protobufjs, { type Field, type Long, type MapField, type Message, type Type } from 'protobufjs'
 import { isConnect, type ReaderDialect, TOO_MUCH_JSON } from '../language.ts'
-import { PROTOBUF_PARAMETER } from '../names.ts'
+import { PROTOBUF_NULL_OFFSET, PROTOBUF_PARAMETER } from '../names.ts'
 import { Budget, payloadMismatch } from '../refusal.ts'
 import { hasOwnForm, keyOf, type Members, takesNull, UNKNOWN_KEY } from './json-form.ts'
 import { type OptionValue, optionText } from './model.ts'
@@ -46,6 +46,9 @@ const unknownFields: MappedField = {
     return unknown ? Buffer.concat(unknown) : null
   }
 }
+
+const hasUnknown = (message: unknown, field: Uint8Array): boolean =>
+  (message as { $unknowns?: Uint8Array[] }).$unknowns?.some((one) => Buffer.compare(one, field) === 0) === true
 
 const messageOf = ({ resolvedType }: Field): Type | undefined =>
   resolvedType instanceof protobufjs.Type ? resolvedType : undefined
@@ -145,11 +148,18 @@ export class ProtoMapper {
     const { schema, convert } = this.#content(field)
     const { name: key, repeated, declaringField } = field
     const canBeUnset = !repeated && !field.map && (field.hasPresence || messageOf(field) !== undefined)
+    const nullMark =
+      repeated &&
+      protobufjs.Writer.create()
+        .uint32((PROTOBUF_NULL_OFFSET + field.id) * 8)
+        .bool(true)
+        .finish()
     const mapped: MappedField = {
       name: field.protoName,
       schema,
       convert(message) {
         const value = (message as Members)[key]
+        if (nullMark && hasUnknown(message, nullMark)) return null
         if (declaringField && repeated && (value as unknown[]).length === 0) return null
         return canBeUnset && (value === null || !Object.hasOwn(message as Members, key)) ? null : convert(value)
       }

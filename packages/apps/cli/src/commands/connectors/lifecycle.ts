@@ -1,5 +1,6 @@
 import type { Session } from '@gregor/admin'
 import { type ConnectorConfig, type ConnectorStatus, problemsIn } from '@gregor/admin/connect'
+import { stoppedTables, stopReasons } from '@gregor/admin/jobs'
 import { duration, printable } from '@gregor/base/format'
 import { InvalidInputError } from '@gregor/client'
 import { CommandError } from '../../errors.ts'
@@ -20,6 +21,8 @@ const POLL_MS = 200
  * count as a success.
  */
 const SETTLE_MS = 1000
+/** A table that was stopped before the connector started is shown as stopped until its first retry has succeeded. */
+const RETRY_MS = 3000
 
 /**
  * Waits until the connector is in one of the `wanted` states. The report is unhealthy if the connector fails or the
@@ -33,6 +36,7 @@ export async function awaitState(
   const { clock, pause, stopping } = session
   const startMs = clock.monotonicMs()
   let runningSinceMs: number | undefined
+  let stoppedSinceMs: number | undefined
   for (; ; await pause(POLL_MS)) {
     const json = await client.status(name)
     const { state, error } = json.gregor
@@ -43,6 +47,10 @@ export async function awaitState(
     const isLate = nowMs - startMs >= wait || stopping.aborted
     runningSinceMs = state === 'running' ? (runningSinceMs ?? nowMs) : undefined
     const isSettled = runningSinceMs === undefined || nowMs - runningSinceMs >= SETTLE_MS
+    const stopped = state === 'running' || state === 'failed' ? stoppedTables(json.gregor) : []
+    stoppedSinceMs = stopped.length > 0 ? (stoppedSinceMs ?? nowMs) : undefined
+    if (stoppedSinceMs !== undefined && nowMs - stoppedSinceMs < RETRY_MS && !isLate) continue
+    if (wanted.includes(state) && stopped.length > 0) return report(false, `, but ${stopReasons(stopped)}`)
     if (wanted.includes(state) && (isSettled || isLate)) return report(true)
     if (state === 'failed' && wanted.includes('running')) {
       const advice = `The connector will be restarted automatically. If its config is the cause, run \`gregor connectors update\`.`

@@ -1,5 +1,12 @@
 import type { Session } from '@gregor/admin'
-import type { ConnectorInfo, ExpandedConnectors, KeyDefinition, PluginInfo } from '@gregor/admin/connect'
+import type {
+  ConnectorInfo,
+  ConnectorStatus,
+  ExpandedConnectors,
+  KeyDefinition,
+  PluginInfo
+} from '@gregor/admin/connect'
+import { stoppedTables, stopReasons } from '@gregor/admin/jobs'
 import { sizeText } from '@gregor/base'
 import { printable } from '@gregor/base/format'
 import { resultText } from '../../format/result-text.ts'
@@ -17,13 +24,29 @@ export async function list(session: Session, options: ClientOptions): Promise<Re
     return { json, text: 'no connectors were found; `gregor connectors plugins` lists the available classes' }
   const rows = connectors.map(({ name, type, gregor }) => {
     const { state, broker, lag, restarts } = gregor
-    return [name, type, gregor.class, state, broker, lag, restarts]
+    return [name, type, gregor.class, state, tablesText(gregor), broker, lag, restarts]
   })
   const errors = connectors
     .filter(({ gregor: { state } }) => state === 'failed' || state === 'unknown')
     .map(({ name, gregor }) => printable(`${name}: ${gregor.error}`))
-  const heads = ['connector', 'type', 'class', 'state', 'broker', 'lag', 'restarts']
-  return { json, text: [table(heads, rows), ...bullets(errors)].join('\n') }
+  const stops = connectors
+    .filter(({ gregor }) => gregor.state !== 'failed')
+    .flatMap(({ name, gregor }) => stoppedTables(gregor).map((one) => printable(`${name}: ${stopReasons([one])}`)))
+  const heads = ['connector', 'type', 'class', 'state', 'tables', 'broker', 'lag', 'restarts']
+  return { json, text: [table(heads, rows), ...bullets([...errors, ...stops])].join('\n') }
+}
+
+function tablesText(job: ConnectorStatus['gregor']): string | undefined {
+  const stopped = stoppedTables(job).length
+  return job.tableCount ? `${job.tableCount}${stopped > 0 ? ` (${stopped} stopped)` : ''}` : undefined
+}
+
+function tableLines({ type, gregor: { tables = [], tableCount = 0 } }: ConnectorStatus): string[] {
+  if (tables.length === 0) return []
+  const heads = type === 'sink' ? ['topic', 'state', 'lag', 'reason'] : ['table', 'state', 'rows read', 'reason']
+  const rows = tables.map(({ name, state, lag, rows: read, reason }) => [name, state, lag ?? read, reason])
+  const more = tableCount > tables.length ? [`and ${tableCount - tables.length} more that are not stopped`] : []
+  return ['tables:', ...[...table(heads, rows).split('\n'), ...more].map((line) => `  ${line}`)]
 }
 
 /** The JSON form has `name` and `config`, so `create --file` and `update --file` accept it. */
@@ -53,7 +76,10 @@ export async function describe(session: Session, name: string, options: ClientOp
   const settings = Object.keys(config)
     .toSorted()
     .map((key) => printable(`  ${key}=${config[key]}`))
-  return { json: { name, config, status, topics }, text: [facts, 'config:', ...settings].join('\n') }
+  return {
+    json: { name, config, status, topics },
+    text: [facts, ...tableLines(status), 'config:', ...settings].join('\n')
+  }
 }
 
 export async function plugins(session: Session, plugin: string | undefined, options: ClientOptions): Promise<Report> {

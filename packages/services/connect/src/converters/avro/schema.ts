@@ -12,7 +12,8 @@ import {
   type Value
 } from '@gregor/data'
 import { AVRO_NAMESPACE, AVRO_PRECISION } from '@gregor/schemas'
-import { type FormatOptions, validName } from '../registry/format.ts'
+import type { FormatOptions } from '../registry/format.ts'
+import { validFieldNames, validName } from '../registry/names.ts'
 
 const primitives = {
   int8: 'int',
@@ -119,9 +120,10 @@ export class AvroSchemaPrinter {
       throw new RecordError(`An Avro schema cannot contain two different structs named ${fullName}.`)
     this.#records.set(fullName, layout)
     const dot = fullName.lastIndexOf('.')
-    const printed = fields.map(({ name, schema }) =>
+    const fieldNames = validFieldNames(fields, this.#options)
+    const printed = fields.map(({ schema }, index) =>
       object({
-        name: json(validName(name, this.#options)),
+        name: json(fieldNames[index]),
         type: this.print(schema),
         default: this.#fieldDefault(schema)
       })

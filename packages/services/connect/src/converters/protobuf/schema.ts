@@ -1,6 +1,7 @@
 import { type Field, logicalTypes, PRECISION, RecordError, type Schema } from '@gregor/data'
 import { PROTOBUF_PARAMETER } from '@gregor/schemas'
-import { type FormatOptions, validName } from '../registry/format.ts'
+import type { FormatOptions } from '../registry/format.ts'
+import { validFieldNames, validName } from '../registry/names.ts'
 
 const scalars = {
   int8: 'int32',
@@ -64,7 +65,7 @@ export class ProtoPrinter {
   }
 
   #body(fields: readonly Field[]): string {
-    const names = fields.map(({ name }) => validName(name, this.#options))
+    const names = validFieldNames(fields, this.#options)
     const nested = new Map<string, string>()
     const define = (wanted: string, members: readonly Field[]): string => {
       const body = this.#body(members)

@@ -11,6 +11,7 @@ import {
   valueForNull,
   wrongType
 } from '@gregor/data'
+import { PROTOBUF_NULL_OFFSET } from '@gregor/schemas'
 import { protoWriter, type ProtoWriter } from '@gregor/schemas/engine'
 import type { FormatOptions, FormatWriter } from '../registry/format.ts'
 import { entryFields, isMessage, messageSchemaOf, ProtoPrinter } from './schema.ts'
@@ -50,8 +51,10 @@ function fieldWriter(schema: Schema, number: number, options: FormatOptions): Wr
   const write = presentWriter(schema, number, options)
   const isValid = fits[schema.type]
   const hasPresence = isMessage(schema) || (schema.optional && options.marksOptional)
+  const marksNull = options.isNative && (schema.type === 'array' || schema.type === 'map')
   return (output, value) => {
     const present = value ?? valueForNull(schema, options.replacesNull || !schema.optional)
+    if (present === null && marksNull) output.uint32((PROTOBUF_NULL_OFFSET + number) * 8 + VARINT).bool(true)
     if (present === null) return
     if (!isValid(present)) wrongType(schema)
     if (hasPresence || !isZero(present)) write(output, present)

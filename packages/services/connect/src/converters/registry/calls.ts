@@ -18,7 +18,8 @@ export interface Registration {
 export interface RegistryCalls {
   /** Returns null if there is no such schema, or an error if records with this schema cannot be decoded. */
   'connect.schema': (input: { tag: SchemaTag; topic: string }) => Promise<Result<SchemaSource | null, string>>
-  'connect.schemaId': (input: Registration) => Promise<number>
+  /** Returns the reason if the registry refuses this schema or subject. */
+  'connect.schemaId': (input: Registration) => Promise<number | string>
 }
 
 export type Call = (method: string, input?: unknown) => Promise<unknown>

@@ -11,6 +11,7 @@ import {
 import { type Converter, type Part, tombstone } from '../converter.ts'
 import { ask, type Call } from './calls.ts'
 import type { FormatOptions, FormatReader } from './format.ts'
+import { withOriginalNames } from './names.ts'
 
 interface Codec {
   readonly type: SchemaType
@@ -37,7 +38,7 @@ export function registryDecoder(options: DecoderOptions, call: Call): Converter[
     if (typeof accepts === 'string' && type !== accepts)
       return err(`it has a schema of the type ${type}, but the converter expects ${accepts}`)
     const { readerOf } = await import('./formats.ts')
-    return ok({ type, read: readerOf(found.value, options) })
+    return ok({ type, read: withOriginalNames(found.value, readerOf(found.value, options)) })
   })
 
   function read(opened: Opened<Codec> | undefined, bytes: Uint8Array, hasHeader: boolean): TypedValue {

@@ -1,4 +1,5 @@
 import { framePayload, RecordError, type Schema, type SchemaType } from '@gregor/data'
+import { TableError } from '../../kit/index.ts'
 import type { Converter, Part } from '../converter.ts'
 import { ask, type Call } from './calls.ts'
 import type { FormatOptions, FormatWriter } from './format.ts'
@@ -36,7 +37,9 @@ export function registryEncoder(schemaType: SchemaType, options: EncoderOptions,
     const { normalize, mayRegister } = options
     const subject = subjectOf(topic, entry.writer.recordName, options)
     const registration = { subject, schemaType, schema: entry.writer.text, normalize, mayRegister }
-    entry.idOfTopic.set(topic, await ask(call, 'connect.schemaId', registration))
+    const id = await ask(call, 'connect.schemaId', registration)
+    if (typeof id === 'string') throw new TableError(id)
+    entry.idOfTopic.set(topic, id)
   }
   const encode: Converter['encode'] = (topic, schema, value) => {
     if (value === null) return null

@@ -1,4 +1,4 @@
-import { type Payload, RecordError, type TypedValue, type Value } from '@gregor/data'
+import { type Payload, type TypedValue, type Value } from '@gregor/data'
 
 export interface FormatOptions {
   /**
@@ -42,16 +42,4 @@ export function expansionLimit(): <Result>(expand: () => Result) => Result {
     depthLeft++
     return result
   }
-}
-
-/** Returns a name that Avro and Protobuf accept. */
-export function validName(name: string, { scrubsNames }: FormatOptions): string {
-  if (/^[A-Za-z_]\w*$/.test(name)) return name
-  if (!scrubsNames || name === '')
-    throw new RecordError(
-      `The converter's format does not allow the name "${name}". Set the converter's scrub.invalid.names to true.`
-    )
-  // Confluent's converters URL-encode the name first, as for a form field.
-  const encoded = new URLSearchParams({ n: name }).toString().slice(2)
-  return encoded.replace(/^(?=\d)/, 'x').replaceAll(/\W/g, '_')
 }

@@ -2,7 +2,7 @@ import { RecordError } from '@gregor/data'
 import { type ConnectRecord, type SourceBatch, type SourceOffset, TableError } from '../../kit/index.ts'
 import { plainJson } from '../../values/plain-json.ts'
 import type { BadRecord, Stage } from '../bad-records.ts'
-import type { OutputTopics, PlacedRecord } from '../output-topics.ts'
+import { type OutputTopics, type PlacedRecord, sizeOf } from '../output-topics.ts'
 import type { Codec } from '../task-parts.ts'
 import type { EncodedBatch } from './batch-queue.ts'
 import type { OwedMarks } from './read-marks.ts'
@@ -11,7 +11,7 @@ const KEY_CHARACTERS_SHOWN = 200
 
 export interface EncoderPorts {
   readonly codec: Codec
-  readonly topics: Pick<OutputTopics, 'get'>
+  readonly topics: Pick<OutputTopics, 'get' | 'makeRoom'>
   readonly marks: OwedMarks
   readonly onBadRecord: (bad: BadRecord) => Promise<readonly PlacedRecord[]>
 }
@@ -50,7 +50,10 @@ export async function encodeBatch(
       stage = 'KAFKA_PRODUCE'
       const { timestamp = nowMs, headers: own = noHeaders, read: mark } = record
       const headers = mark === undefined ? own : marks.headersOf(original.topic, own)
-      const one = topic.place({ key, value, timestamp, headers }, record.partition)
+      const encoded = { key, value, timestamp, headers }
+      const bytes = sizeOf(encoded)
+      if (bytes > topic.limits.bytesMax) topic = await topics.makeRoom(topic.name, bytes)
+      const one = topic.place(encoded, record.partition)
       placed.push(mark === undefined ? one : Object.assign(one, { read: { source: original.topic, mark } }))
     } catch (error) {
       try {

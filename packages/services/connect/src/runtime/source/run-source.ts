@@ -1,13 +1,16 @@
 import { onAbort } from '@gregor/base'
 import { endOffsets, retry } from '@gregor/client'
 import { TOPIC_CREATION_PREFIX } from '../../config/common-keys.ts'
-import type { Config, Source, TaskContext } from '../../kit/index.ts'
+import type { Config, Plugin, Source, TaskContext } from '../../kit/index.ts'
 import { OutputTopics, type PlacedRecord, type TopicCreation } from '../output-topics.ts'
 import type { TaskParts } from '../task-parts.ts'
 import { BatchQueue, QUEUED_BYTES_MAX } from './batch-queue.ts'
 import { encodeBatch } from './encoder.ts'
 import { OpenReads, OwedMarks } from './read-marks.ts'
 import { writeTransactions } from './write-transactions.ts'
+
+/** The default size limit for the topics of tables. */
+const ROW_BYTES_MAX = 64 << 20
 
 /** Runs a source's task. The source is read while the previous transaction is written. */
 export async function runSource(source: Source, parts: TaskParts): Promise<void> {
@@ -52,7 +55,7 @@ async function endsOf(topic: string, { kafka, producer }: TaskParts) {
 
 async function read(source: Source, parts: TaskParts, queue: BatchQueue): Promise<void> {
   const { kafka, context, codec, badRecords, stored, status } = parts
-  const topics = new OutputTopics(kafka, creationOf(context.config))
+  const topics = new OutputTopics(kafka, creationOf(context.config, parts.plugin))
   const marks = new OwedMarks(stored.reads)
   const ports = { codec, topics, marks, onBadRecord: badRecords.handle.bind(badRecords) }
   // Dead letters are held until the next batch, so that they are committed together with a source position that is past
@@ -97,9 +100,10 @@ async function read(source: Source, parts: TaskParts, queue: BatchQueue): Promis
   }
 }
 
-const creationOf = ({ given }: Config): TopicCreation =>
-  new Map(
-    [...given].flatMap(([key, value]) =>
+const creationOf = ({ given }: Config, { needsSchemas }: Plugin): TopicCreation =>
+  new Map([
+    ...(needsSchemas ? [['max.message.bytes', String(ROW_BYTES_MAX)] as const] : []),
+    ...[...given].flatMap(([key, value]) =>
       key.startsWith(TOPIC_CREATION_PREFIX) ? [[key.slice(TOPIC_CREATION_PREFIX.length), value.trim()] as const] : []
     )
-  )
+  ])

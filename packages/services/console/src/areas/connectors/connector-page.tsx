@@ -1,4 +1,5 @@
 import type { ConnectorConfig, ConnectorOffset, ConnectorStatus } from '@gregor/admin/connect'
+import type { TableStatus } from '@gregor/admin/jobs'
 import { capitalized } from '@gregor/base/format'
 import {
   type Column,
@@ -11,6 +12,7 @@ import {
   path,
   Section,
   sizeText,
+  Status,
   Table,
   Text,
   TextBlock,
@@ -65,6 +67,7 @@ function Details({ status }: Props) {
     <>
       <Facts facts={facts} />
       <LastError job={job} />
+      <Tables status={status} />
       <div class="card">
         <Facts list facts={more} />
       </div>
@@ -73,6 +76,34 @@ function Details({ status }: Props) {
         <Loaded resource={config}>{(values) => <TextBlock label="Config" value={configText(values)} />}</Loaded>
       </Section>
     </>
+  )
+}
+
+function Tables({ status: { type, gregor } }: Props) {
+  const { tables = [], tableCount = 0 } = gregor
+  const columns: Column<TableStatus>[] = [
+    { title: 'Name', cell: ({ name }) => <Text value={name} /> },
+    {
+      title: 'State',
+      cell: ({ state, reason }) => (
+        <>
+          <Status tone={state === 'stopped' ? 'bad' : state === 'streaming' ? 'ok' : 'neutral'}>
+            {capitalized(state)}
+          </Status>
+          {reason && <Text small value={reason} />}
+        </>
+      )
+    },
+    {
+      title: type === 'sink' ? 'Lag' : 'Rows read',
+      kind: 'number',
+      cell: ({ lag, rows = lag }) => (rows === undefined ? <Dash /> : countText(rows))
+    }
+  ]
+  return tableCount === 0 ? null : (
+    <Section title={`Tables (${countText(tableCount)})`}>
+      <Table label="Tables" columns={columns} rows={tables} rowKey={({ name }) => name} pageSize={20} />
+    </Section>
   )
 }
 

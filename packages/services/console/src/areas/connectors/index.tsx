@@ -41,6 +41,7 @@ const columns: readonly Column<ConnectorStatus>[] = [
       <>
         <State job={gregor} />
         {gregor.state === 'failed' && gregor.error !== null && <Text small value={gregor.error} />}
+        {gregor.tables?.[0]?.state === 'stopped' && <Text small value="A table is stopped." />}
       </>
     ),
     sortBy: ({ gregor }) => gregor.state
