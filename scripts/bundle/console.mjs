@@ -14,6 +14,8 @@ const read = (path) => readFileSync(join(sources, path), 'utf8')
 
 /** Size budgets in gzipped bytes. `firstLoad` covers everything that the overview page needs. */
 const budgets = { firstLoad: 60_000, everything: 150_000 }
+/** A lower `memLevel` makes zlib start new Huffman tables more often, which suits minified code. */
+const GZIP = { level: 9, memLevel: 6 }
 
 /**
  * Writes only the gzipped form of each file (NAME.gz), which keeps the package small. Every file name except index.html
@@ -33,9 +35,7 @@ export async function bundleConsole(directory) {
       .replace('styles.css', style.fileName)
       .replace('icon.svg', icon.fileName)
   }
-  const files = new Map(
-    [page, style, icon, ...chunks].map(({ fileName, code }) => [fileName, gzipSync(code, { level: 9 })])
-  )
+  const files = new Map([page, style, icon, ...chunks].map(({ fileName, code }) => [fileName, gzipSync(code, GZIP)]))
   const sizeOf = (names) => [...new Set(names)].reduce((sum, name) => sum + files.get(name).length, 0)
   const sizes = {
     firstLoad: sizeOf(withImports([page, style, icon, main, overview], chunks)),
