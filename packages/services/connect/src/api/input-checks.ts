@@ -8,8 +8,9 @@ import { selectionOf } from '../runtime/sink/input-topics.ts'
 /** Checks a sink's topics. A missing topic is only a warning, because a sink may be created before its source. */
 export function inputProblems({ node, caller }: HttpRequest, config: Config): Problem[] {
   const { image } = node.metadata
-  const isVisible = (name: string): boolean => caller.may(permissions.topic.describe, name)
-  const known = Array.from(image.topics.values(), ({ name }) => name).filter(isVisible)
+  const known = Array.from(image.topics.values(), ({ name }) => name).filter((name) =>
+    caller.may(permissions.topic.describe, name)
+  )
   const topics = [...new Set(config.list('topics'))]
   if (topics.length === 0) {
     const selects = selectionOf([], config.string('topics.regex'), config.optional(DEAD_LETTER_TOPIC))
@@ -20,8 +21,6 @@ export function inputProblems({ node, caller }: HttpRequest, config: Config): Pr
   const others = known.filter((name) => !topics.includes(name))
   return topics.flatMap((topic): Problem[] => {
     if (holdsSecrets(image, topic)) return [{ key, message: `${secretTopicText}.` }]
-    if (!isVisible(topic))
-      return [{ key, message: `${caller.principal} needs Read permission on the topic ${topic}.`, isWarning: true }]
     if (image.topicByName(topic) !== undefined) return []
     const nearest = nearestName(topic, others)
     const advice = nearest === undefined ? 'Check the name.' : `Did you mean ${nearest}?`
