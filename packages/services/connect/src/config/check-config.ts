@@ -4,7 +4,7 @@ import { Config, type ConfigKey, type Plugin, type Problem } from '../kit/index.
 import { checkTransforms } from '../transforms/keys.ts'
 import { checkCommonKeys } from './check-common-keys.ts'
 import { valueProblem } from './check-value.ts'
-import { commonTuningKeys, isLoginOverride } from './common-keys.ts'
+import { commonFixedKeys, commonTuningKeys, isLoginOverride } from './common-keys.ts'
 import { keysOf, pluginOf, unknownPluginText } from './keys.ts'
 
 /** Validates a config after its references have been resolved. Performs no I/O. The messages may contain secrets. */
@@ -39,7 +39,7 @@ function unknownKeyProblem(
   keys: readonly ConfigKey[],
   config: Config
 ): Problem | undefined {
-  const [fixed, renamed] = [plugin.fixedKeys?.get(key), plugin.renamedKeys?.get(key)]
+  const [fixed, renamed] = [plugin.fixedKeys?.get(key) ?? commonFixedKeys.get(key), plugin.renamedKeys?.get(key)]
   if (fixed !== undefined)
     return config.string(key).toLowerCase() === fixed
       ? undefined

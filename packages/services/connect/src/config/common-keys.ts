@@ -1,6 +1,7 @@
 import type { ConfigKey, Plugin } from '../kit/index.ts'
 
 export const DEAD_LETTER_TOPIC = 'errors.deadletterqueue.topic.name'
+export const COMPRESSION = 'producer.override.compression.type'
 export const TOPIC_CREATION_PREFIX = 'topic.creation.default.'
 
 const TASKS_MAX = 64
@@ -104,6 +105,15 @@ const errorKeys = (hasHeaders: boolean): ConfigKey[] => [
   }
 ]
 
+const compression: ConfigKey = {
+  name: COMPRESSION,
+  type: 'STRING',
+  group: 'Compression',
+  default: 'none',
+  choices: ['none', 'gzip', 'snappy', 'lz4', 'zstd'],
+  doc: 'The codec for the records that a source writes, and for dead letters. The broker writes the dead letters of `webhook-sink`, which therefore does not have this key.'
+}
+
 const isClassName = ({ name }: Plugin): boolean => name.includes('.')
 
 /** Returns the keys that forms show before and after the connector's own keys. */
@@ -111,18 +121,21 @@ export function commonKeys(plugin: Plugin): Record<'before' | 'after', readonly 
   const isSink = plugin.type === 'sink'
   return {
     before: [...general, ...(isSink ? ofSinks : [])],
-    after: [...errorKeys(!isClassName(plugin)), ...(isSink ? [] : ofSources)]
+    after: [...errorKeys(!isClassName(plugin)), ...(isSink ? [] : ofSources), ...(plugin.isQueue ? [] : [compression])]
   }
 }
 
 /** Keys of Kafka Connect that do not affect the data. */
 export const commonTuningKeys: readonly RegExp[] = [
-  /^(?:tasks\.max\.enforce|config\.action\.reload|topic\.creation\.enable|exactly\.once\.support|transaction\.boundary\.interval\.ms)$/,
+  /^(?:tasks\.max\.enforce|config\.action\.reload|exactly\.once\.support|transaction\.boundary\.interval\.ms)$/,
   /^errors\.(?:retry\.(?:timeout|delay\.max\.ms)|log\.(?:enable|include\.messages))$/,
   /^producer\.override\.(?:acks|batch\.size|buffer\.memory|compression\.type|enable\.idempotence|linger\.ms|max\.request\.size|retries)$/,
   /^consumer\.override\.(?:fetch\.(?:min|max)\.bytes|max\.partition\.fetch\.bytes|max\.poll\.records)$/,
   /^(?:producer|consumer|admin)\.override\.(?:client\.id|[a-z.]+\.ms)$/
 ]
+
+/** Keys of Kafka Connect that would change the result, each with the only value that is accepted. */
+export const commonFixedKeys: ReadonlyMap<string, string> = new Map([['topic.creation.enable', 'true']])
 
 export const isLoginOverride = (name: string): boolean =>
   /^(?:producer|consumer|admin)\.(?:override\.)?(?:sasl\.|ssl\.|security\.|bootstrap\.)/.test(name)

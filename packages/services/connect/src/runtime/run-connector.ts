@@ -10,6 +10,7 @@ import type { SafetySettings } from '../safety/settings.ts'
 import { openTransforms } from '../transforms/open.ts'
 import { BadRecords } from './bad-records.ts'
 import type { ChildSettings } from './calls.ts'
+import { compressionOf } from './compression.ts'
 import { decodeRecords, Origin } from './sink/decoder.ts'
 import type { Activity } from './sink/backlog.ts'
 import { SinkTask } from './sink/sink-task.ts'
@@ -68,7 +69,11 @@ async function runTask(
 ): Promise<void> {
   const { job, task, clock, pause, stopping, directory, call, transactionalId } = kafka
   const { plugin, config } = configOf(settings.config)
-  const producer = new Producer(kafka, { transaction: { transactionalId }, batchBytesMax: BATCH_BYTES_MAX })
+  const producer = new Producer(kafka, {
+    transaction: { transactionalId },
+    batchBytesMax: BATCH_BYTES_MAX,
+    ...compressionOf(config)
+  })
   const [stored, program] = await Promise.all([producer.initTransactions().then(() => restore(kafka)), plugin.load()])
   const { name, id, taskCount } = job
   const mask = (text: string): string => maskText(text, settings.secrets)

@@ -8,6 +8,8 @@ const plugin = (name: string, flavor: Flavor, keys: readonly ConfigKey[], doc: s
   doc,
   keys,
   tuningKeys,
+  // An error may quote the values of a row.
+  fixedKeys: new Map([['trim.sensitive.log', 'false']]),
   check: (config) => checkSettings(config, flavor),
   load: async () => (await import('./io/sink.ts')).databaseSink(flavor)
 })

@@ -158,7 +158,6 @@ export const tuningKeys: readonly (string | RegExp)[] = [
   'max.retries',
   'retry.backoff.ms',
   'table.types',
-  'trim.sensitive.log',
   'use.reduction.buffer',
   /^connection\.(?:attempts|backoff\.ms|pool\.\w+|restart\.on\.errors)$/,
   /^flush\.(?:max\.retries|retry\.delay\.ms)$/
