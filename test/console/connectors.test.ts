@@ -67,6 +67,12 @@ test('the form shows errors beside their fields, and creates a connector that ru
   await page.locator('[aria-invalid=true]').and(field(page, 'webhook.colour')).waitFor()
   await checkPage(page, 'connector-form')
   await field(page, 'webhook.colour').clear()
+  await field(page, 'topics').fill('ordrs')
+  await button(page, 'Test connection').click()
+  await sees(page, 'The config has 1 warning.')
+  await sees(await noteOf(page, 'topics'), /Topic ordrs does not exist. Did you mean orders\?/)
+  await checkPage(page, 'connector-form-warning')
+  await field(page, 'topics').fill('orders')
   await button(page, 'Test connection').click()
   await sees(page, 'The config is valid.')
   await button(page, 'Create connector').click()
@@ -90,6 +96,19 @@ test('an edit adds a transform and keeps the masked secret', async () => {
   await post('/v1/topics/orders', { id: 2 })
   await until('the second request', () => authorizations.length > 1)
   expect(new Set(authorizations)).toEqual(new Set([token]))
+})
+
+test('typing inside the mask replaces the whole secret', async () => {
+  const page = await openAs('admin', '/connectors/hook')
+  await button(page, 'Edit').click()
+  await field(page, 'webhook.authorization').focus()
+  for (const key of ['End', 'ArrowLeft', 'ArrowLeft', 'ArrowLeft']) await page.keyboard.press(key)
+  await page.keyboard.type('*new*')
+  await button(page, 'Save').click()
+  await sees(page, 'webhook.authorization=********')
+  await post('/v1/topics/orders', { id: 3 })
+  await until('a request with another secret', () => authorizations.at(-1) !== token)
+  expect(authorizations.at(-1)).toBe('*new*')
 })
 
 test('a user who may only describe the cluster sees the connector, but cannot change it', async () => {
