@@ -1,5 +1,6 @@
 import { RecordError } from '@gregor/data'
 import { OrderError } from '../../kit/index.ts'
+import type { SettledConnection } from '../postgres/session-settings.ts'
 import {
   type Cell,
   type Column,
@@ -16,7 +17,7 @@ import {
   unwritableTable
 } from './database.ts'
 
-export interface PostgresConnection {
+export interface PostgresConnection extends Pick<SettledConnection, 'set'> {
   query(sql: string, parameters?: readonly Cell[]): Promise<{ readonly rows: Cell[][]; readonly count: number }>
   close(): Promise<void>
 }
@@ -44,9 +45,17 @@ const kinds: readonly (readonly [RegExp, ColumnKind])[] = [
   [/^point$/, 'point']
 ]
 
-const SESSION = `SET TIME ZONE 'UTC'; SET DateStyle = 'ISO, YMD'; SET standard_conforming_strings = on;
-  SET default_transaction_isolation = 'read committed'; SET lock_timeout = '${LOCK_WAIT_SECONDS}s';
-  SET idle_in_transaction_session_timeout = '120s'`
+const SESSION = {
+  TimeZone: 'UTC',
+  DateStyle: 'ISO, YMD',
+  IntervalStyle: 'postgres',
+  bytea_output: 'hex',
+  extra_float_digits: '3',
+  standard_conforming_strings: 'on',
+  default_transaction_isolation: 'read committed',
+  lock_timeout: `${LOCK_WAIT_SECONDS}s`,
+  idle_in_transaction_session_timeout: '120s'
+}
 
 /**
  * Resolves domains to their base types, because an explicit cast to a domain, or to a type with a length, would
@@ -124,8 +133,7 @@ export class PostgresDatabase implements Database {
   }
 
   static async open(connection: PostgresConnection, schema: string | undefined): Promise<PostgresDatabase> {
-    await connection.query(SESSION)
-    if (schema !== undefined) await connection.query("SELECT set_config('search_path', $1, false)", [schema])
+    await connection.set({ ...SESSION, ...(schema !== undefined && { search_path: schema }) })
     return new PostgresDatabase(connection)
   }
 
@@ -192,7 +200,7 @@ export class PostgresDatabase implements Database {
       'SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = $1 AND usename = current_user AND pid <> pg_backend_pid()',
       [name]
     )
-    await this.#connection.query("SELECT set_config('application_name', $1, false)", [name])
+    await this.#connection.set({ application_name: name })
   }
 
   async insert(set: RowSet): Promise<void> {

@@ -8,9 +8,10 @@ export async function connectPostgresSink(
   guard: Guard
 ): Promise<PostgresConnection> {
   const { hosts, database, tlsMode: sslMode, caFile: sslRootCert } = url
-  const { client, query } = await connectPostgres(guard, { hosts, database, user, password, sslMode, sslRootCert })
+  const { client, query, set } = await connectPostgres(guard, { hosts, database, user, password, sslMode, sslRootCert })
   return {
     query,
+    set,
     close() {
       // `end` waits for the server, which may no longer respond.
       void client.end()

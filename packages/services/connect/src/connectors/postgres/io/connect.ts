@@ -62,14 +62,15 @@ export async function connectPostgres(guard: Guard, login: PostgresLogin): Promi
 }
 
 async function connectHost(guard: Guard, login: PostgresLogin, host: HostPort): Promise<PostgresClient> {
-  const client = await negotiate(guard, login, host).catch(explainWrongServer(host, 'PostgreSQL'))
+  const client = await negotiate(guard, login, host).catch(explainPooler).catch(explainWrongServer(host, 'PostgreSQL'))
   try {
     const query = queryOf(client)
     const [pid, isStandby, version] = (await query(SERVER_FACTS)).rows[0]!
     if (isStandby === 't' && login.hosts.length > 1) throw new Error('It is a standby.')
-    // A pooler makes up the process id that it announces. It never shares a replication connection.
-    const isPooled = Number(pid) !== (client as pg.Client & { processID: number }).processID && !login.isReplication
-    const connection = (isPooled ? pooledSession : ownSession)(query)
+    // A pooler makes up the process id that it announces. If it passes a replication connection on, it never shares it.
+    const isPooled = Number(pid) !== (client as pg.Client & { processID: number }).processID
+    if (isPooled && login.isReplication) await query('IDENTIFY_SYSTEM').catch(explainPooler)
+    const connection = (isPooled && !login.isReplication ? pooledSession : ownSession)(query)
     // The timeouts would close a connector's long-lived connections. Older servers lack them.
     await connection.set({
       client_encoding: 'UTF8',
@@ -81,6 +82,12 @@ async function connectHost(guard: Guard, login: PostgresLogin, host: HostPort): 
     client.connection.stream.destroy()
     throw error
   }
+}
+
+/** A pooler either rejects the request for replication, or ignores it. */
+function explainPooler(cause: unknown): never {
+  if (!/startup parameter: replication|"IDENTIFY_SYSTEM"/.test(asError(cause).message)) throw cause
+  throw new Error('The connection pooler does not support replication. Connect directly to PostgreSQL.', { cause })
 }
 
 function queryOf(client: pg.Client): Query {
