@@ -22,7 +22,7 @@ const onlySecured = /gregor_certificate_days_left|failed_authentication|quota_th
 /** See shared-job.test.ts. */
 const onlyOnSharedHosts = /^gregor_host_broker_up$/
 /** These series need a connector. slot-runbook.test.ts and table-states.test.ts in test/connect check them. */
-const onlyWithPostgres = /gregor_connector_(?:slot_retained_bytes|stopped_tables)/
+const onlyWithPostgres = /gregor_connector_(?:slot_\w+|stopped_tables)/
 
 let bucket: ForbiddenBucket
 let cluster: TestCluster

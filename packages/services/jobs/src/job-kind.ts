@@ -20,6 +20,8 @@ export interface JobKind extends Pick<ChildProgram, 'entry' | 'environment'> {
   readonly stateSettings?: (node: HttpNode, job: JobDefinition) => StateSettings
   /** Called at intervals by the job's broker, also while the job is paused or failed. */
   readonly maintain?: (node: HttpNode, job: JobDefinition) => Promise<void>
+  /** Returns what measures details while the job is paused, stopped or failed. It is opened again after the job has run. */
+  readonly openProbe?: (node: HttpNode, job: JobDefinition) => Probe | undefined
   /** The tables that each task has last saved. The status shows them until the task reports. */
   readonly savedTables?: (node: HttpNode, job: JobDefinition) => Promise<TableReport[][]>
   /** Details for the job's status that need no process. */
@@ -30,6 +32,8 @@ export interface JobKind extends Pick<ChildProgram, 'entry' | 'environment'> {
     readonly limits: (node: HttpNode) => TaskReport['details']
   }
 }
+
+export type Probe = (signal: AbortSignal) => Promise<TaskReport['details']>
 
 export interface StateSettings {
   readonly replicas: number

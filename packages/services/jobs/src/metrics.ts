@@ -61,7 +61,19 @@ export const jobMetrics = defineMetrics({
   slot: {
     name: 'gregor_connector_slot_retained_bytes',
     type: 'gauge',
-    help: "The size of the WAL that PostgreSQL retains for a Postgres source's replication slot. Measured only while the task is running",
+    help: "The size of the WAL that PostgreSQL retains for a Postgres source's replication slot, also while the connector is paused, stopped or failed",
+    labels: ['name']
+  },
+  slotLag: {
+    name: 'gregor_connector_slot_lag_bytes',
+    type: 'gauge',
+    help: 'The size of the WAL that a Postgres source has not yet read and committed',
+    labels: ['name']
+  },
+  slotLagTime: {
+    name: 'gregor_connector_slot_lag_seconds',
+    type: 'gauge',
+    help: 'The age of the oldest change that a Postgres source may not have committed yet',
     labels: ['name']
   }
 })

@@ -5,6 +5,7 @@ import { registryHandlers, runtimeHandlers } from '../runtime/broker-handlers.ts
 import type { ChildSettings } from '../runtime/calls.ts'
 import { readStoredState } from '../runtime/stored-offsets.ts'
 import { childSettings, resolveOn } from './child-settings.ts'
+import { openProbe } from './measure.ts'
 
 export const connectorJobKind: JobKind = {
   entry: entryFile(import.meta.url, '../io/connector-process'),
@@ -15,6 +16,7 @@ export const connectorJobKind: JobKind = {
     ...runtimeHandlers(run.node, run.owner, run.job),
     'connect.settings': () => settingsOf(run)
   }),
+  openProbe,
   async savedTables(node, job) {
     const { tables } = await readStoredState((visit) => openStateTopic(node, job).replay(visit), 'table:')
     return Array.from({ length: job.taskCount }, (_, id) =>

@@ -1,13 +1,14 @@
-// The entry point of the process that connects to an external system to serve a single API request.
+// The entry point of the process that connects to an external system for a single API request or measurement.
 import { connectToBroker } from '@gregor/runtime/child'
 import type { ValidationCall } from '../runtime/calls.ts'
-import { cleanUp, validate, type ValidationPorts } from '../runtime/validation.ts'
+import { cleanUp, measure, type MeasureCall, validate, type ValidationPorts } from '../runtime/validation.ts'
 import { openGuard } from '../safety/io/guard.ts'
 
 const ports: ValidationPorts = {
   ...connectToBroker({
     validate: (call: ValidationCall) => validate(call, ports),
-    cleanUp: (call: ValidationCall) => cleanUp(call, ports)
+    cleanUp: (call: ValidationCall) => cleanUp(call, ports),
+    measure: (call: MeasureCall) => measure(call, ports)
   }),
   openGuard
 }

@@ -49,7 +49,11 @@ interface PluginBase {
    * What a deleted connector leaves in the external system unless `cleanUp` is called, such as `its replication slot`.
    */
   readonly leavesBehind?: string
+  /** Set for a source that has `measure`. `failure` returns the details that show why it could not be measured. */
+  readonly measured?: { readonly applies: (config: Config) => boolean; readonly failure: (reason: string) => Details }
 }
+
+export type Details = Readonly<Record<string, string | number | null>>
 
 /** Describes a connector. Brokers load this description, but only a connector's process calls `load`. */
 export type Plugin =
@@ -95,7 +99,7 @@ export interface TaskContext extends ConnectorContext {
   /** A private cache directory on this broker. */
   readonly directory: string
   /** Merges details such as `slotRetainedBytes` into the connector's status. */
-  readonly report: (details: Readonly<Record<string, string | number | null>>) => void
+  readonly report: (details: Details) => void
   /**
    * Sets a table's state in the connector's status. Null removes the table. A source reports each of its tables when it
    * starts.
@@ -152,6 +156,8 @@ export interface SourceBatch {
 export interface Source extends Program {
   /** Yields batches until `stopping` aborts. `offsets` are the committed positions. */
   read(context: TaskContext, offsets: readonly SourceOffset[]): AsyncIterable<SourceBatch>
+  /** Returns details for the status. It is called at intervals while the connector is paused, stopped or failed. */
+  measure?(context: ConnectorContext, offsets: readonly SourceOffset[]): Promise<Details>
 }
 
 /** A part of a topic. Each list has one offset for each partition, and the ends are exclusive. */

@@ -1,9 +1,10 @@
 import { asError } from '@gregor/base'
 import type { ClientContext } from '@gregor/client'
 import { configOf, maskText } from '../config/index.ts'
-import type { ConnectorContext, Problem } from '../kit/index.ts'
+import type { ConnectorContext, Details, Problem } from '../kit/index.ts'
 import type { ValidationCall } from './calls.ts'
 import { messageOf, type OpenGuard } from './run-connector.ts'
+import { fieldsOf } from './stored-offsets.ts'
 
 const TIMEOUT_MS = 10_000
 
@@ -25,6 +26,21 @@ export const cleanUp = (call: ValidationCall, ports: ValidationPorts): Promise<s
   withTimeout(call, ports, async (context) => {
     const program = await configOf(call.config).plugin.load()
     return (await program.cleanUp?.(context)) ?? 'The connector has left nothing behind.'
+  })
+
+export interface MeasureCall extends ValidationCall {
+  /** Each partition and its offset as JSON text, which preserves large integers. */
+  readonly offsets: readonly (readonly string[])[]
+}
+
+export const measure = (call: MeasureCall, ports: ValidationPorts): Promise<Details> =>
+  withTimeout(call, ports, async (context) => {
+    const program = await configOf(call.config).plugin.load()
+    const offsets = call.offsets.map(([partition, offset]) => ({
+      partition: fieldsOf(partition!),
+      offset: fieldsOf(offset!)
+    }))
+    return ('read' in program && (await program.measure?.(context, offsets))) || {}
   })
 
 async function withTimeout<Result>(

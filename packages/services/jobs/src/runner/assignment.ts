@@ -6,6 +6,7 @@ import type { StoredJob } from '../job.ts'
 import type { TaskFailure } from '../task.ts'
 import { JobProcess } from './job-process.ts'
 import type { RunnerPorts } from './ports.ts'
+import { ProbedDetails } from './probed-details.ts'
 import { SavedReports } from './saved-reports.ts'
 
 /**
@@ -28,6 +29,7 @@ export class Assignment {
   readonly done: Promise<void>
   readonly #ports: RunnerPorts
   readonly #saved: SavedReports
+  readonly #probed: ProbedDetails
   readonly #stop = new AbortController()
   #isSettled = false
   #process: JobProcess | undefined
@@ -38,9 +40,11 @@ export class Assignment {
     this.job = job
     this.#ports = ports
     this.#saved = new SavedReports(job, ports)
+    this.#probed = new ProbedDetails(job, ports)
     this.settled = this.#settle(previous)
     this.done = this.settled.then(() => (job.target === 'running' ? this.#repeat(() => this.#runProcess()) : undefined))
     void this.#maintain()
+    void this.settled.then(() => this.#probed.watch(() => this.status.state, this.#stop.signal))
   }
 
   get isStopped(): boolean {
@@ -65,7 +69,7 @@ export class Assignment {
       restarts: this.#restarts,
       error,
       memoryBytes,
-      details: this.#saved.completing(details, state === 'running'),
+      details: { ...this.#probed.details, ...this.#saved.completing(details, state === 'running') },
       tasks,
       ...combineTables(ofTasks, shown)
     }

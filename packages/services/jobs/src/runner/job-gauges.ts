@@ -45,13 +45,15 @@ export class JobGauges {
 
 function samplesOf({ job, status }: Assignment, lag: number | undefined): Sample[] {
   const { state, memoryBytes, details } = status
-  const retained = details['slotRetainedBytes']
+  const figure = (name: string, unit = 1) => (typeof details[name] === 'number' ? details[name] / unit : undefined)
   const samples: Sample[] = [
     [jobMetrics.failing, job.target === 'running' ? Number(state === 'failed' || state === 'unknown') : undefined],
     [jobMetrics.memory, job.target === 'running' ? (memoryBytes ?? 0) : undefined],
     [jobMetrics.lag, lag],
     [jobMetrics.stoppedTables, job.connector && stoppedTables(status).length],
-    [jobMetrics.slot, typeof retained === 'number' ? retained : undefined]
+    [jobMetrics.slot, figure('slotRetainedBytes')],
+    [jobMetrics.slotLag, figure('slotLagBytes')],
+    [jobMetrics.slotLagTime, figure('slotLagMs', 1000)]
   ]
   const figures = queryFigures(status)
   if (figures === undefined) return samples

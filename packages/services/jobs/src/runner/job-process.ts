@@ -86,7 +86,7 @@ export class JobProcess {
     if (!Object.hasOwn(kinds, job.kind)) {
       throw new Error(`Broker ${node.nodeId} cannot run jobs of kind ${job.kind}. Upgrade it, or delete the job.`)
     }
-    const { handlers, stateSettings, maintain: _, savedTables: __, ...program } = await kinds[job.kind]!()
+    const { handlers, stateSettings, entry, environment } = await kinds[job.kind]!()
     const owner = node.actForJob(job, [stateTopicOf(job), groupIdOf(job), ...transactionalIdsOf(job)])
     const own = {
       createStateTopic: () => resources.createStateTopic(job, stateSettings?.(node, job)),
@@ -104,7 +104,7 @@ export class JobProcess {
       }
     }
     const all = { ...handlers?.({ node, owner, job, maskWith: (mask) => (this.#mask = mask) }), ...own }
-    const child = startChild({ ...program, clientId: `job-${job.name}`, memoryBytes })
+    const child = startChild({ entry, ...(environment && { environment }), clientId: `job-${job.name}`, memoryBytes })
     child.grant({ caller: owner, handlers: all })
     return child
   }

@@ -1,10 +1,12 @@
-import { DataLossError, type SourceBatch, type SourceOffset, type TaskContext } from '../../kit/index.ts'
+import type { SourceBatch, SourceOffset, TaskContext } from '../../kit/index.ts'
 import { Catalog } from './catalog.ts'
 import { ChangeReader } from './changes.ts'
+import { lossError, lossText, slotLossOf } from './continuity.ts'
 import type { Follower } from './follow/follower.ts'
 import { fingerprintsOf } from './follow/memory.ts'
 import { startFollowing } from './follow/start-following.ts'
 import { Topics } from './follow/topics.ts'
+import { Heartbeats } from './heartbeats.ts'
 import { openSession, type Session } from './io/session.ts'
 import { Monitor } from './monitor.ts'
 import { planTables, type PublishedTable, type TablePlan } from './plan.ts'
@@ -17,7 +19,7 @@ import { TableReader } from './reads/reader.ts'
 import { restoreEntries } from './reads/restore.ts'
 import { Schedule } from './reads/schedule.ts'
 import { SharedSnapshot } from './reads/shared-snapshot.ts'
-import { lossOf, readSlot } from './slot.ts'
+import { readSlot } from './slot.ts'
 import { startPosition } from './start.ts'
 
 /** While the captured tables have no changes, the position is committed this often so that the slot can advance. */
@@ -105,8 +107,9 @@ export class Capture {
     const { config, clock } = this.#context
     const stream = await (await this.#open(true)).replicate(start.lsn)
     // The slot may have been recreated since it was checked. That cannot happen now that this connection is using it.
-    const loss = lossOf(config, await readSlot(database, config), start)
-    if (loss) throw new DataLossError(loss)
+    const cause = slotLossOf(await readSlot(database, config), start)
+    if (cause) throw lossError(this.#context, lossText(config, start, cause))
+    const heartbeats = new Heartbeats(this.#context, () => this.#open())
     const inbox = new Inbox()
     const reader = await this.#openReader(parts, (oid) => follower.tables.get(oid), inbox.wake)
     const changes = new ChangeReader(
@@ -114,7 +117,11 @@ export class Capture {
       { catalog: new Catalog(database), monitor, schedule, reader, topics },
       start
     )
-    yield { records: [], offsets: [], onCommitted: () => stream.confirm(start.lsn) }
+    const confirm = ({ lsn, history }: Position) => {
+      stream.confirm(lsn)
+      monitor.noteReadUntil(history!.readUntilMs)
+    }
+    yield { records: [], offsets: [], onCommitted: () => confirm(start) }
     let [yieldedLsn, yieldedMs] = [start.lsn, -Infinity]
     for (;;) {
       schedule.report()
@@ -129,10 +136,12 @@ export class Capture {
       const isDue = position.lsn > yieldedLsn && (isUrgent || nowMs - yieldedMs >= QUIET_COMMIT_INTERVAL_MS)
       if (output.records.length > 0 || schedule.hasUnsaved || isDue) {
         // An LSN is confirmed only after its offset is committed, so a slot ahead of the offset means lost changes.
-        yield { ...batchOf(config, output, schedule, position), onCommitted: () => stream.confirm(position.lsn) }
+        yield { ...batchOf(config, output, schedule, position), onCommitted: () => confirm(position) }
         yieldedLsn = position.lsn
         yieldedMs = nowMs
       }
+      const heartbeat = heartbeats.take()
+      if (heartbeat) yield { records: [heartbeat], offsets: [] }
     }
   }
 

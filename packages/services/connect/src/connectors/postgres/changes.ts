@@ -4,6 +4,7 @@ import type { TaskContext } from '../../kit/index.ts'
 import type { Catalog } from './catalog.ts'
 import { type Instant, instantOf, type Provenance } from './envelope.ts'
 import type { Topics } from './follow/topics.ts'
+import { type History, historyAfter } from './history.ts'
 import type { Monitor } from './monitor.ts'
 import { type Change, lsnText, type Message, type Relation, type RowChange, type Tuple } from './pgoutput.ts'
 import type { PartialTransaction, Position } from './position.ts'
@@ -32,6 +33,7 @@ export class ChangeReader {
   readonly #tables = new Map<number, FormattedTable | { readonly problem: string }>()
   #lsn: number
   #commitLsn: number
+  #history: History
   /**
    * The last written change of an unfinished transaction. After a restart, PostgreSQL resends the whole transaction.
    */
@@ -45,15 +47,17 @@ export class ChangeReader {
     this.#skippedOperations = context.config.list('skipped.operations')
     this.#lsn = this.#commitLsn = position.lsn
     this.#written = position.partial
+    this.#history = position.history!
   }
 
   get position(): Position {
-    return { lsn: this.#lsn, partial: this.#written }
+    return { lsn: this.#lsn, partial: this.#written, history: this.#history }
   }
 
   async read(messages: readonly Message[], output: Output): Promise<void> {
     const now = instantOf(1000 * this.#context.clock.wallMs())
     for (const message of messages) {
+      this.#history = historyAfter(this.#history, message, now.ms)
       switch (message.tag) {
         case 'relation':
           await this.#describe(message)

@@ -67,6 +67,11 @@ export function postgresKeys(isDebezium: boolean): ConfigKey[] {
     ),
     replication('plugin.name', 'The logical decoding plugin.', oneOf('pgoutput')),
     replication('slot.name', `The replication slot, which only this connector may use.${derived}`, named('debezium')),
+    replication(
+      'slot.failover',
+      'Lets PostgreSQL 17 or later copy the slot to its standbys, so that the slot survives a failover.',
+      flag(false)
+    ),
     replication('publication.name', `The publication that lists the tables.${derived}`, named('dbz_publication')),
     replication(
       'publication.autocreate.mode',
@@ -78,6 +83,20 @@ export function postgresKeys(isDebezium: boolean): ConfigKey[] {
       "Makes a new publication report partitions under their parent table's name.",
       flag(!isDebezium)
     ),
+    replication(
+      'heartbeat.interval.ms',
+      'How often a heartbeat record is written, at most once a second. 0 writes none.',
+      { type: 'INT', default: '0', min: 0 }
+    ),
+    replication(
+      'topic.heartbeat.prefix',
+      'Heartbeats are written to the topic that has this name, a dot and the topic prefix.',
+      { default: '__debezium-heartbeat' }
+    ),
+    // Whoever changes the statement must know the password, because it runs with the connector's login.
+    replication('heartbeat.action.query', 'An SQL statement that runs in the database with each heartbeat.', {
+      isAddress: true
+    }),
     records('tombstones.on.delete', 'Writes a tombstone after each delete.', flag(true)),
     records(
       'skipped.operations',
@@ -129,7 +148,6 @@ export const postgresTuningKeys = [
   /^(?:include\.schema\.changes|database\.server\.id|(?:schema\.history\.internal|database\.history)(?:\..*)?)$/,
   'database.tcpKeepAlive',
   'errors.max.retries',
-  'heartbeat.interval.ms',
   'retriable.restart.connector.wait.ms'
 ]
 
@@ -146,6 +164,7 @@ export const postgresFixedKeys = new Map([
 
 export const postgresRenamedKeys = new Map([
   ['database.server.name', 'topic.prefix'],
+  ['heartbeat.topics.prefix', 'topic.heartbeat.prefix'],
   ...Object.keys(filterLevels).flatMap((level) => [
     [`${level}.whitelist`, `${level}.include.list`] as const,
     [`${level}.blacklist`, `${level}.exclude.list`] as const

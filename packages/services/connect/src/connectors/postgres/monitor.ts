@@ -3,15 +3,17 @@ import type { TaskContext } from '../../kit/index.ts'
 import type { Database } from './catalog.ts'
 import { abridged } from './publication.ts'
 import { readSlot } from './slot.ts'
+import { slotFigures, unmeasuredSlot } from './slot-figures.ts'
 import { TableFormat, type TableShape } from './table-format.ts'
 
 const REPORT_INTERVAL_MS = 5000
 
-/** Reports how much WAL the slot retains, and which columns and rows the connector skips. */
+/** Reports the lag and the size of the slot, and which columns and rows the connector skips. */
 export class Monitor {
   readonly #context: TaskContext
   readonly #database: Database
   readonly #skippedColumns = new Set<string>()
+  #readUntilMs: number | undefined
 
   constructor(context: TaskContext, database: Database) {
     this.#context = context
@@ -23,11 +25,21 @@ export class Monitor {
    * while the connector is blocked on writing.
    */
   async watchSlot(until: AbortSignal): Promise<void> {
+    const { config, clock, report } = this.#context
     while (!until.aborted) {
-      const slot = await readSlot(this.#database, this.#context.config).catch(() => undefined)
-      if (!until.aborted) this.#context.report({ slotRetainedBytes: slot?.retainedBytes ?? null })
+      const figures = await readSlot(this.#database, config).then(
+        (slot) => slotFigures(slot, this.#readUntilMs, clock.wallMs()),
+        unmeasuredSlot
+      )
+      if (figures.slotLagBytes === 0) this.noteReadUntil(clock.wallMs())
+      if (!until.aborted) report(figures)
       await this.#context.pause(REPORT_INTERVAL_MS, until)
     }
+  }
+
+  /** Everything that the database committed before this time has been written. */
+  noteReadUntil(wallMs: number): void {
+    this.#readUntilMs = Math.max(this.#readUntilMs ?? 0, wallMs)
   }
 
   formatOf(shape: TableShape): TableFormat {

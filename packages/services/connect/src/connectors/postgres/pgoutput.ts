@@ -32,7 +32,7 @@ export type Change = RowChange | { readonly tag: 'TRUNCATE'; readonly lsn: numbe
 export type Message =
   | Relation
   | Change
-  | { readonly tag: 'begin'; readonly txId: number; readonly timeUs: number }
+  | { readonly tag: 'begin'; readonly commitLsn: number; readonly txId: number; readonly timeUs: number }
   | { readonly tag: 'origin'; readonly name: string; readonly lsn: number }
   | { readonly tag: 'commit'; readonly lsn: number }
   | { readonly tag: 'keepalive'; readonly lsn: number; readonly wantsReply: boolean }
@@ -113,8 +113,12 @@ export function decodeMessage(bytes: Buffer): Message | undefined {
     case 'D':
       return rowChange('DELETE', lsn, reader)
     case 'B':
-      reader.skip(8)
-      return { tag: 'begin', timeUs: reader.uint64() + POSTGRES_EPOCH_US, txId: reader.uint32() }
+      return {
+        tag: 'begin',
+        commitLsn: reader.uint64(),
+        timeUs: reader.uint64() + POSTGRES_EPOCH_US,
+        txId: reader.uint32()
+      }
     case 'C':
       reader.skip(9)
       return { tag: 'commit', lsn: reader.uint64() }

@@ -1,4 +1,5 @@
 import type { Config, OffsetFields, SourceOffset } from '../../kit/index.ts'
+import { type History, historyText, parseHistory } from './history.ts'
 
 /** Identifies the last change that was written from a transaction whose commit message has not been read yet. */
 export interface PartialTransaction {
@@ -21,6 +22,9 @@ export interface Position {
   readonly lsn: number
   readonly partial?: PartialTransaction | undefined
   readonly snapshot?: SnapshotProgress | undefined
+  readonly history?: History | undefined
+  /** What was lost. Nothing is read from such a position. */
+  readonly loss?: string | undefined
   /** The highest OID of any table seen so far. It is set only if the tables have offsets of their own. */
   readonly newestTable?: number | undefined
 }
@@ -29,7 +33,8 @@ export const takesSnapshots = (config: Config): boolean =>
   !['no_data', 'never'].includes(config.string('snapshot.mode'))
 
 /** Returns the position in Debezium's offset format, with additional fields that Debezium ignores. */
-export function offsetsOf(config: Config, { lsn, partial, snapshot, newestTable }: Position): SourceOffset[] {
+export function offsetsOf(config: Config, position: Position): SourceOffset[] {
+  const { lsn, partial, snapshot, newestTable, history, loss } = position
   const last = partial?.lsn ?? lsn
   const offset: OffsetFields = {
     lsn: last,
@@ -40,7 +45,9 @@ export function offsetsOf(config: Config, { lsn, partial, snapshot, newestTable 
     ...(snapshot && { snapshot: 'INITIAL', snapshot_completed: false, last_snapshot_record: false }),
     ...(snapshot?.tables && { snapshot_tables: snapshot.tables.join(',') }),
     ...(snapshot?.key && { snapshot_key: JSON.stringify(snapshot.key) }),
-    ...(newestTable !== undefined && { newest_table: newestTable })
+    ...(newestTable !== undefined && { newest_table: newestTable }),
+    ...(history && { history: historyText(history, lsn) }),
+    ...(loss !== undefined && { loss })
   }
   return [{ partition: { server: config.string('topic.prefix') }, offset }]
 }
@@ -57,8 +64,11 @@ export function positionOf(config: Config, offsets: readonly SourceOffset[]): Po
   const operation = String(messageType)
   const isInSnapshot =
     Boolean(snapshot) && offset['snapshot_completed'] !== true && offset['last_snapshot_record'] !== true
+  const lsn = integer('lsn_commit', 'lsn_proc', 'lsn')
   return {
-    lsn: integer('lsn_commit', 'lsn_proc', 'lsn'),
+    lsn,
+    history: parseHistory(offset['history'], lsn),
+    loss: typeof offset['loss'] === 'string' ? offset['loss'] : undefined,
     newestTable: 'newest_table' in offset ? integer('newest_table') : undefined,
     partial: ['INSERT', 'UPDATE', 'DELETE', 'TRUNCATE'].includes(operation)
       ? {

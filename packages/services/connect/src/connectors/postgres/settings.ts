@@ -69,11 +69,25 @@ export const unmatchedPatterns = (config: Config, tables: readonly TableName[]):
 
 const forms: readonly (readonly [key: string, form: RegExp, message: string])[] = [
   ['topic.prefix', /^[\w.-]+$/, 'Use only letters, digits, dots, hyphens and underscores.'],
+  ['topic.heartbeat.prefix', /^[\w.-]+$/, 'Use only letters, digits, dots, hyphens and underscores.'],
   ['slot.name', /^[a-z\d_]{1,63}$/, 'Use at most 63 lowercase letters, digits and underscores.'],
   ['publication.name', /^[\w$-]{1,63}$/, 'Use at most 63 letters, digits, hyphens and underscores.'],
   ['skipped.operations', /^(?:none|[cudt](?:\s*,\s*[cudt])*)$/, 'Expected `none`, or a list of c, u, d and t.'],
   ['unavailable.value.placeholder', /^(?!hex:)./, 'Expected text. The `hex:` form is not supported.']
 ]
+
+function* idleKeyProblems(config: Config): Iterable<Problem> {
+  const hasHeartbeats = config.number('heartbeat.interval.ms') > 0
+  const needsInterval = 'It has no effect without heartbeat.interval.ms.'
+  if (!hasHeartbeats && config.optional('heartbeat.action.query'))
+    yield { key: 'heartbeat.action.query', message: needsInterval }
+  if (!hasHeartbeats && config.given.has('topic.heartbeat.prefix'))
+    yield { key: 'topic.heartbeat.prefix', message: needsInterval, isWarning: true }
+  if (config.string('snapshot.mode') !== 'initial_only') return
+  const message = 'It has no effect with snapshot.mode=initial_only, which uses no slot.'
+  if (hasHeartbeats) yield { key: 'heartbeat.interval.ms', message, isWarning: true }
+  if (config.boolean('slot.failover')) yield { key: 'slot.failover', message }
+}
 
 export function checkSettings(config: Config): Problem[] {
   const problems: Problem[] = forms.flatMap(([key, form, message]) => {
@@ -85,6 +99,7 @@ export function checkSettings(config: Config): Problem[] {
     problems.push({ key: 'database.hostname', message: 'Expected HOST or HOST:PORT, or several separated by commas.' })
   if (config.string('database.sslmode') === 'verify-ca' && !config.optional('database.sslrootcert'))
     problems.push({ key: 'database.sslrootcert', message: missingRootCertificate('database.sslrootcert') })
+  problems.push(...idleKeyProblems(config))
   if (config.string('unavailable.value.placeholder') !== DEFAULT_PLACEHOLDER) {
     const message = "Gregor's SQL recognizes only the default placeholder, and would read this one as a column's value."
     problems.push({ key: 'unavailable.value.placeholder', message, isWarning: true })

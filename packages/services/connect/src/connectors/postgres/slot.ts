@@ -1,7 +1,6 @@
-import type { Config, TaskContext } from '../../kit/index.ts'
-import { type Database, select } from './catalog.ts'
-import { lsnText, parseLsn } from './pgoutput.ts'
-import type { Position } from './position.ts'
+import type { Config, Problem, TaskContext } from '../../kit/index.ts'
+import { type Database, quoted, select } from './catalog.ts'
+import { parseLsn } from './pgoutput.ts'
 import { slotNameOf } from './settings.ts'
 
 export interface Slot {
@@ -10,6 +9,7 @@ export interface Slot {
   readonly currentLsn: number
   readonly retainedBytes: number | null
   readonly isLost: boolean
+  readonly isFailover: boolean
   readonly isCompatible: boolean
   readonly pid: number | null
   /** The application name of the connection that uses the slot. */
@@ -24,8 +24,9 @@ export async function readSlot(database: Database, config: Config): Promise<Slot
     database,
     `SELECT confirmed_flush_lsn - '0/0' AS "confirmedLsn", wal.lsn - '0/0' AS "currentLsn", active_pid AS pid,
        wal.lsn - restart_lsn AS "retainedBytes", wal_status IS NOT DISTINCT FROM 'lost' AS "isLost", application_name AS holder,
-       plugin = 'pgoutput' AND database = current_database() AS "isCompatible"
-     FROM pg_replication_slots LEFT JOIN pg_stat_activity ON pid = active_pid,
+       plugin = 'pgoutput' AND database = current_database() AS "isCompatible",
+       to_jsonb(slot) @> '{"failover": true}' AS "isFailover"
+     FROM pg_replication_slots slot LEFT JOIN pg_stat_activity ON pid = active_pid,
        (SELECT CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END AS lsn) wal
      WHERE slot_name = $1`,
     slotNameOf(config)
@@ -64,24 +65,35 @@ export async function freeSlot(
 export const dropSlot = (database: Database, config: Config): Promise<unknown> =>
   database.rows('SELECT pg_drop_replication_slot($1)', [slotNameOf(config)])
 
-/** The exported snapshot is valid until the next command on this replication connection. */
-export async function createSlot(replication: Database, name: string, isTemporary: boolean) {
+/** Returns the LSN from which the slot has every change. It waits for the transactions that are open. */
+export async function createSlot(replication: Database, config: Config, isFailover: boolean): Promise<number> {
+  const options = isFailover ? "(SNAPSHOT 'nothing', FAILOVER true)" : 'NOEXPORT_SNAPSHOT'
   const [row] = await replication.rows(
-    `CREATE_REPLICATION_SLOT "${name}" ${isTemporary ? 'TEMPORARY ' : ''}LOGICAL pgoutput EXPORT_SNAPSHOT`
+    `CREATE_REPLICATION_SLOT ${quoted(slotNameOf(config))} LOGICAL pgoutput ${options}`
   )
-  return { lsn: parseLsn(row![1]!), snapshotName: row![2]! }
+  return parseLsn(row![1]!)
 }
 
-/** Returns an error message if the slot cannot deliver every change after the position. */
-export function lossOf(config: Config, slot: Slot | undefined, { lsn, partial }: Position): string | undefined {
-  const describe = (cause: string) =>
-    `The replication slot ${slotNameOf(config)} ${cause}, so changes after LSN ${lsnText(lsn)} are lost. ` +
-    'To continue with a new snapshot, stop the connector, reset its offsets and resume it.'
-  if (!slot) return describe('no longer exists')
-  if (slot.isLost) return describe('was invalidated by PostgreSQL (see max_slot_wal_keep_size)')
-  if (slot.currentLsn < lsn)
-    return describe('is on a server whose write-ahead log is behind, such as one restored from a backup')
-  if (slot.confirmedLsn! > Math.max(lsn, partial?.lsn ?? 0))
-    return describe(`was recreated or was read by another client, and is now at ${lsnText(slot.confirmedLsn!)}`)
-  return undefined
+export const enableFailover = (replication: Database, config: Config): Promise<unknown> =>
+  replication.rows(`ALTER_REPLICATION_SLOT ${quoted(slotNameOf(config))} (FAILOVER true)`)
+
+export async function failoverProblems(database: Database, config: Config): Promise<Problem[]> {
+  const key = 'slot.failover'
+  if (!config.boolean(key)) return []
+  const [standbySlots, isStandby, version] = (
+    await database.rows(
+      "SELECT current_setting('synchronized_standby_slots', true), pg_is_in_recovery(), current_setting('server_version')"
+    )
+  )[0]!
+  if (standbySlots === null)
+    return [
+      { key, message: `slot.failover needs PostgreSQL 17 or later, but the server has ${version}. Remove the key.` }
+    ]
+  if (isStandby === 't')
+    return [
+      { key, message: 'slot.failover needs the primary, but the server is a standby. List both in database.hostname.' }
+    ]
+  const message =
+    "The server's synchronized_standby_slots is empty, so the connector can get ahead of the standby, and would then need a new snapshot after a failover."
+  return standbySlots === '' ? [{ key, message, isWarning: true }] : []
 }

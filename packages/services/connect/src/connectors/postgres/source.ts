@@ -2,9 +2,11 @@ import type { ConnectorContext, Source } from '../../kit/index.ts'
 import { Capture } from './capture.ts'
 import { quoted, select } from './catalog.ts'
 import { openSession } from './io/session.ts'
+import { positionOf } from './position.ts'
 import { commentOf, readPublication } from './publication.ts'
 import { publicationNameOf, slotNameOf } from './settings.ts'
-import { dropSlot, freeSlot } from './slot.ts'
+import { slotFigures } from './slot-figures.ts'
+import { dropSlot, freeSlot, readSlot } from './slot.ts'
 import { validate } from './validate.ts'
 
 const IDLE_PAUSE_MS = 60_000
@@ -12,6 +14,12 @@ const IDLE_PAUSE_MS = 60_000
 export const postgresSource: Source = {
   validate,
   cleanUp,
+  async measure(context, offsets) {
+    const { config, clock } = context
+    const database = await openSession(context)
+    const slot = await readSlot(database, config).finally(() => database.close())
+    return slotFigures(slot, positionOf(config, offsets)?.history?.readUntilMs, clock.wallMs())
+  },
   async *read(context, offsets) {
     try {
       yield* new Capture(context).run(offsets)

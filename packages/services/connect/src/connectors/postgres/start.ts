@@ -1,12 +1,13 @@
-import { DataLossError, type SourceBatch, type TaskContext } from '../../kit/index.ts'
+import type { SourceBatch, TaskContext } from '../../kit/index.ts'
+import { historyLossOf, identifyServer, lossError, lossText, resumed, slotLossOf } from './continuity.ts'
 import type { Fingerprint } from './follow/fingerprint.ts'
 import { publicationLoss } from './follow/memory.ts'
+import { divergenceOf, type Server } from './history.ts'
 import type { Session } from './io/session.ts'
 import { offsetsOf, type Position, takesSnapshots } from './position.ts'
 import type { TablePlan } from './plan.ts'
 import { publish } from './publication.ts'
-import { slotNameOf } from './settings.ts'
-import { createSlot, dropSlot, freeSlot, lossOf, type Slot } from './slot.ts'
+import { createSlot, dropSlot, enableFailover, failoverProblems, freeSlot, type Slot } from './slot.ts'
 
 const COMMIT_WAIT_MS = 2000
 
@@ -22,40 +23,80 @@ export interface Start {
   readonly isRequested: boolean
 }
 
+interface Found {
+  readonly slot: Slot | undefined
+  readonly server: Server
+  readonly replication: Session
+}
+
 /** Checks or creates the slot, and returns the position at which the stream begins. */
 export async function* startPosition(start: Start, saved: Position | undefined): AsyncGenerator<SourceBatch, Position> {
-  const { context, database, plan } = start
-  const { config } = context
+  const { context, database } = start
+  const { config, clock } = context
+  const refusal = (await failoverProblems(database, config)).find(({ isWarning }) => !isWarning)
+  if (refusal) throw new Error(refusal.message)
   const slot = await freeSlot(database, context, start.name)
-  if (!saved) return yield* begin(start, slot)
-  const loss = lossOf(config, slot, saved) ?? publicationLoss(config, plan.publication, start.fingerprints)
-  if (!loss) return saved
-  if (config.string('snapshot.mode') !== 'when_needed' && !start.isRequested) throw new DataLossError(loss)
-  return yield* begin(start, slot)
+  const replication = await start.openReplication()
+  try {
+    const found = { slot, replication, server: await identifyServer(replication) }
+    if (!saved) return yield* begin(start, found)
+    const loss = saved.loss ?? (await lossOf(start, saved, found))
+    if (loss === undefined) {
+      await keepSlot(start, found)
+      return resumed(saved, slot!, found.server, clock.wallMs())
+    }
+    const isRepaired = config.string('snapshot.mode') === 'when_needed' || start.isRequested
+    // The evidence can vanish, as when the WAL grows or the slot is replaced. But a standby may only be catching up.
+    if (saved.loss === undefined && (isRepaired || found.server.timeline !== 0)) {
+      // A reader that does not know the mark also finds a loss, because every slot is past LSN 0.
+      const offsets = offsetsOf(config, { lsn: 0, newestTable: saved.newestTable, loss })
+      yield* commit(context, { records: [], offsets })
+    }
+    if (!isRepaired) throw lossError(context, loss)
+    return yield* begin(start, found)
+  } finally {
+    replication.close()
+  }
 }
 
-async function* begin(start: Start, slot: Slot | undefined): AsyncGenerator<SourceBatch, Position> {
-  const { context, database, plan } = start
-  const { config } = context
+async function lossOf(start: Start, saved: Position, { slot, server }: Found): Promise<string | undefined> {
+  const { config } = start.context
+  const ofPublication = publicationLoss(config, start.plan.publication, start.fingerprints)
+  // Without its publication, the slot cannot be asked for a transaction.
+  const cause =
+    (saved.history && slot && divergenceOf(saved.history, saved.lsn, server, slot.confirmedLsn!)) ??
+    slotLossOf(slot, saved) ??
+    (ofPublication ? undefined : await historyLossOf(saved, slot!, start.openReplication))
+  return cause === undefined ? ofPublication : lossText(config, saved, cause)
+}
+
+async function keepSlot({ context, database, name }: Start, { replication }: Found): Promise<void> {
+  // The check of the history may have used the slot.
+  const slot = await freeSlot(database, context, name)
+  if (context.config.boolean('slot.failover') && !slot?.isFailover) await enableFailover(replication, context.config)
+}
+
+async function* begin(start: Start, found: Found): AsyncGenerator<SourceBatch, Position> {
+  const { context, database, plan, name } = start
+  const { config, clock } = context
+  const { slot, server, replication } = found
   const hasSnapshot = takesSnapshots(config) || start.isRequested
-  if (slot?.isLost) await dropSlot(database, config)
   await publish(database, config, plan)
-  const hasSlot = slot?.isLost === false
+  let position: Position
   // A slot cannot decode changes that were made before the publication was created.
-  const lsn = hasSlot && plan.publication && !hasSnapshot ? slot.confirmedLsn! : await newSlotLsn(start, hasSlot)
-  const position = { lsn, snapshot: hasSnapshot ? { tables: undefined } : undefined }
+  if (slot?.isLost === false && plan.publication && !hasSnapshot) {
+    await keepSlot(start, found)
+    position = resumed({ lsn: slot.confirmedLsn! }, slot, server, clock.wallMs())
+  } else {
+    if (await freeSlot(database, context, name)) await dropSlot(database, config)
+    // Creating a slot waits for the open transactions, so each later one begins after the publication exists.
+    const lsn = await createSlot(replication, config, config.boolean('slot.failover') || slot?.isFailover === true)
+    const { systemId, timeline } = server
+    const history = { systemId, timeline, quietLsn: lsn, readUntilMs: Math.floor(clock.wallMs()) }
+    position = { lsn, history, snapshot: hasSnapshot ? { tables: undefined } : undefined }
+  }
   yield* commit(context, { records: [], offsets: offsetsOf(config, position) })
   return position
-}
-
-/** Creating a slot waits for the open transactions, so each later one begins after the publication exists. */
-async function newSlotLsn({ context, openReplication }: Start, isTemporary: boolean): Promise<number> {
-  const replication = await openReplication()
-  const [[pid]] = (await replication.rows('SELECT pg_backend_pid()')) as [[string]]
-  const name = isTemporary ? `gregor_snapshot_${pid}` : slotNameOf(context.config)
-  const { lsn } = await createSlot(replication, name, isTemporary)
-  replication.close()
-  return lsn
 }
 
 /** Yields the batch, and waits until it is committed. */

@@ -6,7 +6,7 @@ import { openSession } from './io/session.ts'
 import { planTables, type TablePlan, unpublishable } from './plan.ts'
 import { abridged } from './publication.ts'
 import { fullName, namesTable, slotNameOf, unmatchedPatterns } from './settings.ts'
-import { holderText, incompatibleSlot, readSlot } from './slot.ts'
+import { failoverProblems, holderText, incompatibleSlot, readSlot } from './slot.ts'
 import { TableFormat } from './table-format.ts'
 
 const SERVER_VERSION_MIN = 130_000
@@ -69,7 +69,7 @@ async function replicationProblems(
         message: `The server's wal_level is ${walLevel}. Set it to logical and restart PostgreSQL.`
       }
     ]
-  const problems: Problem[] = []
+  const problems = await failoverProblems(database, config)
   await openSession(context, { isReplication: true }).then(
     (session) => session.close(),
     (error: unknown) =>

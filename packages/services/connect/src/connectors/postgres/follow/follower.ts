@@ -1,4 +1,5 @@
-import { DataLossError, type TaskContext } from '../../../kit/index.ts'
+import type { TaskContext } from '../../../kit/index.ts'
+import { lossError } from '../continuity.ts'
 import { Catalog, type Database, isRefusal } from '../catalog.ts'
 import type { Message, Relation, RowChange } from '../pgoutput.ts'
 import type { PublishedTable } from '../plan.ts'
@@ -93,7 +94,7 @@ export class Follower {
     if (observation === this.#applied && !this.#hasNews && !this.#tracker.isDue(now)) return
     const { plan } = observation
     const loss = publicationLoss(config, plan.publication, this.#tracker.fingerprints)
-    if (loss) throw new DataLossError(loss)
+    if (loss) throw lossError(this.#context, loss)
     const empty = await this.#emptyAmong(this.#tracker.attached(plan).map(({ oid }) => oid))
     this.#applied = observation
     this.#hasNews = false

@@ -19,11 +19,10 @@ export function publicationLoss(
   fingerprints: ReadonlyMap<number, Fingerprint>
 ): string | undefined {
   const name = publicationNameOf(config)
-  const remedy = 'To continue with a new snapshot, run `gregor connectors snapshot NAME`.'
-  if (!publication) return `The publication ${name} no longer exists, so changes are lost. ${remedy}`
+  if (!publication) return `The publication ${name} no longer exists, so changes are lost.`
   const isOther = ({ publication: known }: Fingerprint) => known?.name === name && known.oid !== publication.oid
   return [...fingerprints.values()].some(isOther)
-    ? `The publication ${name} was dropped and created again, so the changes in between are lost. ${remedy}`
+    ? `The publication ${name} was dropped and created again, so the changes in between are lost.`
     : undefined
 }
 
