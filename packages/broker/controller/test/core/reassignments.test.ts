@@ -141,12 +141,26 @@ describe('changing the target of a reassignment', () => {
   test('if a cancellation leaves no in-sync replica, an eligible replica with a complete log is elected', () => {
     const controller = cluster([1, 2], { 'min.insync.replicas': '2' })
     move(controller, [4, 5])
-    controller.wishIsr('t', [1, 4])
+    controller.wishIsr('t', [1, 2, 4])
     controller.fence(1)
-    expect(controller.state('t')).toBe('leader 4 epoch 1 isr 4 elr 1')
     controller.beat(1)
+    controller.wishIsr('t', [1, 2, 4])
+    controller.wishIsr('t', [4])
+    expect(controller.state('t')).toBe('leader 4 epoch 1 isr 4 elr 1,2')
     expect(move(controller, null)).toEqual(done)
-    expect(state(controller)).toBe('replicas 1,2; leader 1 epoch 2 isr 1')
+    expect(state(controller)).toBe('replicas 1,2; leader 1 epoch 2 isr 1 elr 2')
+  })
+
+  test.each([[null], [[1, 2, 5]]])('keeps a new replica while acknowledged records need its copy (to %j)', (target) => {
+    const controller = cluster([1, 2, 3], { 'min.insync.replicas': '2' })
+    move(controller, [4, 2, 3])
+    controller.wishIsr('t', [1])
+    controller.wishIsr('t', [1, 4])
+    const before = state(controller)
+    const { code, message } = move(controller, target)
+    expect(code).toBe(ErrorCode.INVALID_REPLICA_ASSIGNMENT)
+    expect(message).toContain('fewer than 2 (min.insync.replicas) would have all acknowledged records')
+    expect(state(controller)).toBe(before)
   })
 
   test('a cancellation is rejected if the only complete replica is a newly added one', () => {

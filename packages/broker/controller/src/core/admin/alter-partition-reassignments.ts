@@ -1,5 +1,11 @@
 import { BrokerId, err, NO_BROKER, ok, type Result } from '@gregor/base'
-import { gregorVersion, type MetadataRecord, type PartitionImage, type Reassignment } from '@gregor/metadata'
+import {
+  gregorVersion,
+  type MetadataRecord,
+  type PartitionImage,
+  type PartitionRecord,
+  type Reassignment
+} from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import type {
   AlterPartitionReassignmentsRequest,
@@ -127,11 +133,28 @@ function move(state: ControllerState, partition: PartitionImage, reassignment: R
   const raised = begins ? raiseFeature(state, gregorVersion, MOVES_LEVEL) : []
   if ('code' in raised) return err(raised)
   const [changed] = records.filter((record) => record.type === 'partition')
-  if (changed === undefined || changed.leader !== NO_BROKER) return ok([...raised, ...records])
-  // A leaderless partition may stay leaderless only if it is still waiting for a replica with the complete log.
-  const awaited = changed.isr.length + changed.elr.length + changed.lastKnownElr.length
-  if (awaited > 0 && !canLead(state, partition.leader)) return ok([...raised, ...records])
+  const obstacle = changed && obstacleTo(state, partition, changed, Math.min(rules.minIsr, reassignment.target.length))
+  if (obstacle === undefined) return ok([...raised, ...records])
   const name = `${partition.topic}-${partition.partition}`
-  const message = `Unable to revert partition assignment for ${name} to ${reassignment.target.join(', ')}: only a newly added replica is in sync. Wait until one of the original replicas is in sync`
+  const message = `Unable to revert partition assignment for ${name} to ${reassignment.target.join(', ')}: ${obstacle}`
   return reject(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message)
+}
+
+/** A removed replica deletes its log, so the others must hold the records that were acknowledged with its help. */
+function obstacleTo(
+  state: ControllerState,
+  partition: PartitionImage,
+  { leader, replicas, isr, elr, lastKnownElr }: PartitionRecord,
+  minIsr: number
+): string | undefined {
+  if (leader !== NO_BROKER) {
+    const removesCopy = partition.isr.some((broker) => !replicas.includes(broker))
+    return removesCopy && isr.length + elr.length < minIsr
+      ? `without the newly added replicas, fewer than ${minIsr} (min.insync.replicas) would have all acknowledged records. Wait until more of the original replicas are in sync`
+      : undefined
+  }
+  // A leaderless partition may stay leaderless only if it is still waiting for a replica with the complete log.
+  return isr.length + elr.length + lastKnownElr.length > 0 && !canLead(state, partition.leader)
+    ? undefined
+    : 'only a newly added replica is in sync. Wait until one of the original replicas is in sync'
 }
