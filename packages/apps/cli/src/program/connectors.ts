@@ -44,6 +44,9 @@ export function addConnectors(program: Command): void {
       .addOption(waitOption())
       .action(clusterAction(async () => (await lifecycle()).stateChanges[name as keyof typeof stateChanges]))
   }
+  ofOne(connectors, 'snapshot', 'make a Postgres source read tables again, while its changes go on')
+    .argument('[tables...]', 'SCHEMA.TABLE; default: all tables, which also replaces a lost replication slot')
+    .action(clusterAction(async () => (await import('../commands/connectors/snapshot.ts')).snapshot))
   ofOne(connectors, 'delete', 'delete a connector, but keep its offsets and the data that it has written')
     .option('--drop-slot', "also drop a Postgres source's replication slot, and delete its offsets")
     .addOption(new Option('--keep-slot', 'keep the slot without asking').conflicts('dropSlot'))

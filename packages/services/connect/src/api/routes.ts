@@ -70,6 +70,11 @@ export const connectRoutes: readonly Route[] = [
     'restartConnector',
     'Restarts a connector and its tasks. `?onlyFailed=true` skips a healthy one.'
   ),
+  route(
+    `POST ${one}/snapshot`,
+    'snapshotConnector',
+    'Makes a Postgres source read the `tables` of the body again, or all its tables.'
+  ),
   route(`GET ${one}/tasks`, 'readTasks', "Lists a connector's tasks with their configs."),
   route(`GET ${one}/tasks/{task}/status`, 'readTaskStatus', 'Returns the state of a task.'),
   route(

@@ -1,0 +1,73 @@
+import { isObject, tryParseJson } from '@gregor/base'
+import { listText } from '@gregor/base/format'
+import { HttpError, type HttpRequest, type HttpResponse, json } from '@gregor/http'
+import { jobsOf } from '@gregor/jobs'
+import { configOf } from '../config/index.ts'
+import { postgresPlugins } from '../connectors/postgres/plugins.ts'
+import { entriesOf, requestOffset, type TableEntry } from '../connectors/postgres/reads/entries.ts'
+import { offsetRecord } from '../runtime/stored-offsets.ts'
+import { resolveOn } from './child-settings.ts'
+import { readState, writeState } from './state-topic.ts'
+import { type Connector, connectorOf, findConnector } from './stored-connectors.ts'
+
+const NAMES_SHOWN = 20
+
+export async function snapshotConnector(request: HttpRequest): Promise<HttpResponse> {
+  const connector = await connectorOf(request)
+  const message = await requestSnapshot(request, connector, tablesIn(String(await request.jsonText())))
+  return json({ message }, { status: 202 })
+}
+
+function tablesIn(text: string): string[] {
+  const body = text.trim() === '' ? {} : tryParseJson(text)
+  const { tables = [], ...others } = isObject(body) ? body : { tables: null }
+  const isValid = Array.isArray(tables) && tables.every((table) => typeof table === 'string')
+  if (isValid && Object.keys(others).length === 0) return tables
+  throw new HttpError(400, 'The body must be like {"tables": ["public.orders"]}, or {} for all tables.')
+}
+
+/**
+ * Makes a Postgres source read tables again, or all of them if none is named, and returns a sentence that says so. The
+ * request is stored with the offsets, which the task reads when it starts.
+ */
+export async function requestSnapshot(
+  request: HttpRequest,
+  connector: Connector,
+  tables: readonly string[]
+): Promise<string> {
+  const { node, caller } = request
+  const { name } = connector
+  if (!postgresPlugins.some((plugin) => plugin.name === connector.connector.class))
+    throw new HttpError(400, `Connector ${name} is not a Postgres source, so it has no tables to read.`)
+  const { config } = configOf((await resolveOn(node, connector.config.config)).config)
+  const entries = entriesOf(config, (await readState(request, connector)).offsets)
+  const chosen = [...new Set(tables.flatMap((table) => entriesNamed(name, entries, table)))]
+  const id = Buffer.from(node.random.bytes(8)).toString('hex')
+  const oids = chosen.map(({ oid }) => oid)
+  await writeState(request, connector, [offsetRecord(requestOffset(config, id, oids))])
+  caller.changed({ operation: 'SnapshotConnector', resource: `job ${name}` })
+  // The connector may have been resumed meanwhile.
+  const isRunning = (await findConnector(request, name))?.target === 'running'
+  if (isRunning) await jobsOf(node).restart(caller, name)
+  const what = chosen.length > 0 ? listText(namesOf(chosen), NAMES_SHOWN) : 'all its tables'
+  const held = chosen.flatMap(({ name: table, stop }) =>
+    stop?.isHeld ? ` ${table} stays stopped: ${stop.reason}` : []
+  )
+  return `Connector ${name} will read ${what} again${isRunning ? '' : ' when it is resumed'}.${held.join('')}`
+}
+
+const namesOf = (entries: readonly TableEntry[]): string[] => [...new Set(entries.map(({ name }) => name))].sort()
+
+/** The schema can be left out if only one has such a table. */
+function entriesNamed(connector: string, entries: readonly TableEntry[], table: string): TableEntry[] {
+  const exact = entries.filter(({ name }) => name === table)
+  const found = exact.length > 0 ? exact : entries.filter(({ name }) => name.slice(name.indexOf('.') + 1) === table)
+  const names = namesOf(found)
+  if (names.length === 1) return found
+  if (names.length > 1) throw new HttpError(400, `Name the schema of ${table}: ${listText(names, NAMES_SHOWN)}.`)
+  const known =
+    entries.length > 0
+      ? `Its tables are ${listText(namesOf(entries), NAMES_SHOWN)}.`
+      : 'It has not listed any tables yet. Name no table to have it read all.'
+  throw new HttpError(400, `Connector ${connector} does not capture a table ${table}. ${known}`)
+}
