@@ -94,18 +94,22 @@ test('reports an invalid config and an unknown connector', async () => {
   })
 })
 
-test('warns that the slot of a Postgres source remains, and drops it on request', async () => {
+function sourceConfig(prefix: string): string {
   const { host, port, user, password, database } = postgres
-  await postgres.query('CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1)')
-  const config = JSON.stringify({
+  return JSON.stringify({
     'connector.class': 'postgres-source',
     'database.hostname': host,
     'database.port': port,
     'database.user': user,
     'database.password': password,
     'database.dbname': database,
-    'topic.prefix': 'shop'
+    'topic.prefix': prefix
   })
+}
+
+test('warns that the slot of a Postgres source remains, and drops it on request', async () => {
+  await postgres.query('CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1)')
+  const config = sourceConfig('shop')
   const slots = () => postgres.query('SELECT slot_name FROM pg_replication_slots')
   expect(await gregor('connectors create shop --file -', config)).toMatchObject({ code: 0 })
   expect(await gregor('connectors delete shop')).toEqual({
@@ -117,4 +121,28 @@ test('warns that the slot of a Postgres source remains, and drops it on request'
   expect(await gregor('connectors create shop --stopped --file -', config)).toMatchObject({ code: 0 })
   expect(await gregor('connectors delete shop --drop-slot')).toMatchObject({ code: 0, stderr: '' })
   expect(await slots()).toEqual([])
+})
+
+test('reads a table again when a paused source is resumed, and tells a topic that its table is empty', async () => {
+  await postgres.query('CREATE TABLE unused (id int PRIMARY KEY)')
+  expect(await gregor('connectors create again --file -', sourceConfig('again'))).toMatchObject({ code: 0 })
+  const isIdle = async () => {
+    const { stdout } = await gregor('connectors offsets show again --json')
+    return stdout.includes('public.t') && !/snapshot|request/.test(stdout)
+  }
+  await until('the tables are read', isIdle)
+  await gregor('connectors pause again')
+  expect(await gregor('connectors snapshot again missing')).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('does not capture a table missing. Its tables are public.t')
+  })
+  expect(await gregor('connectors snapshot again t unused')).toEqual(
+    succeeds(expect.stringContaining('again when it is resumed'))
+  )
+  await postgres.query('DELETE FROM t')
+  await gregor('connectors resume again')
+  await until('the tables are read again', isIdle)
+  const { stdout } = await gregor('consume again.public.t')
+  expect(stdout.match(/(?<="op":")\w/g)).toEqual(['r', 'd', 't'])
+  expect((await gregor('topics list')).stdout).not.toContain('again.public.unused')
 })

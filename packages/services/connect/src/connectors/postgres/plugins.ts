@@ -1,6 +1,7 @@
 import type { Plugin } from '../../kit/index.ts'
 import { postgresFixedKeys, postgresKeys, postgresRenamedKeys, postgresTuningKeys } from './keys.ts'
 import { positionOf } from './position.ts'
+import { entriesOf, requestsOf } from './reads/entries.ts'
 import { checkSettings, slotClaimOf } from './settings.ts'
 
 const plugin = (name: string, doc: string, isDebezium: boolean): Plugin => ({
@@ -18,7 +19,8 @@ const plugin = (name: string, doc: string, isDebezium: boolean): Plugin => ({
   leavesBehind: 'its replication slot',
   check: checkSettings,
   checkOffset: (given, config) => {
-    if (positionOf(config, [given]) === undefined)
+    const isOfTables = entriesOf(config, [given]).length + requestsOf(config, [given]).length > 0
+    if (!isOfTables && positionOf(config, [given]) === undefined)
       throw new Error(`The partition must be ${JSON.stringify({ server: config.string('topic.prefix') })}.`)
   },
   load: async () => (await import('./source.ts')).postgresSource

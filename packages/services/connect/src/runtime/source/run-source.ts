@@ -5,6 +5,7 @@ import type { Config, Plugin, Source, TaskContext } from '../../kit/index.ts'
 import { OutputTopics, type PlacedRecord, type TopicCreation } from '../output-topics.ts'
 import type { TaskParts } from '../task-parts.ts'
 import { BatchQueue, QUEUED_BYTES_MAX } from './batch-queue.ts'
+import { EmptyReads } from './empty-reads.ts'
 import { encodeBatch } from './encoder.ts'
 import { OpenReads, OwedMarks } from './read-marks.ts'
 import { writeTransactions } from './write-transactions.ts'
@@ -57,6 +58,7 @@ async function read(source: Source, parts: TaskParts, queue: BatchQueue): Promis
   const { kafka, context, codec, badRecords, stored, status } = parts
   const topics = new OutputTopics(kafka, creationOf(context.config, parts.plugin))
   const marks = new OwedMarks(stored.reads)
+  const emptyReads = new EmptyReads(parts)
   const ports = { codec, topics, marks, onBadRecord: badRecords.handle.bind(badRecords) }
   // Dead letters are held until the next batch, so that they are committed together with a source position that is past
   // them. If too many accumulate, they are queued without a position.
@@ -86,7 +88,7 @@ async function read(source: Source, parts: TaskParts, queue: BatchQueue): Promis
   for await (const batch of source.read({ ...context, reject }, stored.offsets)) {
     if (isFirst) status.dropInherited()
     topics.forgetOld()
-    const { records: placed, offsets } = await encodeBatch(batch, kafka.clock.wallMs(), ports)
+    const { records: placed, offsets } = await encodeBatch(await emptyReads.filter(batch), kafka.clock.wallMs(), ports)
     const state = marks.takeState()
     if (isFirst || state.length > 0) context.report({ droppedTruncates: marks.emptied.join() || null })
     isFirst = false

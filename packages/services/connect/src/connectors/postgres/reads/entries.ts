@@ -15,6 +15,8 @@ export interface Progress {
   readonly isInitial?: boolean | undefined
   /** The read was begun by a program that did not mark its records. */
   readonly isUnmarked?: boolean
+  /** How many attempts before this one have stopped the table. */
+  readonly failures?: number
   /** The record that marks the beginning has been written. */
   hasFirst?: boolean
   isIncomplete?: boolean

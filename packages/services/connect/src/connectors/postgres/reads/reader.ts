@@ -109,7 +109,8 @@ export class TableReader {
           stop.suspect || stop.rows === 0 ? RETRY_MS : Math.min(RETRY_MS_MAX, RETRY_MS * 2 ** stop.failures)
         if (!this.#retriesMs.has(stop)) this.#retriesMs.set(stop, nowMs + pauseMs)
         if (nowMs < this.#retriesMs.get(stop)!) continue
-        entry.read = { stage: stop.suspect ? 'probe' : 'rows', reason: 'The table was stopped.', rows: 0 }
+        const stage = stop.suspect ? 'probe' : 'rows'
+        entry.read = { stage, reason: 'The table was stopped.', failures: stop.failures, rows: 0 }
       }
       const read = this.readOf(entry)!
       // A read that has been waiting is looked at again only when no other can go on, or it would delay them all.

@@ -94,7 +94,8 @@ export class Schedule implements TableReads {
     if (!this.#entries.has(oid)) return this.skip(oid)
     if (this.#entries.get(oid)?.stop?.isHeld) return
     this.#update(oid, (entry) => {
-      entry.stop = { reason, suspect, rows: entry.read?.rows ?? 0, failures: (entry.stop?.failures ?? 0) + 1 }
+      const failures = (entry.stop?.failures ?? entry.read?.failures ?? 0) + 1
+      entry.stop = { reason, suspect, rows: entry.read?.rows ?? 0, failures }
       entry.read = undefined
     })
   }

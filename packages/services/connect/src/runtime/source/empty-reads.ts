@@ -1,0 +1,50 @@
+import { endOffsets, retry, unlessCode } from '@gregor/client'
+import { RecordError } from '@gregor/data'
+import { ErrorCode } from '@gregor/protocol'
+import type { ConnectRecord, SourceBatch } from '../../kit/index.ts'
+import type { TaskParts } from '../task-parts.ts'
+
+/** Leaves out the record that says that a table is empty, if the table's topic has never had a record. */
+export class EmptyReads {
+  readonly #parts: Pick<TaskParts, 'kafka' | 'codec' | 'stored'>
+  /** The source's topics in this run, whose records may not have reached the brokers yet. */
+  readonly #topics = new Set<string>()
+
+  constructor(parts: Pick<TaskParts, 'kafka' | 'codec' | 'stored'>) {
+    this.#parts = parts
+  }
+
+  async filter(batch: SourceBatch): Promise<SourceBatch> {
+    let { records } = batch
+    let previous: string | undefined
+    for (const record of batch.records) {
+      if (record.read?.isEmpty && (await this.#isNeedless(record))) records = records.filter((one) => one !== record)
+      else if (record.topic !== previous) this.#topics.add((previous = record.topic))
+    }
+    return records === batch.records ? batch : { ...batch, records }
+  }
+
+  async #isNeedless(record: ConnectRecord): Promise<boolean> {
+    const { kafka, stored } = this.#parts
+    if (this.#topics.has(record.topic)) return false
+    const topic = this.#targetOf(record)
+    // A transform drops the record, so only the connector's own history tells whether it had a topic.
+    if (topic === undefined) return stored.topics.length === 0
+    if (!/^[\w.-]{1,249}$/.test(topic)) return true
+    return retry(kafka, async () => {
+      const known = await unlessCode(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, kafka.cluster.topic(topic))
+      if (known === undefined) return true
+      const places = known.partitions.map((_, partition) => ({ topic, partition }))
+      return (await endOffsets(kafka.cluster, places)).every(({ offset }) => offset === 0)
+    })
+  }
+
+  #targetOf(record: ConnectRecord): string | undefined {
+    try {
+      return this.#parts.codec.transform(record)?.topic
+    } catch (error) {
+      if (error instanceof RecordError) return undefined
+      throw error
+    }
+  }
+}
