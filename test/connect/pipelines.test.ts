@@ -338,12 +338,15 @@ describe('a copy of a Postgres table becomes equal to it again', () => {
     await expectEqual()
   })
 
-  test('after the slot is dropped and the offsets are reset as the error message advises', async () => {
+  test('after the slot is dropped and the offsets are reset', async () => {
     const drop = `SELECT pg_terminate_backend(active_pid, 5000) FROM pg_replication_slots;
       SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots`
     await until('the slot is dropped', () => postgres.query(drop).catch(() => undefined))
     await insert(4)
-    await untilError('source', /no longer exists, so changes after LSN .* are lost.*reset its offsets/)
+    await untilError(
+      'source',
+      /no longer exists, so the changes after LSN .* cannot be followed.*connectors snapshot source/
+    )
     await whileStopped('source', () => connect.ok('DELETE /connectors/source/offsets'))
     await expectEqual()
   })

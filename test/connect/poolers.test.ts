@@ -1,6 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import pg from 'pg'
+import { connectPostgres } from '../../packages/services/connect/src/connectors/postgres/io/connect.ts'
 import { postgresSource } from '../../packages/services/connect/src/connectors/postgres/source.ts'
+import { until } from '../sql/support/patience.ts'
 import { openTask, plain, validateSink } from './support/database-sink.ts'
 import type { TestDatabase } from './support/databases.ts'
 import { describeWithPgBouncer } from './support/optional-servers.ts'
@@ -68,6 +70,21 @@ describeWithPgBouncer('behind PgBouncer', () => {
       expect(await postgres.query(`SELECT t = '2026-01-02 00:00Z' AS same, s FROM "${schema}".copy`)).toEqual([
         { same: 't', s: 'a\\b' }
       ])
+    })
+
+    test('a temporary table stays with its connection, and ends with it', async () => {
+      const { user, password, database } = postgres
+      const login = { hosts: [{ host: postgres.host, port: pooler.port }], user, password, database }
+      const open = () => connectPostgres(sourceContext({}).guard, { ...login, sslMode: 'disable' })
+      const connections = [await open(), await open()]
+      for (const [n, { query }] of connections.entries()) await query(`CREATE TEMPORARY TABLE own AS SELECT ${n}`)
+      for (const [n, { query }] of connections.entries()) {
+        await expect(query('SELECT 1 / 0')).rejects.toThrow('division by zero')
+        expect((await query('TABLE own')).rows).toEqual([[String(n)]])
+      }
+      for (const { client } of connections) await client.end()
+      const tables = "SELECT FROM pg_class WHERE relname = 'own'"
+      await until('the tables are gone', async () => (await postgres.query(tables)).length === 0)
     })
 
     test('no setting is left for other clients', async () => {

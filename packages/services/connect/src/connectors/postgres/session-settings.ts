@@ -16,6 +16,8 @@ export interface SettledConnection {
 
 const BEGIN = /^\s*((?:BEGIN|START TRANSACTION)\b[^;]*);?(.*)$/is
 const HOLD = /^DECLARE [\w ]+ WITH HOLD /
+const PIN = 'BEGIN; SET LOCAL idle_in_transaction_session_timeout = 0'
+const TEMPORARY = /^CREATE TEMPORARY /
 const END = /^\s*(?:COMMIT|ROLLBACK(?!\s+TO\b))\b/i
 
 /** This form has the same meaning for both values of `standard_conforming_strings`. */
@@ -44,6 +46,7 @@ export function pooledSession(query: Query): SettledConnection {
   let settings: SessionSettings = {}
   let isInTransaction = false
   let holdsCursor = false
+  let holdsTable = false
   let isPinned = false
   let previous: Promise<unknown> = Promise.resolve()
   const begin = (statement: string) => {
@@ -52,14 +55,21 @@ export function pooledSession(query: Query): SettledConnection {
     isPinned = false
     return query(`${unpin}${statement}${isolation}; ${statementsOf(settings, true)}`)
   }
-  // A cursor that outlives its transaction belongs to the session, so an empty transaction keeps that session.
-  const end = (statement: string) => {
-    isInTransaction = false
-    isPinned = holdsCursor
-    return query(isPinned ? `${statement}; BEGIN; ${statementsOf(settings, true)}` : statement)
+  // Held cursors and temporary tables belong to the session, so an empty transaction keeps that session. A pooler
+  // discards the session of a client that leaves during a transaction.
+  const end = async (statement: string) => {
+    const pins = holdsCursor || holdsTable
+    isInTransaction = isPinned = false
+    const result = await query(pins ? `${statement}; ${PIN}` : statement)
+    isPinned = pins
+    return result
   }
   const run: Query = async (sql, values) => {
+    // A commit that fails also ends the transaction that would have kept the session.
+    if (holdsTable && !isPinned && !isInTransaction)
+      throw new Error("The connection pooler has taken back the session with the connector's temporary table.")
     if (END.test(sql)) return end(sql)
+    holdsTable ||= TEMPORARY.test(sql)
     if (HOLD.test(sql)) holdsCursor = true
     else if (sql.startsWith('CLOSE ')) holdsCursor = false
     if (isInTransaction) return query(sql, values)

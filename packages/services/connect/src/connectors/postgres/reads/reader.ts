@@ -3,6 +3,7 @@ import type { TaskContext } from '../../../kit/index.ts'
 import { Catalog, type Database } from '../catalog.ts'
 import type { Monitor } from '../monitor.ts'
 import type { PublishedTable } from '../plan.ts'
+import type { SettledConnection } from '../session-settings.ts'
 import type { Progress, Stop, TableEntry } from './entries.ts'
 import { awaitedWriter, type Opening, type OpeningPorts, openWindow } from './opening.ts'
 import type { Output } from './output.ts'
@@ -26,7 +27,7 @@ const passingErrors = new Set(['55P03', '57014', '40P01', '40001', '42P01', '427
 
 export interface ReaderPorts {
   /** A connection that only the reader uses. */
-  readonly database: Database
+  readonly database: Database & Pick<SettledConnection, 'set'>
   /** A connection from which the first one can be interrupted. */
   readonly control: Database
   readonly monitor: Monitor
@@ -123,9 +124,10 @@ export class TableReader {
   async #begin(read: TableRead, lsn: number): Promise<void> {
     const { database, watermarks, tableOf, sharedSnapshot, wake } = this.#ports
     const { entry } = read
-    this.#pid ??= (
-      await database.rows(`SELECT pg_backend_pid(), set_config('lock_timeout', '${LOCK_TIMEOUT_MS}', false)`)
-    )[0]![0]!
+    if (this.#pid === undefined) {
+      await database.set({ lock_timeout: String(LOCK_TIMEOUT_MS) })
+      this.#pid = (await database.rows('SELECT pg_backend_pid()'))[0]![0]!
+    }
     if (!sharedSnapshot) {
       const writer = await awaitedWriter(database, read)
       if (writer) return this.#postpone(read, POLL_MS, writer)
