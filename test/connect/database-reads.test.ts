@@ -156,6 +156,14 @@ function defineTests(engine: TestDatabase['engine'], start: () => Promise<TestDa
       expect(await contentOf('flattened')).toBe('4')
     })
 
+    test('has nothing to do or to say about an empty table that was never created', async () => {
+      const topic = new TableTopic('unborn', 2, { id: int })
+      topic.truncate()
+      topic.truncate()
+      const mirror = await mirrorOf([topic], { 'auto.create': 'false' })
+      expect(mirror.details).toEqual({ delivery: 'exactly-once' })
+    })
+
     test("leaves another connector's rows in a shared table, and says when it cannot tell them apart", async () => {
       const [east, west] = [new TableTopic('east', 1, { id: int }), new TableTopic('west', 1, { id: int })]
       east.read(idsOf(1, 2, 3))

@@ -35,7 +35,8 @@ const keyFields = writes(
 )
 const DELETES =
   "Whether tombstones and Debezium's delete events cause rows to be deleted. This requires the key mode record_key."
-const TRUNCATES = "Whether Debezium's truncate events delete all rows."
+const TRUNCATES =
+  "Whether Debezium's truncate events delete all rows. If this is not set, the truncates and snapshots of the Postgres source remove rows whenever delete.enabled is true."
 const UNSET = 'If false, such records are skipped. If not set, they are treated as bad records.'
 const placeholder = writes(
   'unavailable.value.placeholder',
@@ -66,12 +67,20 @@ const nameFormat = tables(
 )
 const autoKeys = [
   tables('auto.create', 'Whether to create missing tables.', isOff),
-  tables('auto.evolve', 'Whether to add missing columns.', isOff)
+  tables(
+    'auto.evolve',
+    "Whether to add missing columns, and to follow the source's types, NOT NULL and primary key.",
+    isOff
+  )
 ]
-const evolution = tables('schema.evolution', 'basic creates missing tables and adds missing columns.', {
-  default: 'none',
-  choices: ['none', 'basic']
-})
+const evolution = tables(
+  'schema.evolution',
+  "basic creates missing tables, adds missing columns, and follows the source's types, NOT NULL and primary key.",
+  {
+    default: 'none',
+    choices: ['none', 'basic']
+  }
+)
 
 /** Maps the config keys of Confluent's sink to their Debezium names. */
 export const debeziumNames: ReadonlyMap<string, string> = new Map([
@@ -98,7 +107,9 @@ export const shortKeys: readonly ConfigKey[] = [
   keyMode,
   keyFields,
   writes('delete.enabled', `${DELETES} ${UNSET}`, { type: 'BOOLEAN' }),
-  writes('truncate.enabled', `${TRUNCATES} ${UNSET}`, { type: 'BOOLEAN' }),
+  writes('truncate.enabled', `${TRUNCATES} Other truncates are then bad records. If false, all are skipped.`, {
+    type: 'BOOLEAN'
+  }),
   ...fieldLists,
   placeholder,
   nameFormat,
@@ -115,7 +126,7 @@ export const debeziumKeys: readonly ConfigKey[] = [
   renamed(keyMode),
   renamed(keyFields),
   writes('delete.enabled', `${DELETES} If false, they are skipped.`, isOff),
-  writes('truncate.enabled', `${TRUNCATES} If false, they are skipped.`, isOff),
+  writes('truncate.enabled', `${TRUNCATES} Other truncates are then skipped. If false, all are skipped.`, isOff),
   ...fieldLists,
   placeholder,
   timeZone('use.time.zone'),

@@ -1,7 +1,8 @@
+import { fieldOf } from '@gregor/data'
 import { TableError } from '../../../kit/index.ts'
 import { Alterations } from '../evolution/alterations.ts'
 import { isRetyped } from '../evolution/follow-columns.ts'
-import { type Removal, TopicCursor } from './read-records.ts'
+import { lastRecordsOf, type Removal } from './read-records.ts'
 import { keyOfRead, rewrite } from './rewrite.ts'
 import { Sweep } from './sweep.ts'
 
@@ -56,14 +57,8 @@ async function refusalOf(removal: Removal): Promise<string | undefined> {
   return settings.onDelete === 'apply' ? 'truncate.enabled is false.' : 'delete.enabled is not true.'
 }
 
-async function isTruncate(removal: Removal): Promise<boolean> {
-  const { partition, offset } = removal.read
-  const at = (own: number): number[] =>
-    Array.from({ length: partition + 1 }, (_, other) => (other === partition ? own : 0))
-  for await (const changes of new TopicCursor(removal, at(offset)).until(at(offset + 1)))
-    if (changes.some(({ action }) => action === 'truncate')) return true
-  return false
-}
+const isTruncate = async (removal: Removal): Promise<boolean> =>
+  (await lastRecordsOf(removal)).some(({ valueSchema, value }) => fieldOf(valueSchema, value, 'op')?.value === 't')
 
 /** Returns no columns for a table without a key. */
 async function keyFor(removal: Removal): Promise<readonly string[]> {

@@ -7,13 +7,11 @@ import {
   type SinkContext
 } from '../../../kit/index.ts'
 import type { Settings } from '../config/settings.ts'
-import { type Database, type TableName, tableText } from '../database.ts'
+import type { Database } from '../database.ts'
 import { type EndedRead, type FactOf, Facts, factsTable, idOf } from '../facts.ts'
 import type { StoredOffsets } from '../offsets.ts'
-import { TableMemory } from '../table-memory.ts'
 import type { Turns } from '../turns.ts'
-import { applyRead } from './apply-read.ts'
-import { type Removal, Superseded, TopicCursor } from './read-records.ts'
+import { applyToTables, noteOf, type Outcome } from './read-tables.ts'
 
 const CHECK_INTERVAL_MS = 200
 const RETRY_MS = { first: 1000, max: 30_000 }
@@ -25,8 +23,7 @@ interface Entry {
   ends?: readonly number[]
   dueAtMs: number
   failures: number
-  /** Why rows remain, and who wrote to the tables then. The read is applied again when the latter changes. */
-  outcome?: { readonly notes: readonly string[]; readonly writers: string }
+  outcome?: Outcome
 }
 
 export interface EndedReadsParts {
@@ -102,9 +99,9 @@ export class EndedReads {
   async #applyAll(entries: readonly Entry[]): Promise<void> {
     const { context } = this.#parts
     for (const entry of entries) {
-      const names: string[] = []
+      let table = `the table of ${entry.read.topic}`
       try {
-        await this.#apply(entry, names)
+        await this.#apply(entry, (name) => (table = name))
         entry.failures = 0
         entry.dueAtMs = context.clock.monotonicMs() + RETRY_MS.max / 3
         await this.#clearFailure(entry.read)
@@ -114,8 +111,7 @@ export class EndedReads {
         if (this.#isClosed || context.stopping.aborted) return
         entry.dueAtMs = context.clock.monotonicMs() + Math.min(RETRY_MS.first * 2 ** entry.failures, RETRY_MS.max)
         // A single failure may be a lock or a lost connection.
-        if (entry.failures++ > 0)
-          await this.#keepFailure(entry.read, reasonOf(names.at(-1) ?? `the table of ${entry.read.topic}`, error))
+        if (entry.failures++ > 0) await this.#keepFailure(entry.read, reasonOf(table, error))
       }
       this.#report()
     }
@@ -156,78 +152,32 @@ export class EndedReads {
     return this.#database
   }
 
-  /** Adds each table to `names` before it works on it. */
-  async #apply(entry: Entry, names: string[]): Promise<void> {
+  async #apply(entry: Entry, onTable: (name: string) => void): Promise<void> {
     const { context, settings, turns, stores } = this.#parts
+    const { name: connector, history } = context
     const { read } = entry
     const database = await this.#connect()
     const facts = new Facts(database)
-    const isPending = (await facts.about(context.name, ['read'])).some(
-      (other) => JSON.stringify(other) === JSON.stringify(read)
-    )
-    if (!isPending) return this.#drop(entry)
+    const pending = await facts.about(connector, ['read'])
+    if (!pending.some((other) => JSON.stringify(other) === JSON.stringify(read))) return this.#drop(entry)
     const offsets = stores!.offsets.on(database)
-    const shared = {
-      database,
-      settings,
-      read,
-      turns,
-      history: context.history,
-      positions: () => offsets.positionsOf(read),
-      fence: () => offsets.fence(read)
-    }
-    const routed = await this.#tablesOf(read, facts)
-    const removals: Removal[] = []
-    for (const name of routed) {
-      const table = await database.describe(name)
-      if (table !== undefined)
-        removals.push({ ...shared, table, memory: await TableMemory.load(database, facts, name) })
-    }
-    const writers = JSON.stringify(removals.map(({ memory }) => memory.foreignRows(read, database)))
-    if (entry.outcome?.writers === writers) return
-    const notes: string[] = []
-    if (routed.length === 0 && read.range.starts.some((start) => start > 0))
-      notes.push(
-        noteOf(`the table of ${read.topic}`, 'no record of its last snapshot or truncate passed the transforms.')
-      )
-    for (const removal of removals) {
-      const name = tableText(removal.table.name)
-      names.push(name)
-      // A transform may route by time, and then the tables of earlier times have nothing to do with this read.
-      const isUntouched = routed.length > 1 && !(await isInRead(removal))
-      const reason = isUntouched
-        ? `${read.topic} fills several tables, and its last snapshot has no row for this one.`
-        : await applyUnlessSuperseded(removal)
-      if (reason !== undefined) notes.push(noteOf(name, reason))
-    }
-    await this.#forgetEarlier(read, facts)
-    if (notes.length > 0) return void (entry.outcome = { notes, writers })
-    await facts.remove(context.name, [read])
+    const ports = { positions: () => offsets.positionsOf(read), fence: () => offsets.fence(read), onTable }
+    entry.outcome = await applyToTables(
+      { database, settings, read, turns, history, facts, connector, ...ports },
+      entry.outcome
+    )
+    // Earlier reads that ended in other partitions no longer matter. They may belong to other tasks.
+    await facts.remove(
+      connector,
+      pending.filter((other) => precedes(other, read))
+    )
+    if (entry.outcome.notes.length > 0) return
+    await facts.remove(connector, [read])
     this.#drop(entry)
   }
 
   #drop(entry: Entry): void {
     if (this.#entries.get(idOf(entry.read)) === entry) this.#entries.delete(idOf(entry.read))
-  }
-
-  /** Earlier reads that ended in other partitions no longer matter. They may belong to other tasks. */
-  async #forgetEarlier(read: EndedRead, facts: Facts): Promise<void> {
-    const { name } = this.#parts.context
-    const isEarlier = (other: EndedRead): boolean =>
-      other.topic === read.topic &&
-      other.source === read.source &&
-      (other.topicId !== read.topicId || other.offset < (read.range.starts[other.partition] ?? 0))
-    await facts.remove(name, (await facts.about(name, ['read'])).filter(isEarlier))
-  }
-
-  async #tablesOf({ topic, source }: EndedRead, facts: Facts): Promise<TableName[]> {
-    const { context, settings } = this.#parts
-    const routes = (await facts.about(context.name, ['route'])).filter(
-      (one) => one.topic === topic && one.routing === settings.routing
-    )
-    const own = routes.filter((one) => one.source === source)
-    // A transform may drop a truncate, which is the only record of its read.
-    return (own.length > 0 ? own : routes.every((one) => one.source === '') ? routes : []).map(({ table }) => table)
   }
 
   #report(): void {
@@ -252,23 +202,12 @@ export class EndedReads {
 /** The runtime reports the topic itself, whose records are still written. */
 const labelOf = ({ source }: Pick<EndedRead, 'source'>): string => `${source} (removal of rows)`
 
-const noteOf = (table: string, reason: string): string =>
-  `Rows that the source does not have may remain in ${table}: ${reason}`
+const precedes = (other: EndedRead, { topic, topicId, source, range }: EndedRead): boolean =>
+  other.topic === topic &&
+  other.source === source &&
+  (other.topicId !== topicId || other.offset < (range.starts[other.partition] ?? 0))
 
 function reasonOf(table: string, error: unknown): string {
   const advice = error instanceof DataLossError ? ' Read the table again with `gregor connectors snapshot`.' : ''
   return `The source's last snapshot or truncate cannot be applied to ${table}: ${asError(error).message}${advice}`
-}
-
-const applyUnlessSuperseded = (removal: Removal): Promise<string | undefined> =>
-  applyRead(removal).catch(async (error: unknown) => {
-    if (!(error instanceof Superseded)) throw error
-    await removal.database.query('ROLLBACK')
-    return undefined
-  })
-
-async function isInRead(removal: Removal): Promise<boolean> {
-  for await (const changes of new TopicCursor(removal).until(await removal.positions()))
-    if (changes.some(({ read }) => read?.source === removal.read.source)) return true
-  return false
 }

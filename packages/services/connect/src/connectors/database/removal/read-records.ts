@@ -24,6 +24,16 @@ export async function confirmSole({ memory, read }: Removal): Promise<void> {
   if ((await memory.reload()).isShared(read.topic)) throw new Error('Another source has begun to write to the table.')
 }
 
+/** Returns the last record of the read, unless a transform drops it. */
+export async function lastRecordsOf({ history, read }: Pick<Removal, 'history' | 'read'>): Promise<SinkRecord[]> {
+  const { topic, topicId, partition, offset } = read
+  const only = (at: number): number[] => [...Array.from({ length: partition }, () => 0), at]
+  const found: SinkRecord[] = []
+  for await (const { records } of history.read(topic, { topicId, starts: only(offset), ends: only(offset + 1) }))
+    found.push(...records)
+  return found
+}
+
 /** Reads one table's changes from the topic, beginning at given offsets. */
 export class TopicCursor {
   /** The records that could not be interpreted, which may concern any row. */
