@@ -89,7 +89,11 @@ function subKeysOf(chosen: string | undefined, part: Part, plugin: Plugin): SubK
           'Whether each record is an envelope with `schema` and `payload`.'
         ),
         decimals,
-        flag('replace.null.with.default', isClass, 'Whether a null is replaced with the default value of the field.'),
+        flag(
+          'replace.null.with.default',
+          isClass && chosen !== undefined,
+          'Whether a null is replaced with the default value of the field.'
+        ),
         ...(plugin.type === 'sink' ? [content] : [])
       ]
     case 'string':
