@@ -52,6 +52,11 @@ const migrations: Record<string, readonly [before: string, ...transactions: stri
     'TRUNCATE t; INSERT INTO t VALUES (3, 3); ALTER TABLE t ALTER n TYPE int USING n * 100'
   ],
   'a renamed label': [moods, "ALTER TYPE mood RENAME VALUE 'sad' TO 'blue'"],
+  'a new label that is renamed': [
+    moods.replace('mood[]', 'mood').replace('{sad}', 'sad'),
+    "ALTER TYPE mood ADD VALUE 'glad'",
+    "INSERT INTO t VALUES (2, 'glad'); ALTER TYPE mood RENAME VALUE 'glad' TO 'happy'"
+  ],
   'another key': [
     plain,
     'ALTER TABLE t DROP CONSTRAINT t_pkey',
@@ -211,7 +216,7 @@ function suite(version: 18 | undefined): void {
     await sql(
       "ALTER TYPE mood ADD VALUE 'glad'; ALTER TABLE u ALTER word TYPE text, REPLICA IDENTITY FULL; CREATE INDEX ON u (m)"
     )
-    await sql('ALTER TABLE u ADD x int; INSERT INTO u VALUES (3)')
+    await sql("ALTER TABLE u ADD x int; INSERT INTO u VALUES (3, 'glad')")
     await settle(run)
     await sql('TRUNCATE t, u; INSERT INTO t VALUES (1); INSERT INTO u VALUES (1)')
     await settle(run)

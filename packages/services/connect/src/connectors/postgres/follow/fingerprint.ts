@@ -39,7 +39,8 @@ function digestOf(columns: readonly LayoutColumn[], lastColumn: number, lastLabe
       column.name,
       typeText(column),
       column.generation?.tree,
-      column.typeParts.filter(({ oid }) => oid <= lastLabel).map(({ version }) => version)
+      // `Labels` checks how new labels are used, but not inside arrays or other types.
+      column.typeParts.filter(({ oid }) => oid <= lastLabel || !column.isEnum).map(({ version }) => version)
     ])
   return createHash('sha256').update(JSON.stringify(described)).digest('hex').slice(0, 16)
 }
@@ -66,13 +67,6 @@ export type Difference =
   /** New columns are NULL in every row that the stream has not brought since. */
   | { readonly kind: 'columns' }
 
-export interface Evidence {
-  /** The attached partitions that were found to be empty. */
-  readonly empty: ReadonlySet<number>
-  /** The table was not watched for a while, so a new label may have been used and then renamed. */
-  readonly wasUnwatched: boolean
-}
-
 /** Returns the partitions that are new, and that may have brought rows along. */
 export function attachedSince({ parts }: Contents, { tree }: PublishedTable): Table[] {
   const suspects = new Set<number | null>()
@@ -81,11 +75,11 @@ export function attachedSince({ parts }: Contents, { tree }: PublishedTable): Ta
   return tree.filter(({ oid, isPartitioned }) => suspects.has(oid) && !isPartitioned)
 }
 
-/** Returns what has happened to a table that the stream does not tell, if anything. */
+/** Returns what has happened to a table that the stream does not tell. `empty` has partitions that have no rows. */
 export function differenceOf(
   before: Fingerprint,
   table: PublishedTable,
-  { empty, wasUnwatched }: Evidence
+  empty: ReadonlySet<number>
 ): Difference | undefined {
   const [old, now] = [before.contents, contentsOf(table)]
   const rows = (reason: string): Difference => ({ kind: 'rows', reason })
@@ -93,7 +87,7 @@ export function differenceOf(
   if (before.schema !== table.schema || before.name !== table.name) return rows('It was renamed.')
   if (old.membership !== now.membership) return rows('Its entry in the publication, or the publication, has changed.')
   if (JSON.stringify(old.key) !== JSON.stringify(now.key)) return rows('Its key has changed.')
-  if (old.columns !== digestOf(columns, old.lastColumn, wasUnwatched ? Infinity : old.lastLabel))
+  if (old.columns !== digestOf(columns, old.lastColumn, old.lastLabel))
     return rows('A column was dropped, renamed or given another type, or its type has changed.')
   const added = columns.filter(({ number, isCaptured }) => isCaptured && number > old.lastColumn)
   // Some sinks give the old rows the default in a new field's schema, whether the source did or not.

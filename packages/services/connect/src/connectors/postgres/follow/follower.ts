@@ -8,6 +8,7 @@ import type { TableReads } from '../reads/table-reads.ts'
 import { type Fingerprint, likenessOf } from './fingerprint.ts'
 import { GeneratedColumns } from './generated-columns.ts'
 import { KeyMoves } from './key-moves.ts'
+import { Labels } from './labels.ts'
 import { publicationLoss } from './memory.ts'
 import { type Sync, Tracker } from './tracker.ts'
 import type { Observation, Watcher } from './watcher.ts'
@@ -32,7 +33,9 @@ export class Follower {
   #applied: Observation | undefined
   #tables: ReadonlyMap<number, PublishedTable> = new Map()
   #existing: ReadonlySet<number> = new Set()
-  readonly #relations = new Map<number, Relation>()
+  readonly #relations = new Map<number, { readonly relation: Relation; readonly labels: Labels }>()
+  /** The tables whose changes have values that are not known as labels of their enums. */
+  readonly #unlabeled = new Map<Labels, number>()
   readonly #keyMoves = new Map<number, KeyMoves>()
   /** The tables whose changes are from a time between two keys. */
   readonly #keyless = new Set<number>()
@@ -66,17 +69,21 @@ export class Follower {
       const txIds = messages.flatMap((message) => (message.tag === 'begin' ? message.txId : []))
       return new Catalog(database).awaitVisibility(new Set([firstTxId, ...txIds]), this.#context.pause)
     }
-    if (messages.some((message) => this.#isSurprising(message))) {
-      await isVisible()
-      await watcher.refresh(database)
-    }
+    const refresh = () => isVisible().then(() => watcher.refresh(database))
+    if (messages.some((message) => this.#isSurprising(message))) await refresh()
     await this.#settle(lsn)
     const inspected: Message[] = []
     for (const message of messages) {
       const kept = this.#inspect(message)
       if (kept) inspected.push(kept)
     }
-    if (this.#hasNews) await this.#settle(lsn)
+    if (this.#unlabeled.size > 0) await refresh()
+    await this.#settle(lsn)
+    for (const [labels, oid] of this.#unlabeled) {
+      const table = this.#tables.get(oid)
+      if (table && !labels.areKnownTo(table)) this.#parts.reads.request(oid, 'A label of an enum was renamed.')
+    }
+    this.#unlabeled.clear()
     return this.#generated.complete(inspected, this.#tables, isVisible)
   }
 
@@ -139,7 +146,7 @@ export class Follower {
     const { reads } = this.#parts
     const { oid, schema, name, columns } = relation
     const table = this.#tables.get(oid)
-    this.#relations.set(oid, relation)
+    this.#relations.set(oid, { relation, labels: new Labels(relation) })
     if (parent && !table && !parent.tree.some((part) => part.oid === oid))
       reads.request(parent.oid, `The partition ${name} was detached or dropped.`)
     if (table?.isPartitioned) this.#parent = table
@@ -158,10 +165,14 @@ export class Follower {
   /** A sink cannot store a change without a key. The read that the new key causes brings the row. */
   #inspectChange(change: RowChange): RowChange | undefined {
     const { oid } = change
-    const layout = this.#tables.get(oid)?.layout
-    if (layout?.isKeyDeferrable) {
+    const table = this.#tables.get(oid)
+    if (!table) return change
+    const { layout } = table
+    const { relation, labels } = this.#relations.get(oid)!
+    if (change.after && !labels.check(change.after, table)) this.#unlabeled.set(labels, oid)
+    if (layout.isKeyDeferrable) {
       if (!this.#keyMoves.has(oid)) this.#keyMoves.set(oid, new KeyMoves())
-      if (this.#keyMoves.get(oid)!.reusesKey(change, this.#relations.get(oid)!, layout.key))
+      if (this.#keyMoves.get(oid)!.reusesKey(change, relation, layout.key))
         this.#parts.reads.request(oid, 'Two rows had the same DEFERRABLE key during a transaction.')
     }
     return this.#keyless.has(oid) ? undefined : change

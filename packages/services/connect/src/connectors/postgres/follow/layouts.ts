@@ -11,6 +11,7 @@ interface TypePart {
   readonly type: number
   readonly oid: number
   readonly version: string
+  readonly label: string | null
 }
 
 export interface LayoutColumn {
@@ -57,8 +58,9 @@ const partsOf = (database: Database, types: readonly number[]): Promise<TypePart
          SELECT typbasetype UNION ALL SELECT typelem UNION ALL SELECT rngsubtype FROM pg_range WHERE rngtypid = t.oid
          UNION ALL SELECT atttypid FROM pg_attribute WHERE attrelid = typrelid AND attnum > 0
        ) next (oid) WHERE next.oid >= ${FIRST_USER_OID})
-     SELECT root::int8 AS type, e.oid::int8, e.xmin::text AS version FROM nested JOIN pg_enum e ON enumtypid = nested.oid
-     UNION ALL SELECT root::int8, 0, attrelid || '.' || attnum FROM nested JOIN pg_type USING (oid)
+     SELECT root::int8 AS type, e.oid::int8, e.xmin::text AS version, enumlabel::text AS label
+       FROM nested JOIN pg_enum e ON enumtypid = nested.oid
+     UNION ALL SELECT root::int8, 0, attrelid || '.' || attnum, NULL FROM nested JOIN pg_type USING (oid)
        JOIN pg_attribute ON attrelid = typrelid AND attnum > 0 AND NOT attisdropped
      ORDER BY 1, 2, 3`,
     types

@@ -31,7 +31,6 @@ export class Tracker {
   #waiting = new Map<number, Moment>()
   /** For each table, the last column that the stream has described. */
   readonly #described = new Map<number, number>()
-  #isFirst = true
 
   constructor(config: Config, reads: TableReads, sync: Sync, fingerprints: ReadonlyMap<number, Fingerprint>) {
     this.#config = config
@@ -103,7 +102,6 @@ export class Tracker {
       this.#fingerprints.set(oid, { ...known, publication })
       this.#reads.setFingerprint(oid, JSON.stringify({ ...known, publication }))
     }
-    this.#isFirst = false
   }
 
   #stoppedIn(
@@ -131,7 +129,7 @@ export class Tracker {
   #follow(table: PublishedTable, empty: ReadonlySet<number>, isSettled: (oid: number) => boolean): boolean {
     const { oid, layout } = table
     const known = this.#fingerprints.get(oid)
-    const difference = known && differenceOf(known, table, { empty, wasUnwatched: this.#isFirst })
+    const difference = known && differenceOf(known, table, empty)
     if (!difference) return true
     if (difference.kind === 'columns' && this.#described.get(oid) === layout.columns.at(-1)!.number) return true
     if (difference.kind !== 'rows' && !isSettled(oid)) return false

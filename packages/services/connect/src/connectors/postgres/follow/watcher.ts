@@ -7,7 +7,7 @@ import type { Topics } from './topics.ts'
 const INTERVAL_MS_MIN = 1000
 const INTERVAL_MS_MAX = 5000
 /** In a large catalog, the pause grows so that the checks keep the server busy for only this share of the time. */
-const BUSY_SHARE = 1 / 50
+const BUSY_SHARE = 1 / 20
 /** Changes of roles do not show in the version of the catalog. */
 const FULL_CHECK_INTERVAL_MS = 60_000
 /** Just over the default `deadlock_timeout`, after which autovacuum gives way. */
@@ -87,9 +87,8 @@ export class Watcher {
       while (!until.aborted) {
         const startMs = clock.monotonicMs()
         if (startMs - fullCheckMs >= FULL_CHECK_INTERVAL_MS) [fullCheckMs, this.#version] = [startMs, undefined]
-        const before = this.#latest
         await this.refresh(database)
-        const busyMs = this.#latest === before ? clock.monotonicMs() - startMs : 0
+        const busyMs = clock.monotonicMs() - startMs
         await this.publish(database)
         await pause(Math.min(INTERVAL_MS_MAX, Math.max(INTERVAL_MS_MIN, busyMs / BUSY_SHARE)), until)
       }

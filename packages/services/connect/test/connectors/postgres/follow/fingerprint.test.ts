@@ -52,11 +52,13 @@ function tableOf(columns = [id, n], own: Partial<Table> = {}, partitions: Table[
 }
 const parent = (...partitions: Table[]) => tableOf([id, n], { isPartitioned: true, file: 0 }, partitions)
 const withColumn = (more: Partial<LayoutColumn>) => tableOf([id, column(2, 'n', more)])
-const withLabels = (...versions: string[]) =>
-  withColumn({ typeParts: versions.map((version, index) => ({ type: 9, oid: 10 + index, version })) })
+const labeled = (...versions: string[]) => ({
+  typeParts: versions.map((version, index) => ({ type: 9, oid: 10 + index, version, label: version }))
+})
+const withLabels = (...versions: string[]) => withColumn({ ...labeled(...versions), isEnum: true })
 
-const kindOf = (before: PublishedTable, after: PublishedTable, empty: number[] = [], wasUnwatched = false) =>
-  differenceOf({ ...before, contents: contentsOf(before) }, after, { empty: new Set(empty), wasUnwatched })?.kind
+const kindOf = (before: PublishedTable, after: PublishedTable, empty: number[] = []) =>
+  differenceOf({ ...before, contents: contentsOf(before) }, after, new Set(empty))?.kind
 
 describe('a table', () => {
   test.each([
@@ -93,10 +95,10 @@ describe('a table', () => {
     expect(kindOf(withColumn({ typeOid: VARCHAR, typeModifier: 14 }), withColumn({ typeOid: TEXT }))).toBeUndefined()
   })
 
-  test('is read for a renamed label, and for a new label only if nobody watched', () => {
+  test('is read for a renamed label, and for a new label only inside another type', () => {
     expect(kindOf(withLabels('1'), withLabels('2'))).toBe('rows')
     expect(kindOf(withLabels('1'), withLabels('1', '2'))).toBeUndefined()
-    expect(kindOf(withLabels('1'), withLabels('1', '2'), [], true)).toBe('rows')
+    expect(kindOf(withColumn(labeled('1')), withColumn(labeled('1', '2')))).toBe('rows')
   })
 
   test('keeps only the file that the TRUNCATE made', () => {
