@@ -328,6 +328,28 @@ function suite(version: 18 | undefined): void {
     })
   })
 
+  test('after a release that kept no fingerprints, only the topics that it left incomplete are read', async () => {
+    const table = (name: string) => `CREATE TABLE "${name}" (id int PRIMARY KEY); INSERT INTO "${name}" VALUES (1)`
+    const first = await streaming(
+      `${['users', 'Users', 'ä', 'ö', 'g'].map(table).join(';')}; ALTER TABLE g ADD x int GENERATED ALWAYS AS (id) STORED`
+    )
+    const { partition, offset } = (await first.stop())[0]!
+    const run = start({}, { offsets: [{ partition, offset: { lsn: offset!['lsn_commit']! } }] })
+    await run.streaming()
+    await sql('INSERT INTO "Users" VALUES (2)')
+    await settle(run)
+    const topics = run.records.map(({ topic }) => topic.replace('shop.public.', '').replace(/_[\da-f]{8}$/, '#'))
+    expect(topics.filter((topic) => !topic.startsWith('marker')).toSorted()).toEqual(['Users', '_', '_#', 'g'])
+  })
+
+  test('a table that loses its key leaves the publication while no task runs', async () => {
+    const offsets = await (await streaming(plain)).stop()
+    await sql('ALTER TABLE t DROP CONSTRAINT t_pkey')
+    await postgresSource.measure!(sourceContext(settingsWith()), offsets)
+    await sql('DELETE FROM t WHERE id = 1; ALTER TABLE t ADD PRIMARY KEY (id)')
+    expect(await start({}, { offsets }).changes(1)).toEqual(['r 2,20,b'])
+  })
+
   test('a row with NULL in a unique key stops its table', async () => {
     await create('CREATE TABLE t (code int UNIQUE); ALTER TABLE t REPLICA IDENTITY FULL; INSERT INTO t VALUES (1)')
     const run = await start().streaming()

@@ -55,6 +55,7 @@ function tableObservations(job: JobStatus): Observation[] {
 
 const omissions = Object.entries({
   skippedTables: 'tables that are not read',
+  unwritableTables: 'tables whose updates fail while the publication is for all tables',
   unreadableFiles: 'files that cannot be read',
   skippedRecords: 'records skipped since the task started',
   deadLetters: 'dead letters since the task started'

@@ -1,6 +1,7 @@
 import type { ConnectorContext, Source } from '../../kit/index.ts'
 import { Capture } from './capture.ts'
 import { quoted, select } from './catalog.ts'
+import { withdrawUnwritable } from './follow/watcher.ts'
 import { openSession } from './io/session.ts'
 import { positionOf } from './position.ts'
 import { commentOf, readPublication } from './publication.ts'
@@ -17,7 +18,9 @@ export const postgresSource: Source = {
   async measure(context, offsets) {
     const { config, clock } = context
     const database = await openSession(context)
-    const slot = await readSlot(database, config).finally(() => database.close())
+    const slot = await withdrawUnwritable(database, config)
+      .then(() => readSlot(database, config))
+      .finally(() => database.close())
     return slotFigures(slot, positionOf(config, offsets)?.history?.readUntilMs, clock.wallMs())
   },
   async *read(context, offsets) {

@@ -40,7 +40,7 @@ export class Follower {
   /** The tables whose changes are from a time between two keys. */
   readonly #keyless = new Set<number>()
   /** The partitioned table that the previous message described. The next one describes the partition of the change. */
-  #parent: PublishedTable | undefined
+  #parent: number | undefined
   #txId = 0
   #hasNews = false
 
@@ -142,14 +142,15 @@ export class Follower {
     return message
   }
 
-  #inspectRelation(relation: Relation, parent: PublishedTable | undefined): void {
+  #inspectRelation(relation: Relation, parentOid: number | undefined): void {
     const { reads } = this.#parts
     const { oid, schema, name, columns } = relation
     const table = this.#tables.get(oid)
+    const parent = parentOid === undefined ? undefined : this.#tables.get(parentOid)
     this.#relations.set(oid, { relation, labels: new Labels(relation) })
     if (parent && !table && !parent.tree.some((part) => part.oid === oid))
       reads.request(parent.oid, `The partition ${name} was detached or dropped.`)
-    if (table?.isPartitioned) this.#parent = table
+    if (table?.isPartitioned) this.#parent = oid
     const likeness = table && likenessOf(relation, table)
     if (table && likeness === 'same') this.#tracker.noteDescribed(table)
     if (likeness === 'different') reads.request(oid, 'It had another name or other columns for a while.')

@@ -1,7 +1,8 @@
-import type { TaskContext } from '../../../kit/index.ts'
+import type { Config, TaskContext } from '../../../kit/index.ts'
 import type { Database } from '../catalog.ts'
 import { planTables, type TablePlan } from '../plan.ts'
-import { changeTables } from '../publication.ts'
+import { changeTables, commentOf } from '../publication.ts'
+import { tableFilterOf } from '../settings.ts'
 import type { Topics } from './topics.ts'
 
 const INTERVAL_MS_MIN = 1000
@@ -38,6 +39,18 @@ function versionQuery(serverVersion: number): string {
 }
 
 const flushedLsnQuery = `SELECT CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_flush_lsn() END - '0/0'`
+
+/** While no task runs, takes the tables out of the connector's own publication whose updates fail because of it. */
+export async function withdrawUnwritable(database: Database, config: Config): Promise<void> {
+  const { publication, removals } = await planTables(database, config)
+  if (publication?.comment !== commentOf(config)) return
+  await changeTables(
+    database,
+    config,
+    { additions: [], removals: removals.filter(tableFilterOf(config)) },
+    LOCK_PATIENCE_MS
+  )
+}
 
 /** Keeps a current plan of the tables, and keeps the publication in line with it. */
 export class Watcher {
