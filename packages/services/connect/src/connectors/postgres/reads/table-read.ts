@@ -146,12 +146,17 @@ export class TableRead {
       schedule.touch(entry)
     }
     if (progress.isUnmarked || progress.stage === 'peek') return records
-    return records.map((record, index) => {
-      const [isFirst, isEnd] = [!progress.hasFirst, isLast && marksEnd && index === records.length - 1]
-      if (!isFirst && !isEnd) return { ...record, read: between }
+    const [first, last] = [progress.hasFirst ? undefined : records[0], isLast && marksEnd ? records.at(-1) : undefined]
+    // The records are new, and copying each would slow the read.
+    for (const record of records as { read?: ReadMark }[]) {
+      const [isFirst, isEnd] = [record === first, record === last]
+      record.read =
+        isFirst || isEnd ? { isFirst, isLast: isEnd, isIncomplete: isEnd && progress.isIncomplete === true } : between
+    }
+    if (first) {
       progress.hasFirst = true
       schedule.touch(entry)
-      return { ...record, read: { isFirst, isLast: isEnd, isIncomplete: isEnd && progress.isIncomplete === true } }
-    })
+    }
+    return records
   }
 }
