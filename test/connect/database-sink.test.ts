@@ -278,9 +278,9 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
       const stamp = pick('timestamp', 'datetime')
       await define(`CREATE TABLE untyped (id int PRIMARY KEY, d date, t time(6), ms ${stamp}(3), us ${stamp}(6))`)
       const task = await open('untyped', upserts)
-      await task.write(event('c', 1, { d: 19_844, t: 1_000_001, ms: 1_714_557_600_123, us: 1_714_557_600_123_456 }))
+      await task.write(event('c', 1, { d: 19_844, t: 3_601_000_001, ms: 1_714_557_600_123, us: 1_714_557_600_123_456 }))
       expect(await rowsOf('untyped')).toEqual([
-        ['1', '2024-05-01', '00:00:01.000001', '2024-05-01 10:00:00.123', '2024-05-01 10:00:00.123456']
+        ['1', '2024-05-01', '01:00:01.000001', '2024-05-01 10:00:00.123', '2024-05-01 10:00:00.123456']
       ])
     })
 

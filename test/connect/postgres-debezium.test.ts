@@ -44,7 +44,12 @@ const modes: Readonly<Record<string, Settings>> = {
     'hstore.handling.mode': 'map',
     'include.unknown.datatypes': 'true',
     'skipped.operations': 'none',
-    'column.exclude.list': 'public.people.name'
+    'column.exclude.list': 'public.people.name',
+    'column.mask.with.3.chars': 'public.people.note,public.secrets.stars',
+    'column.mask.hash.SHA-256.with.salt.pepper': 'public.secrets.serialized',
+    'column.mask.hash.v2.MD5.with.salt.pepper': 'public.secrets.hashed',
+    'column.truncate.to.2.chars': 'public.secrets.short',
+    'message.key.columns': 'public.keyless:word;public.people:id'
   },
   doubles: {
     'decimal.handling.mode': 'double',
@@ -56,6 +61,8 @@ const modes: Readonly<Record<string, Settings>> = {
 
 const large = "(SELECT string_agg(md5(n::text), '') FROM generate_series(1, 200) n)"
 const otherTables = `
+  CREATE TABLE secrets (id int PRIMARY KEY, stars text, serialized varchar(20), hashed text, short text);
+  INSERT INTO secrets VALUES (1, 'a', 'é 😀', 'é 😀', 'abc'), (2, NULL, NULL, NULL, NULL);
   CREATE TABLE people (id int, region text, name text NOT NULL, note text, PRIMARY KEY (region, id));
   CREATE TABLE complete (id int PRIMARY KEY, n int, body text); ALTER TABLE complete REPLICA IDENTITY FULL;
   CREATE TABLE keyless (n int, word text); ALTER TABLE keyless REPLICA IDENTITY FULL;
@@ -66,6 +73,7 @@ const otherTables = `
   INSERT INTO keyless VALUES (1, 'a'); INSERT INTO indexed VALUES ('a', 1); INSERT INTO "Odd name" VALUES (1, 'x', '{[1,2)}');`
 const changes = [
   insertSampleRows,
+  'UPDATE secrets SET id = id + 2',
   'UPDATE singles SET int4_1 = 0 WHERE id = 1; DELETE FROM singles WHERE id = 2; DELETE FROM required; DELETE FROM defaults',
   "UPDATE people SET note = 'y' WHERE id = 1; UPDATE people SET id = 3 WHERE id = 2; DELETE FROM people WHERE id = 1",
   `INSERT INTO complete VALUES (1, 1, ${large}); UPDATE complete SET n = 2; UPDATE complete SET id = 2; DELETE FROM complete`,
@@ -147,6 +155,9 @@ test('writes the same keys, values and schemas as Debezium, in each mode', async
   for (const [mode, settings] of Object.entries(modes)) {
     const configOf = (name: string) => ({
       ...loginOf(postgres, 'postgres'),
+      // Without these two keys, Gregor rejects the values that Debezium changes.
+      'schema.style': 'debezium',
+      'interval.handling.mode': 'numeric',
       ...settings,
       'connector.class': debeziumClass,
       'plugin.name': 'pgoutput',

@@ -390,49 +390,28 @@ describe('values', () => {
     ])
   })
 
-  test('that are large and unchanged are replaced by the TOAST placeholder', async () => {
-    await sql("INSERT INTO items SELECT 1, string_agg(md5(n::text), '') FROM generate_series(1, 200) n")
-    const run = await start({ 'snapshot.mode': 'no_data' }).streaming()
-    await sql('UPDATE items SET id = 1')
-    expect(await run.changes(1)).toEqual(['u 1,__debezium_unavailable_value'])
-  })
-
-  test('in a large float array that an update did not change are replaced by the bytes of the TOAST placeholder', async () => {
-    await sql(`CREATE TABLE embeddings (id int PRIMARY KEY, vector real[]);
-      INSERT INTO embeddings SELECT 1, array_agg(random()) FROM generate_series(1, 1536)`)
-    const run = await start({ 'snapshot.mode': 'no_data' }).streaming()
-    await sql('UPDATE embeddings SET id = 1')
-    expect(await run.changes(1)).toEqual([`u 1,${[...Buffer.from('__debezium_unavailable_value')].join()}`])
-  })
-
-  test('of a deleted row are valid for their types, although Postgres sends only the key', async () => {
-    await sql(`CREATE TABLE users (id int PRIMARY KEY, token uuid NOT NULL, profile jsonb NOT NULL);
-      INSERT INTO users VALUES (1, gen_random_uuid(), '[]')`)
-    const run = await start({ 'snapshot.mode': 'no_data' }).streaming()
-    await sql('DELETE FROM users')
-    expect((await run.changes(1))[0]).toBe('d 1,00000000-0000-0000-0000-000000000000,{}')
-  })
-
   test('are rejected if they do not fit their schema, and the error names the column', async () => {
     await sql("CREATE TABLE odd (id int PRIMARY KEY, n numeric, grid int[]); INSERT INTO odd VALUES (1, 'NaN')")
     const run = await start({ 'decimal.handling.mode': 'precise' }, { tolerates: true }).streaming()
     await sql("INSERT INTO odd VALUES (2, 1, '{{1},{2}}'), (3, NULL, '[0:1]={1,2}')")
-    expect(await run.changes(1)).toEqual(['c 3,,1,2'])
+    expect(await run.changes(2)).toEqual(['c 2,1,{{1},{2}}', 'c 3,,[0:1]={1,2}'])
     expect(run.context.rejected.map(({ error }) => error.message)).toEqual([
-      expect.stringContaining('public.odd.n: NaN'),
-      expect.stringContaining('public.odd.grid: An array')
+      expect.stringContaining('public.odd.n: NaN')
     ])
   })
 
   test('of excluded columns are omitted from a rejected change', async () => {
-    await sql('CREATE TABLE odd (id int PRIMARY KEY, secret text, grid int[]); ALTER TABLE odd REPLICA IDENTITY FULL')
-    const run = await start({ 'column.exclude.list': 'public.odd.secret' }, { tolerates: true }).streaming()
-    await sql("INSERT INTO odd VALUES (1, 'private', '{{1},{2}}'); DELETE FROM odd; INSERT INTO odd VALUES (2)")
+    await sql('CREATE TABLE odd (id int PRIMARY KEY, secret text, n numeric); ALTER TABLE odd REPLICA IDENTITY FULL')
+    const run = await start(
+      { 'column.exclude.list': 'public.odd.secret', 'decimal.handling.mode': 'precise' },
+      { tolerates: true }
+    ).streaming()
+    await sql("INSERT INTO odd VALUES (1, 'private', 'NaN'); DELETE FROM odd; INSERT INTO odd VALUES (2)")
     await run.changes(1)
     const letters = run.context.rejected.map(({ record }) => String('bytes' in record && record.bytes))
     expect(letters).toEqual([
-      expect.stringContaining('"before":null,"after":["1",null,"{{1},{2}}"]'),
-      expect.stringContaining('"before":["1",null,"{{1},{2}}"],"after":null')
+      expect.stringContaining('"before":null,"after":["1",null,"NaN"]'),
+      expect.stringContaining('"before":["1",null,"NaN"],"after":null')
     ])
   })
 
@@ -460,16 +439,8 @@ test('rereads the rows of a table that was excluded and then included again', as
   expect(await start({}, { offsets }).changes(1)).toEqual(['r 1,a'])
 })
 
-test('includes a column default in the schema only if it is a constant', async () => {
-  await sql('ALTER TABLE items ADD n int DEFAULT 5, ADD next serial; INSERT INTO items VALUES (1)')
-  const run = start()
-  await run.changes(1)
-  const row = fieldOf(run.records[0]!.valueSchema, run.records[0]!.value, 'after')!.schema as StructSchema
-  expect(row.fields.map(({ schema }) => schema.default)).toEqual([undefined, undefined, 5, undefined])
-})
-
 test('the schema includes the default of a new column even if the transaction is streamed before it becomes visible', async () => {
-  const run = await start().streaming()
+  const run = await start({ 'schema.style': 'debezium' }).streaming()
   const awaitStandby = (name: string) =>
     sql(`ALTER SYSTEM SET synchronous_standby_names = '${name}'`).then(() =>
       sql('SELECT pg_reload_conf(), pg_sleep(0.2)')

@@ -3,6 +3,7 @@ import { RecordError } from '@gregor/data'
 import type { NewRecord } from '@gregor/protocol'
 import type { ChildContext } from '@gregor/runtime/child'
 import type { Header, TaskContext } from '../kit/index.ts'
+import { hidesValues } from '../transforms/open.ts'
 import { type OutputTopic, OutputTopics, type PlacedRecord, sizeOf } from './output-topics.ts'
 
 const MESSAGE_CHARACTERS_MAX = 2000
@@ -72,8 +73,10 @@ export class BadRecords {
   #letter(bad: BadRecord, message: string, topic: OutputTopic): PlacedRecord {
     const { config, kafka } = this.#ports
     const hasContext = config.boolean('errors.deadletterqueue.context.headers.enable')
-    const headers = [...(bad.headers ?? []), ...(hasContext ? this.#contextHeaders(bad, message) : [])]
-    const letter = { key: bad.key, value: bad.value, headers, timestamp: kafka.clock.wallMs() }
+    // A source's bad record has not passed the transforms, so it still has what they hide.
+    const shown = typeof bad.from === 'string' && hidesValues(config) ? { key: null, value: null, headers: [] } : bad
+    const headers = [...(shown.headers ?? []), ...(hasContext ? this.#contextHeaders(bad, message) : [])]
+    const letter = { key: shown.key, value: shown.value, headers, timestamp: kafka.clock.wallMs() }
     try {
       return { ...topic.place(letter), isDeadLetter: true }
     } catch (error) {

@@ -8,6 +8,7 @@ import { startFollowing } from './follow/start-following.ts'
 import { Topics } from './follow/topics.ts'
 import { Heartbeats } from './heartbeats.ts'
 import { openSession, type Session } from './io/session.ts'
+import { LargeValues } from './large-values/large-values.ts'
 import { Monitor } from './monitor.ts'
 import { planTables, type PublishedTable, type TablePlan } from './plan.ts'
 import { type Position, positionOf } from './position.ts'
@@ -111,6 +112,7 @@ export class Capture {
     if (cause) throw lossError(this.#context, lossText(config, start, cause))
     const heartbeats = new Heartbeats(this.#context, () => this.#open())
     const inbox = new Inbox()
+    const completed = new LargeValues(this.#context, stream, () => this.#open())
     const reader = await this.#openReader(parts, (oid) => follower.tables.get(oid), inbox.wake)
     const changes = new ChangeReader(
       this.#context,
@@ -125,7 +127,7 @@ export class Capture {
     let [yieldedLsn, yieldedMs] = [start.lsn, -Infinity]
     for (;;) {
       schedule.report()
-      const messages = await inbox.take(stream, !reader.hasWork)
+      const messages = await inbox.take(completed, !reader.hasWork)
       const output = new Output()
       await changes.read(await follower.follow(messages, changes.position.lsn), output)
       const { position } = changes

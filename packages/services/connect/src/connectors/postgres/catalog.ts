@@ -83,6 +83,17 @@ export function keyAmong(indexes: readonly UniqueIndex[]): UniqueIndex | undefin
 const keyOf = async (database: Database, oid: number): Promise<readonly string[]> =>
   keyAmong(await uniqueIndexesOf(database, [oid]))?.columns ?? []
 
+async function identityOf(database: Database, oid: number): Promise<string[]> {
+  const rows = await database.rows(
+    `SELECT attname FROM pg_class c JOIN pg_attribute ON attrelid = c.oid AND attnum > 0 AND NOT attisdropped
+     WHERE c.oid = $1 AND (relreplident = 'f' OR EXISTS (
+       SELECT FROM pg_index WHERE indrelid = c.oid AND attnum = ANY ((indkey::int2[])[0:indnkeyatts - 1])
+         AND CASE relreplident WHEN 'd' THEN indisprimary WHEN 'i' THEN indisreplident END))`,
+    [oid]
+  )
+  return rows.map(([name]) => name!)
+}
+
 interface TypeRow {
   readonly name: string
   readonly base: number
@@ -126,7 +137,8 @@ export class Catalog {
     const attributes = await attributesOf(this.#database, oid)
     const kept = attributes.filter((column) => published?.includes(column.name) ?? true)
     const key = await keyOf(this.#database, oid)
-    return { schema, name, topic, columns: await this.#columns(relaxed(kept, key)), key }
+    const identity = await identityOf(this.#database, oid)
+    return { schema, name, topic, columns: await this.#columns(relaxed(kept, key)), key, identity }
   }
 
   /** Returns the publication's condition for the table's rows, as SQL. If there is one, this locks the table. */
@@ -163,7 +175,8 @@ export class Catalog {
       name,
       topic,
       columns: await this.#columns(relaxed(attributes, key)),
-      key: isUsable ? key : hasFullIdentity ? [] : identity
+      key: isUsable ? key : hasFullIdentity ? [] : identity,
+      identity
     }
   }
 

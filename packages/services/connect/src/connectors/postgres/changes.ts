@@ -5,6 +5,7 @@ import type { Catalog } from './catalog.ts'
 import { type Instant, instantOf, type Provenance } from './envelope.ts'
 import type { Topics } from './follow/topics.ts'
 import { type History, historyAfter } from './history.ts'
+import type { CompletedChange } from './large-values/gaps.ts'
 import type { Monitor } from './monitor.ts'
 import { type Change, lsnText, type Message, type Relation, type RowChange, type Tuple } from './pgoutput.ts'
 import type { PartialTransaction, Position } from './position.ts'
@@ -129,12 +130,13 @@ export class ChangeReader {
     }
   }
 
-  #change(sent: RowChange, now: Instant, output: Output): void {
+  #change(sent: CompletedChange, now: Instant, output: Output): void {
     const { schedule, reader } = this.#ports
     const known = this.#tables.get(sent.oid)
     const entry = schedule.entries.get(sent.oid)
     if (!known || (entry?.stop && !entry.read) || this.#skippedOperations.includes(operationLetters[sent.tag])) return
     if ('problem' in known) return schedule.stop(sent.oid, known.problem)
+    if (sent.readReason) schedule.request(sent.oid, sent.readReason)
     const read = entry && reader.readOf(entry)
     const layout = read && layoutOf(this.#context.config, known.format.shape)
     const change = read ? read.filter(sent, this.#transaction!.txId!, layout!) : sent

@@ -1,6 +1,7 @@
 import type { Value } from '@gregor/data'
 import type { Config } from '../../kit/index.ts'
 import { withoutPostgresType, withPostgresType } from '../../values/postgres-type.ts'
+import type { ColumnMask } from './column-masks.ts'
 import { hasDebeziumSchemas } from './settings.ts'
 import type { Column } from './table-format.ts'
 import type { ColumnType } from './types/column-type.ts'
@@ -28,6 +29,22 @@ export function rowFieldOf(config: Config, column: Column, index: number, isKey:
   const isOptional = column.isOptional || !isKey
   const field = fieldOf(config, { ...column, isOptional, defaultExpression: null }, index)
   return field && (showsPlaceholder(field.schema) ? field : { ...field, placeholder: isOptional ? null : undefined })
+}
+
+/** A masked value is text, whatever the column's type. */
+export function maskedFieldOf(config: Config, column: Column, index: number, mask: ColumnMask): Field {
+  const { name } = column.type
+  const keepsType = ['text', 'varchar', 'bpchar'].includes(name) || (name === 'bytea' && mask.keepsBytes)
+  const asText = { ...column, type: { name: 'text', modifier: -1 }, defaultExpression: null }
+  const field = rowFieldOf(config, keepsType ? column : asText, index, false)!
+  const { constant } = mask
+  return {
+    ...field,
+    schema: { ...field.schema, parameters: { ...field.schema.parameters, ...mask.parameters } },
+    parse: (text) => field.parse(mask.apply(text)),
+    ...(constant !== undefined && { placeholder: constant }),
+    ...(constant !== undefined && hasDebeziumSchemas(config) && { absent: constant })
+  }
 }
 
 /** A key's bytes can include its schema, and they decide its partition. The schema must therefore stay as it is. */

@@ -97,6 +97,10 @@ export function postgresKeys(isDebezium: boolean): ConfigKey[] {
     replication('heartbeat.action.query', 'An SQL statement that runs in the database with each heartbeat.', {
       isAddress: true
     }),
+    records(
+      'message.key.columns',
+      "The columns of the records' keys, as `SCHEMA.TABLE:COLUMN,COLUMN`, with `;` between tables. The default is the primary key."
+    ),
     records('tombstones.on.delete', 'Writes a tombstone after each delete.', flag(true)),
     records(
       'skipped.operations',

@@ -108,17 +108,20 @@ export function checkSettings(config: Config): Problem[] {
     const [include, exclude] = [`${level}.include.list`, `${level}.exclude.list`]
     if (config.optional(include) && config.optional(exclude))
       problems.push({ key: exclude, message: `Set either ${include} or ${exclude}, not both.` })
-    for (const key of [include, exclude]) {
-      // JavaScript would read these Java escapes as plain letters.
-      if (/\\[QEpPAZzh]/.test(config.optional(key) ?? ''))
-        problems.push({ key, message: 'The escapes \\Q, \\p, \\A, \\Z and \\h are not supported.' })
-      try {
-        patternsOf(config, key)
-      } catch (error) {
-        const cause = (error as Error).message.replace(/\/\^\(\?:(.*)\)\$\/i/, '$1')
-        problems.push({ key, message: `${cause}. To match any text, write .* instead of *.` })
-      }
-    }
+    problems.push(...patternProblems(config, include), ...patternProblems(config, exclude))
   }
   return problems
+}
+
+export function patternProblems(config: Config, key: string): Problem[] {
+  // JavaScript would read these Java escapes as plain letters.
+  if (/\\[QEpPAZzh]/.test(config.optional(key) ?? ''))
+    return [{ key, message: 'The escapes \\Q, \\p, \\A, \\Z and \\h are not supported.' }]
+  try {
+    patternsOf(config, key)
+    return []
+  } catch (error) {
+    const cause = (error as Error).message.replace(/\/\^\(\?:(.*)\)\$\/i/, '$1')
+    return [{ key, message: `${cause}. To match any text, write .* instead of *.` }]
+  }
 }

@@ -1,9 +1,11 @@
 import { RecordError, type StructSchema, type Value } from '@gregor/data'
 import type { Config, ConnectRecord, Header } from '../../kit/index.ts'
 import { plainJson } from '../../values/plain-json.ts'
+import { columnMasksOf } from './column-masks.ts'
 import { envelopeSchema, FORMAT_VERSION, type RowEvent } from './envelope.ts'
-import { type Field, keyFieldOf, rowFieldOf } from './fields.ts'
+import { type Field, keyFieldOf, maskedFieldOf, rowFieldOf } from './fields.ts'
 import { type CompletedChange, rowAfter } from './large-values/gaps.ts'
+import { messageKeyOf } from './message-keys.ts'
 import type { RowChange, Tuple } from './pgoutput.ts'
 import { RowForm } from './row-form.ts'
 import { filterOf, fullName, type TableName } from './settings.ts'
@@ -21,6 +23,8 @@ export interface TableShape extends TableName {
   /** In the order of the values in a tuple. */
   readonly columns: readonly Column[]
   readonly key: readonly string[]
+  /** The columns whose old values PostgreSQL sends for a delete. */
+  readonly identity: readonly string[]
 }
 
 /** Turns the rows of one version of a table into records. */
@@ -46,17 +50,23 @@ export class TableFormat {
     this.#hasTombstones = config.boolean('tombstones.on.delete')
     const hasColumn = filterOf(config, 'column')
     const qualified = ({ name }: { name: string }) => `${fullName(shape)}.${name}`
-    const all = shape.columns.flatMap(
-      (column, index) => rowFieldOf(config, column, index, shape.key.includes(column.name)) ?? []
-    )
+    const key = messageKeyOf(config, shape)
+    const masks = columnMasksOf(config, shape, key)
+    const all = shape.columns.flatMap((column, index) => {
+      const mask = masks[index]
+      if (mask) return maskedFieldOf(config, column, index, mask)
+      return rowFieldOf(config, column, index, shape.key.includes(column.name)) ?? []
+    })
     const converted = new Set(all.map(({ name }) => name))
     this.skippedColumns = shape.columns
       .filter(({ name }) => !converted.has(name))
       .map(qualified)
       .filter(hasColumn)
     this.#fields = all.filter((field) => hasColumn(qualified(field)))
-    this.#isChosen = shape.columns.map((column) => shape.key.includes(column.name) || hasColumn(qualified(column)))
-    this.#keyFields = shape.key.map((name) => {
+    this.#isChosen = shape.columns.map(
+      (column, index) => !masks[index] && (key.includes(column.name) || hasColumn(qualified(column)))
+    )
+    this.#keyFields = key.map((name) => {
       const index = shape.columns.findIndex((column) => column.name === name)
       const field = index < 0 ? undefined : keyFieldOf(config, shape.columns[index]!, index)
       if (field) return field
@@ -69,7 +79,7 @@ export class TableFormat {
       ({ type: 'struct', optional, name: `${name}.${suffix}`, fields }) as const
     this.#topic = name
     this.#keys =
-      shape.key.length > 0
+      key.length > 0
         ? new RowForm(fullName(shape), this.#keyFields, (fields) => struct('Key', fields, false))
         : undefined
     this.#rows = new RowForm(fullName(shape), this.#fields, (fields) =>
@@ -77,15 +87,18 @@ export class TableFormat {
     )
   }
 
-  /** Returns a copy of the change for a dead letter, with the values of excluded columns set to null. */
-  withoutExcluded(change: RowChange): RowChange {
-    const chosen = (row: Tuple | null) => row?.map((text, index) => (this.#isChosen[index] ? text : null)) ?? null
-    return { ...change, before: chosen(change.before), after: chosen(change.after) }
+  /** Returns a copy of the row for a dead letter, with the values of excluded and masked columns set to null. */
+  concealed(row: Tuple | null): Tuple | null {
+    return row?.map((text, index) => (this.#isChosen[index] ? text : null)) ?? null
+  }
+
+  withoutExcluded({ tag, lsn, oid, before, after }: RowChange): RowChange {
+    return { tag, lsn, oid, before: this.concealed(before), after: this.concealed(after) }
   }
 
   /** Returns true if the row has a NULL in a column that the catalog now declares NOT NULL. */
   hasForbiddenNull(row: Tuple): boolean {
-    return this.#fields.some(({ index, absent }) => absent !== null && row[index] === null)
+    return this.#fields.some(({ index, schema }) => !schema.optional && row[index] === null)
   }
 
   read(row: Tuple, event: RowEvent): ConnectRecord {

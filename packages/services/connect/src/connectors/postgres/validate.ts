@@ -5,6 +5,7 @@ import { plainTopicOf } from './follow/topics.ts'
 import { openSession } from './io/session.ts'
 import { planTables, type TablePlan, unpublishable } from './plan.ts'
 import { abridged } from './publication.ts'
+import { recordProblems } from './record-problems.ts'
 import { fullName, namesTable, slotNameOf, unmatchedPatterns } from './settings.ts'
 import { failoverProblems, holderText, incompatibleSlot, readSlot } from './slot.ts'
 import { TableFormat } from './table-format.ts'
@@ -148,15 +149,17 @@ function tableProblems(config: Config, { all, tables, skipped, problems: refusal
 async function columnProblems(config: Config, database: Database, { tables }: TablePlan): Promise<Problem[]> {
   const catalog = new Catalog(database)
   const problems: Problem[] = []
-  const unknown: string[] = []
+  const formats: TableFormat[] = []
   for (const table of tables) {
     const shape = await catalog.describe(table, table.columns)
     try {
-      unknown.push(...new TableFormat(config, shape).skippedColumns)
+      formats.push(new TableFormat(config, shape))
     } catch (error) {
       problems.push({ key: 'table.include.list', message: (error as Error).message })
     }
   }
+  if (problems.length === 0) problems.push(...recordProblems(config, formats))
+  const unknown = formats.flatMap(({ skippedColumns }) => skippedColumns)
   if (unknown.length > 0)
     problems.push(
       warning(

@@ -1,11 +1,9 @@
 import { groupBy } from '@gregor/base'
 import type { TaskContext } from '../../../kit/index.ts'
-import { type Database, quoted, quotedTable } from '../catalog.ts'
+import { Catalog, type Database, quoted, quotedTable } from '../catalog.ts'
 import { parseLsn } from '../pgoutput.ts'
 import type { Gap } from './gaps.ts'
 
-const VISIBILITY_ATTEMPTS = 250
-const VISIBILITY_PAUSE_MS = 20
 /** The table is locked, renamed, altered or not readable. Any other error concerns the connection or the server. */
 const TABLE_ERRORS = /^(?:0A|22|3F|42|55)/
 
@@ -28,8 +26,9 @@ export interface Lookup {
 /** Reads the values that the rows of the gaps have now, with one query for each table and set of columns. */
 export async function lookUp(database: Database, gaps: readonly Gap[], pause: TaskContext['pause']): Promise<Lookup> {
   const [rows, failures] = [new Map<Gap, CurrentRow>(), new Map<number, string>()]
-  const hidden = await awaitVisibility(database, gaps, pause)
-  for (const { change } of hidden) failures.set(change.oid, 'a commit is still waiting for a synchronous standby')
+  // Until a commit is visible, the rows would have older values.
+  if (!(await new Catalog(database).awaitVisibility(new Set(gaps.map(({ txId }) => txId)), pause)))
+    for (const { change } of gaps) failures.set(change.oid, 'a commit is still waiting for a synchronous standby')
   for (const ofTable of groupBy(gaps, ({ relation }) => relation).values()) {
     for (const group of groupBy(ofTable, ({ columns }) => String(columns)).values()) {
       const { oid } = group[0]!.change
@@ -46,20 +45,6 @@ export async function lookUp(database: Database, gaps: readonly Gap[], pause: Ta
     'SELECT CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_flush_lsn() END'
   )) as [[string]]
   return { rows, failures, lsn: parseLsn(lsn) }
-}
-
-/**
- * A commit is streamed before other sessions see it, and until then they would read older values. Returns the gaps
- * whose transactions did not become visible.
- */
-async function awaitVisibility(database: Database, gaps: readonly Gap[], pause: TaskContext['pause']): Promise<Gap[]> {
-  for (let attempt = 1; ; attempt++) {
-    const locks = await database.rows("SELECT transactionid FROM pg_locks WHERE locktype = 'transactionid' AND granted")
-    const open = new Set(locks.map(([id]) => Number(id)))
-    const hidden = gaps.filter(({ txId }) => open.has(txId))
-    if (hidden.length === 0 || attempt === VISIBILITY_ATTEMPTS) return hidden
-    await pause(VISIBILITY_PAUSE_MS)
-  }
 }
 
 async function readRows(database: Database, gaps: readonly Gap[], found: Map<Gap, CurrentRow>): Promise<void> {

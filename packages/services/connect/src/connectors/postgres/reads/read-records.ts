@@ -95,7 +95,7 @@ export class ReadRecords {
         sources.push(row)
       } catch (error) {
         try {
-          await this.#monitor.reject(`the snapshot of ${read.entry.name}`, row, error)
+          await this.#monitor.reject(`the snapshot of ${read.entry.name}`, table.format.concealed(row), error)
           read.progress.isIncomplete = true
         } catch (refusal) {
           if (!(refusal instanceof RecordError)) throw refusal

@@ -12,10 +12,21 @@ test("in a change event without a schema, the column's precision determines the 
 
 test.each([
   [millis, 6],
-  [micros, 3]
+  [micros, 3],
+  ['631152000000', 6],
+  ['253402300799999', 6],
+  ['100000000000000', 3],
+  [`${micros}000`, 6]
 ])('%s is rejected for precision %i, because its unit does not match that precision', (text, scale) => {
   expect(() => read(text, scale)).toThrow(RecordError)
 })
+
+test.each([true, false])(
+  'a time of day that could be in a coarser unit is rejected (change event: %s)',
+  (isEnvelope) => {
+    expect(() => untypedTemporal('36000', { kind: 'time', scale: 6 } as Column, isEnvelope)).toThrow(RecordError)
+  }
+)
 
 const withoutZone = (text: string) => fitTemporal(text, { kind: 'timestamp' } as Column, 'postgres')
 
@@ -29,3 +40,8 @@ test.each(['20260131T120000+0100', '2026-01-31 12:00:00 EST', '2026-01-31 12:00 
   '%s is rejected, because Postgres would ignore its zone',
   (text) => expect(() => withoutZone(text)).toThrow('cannot be converted to UTC')
 )
+
+test('nanoseconds are rejected unless they are zero', () => {
+  expect(withoutZone('2026-01-31T12:00:00.123456000')).toBe('2026-01-31T12:00:00.123456000')
+  expect(() => withoutZone('2026-01-31T12:00:00.123456789Z')).toThrow('only 6 decimal places')
+})
