@@ -1,5 +1,7 @@
 import type { Plugin } from '../../kit/index.ts'
+import { checkColumnMasks, columnMaskKeys } from './column-masks.ts'
 import { postgresFixedKeys, postgresKeys, postgresRenamedKeys, postgresTuningKeys } from './keys.ts'
+import { checkMessageKeys } from './message-keys.ts'
 import { positionOf } from './position.ts'
 import { entriesOf, requestsOf } from './reads/entries.ts'
 import { checkSettings, slotClaimOf } from './settings.ts'
@@ -9,6 +11,7 @@ const plugin = (name: string, doc: string, isDebezium: boolean): Plugin => ({
   doc,
   type: 'source',
   keys: postgresKeys(isDebezium),
+  keysIn: columnMaskKeys,
   tuningKeys: postgresTuningKeys,
   fixedKeys: postgresFixedKeys,
   renamedKeys: postgresRenamedKeys,
@@ -17,7 +20,7 @@ const plugin = (name: string, doc: string, isDebezium: boolean): Plugin => ({
   needsSchemas: true,
   isSingleTask: true,
   leavesBehind: 'its replication slot',
-  check: checkSettings,
+  check: (config) => [...checkSettings(config), ...checkColumnMasks(config), ...checkMessageKeys(config)],
   checkOffset: (given, config) => {
     const isOfTables = entriesOf(config, [given]).length + requestsOf(config, [given]).length > 0
     if (!isOfTables && positionOf(config, [given]) === undefined)
