@@ -5,6 +5,7 @@ import { checkMessageKeys } from './message-keys.ts'
 import { positionOf } from './position.ts'
 import { entriesOf, requestsOf } from './reads/entries.ts'
 import { checkSettings, slotClaimOf } from './settings.ts'
+import { unmeasuredSlot } from './slot-figures.ts'
 
 const plugin = (name: string, doc: string, isDebezium: boolean): Plugin => ({
   name,
@@ -20,6 +21,7 @@ const plugin = (name: string, doc: string, isDebezium: boolean): Plugin => ({
   needsSchemas: true,
   isSingleTask: true,
   leavesBehind: 'its replication slot',
+  measured: { applies: (config) => slotClaimOf(config) !== undefined, failure: unmeasuredSlot },
   check: (config) => [...checkSettings(config), ...checkColumnMasks(config), ...checkMessageKeys(config)],
   checkOffset: (given, config) => {
     const isOfTables = entriesOf(config, [given]).length + requestsOf(config, [given]).length > 0
