@@ -1,5 +1,5 @@
 import type { ConsumerRecord } from '@gregor/client'
-import { RecordError } from '@gregor/data'
+import { bufferOf, RecordError } from '@gregor/data'
 import type { NewRecord } from '@gregor/protocol'
 import type { ChildContext } from '@gregor/runtime/child'
 import type { Header, TaskContext } from '../kit/index.ts'
@@ -7,6 +7,7 @@ import { hidesValues } from '../transforms/open.ts'
 import { type OutputTopic, OutputTopics, type PlacedRecord, sizeOf } from './output-topics.ts'
 
 const MESSAGE_CHARACTERS_MAX = 2000
+const KEY_CHARACTERS_SHOWN = 200
 /** A dead letter can be larger than its record, because it also has the `__connect.errors.*` headers. */
 const LETTER_BYTES_MAX = 9 << 20
 
@@ -24,6 +25,15 @@ const placeText = (from: BadRecord['from']): string =>
   typeof from === 'string'
     ? from
     : `the record at offset ${from.offset} of topic ${from.topic}, partition ${from.partition}`
+
+/** A source's bad record has not passed the transforms, so it may have values that they hide. */
+function shown(bad: BadRecord, config: TaskContext['config']): BadRecord {
+  const { from, key } = bad
+  if (typeof from !== 'string') return bad
+  if (hidesValues(config)) return { ...bad, key: null, value: null, headers: [] }
+  if (!key) return bad
+  return { ...bad, from: `${from} with the key ${bufferOf(key).toString().slice(0, KEY_CHARACTERS_SHOWN)}` }
+}
 
 export interface BadRecordPorts extends Pick<TaskContext, 'name' | 'task' | 'config' | 'report'> {
   readonly kafka: ChildContext
@@ -51,8 +61,9 @@ export class BadRecords {
   }
 
   /** Returns the dead letter, or nothing if the record is only logged. Throws a RecordError if the task must stop. */
-  async handle(bad: BadRecord): Promise<PlacedRecord[]> {
+  async handle(given: BadRecord): Promise<PlacedRecord[]> {
     const { config, mask, report, kafka } = this.#ports
+    const bad = shown(given, config)
     const message = mask(bad.error.message).slice(0, MESSAGE_CHARACTERS_MAX)
     const description = `Cannot process ${placeText(bad.from)}: ${message.replace(/\.$/, '')}.`
     if (config.optional('errors.tolerance') !== 'all')
@@ -73,10 +84,8 @@ export class BadRecords {
   #letter(bad: BadRecord, message: string, topic: OutputTopic): PlacedRecord {
     const { config, kafka } = this.#ports
     const hasContext = config.boolean('errors.deadletterqueue.context.headers.enable')
-    // A source's bad record has not passed the transforms, so it still has what they hide.
-    const shown = typeof bad.from === 'string' && hidesValues(config) ? { key: null, value: null, headers: [] } : bad
-    const headers = [...(shown.headers ?? []), ...(hasContext ? this.#contextHeaders(bad, message) : [])]
-    const letter = { key: shown.key, value: shown.value, headers, timestamp: kafka.clock.wallMs() }
+    const headers = [...(bad.headers ?? []), ...(hasContext ? this.#contextHeaders(bad, message) : [])]
+    const letter = { key: bad.key, value: bad.value, headers, timestamp: kafka.clock.wallMs() }
     try {
       return { ...topic.place(letter), isDeadLetter: true }
     } catch (error) {

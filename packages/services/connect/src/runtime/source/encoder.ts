@@ -7,8 +7,6 @@ import type { Codec } from '../task-parts.ts'
 import type { EncodedBatch } from './batch-queue.ts'
 import type { OwedMarks } from './read-marks.ts'
 
-const KEY_CHARACTERS_SHOWN = 200
-
 export interface EncoderPorts {
   readonly codec: Codec
   readonly topics: Pick<OutputTopics, 'get' | 'makeRoom'>
@@ -75,7 +73,7 @@ const noHeaders: NonNullable<ConnectRecord['headers']> = []
 function badRecord(record: ConnectRecord, stage: Stage, error: Error): BadRecord {
   const key = record.key === null ? null : plainJson(record.keySchema, record.key)
   return {
-    from: `a record for topic ${record.topic}${key === null ? '' : ` with the key ${key.slice(0, KEY_CHARACTERS_SHOWN)}`}`,
+    from: `a record for topic ${record.topic}`,
     key: key === null ? null : Buffer.from(key),
     value: record.value === null ? null : Buffer.from(plainJson(record.valueSchema, record.value)),
     headers: record.headers ?? noHeaders,
