@@ -81,7 +81,7 @@ test('message.key.columns keys every change, and stops the table when PostgreSQL
   await sql('ALTER TABLE users REPLICA IDENTITY DEFAULT; DELETE FROM users')
   await started.until('the table stops', () => started.context.tables.get('public.users')?.state === 'stopped')
   await started.changes(4)
-  expect(started.records.map(({ key }, at) => `${started.values[at]!.op} ${String(key)}`)).toEqual([
+  expect(started.records.map(({ key }, at) => `${started.values[at]!.op} ${(key as string[])[0]}`)).toEqual([
     'r ada@example.com',
     'd ada@example.com',
     'c new',

@@ -103,8 +103,10 @@ test('a NULL stays NULL and a delete has only the key, even with a converter tha
   await postgres.query('INSERT INTO nulls VALUES (1, NULL); DELETE FROM nulls')
   await run.changes(2)
   const replacing = jsonConverter({ hasSchemas: false, hasNumericDecimals: true, replacesNull: true })
-  const texts = run.records.slice(0, 2).map(({ valueSchema, value }) => replacing.encode('', valueSchema, value))
-  expect((await Promise.all(texts)).map((bytes) => JSON.parse(Buffer.from(bytes!).toString()))).toMatchObject([
+  const texts = run.records
+    .slice(0, 2)
+    .map(({ valueSchema, value }) => replacing.encode('', valueSchema, value) as Buffer)
+  expect(texts.map((bytes) => JSON.parse(bytes.toString()))).toMatchObject([
     { after: { id: 1, n: null, m: 6 } },
     { before: { id: 1, n: null, m: null } }
   ])

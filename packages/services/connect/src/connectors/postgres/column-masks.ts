@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { RecordError, type Schema } from '@gregor/data'
 import type { Config, ConfigKey, Problem } from '../../kit/index.ts'
 import { filterOf, fullName, patternProblems, patternsOf, type TableName } from './settings.ts'
-import type { Column, TableShape } from './table-format.ts'
+import type { Column, TableShape } from './table-shape.ts'
 
 const STARS = /^column\.mask\.with\.(\d{1,6})\.chars$/
 const TRUNCATION = /^column\.truncate\.to\.(\d{1,9})\.chars$/

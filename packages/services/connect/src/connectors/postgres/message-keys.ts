@@ -1,7 +1,7 @@
 import { RecordError } from '@gregor/data'
 import type { Config, Problem } from '../../kit/index.ts'
 import { filterOf, fullName } from './settings.ts'
-import type { TableShape } from './table-format.ts'
+import type { TableShape } from './table-shape.ts'
 
 const KEY = 'message.key.columns'
 

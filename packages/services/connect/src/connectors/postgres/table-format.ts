@@ -8,24 +8,10 @@ import { type CompletedChange, rowAfter } from './large-values/gaps.ts'
 import { messageKeyOf } from './message-keys.ts'
 import type { RowChange, Tuple } from './pgoutput.ts'
 import { RowForm } from './row-form.ts'
-import { filterOf, fullName, type TableName } from './settings.ts'
-import type { PostgresType } from './types/lookup.ts'
+import { filterOf, fullName } from './settings.ts'
+import type { Column, TableShape } from './table-shape.ts'
 
-export interface Column {
-  readonly name: string
-  readonly type: PostgresType
-  readonly isOptional: boolean
-  readonly defaultExpression: string | null
-}
-
-export interface TableShape extends TableName {
-  readonly topic: string
-  /** In the order of the values in a tuple. */
-  readonly columns: readonly Column[]
-  readonly key: readonly string[]
-  /** The columns whose old values PostgreSQL sends for a delete. */
-  readonly identity: readonly string[]
-}
+export type { Column, TableShape }
 
 /** Turns the rows of one version of a table into records. */
 export class TableFormat {
