@@ -215,6 +215,26 @@ describe('a Postgres source', () => {
     await remove('large')
   })
 
+  test('keeps the rows that cascading foreign keys in the target would remove', async () => {
+    const tables = (prefix: string) => `CREATE TABLE ${prefix}a (id int PRIMARY KEY);
+      CREATE TABLE ${prefix}b (id int PRIMARY KEY, a int REFERENCES ${prefix}a ON DELETE CASCADE ON UPDATE CASCADE);
+      CREATE TABLE ${prefix}c (id int PRIMARY KEY, b int REFERENCES ${prefix}b ON DELETE CASCADE)`
+    const fill =
+      'INSERT INTO fk.a VALUES (1), (2); INSERT INTO fk.b VALUES (1, 1), (2, 2); INSERT INTO fk.c VALUES (1, 1), (2, 2)'
+    await query(`SET ROLE sink; ${tables('fk_')}; RESET ROLE`)
+    await mirror('fk', `${tables('fk.')}; ${fill}`)
+    for (const sql of [
+      'SELECT',
+      'UPDATE fk.a SET id = 3 WHERE id = 1',
+      'DELETE FROM fk.a WHERE id = 2; INSERT INTO fk.a VALUES (2); INSERT INTO fk.b VALUES (4, 2)',
+      `TRUNCATE fk.a CASCADE; ${fill}`
+    ]) {
+      await query(sql)
+      for (const table of ['a', 'b', 'c']) await untilEqual('fk', table, '*')
+    }
+    await remove('fk')
+  })
+
   test.each(['avro', 'protobuf', 'json-schema'])('follows migrations and keeps names with %s', async (converter) => {
     const schema = converter.replace('-', '')
     await mirror(

@@ -1,9 +1,9 @@
-import { groupBy } from '@gregor/base'
 import { RecordError } from '@gregor/data'
 import { OrderError, TableError } from '../../kit/index.ts'
 import type { Cell, Column, ColumnKind, Database, Permission, Row, RowSet, Table, TableName } from './database.ts'
 import { LOCK_WAIT_SECONDS, tableText } from './database.ts'
 import { type MysqlError, throwForRows, throwForTable } from './mysql-errors.ts'
+import { referencesTo } from './references.ts'
 import { parentsFirst, type SelfReference } from './rows/parents-first.ts'
 
 export interface MysqlConnection {
@@ -272,16 +272,13 @@ export class MysqlDatabase implements Database {
   }
 
   async #selfReferencesOf(table: Table): Promise<SelfReference[]> {
-    const { schema, table: name } = table.name
-    const { rows } = await this.query(`SELECT constraint_name, column_name, referenced_column_name
-      FROM information_schema.key_column_usage WHERE table_name = ${this.literal(name)}
-      AND table_schema = ${schema === undefined ? 'database()' : this.literal(schema)}
-      AND referenced_table_schema = table_schema AND referenced_table_name = table_name`)
-    const positionOf = (column: Cell | undefined): number => table.columns.findIndex((one) => one.name === column)
-    return Array.from(groupBy(rows, ([constraint]) => constraint).values(), (pairs) => ({
-      from: pairs.map(([, from]) => positionOf(from)),
-      to: pairs.map(([, , to]) => positionOf(to))
-    }))
+    const positionOf = (column: string): number => table.columns.findIndex(({ name }) => name === column)
+    return (await referencesTo(this, table.name))
+      .filter(({ isOwn }) => isOwn)
+      .map(({ columns }) => ({
+        from: columns.map(({ from }) => positionOf(from)),
+        to: columns.map(({ to }) => positionOf(to))
+      }))
   }
 
   /** The server checks permissions when it prepares a statement. */

@@ -1,12 +1,13 @@
 import { entryOf, groupBy } from '@gregor/base'
 import { RecordError } from '@gregor/data'
 import { TableError } from '../../kit/index.ts'
-import { type Table, type TableName, tableText } from './database.ts'
+import { lockedTable, type Table, type TableName, tableText } from './database.ts'
 import { addColumns, missingTableMessage } from './evolution/add-columns.ts'
 import { encodingsOf, type Evolving, type Fit, followColumns, followNulls, isCopy } from './evolution/follow-columns.ts'
 import { followKey } from './evolution/follow-key.ts'
 import type { Feed } from './facts.ts'
 import { decide, type FeedParts, isDecisive, registerFeeds } from './feeds.ts'
+import { type Reference, referencesTo } from './references.ts'
 import { isWrite, type Change } from './rows/changes.ts'
 import { Mapping } from './rows/mapping.ts'
 import { type Step, TableChanges } from './rows/merge.ts'
@@ -21,6 +22,8 @@ interface Target {
   /** The shapes that the table has been fitted to. */
   readonly fitted: WeakMap<Shape, Fit>
   readonly feeds: WeakSet<Feed>
+  /** Loaded for the first delete. */
+  references?: readonly Reference[]
 }
 
 /**
@@ -56,7 +59,7 @@ export class Tables {
       const attempt = (): Promise<Step[]> =>
         this.#planTable(id, ofTable).catch((error: unknown) => {
           this.#targets.delete(id)
-          throw error
+          throw error instanceof TableError && error.isBrief ? lockedTable(ofTable[0]!.table) : error
         })
       const planned = await attempt().catch((error: unknown) => {
         // The user may have altered or dropped the table since it was described.
@@ -145,7 +148,13 @@ export class Tables {
 
   async #merge(target: Target, changes: readonly Change[]): Promise<Step[]> {
     const { memory, table } = target
-    const merged = new TableChanges(table, this.#parts.settings.insertMode)
+    const { database, settings } = this.#parts
+    const removes = changes.some(({ action }) => action === 'delete' || action === 'truncate')
+    const references = removes ? (target.references ??= await referencesTo(database, table.name)) : []
+    const guarded = await this.#guardedOf(memory, references)
+    const keepsRows =
+      settings.insertMode === 'upsert' && (guarded.length > 0 || references.some((one) => !one.isCascading))
+    const merged = new TableChanges(table, settings.insertMode, keepsRows)
     const deferred = new Set(memory.all('deferred').map(({ topic }) => topic))
     for (const [index, change] of changes.entries()) {
       const { topic } = change.feed
@@ -155,10 +164,27 @@ export class Tables {
         await memory.add([{ kind: 'deferred', topic }])
         deferred.add(topic)
       } else if (change.action !== 'truncate') merged.add(change, this.#mappingOf(target, change.shape))
-      else if (decision === 'apply') merged.truncate()
+      // The end of a read removes only the rows that have not been written again.
+      else if (decision === 'apply' && !(keepsRows && change.read !== undefined)) merged.truncate()
     }
     if (deferred.size > 0) this.#waiting.set(tableText(table.name), memory)
-    return merged.steps()
+    return merged.steps().map((step) => (step.action === 'delete' && guarded.length > 0 ? { ...step, guarded } : step))
+  }
+
+  /** A source that marks its reads also sends the changes that a cascade makes, so the target's cascade is not needed. */
+  async #guardedOf(memory: TableMemory, references: readonly Reference[]): Promise<Reference[]> {
+    const { database, facts } = this.#parts
+    const isCopied = (one: TableMemory): boolean => one.all('writer').some(({ source }) => source !== '')
+    const guarded: Reference[] = []
+    for (const reference of references) {
+      if (
+        reference.isCascading &&
+        isCopied(memory) &&
+        isCopied(await TableMemory.load(database, facts, reference.child))
+      )
+        guarded.push(reference)
+    }
+    return guarded
   }
 
   #evolving({ table, memory }: Target): Evolving {

@@ -1,6 +1,7 @@
 import { entryOf } from '@gregor/base'
 import type { Settings } from '../config/settings.ts'
 import type { Row, RowSet, Table } from '../database.ts'
+import type { Reference } from '../references.ts'
 import type { Change } from './changes.ts'
 import type { MappedRow, Mapping } from './mapping.ts'
 
@@ -13,6 +14,8 @@ export type Step =
   | {
       readonly action: 'delete' | 'insert' | 'upsert' | 'update' | 'patch' | 'refresh' | 'subtract'
       readonly set: RowSet
+      /** The foreign keys that a delete must not cascade through. */
+      readonly guarded?: readonly Reference[]
     }
 
 interface Entry {
@@ -42,11 +45,14 @@ interface Round {
 export class TableChanges {
   readonly #table: Table
   readonly #mode: Settings['insertMode']
+  readonly #keepsRows: boolean
   readonly #steps: Step[] = []
   #round: Round | undefined
   #balance: Balance | undefined
 
-  constructor(table: Table, mode: Settings['insertMode']) {
+  /** With `keepsRows`, a row that is deleted and written again is overwritten, because other rows may refer to it. */
+  constructor(table: Table, mode: Settings['insertMode'], keepsRows = false) {
+    this.#keepsRows = keepsRows
     this.#table = table
     this.#mode = mode
   }
@@ -141,7 +147,8 @@ export class TableChanges {
     this.#round = undefined
     const [deleted, whole, partial, refreshed]: [Row[], Row[], Row[], Row[]] = [[], [], [], []]
     for (const entry of entries.values()) {
-      if (entry.deleted !== undefined) deleted.push(entry.deleted)
+      const isOverwritten = this.#keepsRows && entry.written?.isPartial === false
+      if (entry.deleted !== undefined && !isOverwritten) deleted.push(entry.deleted)
       if (entry.written === undefined) continue
       const isPatch = entry.written.isPartial && this.#mode !== 'update'
       ;(!isPatch ? whole : entry.isInRead && this.#mode === 'upsert' ? refreshed : partial).push(entry.written.row)
