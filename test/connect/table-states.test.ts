@@ -128,7 +128,7 @@ describe.each(['postgres', 'mariadb'] as const)('a sink for %s', (engine) => {
     await define('CREATE TABLE gone (id int)')
     await untilRows('SELECT id FROM gone UNION ALL SELECT id + 10 FROM locked ORDER BY 1', ['1', '11', '12', '13'])
     expect((await untilStopped(name)).gregor.restarts).toBe(0)
-    expect(await connect.untilRecords(topicOf('dead'), 1)).toMatchObject([{ value: 'not a row' }])
+    expect(await connect.untilRecords(topicOf('dead'), 1)).toMatchObject([{ value: '"not a row"' }])
     await connect.ok(`DELETE /connectors/${name}`)
   })
 
