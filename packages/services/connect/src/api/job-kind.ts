@@ -12,7 +12,7 @@ export const connectorJobKind: JobKind = {
   // Using a single arena saves memory, because glibc's allocator retains freed buffers separately in each arena.
   environment: { MALLOC_ARENA_MAX: '1' },
   handlers: (run) => ({
-    ...registryHandlers(run.node, run.owner, pluginOf(run.job.connector!.class)?.needsSchemas === true),
+    ...registryHandlers(run.node, run.owner, pluginOf(run.job.connector!.class)?.copiesTables === true),
     ...runtimeHandlers(run.node, run.owner, run.job),
     'connect.settings': () => settingsOf(run)
   }),

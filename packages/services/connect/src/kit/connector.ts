@@ -28,6 +28,11 @@ interface PluginBase {
    */
   readonly needsSchemas?: true
   /**
+   * Set for a source that must follow whatever a database's tables hold. Its topics allow large records, and its schemas
+   * have to meet only a compatibility level that somebody has configured.
+   */
+  readonly copiesTables?: true
+  /**
    * Set for a sink that only prints values as JSON, so that it can take types that Kafka Connect lacks, and for a source
    * whose default format is plain JSON, so that its dates and times are written as text.
    */

@@ -19,6 +19,7 @@ const plugin = (name: string, doc: string, isDebezium: boolean): Plugin => ({
   exclusive: slotClaimOf,
   // A timestamp is written as an integer, and only its schema specifies the unit.
   needsSchemas: true,
+  copiesTables: true,
   isSingleTask: true,
   leavesBehind: 'its replication slot',
   measured: { applies: (config) => slotClaimOf(config) !== undefined, failure: unmeasuredSlot },

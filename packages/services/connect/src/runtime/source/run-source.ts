@@ -102,9 +102,9 @@ async function read(source: Source, parts: TaskParts, queue: BatchQueue): Promis
   }
 }
 
-const creationOf = ({ given }: Config, { needsSchemas }: Plugin): TopicCreation =>
+const creationOf = ({ given }: Config, { copiesTables }: Plugin): TopicCreation =>
   new Map([
-    ...(needsSchemas ? [['max.message.bytes', String(ROW_BYTES_MAX)] as const] : []),
+    ...(copiesTables ? [['max.message.bytes', String(ROW_BYTES_MAX)] as const] : []),
     ...[...given].flatMap(([key, value]) =>
       key.startsWith(TOPIC_CREATION_PREFIX) ? [[key.slice(TOPIC_CREATION_PREFIX.length), value.trim()] as const] : []
     )
