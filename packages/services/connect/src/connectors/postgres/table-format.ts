@@ -99,7 +99,7 @@ export class TableFormat {
     const records = this.#change(change, event)
     if (!change.headers) return records
     const last = records.at(-1)!
-    return records.with(-1, { ...last, headers: [...(last.headers ?? []), ...change.headers] })
+    return [...records.slice(0, -1), { ...last, headers: [...(last.headers ?? []), ...change.headers] }]
   }
 
   #change(change: RowChange, event: RowEvent): ConnectRecord[] {

@@ -94,6 +94,8 @@ export class ReadRecords {
         records.push(...recordsOf(row, index))
         sources.push(row)
       } catch (error) {
+        // The row that is sent again to end a read is already a dead letter.
+        if (read.progress.stage === 'last' && read.progress.isIncomplete && error instanceof RecordError) continue
         try {
           await this.#monitor.reject(`the snapshot of ${read.entry.name}`, table.format.concealed(row), error)
           read.progress.isIncomplete = true
