@@ -1,4 +1,4 @@
-import { RecordError } from '@gregor/data'
+import { fieldOf, RecordError } from '@gregor/data'
 import { type ConnectRecord, type SourceBatch, type SourceOffset, TableError } from '../../kit/index.ts'
 import { plainJson } from '../../values/plain-json.ts'
 import type { BadRecord, Stage } from '../bad-records.ts'
@@ -39,6 +39,11 @@ export async function encodeBatch(
       stage = 'KAFKA_PRODUCE'
       let topic = topics.get(record.topic)
       if (topic instanceof Promise) topic = await topic
+      // A truncate has no key, and any key would make it look like a row.
+      if (topic.limits.isCompacted && isTruncate(record)) {
+        marks.keep(original, false)
+        continue
+      }
       stage = 'KEY_CONVERTER'
       let key = codec.key.encode(record.topic, record.keySchema, record.key)
       if (key instanceof Promise) key = await key
@@ -66,6 +71,9 @@ export async function encodeBatch(
   }
   return { records: placed, offsets: stops.size === 0 ? offsets : [...offsets, ...[...stops.values()].flat()] }
 }
+
+const isTruncate = ({ key, read, valueSchema, value }: ConnectRecord): boolean =>
+  key === null && read !== undefined && fieldOf(valueSchema, value, 'op')?.value === 't'
 
 const noHeaders: NonNullable<ConnectRecord['headers']> = []
 
