@@ -1,4 +1,4 @@
-import { type BrokerId, within } from '@gregor/base'
+import { within } from '@gregor/base'
 import { type HttpNode, type HttpRequest, type HttpResponse, json } from '@gregor/http'
 import { hasJobs } from '@gregor/metadata'
 
@@ -17,7 +17,7 @@ export async function readHealth({ node }: HttpRequest): Promise<HttpResponse> {
 
 async function healthOf(node: HttpNode): Promise<Health> {
   const { image } = node.metadata
-  if (image.brokers.get(node.nodeId as BrokerId)?.fenced !== false) return ['starting', 'Worker is still starting up.']
+  if (image.brokers.get(node.nodeId)?.fenced !== false) return ['starting', 'Worker is still starting up.']
   const state = hasJobs(image)
     ? await within(node.scheduler, TIMEOUT_MS, (await import('@gregor/jobs')).checkRunner(node))
     : 'ready'
