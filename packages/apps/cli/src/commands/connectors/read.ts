@@ -8,7 +8,7 @@ import type {
 } from '@gregor/admin/connect'
 import { stoppedTables, stopReasons } from '@gregor/admin/jobs'
 import { sizeText } from '@gregor/base'
-import { printable } from '@gregor/base/format'
+import { duration, printable } from '@gregor/base/format'
 import { resultText } from '../../format/result-text.ts'
 import { bullets, table } from '../../format/table.ts'
 import type { Report } from '../../report.ts'
@@ -34,6 +34,12 @@ export async function list(session: Session, options: ClientOptions): Promise<Re
     .flatMap(({ name, gregor }) => stoppedTables(gregor).map((one) => printable(`${name}: ${stopReasons([one])}`)))
   const heads = ['connector', 'type', 'class', 'state', 'tables', 'broker', 'lag', 'restarts']
   return { json, text: [table(heads, rows), ...bullets([...errors, ...stops])].join('\n') }
+}
+
+/** The end of a detail's name gives its unit. */
+function detailText(name: string, value: string | number | null): string | number | null {
+  if (typeof value !== 'number') return value
+  return name.endsWith('Bytes') ? sizeText(value) : name.endsWith('Ms') ? duration(value) : value
 }
 
 function tablesText(job: ConnectorStatus['gregor']): string | undefined {
@@ -71,7 +77,7 @@ export async function describe(session: Session, name: string, options: ClientOp
     memory: memoryBytes === null ? null : sizeText(memoryBytes),
     tasks: status.tasks.map((task) => `task ${task.id} ${task.state.toLowerCase()}`).join(', ') || null,
     topics,
-    details
+    details: Object.fromEntries(Object.entries(details).map(([key, value]) => [key, detailText(key, value)]))
   })
   const settings = Object.keys(config)
     .toSorted()

@@ -5,6 +5,7 @@ import {
   type Column,
   countText,
   Dash,
+  durationText,
   Facts,
   Loaded,
   Page,
@@ -118,9 +119,11 @@ const configText = (config: ConnectorConfig): string =>
  * `slotRetainedBytes` is shown as a size.
  */
 function detailFact([name, value]: readonly [string, string | number | null]) {
-  const isSize = name.endsWith('Bytes')
-  const label = capitalized(name.replace(/Bytes$/, '').replaceAll(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`))
-  const text = typeof value === 'number' ? (isSize ? sizeText : countText)(value) : value
+  const format = name.endsWith('Bytes') ? sizeText : name.endsWith('Ms') ? durationText : countText
+  const label = capitalized(
+    name.replace(/(?:Bytes|Ms)$/, '').replaceAll(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`)
+  )
+  const text = typeof value === 'number' ? format(value) : value
   return [label, text === null ? undefined : <Text key={name} value={text} />] as const
 }
 
