@@ -273,3 +273,18 @@ describe('a table is stopped while the others continue, and catches up,', () => 
     await untilState(run, 'items', 'streaming')
   })
 })
+
+test.each([
+  ['with a key', 'ADD PRIMARY KEY (id)', 'r'],
+  ['without a key', 'REPLICA IDENTITY FULL', 'u']
+])('a read of a table %s marks its end even if its unread rows have been deleted', async (_, identity, op) => {
+  await sql(`CREATE TABLE items AS SELECT generate_series(1, 30) AS id; ALTER TABLE items ${identity}`)
+  const first = start({}, { crashesAt: afterOneBatch })
+  await first.ended
+  const written = first.values.map((value) => Number(value!.after!['id']))
+  await sql(`DELETE FROM items WHERE id NOT IN (${written.join()})`)
+  const run = await start({}, { offsets: first.offsets }).streaming()
+  expect(run.records.filter(({ read }) => read?.isLast)).toEqual([run.records.at(-1)])
+  expect(run.values.at(-1)!.op).toBe(op)
+  expect(written).toContain(run.values.at(-1)!.after!['id'])
+})
