@@ -5,6 +5,7 @@ import { unavailableColumns } from '../../../values/large-value-headers.ts'
 import type { Settings } from '../config/settings.ts'
 import type { TableName } from '../database.ts'
 import type { Feed } from '../facts.ts'
+import { FeedReader } from './feed-reader.ts'
 import { FieldLists, type Fields, noFields, type Shape, shapeOf } from './shapes.ts'
 import { sourceFieldsOf, tableNameOf } from './table-names.ts'
 
@@ -33,7 +34,7 @@ interface Route {
   readonly table: TableName
   /** Cached shapes, indexed by the key's fields and then by the value's fields. */
   readonly shapes: Record<'envelope' | 'flat', WeakMap<Fields, WeakMap<Fields, Shape>>>
-  readonly feeds: Map<string, Feed>
+  readonly feeds: FeedReader
 }
 
 const actions = new Map<Value | undefined, Change['action']>([
@@ -59,21 +60,6 @@ const NO_OLD_ROW =
   'The change event has neither a key nor the old row. Give the source table a primary key, or set REPLICA IDENTITY FULL on it.'
 
 const valuesOf = (value: Value): readonly Value[] => (value instanceof Map ? [...value.values()] : (value as Value[]))
-
-function feedOf({ feeds }: Route, record: SinkRecord, read: ReadHeaders | undefined, isEnvelope: boolean): Feed {
-  const block = isEnvelope ? fieldOf(record.valueSchema, record.value, 'source') : undefined
-  const part = (name: string): string => {
-    const text = fieldOf(block!.schema, block!.value, name)?.value
-    return typeof text === 'string' ? text : ''
-  }
-  const origin = block === undefined ? '' : `${part('name')}.${part('schema') || part('db')}.${part('table')}`
-  const source = read?.source ?? ''
-  return entryOf(feeds, source === '' ? origin : `${source} ${origin}`, () => ({
-    topic: record.origin.topic,
-    source,
-    origin
-  }))
-}
 
 /** Interprets records: Debezium's change events, tombstones, and structs or JSON objects that are rows. */
 export class ChangeReader {
@@ -139,7 +125,7 @@ export class ChangeReader {
     const read = readOfHeaders(record.headers)
     if (!(read === undefined ? this.#isApplied('truncate') : removesRows || onTruncate === 'apply')) return 'skipped'
     const route = this.#routeOf(record)
-    const feed = feedOf(route, record, read, true)
+    const feed = route.feeds.feedOf(record, read, true)
     return {
       action: 'truncate',
       table: route.table,
@@ -185,13 +171,13 @@ export class ChangeReader {
     const rowValues = row === null ? [] : valuesOf(row)
     const keyCount = keyValues.length
     const values = shape.positions.map((at) => (at < keyCount ? keyValues[at] : rowValues[at - keyCount]) ?? null)
-    const read = readOfHeaders(record.headers)
+    const read = route.feeds.readOf(record)
     return {
       action,
       table,
       shape,
       values,
-      feed: feedOf(route, record, read, isEnvelope),
+      feed: route.feeds.feedOf(record, read, isEnvelope),
       read,
       offset,
       unavailable: unavailableColumns(record)
@@ -221,7 +207,7 @@ export class ChangeReader {
     return entryOf(this.#routes, id, () => ({
       table: tableNameOf(this.#settings, record.topic, source),
       shapes: { envelope: new WeakMap(), flat: new WeakMap() },
-      feeds: new Map()
+      feeds: new FeedReader()
     }))
   }
 
