@@ -118,7 +118,7 @@ test('changing a connector requires Alter on the cluster, even for the owner', a
     'PUT /connect/connector-plugins/webhook-sink/config/validate',
     `DELETE ${one}`,
     ...['config', 'pause', 'resume', 'stop', 'topics/reset'].map((action) => `PUT ${one}/${action}`),
-    ...['restart', 'tasks/0/restart', 'snapshot'].map((action) => `POST ${one}/${action}`),
+    ...['restart', 'tasks/0/restart', 'snapshot', 'verify'].map((action) => `POST ${one}/${action}`),
     `PATCH ${one}/config`,
     `PATCH ${one}/offsets`,
     `DELETE ${one}/offsets`,

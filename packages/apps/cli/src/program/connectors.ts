@@ -47,6 +47,13 @@ export function addConnectors(program: Command): void {
   ofOne(connectors, 'snapshot', 'make a Postgres source read tables again, while its changes go on')
     .argument('[tables...]', 'SCHEMA.TABLE; default: all tables, which also replaces a lost replication slot')
     .action(clusterAction(async () => (await import('../commands/connectors/snapshot.ts')).snapshot))
+  ofOne(
+    connectors,
+    'verify',
+    'compare the tables of a Postgres source with their copies; exit with code 1 unless they are equal or repaired'
+  )
+    .option('--repair', 'read the tables that differ again, and compare them once more')
+    .action(clusterAction(async () => (await import('../commands/connectors/verify.ts')).verify))
   ofOne(connectors, 'delete', 'delete a connector, but keep its offsets and the data that it has written')
     .option('--drop-slot', "also drop a Postgres source's replication slot, and delete its offsets")
     .addOption(new Option('--keep-slot', 'keep the slot without asking').conflicts('dropSlot'))

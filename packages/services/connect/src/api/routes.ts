@@ -75,6 +75,14 @@ export const connectRoutes: readonly Route[] = [
     'snapshotConnector',
     'Makes a Postgres source read the `tables` of the body again, or all its tables.'
   ),
+  {
+    ...route(
+      `POST ${one}/verify`,
+      'verifyConnector',
+      'Compares the tables of a Postgres source with their copies in database sinks.'
+    ),
+    isReadOnly: true
+  },
   route(`GET ${one}/tasks`, 'readTasks', "Lists a connector's tasks with their configs."),
   route(`GET ${one}/tasks/{task}/status`, 'readTaskStatus', 'Returns the state of a task.'),
   route(

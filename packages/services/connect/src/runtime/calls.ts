@@ -1,3 +1,4 @@
+import type { SourceOffset } from '../kit/index.ts'
 import type { SafetySettings } from '../safety/settings.ts'
 
 /** The result of the call `connect.settings`, which a connector's process makes when it starts. */
@@ -12,6 +13,15 @@ export interface ChildSettings {
 /** The input of the `validate` call to the validation process. The call returns a list of problems. */
 export interface ValidationCall extends ChildSettings {
   readonly name: string
+}
+
+/** The input of the `verify` call to the validation process. */
+export interface VerificationCall {
+  readonly sink: ValidationCall
+  readonly sources: readonly (ValidationCall & {
+    readonly offsets: readonly SourceOffset[]
+    readonly isChosen: boolean
+  })[]
 }
 
 /** The result of the call `connect.topicLimits`. */

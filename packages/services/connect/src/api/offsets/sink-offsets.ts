@@ -65,7 +65,7 @@ export function sinkOffsets(request: HttpRequest, connector: Connector): OffsetS
 }
 
 /** The routes have already checked the caller's permission for the connector, which also covers its group. */
-const askCluster = <Value>(request: HttpRequest, work: (session: Session) => Promise<Value>): Promise<Value> =>
+export const askCluster = <Value>(request: HttpRequest, work: (session: Session) => Promise<Value>): Promise<Value> =>
   inTime(request, asBroker(request.node, work, { clientId: 'connect', signal: request.signal }))
 
 /**

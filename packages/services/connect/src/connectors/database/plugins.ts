@@ -2,8 +2,11 @@ import type { ConfigKey, Plugin } from '../../kit/index.ts'
 import { confluentKeys, debeziumKeys, shortKeys, tuningKeys } from './config/keys.ts'
 import { checkSettings, type Flavor } from './config/settings.ts'
 
-const plugin = (name: string, flavor: Flavor, keys: readonly ConfigKey[], doc: string): Plugin => ({
+type DatabasePlugin = Plugin & { readonly flavor: Flavor }
+
+const plugin = (name: string, flavor: Flavor, keys: readonly ConfigKey[], doc: string): DatabasePlugin => ({
   name,
+  flavor,
   type: 'sink',
   doc,
   keys,
@@ -14,7 +17,7 @@ const plugin = (name: string, flavor: Flavor, keys: readonly ConfigKey[], doc: s
   load: async () => (await import('./io/sink.ts')).databaseSink(flavor)
 })
 
-export const databasePlugins: readonly Plugin[] = [
+export const databasePlugins: readonly DatabasePlugin[] = [
   plugin('database-sink', 'gregor', shortKeys, 'Writes records to tables in Postgres, MySQL or MariaDB, exactly once.'),
   plugin(
     'io.debezium.connector.jdbc.JdbcSinkConnector',
@@ -29,3 +32,7 @@ export const databasePlugins: readonly Plugin[] = [
     "The database sink, with the keys and defaults of Confluent's JDBC sink."
   )
 ]
+
+/** Returns undefined if the class is not a database sink. */
+export const flavorOf = (connectorClass: string): Flavor | undefined =>
+  databasePlugins.find(({ name }) => name === connectorClass)?.flavor

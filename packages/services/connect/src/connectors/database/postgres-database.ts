@@ -1,6 +1,6 @@
 import { RecordError } from '@gregor/data'
 import { OrderError } from '../../kit/index.ts'
-import type { SettledConnection } from '../postgres/session-settings.ts'
+import type { SessionSettings, SettledConnection } from '../postgres/session-settings.ts'
 import {
   type Cell,
   type Column,
@@ -135,6 +135,10 @@ export class PostgresDatabase implements Database {
   static async open(connection: PostgresConnection, schema: string | undefined): Promise<PostgresDatabase> {
     await connection.set({ ...SESSION, ...(schema !== undefined && { search_path: schema }) })
     return new PostgresDatabase(connection)
+  }
+
+  set(settings: SessionSettings): Promise<void> {
+    return this.#connection.set(settings)
   }
 
   quote(...parts: readonly (string | undefined)[]): string {

@@ -16,7 +16,7 @@ const closingOnError = <Result>(resource: Pick<Database, 'close'>, use: Promise<
   })
 
 /** Loads only the driver that the URL needs. */
-async function openDatabase(settings: Settings, guard: Guard): Promise<Database> {
+export async function openDatabase(settings: Settings, guard: Guard): Promise<Database> {
   const { url } = settings
   if (url.engine === 'mysql') {
     const explain = explainWrongServer(url.hosts[0]!, 'MySQL or MariaDB')
