@@ -2,10 +2,17 @@ import type { Config, Problem } from '../../kit/index.ts'
 import type { Database } from './catalog.ts'
 import { type Layout, readLayouts } from './follow/layouts.ts'
 import { Members, readMembers } from './follow/members.ts'
-import { GENERATED_COLUMNS_VERSION, harmOf, type Server, unknowableOf, unloggedOf } from './follow/obstacles.ts'
+import { GENERATED_COLUMNS_VERSION, harmOf, unknowableOf, unloggedOf } from './follow/obstacles.ts'
 import { Families, listTables, type Table } from './follow/table-list.ts'
 import { Topics } from './follow/topics.ts'
-import { abridged, commentOf, commentStart, type Publication, readPublication } from './publication.ts'
+import {
+  abridged,
+  commentOf,
+  commentStart,
+  type Publication,
+  type PublicationPlan,
+  readPublication
+} from './publication.ts'
 import { fullName, publicationNameOf, tableFilterOf } from './settings.ts'
 
 /** A table that the connector can capture. */
@@ -27,14 +34,10 @@ export interface SkippedTable extends Table {
   readonly isPublished: boolean
 }
 
-export interface TablePlan {
-  readonly server: Server
-  readonly publication: Publication | undefined
+export interface TablePlan extends PublicationPlan {
   readonly all: readonly Table[]
   /** The tables that match the filters and can be read, including `additions`. */
   readonly tables: readonly PublishedTable[]
-  readonly additions: readonly Table[]
-  readonly removals: readonly Table[]
   /** The tables that match the filters and cannot be read. */
   readonly skipped: readonly SkippedTable[]
   /** Messages about the tables whose updates fail because the connector's publication is for all tables. */

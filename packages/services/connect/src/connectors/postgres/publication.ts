@@ -1,9 +1,7 @@
 import { listText } from '@gregor/base/format'
 import type { Config } from '../../kit/index.ts'
 import { type Database, isRefusal, quoted, quotedTable, select } from './catalog.ts'
-import { GENERATED_COLUMNS_VERSION } from './follow/obstacles.ts'
 import type { Table } from './follow/table-list.ts'
-import type { TablePlan } from './plan.ts'
 import { publicationNameOf, slotNameOf } from './settings.ts'
 
 /** The application's DDL waits behind a statement that waits for a lock. Its reads and writes do not. */
@@ -21,6 +19,20 @@ export interface Publication {
   readonly hasStoredColumns: boolean
   readonly isOwned: boolean
   readonly comment: string | null
+}
+
+export interface Server {
+  readonly version: number
+  /** The publication has stored generated columns, or will have once the connector has prepared it. */
+  readonly publishesStored: boolean
+}
+
+/** The publication as it is, and how it must change. */
+export interface PublicationPlan {
+  readonly server: Server
+  readonly publication: Publication | undefined
+  readonly additions: readonly Table[]
+  readonly removals: readonly Table[]
 }
 
 export const commentStart = 'Created by Gregor for the slot '
@@ -43,13 +55,13 @@ export async function readPublication(database: Database, config: Config): Promi
 }
 
 /** Creates the publication or brings it up to date. A table that is locked is left for a later call. */
-export async function publish(database: Database, config: Config, plan: TablePlan): Promise<void> {
+export async function publish(database: Database, config: Config, plan: PublicationPlan): Promise<void> {
   const { publication, server } = plan
   const name = quoted(publicationNameOf(config))
   if (!publication) {
     const scope = config.string('publication.autocreate.mode') === 'all_tables' ? 'FOR ALL TABLES' : ''
     const options = [`publish_via_partition_root = ${config.boolean('publish.via.partition.root')}`]
-    if (server.version >= GENERATED_COLUMNS_VERSION) options.push(STORED_COLUMNS)
+    if (server.publishesStored) options.push(STORED_COLUMNS)
     // Statements that are sent together run in one transaction.
     await database.rows(
       `CREATE PUBLICATION ${name} ${scope} WITH (${options.join(', ')}); COMMENT ON PUBLICATION ${name} IS '${commentOf(config)}'`
@@ -60,7 +72,10 @@ export async function publish(database: Database, config: Config, plan: TablePla
 }
 
 /** Updates a publication that the connector has created without the option, or on an older server. */
-export async function publishStoredColumns(database: Database, { publication, server }: TablePlan): Promise<void> {
+export async function publishStoredColumns(
+  database: Database,
+  { publication, server }: PublicationPlan
+): Promise<void> {
   if (publication && server.publishesStored && !publication.hasStoredColumns)
     await database.rows(`ALTER PUBLICATION ${quoted(publication.name)} SET (${STORED_COLUMNS})`)
 }
@@ -72,7 +87,7 @@ export async function publishStoredColumns(database: Database, { publication, se
 export async function changeTables(
   database: Database,
   config: Config,
-  { removals, additions }: Pick<TablePlan, 'additions' | 'removals'>,
+  { removals, additions }: Pick<PublicationPlan, 'additions' | 'removals'>,
   patienceMs = LOCK_TIMEOUT_MS
 ): Promise<Map<number, string>> {
   const attempt = async (verb: string, tables: readonly Table[], timeoutMs: number): Promise<string | undefined> => {

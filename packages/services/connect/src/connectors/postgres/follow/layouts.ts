@@ -4,7 +4,7 @@ import { type Database, keyAmong, select, uniqueIndexesOf } from '../catalog.ts'
 import { filterOf, fullName, hasDebeziumSchemas, type TableName } from '../settings.ts'
 
 /** Objects with lower OIDs belong to PostgreSQL itself. */
-export const FIRST_USER_OID = 16_384
+const FIRST_USER_OID = 16_384
 
 /** A label of an enum, or with the OID 0 a field of a composite type. */
 interface TypePart {

@@ -1,17 +1,11 @@
 import type { Config } from '../../../kit/index.ts'
-import type { Publication } from '../publication.ts'
+import type { Publication, Server } from '../publication.ts'
 import { fullName } from '../settings.ts'
 import { inputsOf, type Layout } from './layouts.ts'
 import type { Table } from './table-list.ts'
 
 /** From this version, a publication can have stored generated columns, and must have those of a replica identity. */
 export const GENERATED_COLUMNS_VERSION = 180_000
-
-export interface Server {
-  readonly version: number
-  /** The publication has stored generated columns, or will have once the connector has prepared it. */
-  readonly publishesStored: boolean
-}
 
 /** Returns why PostgreSQL rejects the application's updates and deletes while these tables are published. */
 export function harmOf(leaves: readonly Table[], { version, publishesStored }: Server): string | undefined {

@@ -16,7 +16,7 @@ export interface Moment {
   readonly nowMs: number
 }
 
-export type Named = TableName & { readonly oid: number }
+type Named = TableName & { readonly oid: number }
 
 /** Sets the tables that the connector shows, and reads those that are new. */
 export type Sync = (tables: readonly Named[], plan: TablePlan) => Promise<void>
