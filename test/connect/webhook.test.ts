@@ -151,8 +151,8 @@ describe("the webhook sink's HTTP client", () => {
     await expect(receiverAt(await serve(() => {}), { 'webhook.timeout.ms': '100' }).post(request)).rejects.toThrow(
       'did not respond within 100 ms'
     )
-    const endless = await serve((_, response) => response.write('x'.repeat(100_000)))
-    expect(await receiverAt(endless).post(request)).toMatchObject({ status: 200, text: 'x'.repeat(300) })
+    const endless = await serve((_, response) => response.writeHead(400).write('x'.repeat(100_000)))
+    expect(await receiverAt(endless).post(request)).toMatchObject({ status: 400, text: 'x'.repeat(300) })
   })
 
   test("checks the certificate against the URL's name, not against the resolved address", async () => {
@@ -161,10 +161,10 @@ describe("the webhook sink's HTTP client", () => {
     const trust = { 'webhook.ssl.ca': readFileSync(authority.file, 'utf8') }
     rmSync(authority.folder, { recursive: true })
     const port = await listen(
-      createSecureServer({ key: pem, cert: pem }, ({ headers }, response) => response.end(headers.host))
+      createSecureServer({ key: pem, cert: pem }, ({ headers }, response) => response.writeHead(400).end(headers.host))
     )
     expect(await receiverAt(`https://localhost:${port}`, trust).post(request)).toMatchObject({
-      status: 200,
+      status: 400,
       text: `localhost:${port}`
     })
     await expect(receiverAt(`https://127.0.0.1:${port}`, trust).post(request)).rejects.toThrow('altnames')
