@@ -101,7 +101,8 @@ export class ReadRecords {
           read.progress.isIncomplete = true
         } catch (refusal) {
           if (!(refusal instanceof RecordError)) throw refusal
-          return void this.#schedule.stop(table.oid, refusal.message, suspectOf(this.#context.config, table, row))
+          this.#schedule.stop(table.oid, refusal.message, suspectOf(this.#context.config, table, row))
+          return undefined
         }
       }
     }

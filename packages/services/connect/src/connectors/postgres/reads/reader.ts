@@ -98,7 +98,10 @@ export class TableReader {
 
   #nextRead(): TableRead | undefined {
     const { unfinished } = this.#schedule
-    if (unfinished.size === 0) return void this.#ports.sent.clear()
+    if (unfinished.size === 0) {
+      this.#ports.sent.clear()
+      return undefined
+    }
     const nowMs = this.#context.clock.monotonicMs()
     let next: TableRead | undefined
     for (const entry of unfinished) {

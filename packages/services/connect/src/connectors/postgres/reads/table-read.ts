@@ -101,7 +101,10 @@ export class TableRead {
     if (known?.layout.signature === layout.signature && known.layout.order === layout.order) return known.merge
     this.closeWindow()
     const { order = layout.order, cursor = {} } = this.progress
-    if (order !== layout.order) return void this.restart('Its columns changed while it was being read.')
+    if (order !== layout.order) {
+      this.restart('Its columns changed while it was being read.')
+      return undefined
+    }
     const merge =
       layout.keyIndexes.length > 0
         ? new KeyMerge(layout.keyIndexes, cursor)
