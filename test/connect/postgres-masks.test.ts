@@ -88,3 +88,10 @@ test('message.key.columns keys every change, and stops the table when PostgreSQL
     'u new'
   ])
 })
+
+test('validation accepts masks and a key column that allows NULL', async () => {
+  await sql('ALTER TABLE users REPLICA IDENTITY FULL')
+  const settings = { 'message.key.columns': 'public.users:email', [stars]: '.*born' }
+  const masking = transform('MaskField$Value', 'fields', 'note')
+  expect(await postgresSource.validate(sourceContext(settingsWith({ ...settings, ...masking })))).toEqual([])
+})

@@ -10,11 +10,6 @@ export function recordProblems(config: Config, formats: readonly TableFormat[]):
   const shapes = formats.map(({ shape }) => shape)
   const now = instantOf(0)
   const event = { provenance: { time: now, txId: null, previousLsn: null }, lsn: 0, mark: 'true', now } as const
-  const samples = formats.map((format) =>
-    format.read(
-      format.shape.columns.map(() => null),
-      event
-    )
-  )
+  const samples = formats.map((format) => format.sample(event))
   return [...unmatchedMasks(config, shapes), ...unmatchedMessageKeys(config, shapes), ...unusedFields(config, samples)]
 }

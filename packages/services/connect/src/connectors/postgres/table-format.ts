@@ -91,6 +91,12 @@ export class TableFormat {
     return this.#record('r', null, row, event)
   }
 
+  /** Returns a record that shows the table's fields, and has no data. */
+  sample(event: RowEvent): ConnectRecord {
+    const row = this.shape.columns.map(() => null)
+    return this.#build('r', null, row, event)
+  }
+
   truncate(event: RowEvent): ConnectRecord {
     return this.#record('t', null, null, event)
   }
@@ -128,8 +134,13 @@ export class TableFormat {
     const row = after ?? before
     if (row && this.#keyFields.some(({ index, absent }) => absent === null && row[index] === null))
       throw new RecordError(
-        `A row of ${fullName(this.shape)} has NULL in its key, which comes from a unique index. Sinks and compaction would keep only one such row. Add a primary key.`
+        `A row of ${fullName(this.shape)} has NULL in its key, which comes from a unique index or message.key.columns. Sinks and compaction would keep only one such row. Add a primary key, or choose NOT NULL columns.`
       )
+    return this.#build(op, before, after, event)
+  }
+
+  #build(op: string, before: Tuple | null, after: Tuple | null, event: RowEvent): ConnectRecord {
+    const row = after ?? before
     const [keySchema, key] = row && this.#keys ? this.#keys.convert(row) : [null, null]
     const [valueSchema, old, current] = this.#rows.convert(before, after)
     const { now } = event
