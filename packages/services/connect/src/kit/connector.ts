@@ -166,7 +166,7 @@ export interface Source extends Program {
 }
 
 /** A part of a topic. Each list has one offset for each partition, and the ends are exclusive. */
-export interface TopicSpan {
+interface TopicSpan {
   readonly topicId: string
   readonly starts: readonly number[]
   readonly ends: readonly number[]

@@ -57,7 +57,7 @@ export interface EndedRead {
 }
 
 /** The subject is the connector's name. */
-export type ConnectorFact =
+type ConnectorFact =
   | EndedRead
   /** Keeps a read that cannot be applied in the status while a new task tries again. */
   | {

@@ -21,7 +21,7 @@ export function keyOf(
 export const isSameKey = (a: readonly string[], b: readonly string[]): boolean =>
   a.length === b.length && a.every((name) => b.includes(name))
 
-export const isUnique = (table: Table, key: readonly string[]): boolean =>
+const isUnique = (table: Table, key: readonly string[]): boolean =>
   table.uniqueKeys.some((names) => isSameKey(names, key))
 
 /** Returns whether the table's primary key, or its lack of one, stems from a key that the topic no longer has. */
