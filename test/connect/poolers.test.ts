@@ -47,7 +47,8 @@ describeWithPgBouncer('behind PgBouncer', () => {
     test('a snapshot has the same values as without the pooler', async () => {
       const rowAt = async (port: number) => {
         const run = new SourceRun({ ...source(port), 'snapshot.mode': 'initial_only' })
-        await run.changes(1).finally(() => run.stop())
+        await run.changes(1)
+        await run.stop()
         return run.values[0]!.after
       }
       const row = await rowAt(pooler.port)

@@ -141,7 +141,8 @@ describe('a failover', () => {
     const login = { 'connection.user': postgres.user, 'connection.password': postgres.password }
     const write = async (n: number) => {
       const task = await openTask(target, 'other', login)
-      await task.write(plain({ n })).finally(() => task.close())
+      await task.write(plain({ n }))
+      await task.close()
     }
     await write(1)
     await untilReplayed(postgres, standby).then(() => postgres.kill())
