@@ -110,10 +110,14 @@ const parse = (json: string | null) =>
 function linesOf(records: readonly RawRecord[]): string[] {
   const counts = new Map<string, number>()
   let table = ''
+  let isStreaming = false
   return records.flatMap(({ key, value, headers }) => {
     const parsed = parse(value) as { payload: Envelope } | null
     if (parsed) {
       const { source, op } = parsed.payload
+      // Only Gregor reports that a table is empty, and reads a table again after a migration.
+      if (op === 'r' ? isStreaming : source['txId'] === null) return []
+      isStreaming ||= op !== 'r'
       table = String(source['table'])
       Object.assign(parsed.payload, { ts_ms: 0, ts_us: 0, ts_ns: 0 })
       // The two connectors read the tables in different orders, and from different snapshots.
@@ -129,7 +133,7 @@ function linesOf(records: readonly RawRecord[]): string[] {
       source['sequence'] = op === 'r' ? 0 : JSON.parse(String(source['sequence']))[1]
     }
     counts.set(table, (counts.get(table) ?? 0) + 1)
-    const keyHeaders = Object.entries(headers).filter(([name]) => !name.startsWith('__debezium.context.'))
+    const keyHeaders = Object.entries(headers).filter(([name]) => !/^__(?:debezium\.context\.|gregor\.read)/.test(name))
     return leaves(`${table} ${counts.get(table)}`, {
       key: parse(key),
       value: parsed,
@@ -155,7 +159,9 @@ test('writes the same keys, values and schemas as Debezium, in each mode', async
   for (const [mode, settings] of Object.entries(modes)) {
     const configOf = (name: string) => ({
       ...loginOf(postgres, 'postgres'),
-      // Without these two keys, Gregor rejects the values that Debezium changes.
+      // Without these keys, Gregor keeps or rejects the values that Debezium changes, and reports truncates.
+      'value.converter.replace.null.with.default': 'true',
+      'skipped.operations': 't',
       'schema.style': 'debezium',
       'interval.handling.mode': 'numeric',
       ...settings,
