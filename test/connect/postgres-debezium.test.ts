@@ -45,7 +45,7 @@ const modes: Readonly<Record<string, Settings>> = {
     'include.unknown.datatypes': 'true',
     'skipped.operations': 'none',
     'column.exclude.list': 'public.people.name',
-    'column.mask.with.3.chars': 'public.people.note,public.secrets.stars',
+    'column.mask.with.3.chars': 'public.secrets.stars',
     'column.mask.hash.SHA-256.with.salt.pepper': 'public.secrets.serialized',
     'column.mask.hash.v2.MD5.with.salt.pepper': 'public.secrets.hashed',
     'column.truncate.to.2.chars': 'public.secrets.short',
