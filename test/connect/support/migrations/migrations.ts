@@ -1,6 +1,6 @@
 import { type Column, KEYS, pick, type Random, type Table } from './application.ts'
 
-export interface Subject {
+interface Subject {
   readonly random: Random
   readonly table: Table
   /** Another table, or the same one if there is only one. */

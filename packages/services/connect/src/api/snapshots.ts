@@ -30,11 +30,7 @@ function tablesIn(text: string): string[] {
  * Makes a Postgres source read tables again, or all of them if none is named, and returns a sentence that says so. The
  * request is stored with the offsets, which the task reads when it starts.
  */
-export async function requestSnapshot(
-  request: HttpRequest,
-  connector: Connector,
-  tables: readonly string[]
-): Promise<string> {
+async function requestSnapshot(request: HttpRequest, connector: Connector, tables: readonly string[]): Promise<string> {
   const { node, caller } = request
   const { name } = connector
   if (!postgresPlugins.some((plugin) => plugin.name === connector.connector.class))

@@ -2,13 +2,13 @@ import type { RowDifference, RowDifferences } from '@gregor/admin/connect'
 import { groupBy } from '@gregor/base'
 
 /** The rows whose keys' hashes have the same prefix. Ranges of the keys themselves would depend on a collation. */
-export interface Range {
+interface Range {
   readonly count: number
   readonly bytes: number
   readonly checksum: string
 }
 
-export interface Row {
+interface Row {
   readonly range: string
   /** The hash of the key. */
   readonly id: string

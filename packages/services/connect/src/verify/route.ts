@@ -1,4 +1,4 @@
-import { type Config, type SinkRecord } from '../kit/index.ts'
+import type { Config } from '../kit/index.ts'
 import type { Settings } from '../connectors/database/config/settings.ts'
 import type { TableName } from '../connectors/database/database.ts'
 import { ChangeReader } from '../connectors/database/rows/changes.ts'
@@ -44,7 +44,7 @@ export function routeOf({ source, sink, settings }: Pipeline, shape: TableShape)
     ...written,
     timestamp: 0,
     origin: { topic, partition: 0, offset: 0 }
-  } as SinkRecord)
+  })
   const change = read && new ChangeReader(settings).read(read)
   if (change === null || typeof change === 'string' || Array.isArray(change)) return undefined
   const all = change.shape.fields.map(({ name }, index) => ({

@@ -4,7 +4,7 @@ import type { Column, ColumnKind } from '../connectors/database/database.ts'
 import type { ComparedColumn } from './compare.ts'
 
 /** Returns the SQL for a value's text. The argument is the quoted name of the column. */
-export type Text = (column: string) => string
+type Text = (column: string) => string
 
 export interface Texts extends Pick<ComparedColumn, 'isSame'> {
   readonly source: Text

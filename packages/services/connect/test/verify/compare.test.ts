@@ -85,7 +85,10 @@ describe('comparing a table with its copy', () => {
         target: sideOf(target, act, rowBytes),
         columns,
         isShared: false,
-        catchUp: () => Promise.resolve(void deliver(Infinity))
+        catchUp: () => {
+          deliver(Infinity)
+          return Promise.resolve(undefined)
+        }
       })
       expect({ seed, ...outcome }).toMatchObject({ seed, ...expected, isPartial: false, behind: undefined })
     }

@@ -87,11 +87,7 @@ function checkMaskedColumns(config: Config, shape: TableShape): void {
   }
 }
 
-export function columnMaskOf(
-  config: Config,
-  table: TableName,
-  column: Pick<Column, 'name' | 'type'>
-): ColumnMask | undefined {
+function columnMaskOf(config: Config, table: TableName, column: Pick<Column, 'name' | 'type'>): ColumnMask | undefined {
   const path = `${fullName(table)}.${column.name}`
   const [key, other] = maskNames(config.given).filter((name) => patternsOf(config, name).some((one) => one.test(path)))
   if (other !== undefined) throw new RecordError(`The column ${path} matches two masks. Remove it from one of them.`)

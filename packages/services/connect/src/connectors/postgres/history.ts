@@ -1,7 +1,7 @@
 import { lsnText, type Message, parseLsn } from './pgoutput.ts'
 
 /** An LSN alone does not identify a place in the WAL: a restored server writes other changes at the same LSNs. */
-export interface Origin {
+interface Origin {
   readonly systemId: string
   /** Zero for a standby, whose timeline can change while it is read. */
   readonly timeline: number

@@ -10,7 +10,7 @@ export interface PartialTransaction {
   readonly operation: string
 }
 
-export interface SnapshotProgress {
+interface SnapshotProgress {
   /** The OIDs of the tables that remain to be read. If undefined, as in Debezium's offsets, all tables are read. */
   readonly tables: readonly number[] | undefined
   /** The key of the last row that was written from the first table in `tables`, as a map from column name to value. */

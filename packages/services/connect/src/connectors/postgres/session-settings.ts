@@ -1,6 +1,6 @@
 export type SessionSettings = Readonly<Record<string, string>>
 
-export interface QueryResult {
+interface QueryResult {
   readonly rows: (string | null)[][]
   readonly count: number
 }
