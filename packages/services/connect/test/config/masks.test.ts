@@ -17,7 +17,7 @@ test.each([
   ['https://token@host/', 'https://********@host/'],
   ['https://host:8443/users/@me', 'https://host:8443/********/********'],
   ['https://host/a?api_key=k&page=2&sig=s', 'https://host/********?api_key=********&page=********&sig=********'],
-  ['https://host/services/T01/abc/', 'https://host/services/********/********/'],
+  ['https://host/services/Tq1/abc/', 'https://host/services/********/********/'],
   ['HTTPS://host\\abc?def#ghi', 'HTTPS://host\\********?********#********'],
   ['https://host/api/${file:a/b:c}', 'https://host/api/${file:a/b:c}'],
   ['${env:GREGOR_SECRET_HOST}/abc?d=e', '${env:GREGOR_SECRET_HOST}/********?d=********'],

@@ -16,7 +16,7 @@ test.each([
   ['plugin.name', 'decoderbufs'],
   ['snapshot.mode', 'always'],
   ['time.precision.mode', 'nanoseconds'],
-  ['message.key.columns', 'public.orders:code'],
+  ['message.key.columns', 'public.orders'],
   ['provide.transaction.metadata', 'true'],
   ['slot.name', "it's"],
   ['publication.name', 'a,b'],

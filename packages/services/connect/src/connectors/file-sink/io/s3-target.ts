@@ -1,4 +1,4 @@
-import { asError, entryOf } from '@gregor/base'
+import { addressText, asError, entryOf } from '@gregor/base'
 import { sentence } from '@gregor/base/format'
 import { BucketError, type Culprit } from '@gregor/s3'
 import { openS3Bucket, type S3Options } from '@gregor/s3/client'
@@ -76,7 +76,7 @@ export async function openS3Target(context: ConnectorContext): Promise<Target> {
     region: config.optional('s3.region'),
     pathStyle: config.optional(PATH_STYLE) === undefined ? undefined : config.boolean(PATH_STYLE),
     timeoutMs: TIMEOUT_MS,
-    resolve: (host, port) => entryOf(addresses, `${host}:${port}`, () => guard.address(host, port))
+    resolve: (host, port) => entryOf(addresses, addressText({ host, port }), () => guard.address(host, port))
   })
   const prefix = prefixOf(config)
   // This only tests access. The sink writes no key with this prefix, so the response is small.
