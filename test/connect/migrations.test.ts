@@ -1,5 +1,6 @@
 // Draws migrations, truncations, kills, lost slots, restores and failovers while an application writes. After each
-// round, every table of the copy equals its source as PostgreSQL prints it. A loss is reported only after the test has
+// round, every table of the copy equals its source as PostgreSQL prints it, and its topic has as many live keys.
+// A loss is reported only after the test has
 // caused one, and only tables that are gone stay stopped. CONNECT_SEED draws other events, and CONNECT_ROUNDS sets the
 // number of rounds. An even seed uses Avro.
 import { setTimeout as wait } from 'node:timers/promises'
@@ -9,6 +10,7 @@ import { TEST_MS, until } from '../sql/support/patience.ts'
 import { killBroker, startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
 import { seededRandom } from '../support/seeded-random.ts'
 import { ConnectClient } from './support/connect.ts'
+import { liveKeys } from './support/live-keys.ts'
 import { drawWrite, firstSchema, pick, printedRows, type Random, tablesOf } from './support/migrations/application.ts'
 import { migrations } from './support/migrations/migrations.ts'
 import { describeWithPostgres18 } from './support/optional-servers.ts'
@@ -163,6 +165,8 @@ async function write(own: Random, stop: AbortSignal): Promise<string[]> {
   return harms
 }
 
+const topicOf = (table: string): string => `shop.public.${table.replaceAll('"', '').replaceAll(/[^\w.-]/g, '_')}`
+
 /** Returns what is still wrong. Follows the advice of a source that reports a loss. */
 async function faultsOfCopy(mark: number): Promise<unknown[]> {
   const statuses = await Promise.all(['source', 'sink'].map(async (name) => (await connect.status(name)).gregor))
@@ -181,6 +185,10 @@ async function faultsOfCopy(mark: number): Promise<unknown[]> {
     found.push('The last write has not arrived.')
   for (const table of tables) {
     const own = await printedRows(primary, table)
+    if (table.columns.some(({ isKey }) => isKey)) {
+      const keys = await liveKeys(cluster, topicOf(table.name))
+      if (keys !== own.length) found.push({ table: table.name, rows: own.length, keys, source: statuses[0]!.details })
+    }
     const copied = await printedRows(target, table).catch((failure: Error) => [failure.message])
     if (String(own) === String(copied)) continue
     const only = (rows: string[], others: Set<string>) => rows.filter((row) => !others.has(row)).slice(0, 3)

@@ -158,7 +158,12 @@ export interface SourceBatch {
   readonly onRefused?: (record: ConnectRecord, reason: string) => readonly SourceOffset[]
 }
 
+/** What a source writes for a deleted row: nothing, a change event, or a change event and a tombstone. */
+export type DeleteForm = 'none' | 'events' | 'tombstones'
+
 export interface Source extends Program {
+  /** Set for a source that marks its reads. The runtime then deletes the keys that a read lacks in the same form. */
+  deleteForm?(config: Config): DeleteForm
   /** Yields batches until `stopping` aborts. `offsets` are the committed positions. */
   read(context: TaskContext, offsets: readonly SourceOffset[]): AsyncIterable<SourceBatch>
   /** Returns details for the status. It is called at intervals while the connector is paused, stopped or failed. */

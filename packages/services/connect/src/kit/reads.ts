@@ -23,6 +23,15 @@ const READ = '__gregor.read'
 const FIRST = '__gregor.read.first'
 const LAST = '__gregor.read.last'
 
+/** Marks a delete that the source's runtime has written for a key that a read lacks. */
+export const staleKeyHeader: Header = { key: '__gregor.stale', value: Buffer.from('true') }
+
+export const isStaleKey = (headers: readonly Header[] | undefined): boolean =>
+  headers?.some(({ key }) => key === staleKeyHeader.key) === true
+
+export const withoutReadBounds = (headers: readonly Header[]): Header[] =>
+  headers.filter(({ key }) => key !== FIRST && key !== LAST)
+
 export function headersOfRead({ source, isFirst, range }: ReadHeaders): Header[] {
   const headers = [{ key: READ, value: Buffer.from(source) }]
   if (isFirst) headers.push({ key: FIRST, value: Buffer.from('true') })

@@ -7,6 +7,7 @@ import { IncrementalAlterConfigsApi } from '@gregor/protocol/messages/incrementa
 import type { ChildContext } from '@gregor/runtime/child'
 import { type ReadMark, TableError } from '../kit/index.ts'
 import type { TopicLimits } from './calls.ts'
+import type { Deletes } from './source/stale-keys/events.ts'
 
 /** New partitions and changed limits are noticed after this time. */
 const REFRESH_MS = 30_000
@@ -34,7 +35,14 @@ export interface PlacedRecord extends NewRecord {
   readonly partition: number
   readonly bytes: number
   readonly isDeadLetter?: true
-  readonly read?: { readonly source: string; readonly mark: ReadMark }
+  readonly read?: {
+    readonly source: string
+    readonly mark: ReadMark
+    /** Set on the last record of a read. */
+    readonly deletes?: Deletes | undefined
+    /** Set if this only stands for a last record that was dropped. */
+    readonly isUnwritten?: boolean
+  }
 }
 
 export function sizeOf({ key, value, headers }: NewRecord): number {

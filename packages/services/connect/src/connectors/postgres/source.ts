@@ -15,6 +15,10 @@ const IDLE_PAUSE_MS = 60_000
 export const postgresSource: Source = {
   validate,
   cleanUp,
+  deleteForm(config) {
+    if (config.list('skipped.operations').includes('d')) return 'none'
+    return config.boolean('tombstones.on.delete') ? 'tombstones' : 'events'
+  },
   async measure(context, offsets) {
     const { config, clock } = context
     const database = await openSession(context)

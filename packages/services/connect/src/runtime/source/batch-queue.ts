@@ -1,3 +1,4 @@
+import { asError, onAbort } from '@gregor/base'
 import { Alarm, type ClientContext } from '@gregor/client'
 import type { SourceBatch } from '../../kit/index.ts'
 import type { PlacedRecord } from '../output-topics.ts'
@@ -14,15 +15,17 @@ export interface EncodedBatch extends Pick<SourceBatch, 'offsets'> {
   /** Committed with the offsets. */
   readonly state?: readonly StateRecord[]
   readonly onCommitted?: SourceBatch['onCommitted']
+  /** Returns more records, at the moment when they are appended. */
+  readonly turn?: () => Promise<readonly PlacedRecord[]>
 }
 
 /** Passes batches from the loop that reads a source to the loop that writes transactions. */
 export class BatchQueue {
   readonly #filled: Alarm
   readonly #emptied: Alarm
+  readonly #closing = new AbortController()
   #batches: EncodedBatch[] = []
   #bytes = 0
-  #isClosed = false
 
   constructor(pause: ClientContext['pause']) {
     this.#filled = new Alarm(pause)
@@ -30,12 +33,16 @@ export class BatchQueue {
   }
 
   get isClosed(): boolean {
-    return this.#isClosed
+    return this.#closing.signal.aborted
+  }
+
+  get closed(): AbortSignal {
+    return this.#closing.signal
   }
 
   /** A closed queue drops the batch, and the next instance of the task reads it again. */
   add(batch: EncodedBatch): void {
-    if (this.#isClosed) return
+    if (this.isClosed) return
     this.#batches.push(batch)
     this.#bytes += batch.records.reduce((sum, { bytes }) => sum + bytes, BATCH_OVERHEAD_BYTES)
     this.#filled.ring()
@@ -50,9 +57,29 @@ export class BatchQueue {
     }
   }
 
+  /** Lets the writer run `step` after the waiting batches, and append its result. Rejects if the queue is closed first. */
+  inTurn(step: () => PlacedRecord[] | Promise<PlacedRecord[]>): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const forget = onAbort(this.closed, () => reject(new Error('The task has stopped.')))
+      const turn = async (): Promise<PlacedRecord[]> => {
+        forget()
+        try {
+          const records = this.isClosed ? [] : await step()
+          if (this.isClosed) reject(new Error('The task has stopped.'))
+          else resolve()
+          return records
+        } catch (error) {
+          reject(asError(error))
+          return []
+        }
+      }
+      this.add({ records: [], offsets: [], turn })
+    })
+  }
+
   /** Returns all waiting batches. If there are none, it waits for one until the time is up or the queue is closed. */
   async take(waitMs = LONG_WAIT_MS): Promise<EncodedBatch[]> {
-    if (this.#batches.length === 0 && !this.#isClosed) {
+    if (this.#batches.length === 0 && !this.isClosed) {
       this.#filled.reset()
       await this.#filled.sleep(waitMs)
     }
@@ -64,7 +91,7 @@ export class BatchQueue {
   }
 
   readonly close = (): void => {
-    this.#isClosed = true
+    this.#closing.abort()
     this.#filled.ring()
     this.#emptied.ring()
   }

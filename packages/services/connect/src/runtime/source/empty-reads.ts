@@ -1,8 +1,7 @@
-import { endOffsets, retry, unlessCode } from '@gregor/client'
 import { RecordError } from '@gregor/data'
-import { ErrorCode } from '@gregor/protocol'
 import type { ConnectRecord, SourceBatch } from '../../kit/index.ts'
 import type { TaskParts } from '../task-parts.ts'
+import { topicOffsets } from './topic-offsets.ts'
 
 /** Leaves out the record that says that a table is empty, if the table's topic has never had a record. */
 export class EmptyReads {
@@ -31,12 +30,7 @@ export class EmptyReads {
     // A transform drops the record, so only the connector's own history tells whether it had a topic.
     if (topic === undefined) return stored.topics.length === 0
     if (!/^[\w.-]{1,249}$/.test(topic)) return true
-    return retry(kafka, async () => {
-      const known = await unlessCode(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, kafka.cluster.topic(topic))
-      if (known === undefined) return true
-      const places = known.partitions.map((_, partition) => ({ topic, partition }))
-      return (await endOffsets(kafka.cluster, places)).every(({ offset }) => offset === 0)
-    })
+    return (await topicOffsets(kafka, topic))?.offsets.every((offset) => offset === 0) ?? true
   }
 
   #targetOf(record: ConnectRecord): string | undefined {

@@ -1,16 +1,24 @@
 import { fieldOf, RecordError } from '@gregor/data'
-import { type ConnectRecord, type SourceBatch, type SourceOffset, TableError } from '../../kit/index.ts'
+import {
+  type ConnectRecord,
+  type DeleteForm,
+  type SourceBatch,
+  type SourceOffset,
+  TableError
+} from '../../kit/index.ts'
 import { plainJson } from '../../values/plain-json.ts'
 import type { BadRecord, Stage } from '../bad-records.ts'
 import { type OutputTopics, type PlacedRecord, sizeOf } from '../output-topics.ts'
 import type { Codec } from '../task-parts.ts'
 import type { EncodedBatch } from './batch-queue.ts'
 import type { OwedMarks } from './read-marks.ts'
+import { deletesOf } from './stale-keys/events.ts'
 
 export interface EncoderPorts {
   readonly codec: Codec
   readonly topics: Pick<OutputTopics, 'get' | 'makeRoom'>
   readonly marks: OwedMarks
+  readonly deleteForm: DeleteForm
   readonly onBadRecord: (bad: BadRecord) => Promise<readonly PlacedRecord[]>
 }
 
@@ -21,11 +29,24 @@ export interface EncoderPorts {
 export async function encodeBatch(
   { records, offsets, onRefused }: SourceBatch,
   nowMs: number,
-  { codec, topics, marks, onBadRecord }: EncoderPorts
+  { codec, topics, marks, deleteForm, onBadRecord }: EncoderPorts
 ): Promise<EncodedBatch> {
   const placed: PlacedRecord[] = []
   /** The offsets that stop a table, by the table's topic. */
   const stops = new Map<string, readonly SourceOffset[]>()
+  const readOf = (record: ConnectRecord, mark = record.read!) => ({
+    source: record.topic,
+    mark,
+    deletes: mark.isLast ? deletesOf(record, deleteForm, codec.transform) : undefined
+  })
+  // The table's next record gets the mark, but the stale keys cannot wait for one.
+  const drop = (record: ConnectRecord, isLost: boolean): void => {
+    marks.keep(record, isLost)
+    if (!record.read?.isLast) return
+    const read = { ...readOf(record, isLost ? { ...record.read, isIncomplete: true } : record.read), isUnwritten: true }
+    if (read.deletes !== undefined)
+      placed.push({ topic: read.deletes.topic, partition: 0, key: null, value: null, timestamp: nowMs, bytes: 0, read })
+  }
   for (const given of records) {
     if (stops.size > 0 && stops.has(given.topic)) continue
     const original = marks.addTo(given)
@@ -33,7 +54,7 @@ export async function encodeBatch(
     try {
       const record = codec.transform(original)
       if (record === null) {
-        marks.keep(original, false)
+        drop(original, false)
         continue
       }
       stage = 'KAFKA_PRODUCE'
@@ -41,7 +62,7 @@ export async function encodeBatch(
       if (topic instanceof Promise) topic = await topic
       // A truncate has no key, and any key would make it look like a row.
       if (topic.limits.isCompacted && isTruncate(record)) {
-        marks.keep(original, false)
+        drop(original, false)
         continue
       }
       stage = 'KEY_CONVERTER'
@@ -57,12 +78,12 @@ export async function encodeBatch(
       const bytes = sizeOf(encoded)
       if (bytes > topic.limits.bytesMax) topic = await topics.makeRoom(topic.name, bytes)
       const one = topic.place(encoded, record.partition)
-      placed.push(mark === undefined ? one : Object.assign(one, { read: { source: original.topic, mark } }))
+      placed.push(mark === undefined ? one : Object.assign(one, { read: readOf(original, mark) }))
     } catch (error) {
       try {
         if (!(error instanceof RecordError)) throw error
         placed.push(...(await onBadRecord(badRecord(original, stage, error))))
-        marks.keep(original, true)
+        drop(original, true)
       } catch (refusal) {
         if (onRefused === undefined || !(refusal instanceof RecordError || refusal instanceof TableError)) throw refusal
         stops.set(given.topic, onRefused(given, refusal.message))

@@ -5,7 +5,7 @@ import { readRecord, type StateRecord } from '../stored-offsets.ts'
 const OWED = 'owed:'
 const OPEN = 'open:'
 
-function entriesOf<Entry>(stored: ReadonlyMap<string, string>, prefix: string): Map<string, Entry> {
+export function entriesOf<Entry>(stored: ReadonlyMap<string, string>, prefix: string): Map<string, Entry> {
   const own = [...stored].filter(([key]) => key.startsWith(prefix))
   return new Map(own.map(([key, value]) => [key.slice(prefix.length), JSON.parse(value) as Entry]))
 }
@@ -21,13 +21,6 @@ export class OwedMarks {
 
   constructor(stored: ReadonlyMap<string, string>) {
     this.#owed = entriesOf(stored, OWED)
-  }
-
-  /** The tables that were emptied, although no record says so yet. */
-  get emptied(): string[] {
-    return [...this.#owed].flatMap(([source, mark]) =>
-      mark.isFirst && mark.isLast && !mark.isIncomplete ? source : []
-    )
   }
 
   addTo(record: ConnectRecord): ConnectRecord {
@@ -66,17 +59,19 @@ const merged = (a: ReadMark, b: ReadMark): ReadMark => ({
   isIncomplete: a.isIncomplete === true || b.isIncomplete === true
 })
 
-interface OpenRead extends ReadRange {
+export interface OpenRead extends ReadRange {
   readonly topic: string
 }
+
+/** Returns the offsets that follow all records that were appended so far, unless the topic does not exist. */
+type EndsOf = (topic: string) => Promise<Omit<ReadRange, 'isComplete'> | undefined>
 
 /** Remembers where each unfinished read began, so that its last record can say so. */
 export class OpenReads {
   readonly #open: Map<string, OpenRead>
-  readonly #endsOf: (topic: string) => Promise<Omit<ReadRange, 'isComplete'>>
+  readonly #endsOf: EndsOf
 
-  /** `endsOf` returns the offsets that follow all records that were appended so far. */
-  constructor(stored: ReadonlyMap<string, string>, endsOf: (topic: string) => Promise<Omit<ReadRange, 'isComplete'>>) {
+  constructor(stored: ReadonlyMap<string, string>, endsOf: EndsOf) {
     this.#open = entriesOf(stored, OPEN)
     this.#endsOf = endsOf
   }
@@ -90,13 +85,19 @@ export class OpenReads {
     return open !== undefined && open.isComplete && open.topic !== topic
   }
 
-  /** Returns the record to append, and the state that must be committed with it. */
-  async mark(record: PlacedRecord): Promise<[PlacedRecord, StateRecord]> {
-    const { topic, headers = [] } = record
-    const { source, mark } = record.read!
-    let open = mark.isFirst ? { topic, ...(await this.#endsOf(topic)), isComplete: true } : this.#open.get(source)
+  /** Returns the read that a marked record belongs to, as it is with that record. */
+  async readOf({ topic, read }: PlacedRecord): Promise<OpenRead | undefined> {
+    const { source, mark } = read!
+    const ends = mark.isFirst ? await this.#endsOf(topic) : undefined
+    const open = mark.isFirst ? ends && { topic, ...ends, isComplete: true } : this.#open.get(source)
     // If a transform spreads the rows over several topics, none of them has the whole read.
-    if (open !== undefined && (mark.isIncomplete || open.topic !== topic)) open = { ...open, isComplete: false }
+    return open !== undefined && (mark.isIncomplete || open.topic !== topic) ? { ...open, isComplete: false } : open
+  }
+
+  /** Takes the result of `readOf`. Returns the record to append, and the state that must be committed with it. */
+  mark(record: PlacedRecord, open: OpenRead | undefined): [PlacedRecord, StateRecord] {
+    const { headers = [] } = record
+    const { source, mark } = record.read!
     const range = mark.isLast
       ? open && { topicId: open.topicId, starts: open.starts, isComplete: open.isComplete }
       : undefined

@@ -1,5 +1,4 @@
 import { onAbort } from '@gregor/base'
-import { endOffsets, retry } from '@gregor/client'
 import { TOPIC_CREATION_PREFIX } from '../../config/common-keys.ts'
 import type { Config, Plugin, Source, TaskContext } from '../../kit/index.ts'
 import { OutputTopics, type PlacedRecord, type TopicCreation } from '../output-topics.ts'
@@ -8,6 +7,8 @@ import { BatchQueue, QUEUED_BYTES_MAX } from './batch-queue.ts'
 import { EmptyReads } from './empty-reads.ts'
 import { encodeBatch } from './encoder.ts'
 import { OpenReads, OwedMarks } from './read-marks.ts'
+import { StaleKeys } from './stale-keys/stale-keys.ts'
+import { topicOffsets } from './topic-offsets.ts'
 import { writeTransactions } from './write-transactions.ts'
 
 /** The default size limit for the topics of tables. */
@@ -25,6 +26,8 @@ export async function runSource(source: Source, parts: TaskParts): Promise<void>
   }
   const forget = onAbort(kafka.stopping, queue.close)
   const reading = read(source, parts, queue).then(queue.close, fail)
+  const staleKeys = new StaleKeys(parts, queue)
+  const removing = staleKeys.run().catch(fail)
   // The writer does not wait for the callbacks, which may need a connection that the suspended source is using.
   let callbacks = Promise.resolve()
   await writeTransactions(queue, {
@@ -33,25 +36,26 @@ export async function runSource(source: Source, parts: TaskParts): Promise<void>
     stateTopic: kafka.stateTopic,
     usedTopics: new Set(stored.topics),
     reads: new OpenReads(stored.reads, (topic) => endsOf(topic, parts)),
+    staleKeys,
     onCommitted: (committed) => {
       callbacks = callbacks.then(async () => {
         for (const notify of committed) await notify()
       })
       callbacks.catch(fail)
     }
-  }).finally(forget)
+  }).finally(() => {
+    forget()
+    queue.close()
+  })
   if (failures.length > 0) throw failures[0]
-  await Promise.all([callbacks, reading])
+  await Promise.all([callbacks, reading, removing])
   if (failures.length > 0) throw failures[0]
 }
 
 async function endsOf(topic: string, { kafka, producer }: TaskParts) {
   await producer.flush()
-  return retry(kafka, async () => {
-    const { topicId, partitions } = await kafka.cluster.topic(topic)
-    const places = partitions.map((_, partition) => ({ topic, partition }))
-    return { topicId, starts: (await endOffsets(kafka.cluster, places)).map(({ offset }) => offset) }
-  })
+  const ends = await topicOffsets(kafka, topic)
+  return ends && { topicId: ends.topicId, starts: ends.offsets }
 }
 
 async function read(source: Source, parts: TaskParts, queue: BatchQueue): Promise<void> {
@@ -59,7 +63,8 @@ async function read(source: Source, parts: TaskParts, queue: BatchQueue): Promis
   const topics = new OutputTopics(kafka, creationOf(context.config, parts.plugin))
   const marks = new OwedMarks(stored.reads)
   const emptyReads = new EmptyReads(parts)
-  const ports = { codec, topics, marks, onBadRecord: badRecords.handle.bind(badRecords) }
+  const deleteForm = source.deleteForm?.(context.config) ?? 'none'
+  const ports = { codec, topics, marks, deleteForm, onBadRecord: badRecords.handle.bind(badRecords) }
   // Dead letters are held until the next batch, so that they are committed together with a source position that is past
   // them. If too many accumulate, they are queued without a position.
   const letters: PlacedRecord[] = []
@@ -89,13 +94,11 @@ async function read(source: Source, parts: TaskParts, queue: BatchQueue): Promis
     if (isFirst) status.dropInherited()
     topics.forgetOld()
     const { records: placed, offsets } = await encodeBatch(await emptyReads.filter(batch), kafka.clock.wallMs(), ports)
-    const state = marks.takeState()
-    if (isFirst || state.length > 0) context.report({ droppedTruncates: marks.emptied.join() || null })
     isFirst = false
     await queue.put({
       records: letters.length === 0 ? placed : [...takeLetters(), ...placed],
       offsets,
-      state,
+      state: marks.takeState(),
       onCommitted: batch.onCommitted
     })
     if (queue.isClosed) return

@@ -3,6 +3,7 @@ import { type Producer, unlessFailed } from '@gregor/client'
 import { offsetRecord, type StateRecord, topicRecord } from '../stored-offsets.ts'
 import type { BatchQueue, EncodedBatch } from './batch-queue.ts'
 import type { OpenReads } from './read-marks.ts'
+import type { StaleKeys } from './stale-keys/stale-keys.ts'
 
 /** Under load, a transaction is committed once it has been open this long. */
 const TRANSACTION_MS = 100
@@ -21,6 +22,7 @@ export interface TransactionPorts {
   /** The topics that the state topic already lists. */
   readonly usedTopics: Set<string>
   readonly reads: OpenReads
+  readonly staleKeys: Pick<StaleKeys, 'mark' | 'note' | 'takeState'>
   readonly onCommitted: (callbacks: readonly NonNullable<EncodedBatch['onCommitted']>[]) => void
 }
 
@@ -46,25 +48,33 @@ export async function writeTransactions(queue: BatchQueue, ports: TransactionPor
 }
 
 async function fill(queue: BatchQueue, first: readonly EncodedBatch[], ports: TransactionPorts) {
-  const { producer, clock, usedTopics, reads } = ports
+  const { producer, clock, usedTopics, reads, staleKeys } = ports
   const endMs = clock.monotonicMs() + TRANSACTION_MS
   const callbacks: NonNullable<EncodedBatch['onCommitted']>[] = []
   const state = new Map<string, StateRecord>()
   const store = (record: StateRecord) => state.set(record.key.toString(), record)
   let bytes = 0
   for (let batches = first; batches.length > 0; batches = await queue.take(QUIET_MS)) {
-    for (const { records, offsets, state: more = [], onCommitted } of batches) {
+    for (const { records, offsets, state: more = [], onCommitted, turn } of batches) {
       for (let record of records) {
         if (reads.concerns(record)) {
-          const [marked, open] = await reads.mark(record)
+          const { mark, isUnwritten } = record.read!
+          const read = await reads.readOf(record)
+          if (mark.isFirst || mark.isLast) staleKeys.mark(record, mark.isLast ? read : undefined)
+          if (isUnwritten) continue
+          const [marked, open] = reads.mark(record, read)
           record = marked
           store(open)
         }
+        const noting = staleKeys.note(record)
+        if (noting !== undefined) await noting
         bytes += producer.append(record.topic, record.partition, record)
         if (record.isDeadLetter === true || usedTopics.has(record.topic)) continue
         usedTopics.add(record.topic)
         store(topicRecord(record.topic, true))
       }
+      if (turn !== undefined)
+        for (const record of await turn()) bytes += producer.append(record.topic, record.partition, record)
       for (const offset of offsets) store(offsetRecord(offset))
       for (const record of more) store(record)
       if (onCommitted !== undefined) callbacks.push(onCommitted)
@@ -72,6 +82,7 @@ async function fill(queue: BatchQueue, first: readonly EncodedBatch[], ports: Tr
     await producer.ready()
     if (clock.monotonicMs() >= endMs || bytes >= TRANSACTION_BYTES_MAX) break
   }
+  for (const record of staleKeys.takeState()) store(record)
   for (const record of state.values()) producer.append(ports.stateTopic, 0, { ...record, timestamp: clock.wallMs() })
   await producer.flush()
   return callbacks

@@ -21,18 +21,17 @@ test("a compacted topic gets no truncate, and the table's next record announces 
   const ports = {
     codec: { key: converter, value: converter, transform: (record: ConnectRecord) => record },
     topics: { get: () => new OutputTopic('t', 1, { isCompacted: true, bytesMax: 1000, requestBytesMax: 1000 }) },
-    marks
+    marks,
+    deleteForm: 'tombstones'
   } as unknown as EncoderPorts
   const encode = async (record: ConnectRecord) =>
     (await encodeBatch({ records: [record], offsets: [] }, 0, ports)).records
-  expect([await encode({ ...event('t', null), read: { isFirst: true, isLast: true } }), marks.emptied]).toEqual([
-    [],
-    ['t']
+  expect(await encode({ ...event('t', null), read: { isFirst: true, isLast: true } })).toMatchObject([
+    { read: { isUnwritten: true, deletes: { topic: 't', hasTombstones: true } } }
   ])
   const [next] = await encode(event('c', 1))
-  expect([next!.read?.mark, readOfHeaders(next!.headers)?.source, marks.emptied]).toEqual([
+  expect([next!.read?.mark, readOfHeaders(next!.headers)?.source]).toEqual([
     { isFirst: true, isLast: true, isIncomplete: false },
-    't',
-    []
+    't'
   ])
 })

@@ -32,7 +32,7 @@ class Topic {
       starts: this.partitions.map(({ length }) => length)
     }))
     if (reads.concerns(placed)) {
-      const [record, state] = await reads.mark(placed)
+      const [record, state] = reads.mark(placed, await reads.readOf(placed))
       placed = record
       this.#store(state)
     }

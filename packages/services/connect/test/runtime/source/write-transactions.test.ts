@@ -29,6 +29,7 @@ function start(flush = async () => {}) {
     stateTopic: 'state',
     usedTopics: new Set(['orders']),
     reads: new OpenReads(new Map(), () => Promise.reject(new Error('No record has a mark.'))),
+    staleKeys: { mark: () => {}, note: () => undefined, takeState: () => [] },
     onCommitted: () => events.push('notify')
   })
   const advance = async (ms: number): Promise<void> => {

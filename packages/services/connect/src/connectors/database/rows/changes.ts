@@ -1,6 +1,6 @@
 import { entryOf, LruMap } from '@gregor/base'
 import { fieldOf, RecordError, type Schema, type Value } from '@gregor/data'
-import { type ReadHeaders, readOfHeaders, type SinkRecord } from '../../../kit/index.ts'
+import { isStaleKey, type ReadHeaders, readOfHeaders, type SinkRecord } from '../../../kit/index.ts'
 import { unavailableColumns } from '../../../values/large-value-headers.ts'
 import type { Settings } from '../config/settings.ts'
 import type { TableName } from '../database.ts'
@@ -84,6 +84,8 @@ export class ChangeReader {
    */
   read(record: SinkRecord): Change | Change[] | 'skipped' | 'redundant' {
     const { valueSchema, value } = record
+    // The sink removes such rows itself. Only the database knows which keys are equal, and in which order rows can go.
+    if (isStaleKey(record.headers)) return 'redundant'
     if (value === null) {
       // A tombstone has no source fields. The preceding delete event has already deleted the row.
       if (this.#sourceFields.length > 0 || this.#isKeyless(record)) return 'redundant'

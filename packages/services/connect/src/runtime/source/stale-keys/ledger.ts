@@ -1,0 +1,136 @@
+import { createHash } from 'node:crypto'
+import { appendFileSync, closeSync, createReadStream, existsSync, mkdirSync, openSync, readSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { createInterface } from 'node:readline'
+import { deserialize, serialize } from 'node:v8'
+import { entryOf } from '@gregor/base'
+import type { NewRecord } from '@gregor/protocol'
+import type { Owner } from './ownership.ts'
+
+const RECORDS_PER_BUCKET = 20_000
+const BUFFERED_CHARACTERS_MAX = 4 << 20
+
+/** What one record says about its key. */
+export interface Mention {
+  /** Equal for all keys that a reader may decode to the same value. */
+  readonly identity: string
+  /** The key's bytes in Base64. */
+  readonly key: string
+  /** A number for the key's schema. */
+  readonly form: number
+  readonly partition: number
+  /** 0 before the read, and 1 for a later record from the topic. Records that come from the writer count up from 2. */
+  readonly rank: number
+  /** Set for a row from before the read. */
+  readonly owner?: Owner | undefined
+  /** The place of a later row that may have to be written again. */
+  readonly copy?: readonly [position: number, length: number] | undefined
+}
+
+export type Copy = Pick<NewRecord, 'value' | 'headers'>
+
+/** The last mentions of the keys that have one identity. */
+export class KeyGroup {
+  #earlier: Mention[] = []
+  #later: Mention[] = []
+
+  /** The rows from before the read whose keys have not appeared since. */
+  get stale(): Mention[] {
+    return this.#earlier.filter(({ key, owner }) => owner && !this.#later.some((later) => later.key === key))
+  }
+
+  /** The current rows whose keys have another schema than a stale one. */
+  get twins(): Mention[] {
+    return this.#later.filter(({ copy }) => copy)
+  }
+
+  add(mention: Mention): void {
+    const { key, partition, rank, owner } = mention
+    if (rank > 0) {
+      if (this.#later.some((known) => known.key === key && known.rank > rank)) return
+      this.#later = [...this.#later.filter((known) => known.key !== key), mention]
+      return
+    }
+    // Compaction works within a partition, so a key can be live in several.
+    const known = this.#earlier.find((one) => one.key === key && one.partition === partition)
+    // A change without a mark belongs to the table that wrote the key before.
+    const isInherited = (owner === 'unknown' || owner === 'unmarked') && known?.owner !== undefined
+    if (!isInherited) this.#earlier = [...this.#earlier.filter((one) => one !== known), mention]
+  }
+}
+
+/** Folds mentions by key. They are spread over files by a hash, and only one file's keys are in memory at a time. */
+export class Ledger {
+  readonly #directory: string
+  readonly #bucketCount: number
+  readonly #buffers = new Map<number, string>()
+  readonly #copies: number
+  #buffered = 0
+  #copiedBytes = 0
+  #bucket = -1
+  #groups = new Map<string, KeyGroup>()
+
+  /** `recordCount` is an estimate. */
+  constructor(directory: string, recordCount: number) {
+    this.#directory = directory
+    this.#bucketCount = Math.ceil((recordCount + 1) / RECORDS_PER_BUCKET)
+    rmSync(directory, { recursive: true, force: true })
+    mkdirSync(directory, { recursive: true, mode: 0o700 })
+    this.#copies = openSync(join(directory, 'copies'), 'a+')
+  }
+
+  /** Mentions can also be added while `groups` is iterated. */
+  add(mention: Mention): void {
+    const bucket = createHash('sha1').update(mention.identity).digest().readUInt32BE() % this.#bucketCount
+    if (bucket === this.#bucket) this.#fold(mention)
+    if (bucket <= this.#bucket) return
+    const line = `${JSON.stringify(mention)}\n`
+    this.#buffers.set(bucket, (this.#buffers.get(bucket) ?? '') + line)
+    this.#buffered += line.length
+    if (this.#buffered >= BUFFERED_CHARACTERS_MAX) this.#flush()
+  }
+
+  keep(copy: Copy): Mention['copy'] {
+    // Otherwise a view would be stored with all of its buffer.
+    const own = (bytes: Uint8Array | null) => bytes && Buffer.from(bytes)
+    const headers = copy.headers?.map(({ key, value }) => ({ key, value: own(value) }))
+    const bytes = serialize({ value: own(copy.value), headers })
+    appendFileSync(this.#copies, bytes)
+    this.#copiedBytes += bytes.length
+    return [this.#copiedBytes - bytes.length, bytes.length]
+  }
+
+  copyOf({ copy }: Mention): Copy {
+    const bytes = Buffer.alloc(copy![1])
+    readSync(this.#copies, bytes, 0, bytes.length, copy![0])
+    return deserialize(bytes) as Copy
+  }
+
+  /** Yields the groups with stale keys, a file at a time. They follow new mentions until the next ones are requested. */
+  async *groups(): AsyncGenerator<KeyGroup[]> {
+    for (let bucket = 0; bucket < this.#bucketCount; bucket++) {
+      this.#flush()
+      this.#bucket = bucket
+      this.#groups = new Map()
+      const path = join(this.#directory, String(bucket))
+      if (!existsSync(path)) continue
+      for await (const line of createInterface(createReadStream(path))) this.#fold(JSON.parse(line) as Mention)
+      yield [...this.#groups.values()].filter(({ stale }) => stale.length > 0)
+    }
+  }
+
+  close(): void {
+    closeSync(this.#copies)
+    rmSync(this.#directory, { recursive: true, force: true })
+  }
+
+  #fold(mention: Mention): void {
+    entryOf(this.#groups, mention.identity, () => new KeyGroup()).add(mention)
+  }
+
+  #flush(): void {
+    for (const [bucket, text] of this.#buffers) appendFileSync(join(this.#directory, String(bucket)), text)
+    this.#buffers.clear()
+    this.#buffered = 0
+  }
+}

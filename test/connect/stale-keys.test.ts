@@ -1,0 +1,177 @@
+// After a read or a truncate, a table's topic has deletes for the rows that are gone, so that every reader that folds it
+// by key agrees with the table.
+import { afterAll, afterEach, beforeAll, describe, expect, jest, test } from '@jest/globals'
+import { eventualRows, signalTask, sorted, taskProcesses } from '../sql/support/continuous.ts'
+import { eventually, TEST_MS, until } from '../sql/support/patience.ts'
+import { sql } from '../sql/support/sql.ts'
+import { startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
+import { ConnectClient } from './support/connect.ts'
+import { liveKeys } from './support/live-keys.ts'
+import { startTestPostgres, type TestPostgres } from './support/postgres.ts'
+
+jest.setTimeout(TEST_MS)
+
+let cluster: TestCluster
+let connect: ConnectClient
+let server: TestPostgres
+let name: string
+
+beforeAll(async () => {
+  ;[cluster, server] = await Promise.all([
+    startTestCluster({ brokers: 1, settings: { 'num.partitions': '3' } }),
+    startTestPostgres()
+  ])
+  connect = new ConnectClient(cluster)
+})
+afterEach(() => connect.ok(`DELETE /connectors/${name}`))
+afterAll(() => Promise.all([cluster?.dispose(), server?.dispose()]))
+
+const rows = (table: string, count: number): string =>
+  `INSERT INTO ${table} SELECT n, 'v' || n FROM generate_series(1, ${count}) n`
+const filled = (table: string, count: number): string =>
+  `CREATE TABLE ${table} (id int PRIMARY KEY, v text); ${rows(table, count)}`
+
+/** The connector captures the schema with its name. */
+async function start(own: string, tables: string, config: Record<string, string> = {}): Promise<void> {
+  name = own
+  await server.query(`CREATE SCHEMA ${name}; SET LOCAL search_path = ${name}; ${tables}`)
+  await connect.create(name, {
+    'connector.class': 'postgres-source',
+    'database.hostname': '127.0.0.1',
+    'database.port': String(server.port),
+    'database.user': server.user,
+    'database.password': server.password,
+    'database.dbname': server.database,
+    'topic.prefix': name,
+    'schema.include.list': name,
+    ...config
+  })
+}
+
+const query = (text: string) => server.query(`SET LOCAL search_path = ${name}; ${text}`)
+const topicOf = (table: string): string => `${name}.${name}.${table}`
+const untilKeys = (topic: string, count: number) =>
+  eventually(async () => expect(await liveKeys(cluster, topic)).toBe(count))
+const details = async () => (await connect.status(name)).gregor.details
+
+async function loseSlot(statements: string): Promise<void> {
+  await connect.ok(`PUT /connectors/${name}/stop`)
+  const drop = `SELECT pg_drop_replication_slot('gregor_${name}')`
+  await until('the slot is dropped', () => server.query(drop).catch(() => undefined))
+  await query(statements)
+  await connect.ok(`POST /connectors/${name}/snapshot`, { tables: [] })
+  await connect.ok(`PUT /connectors/${name}/resume`)
+}
+
+async function expectEqual(table: string, ...relations: string[]): Promise<void> {
+  const own = (await server.query(`SELECT id, v FROM ${name}.${table}`)).map(({ id, v }) => [id, v])
+  await untilKeys(topicOf(table), own.length)
+  for (const relation of [`latest("${topicOf(table)}")`, ...relations])
+    expect(await eventualRows(cluster, `SELECT id::VARCHAR, v FROM ${relation}`, own)).toEqual(sorted(own))
+}
+
+describe.each(['json', 'avro'])('with %s', (format) => {
+  test('latest() and a view follow a lost slot, a detached partition and a retyped key', async () => {
+    await start(
+      format,
+      `${filled('plain', 30)}; CREATE TABLE parts (id int PRIMARY KEY, v text) PARTITION BY RANGE (id);
+        CREATE TABLE low PARTITION OF parts FOR VALUES FROM (0) TO (10);
+        CREATE TABLE high PARTITION OF parts FOR VALUES FROM (10) TO (99); ${rows('parts', 30)}`,
+      format === 'avro' ? { 'key.converter': 'avro', 'value.converter': 'avro' } : {}
+    )
+    await Promise.all(['plain', 'parts'].map((table) => untilKeys(topicOf(table), 30)))
+    const view = `${name}_view`
+    await sql(
+      cluster,
+      `CREATE MATERIALIZED VIEW ${view} AS SELECT id::BIGINT AS id, v FROM latest("${topicOf('plain')}")`
+    )
+    await expectEqual('plain', view)
+
+    await loseSlot("DELETE FROM plain WHERE id % 3 = 0; UPDATE plain SET v = 'new' WHERE id = 1")
+    await expectEqual('plain', view)
+    const records = await connect.read(topicOf('plain'))
+    expect(records.filter(({ value }) => value === null)).toHaveLength(10)
+    expect(records.filter(({ value }) => JSON.stringify(value).includes('"op":"d"'))).toHaveLength(10)
+    await connect.untilRecords(topicOf('parts'), 60)
+    await eventually(async () => expect((await details())['tablesAwaitingDeletes'] ?? null).toBeNull())
+    expect(await connect.read(topicOf('parts'))).toHaveLength(60)
+
+    await query('ALTER TABLE parts DETACH PARTITION low; DROP TABLE low')
+    await expectEqual('parts')
+
+    await query("ALTER TABLE plain ALTER id TYPE bigint, ALTER v TYPE text USING v || '!'")
+    await expectEqual('plain', view)
+    await query('DELETE FROM plain WHERE id < 6')
+    await expectEqual('plain', view)
+    expect((await details())['staleKeys'] ?? null).toBeNull()
+  })
+})
+
+test('a compacted topic is empty after a truncate, and so is a copy', async () => {
+  await start('compact', filled('items', 20), { 'topic.creation.default.cleanup.policy': 'compact' })
+  await connect.create('copy', {
+    'connector.class': 'database-sink',
+    'connection.url': `jdbc:postgresql://127.0.0.1:${server.port}/${server.database}`,
+    'connection.user': server.user,
+    'connection.password': server.password,
+    'topics.regex': 'compact\\..*',
+    'table.name.format': 'copied',
+    'insert.mode': 'upsert',
+    'pk.mode': 'record_key',
+    'delete.enabled': 'true',
+    'auto.create': 'true'
+  })
+  const untilCopied = (count: number) =>
+    eventually(async () => expect(await server.query('SELECT FROM copied')).toHaveLength(count))
+  await untilCopied(20)
+  await query('TRUNCATE items')
+  await untilKeys(topicOf('items'), 0)
+  await untilCopied(0)
+  await query(`${rows('items', 9)}; TRUNCATE items; ${rows('items', 5)}`)
+  await untilCopied(5)
+  await expectEqual('items')
+  await connect.ok('DELETE /connectors/copy')
+})
+
+test('a truncate deletes only its own keys from a shared topic, also without tombstones', async () => {
+  await start('shared', `${filled('a', 3)}; ${filled('b', 2)}`, {
+    'tombstones.on.delete': 'false',
+    transforms: 'route',
+    'transforms.route.type': 'RegexRouter',
+    'transforms.route.regex': '.*',
+    'transforms.route.replacement': 'both'
+  })
+  await untilKeys('both', 5)
+  await query('TRUNCATE b')
+  const events = (await connect.untilRecords('both', 8)).map(({ value }) => JSON.stringify(value))
+  expect(events.map((text) => `${/"table":"(.)"/.exec(text)![1]} ${/"op":"(.)"/.exec(text)![1]}`).sort()).toEqual([
+    ...['a r', 'a r', 'a r'],
+    ...['b d', 'b d', 'b r', 'b r', 'b t']
+  ])
+})
+
+test('a truncate that a transform drops deletes the rows, and leaves keys of unknown origin', async () => {
+  await start('flat', filled('items', 4), {
+    transforms: 'unwrap,route',
+    'transforms.unwrap.type': 'io.debezium.transforms.ExtractNewRecordState',
+    'transforms.route.type': 'RegexRouter',
+    'transforms.route.regex': '.*',
+    'transforms.route.replacement': 'flat'
+  })
+  await untilKeys('flat', 4)
+  await connect.write('flat', '{"id":7}', '{"id":7}')
+  await query("INSERT INTO items VALUES (5, 'streamed'); TRUNCATE items")
+  await eventually(async () => expect((await details())['staleKeys']).toContain('whether it wrote 1 of the keys'))
+  await untilKeys('flat', 1)
+})
+
+test('a kill in the middle loses no delete, and keys that come back stay', async () => {
+  await start('killed', filled('items', 25_000), { 'key.converter': 'avro', 'value.converter': 'avro' })
+  await untilKeys(topicOf('items'), 25_000)
+  await query('TRUNCATE items')
+  for (let id = 1; id <= 25_000 && (await liveKeys(cluster, topicOf('items'))) >= 25_000; id++)
+    await query(`INSERT INTO items VALUES (${id}, 'back')`)
+  for (const pid of taskProcesses(cluster, 1, 'connector-process')) signalTask(pid, 'SIGKILL')
+  await query("INSERT INTO items SELECT n, 'back' FROM generate_series(1, 25000, 500) n ON CONFLICT DO NOTHING")
+  await expectEqual('items')
+})
