@@ -5,6 +5,7 @@ import { eventualRows, signalTask, sorted, taskProcesses } from '../sql/support/
 import { eventually, TEST_MS, until } from '../sql/support/patience.ts'
 import { sql } from '../sql/support/sql.ts'
 import { startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
+import { http, urlOf } from '../support/clients/http.ts'
 import { ConnectClient } from './support/connect.ts'
 import { liveKeys } from './support/live-keys.ts'
 import { startTestPostgres, type TestPostgres } from './support/postgres.ts'
@@ -92,9 +93,13 @@ describe.each(['json', 'avro'])('with %s', (format) => {
     const records = await connect.read(topicOf('plain'))
     expect(records.filter(({ value }) => value === null)).toHaveLength(10)
     expect(records.filter(({ value }) => JSON.stringify(value).includes('"op":"d"'))).toHaveLength(10)
+    if (format === 'avro')
+      expect((await http(`${urlOf(cluster)}/subjects/${topicOf('plain')}-value/versions`)).json).toEqual([1])
     await connect.untilRecords(topicOf('parts'), 60)
     await eventually(async () => expect((await details())['tablesAwaitingDeletes'] ?? null).toBeNull())
     expect(await connect.read(topicOf('parts'))).toHaveLength(60)
+
+    expect((await details())['staleKeys'] ?? null).toBeNull()
 
     await query('ALTER TABLE parts DETACH PARTITION low; DROP TABLE low')
     await expectEqual('parts')
@@ -103,7 +108,7 @@ describe.each(['json', 'avro'])('with %s', (format) => {
     await expectEqual('plain', view)
     await query('DELETE FROM plain WHERE id < 6')
     await expectEqual('plain', view)
-    expect((await details())['staleKeys'] ?? null).toBeNull()
+    await eventually(async () => expect((await details())['staleKeys']).toContain('moved rows to other partitions'))
   })
 })
 
@@ -145,8 +150,14 @@ test('a truncate deletes only its own keys from a shared topic, also without tom
   await query('TRUNCATE b')
   const events = (await connect.untilRecords('both', 8)).map(({ value }) => JSON.stringify(value))
   expect(events.map((text) => `${/"table":"(.)"/.exec(text)![1]} ${/"op":"(.)"/.exec(text)![1]}`).sort()).toEqual([
-    ...['a r', 'a r', 'a r'],
-    ...['b d', 'b d', 'b r', 'b r', 'b t']
+    'a r',
+    'a r',
+    'a r',
+    'b d',
+    'b d',
+    'b r',
+    'b r',
+    'b t'
   ])
 })
 

@@ -87,8 +87,9 @@ function open(config: Config): Transform {
     const after = extract({ schema, value }, 'after', false)
     const isDelete = after.value === null
     const state = isDelete ? extract({ schema, value }, 'before', false) : after
-    // A truncate has neither an old nor a new row.
-    if (state.value === null || (isDelete && mode === 'drop')) return null
+    if (isDelete && mode === 'drop') return null
+    // A truncate has neither an old nor a new row, and no key. The delete of a key that a snapshot lacks may have no row.
+    if (state.value === null) return record.key === null ? null : { ...record, valueSchema: null, value: null }
     if (state.schema?.type !== 'struct') throw new RecordError('The row in the envelope is not a struct.')
     const plan = planOf(schema)
     const routed = withHeaders(

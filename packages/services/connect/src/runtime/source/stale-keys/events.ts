@@ -1,6 +1,6 @@
 import { fieldOf, isList, isMap, RecordError, type Schema, type TypedValue, type Value } from '@gregor/data'
 import type { ConnectRecord, DeleteForm } from '../../../kit/index.ts'
-import type { Codec } from '../../task-parts.ts'
+import type { Transform } from '../../../transforms/definition.ts'
 
 /** How a table's deletes arrive in a topic, after the transforms. */
 export interface Deletes {
@@ -60,7 +60,7 @@ function rowOfKey(row: Schema | null, key: TypedValue): Value {
  * Passes a delete of the record's table through the transforms. Returns undefined if the config drops deletes, or turns
  * the rows into something else.
  */
-export function deletesOf(record: ConnectRecord, form: DeleteForm, transform: Codec['transform']): Deletes | undefined {
+export function deletesOf(record: ConnectRecord, form: DeleteForm, transform: Transform): Deletes | undefined {
   if (form === 'none') return undefined
   const event = { schema: record.valueSchema, value: record.value }
   const row = field(event, 'after')

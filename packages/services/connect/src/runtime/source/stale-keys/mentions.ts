@@ -81,7 +81,7 @@ export class Mentions {
     const texts = parts.map(({ schema, value }) => (value === null ? '' : textOf(schema)(value)))
     const form =
       key.schema === null
-        ? String([isMap(key.value) ? [...key.value.keys()] : [], parts.map(({ value }) => typeof value)])
+        ? JSON.stringify([isMap(key.value) ? [...key.value.keys()] : [], parts.map(({ value }) => typeof value)])
         : entryOf(this.#schemaTexts, key.schema, () => schemaText(key.schema!))
     const identity = texts.map((text) => text.trimEnd().replace(/\.0+$|(\.\d*[1-9])0+$/, '$1')).sort()
     return [identity.join('\n'), entryOf(this.#forms, form, () => this.#forms.size)]

@@ -9,9 +9,14 @@ import { deleteEvent, type Deletes } from './events.ts'
 import { type KeyGroup, Ledger, type Mention } from './ledger.ts'
 import { Mentions } from './mentions.ts'
 
+/** The time for a consumer to apply a tombstone, before the row is repeated in another partition. */
+const REPEAT_DELAY_MS = 3000
 const FETCH_BYTES_MAX = 1 << 20
 /** The other tables wait while this many keys or bytes are written. */
 const CHUNK = { keys: 500, bytes: 1 << 20 }
+
+const MOVED =
+  "its key's schema has changed, which moved rows to other partitions. If a consumer that decodes keys was behind, read the table again."
 
 /** A complete read whose stale keys have not all been deleted yet. */
 export interface PendingRead extends Deletes, ReadRange {
@@ -25,6 +30,8 @@ export interface RemovalPorts extends Pick<TaskParts, 'kafka' | 'codec' | 'produ
   /** Called in the turn that announces the read. */
   readonly onAnnounced: () => void
 }
+
+type Content = Pick<PlacedRecord, 'value' | 'headers' | 'timestamp'>
 
 /** Ends a removal that a later read has made unsafe. */
 export class Superseded extends Error {}
@@ -43,6 +50,9 @@ export class Removal {
   #rank = 1
   #isUnannounced: boolean
   #unknownCount = 0
+  /** The groups whose current row is in another partition than a deleted key. */
+  readonly #moved: KeyGroup[] = []
+  #hasMoved = false
 
   constructor(source: string, read: PendingRead, timestamp: number, ports: RemovalPorts) {
     this.source = source
@@ -66,7 +76,9 @@ export class Removal {
     const { topic, topicId, starts } = this.read
     const retained = await topicOffsets(kafka, topic, logPlace.earliest)
     if (retained?.topicId !== topicId) return {}
-    const erased = { reason: 'the topic no longer has all earlier records, so readers that saw them may keep rows.' }
+    const erased = {
+      reason: 'the topic no longer has all earlier records, so rows that only those had get no deletes.'
+    }
     const first = retained.offsets.map((offset, partition) => Math.max(offset, floor[partition] ?? 0))
     const startOf = first.map((_, partition) => starts[partition] ?? 0)
     if (first.some((offset, partition) => offset > startOf[partition]!)) return { ...erased, isLeft: true }
@@ -81,6 +93,10 @@ export class Removal {
           if (groups.length > 0 && !this.read.hasTombstones && mentions.model === undefined)
             return { reason: 'its deletes are neither tombstones nor change events.', isLeft: true }
           while (groups.length > 0) await this.#deleteSome(groups, mentions, ledger)
+          if (this.#moved.length === 0) continue
+          this.#hasMoved = true
+          await kafka.pause(REPEAT_DELAY_MS, kafka.stopping)
+          await this.#write(this.#moved, (group) => this.#copiesOf(group, ledger))
         }
         if (this.#failure) throw this.#failure.error
       }
@@ -90,6 +106,7 @@ export class Removal {
     }
     if (this.#unknownCount > 0)
       return { reason: `the topic does not show whether it wrote ${this.#unknownCount} of the keys.`, isLeft: true }
+    if (this.#hasMoved) return { reason: MOVED }
     if (this.#isUnannounced && mentions.hasKeylessRows)
       return { reason: 'it has no key, and its truncate was dropped.' }
     return first.some((offset, partition) => offset > (floor[partition] ?? 0)) ? erased : {}
@@ -135,12 +152,17 @@ export class Removal {
     const events = new Map<Mention, Uint8Array | null>()
     const chunk = groups.splice(-CHUNK.keys)
     for (const group of chunk) for (const stale of group.stale) events.set(stale, await this.#eventOf(stale, mentions))
+    await this.#write(chunk, (group) => this.#recordsOf(group, events, mentions, ledger))
+  }
+
+  /** Empties the list. */
+  async #write(chunk: KeyGroup[], recordsOf: (group: KeyGroup) => PlacedRecord[]): Promise<void> {
     while (chunk.length > 0) {
       await this.#ports.inTurn(() => {
         if (this.#failure) throw this.#failure.error
         const records: PlacedRecord[] = []
         for (let bytes = 0; chunk.length > 0 && bytes < CHUNK.bytes;) {
-          for (const record of this.#recordsOf(chunk.pop()!, events, mentions, ledger)) {
+          for (const record of recordsOf(chunk.pop()!)) {
             records.push(record)
             bytes += record.bytes
           }
@@ -161,10 +183,7 @@ export class Removal {
 
   #recordsOf(group: KeyGroup, events: Map<Mention, Uint8Array | null>, mentions: Mentions, ledger: Ledger) {
     const records: PlacedRecord[] = []
-    const add = ({ key, partition }: Mention, rest: Pick<PlacedRecord, 'value' | 'headers' | 'timestamp'>): void => {
-      const record = { key: Buffer.from(key, 'base64'), ...rest }
-      records.push({ ...record, topic: this.read.topic, partition, bytes: sizeOf(record) })
-    }
+    const add = (stale: Mention, content: Content) => records.push(this.#placed(stale, content))
     const deletion = { headers: [staleKeyHeader], timestamp: this.#timestamp }
     for (const stale of group.stale) {
       const owner = mentions.ownership.settled(stale.owner!)
@@ -174,13 +193,23 @@ export class Removal {
       if (event) add(stale, { ...deletion, value: event })
       if (this.read.hasTombstones) add(stale, { ...deletion, value: null })
     }
-    // A reader that decodes keys has just lost the current row, so that is written again.
-    for (const twin of records.length > 0 ? group.twins : []) {
-      // The row would count as a part of the later read, which may not have it.
-      if (this.isSuperseded) throw new Superseded()
-      add(twin, { ...ledger.copyOf(twin), timestamp: this.#ports.kafka.clock.wallMs() })
-    }
-    return records
+    if (records.length === 0) return records
+    if (group.twins.some((twin) => records.some(({ partition }) => partition !== twin.partition)))
+      this.#moved.push(group)
+    return [...records, ...this.#copiesOf(group, ledger)]
+  }
+
+  /** A reader that decodes keys loses the current row with the old key, so the row is written again. */
+  #copiesOf({ twins }: KeyGroup, ledger: Ledger): PlacedRecord[] {
+    // The row would count as a part of the later read, which may not have it.
+    if (this.isSuperseded && twins.length > 0) throw new Superseded()
+    const timestamp = this.#ports.kafka.clock.wallMs()
+    return twins.map((twin) => this.#placed(twin, { ...ledger.copyOf(twin), timestamp }))
+  }
+
+  #placed({ key, partition }: Mention, content: Content): PlacedRecord {
+    const record = { key: Buffer.from(key, 'base64'), ...content }
+    return { ...record, topic: this.read.topic, partition, bytes: sizeOf(record) }
   }
 
   /** A database sink removes rows by itself, also those that the topic no longer has, once it hears of the read. */

@@ -147,9 +147,9 @@ export class StaleKeys {
 }
 
 const noteOf = (source: string, topic: string, reason: string): string =>
-  `Topic ${topic} may lack deletes for rows that ${source === topic ? 'its table' : source} no longer has: ${reason}`
+  `Readers of topic ${topic} may differ from ${source === topic ? 'its table' : source}: ${reason}`
 
 const reasonOf = (error: unknown): string =>
   error instanceof KafkaError && error.code === ErrorCode.TOPIC_AUTHORIZATION_FAILED
-    ? "the connector's owner needs Read on the topic to find them. Grant it with `gregor acls add`."
+    ? "the connector's owner needs Read on the topic to delete the rows that are gone. Grant it with `gregor acls add`."
     : asError(error).message
