@@ -48,9 +48,9 @@ export const moveMutants: readonly Mutant[] = [
   },
   {
     name: 'move-cancelled-from-last-copy',
-    in: 'move',
-    find: 'if (awaited > 0 && ',
-    replace: 'if (',
+    in: 'obstacleTo',
+    find: 'isr.length + elr.length + lastKnownElr.length > 0 && ',
+    replace: '',
     breaks: 'Canceling a reassignment removes the only complete replica while its broker is down.',
     violates: ['L1', 'P3'],
     outside: {
