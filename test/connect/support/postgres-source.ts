@@ -59,9 +59,12 @@ export class SourceRun {
 
   async #run({ crashesAt }: RunOptions): Promise<void> {
     for await (const batch of postgresSource.read(this.context, this.offsets)) {
-      // The runtime does not tell a topic without records that its table is empty.
-      const isNeeded = ({ read, topic }: ConnectRecord) =>
-        !read?.isEmpty || this.records.some((earlier) => earlier.topic === topic)
+      // The runtime writes no filler to a topic that had no record before the read.
+      const isNeeded = ({ read, topic }: ConnectRecord) => {
+        if (!read?.isFiller) return true
+        const earlier = this.records.filter((one) => one.topic === topic)
+        return read.isFirst ? earlier.length > 0 : earlier.findLastIndex((one) => one.read?.isFirst) !== 0
+      }
       const records = batch.records.filter(isNeeded)
       if (await crashesAt?.({ ...batch, records }, this)) return
       this.records.push(...records)

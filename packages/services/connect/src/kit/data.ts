@@ -15,8 +15,11 @@ export interface ReadMark {
   readonly isLast?: boolean
   /** Set on the last record if the read left out rows that the table has. */
   readonly isIncomplete?: boolean
-  /** Set on the only record of a read that found no rows. It is not needed in a topic that has never had a record. */
-  readonly isEmpty?: boolean
+  /**
+   * The record exists only to end the read: it says that the table is empty, or repeats a row. It is not needed in a
+   * topic that had no record before the read.
+   */
+  readonly isFiller?: boolean
 }
 
 export interface ConnectRecord {

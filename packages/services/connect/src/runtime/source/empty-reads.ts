@@ -17,7 +17,8 @@ export class EmptyReads {
     let { records } = batch
     let previous: string | undefined
     for (const record of batch.records) {
-      if (record.read?.isEmpty && (await this.#isNeedless(record))) records = records.filter((one) => one !== record)
+      if (record.read?.isFiller && record.read.isFirst && (await this.#isNeedless(record)))
+        records = records.filter((one) => one !== record)
       else if (record.topic !== previous) this.#topics.add((previous = record.topic))
     }
     return records === batch.records ? batch : { ...batch, records }

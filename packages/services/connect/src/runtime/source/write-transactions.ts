@@ -65,6 +65,7 @@ async function fill(queue: BatchQueue, first: readonly EncodedBatch[], ports: Tr
           const [marked, open] = reads.mark(record, read)
           record = marked
           store(open)
+          if (mark.isFiller && !mark.isFirst && read?.starts.every((offset) => offset === 0)) continue
         }
         const noting = staleKeys.note(record)
         if (noting !== undefined) await noting

@@ -12,7 +12,7 @@ const batchAt = (position: bigint, bytes = 1) => ({
   offsets: [{ partition: { file: 'a' }, offset: { position } }]
 })
 
-function start(flush = async () => {}) {
+function start(flush = async () => {}, topicEnd = 0) {
   const time = new ManualTime()
   const queue = new BatchQueue((delayMs, until) => pause(time, delayMs, until))
   const events: string[] = []
@@ -28,7 +28,7 @@ function start(flush = async () => {}) {
     clock: time,
     stateTopic: 'state',
     usedTopics: new Set(['orders']),
-    reads: new OpenReads(new Map(), () => Promise.reject(new Error('No record has a mark.'))),
+    reads: new OpenReads(new Map(), () => Promise.resolve({ topicId: 'id', starts: [topicEnd] })),
     staleKeys: { mark: () => {}, note: () => undefined, takeState: () => [] },
     onCommitted: () => events.push('notify')
   })
@@ -58,6 +58,21 @@ describe('writeTransactions', () => {
     queue.close()
     await done
     expect(events.filter((event) => event.startsWith('{'))).toEqual([25, 51, 59].map((at) => `{"position":${at}}`))
+  })
+
+  test.each([
+    [0, 1],
+    [5, 2]
+  ])('repeats a row to end a read only if the topic had records (%i before)', async (topicEnd, written) => {
+    const { queue, events, advance } = start(undefined, topicEnd)
+    const batch = batchAt(1n)
+    const marks = [{ isFirst: true }, { isLast: true, isFiller: true }]
+    await queue.put({
+      ...batch,
+      records: marks.map((mark) => ({ ...batch.records[0]!, read: { source: 'orders', mark } }))
+    })
+    await advance(5)
+    expect(events.filter((event) => event === 'orders')).toHaveLength(written)
   })
 
   test('aborts after a failed write, and leaves the source suspended without notifying it', async () => {

@@ -17,6 +17,8 @@ export interface ReadRows {
   readonly lastMark?: SnapshotMark | undefined
 }
 
+const asFiller = (record: ConnectRecord): ConnectRecord => ({ ...record, read: { ...record.read, isFiller: true } })
+
 /** Turns the rows of reads into records, and moves each read to its next stage. */
 export class ReadRecords {
   /** Whether the next row is the first of a snapshot of one or more tables. */
@@ -73,7 +75,7 @@ export class ReadRecords {
     if (stage === 'last' && rows.length === 0) return this.#addEmpty(input, output)
     if (stage === 'probe') read.restart('The table was stopped.')
     for (const record of stage === 'probe' ? converted.records : read.mark(converted.records, true))
-      output.add(record, table, rows[0]!)
+      output.add(stage === 'last' && record.read ? asFiller(record) : record, table, rows[0]!)
   }
 
   #addEmpty({ read, table, lsn }: ReadRows, output: Output): void {
@@ -81,8 +83,7 @@ export class ReadRecords {
     const isRefused = config.given.has('skipped.operations') && config.list('skipped.operations').includes('t')
     read.progress.hasFirst = read.progress.isIncomplete = false
     const [record] = read.mark([table.format.truncate({ ...this.#eventAt(lsn), mark: 'false' })], true)
-    if (record?.read?.isLast && !isRefused)
-      output.add({ ...record, read: { ...record.read, isEmpty: true } }, table, null)
+    if (record?.read?.isLast && !isRefused) output.add(asFiller(record), table, null)
   }
 
   /** Returns undefined if a row has stopped the table. */
