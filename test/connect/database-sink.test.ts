@@ -494,7 +494,9 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
       expect(await write('absent', {})).toEqual(badTarget(/auto\.create/))
       expect(await write('keyless', upserts)).toEqual(badTarget(/unique index/))
       await query('GRANT SELECT ON keyless TO guest')
-      expect(await write('keyless', { 'connection.user': 'guest' })).toEqual(badTarget(/denied/))
+      expect(await write('keyless', { ...upserts, 'insert.mode': 'update', 'connection.user': 'guest' })).toEqual(
+        badTarget(/denied/)
+      )
     })
 
     test('does not treat a read-only server as a bad record', async () => {
@@ -602,17 +604,21 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
       }).toEqual({ groupBehind: 1, restoredBackup: 1, connectorCreatedAgain: 1, expired: 1 })
     })
 
-    test('reports that it falls back to at-least-once delivery if it lacks permission on the offsets table', async () => {
-      await define('CREATE TABLE limited (id int)')
-      await query('GRANT INSERT ON limited TO guest')
+    test('without permission on the offsets table, it writes only what can be repeated', async () => {
+      await define('CREATE TABLE limited (id int PRIMARY KEY)')
+      await query('GRANT SELECT, INSERT, UPDATE, DELETE ON limited TO guest')
       const given = { 'connection.user': 'guest', topics: 'limited' }
-      const task = await open('limited', given)
-      await task.write(plain({ id: 1 }))
+      const task = await open('limited', { ...given, ...upserts })
+      await task.write(event('c', 1, {}))
+      expect(await failureOf(task.write({ ...event('c', 2, {}), key: null }))).toEqual(
+        badTarget(/without a key .*twice/)
+      )
       expect([task.details, await rowsOf('limited')]).toEqual([{ delivery: 'at-least-once' }, [['1']]])
+      expect(await failureOf(open('limited', given))).toEqual(badTarget(/twice/))
       expect((await open('limited')).details).toEqual({ delivery: 'exactly-once' })
-      expect(await validateSink(databases[engine], given)).toEqual([
-        { key: 'connection.user', message: expect.stringContaining('twice'), isWarning: true }
-      ])
+      const problem = { key: 'connection.user', message: expect.stringContaining('twice') }
+      expect(await validateSink(databases[engine], given)).toEqual([problem])
+      expect(await validateSink(databases[engine], { ...given, ...upserts })).toEqual([{ ...problem, isWarning: true }])
     })
   })
 

@@ -62,7 +62,7 @@ export interface Column {
   readonly isGenerated: boolean
   /** The column has a case-insensitive collation. */
   readonly ignoresCase?: boolean
-  /** The column's collation treats some different texts as equal, if only those that differ in trailing spaces. */
+  /** The column's type or collation treats some different texts as equal, if only those that differ in trailing spaces. */
   readonly isInexact?: boolean
 }
 

@@ -1,4 +1,4 @@
-import type { AssignedPartition, GroupOffset, KafkaOffset } from '../../kit/index.ts'
+import { type AssignedPartition, type GroupOffset, type KafkaOffset, TableError } from '../../kit/index.ts'
 import type { Database, TableName } from './database.ts'
 import { canUseOwnTable, openOwnTable } from './own-tables.ts'
 
@@ -16,6 +16,10 @@ const DEFINITION = `(
 
 const PERMISSIONS = ['SELECT', 'INSERT', 'UPDATE'] as const
 const TAKEN_OVER = `Another task has taken over a partition, or its row in ${offsetsTable.table} was deleted.`
+
+/** Without stored offsets, records are written again after a failure. Only a write by key can be repeated safely. */
+export const wouldBeDoubled = (rows: string): string =>
+  `${rows} would be written twice after a failure, because the user cannot create or use the table ${offsetsTable.table}. Grant SELECT, INSERT and UPDATE on it, or CREATE on the schema if it does not exist.`
 
 /** Returns whether the user can read and write the offsets table, or can create the table if it does not exist. */
 export const canStoreOffsets = (database: Database): Promise<boolean> =>
@@ -67,6 +71,16 @@ export class StoredOffsets {
     )
     const offsets = new Map(rows.map(([partition, offset]) => [Number(partition), Number(offset)]))
     return Array.from({ length: Math.max(-1, ...offsets.keys()) + 1 }, (_, partition) => offsets.get(partition) ?? 0)
+  }
+
+  /** Fails if the connector has written records of an earlier topic with this name. */
+  async refuseRecreated(topic: string, topicId: string): Promise<void> {
+    const text = (value: string): string => this.#database.literal(value)
+    const earlier = `${offsetsTable.table} WHERE connector = ${text(this.#connector.name)} AND topic = ${text(topic)} AND topic_id <> ${text(topicId)}`
+    if ((await this.#database.query(`SELECT 1 FROM ${earlier} AND next_offset > 0`)).rows.length === 0) return
+    throw new TableError(
+      `Topic ${topic} was created again, so its offsets repeat, and its records would overwrite the rows of the earlier topic. Move those rows away, and then run: DELETE FROM ${earlier}`
+    )
   }
 
   /** Fails if this task has lost the partition. Otherwise, it keeps it until the transaction ends. */

@@ -62,12 +62,13 @@ const SESSION = {
  * silently truncate text.
  */
 const COLUMNS = `WITH RECURSIVE c AS (
-    SELECT attnum, attname, attgenerated, atttypid AS type, atttypmod AS typmod FROM pg_attribute
+    SELECT attnum, attname, attgenerated, attcollation, atttypid AS type, atttypmod AS typmod FROM pg_attribute
     WHERE attrelid = to_regclass($1) AND attnum > 0 AND NOT attisdropped
     UNION ALL
-    SELECT attnum, attname, attgenerated, typbasetype, typtypmod FROM c JOIN pg_type t ON t.oid = type AND typtype = 'd')
+    SELECT attnum, attname, attgenerated, attcollation, typbasetype, typtypmod FROM c JOIN pg_type t ON t.oid = type AND typtype = 'd')
   SELECT attname, format_type(type, -1),
-    regexp_replace(format_type(type, typmod), '^money', format('money(19,%s)', scale(0::money::numeric))), attgenerated
+    regexp_replace(format_type(type, typmod), '^money', format('money(19,%s)', scale(0::money::numeric))), attgenerated,
+    typname = 'citext' OR (SELECT NOT collisdeterministic FROM pg_collation WHERE oid = attcollation)
   FROM c JOIN pg_type t ON t.oid = type AND typtype <> 'd' ORDER BY attnum`
 
 const UNIQUE_KEYS = `SELECT (SELECT json_agg(attname) FROM pg_attribute
@@ -174,10 +175,11 @@ export class PostgresDatabase implements Database {
       .query(COLUMNS, quoted)
       .catch((error: PostgresError) => throwForTable(error, name))
     if (rows.length === 0) return undefined
-    const columns = rows.map(([column, type, definition, generated]) => ({
+    const columns = rows.map(([column, type, definition, generated, isInexact]) => ({
       ...this.columnOfType(definition!),
       name: column!,
       type: type!,
+      isInexact: isInexact === 't',
       isGenerated: generated !== ''
     }))
     const keys = await this.#connection.query(UNIQUE_KEYS, quoted)
@@ -218,6 +220,7 @@ export class PostgresDatabase implements Database {
     const conflict =
       assignments.length === 0 ? `ON CONFLICT (${key}) DO NOTHING` : `${this.onConflict(key)} ${assignments.join(', ')}`
     await this.#write(set, `${this.#insertOf(set)} ${conflict}`)
+    if (inexactKeyOf(set).length > 0) await this.#refuseMerges(set)
   }
 
   async update(set: RowSet): Promise<Row[]> {
@@ -264,7 +267,28 @@ export class PostgresDatabase implements Database {
   }
 
   #match(set: RowSet): string {
-    return this.#equalities(set, set.key, 't.').join(' AND ')
+    const exact = inexactKeyOf(set).map((at) => {
+      const [name, value] = [this.quote(set.table.columns[at]!.name), valueOf(set.table, at)]
+      return `t.${name}::text COLLATE "C" = ${value}::text COLLATE "C"`
+    })
+    return [...this.#equalities(set, set.key, 't.'), ...exact].join(' AND ')
+  }
+
+  /**
+   * Fails if an upsert has hit the row of another key. A check before the upsert would miss a row that another task is
+   * inserting. If the key was changed in the source, the old key's delete may still be on its way.
+   */
+  async #refuseMerges(set: RowSet): Promise<void> {
+    const keys = { ...set, columns: set.key }
+    const [merged] = await this.#write(
+      keys,
+      `SELECT v.n FROM ${sourceOf(keys)} WHERE NOT EXISTS (SELECT FROM ${this.#nameOf(set)} WHERE ${this.#match(set)}) LIMIT 1`
+    )
+    if (merged === undefined) return
+    const names = inexactKeyOf(set).map((at) => set.table.columns[at]!.name)
+    throw new OrderError(
+      `${tableText(set.table.name)} has a row whose key the type or collation of ${names.join(' and ')} cannot tell from this one. If the source has both keys, make the column text with a deterministic collation. Otherwise delete that row.`
+    )
   }
 
   #insertOf(set: RowSet): string {
@@ -283,6 +307,7 @@ export class PostgresDatabase implements Database {
 
 const isBytes = ({ kind, isArray }: Column): boolean => kind === 'bytes' && !isArray
 const othersOf = ({ columns, key }: RowSet): number[] => columns.filter((column) => !key.includes(column))
+const inexactKeyOf = ({ table, key }: RowSet): number[] => key.filter((column) => table.columns[column]!.isInexact)
 
 function valueOf({ columns }: Table, index: number): string {
   const column = columns[index]!

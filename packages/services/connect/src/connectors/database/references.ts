@@ -1,6 +1,7 @@
 import { groupBy } from '@gregor/base'
 import { OrderError } from '../../kit/index.ts'
 import { type Database, type RowSet, type Table, type TableName, tableText } from './database.ts'
+import type { TableMemory } from './table-memory.ts'
 
 /** A foreign key that refers to a table. */
 export interface Reference {
@@ -40,12 +41,45 @@ export async function referencesTo(database: Database, { schema, table }: TableN
   })
 }
 
+/** A source that marks its reads also sends the changes that a cascade makes, so the target's cascade is not needed. */
+export async function guardedAmong(
+  database: Database,
+  references: readonly Reference[],
+  memory: TableMemory
+): Promise<Reference[]> {
+  const isCopied = (one: TableMemory): boolean => one.all('writer').some(({ source }) => source !== '')
+  const guarded: Reference[] = []
+  for (const reference of references)
+    if (reference.isCascading && isCopied(memory) && isCopied(await memory.of(database, reference.child)))
+      guarded.push(reference)
+  return guarded
+}
+
+/** Joins the rows `p` of a table with the rows `c` that refer to them. */
+export function withChildren(database: Database, { name }: Table, { child, columns }: Reference): string {
+  const join = columns.map(({ from, to }) => `${database.quote('c', from)} = ${database.quote('p', to)}`)
+  return `${database.quote(name.schema, name.table)} AS p JOIN ${database.quote(child.schema, child.table)} AS c ON ${join.join(' AND ')}`
+}
+
+export const cascadeError = ({ name }: Table, { child }: Reference): OrderError =>
+  new OrderError(
+    `A row of ${tableText(name)} cannot be deleted while ${tableText(child)} refers to it, because the foreign key would cascade.`
+  )
+
+/** Empties a table, unless that would cascade to another one. */
+export async function deleteAll(database: Database, table: Table, guarded: readonly Reference[] = []): Promise<void> {
+  for (const reference of guarded.filter(({ isOwn }) => !isOwn)) {
+    const { rows } = await database.query(`SELECT 1 FROM ${withChildren(database, table, reference)} LIMIT 1`)
+    if (rows.length > 0) throw cascadeError(table, reference)
+  }
+  await database.deleteAll(table)
+}
+
 /**
  * Makes a delete wait for the rows that it would cascade to. Their own changes may be behind or ahead of it, and a
  * cascade would remove a row that the source has moved to another parent, together with that row's children.
  */
 export async function refuseCascades(database: Database, set: RowSet, references: readonly Reference[]): Promise<void> {
-  const nameOf = ({ schema, table }: Table['name']): string => database.quote(schema, table)
   const isDeleted = (alias: string): string => {
     const columns = set.key.map((at) => ({ at, column: set.table.columns[at]! }))
     const matches = set.rows.map((row) =>
@@ -55,15 +89,11 @@ export async function refuseCascades(database: Database, set: RowSet, references
       ? `${matches[0]![0]![0]} IN (${matches.map(([pair]) => pair![1]).join()})`
       : `(${matches.map((pairs) => pairs.map((pair) => pair.join(' = ')).join(' AND ')).join(' OR ')})`
   }
-  for (const { child, columns, isOwn } of references) {
-    const join = columns.map(({ from, to }) => `${database.quote('c', from)} = ${database.quote('p', to)}`)
+  for (const reference of references) {
     const { rows } = await database.query(
-      `SELECT 1 FROM ${nameOf(set.table.name)} AS p JOIN ${nameOf(child)} AS c ON ${join.join(' AND ')}
-       WHERE ${isDeleted('p')}${isOwn ? ` AND NOT ${isDeleted('c')}` : ''} LIMIT 1`
+      `SELECT 1 FROM ${withChildren(database, set.table, reference)}
+       WHERE ${isDeleted('p')}${reference.isOwn ? ` AND NOT ${isDeleted('c')}` : ''} LIMIT 1`
     )
-    if (rows.length > 0)
-      throw new OrderError(
-        `A row of ${tableText(set.table.name)} cannot be deleted while ${tableText(child)} refers to it, because the foreign key would cascade.`
-      )
+    if (rows.length > 0) throw cascadeError(set.table, reference)
   }
 }

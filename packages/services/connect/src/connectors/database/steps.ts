@@ -1,6 +1,6 @@
 import type { Settings } from './config/settings.ts'
 import type { Database } from './database.ts'
-import { refuseCascades } from './references.ts'
+import { deleteAll, refuseCascades } from './references.ts'
 import { deleteCopies } from './rows/copies.ts'
 import type { Step } from './rows/merge.ts'
 
@@ -14,8 +14,8 @@ export interface Counts {
 export const noCounts = (): Counts => ({ skippedDeletes: 0, unmatchedUpdates: 0, incompleteRows: 0 })
 
 export async function runStep(database: Database, step: Step, { insertMode }: Settings, counts: Counts): Promise<void> {
-  if ('guarded' in step) await refuseCascades(database, step.set, step.guarded)
-  if (step.action === 'truncate') await database.deleteAll(step.table)
+  if (step.action === 'delete' && step.guarded) await refuseCascades(database, step.set, step.guarded)
+  if (step.action === 'truncate') await deleteAll(database, step.table, step.guarded)
   else if (step.action === 'update') counts.unmatchedUpdates += (await database.update(step.set)).length
   else if (step.action === 'refresh') await database.update(step.set)
   else if (step.action === 'subtract') counts.unmatchedUpdates += await deleteCopies(database, step.set)

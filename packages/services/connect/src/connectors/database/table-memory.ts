@@ -21,6 +21,11 @@ export class TableMemory {
     return new TableMemory(subject, (await store?.about(subject, KINDS)) ?? [], store)
   }
 
+  /** Loads the facts about another table. */
+  of(database: Database, name: TableName): Promise<TableMemory> {
+    return TableMemory.load(database, this.#store, name)
+  }
+
   async reload(): Promise<TableMemory> {
     const facts = await this.#store?.about(this.subject, KINDS)
     return facts === undefined ? this : new TableMemory(this.subject, facts, this.#store)

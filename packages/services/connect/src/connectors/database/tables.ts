@@ -7,7 +7,7 @@ import { encodingsOf, type Evolving, type Fit, followColumns, followNulls, isCop
 import { followKey } from './evolution/follow-key.ts'
 import type { Feed } from './facts.ts'
 import { decide, type FeedParts, isDecisive, registerFeeds } from './feeds.ts'
-import { type Reference, referencesTo } from './references.ts'
+import { guardedAmong, type Reference, referencesTo } from './references.ts'
 import { isWrite, type Change } from './rows/changes.ts'
 import { Mapping } from './rows/mapping.ts'
 import { type Step, TableChanges } from './rows/merge.ts'
@@ -25,6 +25,8 @@ interface Target {
   /** Loaded for the first delete. */
   references?: readonly Reference[]
 }
+
+const isRemoval = ({ action }: Change | Step): boolean => action === 'delete' || action === 'truncate'
 
 /**
  * Describes, creates and alters tables. This is done outside of transactions, because MySQL implicitly commits before
@@ -149,9 +151,9 @@ export class Tables {
   async #merge(target: Target, changes: readonly Change[]): Promise<Step[]> {
     const { memory, table } = target
     const { database, settings } = this.#parts
-    const removes = changes.some(({ action }) => action === 'delete' || action === 'truncate')
+    const removes = changes.some(isRemoval)
     const references = removes ? (target.references ??= await referencesTo(database, table.name)) : []
-    const guarded = await this.#guardedOf(memory, references)
+    const guarded = await guardedAmong(database, references, memory)
     const keepsRows =
       settings.insertMode === 'upsert' && (guarded.length > 0 || references.some((one) => !one.isCascading))
     const merged = new TableChanges(table, settings.insertMode, keepsRows)
@@ -168,23 +170,7 @@ export class Tables {
       else if (decision === 'apply' && !(keepsRows && change.read !== undefined)) merged.truncate()
     }
     if (deferred.size > 0) this.#waiting.set(tableText(table.name), memory)
-    return merged.steps().map((step) => (step.action === 'delete' && guarded.length > 0 ? { ...step, guarded } : step))
-  }
-
-  /** A source that marks its reads also sends the changes that a cascade makes, so the target's cascade is not needed. */
-  async #guardedOf(memory: TableMemory, references: readonly Reference[]): Promise<Reference[]> {
-    const { database, facts } = this.#parts
-    const isCopied = (one: TableMemory): boolean => one.all('writer').some(({ source }) => source !== '')
-    const guarded: Reference[] = []
-    for (const reference of references) {
-      if (
-        reference.isCascading &&
-        isCopied(memory) &&
-        isCopied(await TableMemory.load(database, facts, reference.child))
-      )
-        guarded.push(reference)
-    }
-    return guarded
+    return merged.steps().map((step) => (isRemoval(step) && guarded.length > 0 ? { ...step, guarded } : step))
   }
 
   #evolving({ table, memory }: Target): Evolving {

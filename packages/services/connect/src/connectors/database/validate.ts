@@ -3,7 +3,7 @@ import { keyNameIn, type Settings } from './config/settings.ts'
 import { type Database, type Permission, type Table, type TableName, tableText } from './database.ts'
 import { missingTableMessage } from './evolution/add-columns.ts'
 import { canStoreFacts, factsTable } from './facts.ts'
-import { canStoreOffsets, offsetsTable } from './offsets.ts'
+import { canStoreOffsets, offsetsTable, wouldBeDoubled } from './offsets.ts'
 import { sourceFieldsOf, tableNameOf } from './rows/table-names.ts'
 
 /** Checks the server, the offsets table, and the tables whose names do not depend on the records. */
@@ -11,11 +11,11 @@ export async function validateTarget(config: Config, settings: Settings, databas
   if (await database.isReadOnly()) return [{ key: 'connection.url', message: 'The database is read-only.' }]
   const problems: Problem[] = []
   if (!(await canStoreOffsets(database))) {
-    problems.push({
-      key: keyNameIn(config, settings.flavor, 'connection.user'),
-      message: `Records may be written twice after a failure, because the user cannot create or use the table ${offsetsTable.table}. It needs SELECT, INSERT and UPDATE.`,
-      isWarning: true
-    })
+    const key = keyNameIn(config, settings.flavor, 'connection.user')
+    const message = `After a failure, the last changes are applied twice, because the user cannot create or use the table ${offsetsTable.table}. It needs SELECT, INSERT and UPDATE.`
+    problems.push(
+      settings.insertMode === 'insert' ? { key, message: wouldBeDoubled('Rows') } : { key, message, isWarning: true }
+    )
   } else if (settings.removesRows && !(await canStoreFacts(database))) {
     problems.push({
       key: keyNameIn(config, settings.flavor, 'connection.user'),

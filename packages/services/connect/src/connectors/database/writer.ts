@@ -13,7 +13,7 @@ import {
 import type { Settings } from './config/settings.ts'
 import type { Database } from './database.ts'
 import { Facts } from './facts.ts'
-import { StoredOffsets } from './offsets.ts'
+import { StoredOffsets, wouldBeDoubled } from './offsets.ts'
 import { EndedReads, type EndedReadsParts } from './removal/ended-reads.ts'
 import { type Change, ChangeReader } from './rows/changes.ts'
 import { StepOrder } from './step-order.ts'
@@ -36,6 +36,7 @@ export class DatabaseWriter implements SinkWriter {
   readonly #turns: Turns
   readonly #reads: EndedReads
   readonly #topicIds = new Map<string, string>()
+  readonly #checkedTopics = new Set<string>()
   #counts = noCounts()
   #usedAt = 0
   #version: number
@@ -74,6 +75,7 @@ export class DatabaseWriter implements SinkWriter {
     await database.replaceSession(`gregor-sink-${digest}`)
     if (await database.isReadOnly()) throw new Error('The database is read-only.')
     const offsets = await StoredOffsets.open(database, id, name)
+    if (offsets === undefined && settings.insertMode === 'insert') throw new Error(wouldBeDoubled('Rows'))
     const facts = offsets && (await Facts.open(database))
     context.report({ delivery: offsets === undefined ? 'at-least-once' : 'exactly-once' })
     const stores = offsets && facts && { offsets, facts }
@@ -85,6 +87,7 @@ export class DatabaseWriter implements SinkWriter {
     committed: readonly GroupOffset[]
   ): Promise<readonly KafkaOffset[]> {
     for (const { topic, topicId } of partitions) this.#topicIds.set(topic, topicId)
+    this.#checkedTopics.clear()
     const stored = await this.#turns.together(async () => (await this.#offsets?.claim(partitions, committed)) ?? [])
     await this.#reads.assign(partitions)
     return stored
@@ -122,6 +125,9 @@ export class DatabaseWriter implements SinkWriter {
       else if (Array.isArray(change)) changes.push(...change)
       else if (change !== 'redundant') changes.push(change)
     }
+    if (this.#offsets === undefined && changes.some(({ shape }) => shape.isKeyless))
+      throw new TableError(`${wouldBeDoubled('The rows of a table without a key')} Then restart the connector.`)
+    if (this.#settings.keyMode === 'kafka' && this.#settings.insertMode !== 'insert') await this.#checkTopics(records)
     await this.#refresh()
     const steps = await this.#tables.plan(changes)
     await database.query('BEGIN')
@@ -137,6 +143,15 @@ export class DatabaseWriter implements SinkWriter {
     }
     this.#counts = counts
     this.#context.report(Object.fromEntries(Object.entries(counts).filter(([, count]) => count > 0)))
+  }
+
+  /** Offsets serve as keys only as long as they do not repeat. */
+  async #checkTopics(records: SinkBatch['records']): Promise<void> {
+    for (const { origin } of records) {
+      if (this.#checkedTopics.has(origin.topic)) continue
+      await this.#offsets?.refuseRecreated(origin.topic, this.#topicIds.get(origin.topic)!)
+      this.#checkedTopics.add(origin.topic)
+    }
   }
 
   async #refresh(): Promise<void> {

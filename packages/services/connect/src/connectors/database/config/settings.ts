@@ -7,6 +7,8 @@ import { debeziumNames } from './keys.ts'
 /** The connector whose keys and defaults apply. */
 export type Flavor = 'gregor' | 'debezium' | 'confluent'
 
+const INSERTED_FIELD = /^transforms\..+\.(?:topic|partition|offset|timestamp|static)\.field$/
+
 export interface Settings {
   readonly flavor: Flavor
   readonly url: JdbcUrl
@@ -25,6 +27,8 @@ export interface Settings {
   readonly nameFormat: string
   /** Changes whenever a topic's records may go to other tables than before. */
   readonly routing: string
+  /** The names of the fields that InsertField transforms add. */
+  readonly insertedFields: readonly string[]
   /**
    * The sink always quotes names. If the original connector would leave them unquoted, the sink converts them to
    * lowercase, as Postgres would.
@@ -72,6 +76,9 @@ export function settingsOf(config: Config, flavor: Flavor): Settings {
     placeholder: config.string('unavailable.value.placeholder'),
     nameFormat,
     routing: digestOf([nameFormat, isUnquoted, url.schema, transforms]),
+    insertedFields: [...config.given].flatMap(([key, name]) =>
+      INSERTED_FIELD.test(key) ? name.trim().replace(/[?!]$/, '') : []
+    ),
     isLowercase: isUnquoted && url.engine === 'postgres',
     canCreate: isEvolving || config.boolean('auto.create'),
     canEvolve: isEvolving || config.boolean('auto.evolve')

@@ -2,12 +2,14 @@ import { entryOf } from '@gregor/base'
 import { RecordError } from '@gregor/data'
 import type { Table } from '../database.ts'
 import { encodingsOf, type Evolving } from '../evolution/follow-columns.ts'
+import { cascadeError, type Reference, withChildren } from '../references.ts'
 import type { Change } from '../rows/changes.ts'
 import { Mapping } from '../rows/mapping.ts'
 import { TableChanges } from '../rows/merge.ts'
 import type { Shape } from '../rows/shapes.ts'
 
 const NAME = 'gregor_connect_keys'
+const CHILDREN = 'gregor_connect_children'
 const NUMBER = 'gregor_connect_number'
 
 /** A set of a table's keys in a temporary table, so that its size does not matter and the database compares the keys. */
@@ -88,13 +90,17 @@ export class KeySet {
   }
 
   /** Deletes the table's rows for the next keys of the set. Returns false if no key was left. */
-  async deleteRows(count: number): Promise<boolean> {
+  async deleteRows(count: number, guarded: readonly Reference[]): Promise<boolean> {
     const { database } = this.#evolving
     const after = `${NUMBER} > ${this.#takenUpTo}`
     const next = `SELECT ${NUMBER} FROM ${NAME} WHERE ${after} ORDER BY ${NUMBER} LIMIT ${count}`
     const last = (await database.query(`SELECT max(${NUMBER}) FROM (${next}) AS chunk`)).rows[0]![0] ?? null
     if (last === null) return false
-    const match = `${this.#columns.map((column) => `t.${column} = k.${column}`).join(' AND ')} AND ${after} AND ${NUMBER} <= ${last}`
+    const chunk = `${after} AND ${NUMBER} <= ${last}`
+    // A cascade within the table can reach the rows of later chunks, and go on from there.
+    for (const reference of guarded)
+      await this.#refuseCascade(reference, guarded.some(({ isOwn }) => isOwn) ? after : chunk)
+    const match = `${this.#matchOf('t')} AND ${chunk}`
     await database.query(
       database.engine === 'mysql'
         ? `DELETE t FROM ${NAME} AS k STRAIGHT_JOIN ${this.#target} AS t WHERE ${match}`
@@ -102,6 +108,27 @@ export class KeySet {
     )
     this.#takenUpTo = last
     return true
+  }
+
+  /** Fails if a row that is to stay refers to a row whose key is among `chosen`. */
+  async #refuseCascade(reference: Reference, chosen: string): Promise<void> {
+    const { database, table } = this.#evolving
+    const rows = `${withChildren(database, table, reference)} JOIN ${NAME} AS k ON ${this.#matchOf('p')} WHERE ${chosen}`
+    const exists = async (from: string) => (await database.query(`SELECT 1 FROM ${from} LIMIT 1`)).rows.length > 0
+    if (!(await exists(rows))) return
+    if (!reference.isOwn) throw cascadeError(table, reference)
+    // MySQL cannot name a temporary table twice in one statement.
+    const keys = this.#columns.map((column) => `c.${column}`).join(', ')
+    await database.query(`CREATE TEMPORARY TABLE ${CHILDREN} AS SELECT ${keys} FROM ${rows}`)
+    const stays = await exists(
+      `${CHILDREN} AS c WHERE NOT EXISTS (SELECT 1 FROM ${NAME} AS k WHERE ${this.#matchOf('c')})`
+    )
+    await database.query(`DROP ${database.engine === 'mysql' ? 'TEMPORARY ' : ''}TABLE ${CHILDREN}`)
+    if (stays) throw cascadeError(table, reference)
+  }
+
+  #matchOf(alias: string): string {
+    return this.#columns.map((column) => `${alias}.${column} = k.${column}`).join(' AND ')
   }
 
   #mappingOf(shape: Shape): Mapping {

@@ -4,6 +4,7 @@ import { Alterations } from '../evolution/alterations.ts'
 import { clearedColumns, encodingsOf, fieldsOf, settleColumns } from '../evolution/follow-columns.ts'
 import { isKeyOutdated, isSameKey, KEY_CHANGE, keyOf } from '../evolution/follow-key.ts'
 import type { FactOf } from '../facts.ts'
+import { deleteAll, guardedAmong, referencesTo } from '../references.ts'
 import { type Change, isWrite, startsOver } from '../rows/changes.ts'
 import { Mapping } from '../rows/mapping.ts'
 import { TableChanges } from '../rows/merge.ts'
@@ -70,7 +71,7 @@ async function prepareTable(removal: Removal, key: readonly string[]): Promise<v
   if (key.length > 0 && failure === undefined) return
   const foreign = memory.foreignRows(read, database)
   if (foreign !== undefined) throw new TableError(`all its rows must be replaced, but ${foreign}`)
-  await database.deleteAll(table)
+  await deleteAll(database, table, await guardedAmong(database, await referencesTo(database, table.name), memory))
   await confirmSole(removal)
   if (!isOutdated) return
   await rekey()

@@ -3,6 +3,7 @@ import { TableError } from '../../../kit/index.ts'
 import { fieldsOf, isCopy, settleColumns } from '../evolution/follow-columns.ts'
 import { isSameKey, keyOf } from '../evolution/follow-key.ts'
 import type { FactOf, Feed } from '../facts.ts'
+import { guardedAmong, referencesTo } from '../references.ts'
 import { type Change, isWrite } from '../rows/changes.ts'
 import type { Shape } from '../rows/shapes.ts'
 import { KeySet } from './key-set.ts'
@@ -95,20 +96,22 @@ export class Sweep {
 
   async #deleteUnmentioned(keys: KeySet): Promise<string | undefined> {
     const removal = this.#removal
-    const { database, turns } = removal
+    const { database, memory, table, turns } = removal
     if ((await keys.size()) === 0) return undefined
     const cursor = new TopicCursor(removal)
     // Compaction may have left a key only in a record that the sink has not reached yet.
     await this.#removeMentioned(keys, cursor, await this.#topicEnds())
     if (cursor.isFilteredOut) return 'a transform drops the records of its snapshot.'
+    const references = await referencesTo(database, table.name)
     for (let hasMore = (await keys.size()) > 0; hasMore;) {
       await this.#removeMentioned(keys, cursor, await removal.positions())
       hasMore = await turns.alone(async () => {
         await this.#removeMentioned(keys, cursor, await removal.positions())
         if (cursor.badCount > 0) return false
+        const guarded = await guardedAmong(database, references, memory)
         await database.query('BEGIN')
         await removal.fence()
-        const hadKeys = await keys.deleteRows(CHUNK_ROWS)
+        const hadKeys = await keys.deleteRows(CHUNK_ROWS, guarded)
         await database.commit()
         return hadKeys
       })

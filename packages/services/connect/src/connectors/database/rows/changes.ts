@@ -96,6 +96,11 @@ export class ChangeReader {
     if (after === undefined || fieldOf(valueSchema, value, 'source') === undefined) {
       return this.#change(record, 'write', valueSchema, value, false)
     }
+    for (const name of this.#settings.insertedFields)
+      if (fieldOf(valueSchema, value, name) !== undefined)
+        throw new RecordError(
+          `The field ${name} was inserted beside the change event's row, so no column would get it. Apply ExtractNewRecordState before InsertField.`
+        )
     const action = actions.get(op!.value)
     if (action === undefined) throw new RecordError('The op field of the change event is not c, r, u, d or t.')
     if (action === 'truncate') return this.#truncate(record)

@@ -1,5 +1,6 @@
 import { RecordError, type Value } from '@gregor/data'
 import { placeholderTest } from '@gregor/data/debezium'
+import { postgresTypeOf } from '../../../values/postgres-type.ts'
 import type { Settings } from '../config/settings.ts'
 import { type Column, type Row, type Table, tableText } from '../database.ts'
 import { encoderOf } from './cells.ts'
@@ -69,6 +70,8 @@ export class Mapping {
         column: other ?? column,
         isEnvelope: shape.isEnvelope
       })
+      const isPadded = /^(?:bp)?char$/.test(column.type) && postgresTypeOf(schema) !== 'bpchar'
+      if (isPadded && index < shape.keyCount) return (value) => withoutPadding(encode(value))
       return other?.kind === 'bytes' && !other.isArray ? (value) => `\\x${encode(value)}` : encode
     })
     this.#isPlaceholder = placeholderTest(settings.placeholder)
@@ -102,6 +105,12 @@ export class Mapping {
     }
     return { row, isPartial }
   }
+}
+
+/** A CHAR column would store `a` and `a ` as the same key, and only a CHAR in the source cannot have both. */
+function withoutPadding(key: string): string {
+  if (!key.endsWith(' ')) return key
+  throw new RecordError('The key ends with a space, which a CHAR column does not keep. Change the column to VARCHAR.')
 }
 
 /**

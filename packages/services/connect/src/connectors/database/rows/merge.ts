@@ -6,7 +6,7 @@ import type { Change } from './changes.ts'
 import type { MappedRow, Mapping } from './mapping.ts'
 
 export type Step =
-  | { readonly action: 'truncate'; readonly table: Table }
+  | { readonly action: 'truncate'; readonly table: Table; readonly guarded?: readonly Reference[] }
   /**
    * A patch is an insert or upsert that leaves out large values. A refresh is a patch during a read, which brings the
    * whole row if it is missing. `subtract` deletes one equal row for each row.

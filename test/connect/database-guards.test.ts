@@ -1,0 +1,107 @@
+// The database sink stops a table rather than merge, double or lose its rows.
+import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals'
+import { withPostgresType } from '../../packages/services/connect/src/values/postgres-type.ts'
+import { automatic, event, openTask, plain, structOf, typed, upserts } from './support/database-sink.ts'
+import { startMariaDatabase, startPostgresDatabase, type TestDatabase } from './support/databases.ts'
+import { Mirror, TableTopic } from './support/mirrored-topic.ts'
+
+const int = typed('int32')
+
+describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
+  let database: TestDatabase
+  const opened: { close(): Promise<void> }[] = []
+  beforeAll(
+    async () => void (database = await (engine === 'postgres' ? startPostgresDatabase() : startMariaDatabase()))
+  )
+  afterEach(() => Promise.all(opened.splice(0).map((one) => one.close())))
+  afterAll(() => database.dispose())
+  const define = (sql: string) => database.query(engine === 'postgres' ? `SET LOCAL ROLE sink; ${sql}` : sql)
+  const contentOf = async (table: string, columns = '*') =>
+    (await database.query(`SELECT ${columns} FROM ${table}`)).map(String).sort().join(' ')
+  const kept = <One extends (typeof opened)[number]>(one: One): One => (opened.push(one), one)
+  const open = async (
+    ...[topic, given, options]: Parameters<typeof openTask> extends [unknown, ...infer Rest] ? Rest : never
+  ) => kept(await openTask(database, topic, given, options))
+
+  if (engine === 'postgres')
+    test.each([
+      ['folded', 'CREATE EXTENSION citext', 'citext'],
+      [
+        'collated',
+        "CREATE COLLATION loose (provider = icu, locale = 'und-u-ks-level2', deterministic = false)",
+        'text COLLATE loose'
+      ]
+    ])('never changes the row of a key that is only %s to the same', async (table, setup, type) => {
+      await database.query(setup)
+      await define(`CREATE TABLE ${table} (n int, id ${type} PRIMARY KEY)`)
+      const task = await open(table, upserts)
+      await task.write(event('c', 'a', { n: 1 }), event('d', 'A'), event('c', 'b', { n: 2 }))
+      await expect(task.write(event('c', 'A', { n: 3 }))).rejects.toThrow('cannot tell from this one')
+      await task.write(event('d', 'b'), event('c', 'B', { n: 4 }), event('u', 'a', { n: 5 }))
+      expect(await contentOf(table)).toBe('4,B 5,a')
+    })
+
+  test("accepts trailing spaces in a CHAR key only as the source's own padding", async () => {
+    await define('CREATE TABLE padded (id char(2) PRIMARY KEY, n int)')
+    const task = await open('padded', upserts)
+    await task.write(event('c', 'a', { n: 1 }))
+    for (const record of [event('c', 'a ', { n: 2 }), event('d', 'a ')])
+      await expect(task.write(record)).rejects.toThrow('ends with a space')
+    const keySchema = structOf({ id: withPostgresType(typed('string'), 'bpchar') })
+    await task.write({ ...plain({ n: 3 }), keySchema, key: ['b '] })
+    expect(await contentOf('padded', 'rtrim(id), n')).toBe('a,1 b,3')
+  })
+
+  test('refuses a field that a transform has inserted beside the row of a change event', async () => {
+    const task = await open('beside', { ...automatic, 'transforms.t.static.field': 'region' })
+    const record = plain({ op: 'c', source: {}, after: { id: 1 }, region: 'eu' })
+    await expect(task.write(record)).rejects.toThrow('before InsertField')
+  })
+
+  test("a recreated topic's offsets overwrite no rows", async () => {
+    const given = { ...automatic, 'insert.mode': 'upsert', 'pk.mode': 'kafka' }
+    await (await open('again', given)).write(plain({ n: 1 }))
+    const task = await open('again', given, { topicId: 'second' })
+    const message = await task.write(plain({ n: 2 })).then(String, (error: Error) => error.message)
+    expect([message, Number(await contentOf('again', 'n'))]).toEqual([expect.stringContaining('created again'), 1])
+    await database.query(message.slice(message.indexOf('DELETE FROM')))
+    await task.write(plain({ n: 2 }))
+  })
+
+  test('the removal of rows waits for the children that it would cascade to', async () => {
+    await define('CREATE TABLE owners (id int PRIMARY KEY)')
+    await define(
+      'CREATE TABLE pets (id int PRIMARY KEY, owner int, FOREIGN KEY (owner) REFERENCES owners (id) ON DELETE CASCADE)'
+    )
+    const [owners, pets] = [
+      new TableTopic('owners', 1, { id: int }),
+      new TableTopic('pets', 1, { id: int, owner: int })
+    ]
+    owners.read([{ id: 1 }, { id: 2 }])
+    pets.read([{ id: 7, owner: 2 }])
+    const mirror = kept(await new Mirror(database, [owners, pets]).restart())
+    await mirror.settle()
+    owners.read([{ id: 1 }])
+    await mirror.settle(() => mirror.stopReasons.length > 0)
+    expect([mirror.stopReasons, await contentOf('pets')]).toEqual([[expect.stringContaining('would cascade')], '7,2'])
+    pets.send('u', null, { id: 7, owner: 1 })
+    await (await mirror.restart()).settle()
+    expect([await contentOf('owners'), await contentOf('pets')]).toEqual(['1', '7,1'])
+  })
+
+  test('within one table, it cascades only to rows that go too', async () => {
+    await define(
+      'CREATE TABLE tree (id int PRIMARY KEY, up int, FOREIGN KEY (up) REFERENCES tree (id) ON DELETE CASCADE)'
+    )
+    const tree = new TableTopic('tree', 1, { id: int, up: int })
+    tree.read([{ id: 1 }, { id: 2 }, { id: 3, up: 2 }, { id: 4, up: 3 }])
+    const mirror = kept(await new Mirror(database, [tree]).restart())
+    await mirror.settle()
+    tree.read([{ id: 1 }, { id: 4, up: 3 }])
+    await mirror.settle(() => mirror.stopReasons.length > 0)
+    expect(await contentOf('tree', 'id')).toBe('1 2 3 4')
+    tree.send('u', null, { id: 4, up: 1 })
+    await (await mirror.restart()).settle()
+    expect(await contentOf('tree', 'id')).toBe('1 4')
+  })
+})
