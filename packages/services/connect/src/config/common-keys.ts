@@ -79,7 +79,7 @@ const errorKeys = (hasHeaders: boolean): ConfigKey[] => [
     group: 'Error handling',
     default: 'none',
     choices: ['none', 'all'],
-    doc: 'Whether a bad record stops the task (`none`) or goes to the dead letter topic (`all`). If the target system is down, the connector always retries.'
+    doc: 'Whether a bad record stops its table or the task (`none`) or goes to the dead letter topic (`all`). If the target system is down, the connector always retries.'
   },
   {
     name: DEAD_LETTER_TOPIC,

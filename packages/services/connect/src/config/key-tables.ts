@@ -45,7 +45,7 @@ function converterTables(sink: Plugin): KeyTable[] {
   const choosing = converterKeys(sink, new Map()).map((key) => ({ ...key, default: '' }))
   const ofKinds = ['json', 'string', 'avro', 'protobuf', 'json-schema'].map((kind) => ({
     title: `Converter ${kind}`,
-    doc: 'The same keys exist under `key.converter`. These defaults apply if you select the converter by its short name. If you use its class name, its original defaults apply.',
+    doc: 'The same keys exist under `key.converter`. These defaults apply if you select the converter by its short name. If you use its class name, the original defaults apply, except those that would replace a null.',
     keys: converterKeys(sink, new Map([['value.converter', kind]])).filter(({ name }) =>
       name.startsWith('value.converter.')
     )

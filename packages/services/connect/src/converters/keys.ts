@@ -51,7 +51,7 @@ function subKeysOf(chosen: string | undefined, part: Part, plugin: Plugin): SubK
   // Without a schema, a consumer cannot decode a base64-encoded decimal.
   const decimals = isClass ? decimalFormat : { ...decimalFormat, default: 'NUMERIC' }
   const registryKeys: SubKey[] = [
-    flag('ignore.default.for.nullables', !isClass, 'Whether a null stays null in a field that has a default value.'),
+    flag('ignore.default.for.nullables', true, 'Whether a null stays null in a field that has a default value.'),
     flag(
       'auto.register.schemas',
       true,
@@ -89,11 +89,7 @@ function subKeysOf(chosen: string | undefined, part: Part, plugin: Plugin): SubK
           'Whether each record is an envelope with `schema` and `payload`.'
         ),
         decimals,
-        flag(
-          'replace.null.with.default',
-          isClass && chosen !== undefined,
-          'Whether a null is replaced with the default value of the field.'
-        ),
+        flag('replace.null.with.default', false, 'Whether a null is replaced with the default value of the field.'),
         ...(plugin.type === 'sink' ? [content] : [])
       ]
     case 'string':
@@ -114,7 +110,7 @@ function subKeysOf(chosen: string | undefined, part: Part, plugin: Plugin): SubK
         scrub,
         flag(
           'optional.for.nullables',
-          !isClass,
+          true,
           'Whether a source connector marks nullable fields as optional, so that null can be distinguished from zero.'
         )
       ]

@@ -23,6 +23,6 @@ export interface Definition<Step> {
 export const replaceNullKey = {
   name: 'replace.null.with.default',
   type: 'BOOLEAN',
-  default: 'true',
+  default: 'false',
   doc: 'Whether a null is replaced with the default value of the field.'
 } as const

@@ -61,7 +61,7 @@ describe('the JSON converter', () => {
   })
 
   test.each([
-    [JSON_CONVERTER, '["new"]', Buffer.from('null')],
+    [JSON_CONVERTER, '[null]', Buffer.from('null')],
     ['json', '[null]', null]
   ])('writes nulls according to the default settings of %s', (name, json, deletion) => {
     const schema: Schema = { type: 'array', optional: true, items: { type: 'string', optional: true, default: 'new' } }

@@ -30,12 +30,13 @@ test.each([
   }
 )
 
-test('under a class name, a null stays null in a field with a default unless the converter is chosen', async () => {
+test('under a class name, a null stays null in a field with a default unless the config says otherwise', async () => {
   const encode = async (given: Record<string, string>) => {
     const { config } = configOf({ 'connector.class': 'io.debezium.connector.postgresql.PostgresConnector', ...given })
     const converter = openConverter(config, 'value', () => Promise.reject(new Error('no registry')))
     const bytes = await converter.encode('orders', { type: 'int32', optional: true, default: 7 }, null)
     return JSON.parse(Buffer.from(bytes!).toString()).payload
   }
-  expect([await encode({}), await encode({ 'value.converter': 'JsonConverter' })]).toEqual([null, 7])
+  const configs = [{}, { 'value.converter': 'JsonConverter' }, { 'value.converter.replace.null.with.default': 'true' }]
+  expect(await Promise.all(configs.map(encode))).toEqual([null, null, 7])
 })

@@ -166,7 +166,7 @@ describe('Avro', () => {
     async (text) => {
       const total = { ...row.fields[2]!.schema, default: decimalBytes(text, 2)! }
       const schema = { ...envelope, fields: [{ name: 'total', schema: total }] }
-      const { read, json } = await roundTrip(AVRO, schema, [null])
+      const { read, json } = await roundTrip(AVRO, schema, [null], { 'ignore.default.for.nullables': 'false' })
       expect([read.schema, json]).toEqual([schema, `{"total":${text}}`])
     }
   )
@@ -213,7 +213,7 @@ describe('Avro', () => {
     const decoded: unknown = avsc.Type.forSchema(JSON.parse(source.text) as never).fromBuffer(
       Buffer.from(bytes.subarray(5))
     )
-    expect(decoded).toEqual({ before: null, after: { id: 7, status: 'new', total: Buffer.from('fb1e', 'hex') } })
+    expect(decoded).toEqual({ before: null, after: { id: 7, status: null, total: Buffer.from('fb1e', 'hex') } })
   })
 
   test('scrubs invalid names if scrub.invalid.names is set, but never gives two fields one name', async () => {
@@ -285,9 +285,18 @@ describe('Protobuf', () => {
   })
 
   test('maps oneofs and wrappers as Confluent does if the converter is selected by its class name', async () => {
-    expect((await readWith(PROTOBUF, 'PROTOBUF', text, `${json}}`, 'Event')).json).toBe(
+    await expect(readWith(PROTOBUF, 'PROTOBUF', text, `${json}}`, 'Event')).rejects.toThrow('finer than milliseconds')
+    expect((await readWith(PROTOBUF, 'PROTOBUF', text, `${json.replace('456789', '')}}`, 'Event')).json).toBe(
       '{"target_0":{"mail":null,"phone":0},"kind":"A","order_count":null,"at":"2024-01-01T00:00:00.123Z","names":{"-9007199254740993":"x"},"big":0,"note":{"value":""},"price":0.004}'
     )
+  })
+
+  test.each([PROTOBUF, 'protobuf'])('%s tells null from zero and from an empty array', async (name) => {
+    const number: Schema = { type: 'int32', optional: true }
+    const list: Schema = { type: 'array', optional: true, items: number }
+    const fields = [number, number, list, list].map((schema, at) => ({ name: `f${at}`, schema }))
+    const { json: read } = await roundTrip(name, { ...envelope, fields }, [null, 0, null, []])
+    expect(read).toBe('{"f0":null,"f1":0,"f2":null,"f3":[]}')
   })
 
   test('keeps the parameters of a field if the converter is selected by its short name', async () => {
@@ -306,7 +315,7 @@ describe('Protobuf', () => {
   test('defines a shared struct only once, and keeps the scale of a decimal', async () => {
     const { source, json: read } = await roundTrip(PROTOBUF, envelope, change)
     expect(source.text.match(/message \w+/g)).toEqual(['message Envelope', 'message Value'])
-    expect(read).toBe('{"before":null,"after":{"id":7,"status":"new","total":-12.50}}')
+    expect(read).toBe('{"before":null,"after":{"id":7,"status":null,"total":-12.50}}')
   })
 
   test.each([

@@ -41,7 +41,11 @@ export function protoCodec(schema: ProtoSchema): Codec {
         read({ bytes, indexes }) {
           const type = typeAt(indexes)
           return decoding(type, () =>
-            mapper.read(type, decode(type, bytes, dialect === 'exact' || dialect === 'connect'), bytes.length)
+            mapper.read(
+              type,
+              decode(type, bytes, dialect === 'exact' || dialect === 'connect' || dialect === 'confluent'),
+              bytes.length
+            )
           )
         }
       }

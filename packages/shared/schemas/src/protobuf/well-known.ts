@@ -124,7 +124,7 @@ function connectSchemaOf(logical: Logical, isConfluent: boolean): Schema {
   return { type: 'struct', optional: true, name: debeziumTypes.variableScaleDecimal, fields }
 }
 
-/** Converts such a message to Kafka Connect's type for it. Confluent's converter truncates times to milliseconds. */
+/** Converts such a message to Kafka Connect's type for it. Confluent's converter has only milliseconds. */
 export function asConnectType(message: Mapped, isConfluent: boolean): Mapped {
   const schema = connectSchemaOf(logicalOf(message.schema)!, isConfluent)
   // Java prints the fraction of a second in groups of three digits.
@@ -132,9 +132,10 @@ export function asConnectType(message: Mapped, isConfluent: boolean): Mapped {
   const anyDate = { ...date, read: (value: Value) => daysOf(...(value as [number, number, number])) }
   const writer = schema.name === logicalTypes.date ? { ...message.schema, logical: anyDate } : message.schema
   const resolve = resolver(writer, schema.type === 'string' ? { ...schema, logical } : schema, {
-    truncatesTimes: () => true,
     onMismatch({ json }) {
-      throw new RecordError(`The value ${json.slice(0, 100)} does not fit its type, ${schema.name}.`)
+      const isCoarse = schema.name === logicalTypes.time || schema.name === logicalTypes.timestamp
+      const advice = isCoarse ? ' To read times finer than milliseconds, set the converter to protobuf.' : ''
+      throw new RecordError(`The value ${json.slice(0, 100)} does not fit its type, ${schema.name}.${advice}`)
     }
   })
   return { schema, convert: (decoded) => resolve(message.convert(decoded)) }

@@ -51,7 +51,7 @@ function fieldWriter(schema: Schema, number: number, options: FormatOptions): Wr
   const write = presentWriter(schema, number, options)
   const isValid = fits[schema.type]
   const hasPresence = isMessage(schema) || (schema.optional && options.marksOptional)
-  const marksNull = options.isNative && (schema.type === 'array' || schema.type === 'map')
+  const marksNull = options.marksOptional && (schema.type === 'array' || schema.type === 'map')
   return (output, value) => {
     const present = value ?? valueForNull(schema, options.replacesNull || !schema.optional)
     if (present === null && marksNull) output.uint32((PROTOBUF_NULL_OFFSET + number) * 8 + VARINT).bool(true)
