@@ -53,6 +53,19 @@ test("accepts the count of characters that Kafka's connector stores, but no othe
   await expect(follow('replaced.txt', content, { position: 8 }).next()).rejects.toThrow('in the middle of a line')
 })
 
+test('notices a file that was replaced while it was stopped, even if a line begins at its position', async () => {
+  const first = async (batch?: SourceBatch) => {
+    const source = fileStreamSource.read(contextFor('swapped.txt'), batch?.offsets ?? [], batch?.state)
+    return (await source[Symbol.asyncIterator]().next()).value as SourceBatch
+  }
+  writeFileSync(join(root, 'swapped.txt'), 'a\nb\n')
+  const stopped = await first()
+  appendFileSync(join(root, 'swapped.txt'), 'c\n')
+  expect((await first(stopped)).records.map(({ value }) => value)).toEqual(['c'])
+  writeFileSync(join(root, 'swapped.txt'), 'x\ny\nz\n')
+  await expect(first(stopped)).rejects.toThrow('truncated or replaced')
+})
+
 test('starts at the beginning if the stored offset has no position', async () => {
   writeFileSync(join(root, 'unplaced.txt'), 'a\n')
   const source = fileStreamSource.read(contextFor('unplaced.txt'), [

@@ -86,7 +86,8 @@ export interface ConnectorContext extends Pick<ClientContext, 'clock' | 'pause' 
 }
 
 export interface TableState {
-  readonly state: 'snapshot' | 'streaming' | 'stopped'
+  /** A table is `gone` if the source no longer has it. That needs no repair, but its copies are outdated. */
+  readonly state: 'snapshot' | 'streaming' | 'stopped' | 'gone'
   /** Why the table is stopped and what to do about it, or why it is being read again. */
   readonly reason?: string
   /** The number of rows that the current snapshot has read. */
@@ -147,6 +148,8 @@ export interface SourceBatch {
   readonly records: readonly ConnectRecord[]
   /** The positions after these records. They are committed in the same transaction as the records. */
   readonly offsets: readonly SourceOffset[]
+  /** Entries that are committed with the offsets, but that users neither see nor change. */
+  readonly state?: ReadonlyMap<string, string>
   /** Called after the commit, in batch order. The commit happens promptly even if no further batch is yielded. */
   readonly onCommitted?: () => void | Promise<void>
   /**
@@ -165,7 +168,11 @@ export interface Source extends Program {
   /** Set for a source that marks its reads. The runtime then deletes the keys that a read lacks in the same form. */
   deleteForm?(config: Config): DeleteForm
   /** Yields batches until `stopping` aborts. `offsets` are the committed positions. */
-  read(context: TaskContext, offsets: readonly SourceOffset[]): AsyncIterable<SourceBatch>
+  read(
+    context: TaskContext,
+    offsets: readonly SourceOffset[],
+    state?: ReadonlyMap<string, string>
+  ): AsyncIterable<SourceBatch>
   /** Returns details for the status. It is called at intervals while the connector is paused, stopped or failed. */
   measure?(context: ConnectorContext, offsets: readonly SourceOffset[]): Promise<Details>
 }

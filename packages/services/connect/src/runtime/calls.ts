@@ -31,6 +31,17 @@ export interface TopicLimits {
   readonly isCompacted: boolean
   /** Whether `bytesMax` is only the broker's default, and the connector's owner may change it for the topic. */
   readonly isAdjustable?: boolean
+  /** The parts of a record that must refer to a registered schema, if there are any. */
+  readonly validated?: readonly SchemaQuestion['field'][] | undefined
+  /** How far a record's timestamp may be behind and ahead of the clock. */
+  readonly timestampMs?: readonly [before: number, after: number] | undefined
   /** Why the topic accepts no records from the connector. */
   readonly refusal?: string | undefined
+}
+
+/** The input of the call `connect.schemaProblem`. `head` has the first bytes of a key or a value, in hexadecimal. */
+export interface SchemaQuestion {
+  readonly topic: string
+  readonly field: 'key' | 'value'
+  readonly head: string
 }

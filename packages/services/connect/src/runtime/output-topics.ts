@@ -89,6 +89,15 @@ export class OutputTopic {
     return { topic, partition, key, value, timestamp, headers, bytes }
   }
 
+  /** Throws a RecordError if the broker would reject the timestamp. */
+  checkTimestamp(timestamp: number, nowMs: number): void {
+    const [before = Infinity, after = Infinity] = this.limits.timestampMs ?? []
+    if (timestamp === -1 || (nowMs - timestamp <= before && timestamp - nowMs <= after)) return
+    throw new RecordError(
+      `The record's timestamp ${timestamp} is too far from the present. Raise message.timestamp.${timestamp > nowMs ? 'after' : 'before'}.max.ms of topic ${this.name}.`
+    )
+  }
+
   #sticky(bytes: number): number {
     const partition = Math.floor(this.#unkeyedBytes / STICKY_BYTES) % this.#partitions
     this.#unkeyedBytes += Math.min(bytes, STICKY_BYTES)

@@ -21,7 +21,7 @@ export interface StoredState {
   readonly offsets: SourceOffset[]
   /** The topics that the connector has used (KIP-558). */
   readonly topics: string[]
-  /** The entries of `SinkContext.state`. */
+  /** The entries of `SinkContext.state` or `SourceBatch.state`. */
   readonly sinkState: Map<string, string>
   /** What a source's runtime remembers about unfinished reads of tables. */
   readonly reads: ReadonlyMap<string, string>

@@ -3,7 +3,7 @@ import { unaliased } from '../core/queries.ts'
 import type { Version } from '../core/schema.ts'
 import { contextOf, defaultContext } from '../core/subject.ts'
 import type { Registry } from '../registry.ts'
-import type { Claim, Field } from './claims.ts'
+import { Claim, type Field } from './claims.ts'
 
 /** Returns the problem with a record's schema reference, or undefined if there is none. */
 export type FieldValidator = (claim: Claim) => string | undefined
@@ -49,4 +49,11 @@ export async function validatorOf(
     if (record !== undefined) return problemWith(prefix + record)
     return `${name} does not define a record name, which confluent.${field}.subject.name.strategy requires`
   }
+}
+
+/** Returns why a topic would refuse a key or a value that begins with these bytes. */
+export async function problemOfField(registry: Registry, rule: FieldRule, head: Buffer): Promise<string | undefined> {
+  const claim = new Claim(head, undefined)
+  if (claim.tag !== undefined) await registry.store.reader.catchUp()
+  return (await validatorOf(registry, rule, claim.tag))(claim)
 }

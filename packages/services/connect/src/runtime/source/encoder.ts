@@ -11,12 +11,14 @@ import type { BadRecord, Stage } from '../bad-records.ts'
 import { type OutputTopics, type PlacedRecord, sizeOf } from '../output-topics.ts'
 import type { Codec } from '../task-parts.ts'
 import type { EncodedBatch } from './batch-queue.ts'
+import type { DemandedSchemas } from './demanded-schemas.ts'
 import type { OwedMarks } from './read-marks.ts'
 import { deletesOf } from './stale-keys/events.ts'
 
 export interface EncoderPorts {
   readonly codec: Codec
   readonly topics: Pick<OutputTopics, 'get' | 'makeRoom'>
+  readonly schemas: DemandedSchemas
   readonly marks: OwedMarks
   readonly deleteForm: DeleteForm
   readonly onBadRecord: (bad: BadRecord) => Promise<readonly PlacedRecord[]>
@@ -29,7 +31,7 @@ export interface EncoderPorts {
 export async function encodeBatch(
   { records, offsets, onRefused }: SourceBatch,
   nowMs: number,
-  { codec, topics, marks, deleteForm, onBadRecord }: EncoderPorts
+  { codec, topics, schemas, marks, deleteForm, onBadRecord }: EncoderPorts
 ): Promise<EncodedBatch> {
   const placed: PlacedRecord[] = []
   /** The offsets that stop a table, by the table's topic. */
@@ -77,6 +79,8 @@ export async function encodeBatch(
       const encoded = { key, value, timestamp, headers }
       const bytes = sizeOf(encoded)
       if (bytes > topic.limits.bytesMax) topic = await topics.makeRoom(topic.name, bytes)
+      if (topic.limits.validated) await schemas.check(topic, encoded)
+      if (timestamp !== nowMs) topic.checkTimestamp(timestamp, nowMs)
       const one = topic.place(encoded, record.partition)
       placed.push(mark === undefined ? one : Object.assign(one, { read: readOf(original, mark) }))
     } catch (error) {

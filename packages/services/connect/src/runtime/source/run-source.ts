@@ -2,8 +2,10 @@ import { onAbort } from '@gregor/base'
 import { TOPIC_CREATION_PREFIX } from '../../config/common-keys.ts'
 import type { Config, Plugin, Source, TaskContext } from '../../kit/index.ts'
 import { OutputTopics, type PlacedRecord, type TopicCreation } from '../output-topics.ts'
+import { sinkStateRecord } from '../stored-offsets.ts'
 import type { TaskParts } from '../task-parts.ts'
 import { BatchQueue, QUEUED_BYTES_MAX } from './batch-queue.ts'
+import { DemandedSchemas } from './demanded-schemas.ts'
 import { EmptyReads } from './empty-reads.ts'
 import { encodeBatch } from './encoder.ts'
 import { OpenReads, OwedMarks } from './read-marks.ts'
@@ -64,7 +66,8 @@ async function read(source: Source, parts: TaskParts, queue: BatchQueue): Promis
   const marks = new OwedMarks(stored.reads)
   const emptyReads = new EmptyReads(parts)
   const deleteForm = source.deleteForm?.(context.config) ?? 'none'
-  const ports = { codec, topics, marks, deleteForm, onBadRecord: badRecords.handle.bind(badRecords) }
+  const schemas = new DemandedSchemas((question) => kafka.call('connect.schemaProblem', question))
+  const ports = { codec, topics, schemas, marks, deleteForm, onBadRecord: badRecords.handle.bind(badRecords) }
   // Dead letters are held until the next batch, so that they are committed together with a source position that is past
   // them. If too many accumulate, they are queued without a position.
   const letters: PlacedRecord[] = []
@@ -90,7 +93,7 @@ async function read(source: Source, parts: TaskParts, queue: BatchQueue): Promis
   }
   status.onUnsaved = () => queue.add({ records: [], offsets: [], state: status.takeUnsaved() })
   let isFirst = true
-  for await (const batch of source.read({ ...context, reject }, stored.offsets)) {
+  for await (const batch of source.read({ ...context, reject }, stored.offsets, stored.sinkState)) {
     if (isFirst) status.dropInherited()
     topics.forgetOld()
     const { records: placed, offsets } = await encodeBatch(await emptyReads.filter(batch), kafka.clock.wallMs(), ports)
@@ -98,7 +101,7 @@ async function read(source: Source, parts: TaskParts, queue: BatchQueue): Promis
     await queue.put({
       records: letters.length === 0 ? placed : [...takeLetters(), ...placed],
       offsets,
-      state: marks.takeState(),
+      state: [...marks.takeState(), ...Array.from(batch.state ?? [], (entry) => sinkStateRecord(...entry))],
       onCommitted: batch.onCommitted
     })
     if (queue.isClosed) return

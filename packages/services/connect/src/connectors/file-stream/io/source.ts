@@ -1,4 +1,5 @@
 import { isUtf8 } from 'node:buffer'
+import { createHash } from 'node:crypto'
 import { constants } from 'node:fs'
 import { RecordError, type Schema } from '@gregor/data'
 import {
@@ -18,6 +19,8 @@ const CHUNK_BYTES = 256 << 10
 const LINE_BYTES_MAX = 16 << 20
 /** This many bytes before the position are read again and compared, to detect that the file was replaced. */
 const OVERLAP_BYTES = 256
+/** The state that identifies the file. The offset has no room for it, because it must equal that of Kafka's connector. */
+const TAIL = 'file-stream.tail'
 const valueSchema: Schema = { type: 'string', optional: false }
 
 export const fileStreamSource: Source = { validate: (context) => validateFile(context, 'read'), read }
@@ -28,7 +31,23 @@ function savedPosition(filename: string, offsets: readonly SourceOffset[]): numb
   return positionIn({ position: offset?.['position'] ?? 0 })
 }
 
-async function* read(context: TaskContext, offsets: readonly SourceOffset[]): AsyncGenerator<SourceBatch> {
+const tailOf = (filename: string, position: number, bytes: Buffer): string =>
+  `${JSON.stringify([filename, position])} ${bytes.length} ${createHash('sha256').update(bytes).digest('hex')}`
+
+/** A tail for another position is outdated, because someone else has moved the offset. */
+async function isReplaced(context: TaskContext, position: number, tail: string | undefined): Promise<boolean> {
+  const filename = context.config.string('file')
+  if (!tail?.startsWith(JSON.stringify([filename, position]))) return false
+  const length = Number(tail.split(' ').at(-2))
+  const chunk = await readChunk(context, position - length, length)
+  return tail !== tailOf(filename, position, chunk?.bytes ?? Buffer.alloc(0))
+}
+
+async function* read(
+  context: TaskContext,
+  offsets: readonly SourceOffset[],
+  state?: ReadonlyMap<string, string>
+): AsyncGenerator<SourceBatch> {
   const filename = context.config.string('file')
   const saved = savedPosition(filename, offsets)
   let position = saved
@@ -38,12 +57,20 @@ async function* read(context: TaskContext, offsets: readonly SourceOffset[]): As
   while (!context.stopping.aborted) {
     const start = position - overlap.length
     const chunk = await readChunk(context, start, overlap.length + length)
-    if (chunk && (chunk.size < position || !overlap.equals(chunk.bytes.subarray(0, overlap.length))))
+    const isOther =
+      chunk &&
+      (isChecked
+        ? !overlap.equals(chunk.bytes.subarray(0, overlap.length))
+        : await isReplaced(context, saved, state?.get(TAIL)))
+    if (chunk && (chunk.size < position || isOther))
       throw new DataLossError(
         `${filename} was truncated or replaced after ${position} bytes had been read. Lines that the old file had after that position were not read. To read the new file from its start, stop the connector and reset its offsets.`
       )
     if (chunk !== undefined && !isChecked) {
       position = await lineStartAt(context, saved)
+      overlap =
+        (await readChunk(context, Math.max(0, position - OVERLAP_BYTES), Math.min(position, OVERLAP_BYTES)))?.bytes ??
+        overlap
       isChecked = true
       continue
     }
@@ -51,7 +78,7 @@ async function* read(context: TaskContext, offsets: readonly SourceOffset[]): As
     const lines = chunk ? completeLines(chunk.bytes, overlap.length) : []
     const end = lines.at(-1)?.end
     if (end !== undefined) {
-      yield* batchesOf(context, lines, start, position)
+      yield* batchesOf(context, lines, { start, bytes: chunk!.bytes }, position)
       position = start + end
       overlap = Buffer.from(chunk!.bytes.subarray(Math.max(0, end - OVERLAP_BYTES), end))
       length = CHUNK_BYTES
@@ -96,28 +123,32 @@ async function readChunk(context: TaskContext, start: number, length: number) {
   }
 }
 
-/** The byte positions of the lines are relative to the file position `chunkStart`. */
+/** The byte positions of the lines are relative to the chunk. */
 async function* batchesOf(
   { config, clock, reject }: TaskContext,
   lines: ReturnType<typeof completeLines>,
-  chunkStart: number,
+  chunk: { readonly start: number; readonly bytes: Buffer },
   firstPosition: number
 ): AsyncGenerator<SourceBatch> {
   const [filename, topic, batchSize] = [config.string('file'), config.string('topic'), config.number('batch.size')]
   const timestamp = clock.wallMs()
   const records: ConnectRecord[] = []
   let position = firstPosition
-  const take = (): SourceBatch => ({
-    records: records.splice(0),
-    offsets: [{ partition: { filename }, offset: { position } }]
-  })
+  const take = (): SourceBatch => {
+    const end = position - chunk.start
+    return {
+      records: records.splice(0),
+      offsets: [{ partition: { filename }, offset: { position } }],
+      state: new Map([[TAIL, tailOf(filename, position, chunk.bytes.subarray(Math.max(0, end - OVERLAP_BYTES), end))]])
+    }
+  }
   for (const { bytes, end } of lines) {
     const isText = isUtf8(bytes)
     if (records.length === batchSize || (!isText && records.length > 0)) yield take()
     if (isText) records.push({ topic, timestamp, keySchema: null, key: null, valueSchema, value: bytes.toString() })
     else
       await reject({ place: `${filename}, byte ${position}`, bytes }, new RecordError('The line is not valid UTF-8.'))
-    position = chunkStart + end
+    position = chunk.start + end
   }
   yield take()
 }
