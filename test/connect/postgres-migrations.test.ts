@@ -236,19 +236,83 @@ function suite(version: 18 | undefined): void {
     expect(operationsOf(run, 'shop.public.t')).not.toContain('t')
   })
 
-  test('a dropped or renamed table delivers its last changes, and stays stopped until it is excluded', async () => {
+  test('a dropped or renamed table delivers its last changes, and is shown until it is excluded', async () => {
     const both = { 'table.include.list': 'public.t,public.u' }
     const first = await streaming(`${plain}; CREATE TABLE u (id int PRIMARY KEY)`, both)
     await first.stop()
     await sql('INSERT INTO t VALUES (3)')
     await sql('DROP TABLE t; ALTER TABLE u RENAME TO v')
     const run = start(both, { offsets: first.offsets })
-    expect(await stopReason(run, 'public.t')).toContain('public.t was dropped')
+    await until('the table is gone', () => run.context.tables.get('public.t')?.state === 'gone')
+    expect(run.context.tables.get('public.t')!.reason).toContain('public.t was dropped')
     expect(await stopReason(run, 'public.u')).toContain('public.u was renamed to public.v')
     expect(operationsOf(run, 'shop.public.t')).toBe('c')
     const last = start({ 'table.include.list': 'public.u' }, { offsets: await run.stop() })
     await stopReason(last, 'public.u')
     expect([...last.context.tables.keys()]).toEqual(['public.u'])
+  })
+
+  test('the old name of a renamed table is gone across restarts, until a new table is read into its topic', async () => {
+    const config = { 'connector.class': debeziumClass }
+    const first = await streaming(plain, config)
+    await sql('ALTER TABLE t RENAME TO u')
+    await until('the name is gone', () => first.context.tables.get('public.t')?.state === 'gone')
+    await settle(first)
+    const run = start(config, { offsets: await first.stop() })
+    await settle(run)
+    expect(run.context.tables.get('public.t')).toEqual({
+      state: 'gone',
+      reason: expect.stringContaining('renamed to public.u')
+    })
+    await sql('CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (7)')
+    await until('the table is back', () => run.context.tables.get('public.t')?.state === 'streaming')
+    await eventually(() => expectEqual(run, 'public.t'))
+  })
+
+  test.each(['column.mask.with.3.chars', 'column.exclude.list'])(
+    'a new name reveals nothing that %s hid',
+    async (key) => {
+      const first = await streaming(plain, { [key]: 'public.t.word' })
+      await sql("ALTER TABLE t RENAME TO u; INSERT INTO u VALUES (3, 30, 'secret')")
+      expect(await stopReason(first, 'public.u')).toContain('public.t.word is now public.u.word')
+      const run = start({ [key]: 'public.u.word' }, { offsets: await first.stop() })
+      await eventually(async () => expect(copyOf(run, 'shop.public.u').rows).toHaveLength(3))
+      expect([operationsOf(first, 'shop.public.u'), JSON.stringify(run.values.map((value) => value?.after))]).toEqual([
+        '',
+        expect.not.stringContaining('secret')
+      ])
+    }
+  )
+
+  test.each([
+    { 'column.exclude.list': 'public.t.word' },
+    { transforms: 'm', 'transforms.m.type': 'MaskField$Value', 'transforms.m.fields': 'word' }
+  ])("a column's new name reveals nothing that %j hid, even if it is taken back", async (config) => {
+    const run = await streaming(plain, config)
+    await sql('ALTER TABLE t RENAME word TO text; UPDATE t SET n = 1; ALTER TABLE t RENAME text TO word')
+    await settle(run)
+    await sql('ALTER TABLE t RENAME word TO text; UPDATE t SET n = 2')
+    expect(await stopReason(run, 'public.t')).toContain('public.t.word is now public.t.text')
+    await settle(run)
+    expect(run.values.filter((value) => 'text' in (value?.after ?? {}))).toEqual([])
+  })
+
+  test('a table that is published during a write gets its later changes', async () => {
+    const run = await streaming(
+      `${plain}; CREATE TABLE u (id int PRIMARY KEY); CREATE PUBLICATION gregor_shop FOR TABLE t`,
+      {
+        'publication.autocreate.mode': 'disabled'
+      }
+    )
+    const writer = await postgres.connect(database)
+    await writer.query('BEGIN; INSERT INTO u VALUES (1)')
+    await sql('ALTER PUBLICATION gregor_shop ADD TABLE u')
+    await writer.query('INSERT INTO u VALUES (2); COMMIT')
+    await writer.end()
+    await eventually(() => expectEqual(run, 'public.u'))
+    await sql('INSERT INTO u VALUES (3); INSERT INTO t VALUES (3)')
+    await settle(run)
+    expect(['t', 'u'].map((name) => operationsOf(run, `shop.public.${name}`))).toEqual(['rrc', 'rrc'])
   })
 
   test('a table that loses its key leaves the publication, and catches up when it has one again', async () => {

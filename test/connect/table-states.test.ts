@@ -215,6 +215,35 @@ describe('a Postgres source', () => {
     await remove('large')
   })
 
+  test('stops only the tables whose topics refuse the records, and lists a dropped one until it is forgotten', async () => {
+    const topics = `${urlOf(cluster, 1)}/admin/v1/topics`
+    await http(topics, {
+      json: { topic: 'db-picky.picky.checked', config: { 'confluent.value.schema.validation': 'true' } }
+    })
+    await http(topics, { json: { topic: 'db-picky.picky.closed', config: { 'gregor.protected': 'true' } } })
+    const tables = ['checked', 'closed', 'open', 'old']
+    await mirror('picky', tables.map((table) => `CREATE TABLE picky.${table} (id int PRIMARY KEY)`).join(';'))
+    await query(tables.map((table) => `INSERT INTO picky.${table} VALUES (1)`).join(';'))
+    await untilEqual('picky', 'open', 'id')
+    const { tasks } = await untilStopped('picky', 'picky.checked', 'picky.closed')
+    expect(tasks[0]!.trace).toMatch(/has no schema id.*\n.*is protected/)
+
+    await query('DROP TABLE picky.old, picky.closed')
+    await connect.ok('PATCH /connectors/picky/config', { 'value.converter': 'avro' })
+    await untilEqual('picky', 'checked', 'id')
+    const untilStates = (states: string) =>
+      connect.until(
+        'picky',
+        (status) =>
+          status.tasks[0]?.state === 'RUNNING' && status.gregor.tables?.map(({ state }) => state).join() === states
+      )
+    await untilStates('gone,gone,streaming,streaming')
+    expect(await gregor('connectors forget picky picky.open')).toMatchObject({ code: 1 })
+    expect(await gregor('connectors forget picky')).toMatchObject({ code: 0 })
+    await untilStates('streaming,streaming')
+    await remove('picky')
+  })
+
   test('keeps the rows that cascading foreign keys in the target would remove', async () => {
     const tables = (prefix: string) => `CREATE TABLE ${prefix}a (id int PRIMARY KEY);
       CREATE TABLE ${prefix}b (id int PRIMARY KEY, a int REFERENCES ${prefix}a ON DELETE CASCADE ON UPDATE CASCADE);

@@ -3,7 +3,7 @@ import type { JobDefinition } from './job.ts'
 
 export interface TableReport {
   readonly name: string
-  readonly state: 'snapshot' | 'streaming' | 'stopped'
+  readonly state: 'snapshot' | 'streaming' | 'stopped' | 'gone'
   readonly reason?: string
   readonly rows?: number
 }

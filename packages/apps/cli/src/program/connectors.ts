@@ -47,6 +47,9 @@ export function addConnectors(program: Command): void {
   ofOne(connectors, 'snapshot', 'make a Postgres source read tables again, while its changes go on')
     .argument('[tables...]', 'SCHEMA.TABLE; default: all tables, which also replaces a lost replication slot')
     .action(clusterAction(async () => (await import('../commands/connectors/snapshot.ts')).snapshot))
+  ofOne(connectors, 'forget', 'make a Postgres source no longer list tables that were dropped or renamed')
+    .argument('[tables...]', 'SCHEMA.TABLE; default: all tables that are gone')
+    .action(clusterAction(async () => (await import('../commands/connectors/snapshot.ts')).forget))
   ofOne(
     connectors,
     'verify',

@@ -5,10 +5,10 @@ const details = s.record(s.nullable(s.union([s.string(), s.number()])), 'Figures
 const tableStatus = s.object({
   name: s.string("A source's table, or a sink's topic."),
   state: s.oneOf(
-    ['snapshot', 'streaming', 'stopped', 'paused', 'waiting'],
-    'A stopped table is retried automatically. The others are `paused` while the connector is paused or stopped, and `waiting` while it is starting or failing.'
+    ['snapshot', 'streaming', 'stopped', 'gone', 'paused', 'waiting'],
+    'A stopped table is retried automatically. One that is `gone` was dropped or renamed, and its copies are outdated. The others are `paused` while the connector is paused or stopped, and `waiting` while it is starting or failing.'
   ),
-  reason: s.optional(s.string('Why the table is stopped, is being read again, or is delayed.')),
+  reason: s.optional(s.string('Why the table is stopped or gone, is being read again, or is delayed.')),
   rows: s.optional(s.integer('The number of rows that the current snapshot has read.')),
   lag: s.optional(s.integer("The number of the topic's offsets that a sink has not committed.")),
   task: s.optional(s.integer('The task that has stopped the table.'))

@@ -75,6 +75,11 @@ export const connectRoutes: readonly Route[] = [
     'snapshotConnector',
     'Makes a Postgres source read the `tables` of the body again, or all its tables.'
   ),
+  route(
+    `POST ${one}/forget`,
+    'forgetTables',
+    'Makes a Postgres source no longer list the `tables` of the body, or all that are gone.'
+  ),
   {
     ...route(
       `POST ${one}/verify`,

@@ -5,6 +5,9 @@ import { jobsOf } from '@gregor/jobs'
 import { configOf } from '../config/index.ts'
 import { postgresPlugins } from '../connectors/postgres/plugins.ts'
 import { entriesOf, requestOffset, type TableEntry } from '../connectors/postgres/reads/entries.ts'
+import { goneOffset, goneTablesOf } from '../connectors/postgres/reads/gone-tables.ts'
+import { fullName } from '../connectors/postgres/settings.ts'
+import type { SourceOffset } from '../kit/index.ts'
 import { offsetRecord } from '../runtime/stored-offsets.ts'
 import { resolveOn } from './child-settings.ts'
 import { readState, writeState } from './state-topic.ts'
@@ -18,6 +21,53 @@ export async function snapshotConnector(request: HttpRequest): Promise<HttpRespo
   return json({ message }, { status: 202 })
 }
 
+/** Removes the notices about tables that are gone. Their topics and copies stay. */
+export async function forgetTables(request: HttpRequest): Promise<HttpResponse> {
+  const connector = await connectorOf(request)
+  const tables = tablesIn(String(await request.jsonText()))
+  const { config, offsets } = await sourceState(request, connector)
+  const gone = goneTablesOf(config, offsets).map(fullName)
+  const other = tables.find((table) => !gone.includes(table))
+  const known = gone.length > 0 ? `These are gone: ${listText(gone, NAMES_SHOWN)}.` : 'None of its tables is gone.'
+  if (other !== undefined)
+    throw new HttpError(400, `Connector ${connector.name} does not list ${other} as gone. ${known}`)
+  const chosen = tables.length > 0 ? tables : gone
+  if (chosen.length === 0) return json({ message: `No table of connector ${connector.name} is gone.` })
+  const when = await handOver(
+    request,
+    connector,
+    'ForgetConnectorTables',
+    chosen.map((name) => goneOffset(config, name, undefined))
+  )
+  return json({
+    message: `Connector ${connector.name} will forget ${listText(chosen, NAMES_SHOWN)}${when}. Topics and copies are kept.`
+  })
+}
+
+async function sourceState(request: HttpRequest, connector: Connector) {
+  if (!postgresPlugins.some((plugin) => plugin.name === connector.connector.class))
+    throw new HttpError(400, `Connector ${connector.name} is not a Postgres source, so it has no tables to read.`)
+  const { config } = configOf((await resolveOn(request.node, connector.config.config)).config)
+  return { config, offsets: (await readState(request, connector)).offsets }
+}
+
+/** Stores offsets, which the task reads when it starts. Returns the words that say when that is, unless it is now. */
+async function handOver(
+  request: HttpRequest,
+  connector: Connector,
+  operation: string,
+  offsets: readonly SourceOffset[]
+): Promise<string> {
+  const { node, caller } = request
+  const { name } = connector
+  await writeState(request, connector, offsets.map(offsetRecord))
+  caller.changed({ operation, resource: `job ${name}` })
+  // The connector may have been resumed meanwhile.
+  if ((await findConnector(request, name))?.target !== 'running') return ' when it is resumed'
+  await jobsOf(node).restart(caller, name)
+  return ''
+}
+
 function tablesIn(text: string): string[] {
   const body = text.trim() === '' ? {} : tryParseJson(text)
   const { tables = [], ...others } = isObject(body) ? body : { tables: null }
@@ -27,29 +77,21 @@ function tablesIn(text: string): string[] {
 }
 
 /**
- * Makes a Postgres source read tables again, or all of them if none is named, and returns a sentence that says so. The
- * request is stored with the offsets, which the task reads when it starts.
+ * Makes a Postgres source read tables again, or all of them if none is named, and returns a sentence that says so.
  */
 async function requestSnapshot(request: HttpRequest, connector: Connector, tables: readonly string[]): Promise<string> {
-  const { node, caller } = request
   const { name } = connector
-  if (!postgresPlugins.some((plugin) => plugin.name === connector.connector.class))
-    throw new HttpError(400, `Connector ${name} is not a Postgres source, so it has no tables to read.`)
-  const { config } = configOf((await resolveOn(node, connector.config.config)).config)
-  const entries = entriesOf(config, (await readState(request, connector)).offsets)
+  const { config, offsets } = await sourceState(request, connector)
+  const entries = entriesOf(config, offsets)
   const chosen = [...new Set(tables.flatMap((table) => entriesNamed(name, entries, table)))]
-  const id = Buffer.from(node.random.bytes(8)).toString('hex')
+  const id = Buffer.from(request.node.random.bytes(8)).toString('hex')
   const oids = chosen.map(({ oid }) => oid)
-  await writeState(request, connector, [offsetRecord(requestOffset(config, id, oids))])
-  caller.changed({ operation: 'SnapshotConnector', resource: `job ${name}` })
-  // The connector may have been resumed meanwhile.
-  const isRunning = (await findConnector(request, name))?.target === 'running'
-  if (isRunning) await jobsOf(node).restart(caller, name)
+  const when = await handOver(request, connector, 'SnapshotConnector', [requestOffset(config, id, oids)])
   const what = chosen.length > 0 ? listText(namesOf(chosen), NAMES_SHOWN) : 'all its tables'
   const held = chosen.flatMap(({ name: table, stop }) =>
     stop?.isHeld ? ` ${table} stays stopped: ${stop.reason}` : []
   )
-  return `Connector ${name} will read ${what} again${isRunning ? '' : ' when it is resumed'}.${held.join('')}`
+  return `Connector ${name} will read ${what} again${when}.${held.join('')}`
 }
 
 const namesOf = (entries: readonly TableEntry[]): string[] => [...new Set(entries.map(({ name }) => name))].sort()

@@ -4,7 +4,7 @@ import type { TableReport } from '../task.ts'
 /** A status lists this many tables, or all stopped tables if there are more of them. */
 const TABLES_SHOWN = 1000
 
-const order: readonly TableReport['state'][] = ['stopped', 'snapshot', 'streaming']
+const order: readonly TableReport['state'][] = ['stopped', 'snapshot', 'gone', 'streaming']
 const byUrgency = (a: TableReport, b: TableReport): number => order.indexOf(a.state) - order.indexOf(b.state)
 
 /**
@@ -28,6 +28,8 @@ export function combineTables(
   const tables = [...byName.values()]
     .sort((a, b) => byUrgency(a, b) || (a.name < b.name ? -1 : 1))
     .filter(({ state }, index) => state === 'stopped' || index < TABLES_SHOWN)
-    .map((table): TableStatus => (table.state === 'stopped' || job === 'running' ? table : { ...table, state: idle }))
+    .map((table): TableStatus =>
+      table.state === 'stopped' || table.state === 'gone' || job === 'running' ? table : { ...table, state: idle }
+    )
   return { tables, tableCount: byName.size }
 }

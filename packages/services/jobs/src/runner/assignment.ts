@@ -158,6 +158,7 @@ function errorOfTables(...[ofTasks, state]: Parameters<typeof combineTables>): s
   if (state !== 'running' || !ofTasks.flat().some((table) => table.state === 'stopped')) return undefined
   const combined = combineTables(ofTasks, state)
   const stopped = stoppedTables(combined)
-  if (stopped.length !== combined.tableCount) return undefined
+  const gone = ofTasks.flat().filter((table) => table.state === 'gone')
+  if (stopped.length + gone.length !== combined.tableCount) return undefined
   return stopped.length === 1 ? stopped[0]!.reason : stopReasons(stopped).slice(0, ERROR_CHARACTERS_MAX)
 }

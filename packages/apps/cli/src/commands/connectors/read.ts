@@ -43,8 +43,11 @@ function detailText(name: string, value: string | number | null): string | numbe
 }
 
 function tablesText(job: ConnectorStatus['gregor']): string | undefined {
-  const stopped = stoppedTables(job).length
-  return job.tableCount ? `${job.tableCount}${stopped > 0 ? ` (${stopped} stopped)` : ''}` : undefined
+  const counts = ['stopped', 'gone'].flatMap((state) => {
+    const count = job.tables?.filter((one) => one.state === state).length
+    return count ? `${count} ${state}` : []
+  })
+  return job.tableCount ? `${job.tableCount}${counts.length > 0 ? ` (${counts.join(', ')})` : ''}` : undefined
 }
 
 function tableLines({ type, gregor: { tables = [], tableCount = 0 } }: ConnectorStatus): string[] {

@@ -12,14 +12,17 @@ import { LargeValues } from './large-values/large-values.ts'
 import { Monitor } from './monitor.ts'
 import { planTables, type PublishedTable, type TablePlan } from './plan.ts'
 import { type Position, positionOf } from './position.ts'
+import { hasStaleCaches, type Server } from './publication.ts'
 import { syncTables } from './reads/arrivals.ts'
 import { entriesOf, requestsOf } from './reads/entries.ts'
+import { goneTablesOf } from './reads/gone-tables.ts'
 import { Inbox } from './reads/inbox.ts'
 import { batchOf, Output } from './reads/output.ts'
-import { TableReader } from './reads/reader.ts'
+import { type ReaderPorts, TableReader } from './reads/reader.ts'
 import { restoreEntries } from './reads/restore.ts'
 import { Schedule } from './reads/schedule.ts'
 import { SharedSnapshot } from './reads/shared-snapshot.ts'
+import { RenewableStream } from './renewable-stream.ts'
 import { readSlot } from './slot.ts'
 import { startPosition } from './start.ts'
 
@@ -54,7 +57,11 @@ export class Capture {
     const stored = entriesOf(context.config, offsets)
     const known = [...fingerprintsOf(stored).values()]
     const isUnrecorded = saved !== undefined && saved.newestTable === undefined && known.length === 0
-    const topics = new Topics(context.config.string('topic.prefix'), known, isUnrecorded)
+    const topics = new Topics(
+      context.config.string('topic.prefix'),
+      [...goneTablesOf(context.config, offsets), ...known],
+      isUnrecorded
+    )
     const ended = new AbortController()
     try {
       const database = await this.#open()
@@ -74,7 +81,7 @@ export class Capture {
       const position = yield* startPosition(start, saved)
       const parts = { database, monitor, topics, schedule: new Schedule(context, offsets, position) }
       const following = { ...parts, plan, watching: await this.#open(), until: ended.signal }
-      yield* this.#stream(parts, yield* startFollowing(context, following, position), position)
+      yield* this.#stream(parts, yield* startFollowing(context, following, position), position, plan.server)
     } finally {
       ended.abort()
       for (const session of this.#sessions) session.close()
@@ -97,23 +104,24 @@ export class Capture {
     { database, monitor, schedule }: Parts,
     tableOf: (oid: number) => PublishedTable | undefined,
     wake: () => void,
-    sharedSnapshot?: SharedSnapshot
+    more: Pick<ReaderPorts, 'sharedSnapshot' | 'renewStream'>
   ) {
-    const ports = { database: await this.#open(), control: database, monitor, tableOf, wake, sharedSnapshot }
+    const ports = { database: await this.#open(), control: database, monitor, tableOf, wake, ...more }
     return new TableReader(this.#context, schedule, ports)
   }
 
-  async *#stream(parts: Parts, follower: Follower, start: Position): AsyncGenerator<SourceBatch> {
+  async *#stream(parts: Parts, follower: Follower, start: Position, server: Server): AsyncGenerator<SourceBatch> {
     const { database, monitor, schedule, topics } = parts
-    const { config, clock } = this.#context
-    const stream = await (await this.#open(true)).replicate(start.lsn)
+    const { config, clock, pause } = this.#context
+    const stream = await RenewableStream.open(() => this.#open(true), pause, start.lsn)
     // The slot may have been recreated since it was checked. That cannot happen now that this connection is using it.
     const cause = slotLossOf(await readSlot(database, config), start)
     if (cause) throw lossError(this.#context, lossText(config, start, cause))
     const heartbeats = new Heartbeats(this.#context, () => this.#open())
     const inbox = new Inbox()
     const completed = new LargeValues(this.#context, stream, () => this.#open())
-    const reader = await this.#openReader(parts, (oid) => follower.tables.get(oid), inbox.wake)
+    const renewStream = hasStaleCaches(server) ? () => stream.renew() : undefined
+    const reader = await this.#openReader(parts, (oid) => follower.tables.get(oid), inbox.wake, { renewStream })
     const changes = new ChangeReader(
       this.#context,
       { catalog: new Catalog(database), monitor, schedule, reader, topics },
@@ -153,7 +161,7 @@ export class Capture {
     const { config, clock, pause, stopping } = this.#context
     const [inbox, snapshot] = [new Inbox(), new SharedSnapshot(await this.#open())]
     let tables = new Map<number, PublishedTable>()
-    const reader = await this.#openReader(parts, (oid) => tables.get(oid), inbox.wake, snapshot)
+    const reader = await this.#openReader(parts, (oid) => tables.get(oid), inbox.wake, { sharedSnapshot: snapshot })
     const ticks = { take: () => pause(QUIET_COMMIT_INTERVAL_MS / 2).then(() => []) }
     let checkedMs = -Infinity
     do {

@@ -24,6 +24,10 @@ export interface ColumnMask {
 const maskNames = (given: ReadonlyMap<string, string>): string[] =>
   [...given.keys()].filter((name) => [STARS, TRUNCATION, HASH].some((form) => form.test(name)))
 
+/** Returns the keys of the masks for a `SCHEMA.TABLE.COLUMN`. */
+export const masksMatching = (config: Config, path: string): string[] =>
+  maskNames(config.given).filter((name) => patternsOf(config, name).some((one) => one.test(path)))
+
 /** The names of these keys contain their parameters. */
 export const columnMaskKeys = (given: ReadonlyMap<string, string>): ConfigKey[] =>
   maskNames(given).map((name) => ({
@@ -89,7 +93,7 @@ function checkMaskedColumns(config: Config, shape: TableShape): void {
 
 function columnMaskOf(config: Config, table: TableName, column: Pick<Column, 'name' | 'type'>): ColumnMask | undefined {
   const path = `${fullName(table)}.${column.name}`
-  const [key, other] = maskNames(config.given).filter((name) => patternsOf(config, name).some((one) => one.test(path)))
+  const [key, other] = masksMatching(config, path)
   if (other !== undefined) throw new RecordError(`The column ${path} matches two masks. Remove it from one of them.`)
   if (key === undefined) return undefined
   const [stars, length] = [STARS.exec(key)?.[1], TRUNCATION.exec(key)?.[1]]

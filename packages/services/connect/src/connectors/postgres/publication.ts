@@ -2,6 +2,7 @@ import { listText } from '@gregor/base/format'
 import type { Config } from '../../kit/index.ts'
 import { type Database, isRefusal, quoted, quotedTable, select } from './catalog.ts'
 import type { Table } from './follow/table-list.ts'
+import { takesSnapshots } from './position.ts'
 import { publicationNameOf, slotNameOf } from './settings.ts'
 
 /** The application's DDL waits behind a statement that waits for a lock. Its reads and writes do not. */
@@ -34,6 +35,16 @@ export interface PublicationPlan {
   readonly additions: readonly Table[]
   readonly removals: readonly Table[]
 }
+
+/** For each major version, the first release that has the fix. */
+const CACHE_FIXES = [130_021, 140_018, 150_013, 160_009, 170_005]
+
+/**
+ * If a transaction is writing to a table while the table is added to a publication, such a server goes on treating the
+ * table as unpublished, for as long as the replication connection lasts.
+ */
+export const hasStaleCaches = ({ version }: Pick<Server, 'version'>): boolean =>
+  CACHE_FIXES.some((fixed) => version < fixed && version >= fixed - (fixed % 10_000))
 
 export const commentStart = 'Created by Gregor for the slot '
 export const commentOf = (config: Config): string => commentStart + slotNameOf(config)
@@ -87,14 +98,17 @@ export async function publishStoredColumns(
 export async function changeTables(
   database: Database,
   config: Config,
-  { removals, additions }: Pick<PublicationPlan, 'additions' | 'removals'>,
+  { server, removals, additions }: Omit<PublicationPlan, 'publication'>,
   patienceMs = LOCK_TIMEOUT_MS
 ): Promise<Map<number, string>> {
   const attempt = async (verb: string, tables: readonly Table[], timeoutMs: number): Promise<string | undefined> => {
     const list = tables.map((table) => `ONLY ${quotedTable(table)}`).join(', ')
+    // Without snapshots, no read may follow that would repair a stale cache, so the table must have no writers.
+    const isGuarded = verb === 'ADD' && hasStaleCaches(server) && !takesSnapshots(config)
+    const lock = isGuarded ? `LOCK ${tables.map(quotedTable).join(', ')} IN SHARE MODE; ` : ''
     try {
       await database.rows(
-        `SET LOCAL lock_timeout = ${timeoutMs}; ALTER PUBLICATION ${quoted(publicationNameOf(config))} ${verb} TABLE ${list}`
+        `SET LOCAL lock_timeout = ${timeoutMs}; ${lock}ALTER PUBLICATION ${quoted(publicationNameOf(config))} ${verb} TABLE ${list}`
       )
       return undefined
     } catch (error) {

@@ -24,6 +24,8 @@ export interface Contents {
 export interface Fingerprint extends TableName {
   readonly topic: string
   readonly publication?: { readonly name: string; readonly oid: number } | undefined
+  /** The names of the masked and excluded columns, by number. */
+  readonly hidden?: Readonly<Record<number, string>> | undefined
   readonly contents: Contents
 }
 

@@ -7,6 +7,7 @@ import { abridged } from '../publication.ts'
 import type { TableReads } from '../reads/table-reads.ts'
 import { type Fingerprint, likenessOf } from './fingerprint.ts'
 import { GeneratedColumns } from './generated-columns.ts'
+import { mayExpose } from './hidden-columns.ts'
 import { KeyMoves } from './key-moves.ts'
 import { Labels } from './labels.ts'
 import { publicationLoss } from './memory.ts'
@@ -37,8 +38,8 @@ export class Follower {
   /** The tables whose changes have values that are not known as labels of their enums. */
   readonly #unlabeled = new Map<Labels, number>()
   readonly #keyMoves = new Map<number, KeyMoves>()
-  /** The tables whose changes are from a time between two keys. */
-  readonly #keyless = new Set<number>()
+  /** The tables whose changes are from a time between two keys, or when a hidden column had another name. */
+  readonly #withheld = new Set<number>()
   /** The partitioned table that the previous message described. The next one describes the partition of the change. */
   #parent: number | undefined
   #txId = 0
@@ -155,15 +156,16 @@ export class Follower {
     if (table && likeness === 'same') this.#tracker.noteDescribed(table)
     if (likeness === 'different') reads.request(oid, 'It had another name or other columns for a while.')
     const hasKey = table?.layout.key.every((key) => columns.some((column) => column.name === key)) ?? true
-    if (hasKey || columns.some(({ isIdentity }) => isIdentity)) this.#keyless.delete(oid)
-    else this.#keyless.add(oid)
+    const isExposing = table && likeness === 'different' && mayExpose(this.#context.config, relation, table)
+    if (!isExposing && (hasKey || columns.some(({ isIdentity }) => isIdentity))) this.#withheld.delete(oid)
+    else this.#withheld.add(oid)
     if (table?.schema !== schema || table.name !== name) {
       const heir = [...this.#tables.values()].find((other) => other.schema === schema && other.name === name)
       if (heir) reads.request(heir.oid, 'Another table had its name for a while.')
     }
   }
 
-  /** A sink cannot store a change without a key. The read that the new key causes brings the row. */
+  /** The read that the new key or name causes brings the row of a change that is withheld. */
   #inspectChange(change: RowChange): RowChange | undefined {
     const { oid } = change
     const table = this.#tables.get(oid)
@@ -176,6 +178,6 @@ export class Follower {
       if (this.#keyMoves.get(oid)!.reusesKey(change, relation, layout.key))
         this.#parts.reads.request(oid, 'Two rows had the same DEFERRABLE key during a transaction.')
     }
-    return this.#keyless.has(oid) ? undefined : change
+    return this.#withheld.has(oid) ? undefined : change
   }
 }

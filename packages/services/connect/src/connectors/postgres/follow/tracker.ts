@@ -3,6 +3,7 @@ import type { PublishedTable, TablePlan } from '../plan.ts'
 import type { TableReads } from '../reads/table-reads.ts'
 import { fullName, namesTable, tableFilterOf, type TableName } from '../settings.ts'
 import { afterTruncate, attachedSince, contentsOf, differenceOf, type Fingerprint } from './fingerprint.ts'
+import { exposureOf, hiddenColumnsOf } from './hidden-columns.ts'
 import { omissionOf } from './obstacles.ts'
 import type { Table } from './table-list.ts'
 import type { Observation } from './watcher.ts'
@@ -79,23 +80,35 @@ export class Tracker {
     const shown = [...plan.tables, ...plan.skipped.filter(({ oid }) => stopped.has(oid))]
     const listed = new Map<number, Named>(shown.map((table) => [table.oid, table]))
     const isChosen = tableFilterOf(this.#config)
+    const names = new Set(shown.map(fullName))
     for (const [oid, known] of this.#fingerprints) {
-      if (listed.has(oid)) continue
+      const current = listed.get(oid)
+      const isOrphaned = isChosen(known) && !names.has(fullName(known))
+      if (current) {
+        if (isOrphaned) this.#reads.gone.add(known, `was renamed to ${fullName(current)}`)
+        continue
+      }
       // The table's last changes may still be on their way.
       const isLeaving = isChosen(known) && !isSettled(oid)
-      const reason = isChosen(known) && !isLeaving ? departureOf({ ...known, oid }, plan, isChosen) : undefined
-      if (reason) stopped.set(oid, reason)
-      if (reason || isLeaving) listed.set(oid, { oid, schema: known.schema, name: known.name })
-      else this.#fingerprints.delete(oid)
+      const table = plan.all.find((one) => one.oid === oid)
+      const isMissed = isOrphaned && !isLeaving && table !== undefined && !isChosen(table)
+      if (isMissed) stopped.set(oid, renamedAway(known, table))
+      if (isMissed || isLeaving) listed.set(oid, { oid, schema: known.schema, name: known.name })
+      else {
+        if (isOrphaned) this.#reads.gone.add(known, departureOf(table))
+        this.#fingerprints.delete(oid)
+      }
     }
     await this.#sync([...listed.values()], plan)
+    this.#reads.gone.retain((table) => isChosen(table) && !names.has(fullName(table)))
     for (const [oid, reason] of stopped) this.#reads.hold(oid, reason)
     for (const table of plan.tables) {
       if (table.membership === undefined || stopped.has(table.oid)) continue
       this.#reads.release(table.oid)
       if (!this.#follow(table, empty, isSettled)) continue
       const { schema, name, topic } = table
-      this.#fingerprints.set(table.oid, { schema, name, topic, contents: contentsOf(table) })
+      const hidden = hiddenColumnsOf(this.#config, table)
+      this.#fingerprints.set(table.oid, { schema, name, topic, hidden, contents: contentsOf(table) })
     }
     const publication = plan.publication && { name: plan.publication.name, oid: plan.publication.oid }
     for (const [oid, known] of this.#fingerprints) {
@@ -119,6 +132,11 @@ export class Tracker {
         table.oid,
         `${fullName(table)} cannot be added to the publication yet, and the connector keeps trying: ${refused.get(table.oid)}.`
       )
+    for (const table of tables) {
+      const known = this.#fingerprints.get(table.oid)
+      const exposure = known && exposureOf(this.#config, known, table)
+      if (exposure) stopped.set(table.oid, exposure)
+    }
     const omission = publication && omissionOf(this.#config, publication)
     if (omission)
       for (const table of tables) stopped.set(table.oid, `${fullName(table)} would miss changes. ${omission}`)
@@ -144,17 +162,13 @@ export class Tracker {
 
 const hasPassed = (since: Moment, now: Moment): boolean => now.lsn >= since.lsn && now.nowMs - since.nowMs >= SETTLE_MS
 
-/** Returns why a table's topic gets no more changes, or undefined if its name or its rows live on in another table. */
-function departureOf(known: Named, plan: TablePlan, isChosen: (table: TableName) => boolean): string | undefined {
-  const name = fullName(known)
-  if ([...plan.tables, ...plan.skipped].some((other) => other.schema === known.schema && other.name === known.name))
-    return undefined
-  const table = plan.all.find(({ oid }) => oid === known.oid)
-  const remedy = `If that is intended, take ${name} out of table.include.list or add it to table.exclude.list.`
-  if (!table) return `${name} was dropped, and its topic and its copies still have its rows. ${remedy}`
-  if (!isChosen(table))
-    return `${name} was renamed to ${fullName(table)}, which the table filter does not match. ${remedy}`
-  return table.isPartitioned && !plan.publication?.isViaRoot
-    ? `${name} is now published under the names of its partitions. ${remedy}`
-    : undefined
+/** The table goes on changing, so this needs a decision. */
+const renamedAway = (known: TableName, table: TableName): string =>
+  `${fullName(known)} was renamed to ${fullName(table)}, which the table filter does not match. Make the filter match the new name, or make it no longer match ${fullName(known)}.`
+
+function departureOf(table: Table | undefined): string {
+  if (!table) return 'was dropped'
+  return table.parent === null
+    ? 'is no longer published under its own name'
+    : 'is now a partition, and is published under the name of its parent'
 }

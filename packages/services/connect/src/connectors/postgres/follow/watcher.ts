@@ -42,12 +42,12 @@ const flushedLsnQuery = `SELECT CASE WHEN pg_is_in_recovery() THEN pg_last_wal_r
 
 /** While no task runs, takes the tables out of the connector's own publication whose updates fail because of it. */
 export async function withdrawUnwritable(database: Database, config: Config): Promise<void> {
-  const { publication, removals } = await planTables(database, config)
+  const { server, publication, removals } = await planTables(database, config)
   if (publication?.comment !== commentOf(config)) return
   await changeTables(
     database,
     config,
-    { additions: [], removals: removals.filter(tableFilterOf(config)) },
+    { server, additions: [], removals: removals.filter(tableFilterOf(config)) },
     LOCK_PATIENCE_MS
   )
 }

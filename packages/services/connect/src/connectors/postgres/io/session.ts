@@ -7,7 +7,7 @@ import { hostsOf, publicationNameOf, slotNameOf } from '../settings.ts'
 import type { SslMode } from '../ssl-modes.ts'
 import { connectPostgres } from './connect.ts'
 
-interface ChangeStream {
+export interface ChangeStream {
   /** Returns the messages that have arrived. If there are none, it waits for up to a second. */
   take(): Promise<Message[]>
   /** Allows PostgreSQL to discard the log before `lsn`. */

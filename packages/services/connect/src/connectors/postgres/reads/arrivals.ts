@@ -20,6 +20,7 @@ export async function syncTables(schedule: Schedule, tables: readonly NamedTable
   const names = new Set([...entries.values()].map(({ name }) => name))
   // Without entries, the offset comes from a program that has dealt with the tables that are already published.
   const isTakenOver = newestTable === undefined && ![...names].some((name) => name !== '')
+  for (const name of schedule.gone.names) names.add(name)
   const additions = new Set(plan.additions.map(({ oid }) => oid))
   const isCreated = ({ oid }: NamedTable) => oid > (newestTable ?? Infinity)
   const created = tables.filter((table) => !entries.has(table.oid) && isCreated(table) && !names.has(fullName(table)))

@@ -48,12 +48,12 @@ export interface TableEntry {
 }
 
 /** These partitions have no field `server`, by which the stream's own offset is found. */
-const partitionOf = (config: Config, fields: Record<string, string | number>) => ({
+export const partitionOf = (config: Config, fields: Record<string, string | number>) => ({
   prefix: config.string('topic.prefix'),
   ...fields
 })
 
-const offsetsWith = (config: Config, offsets: readonly SourceOffset[], field: string): SourceOffset[] =>
+export const offsetsWith = (config: Config, offsets: readonly SourceOffset[], field: string): SourceOffset[] =>
   offsets.filter(
     ({ partition, offset }) => offset && field in partition && partition['prefix'] === config.string('topic.prefix')
   )

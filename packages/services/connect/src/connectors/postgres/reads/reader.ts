@@ -35,6 +35,8 @@ export interface ReaderPorts {
   readonly tableOf: (oid: number) => PublishedTable | undefined
   /** Called when `step` has work again. */
   readonly wake: () => void
+  /** Reconnects the stream. It is set for a server that may have missed that a table is now published. */
+  readonly renewStream?: (() => Promise<void>) | undefined
   /** Without a stream, nothing corrects rows that move between windows, so all windows share an exported snapshot. */
   readonly sharedSnapshot?: SharedSnapshot | undefined
 }
@@ -54,6 +56,7 @@ export class TableReader {
   readonly #records: ReadRecords
   readonly #reads = new WeakMap<Progress, TableRead>()
   readonly #retriesMs = new WeakMap<Stop, number>()
+  readonly #renewals = new WeakMap<TableRead, 'requested' | 'renewed' | 'awaited'>()
   #pid: string | undefined
   #open: OpenWindow | undefined
   #isWaiting = false
@@ -134,9 +137,10 @@ export class TableReader {
     if (!sharedSnapshot) {
       const writer = await awaitedWriter(database, read)
       if (writer) return this.#postpone(read, POLL_MS, writer)
-      entry.isNew = false
       if (!read.isBegun && !(await watermarks.isPassed((read.start ??= await watermarks.take()), lsn)))
         return void (this.#isWaiting = true)
+      if (entry.isNew && !this.#isRenewedFor(read)) return this.#postpone(read, POLL_MS, undefined)
+      entry.isNew = false
     }
     read.isBegun = true
     await database.rows((await sharedSnapshot?.beginning()) ?? BEGIN_SNAPSHOT)
@@ -155,6 +159,24 @@ export class TableReader {
     const monotonicMs = () => this.#context.clock.monotonicMs()
     const window = new Window({ database, monotonicMs, wake }, read.pace, opening.query)
     this.#open = { ...opening, read, window, isHungry: true, guardedMs: 0 }
+  }
+
+  /**
+   * The stream has passed the transactions that can make the server's cache stale, so a new connection has a true one.
+   * The read must then see everything that the old connection has passed, so it waits once more.
+   */
+  #isRenewedFor(read: TableRead): boolean {
+    const { renewStream } = this.#ports
+    if (!renewStream) return true
+    const state = this.#renewals.get(read)
+    if (state === undefined) {
+      this.#renewals.set(read, 'requested')
+      void renewStream().then(() => this.#renewals.set(read, 'renewed'))
+    } else if (state === 'renewed') {
+      this.#renewals.set(read, 'awaited')
+      read.writers = read.start = undefined
+    }
+    return state === 'awaited'
   }
 
   async #continue(open: OpenWindow, lsn: number, output: Output): Promise<void> {

@@ -1,7 +1,9 @@
 import type { SourceOffset, TableState, TaskContext } from '../../../kit/index.ts'
+import { fingerprintsOf } from '../follow/memory.ts'
 import { offsetsOf, type Position } from '../position.ts'
 import { fullName, type TableName } from '../settings.ts'
 import { entriesOf, entryOffset, type Progress, type ReadRequest, requestsOf, type TableEntry } from './entries.ts'
+import { GoneTables } from './gone-tables.ts'
 import { restoreEntries, unreadOf } from './restore.ts'
 import type { TableReads } from './table-reads.ts'
 
@@ -9,12 +11,13 @@ export interface NamedTable extends TableName {
   readonly oid: number
 }
 
-type Context = Pick<TaskContext, 'config' | 'report' | 'reportTable'>
+type Context = Pick<TaskContext, 'name' | 'config' | 'report' | 'reportTable'>
 
 /** Keeps an entry for each captured table, and turns the entries into offsets and into the connector's status. */
 export class Schedule implements TableReads {
   /** The tables that are stopped or have a read, in the order in which they are read. */
   readonly unfinished = new Set<TableEntry>()
+  readonly gone: GoneTables
   /** The highest OID that had been given to a table when the tables were last listed. */
   newestTable: number | undefined
   /** The position at which the task started, until the first `sync`. */
@@ -36,6 +39,10 @@ export class Schedule implements TableReads {
     this.newestTable = start.newestTable
     this.start = start
     for (const { oid } of stored) this.#unsaved.add(oid)
+    this.gone = new GoneTables(context.config, offsets, (name) => this.#unreported.add(name))
+    // A new slot starts without entries. The names that still exist are taken back when the tables are listed.
+    for (const [oid, known] of fingerprintsOf(stored))
+      if (!this.#entries.has(oid)) this.gone.add(known, 'no longer exists')
     const order = [...(start.snapshot?.tables ?? []), ...this.#entries.keys()]
     for (const entry of order.flatMap((oid) => this.#entries.get(oid) ?? [])) this.touch(entry)
     this.#unreported.add('')
@@ -46,7 +53,12 @@ export class Schedule implements TableReads {
   }
 
   get hasUnsaved(): boolean {
-    return this.#unsaved.size > 0 || this.#handled.length > 0 || this.#savedNewest !== this.newestTable
+    return (
+      this.#unsaved.size > 0 ||
+      this.#handled.length > 0 ||
+      this.#savedNewest !== this.newestTable ||
+      this.gone.hasUnsaved
+    )
   }
 
   /** Sets the captured tables. `readOf` decides whether a table that has no entry yet is read. */
@@ -149,6 +161,7 @@ export class Schedule implements TableReads {
     const offsets = [
       ...offsetsOf(config, { ...position, newestTable: this.newestTable, snapshot: unreadOf(this.unfinished) }),
       ...[...this.#unsaved].map((oid) => entryOffset(config, oid, this.#entries.get(oid))),
+      ...this.gone.takeOffsets(),
       ...this.#handled.map(({ partition }) => ({ partition, offset: null }))
     ]
     this.#unsaved.clear()
@@ -166,7 +179,9 @@ export class Schedule implements TableReads {
     for (const entry of isStreaming ? this.#entries.values() : this.unfinished)
       if (this.#unreported.has(entry.name) && states.get(entry.name)?.state !== 'stopped')
         states.set(entry.name, this.#stateOf(entry))
-    for (const name of this.#unreported) if (name !== '') this.#context.reportTable(name, states.get(name) ?? null)
+    const { name: connector, reportTable } = this.#context
+    for (const name of this.#unreported)
+      if (name !== '') reportTable(name, states.get(name) ?? this.gone.stateOf(name, connector) ?? null)
     this.#unreported.clear()
     const reading = [...this.unfinished].filter(({ read, stop }) => read && read.stage !== 'peek' && !stop)
     const isInitial = reading.some(({ read }) => read!.isInitial)

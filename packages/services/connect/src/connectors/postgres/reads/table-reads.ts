@@ -1,8 +1,11 @@
+import type { GoneTables } from './gone-tables.ts'
+
 /**
  * Schedules reads of captured tables, and remembers what is known about each. Every call takes effect at the stream's
  * current position, and becomes durable in the same commit as that position. Tables that are not captured are ignored.
  */
 export interface TableReads {
+  readonly gone: Pick<GoneTables, 'add' | 'retain'>
   /**
    * Schedules a read of the whole table. A read that has begun starts again. With `wasUnpublished`, it waits for the open
    * transactions that have written to the table, because the stream may lack their changes.
