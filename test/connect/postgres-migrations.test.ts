@@ -311,7 +311,7 @@ function suite(version: 18 | undefined): void {
     await writer.end()
     await eventually(() => expectEqual(run, 'public.u'))
     await sql('INSERT INTO u VALUES (3); INSERT INTO t VALUES (3)')
-    await settle(run)
+    await eventually(() => expectEqual(run, 'public.t'))
     expect(['t', 'u'].map((name) => operationsOf(run, `shop.public.${name}`))).toEqual(['rrc', 'rrc'])
   })
 
