@@ -351,11 +351,8 @@ describe('a copy of a Postgres table becomes equal to it again', () => {
     await expectEqual()
   })
 
-  test('after a row with a large value changes its key and is repaired as the error message suggests', async () => {
+  test('after a row with a large value changes its key', async () => {
     await postgres.query('UPDATE src.items SET id = 5 WHERE id = 1')
-    const { gregor } = await untilError('copy', /field body.*REPLICA IDENTITY FULL.*update the row.*skip/)
-    await postgres.query('ALTER TABLE src.items REPLICA IDENTITY FULL; UPDATE src.items SET id = id WHERE id = 5')
-    await whileStopped('copy', () => alterOffset('copy', topic, 0, Number(/offset (\d+)/.exec(gregor.error!)![1]) + 1))
     await expectEqual()
   })
 })
