@@ -1,7 +1,7 @@
 import type { ClientContext } from '@gregor/client'
 import { canStoreFacts, Facts, factsTable } from '../connectors/database/facts.ts'
 import { readSlot } from '../connectors/postgres/slot.ts'
-import type { OpenSink, OpenSource } from './verify-sink.ts'
+import type { OpenSink, OpenSource } from './ports.ts'
 
 export interface CopyNames {
   readonly source: string

@@ -1,19 +1,13 @@
 import { type Column, tableText } from '../connectors/database/database.ts'
-import type { PostgresDatabase } from '../connectors/database/postgres-database.ts'
 import { columnIndex } from '../connectors/database/rows/mapping.ts'
 import { foldName } from '../connectors/database/rows/table-names.ts'
-import { Catalog, type Database, quoted, quotedTable } from '../connectors/postgres/catalog.ts'
+import { Catalog, quoted, quotedTable } from '../connectors/postgres/catalog.ts'
 import type { PublishedTable } from '../connectors/postgres/plan.ts'
 import type { Comparison, Side } from './compare.ts'
+import type { OpenSink, SourceDatabase } from './ports.ts'
 import type { Route } from './route.ts'
 import { tableSide } from './table-side.ts'
 import { textsOf } from './value-texts.ts'
-import type { OpenSink } from './verify-sink.ts'
-
-export interface SourceDatabase extends Database {
-  /** Describes columns in the sink's terms. */
-  readonly describe: PostgresDatabase['describe']
-}
 
 interface Sides extends Pick<Comparison, 'source' | 'target' | 'columns'> {
   readonly skippedColumns: string[]

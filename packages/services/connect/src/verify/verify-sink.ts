@@ -1,33 +1,15 @@
 import type { TableVerification } from '@gregor/admin/connect'
 import { asError } from '@gregor/base'
 import { RecordError } from '@gregor/data'
-import type { Settings } from '../connectors/database/config/settings.ts'
-import { type Database, tableText } from '../connectors/database/database.ts'
+import { tableText } from '../connectors/database/database.ts'
 import { Catalog } from '../connectors/postgres/catalog.ts'
-import type { Topics } from '../connectors/postgres/follow/topics.ts'
 import { planTables, type PublishedTable, type SkippedTable } from '../connectors/postgres/plan.ts'
 import { fullName } from '../connectors/postgres/settings.ts'
-import type { Config } from '../kit/index.ts'
 import { type CatchUpPorts, catchUp } from './catch-up.ts'
 import { compare } from './compare.ts'
-import { comparisonOf, type SourceDatabase } from './comparison.ts'
+import { comparisonOf } from './comparison.ts'
+import type { OpenSink, OpenSource } from './ports.ts'
 import { type Route, routeOf } from './route.ts'
-
-export interface OpenSource {
-  readonly name: string
-  readonly config: Config
-  readonly database: SourceDatabase
-  readonly topics: Topics
-  /** The tables of other sources are listed only to find the targets that several tables share. */
-  readonly isChosen: boolean
-}
-
-export interface OpenSink {
-  readonly name: string
-  readonly config: Config
-  readonly settings: Settings
-  readonly database: Database
-}
 
 interface Copy {
   readonly source: OpenSource

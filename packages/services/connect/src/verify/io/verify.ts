@@ -13,7 +13,8 @@ import { openSession } from '../../connectors/postgres/io/session.ts'
 import type { ValidationCall, VerificationCall } from '../../runtime/calls.ts'
 import { openGuard } from '../../safety/io/guard.ts'
 import type { CopyProgress } from '../catch-up.ts'
-import { type OpenSink, type OpenSource, verifySink } from '../verify-sink.ts'
+import type { OpenSink, OpenSource } from '../ports.ts'
+import { verifySink } from '../verify-sink.ts'
 
 interface Ports extends Pick<ClientContext, 'clock' | 'pause' | 'stopping'> {
   readonly call: (method: string, input: unknown) => Promise<unknown>

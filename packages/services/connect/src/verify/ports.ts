@@ -1,0 +1,26 @@
+import type { Settings } from '../connectors/database/config/settings.ts'
+import type { Database } from '../connectors/database/database.ts'
+import type { Database as Session } from '../connectors/postgres/catalog.ts'
+import type { Topics } from '../connectors/postgres/follow/topics.ts'
+import type { Config } from '../kit/index.ts'
+
+export interface SourceDatabase extends Session {
+  /** Describes columns in the sink's terms. */
+  readonly describe: Database['describe']
+}
+
+export interface OpenSource {
+  readonly name: string
+  readonly config: Config
+  readonly database: SourceDatabase
+  readonly topics: Topics
+  /** The tables of other sources are listed only to find the targets that several tables share. */
+  readonly isChosen: boolean
+}
+
+export interface OpenSink {
+  readonly name: string
+  readonly config: Config
+  readonly settings: Settings
+  readonly database: Database
+}
