@@ -9,6 +9,8 @@ const replacements = [
   [/\/node_modules\/node-rsa\//, ''],
   // mysql2 reads Amazon's CA certificates only if its `ssl` option is a profile name. Gregor passes an object.
   [/\/mysql2\/lib\/constants\/ssl_profiles\.js$/, ''],
+  // The database sink tells MySQL's errors apart by their numbers, and needs no table of their names.
+  [/\/mysql2\/lib\/constants\/errors\.js$/, ''],
   // MessagePack values are only decoded.
   [/\/@msgpack\/msgpack\/dist\.cjs\/(?:Encoder|encode|decodeAsync)\.cjs$/, ''],
   // prom-client uses OpenTelemetry only for exemplars.
