@@ -2,5 +2,6 @@
 import { serveJob } from '@gregor/jobs/child'
 import { connectorTasks } from '../runtime/run-connector.ts'
 import { openGuard } from '../safety/io/guard.ts'
+import { openDiskScratch } from './disk-scratch.ts'
 
-serveJob(connectorTasks(openGuard))
+serveJob(connectorTasks(openGuard, openDiskScratch))

@@ -17,6 +17,7 @@ import { SinkTask } from './sink/sink-task.ts'
 import { runSource } from './source/run-source.ts'
 import { readStoredState, type StoredState, topicRecord } from './stored-offsets.ts'
 import { SinkCommits } from './sink/sink-commits.ts'
+import type { OpenScratch } from './scratch.ts'
 import type { TaskParts } from './task-parts.ts'
 import { TaskStatus } from './task-status.ts'
 
@@ -28,7 +29,7 @@ const BATCH_BYTES_MAX = 256 << 10
 export type OpenGuard = (settings: SafetySettings) => Guard
 
 /** Returns the function that runs each task of the connector in this process. */
-export function connectorTasks(openGuard: OpenGuard): RunTask {
+export function connectorTasks(openGuard: OpenGuard, openScratch: OpenScratch): RunTask {
   const restore = sharedRestore()
   const activity = { busyAtMs: -Infinity }
   let settings: Promise<unknown> | undefined
@@ -36,6 +37,7 @@ export function connectorTasks(openGuard: OpenGuard): RunTask {
     try {
       await runTask(kafka, (await (settings ??= kafka.call('connect.settings'))) as ChildSettings, {
         openGuard,
+        openScratch,
         restore,
         activity
       })
@@ -58,6 +60,7 @@ export const messageOf = (error: Error): string =>
 /** What the tasks of a process share. */
 interface Shared {
   readonly openGuard: OpenGuard
+  readonly openScratch: OpenScratch
   readonly restore: ReturnType<typeof sharedRestore>
   readonly activity: Activity
 }
@@ -65,7 +68,7 @@ interface Shared {
 async function runTask(
   kafka: JobContext,
   settings: ChildSettings,
-  { openGuard, restore, activity }: Shared
+  { openGuard, openScratch, restore, activity }: Shared
 ): Promise<void> {
   const { job, task, clock, pause, stopping, directory, call, transactionalId } = kafka
   const { plugin, config } = configOf(settings.config)
@@ -93,6 +96,7 @@ async function runTask(
     guard: openGuard(settings.safety)
   }
   const parts: TaskParts = {
+    openScratch,
     kafka,
     plugin,
     context,

@@ -4,6 +4,7 @@ import type { Converter } from '../converters/open.ts'
 import type { openTransforms } from '../transforms/open.ts'
 import type { Plugin, TaskContext } from '../kit/index.ts'
 import type { BadRecords } from './bad-records.ts'
+import type { OpenScratch } from './scratch.ts'
 import type { StoredState } from './stored-offsets.ts'
 import type { TaskStatus } from './task-status.ts'
 
@@ -22,6 +23,7 @@ export interface TaskParts {
   readonly codec: Codec
   readonly badRecords: BadRecords
   readonly status: TaskStatus
+  readonly openScratch: OpenScratch
   /** This producer has fenced the task's predecessor. */
   readonly producer: Producer
   /** All tasks of the connector share this object. */

@@ -2,6 +2,7 @@ import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
+import { openDiskScratch } from '../../../src/io/disk-scratch.ts'
 import { Ledger, type Mention } from '../../../src/runtime/source/stale-keys/ledger.ts'
 import { type Clues, Ownership } from '../../../src/runtime/source/stale-keys/ownership.ts'
 
@@ -14,7 +15,7 @@ const mention = (key: string, rank: number, more: Partial<Mention> = {}): Mentio
   ...(rank === 0 && { owner: 'own' }),
   ...more
 })
-const open = (count: number) => new Ledger(mkdtempSync(join(tmpdir(), 'ledger-')), count)
+const open = (count: number) => new Ledger(openDiskScratch(mkdtempSync(join(tmpdir(), 'ledger-'))), count)
 
 test('a key is stale until it is deleted or mentioned again, in whichever file it is', async () => {
   const ledger = open(100_000)

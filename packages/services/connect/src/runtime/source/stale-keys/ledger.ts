@@ -1,10 +1,8 @@
 import { createHash } from 'node:crypto'
-import { appendFileSync, closeSync, createReadStream, existsSync, mkdirSync, openSync, readSync, rmSync } from 'node:fs'
-import { join } from 'node:path'
-import { createInterface } from 'node:readline'
 import { deserialize, serialize } from 'node:v8'
 import { entryOf } from '@gregor/base'
 import type { NewRecord } from '@gregor/protocol'
+import type { Scratch } from '../../scratch.ts'
 import type { Owner } from './ownership.ts'
 
 const RECORDS_PER_BUCKET = 20_000
@@ -61,22 +59,18 @@ export class KeyGroup {
 
 /** Folds mentions by key. They are spread over files by a hash, and only one file's keys are in memory at a time. */
 export class Ledger {
-  readonly #directory: string
+  readonly #scratch: Scratch
   readonly #bucketCount: number
   readonly #buffers = new Map<number, string>()
-  readonly #copies: number
   #buffered = 0
   #copiedBytes = 0
   #bucket = -1
   #groups = new Map<string, KeyGroup>()
 
   /** `recordCount` is an estimate. */
-  constructor(directory: string, recordCount: number) {
-    this.#directory = directory
+  constructor(scratch: Scratch, recordCount: number) {
+    this.#scratch = scratch
     this.#bucketCount = Math.ceil((recordCount + 1) / RECORDS_PER_BUCKET)
-    rmSync(directory, { recursive: true, force: true })
-    mkdirSync(directory, { recursive: true, mode: 0o700 })
-    this.#copies = openSync(join(directory, 'copies'), 'a+')
   }
 
   /** Mentions can also be added while `groups` is iterated. */
@@ -95,15 +89,13 @@ export class Ledger {
     const own = (bytes: Uint8Array | null) => bytes && Buffer.from(bytes)
     const headers = copy.headers?.map(({ key, value }) => ({ key, value: own(value) }))
     const bytes = serialize({ value: own(copy.value), headers })
-    appendFileSync(this.#copies, bytes)
+    this.#scratch.append('copies', bytes)
     this.#copiedBytes += bytes.length
     return [this.#copiedBytes - bytes.length, bytes.length]
   }
 
   copyOf({ copy }: Mention): Copy {
-    const bytes = Buffer.alloc(copy![1])
-    readSync(this.#copies, bytes, 0, bytes.length, copy![0])
-    return deserialize(bytes) as Copy
+    return deserialize(this.#scratch.read('copies', ...copy!)) as Copy
   }
 
   /** Yields the groups with stale keys, a file at a time. They follow new mentions until the next ones are requested. */
@@ -112,16 +104,13 @@ export class Ledger {
       this.#flush()
       this.#bucket = bucket
       this.#groups = new Map()
-      const path = join(this.#directory, String(bucket))
-      if (!existsSync(path)) continue
-      for await (const line of createInterface(createReadStream(path))) this.#fold(JSON.parse(line) as Mention)
+      for await (const line of this.#scratch.lines(String(bucket))) this.#fold(JSON.parse(line) as Mention)
       yield [...this.#groups.values()].filter(({ stale }) => stale.length > 0)
     }
   }
 
   close(): void {
-    closeSync(this.#copies)
-    rmSync(this.#directory, { recursive: true, force: true })
+    this.#scratch.close()
   }
 
   #fold(mention: Mention): void {
@@ -129,7 +118,7 @@ export class Ledger {
   }
 
   #flush(): void {
-    for (const [bucket, text] of this.#buffers) appendFileSync(join(this.#directory, String(bucket)), text)
+    for (const [bucket, text] of this.#buffers) this.#scratch.append(String(bucket), text)
     this.#buffers.clear()
     this.#buffered = 0
   }

@@ -24,7 +24,7 @@ export interface PendingRead extends Deletes, ReadRange {
   readonly isUnannounced: boolean
 }
 
-export interface RemovalPorts extends Pick<TaskParts, 'kafka' | 'codec' | 'producer'> {
+export interface RemovalPorts extends Pick<TaskParts, 'kafka' | 'codec' | 'producer' | 'openScratch'> {
   /** Runs `step` between two of the writer's records, and appends its result. */
   readonly inTurn: (step: () => PlacedRecord[] | Promise<PlacedRecord[]>) => Promise<void>
   /** Called in the turn that announces the read. */
@@ -83,7 +83,7 @@ export class Removal {
     const startOf = first.map((_, partition) => starts[partition] ?? 0)
     if (first.some((offset, partition) => offset > startOf[partition]!)) return { ...erased, isLeft: true }
     const count = (await topicOffsets(kafka, topic))!.offsets.reduce((sum, end, at) => sum + end - (first[at] ?? 0), 0)
-    const ledger = new Ledger(join(kafka.directory, 'stale-keys'), count)
+    const ledger = new Ledger(this.#ports.openScratch(join(kafka.directory, 'stale-keys')), count)
     const mentions = new Mentions(this.source, this.read, codec, ledger)
     try {
       await this.#scan(mentions, first, startOf, 0)

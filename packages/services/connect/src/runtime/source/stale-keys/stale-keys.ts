@@ -21,7 +21,7 @@ interface TableKeys {
   readonly note?: string | undefined
 }
 
-type Parts = Pick<TaskParts, 'kafka' | 'codec' | 'producer' | 'stored' | 'context'>
+type Parts = Pick<TaskParts, 'kafka' | 'codec' | 'producer' | 'openScratch' | 'stored' | 'context'>
 
 /** Deletes the keys that a read of a table lacks from the table's topic, in the background and one table at a time. */
 export class StaleKeys {
@@ -100,12 +100,13 @@ export class StaleKeys {
   }
 
   async #remove(source: string, read: PendingRead, timestamp: number): Promise<void> {
-    const { kafka, codec, producer } = this.#parts
+    const { kafka, codec, producer, openScratch } = this.#parts
     const queue = this.#queue
     const removal = (this.#removal = new Removal(source, read, timestamp, {
       kafka: { ...kafka, stopping: queue.closed },
       codec,
       producer,
+      openScratch,
       inTurn: (step) => queue.inTurn(step),
       onAnnounced: () => this.#update(source, { pending: { ...read, isUnannounced: false } })
     }))
