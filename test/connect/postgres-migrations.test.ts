@@ -204,7 +204,8 @@ function suite(version: 18 | undefined): void {
     await settle(run)
     await eventually(async () => {
       for (const { schema } of schemas) await expectEqual(run, `"${schema}".t`, `shop.${schema}.t`)
-      expect([...run.context.tables].filter(([, table]) => table.state !== 'streaming')).toEqual([])
+      const others = [...run.context.tables].filter(([, table]) => table.state !== 'streaming')
+      expect(others.map(([name, table]) => [name, table.state])).toEqual([['a_renamed_table.u', 'gone']])
     })
   })
 
