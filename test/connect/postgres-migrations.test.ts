@@ -313,7 +313,9 @@ function suite(version: 18 | undefined): void {
     await eventually(() => expectEqual(run, 'public.u'))
     await sql('INSERT INTO u VALUES (3); INSERT INTO t VALUES (3)')
     await eventually(() => expectEqual(run, 'public.t'))
-    expect(['t', 'u'].map((name) => operationsOf(run, `shop.public.${name}`))).toEqual(['rrc', 'rrc'])
+    expect(operationsOf(run, 'shop.public.t')).toBe('rrc')
+    // Only servers that refresh their cache of the publication also stream the open transaction's second insert.
+    expect(operationsOf(run, 'shop.public.u')).toMatch(/^c?rrc$/)
   })
 
   test('a table that loses its key leaves the publication, and catches up when it has one again', async () => {
