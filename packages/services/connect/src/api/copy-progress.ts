@@ -2,13 +2,11 @@ import type { ConnectorStatus } from '@gregor/admin/connect'
 import { stoppedTables } from '@gregor/admin/jobs'
 import { endOffsets, retry } from '@gregor/client'
 import type { HttpRequest } from '@gregor/http'
-import { configOf } from '../config/index.ts'
 import { entriesOf, requestsOf } from '../connectors/postgres/reads/entries.ts'
 import type { CopyNames, CopyProgress } from '../verify/catch-up.ts'
-import { resolveOn } from './child-settings.ts'
 import { askCluster, sinkOffsets } from './offsets/sink-offsets.ts'
 import { currentStatus } from './reading.ts'
-import { readState } from './state-topic.ts'
+import { sourceState } from './snapshots.ts'
 import { findConnector } from './stored-connectors.ts'
 
 /** Tells how far a table's changes have come, in the order in which they travel. */
@@ -16,8 +14,7 @@ export async function progressOf(request: HttpRequest, names: CopyNames): Promis
   const { table, topic } = names
   const [source, sink] = await Promise.all([names.source, names.sink].map((name) => findConnector(request, name)))
   if (!source || !sink) throw new Error(`Connector ${source ? names.sink : names.source} was deleted.`)
-  const { config } = configOf((await resolveOn(request.node, source.config.config)).config)
-  const { offsets } = await readState(request, source)
+  const { config, offsets } = await sourceState(request, source)
   const read = entriesOf(config, offsets).find(({ name }) => name === table)?.read
   const readRows = read?.rows ?? (requestsOf(config, offsets).length > 0 ? 0 : null)
   const partitions = Array.from(request.node.metadata.image.topicByName(topic)?.partitions ?? [], (_, partition) => ({

@@ -44,8 +44,11 @@ export async function forgetTables(request: HttpRequest): Promise<HttpResponse> 
   })
 }
 
-async function sourceState(request: HttpRequest, connector: Connector) {
-  if (!postgresPlugins.some((plugin) => plugin.name === connector.connector.class))
+export const isPostgresSource = ({ connector }: Connector): boolean =>
+  postgresPlugins.some(({ name }) => name === connector.class)
+
+export async function sourceState(request: HttpRequest, connector: Connector) {
+  if (!isPostgresSource(connector))
     throw new HttpError(400, `Connector ${connector.name} is not a Postgres source, so it has no tables to read.`)
   const { config } = configOf((await resolveOn(request.node, connector.config.config)).config)
   return { config, offsets: (await readState(request, connector)).offsets }

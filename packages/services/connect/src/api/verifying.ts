@@ -4,13 +4,13 @@ import { HttpError, type HttpRequest, type HttpResponse, json, type Part } from 
 import { ChildError, ChildPool } from '@gregor/runtime/children'
 import { maskText } from '../config/index.ts'
 import { flavorOf } from '../connectors/database/plugins.ts'
-import { postgresPlugins } from '../connectors/postgres/plugins.ts'
 import type { SourceOffset } from '../kit/index.ts'
 import type { ValidationCall, VerificationCall } from '../runtime/calls.ts'
 import type { CopyNames } from '../verify/catch-up.ts'
 import { childSettings, resolveOn } from './child-settings.ts'
 import { progressOf } from './copy-progress.ts'
 import { inputsOf } from './job-inputs.ts'
+import { isPostgresSource } from './snapshots.ts'
 import { readState } from './state-topic.ts'
 import { allConnectors, type Connector, connectorOf } from './stored-connectors.ts'
 
@@ -26,18 +26,17 @@ const processes: Part<ChildPool> = {
   close: (pool) => pool.close()
 }
 
-const isSource = ({ connector }: Connector): boolean => postgresPlugins.some(({ name }) => name === connector.class)
 const isSink = ({ connector }: Connector): boolean => flavorOf(connector.class) !== undefined
 
 /** Compares the tables that a Postgres source reads, or that a database sink writes, with their counterparts. */
 export async function verifyConnector(request: HttpRequest): Promise<HttpResponse> {
   const chosen = await connectorOf(request)
   const { name } = chosen
-  if (!isSource(chosen) && !isSink(chosen))
+  if (!isPostgresSource(chosen) && !isSink(chosen))
     throw new HttpError(400, `Connector ${name} is neither a Postgres source nor a database sink, so it has no copy.`)
   const connectors = await allConnectors(request)
   const sources = await Promise.all(
-    connectors.filter(isSource).map(async (source) => ({ source, ...(await readState(request, source)) }))
+    connectors.filter(isPostgresSource).map(async (source) => ({ source, ...(await readState(request, source)) }))
   )
   const tables: TableVerification[] = []
   for (const sink of isSink(chosen) ? [chosen] : connectors.filter(isSink)) {
