@@ -103,6 +103,12 @@ test('finds equal copies while rows are written, and compares every column', asy
 })
 
 test('finds and repairs the rows that were corrupted in each copy', async () => {
+  // The updates below scan the table, and in MySQL would deadlock with a sink that is still writing.
+  const stateOf = (database: TestDatabase, schema = '') =>
+    database.query(`SELECT sum(total), (SELECT max(kind) FROM ${schema}events) FROM ${schema}orders`).then(String)
+  const written = await stateOf(postgres, 'src.')
+  for (const database of [postgres, mysql])
+    await until('the last writes arrive', async () => (await stateOf(database)) === written)
   for (const database of [postgres, mysql])
     await database.query(`UPDATE orders SET body = concat(body, '.'), placed = NULL WHERE id = 49;
       UPDATE orders SET body = '' WHERE id = 5; DELETE FROM orders WHERE id = 6;
