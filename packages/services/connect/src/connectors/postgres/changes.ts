@@ -1,6 +1,7 @@
 import { asError } from '@gregor/base'
 import { RecordError } from '@gregor/data'
 import type { TaskContext } from '../../kit/index.ts'
+import { isOutbox } from '../../transforms/effects.ts'
 import type { Catalog } from './catalog.ts'
 import { type Instant, instantOf, type Provenance } from './envelope.ts'
 import type { Topics } from './follow/topics.ts'
@@ -10,7 +11,7 @@ import type { Monitor } from './monitor.ts'
 import { type Change, lsnText, type Message, type Relation, type RowChange, type Tuple } from './pgoutput.ts'
 import type { PartialTransaction, Position } from './position.ts'
 import { layoutOf } from './reads/layout.ts'
-import { type FormattedTable, type Output, suspectOf } from './reads/output.ts'
+import { type FormattedTable, type Output, outboxError, suspectOf } from './reads/output.ts'
 import type { TableReader } from './reads/reader.ts'
 import type { Schedule } from './reads/schedule.ts'
 import { tableFilterOf } from './settings.ts'
@@ -31,7 +32,7 @@ export class ChangeReader {
   readonly #ports: ChangePorts
   readonly #skippedOperations: readonly string[]
   /** The formats of the captured tables, by OID, or why a table has none. */
-  readonly #tables = new Map<number, FormattedTable | { readonly problem: string }>()
+  readonly #tables = new Map<number, FormattedTable | { readonly problem: string; readonly isOutbox: boolean }>()
   #lsn: number
   #commitLsn: number
   #history: History
@@ -83,8 +84,9 @@ export class ChangeReader {
           if (this.#advance(message)) this.#truncate(message, now, output)
           break
         default:
+          if (!this.#advance(message) || !this.#isWanted(message)) break
           try {
-            if (this.#advance(message)) this.#change(message, now, output)
+            this.#change(message, now, output)
           } catch (error) {
             await this.#reject(message, error)
           }
@@ -100,10 +102,11 @@ export class ChangeReader {
     const txId = this.#transaction?.txId ?? null
     if (txId !== null) await catalog.awaitVisibility(new Set([txId]), this.#context.pause)
     const shape = await catalog.describeRelation(relation, topics.of(relation))
+    const table = { oid, isOutbox: isOutbox(this.#context.config, shape.topic) }
     try {
-      this.#tables.set(oid, { oid, format: monitor.formatOf(shape) })
+      this.#tables.set(oid, { ...table, format: monitor.formatOf(shape) })
     } catch (error) {
-      this.#tables.set(oid, { problem: asError(error).message })
+      this.#tables.set(oid, { ...table, problem: asError(error).message })
     }
   }
 
@@ -130,30 +133,45 @@ export class ChangeReader {
     }
   }
 
+  /** The changes of a stopped table are left to its next read, except those of an outbox. */
+  #isWanted({ oid, tag }: RowChange): boolean {
+    const { schedule } = this.#ports
+    const [known, entry] = [this.#tables.get(oid), schedule.entries.get(oid)]
+    if (!known || this.#skippedOperations.includes(operationLetters[tag])) return false
+    if (entry?.stop?.isHeld && known.isOutbox) throw outboxError(entry.stop.reason)
+    if (entry?.stop && !entry.read && !known.isOutbox) return false
+    if (!('problem' in known)) return true
+    if (known.isOutbox) throw outboxError(known.problem)
+    schedule.stop(oid, known.problem)
+    return false
+  }
+
   #change(sent: CompletedChange, now: Instant, output: Output): void {
     const { schedule, reader } = this.#ports
-    const known = this.#tables.get(sent.oid)
+    const known = this.#tables.get(sent.oid) as FormattedTable
     const entry = schedule.entries.get(sent.oid)
-    if (!known || (entry?.stop && !entry.read) || this.#skippedOperations.includes(operationLetters[sent.tag])) return
-    if ('problem' in known) return schedule.stop(sent.oid, known.problem)
     if (sent.readReason) schedule.request(sent.oid, sent.readReason)
     const read = entry && reader.readOf(entry)
     const layout = read && layoutOf(this.#context.config, known.format.shape)
-    const change = read ? read.filter(sent, this.#transaction!.txId!, layout!) : sent
+    const merged = read ? read.filter(sent, this.#transaction!.txId!, layout!) : sent
+    const change = merged ?? (known.isOutbox && sent.tag === 'INSERT' ? sent : undefined)
     if (!change) return
     const table = change.after && known.format.hasForbiddenNull(change.after) ? this.#relax(known, change.after) : known
     const records = table.format.change(change, { provenance: this.#transaction!, lsn: change.lsn, mark: 'false', now })
-    for (const record of read?.written(records, change, layout!) ?? records)
+    // An update of an outbox is no event, so it cannot stand in for the read's row.
+    const isPartOfRead = read && merged && !(known.isOutbox && change.tag === 'UPDATE')
+    for (const record of isPartOfRead ? read.written(records, change, layout!) : records)
       output.add(record, table, change.after ?? change.before)
   }
 
   /** A column became NOT NULL after this row was written. */
-  #relax({ oid, format: { shape } }: FormattedTable, row: Tuple): FormattedTable {
+  #relax(known: FormattedTable, row: Tuple): FormattedTable {
+    const { shape } = known.format
     const columns = shape.columns.map((column, index) =>
       row[index] === null ? { ...column, isOptional: true } : column
     )
-    const table = { oid, format: this.#ports.monitor.formatOf({ ...shape, columns }) }
-    this.#tables.set(oid, table)
+    const table = { ...known, format: this.#ports.monitor.formatOf({ ...shape, columns }) }
+    this.#tables.set(known.oid, table)
     return table
   }
 
@@ -165,6 +183,7 @@ export class ChangeReader {
       await monitor.reject(`the change at LSN ${lsnText(change.lsn)}`, table.format.withoutExcluded(change), error)
     } catch (refusal) {
       if (!(refusal instanceof RecordError)) throw refusal
+      if (table.isOutbox) throw outboxError(refusal.message)
       schedule.stop(change.oid, refusal.message, suspectOf(this.#context.config, table, change.after ?? change.before))
     }
   }

@@ -178,6 +178,8 @@ export class Follower {
       if (this.#keyMoves.get(oid)!.reusesKey(change, relation, layout.key))
         this.#parts.reads.request(oid, 'Two rows had the same DEFERRABLE key during a transaction.')
     }
-    return this.#withheld.has(oid) ? undefined : change
+    if (!this.#withheld.has(oid)) return change
+    this.#parts.reads.noteGap(oid)
+    return undefined
   }
 }

@@ -1,6 +1,6 @@
 // Masks, column filters and transforms go by name, so a new name can reveal a column that its old name hid.
 import type { Config } from '../../../kit/index.ts'
-import { hiddenFields } from '../../../transforms/hidden-fields.ts'
+import { hiddenFields } from '../../../transforms/effects.ts'
 import { masksMatching } from '../column-masks.ts'
 import type { Relation } from '../pgoutput.ts'
 import type { PublishedTable } from '../plan.ts'

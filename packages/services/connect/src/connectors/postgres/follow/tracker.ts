@@ -102,6 +102,7 @@ export class Tracker {
     await this.#sync([...listed.values()], plan)
     this.#reads.gone.retain((table) => isChosen(table) && !names.has(fullName(table)))
     for (const [oid, reason] of stopped) this.#reads.hold(oid, reason)
+    for (const { oid } of plan.skipped) this.#reads.noteGap(oid)
     for (const table of plan.tables) {
       if (table.membership === undefined || stopped.has(table.oid)) continue
       this.#reads.release(table.oid)
@@ -149,10 +150,11 @@ export class Tracker {
     const known = this.#fingerprints.get(oid)
     const difference = known && differenceOf(known, table, empty)
     if (!difference) return true
+    const wasUnpublished = known.contents.membership !== table.membership
+    if (wasUnpublished) this.#reads.noteGap(oid)
     if (difference.kind === 'columns' && this.#described.get(oid) === layout.columns.at(-1)!.number) return true
     if (difference.kind !== 'rows' && !isSettled(oid)) return false
-    if (difference.kind !== 'columns')
-      this.#reads.request(oid, difference.reason, known.contents.membership !== table.membership)
+    if (difference.kind !== 'columns') this.#reads.request(oid, difference.reason, wasUnpublished)
     // One row is enough to show sinks the new columns. Without a key, they would store that row twice.
     else if (layout.key.length > 0) this.#reads.peek(oid)
     else this.#reads.request(oid, 'A column was added.')

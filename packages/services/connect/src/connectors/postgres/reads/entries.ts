@@ -43,6 +43,8 @@ export interface TableEntry {
   fingerprint?: string | undefined
   /** Transactions that are still open may have written to the table before it was published. */
   isNew?: boolean | undefined
+  /** Set for an outbox whose inserts were not all in the stream, until the user asks for a read. */
+  hasGap?: boolean | undefined
   read?: Progress | undefined
   stop?: Stop | undefined
 }
@@ -65,6 +67,7 @@ export const entryOffset = (config: Config, oid: number, entry: TableEntry | und
         name: entry.name,
         ...(entry.fingerprint !== undefined && { fingerprint: entry.fingerprint }),
         ...(entry.isNew && { new: true }),
+        ...(entry.hasGap && { gap: true }),
         ...(entry.read && { read: JSON.stringify(entry.read) }),
         ...(entry.stop && { stop: JSON.stringify(entry.stop) })
       }
@@ -73,7 +76,7 @@ export const entryOffset = (config: Config, oid: number, entry: TableEntry | und
 
 export const entriesOf = (config: Config, offsets: readonly SourceOffset[]): TableEntry[] =>
   offsetsWith(config, offsets, 'table').map(({ partition, offset }) => {
-    const { name, fingerprint, new: isNew, read, stop } = offset!
+    const { name, fingerprint, new: isNew, gap, read, stop } = offset!
     if (!Number.isSafeInteger(partition['table']) || typeof name !== 'string')
       throw new Error("A table's offset needs its OID in the partition's `table`, and its `name`.")
     return {
@@ -81,6 +84,7 @@ export const entriesOf = (config: Config, offsets: readonly SourceOffset[]): Tab
       name,
       fingerprint: typeof fingerprint === 'string' ? fingerprint : undefined,
       isNew: isNew === true,
+      hasGap: gap === true,
       read: typeof read === 'string' ? (JSON.parse(read) as Progress) : undefined,
       stop: typeof stop === 'string' ? (JSON.parse(stop) as Stop) : undefined
     }

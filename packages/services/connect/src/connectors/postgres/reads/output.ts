@@ -1,3 +1,4 @@
+import { RecordError } from '@gregor/data'
 import type { Config, ConnectRecord, SourceBatch } from '../../../kit/index.ts'
 import type { Tuple } from '../pgoutput.ts'
 import type { Position } from '../position.ts'
@@ -8,7 +9,13 @@ import type { Schedule } from './schedule.ts'
 export interface FormattedTable {
   readonly oid: number
   readonly format: TableFormat
+  /** Set for the changes of an outbox, which must not be skipped. */
+  readonly isOutbox?: boolean
 }
+
+/** Ends the task before its position passes a change of an outbox. */
+export const outboxError = (reason: string): RecordError =>
+  new RecordError(`${reason} The connector waits at this change of an outbox table, so that no event is lost.`)
 
 /** The records of a batch. It remembers their rows, in case one of the records is refused. */
 export class Output {
@@ -40,6 +47,7 @@ export const batchOf = (config: Config, output: Output, schedule: Schedule, posi
   offsets: schedule.takeOffsets(position),
   onRefused(record, reason) {
     const { table, row } = output.originOf(record)
+    if (table.isOutbox) throw outboxError(reason)
     schedule.stop(table.oid, reason, suspectOf(config, table, row))
     return schedule.takeOffsets(position)
   }

@@ -1,5 +1,7 @@
 import type { SourceOffset, TableState, TaskContext } from '../../../kit/index.ts'
+import { isOutbox } from '../../../transforms/effects.ts'
 import { fingerprintsOf } from '../follow/memory.ts'
+import { plainTopicOf } from '../follow/topics.ts'
 import { offsetsOf, type Position } from '../position.ts'
 import { fullName, type TableName } from '../settings.ts'
 import { entriesOf, entryOffset, type Progress, type ReadRequest, requestsOf, type TableEntry } from './entries.ts'
@@ -9,9 +11,13 @@ import type { TableReads } from './table-reads.ts'
 
 export interface NamedTable extends TableName {
   readonly oid: number
+  readonly topic?: string
 }
 
 type Context = Pick<TaskContext, 'name' | 'config' | 'report' | 'reportTable'>
+
+const gapReason = (connector: string, table: string): string =>
+  `Events may have been lost: the inserts into ${table} could not be followed for a time, and only the rows that it still had were read. New events are written. To end this state, run \`gregor connectors snapshot ${connector} ${table}\`.`
 
 /** Keeps an entry for each captured table, and turns the entries into offsets and into the connector's status. */
 export class Schedule implements TableReads {
@@ -27,6 +33,7 @@ export class Schedule implements TableReads {
   readonly #unsaved = new Set<number>()
   readonly #unreported = new Set<string>()
   readonly #waits = new WeakMap<Progress, string>()
+  #listed: readonly NamedTable[] = []
   #savedNewest: number | undefined
   #requests: readonly ReadRequest[]
   #handled: readonly ReadRequest[] = []
@@ -63,6 +70,7 @@ export class Schedule implements TableReads {
 
   /** Sets the captured tables. `readOf` decides whether a table that has no entry yet is read. */
   sync(tables: readonly NamedTable[], readOf: (table: NamedTable) => Partial<TableEntry>): void {
+    this.#listed = tables
     const oids = new Set(tables.map(({ oid }) => oid))
     for (const entry of this.#entries.values()) {
       if (oids.has(entry.oid)) continue
@@ -78,7 +86,10 @@ export class Schedule implements TableReads {
       this.#update(table.oid, (entry) => (entry.name = fullName(table)))
     }
     for (const request of this.#requests)
-      for (const oid of request.oids.length > 0 ? request.oids : oids) this.request(oid, 'A snapshot was requested.')
+      for (const oid of request.oids.length > 0 ? request.oids : oids) {
+        this.#update(oid, (entry) => (entry.hasGap = false))
+        this.request(oid, 'A snapshot was requested.')
+      }
     this.#handled = [...this.#handled, ...this.#requests]
     this.#requests = []
     this.start = undefined
@@ -90,6 +101,13 @@ export class Schedule implements TableReads {
     this.#update(oid, (entry) => (entry.read = { stage: 'rows', reason, isInitial: entry.read?.isInitial, rows: 0 }))
   }
 
+  noteGap(oid: number): void {
+    const { config } = this.#context
+    const table = this.#entries.get(oid)?.hasGap ? undefined : this.#listed.find((one) => one.oid === oid)
+    if (table && isOutbox(config, table.topic ?? plainTopicOf(config.string('topic.prefix'), table)))
+      this.#update(oid, (entry) => (entry.hasGap = true))
+  }
+
   peek(oid: number): void {
     this.#update(oid, (entry) => {
       if (!entry.stop && (entry.read?.stage ?? 'peek') === 'peek') entry.read = { stage: 'peek', rows: 0 }
@@ -98,6 +116,7 @@ export class Schedule implements TableReads {
 
   /** Notes that the stream has left out changes of a table, which must be read if it is or becomes captured. */
   skip(oid: number): void {
+    this.noteGap(oid)
     if (this.#entries.has(oid)) this.request(oid, 'It was changed under another name.')
     else this.newestTable = Math.max(this.newestTable ?? 0, oid)
   }
@@ -189,8 +208,9 @@ export class Schedule implements TableReads {
     this.#context.report({ phase: isInitial ? 'snapshot' : phase, snapshotTablesLeft: reading.length || null })
   }
 
-  #stateOf({ read, stop }: TableEntry): TableState {
+  #stateOf({ name, read, stop, hasGap }: TableEntry): TableState {
     if (stop) return { state: 'stopped', reason: stop.reason }
+    if (hasGap) return { state: 'stopped', reason: gapReason(this.#context.name, name) }
     if (!read || read.stage === 'peek') return { state: 'streaming' }
     const reason = [read.reason, this.#waits.get(read)].filter(Boolean).join(' ')
     return { state: 'snapshot', rows: read.rows, ...(reason && { reason }) }

@@ -11,6 +11,8 @@ export interface TableReads {
    * transactions that have written to the table, because the stream may lack their changes.
    */
   request(oid: number, reason: string, wasUnpublished?: boolean): void
+  /** Notes that some of the table's inserts may never be written. If it is an outbox, it is then shown as stopped. */
+  noteGap(oid: number): void
   /** Sends one row again, so that the table's topic shows its current columns. */
   peek(oid: number): void
   /** Skips the table's changes and shows it as stopped. It is read again after a pause, which grows with each failure. */
