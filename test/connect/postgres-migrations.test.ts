@@ -376,6 +376,38 @@ function suite(version: 18 | undefined): void {
     expect([sizes, run.values.at(-1)!.after]).toEqual([[9000, 3, 4, 9005], { id: 1, n: 4, g: 8 }])
   })
 
+  // Version 18 publishes stored columns itself.
+  if (version === undefined)
+    test('a generated value that is looked up is that of its change, or is marked', async () => {
+      const first = await streaming(
+        `CREATE FUNCTION twice(int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT 2 * $1';
+      CREATE TABLE t (id int PRIMARY KEY, n int, word text, hidden int,
+        g int GENERATED ALWAYS AS (twice(n)) STORED, h int GENERATED ALWAYS AS (twice(hidden)) STORED)`,
+        { 'column.exclude.list': 'public.t.hidden' }
+      )
+      await first.stop()
+      await sql(`INSERT INTO t VALUES (1, 1, 'a', 5), (2, 2, 'a', 5); UPDATE t SET n = 3 WHERE id = 1;
+      UPDATE t SET word = 'b' WHERE id = 1; DELETE FROM t WHERE id = 2`)
+      const run = start({ 'column.exclude.list': 'public.t.hidden' }, { offsets: first.offsets })
+      const marksOf = (at: number) => run.records[at]!.headers?.map(({ key, value }) => `${key} ${String(value)}`)
+      expect((await run.changes(6)).slice(0, 5).map((text, at) => [text, marksOf(at)])).toEqual([
+        ['c 1,1,a,,10', ['__gregor.unavailable ["g"]', '__gregor.newer ["h"]']],
+        ['c 2,2,a,,', ['__gregor.unavailable ["g","h"]']],
+        ['u 1,3,a,6,10', ['__gregor.newer ["h"]']],
+        ['u 1,3,b,6,10', ['__gregor.newer ["h"]']],
+        ['d 2,,,,', undefined]
+      ])
+      const offsets = await run.stop()
+      await sql("INSERT INTO t VALUES (3, 1, 'a', 5)")
+      const locker = await postgres.connect(database)
+      await locker.query('BEGIN; LOCK t')
+      const locked = start({ 'column.exclude.list': 'public.t.hidden' }, { offsets })
+      const changes = await locked.changes(1)
+      await locker.end()
+      expect(changes).toEqual(['c 3,1,a'])
+      expect(locked.records[0]!.headers).toEqual([{ key: '__gregor.unavailable', value: Buffer.from('["g","h"]') }])
+    })
+
   test('tables with similar names keep their own topics', async () => {
     const table = (name: string, id: number) =>
       `CREATE TABLE "${name}" (id int PRIMARY KEY); INSERT INTO "${name}" VALUES (${id})`

@@ -1,5 +1,6 @@
 import { RecordError, type StructSchema, type Value } from '@gregor/data'
 import type { Config, ConnectRecord, Header } from '../../kit/index.ts'
+import { NEWER_HEADER, UNAVAILABLE_HEADER } from '../../values/large-value-headers.ts'
 import { plainJson } from '../../values/plain-json.ts'
 import { columnMasksOf } from './column-masks.ts'
 import { envelopeSchema, FORMAT_VERSION, type RowEvent } from './envelope.ts'
@@ -12,6 +13,9 @@ import { filterOf, fullName } from './settings.ts'
 import type { Column, TableShape } from './table-shape.ts'
 
 export type { Column, TableShape }
+
+const listHeader = (key: string, names: readonly string[] = []): Header[] =>
+  names.length > 0 ? [{ key, value: Buffer.from(JSON.stringify(names)) }] : []
 
 /** Turns the rows of one version of a table into records. */
 export class TableFormat {
@@ -103,9 +107,10 @@ export class TableFormat {
 
   change(change: CompletedChange, event: RowEvent): ConnectRecord[] {
     const records = this.#change(change, event)
-    if (!change.headers) return records
+    if (!change.unavailable) return records
+    const headers = [...listHeader(UNAVAILABLE_HEADER, change.unavailable), ...listHeader(NEWER_HEADER, change.newer)]
     const last = records.at(-1)!
-    return [...records.slice(0, -1), { ...last, headers: [...(last.headers ?? []), ...change.headers] }]
+    return [...records.slice(0, -1), { ...last, headers: [...(last.headers ?? []), ...headers] }]
   }
 
   #change(change: RowChange, event: RowEvent): ConnectRecord[] {

@@ -59,7 +59,8 @@ export class GeneratedColumns {
     for (const { entry, slot, places } of runs.values()) {
       const changes = places.map((place) => result[place] as RowChange)
       const completed = entry.values && (await this.#attempt(entry, changes, isVisible))
-      for (const [index, change] of (completed ?? []).entries()) result[places[index]!] = change
+      for (const [index, change] of changes.entries())
+        result[places[index]!] = completed?.[index] ?? entry.values?.lacking(change) ?? change
       const relation = completed ? entry.values!.relation : entry.sent
       if (relation !== entry.announced) result[slot] = entry.announced = relation
     }

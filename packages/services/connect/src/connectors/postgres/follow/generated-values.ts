@@ -1,7 +1,8 @@
 import { type Database, quoted, quotedTable, select } from '../catalog.ts'
+import { type CompletedChange, withDoubts } from '../large-values/gaps.ts'
 import type { Relation, RowChange, Tuple } from '../pgoutput.ts'
 import type { PublishedTable } from '../plan.ts'
-import { inputsOf, type LayoutColumn } from './layouts.ts'
+import { inputsOf, type LayoutColumn, sourcesOf } from './layouts.ts'
 
 interface Definition {
   readonly name: string
@@ -9,6 +10,15 @@ interface Definition {
   readonly collation: string | null
   readonly expression: string | null
 }
+
+/** A column that a generated column is computed from, and its index in the sent values. */
+interface Source {
+  readonly name: string
+  readonly index: number
+}
+
+/** The generated values of each row. Undefined stands for a value that no longer exists. */
+type Values = Map<Tuple, Tuple>
 
 /** Returns the captured generated columns whose values the changes lack. */
 export const missingFrom = (relation: Relation, { layout }: PublishedTable): LayoutColumn[] =>
@@ -19,7 +29,8 @@ export const missingFrom = (relation: Relation, { layout }: PublishedTable): Lay
 
 /**
  * Adds the values of unpublished generated columns to a table's changes. The server computes them from each change's
- * own values. Where that is not possible, they are looked up by key, which gives the row's latest values.
+ * own values. Where that is not possible, they are looked up by key. Such a value is that of the change if the row still
+ * has the values that it is computed from.
  */
 export class GeneratedValues {
   /** The relation with the generated columns in their places. */
@@ -30,7 +41,9 @@ export class GeneratedValues {
   /** For each column of `relation`, its index in the sent values followed by the generated values. */
   readonly #order: readonly number[]
   /** Undefined if the values cannot be computed. */
-  readonly #inputs: readonly { readonly name: string; readonly index: number }[] | undefined
+  readonly #inputs: readonly Source[] | undefined
+  /** For each missing column, its sources. The index is -1 for a source that cannot be compared. */
+  readonly #sources: readonly (readonly Source[])[]
   #computation: string | undefined
 
   constructor(sent: Relation, table: PublishedTable) {
@@ -51,12 +64,18 @@ export class GeneratedValues {
     const names = new Set(inputs.flatMap((columns) => columns?.map(({ name }) => name) ?? []))
     const found = [...names].map((name) => ({ name, index: this.#indexOf(name) }))
     this.#inputs = inputs.includes(undefined) || found.some(({ index }) => index < 0) ? undefined : found
+    this.#sources = this.#missing.map((column) =>
+      sourcesOf(column, table.layout).map(({ name, isCaptured }) => ({
+        name,
+        index: isCaptured ? this.#indexOf(name) : -1
+      }))
+    )
   }
 
   /** Returns undefined if a lookup is needed but not possible. `isVisible` waits until queries see the changes. */
   async complete(
     database: Database,
-    changes: readonly RowChange[],
+    changes: readonly CompletedChange[],
     isVisible: () => Promise<boolean>
   ): Promise<RowChange[] | undefined> {
     const rows = changes.map(({ before, after }) => ({
@@ -70,23 +89,36 @@ export class GeneratedValues {
     const values = await this.#compute(database, [...olds, ...news].filter(isComputable))
     const others = news.filter((row) => !values.has(row))
     if (others.length > 0 && !((await isVisible()) && (await this.#lookUp(database, others, values)))) return undefined
+    const lookedUp = new Set(others)
     const completed = (sent: Tuple | null, row: Tuple | null): Tuple | null => {
       if (!sent) return null
-      const all = [...sent, ...(values.get(row!) ?? this.#missing.map(() => null))]
+      const all = [...sent, ...this.#missing.map((_, at) => values.get(row!)?.[at] ?? null)]
       return this.#order.map((index) => all[index])
     }
-    return changes.map((change, index) => ({
-      ...change,
-      before: completed(change.before, change.before),
-      after: completed(change.after, rows[index]!.after)
-    }))
+    return changes.map((change, place) => {
+      const row = rows[place]!.after
+      const whole = { ...change, before: completed(change.before, change.before), after: completed(change.after, row) }
+      if (!row || !(lookedUp.has(row) || change.newer)) return whole
+      const [unavailable, newer]: [string[], string[]] = [[], []]
+      const isDoubtful = ({ name, index }: Source) =>
+        change.newer?.includes(name) === true || (lookedUp.has(row) && row[index] === undefined)
+      for (const [at, { name }] of this.#missing.entries())
+        if (values.get(row)?.[at] === undefined) unavailable.push(name)
+        else if (this.#sources[at]!.some(isDoubtful)) newer.push(name)
+      return withDoubts(whole, unavailable, newer)
+    })
+  }
+
+  /** Marks a change that goes on without the generated values. */
+  lacking(change: RowChange): RowChange {
+    return withDoubts(change, change.after ? this.#missing.map(({ name }) => name) : [], [])
   }
 
   #indexOf(name: string): number {
     return this.#sent.columns.findIndex((column) => column.name === name)
   }
 
-  async #compute(database: Database, rows: readonly Tuple[]): Promise<Map<Tuple, Tuple>> {
+  async #compute(database: Database, rows: readonly Tuple[]): Promise<Values> {
     if (rows.length === 0) return new Map()
     this.#computation ??= await this.#prepare(database)
     if (this.#computation === undefined) return new Map()
@@ -124,22 +156,30 @@ export class GeneratedValues {
   }
 
   /** A row that is not found has been deleted or given another key since, and that change is still to come. */
-  async #lookUp(database: Database, rows: readonly Tuple[], values: Map<Tuple, Tuple>): Promise<boolean> {
+  async #lookUp(database: Database, rows: readonly Tuple[], values: Values): Promise<boolean> {
     const { layout, isPartitioned } = this.#table
     const indexes = layout.key.map((name) => this.#indexOf(name))
     const keys = rows.map((row) => indexes.map((index) => row[index]))
     if (indexes.length === 0 || keys.flat().includes(undefined)) return false
     const key = layout.key.map(quoted).join(', ')
     const places = keys.map((_, row) => `(${indexes.map((_, at) => `$${row * indexes.length + at + 1}`).join(', ')})`)
+    const compared = this.#sources.flat().filter(({ index }) => index >= 0)
     const found = await database.rows(
-      `SELECT ${key}, ${this.#missing.map(({ name }) => quoted(name)).join(', ')}
+      `SELECT ${key}, ${[...this.#missing, ...compared].map(({ name }) => quoted(name)).join(', ')}
        FROM ${isPartitioned ? '' : 'ONLY '}${quotedTable(this.#table)} WHERE (${key}) IN (${places.join(', ')})`,
       keys.flat()
     )
     const byKey = new Map(found.map((row) => [JSON.stringify(row.slice(0, indexes.length)), row.slice(indexes.length)]))
     for (const [index, row] of rows.entries()) {
-      const generated = byKey.get(JSON.stringify(keys[index]))
-      if (generated) values.set(row, generated)
+      const current = byKey.get(JSON.stringify(keys[index]))
+      if (!current) continue
+      const isReplaced = (source: Source) =>
+        row[source.index] !== undefined &&
+        row[source.index] !== current[this.#missing.length + compared.indexOf(source)]
+      values.set(
+        row,
+        this.#sources.map((sources, at) => (sources.some(isReplaced) ? undefined : current[at]))
+      )
     }
     return true
   }

@@ -95,14 +95,22 @@ export async function readLayouts(
   )
 }
 
+const numbersIn = (tree: string) =>
+  new Set([...tree.matchAll(/:varattno (-?\d+)/g)].map(([, number]) => Number(number)))
+
+/** Returns the columns that a generated column's expression names. */
+export function sourcesOf({ generation }: LayoutColumn, { columns }: Layout): LayoutColumn[] {
+  const numbers = numbersIn(generation!.tree)
+  return columns.filter(({ number }) => numbers.has(number))
+}
+
 /** Returns the columns that a generated column is computed from, or undefined if the connector must not compute it. */
-export function inputsOf(column: LayoutColumn, { columns }: Layout): LayoutColumn[] | undefined {
+export function inputsOf(column: LayoutColumn, layout: Layout): LayoutColumn[] | undefined {
   const { tree } = column.generation!
   // A user's function, or the check of a domain, would run with the privileges of the connector's role.
   const functions = [...tree.matchAll(/funcid (\d+)/g)].map(([, oid]) => Number(oid))
   if (tree.includes('{COERCETODOMAIN') || functions.some((oid) => oid >= FIRST_USER_OID)) return undefined
-  const numbers = new Set([...tree.matchAll(/:varattno (-?\d+)/g)].map(([, number]) => Number(number)))
-  const inputs = columns.filter(({ number }) => numbers.has(number))
+  const inputs = sourcesOf(column, layout)
   const hasPlainTypes = [column, ...inputs].every(({ typeOid, isEnum }) => typeOid < FIRST_USER_OID || isEnum)
-  return hasPlainTypes && inputs.length === numbers.size ? inputs : undefined
+  return hasPlainTypes && inputs.length === numbersIn(tree).size ? inputs : undefined
 }

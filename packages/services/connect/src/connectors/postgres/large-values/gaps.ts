@@ -1,4 +1,3 @@
-import type { Header } from '../../../kit/index.ts'
 import type { Message, Relation, RowChange, Tuple } from '../pgoutput.ts'
 
 /** A change from which PostgreSQL left out large (TOASTed) values, because they stayed the same. */
@@ -15,11 +14,21 @@ export interface Gap {
 }
 
 export interface CompletedChange extends RowChange {
-  /** Headers for the record that has the new row. */
-  readonly headers?: readonly Header[]
+  /** The columns of the new row whose values could not be found, and those whose values may be of a later change. */
+  readonly unavailable?: readonly string[]
+  readonly newer?: readonly string[]
   /** Set to the reason if values are missing that no later change will bring, so that the table must be read again. */
   readonly readReason?: string
 }
+
+export const withDoubts = (change: CompletedChange, unavailable: readonly string[], newer: readonly string[]) =>
+  unavailable.length + newer.length === 0
+    ? change
+    : {
+        ...change,
+        unavailable: [...(change.unavailable ?? []), ...unavailable],
+        newer: [...(change.newer ?? []), ...newer]
+      }
 
 export const identityOf = ({ columns }: Relation, row: Tuple): Tuple =>
   row.filter((_, index) => columns[index]!.isIdentity)

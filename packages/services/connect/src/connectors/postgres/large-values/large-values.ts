@@ -1,10 +1,9 @@
-import type { Header, TaskContext } from '../../../kit/index.ts'
-import { NEWER_HEADER, UNAVAILABLE_HEADER } from '../../../values/large-value-headers.ts'
+import type { TaskContext } from '../../../kit/index.ts'
 import type { Database } from '../catalog.ts'
 import type { Message, Relation, RowChange } from '../pgoutput.ts'
 import type { SettledConnection } from '../session-settings.ts'
 import { filterOf, fullName, hasDebeziumSchemas, tableFilterOf } from '../settings.ts'
-import { type CompletedChange, type Gap, identityOf, replacementsIn, rowAfter } from './gaps.ts'
+import { type CompletedChange, type Gap, identityOf, replacementsIn, rowAfter, withDoubts } from './gaps.ts'
 import { LookAhead, type Messages } from './look-ahead.ts'
 import { type CurrentRow, lookUp } from './lookup.ts'
 
@@ -106,11 +105,7 @@ function completed(
   const after = [...gap.change.after!]
   for (const [at, column] of gap.columns.entries())
     if (!isReplaced(gap, column)) after[column] = row?.values[at] ?? undefined
-  const header = (key: string, isMissing: boolean): Header[] => {
-    const columns = gap.columns.filter((column) => (after[column] === undefined) === isMissing)
-    const names = columns.map((column) => gap.relation.columns[column]!.name)
-    return names.length > 0 ? [{ key, value: Buffer.from(JSON.stringify(names)) }] : []
-  }
-  const headers = [...header(UNAVAILABLE_HEADER, true), ...(isCertain ? [] : header(NEWER_HEADER, false))]
-  return { ...gap.change, after, ...(headers.length > 0 && { headers }) }
+  const names = (isMissing: boolean) =>
+    gap.columns.flatMap((column) => ((after[column] === undefined) === isMissing ? gap.relation.columns[column]!.name : []))
+  return withDoubts({ ...gap.change, after }, names(true), isCertain ? [] : names(false))
 }
