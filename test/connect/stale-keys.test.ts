@@ -112,6 +112,26 @@ describe.each(['json', 'avro'])('with %s', (format) => {
   })
 })
 
+test('a consumer that goes by the old columns keeps its rows when the key grows, and is warned when it shrinks', async () => {
+  await start('grown', filled('items', 20), { 'topic.creation.default.partitions': '1' })
+  await untilKeys(topicOf('items'), 20)
+  await query('ALTER TABLE items DROP CONSTRAINT items_pkey, ADD PRIMARY KEY (id, v)')
+  const tombstones = async () => (await connect.read(topicOf('items'))).filter(({ value }) => value === null)
+  await eventually(async () => expect(await tombstones()).toHaveLength(20))
+  const ids = new Set<string>()
+  for (const { key, value } of await connect.read(topicOf('items')))
+    ids[value === null ? 'delete' : 'add'](/"id":(\d+)/.exec(JSON.stringify(key))![1]!)
+  expect(ids.size).toBe(20)
+  await expectEqual('items')
+  expect((await details())['staleKeys'] ?? null).toBeNull()
+
+  await query('ALTER TABLE items DROP CONSTRAINT items_pkey, ADD PRIMARY KEY (id)')
+  await eventually(async () => expect((await details())['staleKeys']).toContain('its key has lost columns'))
+  await connect.ok(`POST /connectors/${name}/snapshot`, { tables: [] })
+  await connect.untilRecords(topicOf('items'), 140)
+  await eventually(async () => expect((await details())['staleKeys'] ?? null).toBeNull())
+})
+
 test('a compacted topic is empty after a truncate, and so is a copy', async () => {
   await start('compact', filled('items', 20), { 'topic.creation.default.cleanup.policy': 'compact' })
   await connect.create('copy', {

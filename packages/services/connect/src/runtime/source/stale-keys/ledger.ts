@@ -30,23 +30,25 @@ export type Copy = Pick<NewRecord, 'value' | 'headers'>
 /** The last mentions of the keys that have one identity. */
 export class KeyGroup {
   #earlier: Mention[] = []
-  #later: Mention[] = []
+  readonly #later = new Map<string, Mention>()
 
   /** The rows from before the read whose keys have not appeared since. */
   get stale(): Mention[] {
-    return this.#earlier.filter(({ key, owner }) => owner && !this.#later.some((later) => later.key === key))
+    return this.#earlier.filter(({ key, owner }) => owner && !this.#later.has(key))
   }
 
   /** The current rows whose keys have another schema than a stale one. */
   get twins(): Mention[] {
-    return this.#later.filter(({ copy }) => copy)
+    return [...this.#later.values()].filter(({ copy }) => copy)
   }
 
   add(mention: Mention): void {
     const { key, partition, rank, owner } = mention
     if (rank > 0) {
-      if (this.#later.some((known) => known.key === key && known.rank > rank)) return
-      this.#later = [...this.#later.filter((known) => known.key !== key), mention]
+      if ((this.#later.get(key)?.rank ?? 0) > rank) return
+      // The twins are written in the order of their last mentions.
+      this.#later.delete(key)
+      this.#later.set(key, mention)
       return
     }
     // Compaction works within a partition, so a key can be live in several.

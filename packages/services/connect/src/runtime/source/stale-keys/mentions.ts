@@ -24,6 +24,8 @@ export class Mentions {
   readonly #topic: string
   readonly #codec: Codec
   readonly #ledger: Ledger
+  /** The names of the fields in each form. */
+  readonly #names = new Map<number, readonly string[]>()
   readonly #forms = new Map<string, number>()
   readonly #schemaTexts = new WeakMap<Schema, string>()
 
@@ -62,6 +64,26 @@ export class Mentions {
     const isTwin = mayBeTwin && isRow && owner !== 'other'
     const copy = isTwin ? this.#ledger.keep({ ...record, headers: withoutReadBounds(record.headers ?? []) }) : undefined
     this.#ledger.add({ ...mention, copy })
+    // A reader that goes by the columns of a shorter key takes the row for the one that had that key.
+    for (const earlier of this.earlierForms) {
+      const names = this.#namesOf(earlier)
+      if (names.length === 0 || names.length >= this.#namesOf(form).length || !this.#covers(form, earlier)) continue
+      const parts = partsOf(key!).filter((_, at) => names.includes(this.#namesOf(form)[at]!))
+      this.#ledger.add({ ...mention, identity: identityOf(parts), copy })
+    }
+  }
+
+  /** Returns false if keys of this form have a column that the table's key now lacks. */
+  isCovered(form: number): boolean {
+    return this.#covers(this.currentForm ?? form, form)
+  }
+
+  #covers(form: number, earlier: number): boolean {
+    return this.#namesOf(earlier).every((name) => this.#namesOf(form).includes(name))
+  }
+
+  #namesOf(form: number): readonly string[] {
+    return this.#names.get(form) ?? []
   }
 
   /** Returns undefined for bytes in another format. */
@@ -74,18 +96,30 @@ export class Mentions {
     }
   }
 
-  /** The identity ignores names, types, order and trailing zeros. If it is too coarse, a row is only written again. */
   #describe(key: TypedValue | undefined, bytes: Uint8Array | null): [identity: string, form: number] {
     if (key === undefined) return [bufferOf(bytes!).toString('base64'), -1]
     const parts = partsOf(key)
-    const texts = parts.map(({ schema, value }) => (value === null ? '' : textOf(schema)(value)))
-    const form =
+    const text =
       key.schema === null
-        ? JSON.stringify([isMap(key.value) ? [...key.value.keys()] : [], parts.map(({ value }) => typeof value)])
+        ? JSON.stringify([namesOf(key), parts.map(({ value }) => typeof value)])
         : entryOf(this.#schemaTexts, key.schema, () => schemaText(key.schema!))
-    const identity = texts.map((text) => text.trimEnd().replace(/\.0+$|(\.\d*[1-9])0+$/, '$1')).sort()
-    return [identity.join('\n'), entryOf(this.#forms, form, () => this.#forms.size)]
+    const form = entryOf(this.#forms, text, () => this.#forms.size)
+    entryOf(this.#names, form, () => namesOf(key))
+    return [identityOf(parts), form]
   }
+}
+
+/** The identity ignores names, types, order and trailing zeros. If it is too coarse, a row is only written again. */
+const identityOf = (parts: readonly TypedValue[]): string =>
+  parts
+    .map(({ schema, value }) => (value === null ? '' : textOf(schema)(value)))
+    .map((text) => text.trimEnd().replace(/\.0+$|(\.\d*[1-9])0+$/, '$1'))
+    .sort()
+    .join('\n')
+
+function namesOf({ schema, value }: TypedValue): string[] {
+  if (isMap(value)) return Array.from(value.keys(), String)
+  return schema?.type === 'struct' ? schema.fields.map(({ name }) => name) : []
 }
 
 const schemaText = (schema: Schema): string =>

@@ -18,6 +18,9 @@ const CHUNK = { keys: 500, bytes: 1 << 20 }
 const MOVED =
   "its key's schema has changed, which moved rows to other partitions. If a consumer that decodes keys was behind, read the table again."
 
+const REKEYED =
+  "its key has lost columns, so a consumer that deletes by the old key's columns has removed current rows. Read the table again to restore them."
+
 /** A complete read whose stale keys have not all been deleted yet. */
 export interface PendingRead extends Deletes, ReadRange {
   /** Set while no record in the topic says that the read has ended. */
@@ -53,6 +56,7 @@ export class Removal {
   /** The groups whose current row is in another partition than a deleted key. */
   readonly #moved: KeyGroup[] = []
   #hasMoved = false
+  #isRekeyed = false
 
   constructor(source: string, read: PendingRead, timestamp: number, ports: RemovalPorts) {
     this.source = source
@@ -106,6 +110,7 @@ export class Removal {
     }
     if (this.#unknownCount > 0)
       return { reason: `the topic does not show whether it wrote ${this.#unknownCount} of the keys.`, isLeft: true }
+    if (this.#isRekeyed) return { reason: REKEYED }
     if (this.#hasMoved) return { reason: MOVED }
     if (this.#isUnannounced && mentions.hasKeylessRows)
       return { reason: 'it has no key, and its truncate was dropped.' }
@@ -189,6 +194,7 @@ export class Removal {
       const owner = mentions.ownership.settled(stale.owner!)
       if (owner === 'unknown') this.#unknownCount++
       if (owner !== 'own') continue
+      this.#isRekeyed ||= group.twins.length === 0 && !mentions.isCovered(stale.form)
       const event = events.get(stale)
       if (event) add(stale, { ...deletion, value: event })
       if (this.read.hasTombstones) add(stale, { ...deletion, value: null })
