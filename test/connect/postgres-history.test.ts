@@ -110,6 +110,22 @@ describe('a restore', () => {
     expect(await start(third).changes(1)).toEqual(['c 3'])
   })
 
+  test('of the files is detected if the slot was created again just before the position', async () => {
+    await prepare()
+    const first = await catchUp()
+    await insert(2)
+    const second = await catchUp(first)
+    const backup = await postgres.backUp()
+    await writeOthers(20_000)
+    const third = await catchUp(second)
+    await postgres.restore(backup)
+    await postgres.query("SELECT pg_drop_replication_slot('gregor_shop')")
+    await insert(3)
+    await postgres.query("SELECT pg_create_logical_replication_slot('gregor_shop', 'pgoutput')")
+    await insert(4)
+    await expectLoss(third, 'was recreated')
+  })
+
   test('from a dump is detected even if the slot was created again', async () => {
     await prepare()
     await writeOthers(100_000).then(() => postgres.query('TRUNCATE other'))

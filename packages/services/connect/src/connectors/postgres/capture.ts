@@ -137,14 +137,14 @@ export class Capture {
       schedule.report()
       const messages = await inbox.take(completed, !reader.hasWork)
       const output = new Output()
-      await changes.read(await follower.follow(messages, changes.position.lsn), output)
-      const { position } = changes
-      await reader.step(position.lsn, output)
+      await changes.read(await follower.follow(messages, changes.lsn), output)
+      await reader.step(changes.lsn, output)
       const nowMs = clock.monotonicMs()
       // A server that is shutting down waits until the client has confirmed all of its WAL.
       const isUrgent = messages.some((message) => message.tag === 'keepalive' && message.wantsReply)
-      const isDue = position.lsn > yieldedLsn && (isUrgent || nowMs - yieldedMs >= QUIET_COMMIT_INTERVAL_MS)
+      const isDue = changes.lsn > yieldedLsn && (isUrgent || nowMs - yieldedMs >= QUIET_COMMIT_INTERVAL_MS)
       if (output.records.length > 0 || schedule.hasUnsaved || isDue) {
+        const position = changes.takePosition()
         // An LSN is confirmed only after its offset is committed, so a slot ahead of the offset means lost changes.
         yield { ...batchOf(config, output, schedule, position), onCommitted: () => confirm(position) }
         yieldedLsn = position.lsn

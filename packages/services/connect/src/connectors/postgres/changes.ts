@@ -5,7 +5,7 @@ import { isOutbox } from '../../transforms/effects.ts'
 import type { Catalog } from './catalog.ts'
 import { type Instant, instantOf, type Provenance } from './envelope.ts'
 import type { Topics } from './follow/topics.ts'
-import { type History, historyAfter } from './history.ts'
+import { type History, historyAfter, withConfirmed } from './history.ts'
 import type { CompletedChange } from './large-values/gaps.ts'
 import type { Monitor } from './monitor.ts'
 import { type Change, lsnText, type Message, type Relation, type RowChange, type Tuple } from './pgoutput.ts'
@@ -52,7 +52,13 @@ export class ChangeReader {
     this.#history = position.history!
   }
 
-  get position(): Position {
+  get lsn(): number {
+    return this.#lsn
+  }
+
+  /** Returns the position that has been reached, to be stored and then confirmed. */
+  takePosition(): Position {
+    this.#history = withConfirmed(this.#history, this.#lsn)
     return { lsn: this.#lsn, partial: this.#written, history: this.#history }
   }
 

@@ -1,6 +1,6 @@
 import { type Config, DataLossError, type TaskContext } from '../../kit/index.ts'
 import type { Database } from './catalog.ts'
-import { parseForks, type Server, type Witness } from './history.ts'
+import { parseForks, type Server, wasNeverConfirmed, withConfirmed, type Witness } from './history.ts'
 import type { Session } from './io/session.ts'
 import { lsnText } from './pgoutput.ts'
 import type { Position } from './position.ts'
@@ -25,13 +25,15 @@ export const lossText = (config: Config, { lsn }: Position, cause: string): stri
 export const lossError = ({ name }: Pick<TaskContext, 'name'>, loss: string): DataLossError =>
   new DataLossError(`${loss} To read all tables again and continue, run \`gregor connectors snapshot ${name}\`.`)
 
+const movedText = ({ confirmedLsn }: Slot): string =>
+  `was recreated or was read by another client, and is now at ${lsnText(confirmedLsn!)}`
+
 /** Returns why the slot cannot deliver every change after the position, as far as the slot itself tells. */
 export function slotLossOf(slot: Slot | undefined, { lsn, partial, history }: Position): string | undefined {
   if (!slot) return 'no longer exists'
   if (slot.isLost) return 'was invalidated by PostgreSQL (see max_slot_wal_keep_size)'
   if (slot.currentLsn < (history?.quietLsn ?? lsn)) return BEHIND
-  if (slot.confirmedLsn! > Math.max(lsn, partial?.lsn ?? 0))
-    return `was recreated or was read by another client, and is now at ${lsnText(slot.confirmedLsn!)}`
+  if (slot.confirmedLsn! > Math.max(lsn, partial?.lsn ?? 0)) return movedText(slot)
   return undefined
 }
 
@@ -49,6 +51,7 @@ export async function historyLossOf(
 ): Promise<string | undefined> {
   if (!history) return undefined
   const { quietLsn, witness } = history
+  if (wasNeverConfirmed(history, slot.confirmedLsn!)) return movedText(slot)
   if (!witness) return slot.confirmedLsn! < quietLsn ? BEHIND : undefined
   if (slot.confirmedLsn! > witness.commitLsn) return undefined
   if (slot.currentLsn <= witness.commitLsn) return BEHIND
@@ -75,6 +78,6 @@ export function resumed(position: Position, slot: Slot, { systemId, timeline }: 
   return {
     ...position,
     lsn: Math.min(lsn, Math.max(history.quietLsn, slot.confirmedLsn!)),
-    history: { ...history, systemId, timeline }
+    history: withConfirmed({ ...history, systemId, timeline }, slot.confirmedLsn!)
   }
 }

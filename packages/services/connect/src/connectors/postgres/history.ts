@@ -1,5 +1,7 @@
 import { lsnText, type Message, parseLsn } from './pgoutput.ts'
 
+const CONFIRMED_MAX = 32
+
 /** An LSN alone does not identify a place in the WAL: a restored server writes other changes at the same LSNs. */
 interface Origin {
   readonly systemId: string
@@ -13,6 +15,8 @@ export interface History extends Origin {
   readonly quietLsn: number
   /** The commit record of the last transaction that has begun to arrive. */
   readonly witness?: Witness | undefined
+  /** The highest positions after `quietLsn` that the slot may have been given, in ascending order. */
+  readonly confirmed?: readonly number[] | undefined
   /** Everything that was committed before this time has been read. */
   readonly readUntilMs: number
 }
@@ -45,17 +49,49 @@ export function historyAfter(history: History, message: Message, nowMs: number):
   }
 }
 
+/** Must be applied before a position is stored, and therefore before it is confirmed. */
+export function withConfirmed(history: History, lsn: number): History {
+  const all = [...new Set([...(history.confirmed ?? []), lsn])].filter((one) => one > history.quietLsn)
+  return { ...history, confirmed: all.sort((a, b) => a - b).slice(-CONFIRMED_MAX) }
+}
+
+/** A crash or a failover takes a slot back to a position that it once had. A new slot begins wherever the WAL ends. */
+export function wasNeverConfirmed({ quietLsn, confirmed = [] }: History, lsn: number): boolean {
+  return (
+    lsn > (confirmed.length < CONFIRMED_MAX ? quietLsn : Math.max(quietLsn, confirmed[0]!)) && !confirmed.includes(lsn)
+  )
+}
+
 /** Includes the position's LSN, so that the history is ignored if somebody edits the offset. */
-export const historyText = ({ systemId, timeline, quietLsn, readUntilMs, witness }: History, lsn: number): string =>
-  [lsn, systemId, timeline, quietLsn, readUntilMs, ...(witness ? [witness.commitLsn, witness.timeUs] : [])].join(' ')
+export function historyText(history: History, lsn: number): string {
+  const { systemId, timeline, quietLsn, readUntilMs, witness, confirmed = [] } = history
+  const fields = [
+    lsn,
+    systemId,
+    timeline,
+    quietLsn,
+    readUntilMs,
+    ...(witness ? [witness.commitLsn, witness.timeUs] : [])
+  ]
+  return [fields.join(' '), ...confirmed.map((one) => one - quietLsn)].join('+')
+}
 
 export function parseHistory(text: unknown, lsn: number): History | undefined {
-  if (typeof text !== 'string' || !/^\d+(?: \d+){4}(?: \d+ \d+)?$/.test(text)) return undefined
-  const fields = text.split(' ')
+  if (typeof text !== 'string' || !/^\d+(?: \d+){4}(?: \d+ \d+)?(?:\+\d+)*$/.test(text)) return undefined
+  const [head, ...distances] = text.split('+')
+  const fields = head!.split(' ')
   const [ownLsn, , timeline, quietLsn, readUntilMs, commitLsn, timeUs] = fields.map(Number)
   if (ownLsn !== lsn) return undefined
   const witness = commitLsn === undefined ? undefined : { commitLsn, timeUs: timeUs! }
-  return { systemId: fields[1]!, timeline: timeline!, quietLsn: quietLsn!, readUntilMs: readUntilMs!, witness }
+  const confirmed = distances.length > 0 ? distances.map((distance) => quietLsn! + Number(distance)) : undefined
+  return {
+    confirmed,
+    systemId: fields[1]!,
+    timeline: timeline!,
+    quietLsn: quietLsn!,
+    readUntilMs: readUntilMs!,
+    witness
+  }
 }
 
 /** Reads a timeline's history file. */

@@ -5,16 +5,25 @@ import {
   historyAfter,
   historyText,
   parseForks,
-  parseHistory
+  parseHistory,
+  wasNeverConfirmed,
+  withConfirmed
 } from '../../../src/connectors/postgres/history.ts'
 
 const history: History = { systemId: '7592000000000000123', timeline: 1, quietLsn: 100, readUntilMs: 5 }
 
 test('a history is stored exactly, and ignored if the LSN of its offset was edited', () => {
-  const full = { ...history, witness: { commitLsn: 90, timeUs: 1_799_000_000_000_001 } }
+  const full = { ...history, confirmed: [150, 200], witness: { commitLsn: 90, timeUs: 1_799_000_000_000_001 } }
   expect(parseHistory(historyText(full, 200), 200)).toEqual(full)
   expect(parseHistory(historyText(history, 200), 200)).toEqual(history)
   expect(parseHistory(historyText(full, 200), 300)).toBeUndefined()
+})
+
+test('a position counts as never confirmed only where all confirmed ones are remembered', () => {
+  const after = (count: number) =>
+    Array.from({ length: count }, (_, at) => 110 + 10 * at).reduce(withConfirmed, history)
+  const foreign = (known: History) => [95, 100, 105, 110, 400, 405].filter((lsn) => wasNeverConfirmed(known, lsn))
+  expect([foreign(after(30)), foreign(after(40))]).toEqual([[105, 405], [405]])
 })
 
 test('a keepalive means that everything is read only between transactions', () => {
