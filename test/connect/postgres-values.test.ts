@@ -117,11 +117,13 @@ test("under Debezium's class name, a value that its form would change is rejecte
   const run = await start('strict', { 'connector.class': debeziumClass, 'snapshot.mode': 'no_data' }).streaming()
   for (const [column, text] of Object.entries({ i: '1 mon', b: '01', t: '09:00+09', a: '[0:0]={1}' }))
     await postgres.query(`INSERT INTO strict (${column}) VALUES ('${text}')`)
-  await postgres.query("INSERT INTO strict VALUES (9, '1 day 1.001 s', '10', '09:00Z', '{1}')")
+  await postgres.query("INSERT INTO strict (i) VALUES ('1 day')")
+  await postgres.query("INSERT INTO strict VALUES (9, '24 hours 1.001 s', '10', '09:00Z', '{1}')")
   expect(await run.changes(1)).toEqual(['c 9,86401001000,Ag==,09:00:00Z,1'])
   expect(run.context.rejected.map(({ error }) => error.message)).toEqual([
     expect.stringMatching(/public.strict.i: .*interval.handling.mode to string/),
-    ...['b', 't', 'a'].map((name) => expect.stringMatching(`public.strict.${name}: .*schema.style to gregor`))
+    ...['b', 't', 'a'].map((name) => expect.stringMatching(`public.strict.${name}: .*schema.style to gregor`)),
+    expect.stringContaining('An interval with days')
   ])
 })
 

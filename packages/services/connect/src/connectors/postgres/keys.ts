@@ -127,7 +127,7 @@ export function postgresKeys(isDebezium: boolean): ConfigKey[] {
     ),
     records(
       'interval.handling.mode',
-      'Intervals as ISO 8601 text or as microseconds. If you set `numeric` yourself, a month counts as 30.4375 days.',
+      'Intervals as ISO 8601 text or as microseconds. If you set `numeric` yourself, a day counts as 24 hours and a month as 30.4375 days.',
       { choices: ['string', 'numeric'], default: isDebezium ? 'numeric' : 'string' }
     ),
     records('binary.handling.mode', 'The form of `bytea` values.', oneOf('bytes', 'base64', 'base64-url-safe', 'hex')),

@@ -110,8 +110,8 @@ export const textIntervalType: ColumnType = {
   zero: 'P0Y0M0DT0H0M0S'
 }
 
-/** A day counts as 24 hours, as in PostgreSQL's comparisons. A month has no fixed length. */
-export function numericIntervalType(approximatesMonths: boolean): ColumnType {
+/** A month has no fixed length, and neither has a day where the clocks change. */
+export function numericIntervalType(approximates: boolean): ColumnType {
   const refuse = (what: string, alternative = ''): never => {
     throw new RecordError(
       `An interval ${what} cannot be written as microseconds. Set interval.handling.mode to string${alternative}.`
@@ -119,8 +119,11 @@ export function numericIntervalType(approximatesMonths: boolean): ColumnType {
   }
   const parse = (text: string): Value => {
     const [years, months, days, hours, minutes, seconds] = intervalParts(text) ?? refuse('without an end')
-    if ((years !== 0 || months !== 0) && !approximatesMonths)
-      refuse('with months or years', `, or to numeric to count a month as ${MONTH_DAYS} days`)
+    if ((years !== 0 || months !== 0 || days !== 0) && !approximates)
+      refuse(
+        'with days, months or years',
+        `, or to numeric to count a day as 24 hours and a month as ${MONTH_DAYS} days`
+      )
     const allDays = (12 * years + months) * MONTH_DAYS + days
     const micros = BigInt(((24 * allDays + hours) * 60 + minutes) * 60) * 1_000_000n + BigInt(Math.round(seconds * 1e6))
     return micros === BigInt.asIntN(64, micros) ? int64Value(micros) : refuse('of this length')
