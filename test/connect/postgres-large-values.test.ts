@@ -77,6 +77,16 @@ test('a value is marked if the stream is too far behind to show that it is still
   expect([0, 1, 62].map((at) => header(at, '__gregor.newer'))).toEqual([undefined, '["body","vector"]', undefined])
 })
 
+test('a value is marked if the rest of its large transaction may have replaced it', async () => {
+  await sql('CREATE TABLE filler (id int PRIMARY KEY, word text)')
+  await resumeAfter([
+    `UPDATE docs SET n = 1 WHERE id < 3; INSERT INTO filler SELECT id, repeat('x', 100000) FROM generate_series(1, 90) id;
+      UPDATE docs SET body = '${large('b')}' WHERE id = 2`
+  ])
+  await run.until('the updates are read', () => run.records.length >= 93)
+  expect([0, 1, 92].map((at) => header(at, '__gregor.newer'))).toEqual([undefined, '["body","vector"]', undefined])
+})
+
 test('a locked table does not hold up the stream, and is read again', async () => {
   await sql('CREATE TABLE other (id int PRIMARY KEY)')
   await (await resumeAfter([])).streaming()

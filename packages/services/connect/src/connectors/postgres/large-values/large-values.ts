@@ -52,11 +52,15 @@ export class LargeValues implements Messages {
     if (gaps.length === this.#gapsMax) this.#stream.putBack(messages.splice(gaps.at(-1)!.at + 1))
     const { rows, failures, lsn } = await lookUp(await this.#connect(), gaps, this.#context.pause)
     const isCertain = await this.#stream.reach(lsn)
-    const isReplaced = replacementsIn([...messages, ...this.#stream.waiting], gaps)
+    const known = [...messages, ...this.#stream.waiting]
+    const isReplaced = replacementsIn(known, gaps)
+    const lastCommit = known.findLastIndex(({ tag }) => tag === 'commit')
     let characters = 1
     for (const gap of gaps) {
       const row = rows.get(gap)
-      const change = completed(gap, row, isReplaced, isCertain || row?.txId === gap.txId)
+      // The rest of a large transaction may have changed the row again.
+      const isOwn = row?.txId === gap.txId && (row.isFirst || gap.at < lastCommit)
+      const change = completed(gap, row, isReplaced, isCertain || isOwn)
       const failure = failures.get(change.oid)
       const isLost = failure !== undefined && gap.columns.some((column) => !isReplaced(gap, column))
       messages[gap.at] = isLost ? withReadReason(change, failure) : change
@@ -106,6 +110,8 @@ function completed(
   for (const [at, column] of gap.columns.entries())
     if (!isReplaced(gap, column)) after[column] = row?.values[at] ?? undefined
   const names = (isMissing: boolean) =>
-    gap.columns.flatMap((column) => ((after[column] === undefined) === isMissing ? gap.relation.columns[column]!.name : []))
+    gap.columns.flatMap((column) =>
+      (after[column] === undefined) === isMissing ? gap.relation.columns[column]!.name : []
+    )
   return withDoubts({ ...gap.change, after }, names(true), isCertain ? [] : names(false))
 }

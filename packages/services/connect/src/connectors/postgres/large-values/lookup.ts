@@ -10,6 +10,8 @@ const TABLE_ERRORS = /^(?:0A|22|3F|42|55)/
 export interface CurrentRow {
   /** The transaction, or subtransaction, that wrote this version of the row. */
   readonly txId: number
+  /** That transaction's first statement wrote it, so no earlier change of the transaction has had the row. */
+  readonly isFirst: boolean
   /** One for each column of the gap. */
   readonly values: readonly (string | null)[]
 }
@@ -62,11 +64,11 @@ async function readRows(database: Database, gaps: readonly Gap[], found: Map<Gap
   ]
   const selected = [...identity, ...columns.map(({ name }) => quoted(name))]
   const rows = await database.rows(
-    `SELECT xmin, ${selected.join(', ')} FROM ${quotedTable(relation)} WHERE ${conditions.join(' AND ')}`,
+    `SELECT xmin, cmin = '0' AND xmax = '0', ${selected.join(', ')} FROM ${quotedTable(relation)} WHERE ${conditions.join(' AND ')}`,
     keys.flat()
   )
-  for (const [txId, ...texts] of rows) {
-    const row = { txId: Number(txId), values: texts.slice(identity.length) }
+  for (const [txId, isFirst, ...texts] of rows) {
+    const row = { txId: Number(txId), isFirst: isFirst === 't', values: texts.slice(identity.length) }
     for (const gap of byKey.get(JSON.stringify(texts.slice(0, identity.length))) ?? []) found.set(gap, row)
   }
 }
