@@ -1,6 +1,6 @@
 // An event whose row is deleted at once exists only in the stream, so no read of the table can make up for it.
 import { afterAll, afterEach, beforeAll, expect, jest, test } from '@jest/globals'
-import { eventually, TEST_MS } from '../sql/support/patience.ts'
+import { eventually, TEST_MS, until } from '../sql/support/patience.ts'
 import { startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
 import { ConnectClient } from './support/connect.ts'
 import { loginOf, type Settings } from './support/postgres-source.ts'
@@ -94,6 +94,28 @@ test('events wait while a hidden column has another name', async () => {
   await reconfigure({ 'column.exclude.list': '.*token' })
   await expectEvents(1)
   await untilTable('streaming')
+})
+
+test('a connector that is created again writes the events that its slot has kept', async () => {
+  await start('again', () => row(1))
+  await untilTable('streaming')
+  await connect.ok(`DELETE /connectors/${name}`)
+  const inactive = "SELECT FROM pg_replication_slots WHERE slot_name = 'gregor_again' AND NOT active"
+  await until('the slot is free', async () => (await server.query(inactive)).length > 0)
+  await publish(2)
+  await connect.create(name, config)
+  await expectEvents(1, 2)
+  await untilTable('streaming')
+})
+
+test('events that were in a lost slot are reported with when_needed too', async () => {
+  await start('needed', () => '', { 'snapshot.mode': 'when_needed' })
+  await untilTable('streaming')
+  await connect.ok(`PUT /connectors/${name}/stop`)
+  const drop = "SELECT pg_drop_replication_slot('gregor_needed')"
+  await until('the slot is dropped', () => server.query(drop).catch(() => undefined))
+  await connect.ok(`PUT /connectors/${name}/resume`)
+  await untilTable('stopped', 'may have been lost')
 })
 
 test.each([

@@ -1,4 +1,5 @@
 import type { SourceBatch, TaskContext } from '../../kit/index.ts'
+import { isOutbox } from '../../transforms/effects.ts'
 import { historyLossOf, identifyServer, lossError, lossText, resumed, slotLossOf } from './continuity.ts'
 import type { Fingerprint } from './follow/fingerprint.ts'
 import { publicationLoss } from './follow/memory.ts'
@@ -39,7 +40,13 @@ export async function* startPosition(start: Start, saved: Position | undefined):
   const replication = await start.openReplication()
   try {
     const found = { slot, replication, server: await identifyServer(replication) }
-    if (!saved) return yield* begin(start, found)
+    // A snapshot cannot make up for the events that an existing slot still has.
+    if (!saved)
+      return yield* begin(
+        start,
+        found,
+        start.plan.tables.some(({ topic }) => isOutbox(config, topic))
+      )
     const loss = saved.loss ?? (await lossOf(start, saved, found))
     if (loss === undefined) {
       await keepSlot(start, found)
@@ -53,7 +60,7 @@ export async function* startPosition(start: Start, saved: Position | undefined):
       yield* commit(context, { records: [], offsets })
     }
     if (!isRepaired) throw lossError(context, loss)
-    return yield* begin(start, found)
+    return yield* begin(start, found, false)
   } finally {
     replication.close()
   }
@@ -76,24 +83,25 @@ async function keepSlot({ context, database, name }: Start, { replication }: Fou
   if (context.config.boolean('slot.failover') && !slot?.isFailover) await enableFailover(replication, context.config)
 }
 
-async function* begin(start: Start, found: Found): AsyncGenerator<SourceBatch, Position> {
+async function* begin(start: Start, found: Found, needsSlot: boolean): AsyncGenerator<SourceBatch, Position> {
   const { context, database, plan, name } = start
   const { config, clock } = context
   const { slot, server, replication } = found
   const hasSnapshot = takesSnapshots(config) || start.isRequested
   await publish(database, config, plan)
+  const snapshot = hasSnapshot ? { tables: undefined } : undefined
   let position: Position
   // A slot cannot decode changes that were made before the publication was created.
-  if (slot?.isLost === false && plan.publication && !hasSnapshot) {
+  if (slot?.isLost === false && plan.publication && (!hasSnapshot || needsSlot)) {
     await keepSlot(start, found)
-    position = resumed({ lsn: slot.confirmedLsn! }, slot, server, clock.wallMs())
+    position = resumed({ lsn: slot.confirmedLsn!, snapshot }, slot, server, clock.wallMs())
   } else {
     if (await freeSlot(database, context, name)) await dropSlot(database, config)
     // Creating a slot waits for the open transactions, so each later one begins after the publication exists.
     const lsn = await createSlot(replication, config, config.boolean('slot.failover') || slot?.isFailover === true)
     const { systemId, timeline } = server
     const history = { systemId, timeline, quietLsn: lsn, readUntilMs: Math.floor(clock.wallMs()) }
-    position = { lsn, history, snapshot: hasSnapshot ? { tables: undefined } : undefined }
+    position = { lsn, history, snapshot }
   }
   yield* commit(context, { records: [], offsets: offsetsOf(config, position) })
   return position

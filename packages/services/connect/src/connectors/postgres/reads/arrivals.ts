@@ -33,12 +33,15 @@ export async function syncTables(schedule: Schedule, tables: readonly NamedTable
     if (!takesSnapshots(config) && start && !isCreated(table)) return {}
     return { isNew: true, read: { stage: 'rows', reason: 'The table was added.', rows: 0 } }
   }
-  // These tables could be written to before they were published.
+  // These tables could be written to before they were published, or before the connector replaced a lost slot.
   const late = tables.filter(
     (table) => !entries.has(table.oid) && (names.has(fullName(table)) || (isCreated(table) && additions.has(table.oid)))
   )
   schedule.sync(tables, readOf)
-  if (!isFirstSnapshot && plan.publication?.hasAllTables === false) for (const { oid } of late) schedule.noteGap(oid)
+  const mayLack = isFirstSnapshot
+    ? config.string('snapshot.mode') === 'when_needed'
+    : plan.publication?.hasAllTables === false
+  if (mayLack) for (const { oid } of late) schedule.noteGap(oid)
   schedule.newestTable = plan.all.reduce((newest, { oid }) => Math.max(newest, oid), schedule.newestTable ?? 0)
 }
 
