@@ -47,7 +47,7 @@ test('a table stops if its masked column is renamed', async () => {
   const started = await start({ [stars]: 'public.users.email' }).streaming()
   await sql('ALTER TABLE users RENAME email TO mail; UPDATE users SET n = 2')
   await started.until('the table stops', () => started.context.tables.get('public.users')?.state === 'stopped')
-  expect(started.context.tables.get('public.users')!.reason).toContain('public.users.email does not exist')
+  expect(started.context.tables.get('public.users')!.reason).toContain('public.users.email is now public.users.mail')
   expect(JSON.stringify(started.values)).not.toContain('example.com')
 })
 
