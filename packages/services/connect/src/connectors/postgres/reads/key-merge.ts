@@ -15,6 +15,7 @@ export const keyText = (row: Tuple, keyIndexes: readonly number[]): string =>
 export class KeyMerge implements Merge {
   size = 0
   readonly #keyIndexes: readonly number[]
+  readonly #takenRows: number
   #after: Cursor['after']
   #isAtEnd: boolean
   /** Keys that a row moved to without its large values, and perhaps from ahead of the cursor to behind it. */
@@ -24,8 +25,9 @@ export class KeyMerge implements Merge {
   #asked: string[] | undefined
   #page: { rows: readonly Tuple[]; end: End } = { rows: [], end: undefined }
 
-  constructor(keyIndexes: readonly number[], { after, owed = [], isAtEnd = false }: Cursor) {
+  constructor(keyIndexes: readonly number[], { after, owed = [], isAtEnd = false }: Cursor, takenRows: number) {
     this.#keyIndexes = keyIndexes
+    this.#takenRows = takenRows
     this.#after = after
     this.#isAtEnd = isAtEnd
     this.#owed = new Set(owed.map((key) => key.join('\0')))
@@ -77,11 +79,13 @@ export class KeyMerge implements Merge {
   }
 
   take(): ReturnType<Merge['take']> {
-    const { rows: page, end } = this.#page
-    this.#page = { rows: [], end: undefined }
+    const [page, rest] = [this.#page.rows.slice(0, this.#takenRows), this.#page.rows.slice(this.#takenRows)]
+    const isHungry = rest.length === 0
+    const end = isHungry ? this.#page.end : undefined
+    this.#page = { rows: rest, end: isHungry ? undefined : this.#page.end }
     const rows =
       this.#patches.size === 0
-        ? [...page]
+        ? page
         : page.flatMap((row) => {
             const patch = this.#patches.get(keyText(row, this.#keyIndexes))
             return patch === null ? [] : [patch ? patched(row, patch) : row]
@@ -92,7 +96,7 @@ export class KeyMerge implements Merge {
       if (page.length > 0) this.#after = this.#keyIndexes.map((index) => page.at(-1)![index]!)
       this.#isAtEnd = end === 'table'
     }
-    return { rows, end: end && (this.#isAtEnd && this.#owed.size === 0 ? 'table' : 'window'), isHungry: true }
+    return { rows, end: end && (this.#isAtEnd && this.#owed.size === 0 ? 'table' : 'window'), isHungry }
   }
 }
 

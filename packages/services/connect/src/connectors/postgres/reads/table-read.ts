@@ -9,9 +9,12 @@ import type { Schedule } from './schedule.ts'
 import type { SentRows } from './sent-rows.ts'
 import type { Visibility } from './visibility.ts'
 import type { Watermark } from './watermarks.ts'
-import { Pace, PAGE_SIZE } from './window.ts'
+import { Pace } from './window.ts'
 
 const MERGE_SIZE_MAX = 16 << 20
+/** A page is written in parts, because the records of a whole one would live long enough to be copied by the collector. */
+const TAKEN_ROWS = 250
+const TAKEN_SIZE = 64 << 10
 const OWED_KEYS_MAX = 1000
 const STREAMED_MAX = 10_000
 const between: ReadMark = {}
@@ -107,8 +110,8 @@ export class TableRead {
     }
     const merge =
       layout.keyIndexes.length > 0
-        ? new KeyMerge(layout.keyIndexes, cursor)
-        : new HashMerge(cursor, { sizeMax: MERGE_SIZE_MAX, takenSize: PAGE_SIZE })
+        ? new KeyMerge(layout.keyIndexes, cursor, TAKEN_ROWS)
+        : new HashMerge(cursor, { sizeMax: MERGE_SIZE_MAX, takenSize: TAKEN_SIZE })
     this.#current = { layout, merge, scope: this.#ports.sent.newScope(), hasSent: false }
     return merge
   }

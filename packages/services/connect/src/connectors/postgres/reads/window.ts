@@ -4,7 +4,7 @@ import { type End, sizeOf } from './merge.ts'
 import type { RowQuery } from './queries.ts'
 
 const PAGE_ROWS_MAX = 1000
-export const PAGE_SIZE = 512 * 1024
+const PAGE_SIZE = 512 * 1024
 const WINDOW_ROWS_MAX = 128 * 1024
 /** How long a window should keep its table locked. */
 const WINDOW_MS = 150

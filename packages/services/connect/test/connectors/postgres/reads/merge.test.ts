@@ -67,7 +67,7 @@ function keyedModel(random: Random): Model {
   const copy = new Map<Tuple[number], Tuple>()
   return {
     rows: Array.from({ length: random.int(25) }, (_, key) => fresh(`${key}`)),
-    mergeOf: (cursor) => new KeyMerge([0], cursor),
+    mergeOf: (cursor) => new KeyMerge([0], cursor, 1 + random.int(4)),
     write(rows) {
       const [key, target] = [`${random.int(31)}`, `${random.int(31)}`]
       const [old, others] = [rows.find((row) => row[0] === key), rows.filter((row) => row[0] !== key)]
