@@ -521,7 +521,7 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
       expect(await failureOf((await open('filled')).write(plain({ v: 'x' })))).toEqual(badTarget(/full/))
     })
 
-    test('does not treat a deadlock as a bad record', async () => {
+    test('writes a batch again on the same connection after a deadlock', async () => {
       const task = await open('locked', { ...upserts, ...automatic })
       await task.write(...[1, 2, 3, 4, 5, 6, 7, 8].map((id) => event('c', id, { v: 'a' })))
       const [other, blocker] = [await databases[engine].open(), await databases[engine].open()]
@@ -537,12 +537,15 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
       const updates = [3, 4, 5, 6, 7, 8].map((id) => `UPDATE locked SET v = 'b' WHERE id = ${id}`)
       // MariaDB aborts the smaller transaction, and Postgres the one whose timeout ends first.
       await other.query(`BEGIN; ${pick("SET deadlock_timeout = '1min';", '')} ${updates.join(';')}`)
-      const failure = failureOf(task.write(...[1, 2, 3].map((id) => event('u', id, { v: 'c' }))))
+      const write = () => task.write(...[1, 2, 3].map((id) => event('u', id, { v: 'c' })))
+      const failure = write().catch((error: unknown) => error)
       const unlocked = 'SELECT id FROM locked WHERE id = 1 FOR UPDATE SKIP LOCKED'
       await until('the sink has locked its first row', async () => (await query(unlocked)).length === 0)
       await Promise.all([other.query("UPDATE locked SET v = 'b' WHERE id = 1; COMMIT"), releaseSink()])
       await other.close()
-      expect(await failure).toEqual(badTarget(/deadlock/i))
+      expect(await failure).toMatchObject({ isBrief: true })
+      await write()
+      expect(await query("SELECT id FROM locked WHERE v = 'c' ORDER BY id")).toEqual([['1'], ['2'], ['3']])
     })
   })
 

@@ -17,11 +17,11 @@ const rowErrors = new Set([1118, 1265, 1267, 1270, 1271, 1364, 1366, 1369, 1526,
 const foreignKeyErrors = new Set([1216, 1217, 1451, 1452])
 /** SQLSTATE class 42 covers names and permissions. The others concern views, triggers and limits of a table. */
 const tableErrors = new Set([1117, 1118, 1288, 1348, 1356, 1423, 1442, 1449, 1471, 3105])
-const [LOCK_WAIT_TIMEOUT, SUBQUERY_ROWS] = [1205, 1242]
+const [LOCK_WAIT_TIMEOUT, DEADLOCK, SUBQUERY_ROWS] = [1205, 1213, 1242]
 
 /** Throws a TableError if only one table is affected. */
 export function throwForTable(error: MysqlError, table?: TableName): never {
-  if (error.errno === LOCK_WAIT_TIMEOUT) throw lockedTable(table)
+  if (error.errno === LOCK_WAIT_TIMEOUT || error.errno === DEADLOCK) throw lockedTable(table)
   throw error.sqlState?.startsWith('42') || tableErrors.has(error.errno!) ? unwritableTable(table, error) : error
 }
 

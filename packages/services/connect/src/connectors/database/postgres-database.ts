@@ -101,7 +101,8 @@ const TABLE_CODES = /^(?:42|0A000|55000|2BP01|3F000|54001|54011|57014)/
 const FOREIGN_KEY_CODES = /^(?:23503|23001)/
 
 function throwForTable(error: PostgresError, table?: TableName): never {
-  if (error.code === '55P03') throw lockedTable(table)
+  // A lock timeout, or a deadlock.
+  if (error.code === '55P03' || error.code === '40P01') throw lockedTable(table)
   throw TABLE_CODES.test(error.code ?? '') ? unwritableTable(table, error) : error
 }
 
