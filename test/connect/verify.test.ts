@@ -50,12 +50,16 @@ beforeAll(async () => {
   ])
   connect = new ConnectClient(cluster)
   await postgres.query(`CREATE USER reader SUPERUSER PASSWORD '${databasePassword}'; CREATE SCHEMA src;
+    CREATE EXTENSION hstore;
     CREATE TABLE src.orders (shop text, id int, total numeric(8,2), share real, weight float8, paid bool, day date,
       placed timestamptz, opens time, code char(5), image bytea, doc jsonb, tags text[], token uuid, body text,
+      span interval, labels hstore, flags varbit, owner oid,
       PRIMARY KEY (shop, id));
     INSERT INTO src.orders SELECT (ARRAY['a', 'A', 'é '])[1 + n % 3], n, n / 4.0, n / 7.0, 1e20 / n, n % 2 = 0,
       '2026-01-31', '2026-03-29 02:30:00.25+02', '09:30', 'ab', '\\x00ff', '{"b": 1.50, "a": ["ü"]}', '{x,"y z"}',
-      gen_random_uuid(), CASE WHEN n % 5 > 0 THEN repeat('text ', n % 50) END FROM generate_series(1, 3000) n;
+      gen_random_uuid(), CASE WHEN n % 5 > 0 THEN repeat('text ', n % 50) END,
+      (ARRAY['1 year 2 mons 3 days 04:05:06.789', '-1 day -00:00:00.5', '100 hours', NULL])[1 + n % 4]::interval,
+      'a=>1, "b c"=>NULL', '0010', n FROM generate_series(1, 3000) n;
     CREATE TABLE src.events (kind int, note text); ALTER TABLE src.events REPLICA IDENTITY FULL;
     INSERT INTO src.events SELECT n % 10, 'same' FROM generate_series(1, 100) n`)
   await connect.create('source', {
@@ -79,7 +83,7 @@ test('refuses a source that no sink reads', async () => {
   expect(await gregor('verify source')).toMatchObject({ code: 1, stderr: expect.stringContaining(message) })
 })
 
-test('finds equal copies while rows are written, and compares every column', async () => {
+test('finds equal copies while rows are written, and compares every column and every counter', async () => {
   await Promise.all([createSink('to-postgres', postgres), createSink('to-mysql', mysql)])
   for (const database of [postgres, mysql])
     await until('the rows arrive', () => database.query('SELECT 1 FROM orders LIMIT 1').then(String, () => ''))
@@ -89,8 +93,14 @@ test('finds equal copies while rows are written, and compares every column', asy
       await postgres.query(`UPDATE src.orders SET total = total + 1 WHERE id IN (1000, ${1001 + (n % 1000)});
         INSERT INTO src.events VALUES (${100 + n}, 'new'); DELETE FROM src.events WHERE kind = ${90 + n} AND note = 'new'`)
   })()
+  const counting = (async () => {
+    const session = await postgres.open()
+    for (; !stop.signal.aborted; await wait(3))
+      await session.query("UPDATE src.orders SET total = total + 0.01 WHERE shop = 'a' AND id IN (3, 9)")
+    await session.close()
+  })()
   const { isEqual, tables } = await verify('source').finally(() => stop.abort())
-  await writing
+  await Promise.all([writing, counting])
   expect(
     tables.map(({ sink, target, verdict, reason, skippedColumns }) => [sink, target, verdict, reason, skippedColumns])
   ).toEqual([
@@ -99,6 +109,7 @@ test('finds equal copies while rows are written, and compares every column', asy
     ['to-postgres', 'events', 'equal', null, []],
     ['to-postgres', 'orders', 'equal', null, []]
   ])
+  expect(tables.map(({ busy }) => busy)).toEqual([0, 0, 0, 0])
   expect(isEqual).toBe(true)
 })
 
@@ -170,4 +181,55 @@ test('follows renamed topics and fields, and names the columns that it skips', a
   ])
   await postgres.query('UPDATE flat SET price = 0 WHERE id = 2')
   expect((await verify('flat')).tables).toMatchObject([{ changed: 1, examples: [{ columns: ['total'] }] }])
+})
+
+const untilRows = (database: TestDatabase, table: string, count: number) =>
+  until('the rows arrive', () =>
+    database.query(`SELECT 1 FROM ${table}`).then(
+      (rows) => rows.length === count,
+      () => false
+    )
+  )
+
+test('does not call a copy equal if a column cannot be compared', async () => {
+  await postgres.query(
+    "CREATE TABLE src.places (id int PRIMARY KEY, spot point); INSERT INTO src.places VALUES (1, '(1,2)')"
+  )
+  await connect.ok('DELETE /connectors/to-mysql')
+  await createSink('places', mysql, { 'topics.regex': 'db.src.places' })
+  await untilRows(mysql, 'places', 1)
+  const { code, stdout } = await gregor('verify places')
+  expect(stdout).toMatch(/ partial\n.*no common text for spot/)
+  expect(code).toBe(1)
+})
+
+test('finds a row of a shared copy that none of its tables has', async () => {
+  await postgres.query(`CREATE TABLE src.east (id int PRIMARY KEY, v text); INSERT INTO src.east VALUES (1, 'a');
+    CREATE TABLE src.west (id int PRIMARY KEY, v text); INSERT INTO src.west VALUES (2, 'b')`)
+  await createSink('both', mysql, { 'topics.regex': 'db.src.(east|west)', 'table.name.format': 'regions' })
+  await untilRows(mysql, 'regions', 2)
+  expect((await verify('both')).tables).toMatchObject([{ verdict: 'equal' }, { verdict: 'equal' }])
+  await mysql.query("INSERT INTO regions (id, v) VALUES (3, 'c')")
+  const extra = { verdict: 'different', extra: 1, examples: [{ key: { id: '3' } }] }
+  expect((await verify('both')).tables).toMatchObject([extra, extra])
+})
+
+test('lists a table whose rows a transform drops, and one that is gone', async () => {
+  await createSink('picky', mysql, {
+    'topics.regex': 'db.src.(east|west)',
+    transforms: 'drop',
+    'transforms.drop.type': 'org.apache.kafka.connect.transforms.Filter',
+    'transforms.drop.predicate': 'east',
+    predicates: 'east',
+    'predicates.east.type': 'org.apache.kafka.connect.transforms.predicates.TopicNameMatches',
+    'predicates.east.pattern': '.*east'
+  })
+  await postgres.query('DROP TABLE src.west')
+  const isListed = async () => (await verify('picky')).tables.length === 2
+  await connect.until('source', ({ gregor }) => gregor.tables!.some(({ state }) => state === 'gone'))
+  await until('the offsets are stored', isListed)
+  expect((await verify('picky')).tables).toMatchObject([
+    { table: 'src.east', verdict: 'unknown', reason: expect.stringContaining('A transform of the sink drops') },
+    { table: 'src.west', target: 'west', verdict: 'unknown', reason: expect.stringContaining('was dropped') }
+  ])
 })

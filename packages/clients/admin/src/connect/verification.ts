@@ -20,12 +20,15 @@ export interface TableVerification extends RowDifferences {
   readonly table: string
   readonly sink: string
   readonly target: string | null
-  /** A copy is `behind` if it differs and its connectors do not advance, and `unknown` if it could not be compared. */
-  readonly verdict: 'equal' | 'different' | 'behind' | 'unknown'
+  /**
+   * A copy is `behind` if it differs and its connectors do not advance. It is `partial` if no difference was found but
+   * some rows or columns could not be compared, and `unknown` if none could.
+   */
+  readonly verdict: 'equal' | 'partial' | 'different' | 'behind' | 'unknown'
   readonly reason: string | null
   readonly sourceRows: number | null
   readonly targetRows: number | null
-  /** The columns that the connectors leave out or mask, or whose types in the two tables have no common text. */
+  /** The columns that the connectors leave out or mask. */
   readonly skippedColumns: readonly string[]
 }
 

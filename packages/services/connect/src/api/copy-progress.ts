@@ -35,6 +35,7 @@ export async function progressOf(request: HttpRequest, names: CopyNames): Promis
     obstacle: obstacleOf(reading, table) ?? obstacleOf(writing, topic),
     readRows,
     hasStaleRows: Boolean(writing.gregor.details['staleRows']),
+    removalSteps: Number(writing.gregor.details['removalSteps'] ?? 0),
     ends: ends.map(({ offset }) => offset),
     written
   }

@@ -18,6 +18,8 @@ export interface CopyProgress {
   readonly readRows: number | null
   /** The sink reports that it cannot remove some rows, so its removals do not all end. */
   readonly hasStaleRows: boolean
+  /** Increases while the sink removes rows. */
+  readonly removalSteps: number
   /** For each partition of the topic. */
   readonly ends: readonly number[]
   readonly written: readonly number[]
@@ -34,18 +36,26 @@ const STALL_MS = 60_000
 /** A connector that has failed may succeed at its next attempt. */
 const OBSTACLE_MS = 3000
 
-/** Waits until the sink has written all changes that are committed now. Returns the reason if it stops advancing. */
+/**
+ * Waits until the sink has written all changes that are committed now, and repeats `meanwhile`. Returns the reason if
+ * it stops advancing.
+ */
 export async function catchUp(
   { config, database }: OpenSource,
   sink: OpenSink,
   names: CopyNames,
-  { clock, pause, progress }: CatchUpPorts
+  { clock, pause, progress }: CatchUpPorts,
+  meanwhile?: () => Promise<void>
 ): Promise<string | undefined> {
-  await pause(FLUSH_MS)
+  const wait = async (ms: number): Promise<void> => {
+    if (meanwhile === undefined) return pause(ms)
+    for (const endMs = clock.monotonicMs() + ms; clock.monotonicMs() < endMs;) await meanwhile().then(() => pause(1))
+  }
+  await wait(FLUSH_MS)
   let lsn: number | undefined
   let ends: readonly number[] | undefined
   let [last, advancedMs] = ['', clock.monotonicMs()]
-  for (; ; await pause(POLL_MS)) {
+  for (; ; await wait(POLL_MS)) {
     // The slot advances only after the records are committed, so it is read before the topic's end.
     const slot = await readSlot(database, config)
     const now = await progress(names)
@@ -53,15 +63,17 @@ export async function catchUp(
     const isStreamed = slot ? slot.confirmedLsn! >= lsn! : config.string('snapshot.mode') === 'initial_only'
     if (now.readRows !== null) lsn = ends = undefined
     else if (isStreamed) ends ??= now.ends
-    if (now.obstacle === null && ends?.every((end, partition) => (now.written[partition] ?? 0) >= end)) {
+    const isWritten = now.obstacle === null && ends?.every((end, partition) => (now.written[partition] ?? 0) >= end)
+    if (isWritten) {
       const removal = await removalOf(sink, names.topic)
-      if (removal.isRunning && !now.hasStaleRows) continue
-      return removal.failure
+      if (!removal.isRunning || now.hasStaleRows) return removal.failure
     }
-    const state = now.obstacle ?? String(ends ? now.written : (now.readRows ?? slot?.confirmedLsn))
+    const position = isWritten ? now.removalSteps : ends ? now.written : (now.readRows ?? slot?.confirmedLsn)
+    const state = now.obstacle ?? String(position)
     if (state !== last) [last, advancedMs] = [state, clock.monotonicMs()]
     if (clock.monotonicMs() - advancedMs < (now.obstacle === null ? STALL_MS : OBSTACLE_MS)) continue
-    return now.obstacle ?? `Connector ${ends ? names.sink : names.source} has not advanced for ${STALL_MS / 1000} s.`
+    const subject = isWritten ? `The removal of rows by ${names.sink}` : `Connector ${ends ? names.sink : names.source}`
+    return now.obstacle ?? `${subject} has not advanced for ${STALL_MS / 1000} s.`
   }
 }
 

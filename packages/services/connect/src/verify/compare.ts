@@ -2,13 +2,13 @@ import type { RowDifference, RowDifferences } from '@gregor/admin/connect'
 import { groupBy } from '@gregor/base'
 
 /** The rows whose keys' hashes have the same prefix. Ranges of the keys themselves would depend on a collation. */
-interface Range {
+export interface Range {
   readonly count: number
   readonly bytes: number
   readonly checksum: string
 }
 
-interface Row {
+export interface Row {
   readonly range: string
   /** The hash of the key. */
   readonly id: string
@@ -22,6 +22,8 @@ interface Row {
 export interface Side {
   ranges(): Promise<ReadonlyMap<string, Range>>
   rows(ranges: readonly string[]): Promise<readonly Row[]>
+  /** Reads the rows with the keys of these, by an index if possible. It may miss some, and may return others. */
+  find(rows: readonly Row[]): Promise<readonly Row[]>
 }
 
 export interface Comparison {
@@ -31,8 +33,11 @@ export interface Comparison {
   readonly columns: readonly ComparedColumn[]
   /** Other tables are copied to the same target, so a row that only the target has is no difference. */
   readonly isShared: boolean
-  /** Waits until the target has all changes that were committed before the call, or returns why it cannot get them. */
-  readonly catchUp: () => Promise<string | undefined>
+  /**
+   * Waits until the target has all changes that were committed before the call, or returns why it cannot get them. It
+   * calls `meanwhile` as often as it can.
+   */
+  readonly catchUp: (meanwhile?: () => Promise<void>) => Promise<string | undefined>
 }
 
 export interface ComparedColumn {
@@ -49,6 +54,11 @@ export interface Outcome extends RowDifferences {
   readonly behind: string | undefined
 }
 
+interface Suspect {
+  readonly row: Row
+  quietRounds: number
+}
+
 type Rows = ReadonlyMap<string, readonly Row[]>
 
 const GROUP_BYTES = 24 << 20
@@ -56,6 +66,9 @@ const ROW_BYTES = 300
 const ROUNDS_MAX = 5
 /** A row that is absent has no version, so one round could miss that it was inserted and deleted again. */
 const ROUNDS_TO_CONFIRM = 2
+/** The rows that keep changing are watched while the target catches up this many times. */
+const WATCHES_MAX = 20
+const VERSIONS_MAX = 5000
 const EXAMPLES_MAX = 10
 /** Each group of ranges needs scans of both tables, which is not worth it only to count more differences. */
 const DIFFERENCES_MAX = 10_000
@@ -109,13 +122,13 @@ async function settle(comparison: Comparison, group: readonly string[]) {
   const read = async (side: Side, ranges: readonly string[]): Promise<Rows> =>
     groupBy(await side.rows(ranges), ({ id }) => id)
   let [before, copy] = await Promise.all([read(comparison.source, group), read(comparison.target, group)])
-  const suspects = new Map<string, { readonly range: string; quietRounds: number }>()
+  const suspects = new Map<string, Suspect>()
   for (const [id, [row]] of [...before, ...copy])
-    if (!isCopied(comparison, before.get(id), copy.get(id))) suspects.set(id, { range: row!.range, quietRounds: 0 })
+    if (!isCopied(comparison, before.get(id), copy.get(id))) suspects.set(id, { row: row!, quietRounds: 0 })
   const wrong: [readonly Row[], readonly Row[]][] = []
   let behind: string | undefined
   for (let round = 0; round < ROUNDS_MAX && suspects.size > 0 && behind === undefined; round++) {
-    const ranges = [...new Set(Array.from(suspects.values(), ({ range }) => range))]
+    const ranges = [...new Set(Array.from(suspects.values(), ({ row }) => row.range))]
     behind = await comparison.catchUp()
     copy = await read(comparison.target, ranges)
     const after = await read(comparison.source, ranges)
@@ -129,8 +142,38 @@ async function settle(comparison: Comparison, group: readonly string[]) {
       }
     }
     before = after
+    if (round === ROUNDS_TO_CONFIRM - 1) behind ??= await watch(comparison, suspects)
   }
   return { wrong, busy: suspects.size, behind }
+}
+
+/**
+ * A row that keeps changing is never the same in two scans. So both sides are read by key in quick succession, and the
+ * row is cleared once the target has values that the source was seen to have.
+ */
+async function watch(comparison: Comparison, suspects: Map<string, Suspect>): Promise<string | undefined> {
+  const histories = new Map<string, (readonly Row[])[]>()
+  for (const [id, { quietRounds }] of suspects) if (quietRounds === 0) histories.set(id, [])
+  const look = async (): Promise<void> => {
+    const rows = Array.from(histories.keys(), (id) => suspects.get(id)!.row)
+    if (rows.length === 0) return
+    const found = await Promise.all([comparison.source.find(rows), comparison.target.find(rows)])
+    const [source, copy] = found.map((side) => groupBy(side, ({ id }) => id))
+    for (const [id, history] of histories) {
+      const [own, copied] = [source!.get(id), copy!.get(id)]
+      if (own && versionOf(own) !== versionOf(history.at(-1))) {
+        const bytes = own[0]!.values.reduce((sum, value) => sum + (value?.length ?? 0), ROW_BYTES)
+        if (history.push(own) > Math.max(1, Math.min(VERSIONS_MAX, GROUP_BYTES / bytes / rows.length))) history.shift()
+      }
+      if (!copied || !history.some((earlier) => isCopied(comparison, earlier, copied))) continue
+      histories.delete(id)
+      suspects.delete(id)
+    }
+  }
+  let behind: string | undefined
+  for (let count = 0; count < WATCHES_MAX && histories.size > 0 && behind === undefined; count++)
+    behind = await comparison.catchUp(look)
+  return behind
 }
 
 const versionOf = (rows: readonly Row[] = []): string =>

@@ -1,11 +1,12 @@
-import type { Config } from '../kit/index.ts'
+import { RecordError } from '@gregor/data'
+import type { Config, ConnectRecord } from '../kit/index.ts'
 import type { Settings } from '../connectors/database/config/settings.ts'
 import type { TableName } from '../connectors/database/database.ts'
 import { ChangeReader } from '../connectors/database/rows/changes.ts'
 import { instantOf } from '../connectors/postgres/envelope.ts'
 import { TableFormat, type TableShape } from '../connectors/postgres/table-format.ts'
 import { selectionOf } from '../runtime/sink/input-topics.ts'
-import { openTransforms } from '../transforms/open.ts'
+import { openSteps, openTransforms } from '../transforms/open.ts'
 
 /** Where the connectors put a table's rows. */
 export interface Route {
@@ -28,7 +29,7 @@ const MARK_LENGTH = 100_000
 
 /**
  * Sends a row through the code of both connectors, so that all their filters, masks and transforms apply. Each value of
- * the row marks its column. Returns undefined if the sink does not get the table.
+ * the row marks its column. Returns undefined if the sink does not read the table's topic, and throws a RecordError if the row does not arrive.
  */
 export function routeOf({ source, sink, settings }: Pipeline, shape: TableShape): Route | undefined {
   const text = { name: 'text', modifier: -1 }
@@ -36,9 +37,12 @@ export function routeOf({ source, sink, settings }: Pipeline, shape: TableShape)
   const marks = columns.map((_, index) => `${index}`.padEnd(MARK_LENGTH, '.'))
   const now = instantOf(0)
   const event = { provenance: { time: now, txId: null, previousLsn: null }, lsn: 0, mark: 'true', now } as const
-  const written = openTransforms(source)(new TableFormat(source, { ...shape, columns }).read(marks, event))
+  const record = new TableFormat(source, { ...shape, columns }).read(marks, event)
   const selects = selectionOf(sink.list('topics'), sink.optional('topics.regex') ?? '', undefined)
-  if (written === null || typeof selects === 'string' || !selects(written.topic)) return undefined
+  if (typeof selects === 'string') return undefined
+  const written = openTransforms(source)(record)
+  if (!selects(written?.topic ?? topicOfDropped(source, record))) return undefined
+  if (written === null) throw new RecordError('A transform of the source drops the row that was tried.')
   const { topic } = written
   const read = openTransforms(sink)({
     ...written,
@@ -46,7 +50,8 @@ export function routeOf({ source, sink, settings }: Pipeline, shape: TableShape)
     origin: { topic, partition: 0, offset: 0 }
   })
   const change = read && new ChangeReader(settings).read(read)
-  if (change === null || typeof change === 'string' || Array.isArray(change)) return undefined
+  if (change === null || typeof change === 'string' || Array.isArray(change))
+    throw new RecordError('A transform of the sink drops the row that was tried.')
   const all = change.shape.fields.map(({ name }, index) => ({
     column: columns[marks.indexOf(change.values[index] as string)]?.name,
     field: name,
@@ -59,3 +64,7 @@ export function routeOf({ source, sink, settings }: Pipeline, shape: TableShape)
     hasOwnKey: all.every(({ column, isKey }) => !isKey || column !== undefined)
   }
 }
+
+/** Returns where the record would go if no transform dropped it. */
+const topicOfDropped = (source: Config, record: ConnectRecord): string =>
+  openSteps(source).reduce((last, step) => (step.isSelected(last) && step.transform(last)) || last, record).topic

@@ -19,6 +19,8 @@ const formatted =
   (value) =>
     `coalesce(to_char(${value}, '${format}'), ${value}::text)`
 
+const INTERVAL_PARTS = { year: 'Y', month: 'M', day: 'DT', hour: 'H', minute: 'M', second: 'S' }
+
 /** How PostgreSQL and MySQL can print a value alike, although its columns have different types. */
 const forms = {
   number: {
@@ -35,6 +37,13 @@ const forms = {
   timestamp: {
     postgres: formatted('YYYY-MM-DD HH24:MI:SS.US'),
     mysql: (value) => `DATE_FORMAT(${value}, '%Y-%m-%d %H:%i:%s.%f')`
+  },
+  duration: {
+    postgres: (value) =>
+      Object.entries(INTERVAL_PARTS)
+        .map(([part, mark]) => `trim_scale(extract(${part} FROM ${value})::numeric) || '${mark}'`)
+        .reduce((text, part) => `${text} || ${part}`, "'P'"),
+    mysql: mysqlPrinted
   },
   json: { postgres: (value) => `to_jsonb(${value})::text`, mysql: mysqlPrinted },
   text: { postgres: printed, mysql: mysqlPrinted }
@@ -54,6 +63,7 @@ const kindForms: Partial<Record<ColumnKind, Form>> = {
   timestamp: 'timestamp',
   timestamptz: 'timestamp',
   json: 'json',
+  hstore: 'json',
   text: 'text'
 }
 
@@ -76,6 +86,11 @@ export function textsOf(source: Column, target: Column, engine: Engine): Texts |
 }
 
 function commonForm(source: Column, target: Column, engine: Engine): Form | undefined {
+  if (!source.isArray && !target.isArray) {
+    if (source.type === 'oid' && target.kind === 'integer') return 'number'
+    if (source.kind === 'interval' && target.kind === 'text' && engine === 'mysql') return 'duration'
+    if (/varying|varbit/.test(source.type) && target.kind === 'text') return 'text'
+  }
   const own = source.isArray ? (jsonElements.has(source.kind) ? 'json' : undefined) : kindForms[source.kind]
   const copied = target.isArray ? undefined : kindForms[target.kind]
   // MariaDB stores JSON as text.

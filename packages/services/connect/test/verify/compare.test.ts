@@ -14,6 +14,12 @@ function sideOf(table: Table, afterRead: () => void, rowBytes = 10): Side {
     afterRead()
     return Promise.resolve(result)
   }
+  const rows: Side['rows'] = (ranges) =>
+    reading(
+      Array.from(table, ([key, { value, version }]) => {
+        return { range: rangeOf(key), id: `${key}`, count: 1, version: `${version}`, values: [`${key}`, `${value}`] }
+      }).filter(({ range }) => ranges.includes(range))
+    )
   return {
     ranges: () =>
       reading(
@@ -27,12 +33,8 @@ function sideOf(table: Table, afterRead: () => void, rowBytes = 10): Side {
           )
         )
       ),
-    rows: (ranges) =>
-      reading(
-        Array.from(table, ([key, { value, version }]) => {
-          return { range: rangeOf(key), id: `${key}`, count: 1, version: `${version}`, values: [`${key}`, `${value}`] }
-        }).filter(({ range }) => ranges.includes(range))
-      )
+    rows,
+    find: (wanted) => rows(wanted.map(({ range }) => range))
   }
 }
 
@@ -99,11 +101,21 @@ describe('comparing a table with its copy', () => {
     expect(examples).toEqual([{ kind: 'changed', key: { id: '2' }, columns: ['value'] }])
   })
 
-  test('counts a row as busy if it changes between all reads', async () => {
+  test.each([
+    ['clears a counter whose copy has its earlier values', (value: number) => value - 3, 0],
+    ['counts a counter as busy if its copy has other values', (value: number) => -value, 1]
+  ])('%s', async (_, copied, busy) => {
     const [source, target] = [tableOf(1), tableOf(1).set(1, { value: -1, version: 0 })]
     let version = 0
-    const busy = sideOf(source, () => source.set(1, { value: ++version, version }))
-    expect(await still(source, target, { source: busy })).toMatchObject({ busy: 1, changed: 0 })
+    const count = () => {
+      source.set(1, { value: ++version, version })
+      target.set(1, { value: copied(version), version })
+    }
+    const catchUp = async (meanwhile?: () => Promise<void>) => {
+      for (let step = 0; step < 9; step++) await (meanwhile?.() ?? Promise.resolve().then(count))
+      return undefined
+    }
+    expect(await still(source, target, { source: sideOf(source, count), catchUp })).toMatchObject({ busy, changed: 0 })
   })
 
   test('gives the reason if the copy cannot catch up', async () => {

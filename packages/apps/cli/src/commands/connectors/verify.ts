@@ -57,7 +57,7 @@ function detailsOf(one: TableVerification): string[] {
     (verdict === 'different' || verdict === 'behind') && `${differencesText(one)}.`,
     reason,
     busy > 0 && `${plural(busy, 'row')} changed too often to be compared.`,
-    skippedColumns.length > 0 && `Columns that were not compared: ${listText(skippedColumns)}.`
+    skippedColumns.length > 0 && `Columns that the connectors leave out or mask: ${listText(skippedColumns)}.`
   ].filter(Boolean)
   if (notes.length === 0) return []
   return [printable(`${one.table} in ${one.sink}: ${notes.join(' ')}`), ...bullets(examples.map(exampleText))]

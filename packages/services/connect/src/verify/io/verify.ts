@@ -9,6 +9,7 @@ import { PostgresDatabase } from '../../connectors/database/postgres-database.ts
 import { fingerprintsOf } from '../../connectors/postgres/follow/memory.ts'
 import { Topics } from '../../connectors/postgres/follow/topics.ts'
 import { entriesOf } from '../../connectors/postgres/reads/entries.ts'
+import { goneTablesOf } from '../../connectors/postgres/reads/gone-tables.ts'
 import { openSession } from '../../connectors/postgres/io/session.ts'
 import type { ValidationCall, VerificationCall } from '../../runtime/calls.ts'
 import { openGuard } from '../../safety/io/guard.ts'
@@ -26,6 +27,7 @@ const postgresSettings = {
   IntervalStyle: 'postgres',
   bytea_output: 'hex',
   extra_float_digits: '3',
+  standard_conforming_strings: 'on',
   statement_timeout: '0',
   lock_timeout: '10s'
 }
@@ -70,5 +72,11 @@ async function openSource(call: VerificationCall['sources'][number], ports: Port
   )
   await session.set(postgresSettings)
   const topics = new Topics(config.string('topic.prefix'), fingerprintsOf(entriesOf(config, call.offsets)).values())
-  return { name, config, isChosen, topics, database: { ...session, describe: (table) => described.describe(table) } }
+  const database: OpenSource['database'] = {
+    ...session,
+    describe: (table) => described.describe(table),
+    literal: (cell, column) => described.literal(cell, column),
+    quote: (...parts) => described.quote(...parts)
+  }
+  return { name, config, isChosen, topics, gone: goneTablesOf(config, call.offsets), database }
 }

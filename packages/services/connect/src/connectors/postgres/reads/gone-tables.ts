@@ -17,6 +17,9 @@ export const goneOffset = (config: Config, name: string, table: GoneTable | unde
 export const goneTablesOf = (config: Config, offsets: readonly SourceOffset[]): GoneTable[] =>
   offsetsWith(config, offsets, 'gone').map(({ offset }) => offset as unknown as GoneTable)
 
+export const goneText = (table: GoneTable, connector: string): string =>
+  `${fullName(table)} ${table.cause}, so the topic ${table.topic} and its copies keep outdated rows. To dismiss this, run \`gregor connectors forget ${connector}\`.`
+
 /** Remembers these names until the user forgets or excludes them, or a table has them again. */
 export class GoneTables {
   readonly #config: Config
@@ -62,9 +65,7 @@ export class GoneTables {
 
   stateOf(name: string, connector: string): TableState | undefined {
     const table = this.#byName.get(name)
-    if (!table) return undefined
-    const reason = `${name} ${table.cause}, so the topic ${table.topic} and its copies keep outdated rows. To dismiss this, run \`gregor connectors forget ${connector}\`.`
-    return { state: 'gone', reason }
+    return table && { state: 'gone', reason: goneText(table, connector) }
   }
 
   #touch(name: string): void {
