@@ -1,7 +1,7 @@
 // After a read or a truncate, a table's topic has deletes for the rows that are gone, so that every reader that folds it
 // by key agrees with the table.
 import { afterAll, afterEach, beforeAll, describe, expect, jest, test } from '@jest/globals'
-import { eventualRows, signalTask, sorted, taskProcesses } from '../sql/support/continuous.ts'
+import { admin, eventualRows, signalTask, sorted, taskProcesses } from '../sql/support/continuous.ts'
 import { eventually, TEST_MS, until } from '../sql/support/patience.ts'
 import { sql } from '../sql/support/sql.ts'
 import { startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
@@ -19,7 +19,7 @@ let name: string
 
 beforeAll(async () => {
   ;[cluster, server] = await Promise.all([
-    startTestCluster({ brokers: 1, settings: { 'num.partitions': '3' } }),
+    startTestCluster({ brokers: 1, settings: { 'num.partitions': '3', 'log.cleaner.backoff.ms': '200' } }),
     startTestPostgres()
   ])
   connect = new ConnectClient(cluster)
@@ -54,6 +54,22 @@ const topicOf = (table: string): string => `${name}.${name}.${table}`
 const untilKeys = (topic: string, count: number) =>
   eventually(async () => expect(await liveKeys(cluster, topic)).toBe(count))
 const details = async () => (await connect.status(name)).gregor.details
+
+/** Copies all tables of the connector to the table with the sink's name. */
+async function createSink(sink: string): Promise<void> {
+  await connect.create(sink, {
+    'connector.class': 'database-sink',
+    'connection.url': `jdbc:postgresql://127.0.0.1:${server.port}/${server.database}`,
+    'connection.user': server.user,
+    'connection.password': server.password,
+    'topics.regex': `${name}\\..*`,
+    'table.name.format': sink,
+    'insert.mode': 'upsert',
+    'pk.mode': 'record_key',
+    'delete.enabled': 'true',
+    'auto.create': 'true'
+  })
+}
 
 async function loseSlot(statements: string): Promise<void> {
   await connect.ok(`PUT /connectors/${name}/stop`)
@@ -134,18 +150,7 @@ test('a consumer that goes by the old columns keeps its rows when the key grows,
 
 test('a compacted topic is empty after a truncate, and so is a copy', async () => {
   await start('compact', filled('items', 20), { 'topic.creation.default.cleanup.policy': 'compact' })
-  await connect.create('copy', {
-    'connector.class': 'database-sink',
-    'connection.url': `jdbc:postgresql://127.0.0.1:${server.port}/${server.database}`,
-    'connection.user': server.user,
-    'connection.password': server.password,
-    'topics.regex': 'compact\\..*',
-    'table.name.format': 'copied',
-    'insert.mode': 'upsert',
-    'pk.mode': 'record_key',
-    'delete.enabled': 'true',
-    'auto.create': 'true'
-  })
+  await createSink('copied')
   const untilCopied = (count: number) =>
     eventually(async () => expect(await server.query('SELECT FROM copied')).toHaveLength(count))
   await untilCopied(20)
@@ -155,7 +160,71 @@ test('a compacted topic is empty after a truncate, and so is a copy', async () =
   await query(`${rows('items', 9)}; TRUNCATE items; ${rows('items', 5)}`)
   await untilCopied(5)
   await expectEqual('items')
-  await connect.ok('DELETE /connectors/copy')
+  await connect.ok('DELETE /connectors/copied')
+})
+
+test.each(['own', 'common'])('a sink that is behind compaction removes rows from its %s table', async (kind) => {
+  const others =
+    kind === 'common' ? "; CREATE TABLE more (id int PRIMARY KEY, v text); INSERT INTO more VALUES (99, 'x')" : ''
+  await start(kind, filled('items', 20) + others, {
+    'topic.creation.default.cleanup.policy': 'compact',
+    'topic.creation.default.segment.ms': '100',
+    'topic.creation.default.min.cleanable.dirty.ratio': '0'
+  })
+  const sink = `${kind}_copy`
+  await createSink(sink)
+  const copied = async () =>
+    (await server.query(`SELECT id FROM ${sink} WHERE id < 99 ORDER BY 1`)).map(({ id }) => Number(id))
+  await eventually(async () => expect(await server.query(`SELECT FROM ${sink}`)).toHaveLength(others ? 21 : 20))
+  await connect.ok(`PUT /connectors/${sink}/stop`)
+  await loseSlot('DELETE FROM items WHERE id > 10')
+  await untilKeys(topicOf('items'), 10)
+  await until('only the deletes show the read', async () => {
+    await query("UPDATE items SET v = v || '.'")
+    const records = await connect.read(topicOf('items'))
+    return !records.some((record) => /__gregor.read|"op":"r"/.test(JSON.stringify(record)))
+  })
+  await connect.ok(`PUT /connectors/${sink}/resume`)
+  await eventually(async () => expect(await copied()).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9, 10]))
+  expect(await server.query(`SELECT FROM ${sink} WHERE id = 99`)).toHaveLength(others ? 1 : 0)
+  await connect.ok(`DELETE /connectors/${sink}`)
+})
+
+test('a sink says that deletes may have expired while it was away, until the table is read again', async () => {
+  await start('expired', filled('items', 5), {
+    'topic.creation.default.cleanup.policy': 'compact',
+    'topic.creation.default.segment.ms': '100',
+    'topic.creation.default.min.cleanable.dirty.ratio': '0'
+  })
+  const retain = (ms: number) =>
+    admin(cluster, `PATCH /topics/${topicOf('items')}`, { json: { config: { 'delete.retention.ms': String(ms) } } })
+  const expired = async () => (await connect.status('away')).gregor.details['expiredDeletes'] ?? null
+  const untilCopied = (count: number) =>
+    eventually(async () => expect(await server.query('SELECT FROM away')).toHaveLength(count))
+  await untilKeys(topicOf('items'), 5)
+  await createSink('away')
+  await untilCopied(5)
+  expect(await expired()).toBeNull()
+  await connect.ok('PUT /connectors/away/stop')
+  await retain(1)
+  await query('DELETE FROM items WHERE id = 1')
+  await until('the delete has expired', async () => {
+    await query(
+      "UPDATE items SET v = v || '.'; INSERT INTO items SELECT n FROM generate_series(6, 20) n ON CONFLICT (id) DO UPDATE SET v = 'x'"
+    )
+    return !(await connect.read(topicOf('items'))).some(({ key }) => /"id":1\b/.test(JSON.stringify(key)))
+  })
+  await connect.ok('PUT /connectors/away/resume')
+  await eventually(async () => expect(await expired()).toBe(topicOf('items')))
+  await connect.ok('PUT /connectors/away/stop')
+  await retain(86_400_000)
+  await connect.ok('PUT /connectors/away/resume')
+  await eventually(async () => expect(await expired()).toBe(topicOf('items')))
+  await connect.ok(`POST /connectors/${name}/snapshot`, { tables: [] })
+  await eventually(async () => expect(await expired()).toBeNull())
+  await untilCopied(19)
+  expect(await server.query('SELECT FROM away WHERE id = 1')).toEqual([])
+  await connect.ok('DELETE /connectors/away')
 })
 
 test('a truncate deletes only its own keys from a shared topic, also without tombstones', async () => {

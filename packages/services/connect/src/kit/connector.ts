@@ -242,6 +242,8 @@ export interface SinkWriter {
   write(batch: SinkBatch): Promise<readonly KafkaOffset[]>
   /** Announces the last record of a read before it is written. A transform may still filter that record out. */
   endRead?(last: KafkaOffset, source: string, range: ReadRange): Promise<void>
+  /** Announces each delete of a key that a read lacks, because compaction may have removed the read's last record. */
+  recallRead?(stale: KafkaOffset, source: string, range: ReadRange): Promise<void>
   /**
    * Makes all buffered records durable, and returns the same as `write`. It is called before the task stops because of
    * a bad record or lost data. The operator may then skip ahead, which would lose any records that were only buffered.

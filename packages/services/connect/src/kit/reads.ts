@@ -22,12 +22,22 @@ export interface ReadHeaders {
 const READ = '__gregor.read'
 const FIRST = '__gregor.read.first'
 const LAST = '__gregor.read.last'
+const STALE = '__gregor.stale'
 
-/** Marks a delete that the source's runtime has written for a key that a read lacks. */
-export const staleKeyHeader: Header = { key: '__gregor.stale', value: Buffer.from('true') }
+/** Marks a delete of a key that a read lacks. It names the read, because compaction may remove the read's last record. */
+export const staleKeyHeader = (source: string, { topicId, starts }: ReadRange): Header => ({
+  key: STALE,
+  value: Buffer.from(JSON.stringify({ source, topicId, starts, isComplete: true }))
+})
 
 export const isStaleKey = (headers: readonly Header[] | undefined): boolean =>
-  headers?.some(({ key }) => key === staleKeyHeader.key) === true
+  headers?.some(({ key }) => key === STALE) === true
+
+/** Returns the read that lacks the key of this delete. */
+export function readOfStaleKey(headers: readonly Header[] = []): { source: string; range: ReadRange } | undefined {
+  const range = rangeOfHeaders(headers, STALE)
+  return range && { source: String((JSON.parse(textOf(headers, STALE)!) as { source: unknown }).source), range }
+}
 
 export const withoutReadBounds = (headers: readonly Header[]): Header[] =>
   headers.filter(({ key }) => key !== FIRST && key !== LAST)
@@ -47,8 +57,8 @@ export function readOfHeaders(headers: readonly Header[] | undefined): ReadHeade
 }
 
 /** Returns undefined unless the record is the last one of a read. */
-export function rangeOfHeaders(headers: readonly Header[]): ReadRange | undefined {
-  const text = textOf(headers, LAST)
+export function rangeOfHeaders(headers: readonly Header[], name = LAST): ReadRange | undefined {
+  const text = textOf(headers, name)
   if (text === undefined) return undefined
   const { topicId, starts, isComplete } = (tryParseJson(text) ?? {}) as Partial<Record<keyof ReadRange, unknown>>
   if (typeof topicId !== 'string' || !Array.isArray(starts) || starts.length === 0) return undefined

@@ -18,11 +18,13 @@ export const runtimeHandlers = (node: HttpNode, owner: Caller, job: Pick<JobDefi
     owner.require(permissions.topic.describe, topic)
     const config = topicConfigOf(node, topic)
     const hasOwnLimit = node.metadata.image.configOverrides(ConfigResourceType.topic, topic).has('max.message.bytes')
+    const isCompacted = config['cleanup.policy'].includes('compact')
     const validated = (['key', 'value'] as const).filter((field) => config[`confluent.${field}.schema.validation`])
     return {
       bytesMax: config['max.message.bytes'],
       requestBytesMax: node.config.values['socket.request.max.bytes'],
-      isCompacted: config['cleanup.policy'].includes('compact'),
+      isCompacted,
+      deleteRetentionMs: isCompacted ? config['delete.retention.ms'] : undefined,
       isAdjustable: !hasOwnLimit && owner.may(permissions.topic.alterConfigs, topic),
       validated: validated.length > 0 ? validated : undefined,
       timestampMs:

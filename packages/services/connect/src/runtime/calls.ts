@@ -29,6 +29,8 @@ export interface TopicLimits {
   readonly bytesMax: number
   readonly requestBytesMax: number
   readonly isCompacted: boolean
+  /** How long compaction keeps a tombstone, if the topic is compacted. */
+  readonly deleteRetentionMs?: number | undefined
   /** Whether `bytesMax` is only the broker's default, and the connector's owner may change it for the topic. */
   readonly isAdjustable?: boolean
   /** The parts of a record that must refer to a registered schema, if there are any. */

@@ -54,6 +54,8 @@ export interface EndedRead {
   readonly offset: number
   readonly source: string
   readonly range: ReadRange
+  /** Only a delete of a stale key has told of the read, whose last record may be in another partition or compacted. */
+  readonly isReminder?: true
 }
 
 /** The subject is the connector's name. */
@@ -65,6 +67,7 @@ type ConnectorFact =
       readonly topic: string
       readonly partition: number
       readonly source: string
+      readonly isReminder?: true | undefined
       readonly reason: string
     }
   /** `routing` is a digest of the settings that led from the topic to the table. */
@@ -81,7 +84,8 @@ export type FactOf<Kind extends Fact['kind']> = Extract<Fact, { kind: Kind }>
 
 /** A fact replaces the one with the same id. */
 export function idOf(fact: Fact): string {
-  if (fact.kind === 'read' || fact.kind === 'failure') return digestOf([fact.topic, fact.partition, fact.source])
+  if (fact.kind === 'read' || fact.kind === 'failure')
+    return digestOf([fact.topic, fact.partition, fact.source, fact.isReminder])
   return digestOf(fact.kind === 'swept' ? [fact.topic, fact.source] : fact)
 }
 

@@ -1,3 +1,5 @@
+import type { EndedRead } from './facts.ts'
+
 const ofConnector = new Map<string, WeakRef<Turns>>()
 
 /**
@@ -7,6 +9,8 @@ const ofConnector = new Map<string, WeakRef<Turns>>()
 export class Turns {
   /** Increases when a table or the facts about it change in a way that every task must see. */
   version = 0
+  /** The latest read of each source table in each topic that a task has taken on. */
+  readonly reads = new Map<string, EndedRead>()
   readonly #together = new Set<Promise<unknown>>()
   #alone: Promise<unknown> = Promise.resolve()
 

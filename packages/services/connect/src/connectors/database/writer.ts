@@ -94,7 +94,11 @@ export class DatabaseWriter implements SinkWriter {
   }
 
   endRead(last: KafkaOffset, source: string, range: ReadRange): Promise<void> {
-    return this.#reads.add(last, source, range)
+    return this.#reads.add(last, source, range, false)
+  }
+
+  recallRead(stale: KafkaOffset, source: string, range: ReadRange): Promise<void> {
+    return this.#reads.add(stale, source, range, true)
   }
 
   async write(batch: SinkBatch): Promise<readonly KafkaOffset[]> {

@@ -6,18 +6,21 @@ import {
   DataLossError,
   rangeOfHeaders,
   readOfHeaders,
+  readOfStaleKey,
   type KafkaOffset,
   type Sink,
   type SinkContext,
   type SinkRecord,
   type SinkWriter
 } from '../../kit/index.ts'
+import type { TopicLimits } from '../calls.ts'
 import { sinkStateRecord, topicRecord } from '../stored-offsets.ts'
 import type { TaskParts } from '../task-parts.ts'
 import { type Activity, Backlog } from './backlog.ts'
 import { BatchDecoder } from './batch-decoder.ts'
 import { type RawBatch, rawBatches } from './batches.ts'
 import { Origin } from './decoder.ts'
+import { ExpiredDeletes } from './expired-deletes.ts'
 import { Holds } from './holds.ts'
 import { InputTopics } from './input-topics.ts'
 import { SinkCommits } from './sink-commits.ts'
@@ -44,6 +47,9 @@ export class SinkTask {
   readonly #lost = new Map<string, { readonly position: KafkaOffset; readonly error: Error }>()
   /** The topics that are new, or that had an obstacle at the last report. */
   #unreported = new Set<string>()
+  /** Only for a writer that keeps copies of tables. */
+  #expired: ExpiredDeletes | undefined
+  #isBehind = true
   #partitionCount = 0
   #discoveredAtMs = -Infinity
   #committedAtMs = -Infinity
@@ -70,8 +76,11 @@ export class SinkTask {
   }
 
   async run(sink: Sink): Promise<void> {
-    const writer = await sink.open(this.#sinkContext())
-    const { clock, config, stopping } = this.#parts.context
+    const context = this.#sinkContext()
+    const writer = await sink.open(context)
+    const limitsOf = (topic: string) => this.#parts.kafka.call('connect.topicLimits', { topic }) as Promise<TopicLimits>
+    if (writer.recallRead !== undefined) this.#expired = new ExpiredDeletes({ ...context, limitsOf })
+    const { clock, config, stopping } = context
     const flush = async (): Promise<void> => this.#commits.advance((await writer.flush?.()) ?? [])
     const backlog = new Backlog({
       clock,
@@ -100,6 +109,7 @@ export class SinkTask {
       await this.#discover(writer, backlog)
       this.#reportTopics(backlog)
       this.#parts.status.dropInherited()
+      await this.#expired?.check((topic) => !this.#isBehind && !this.#unreported.has(topic))
     }
     this.#holds.retryDue()
     const hasWork = this.#commits.hasUncommitted || this.#holds.size > 0
@@ -107,7 +117,8 @@ export class SinkTask {
       waitMs: Math.min(backlog.dueInMs, hasWork ? COMMIT_INTERVAL_MS : Infinity)
     })
     const bytes = fetched.reduce((sum, { records }) => sum + records.bytes.length, 0)
-    if (this.#holds.size > 0 || bytes >= FETCH_BYTES_MAX / 2) this.#activity.busyAtMs = clock.monotonicMs()
+    this.#isBehind = bytes >= FETCH_BYTES_MAX / 2
+    if (this.#holds.size > 0 || this.#isBehind) this.#activity.busyAtMs = clock.monotonicMs()
     const lost = [...this.#lost.values()]
     this.#lost.clear()
     for (const batch of rawBatches(fetched)) {
@@ -164,6 +175,7 @@ export class SinkTask {
     ]
     const starts = [...known, ...fresh].map(({ topic, partition, offset }) => ({ topic, partition, offset }))
     this.#consumer.assign(starts)
+    this.#expired?.start(starts)
     const stopped = starts.filter(({ topic }) => status.inheritedStop(topic) !== undefined)
     const ends = await retry(kafka, () => offsetsAt(kafka.cluster, stopped, logPlace.latest, { readCommitted: true }))
     const endOf = new Map(ends.map((end) => [partitionText(end), end.offset]))
@@ -191,6 +203,9 @@ export class SinkTask {
       const { headers } = origin.record
       const read = rangeOfHeaders(headers) && readOfHeaders(headers)
       if (read?.range !== undefined) await writer.endRead?.(origin, read.source, read.range)
+      if (read?.range?.isComplete) await this.#expired?.endRead(origin.topic, origin.record.timestamp)
+      const lacking = readOfStaleKey(headers)
+      if (lacking !== undefined) await writer.recallRead?.(origin, lacking.source, lacking.range)
     }
     const { batch, letters, stops } = await this.#decoder.decode({ origins, ends })
     // The target may store offsets itself, so dead letters must be durable before the records are written to the

@@ -4,7 +4,8 @@ import {
   DataLossError,
   type KafkaOffset,
   type ReadRange,
-  type SinkContext
+  type SinkContext,
+  type TopicHistory
 } from '../../../kit/index.ts'
 import type { Settings } from '../config/settings.ts'
 import type { Database } from '../database.ts'
@@ -45,6 +46,8 @@ export class EndedReads {
   #work: Promise<void> | undefined
   #database: Database | undefined
   #isClosed = false
+  /** Shows whoever waits for a removal that it advances. */
+  #steps = 0
 
   constructor(parts: EndedReadsParts) {
     this.#parts = parts
@@ -57,22 +60,30 @@ export class EndedReads {
     for (const read of facts.filter((fact) => fact.kind === 'read')) {
       if (!partitions.some(({ topicId, partition }) => topicId === read.topicId && partition === read.partition))
         continue
-      this.#entries.set(idOf(read), { read, dueAtMs: 0, failures: 0 })
+      this.#enter(read)
       const failure = facts.find((fact) => fact.kind === 'failure' && idOf(fact) === idOf(read))
       if (failure?.kind === 'failure') this.#showFailure(failure)
     }
   }
 
-  async add({ topic, partition, offset }: KafkaOffset, source: string, range: ReadRange): Promise<void> {
+  async add(
+    { topic, partition, offset }: KafkaOffset,
+    source: string,
+    range: ReadRange,
+    isReminder: boolean
+  ): Promise<void> {
     const { stores, context, settings } = this.#parts
+    const place = { topic, topicId: this.#topicIds.get(topic)!, partition, offset }
+    const read: EndedRead = { kind: 'read', ...place, source, range, ...(isReminder && { isReminder }) }
+    if (isReminder && (covers(this.#takenOn(read), read) || covers(this.#entries.get(idOf(read))?.read, read))) return
     if (stores === undefined) {
-      const isTruncated = settings.onTruncate === 'apply' && String(range.starts) === String(offset)
+      this.#takeOn(read)
+      const isTruncated = !isReminder && settings.onTruncate === 'apply' && String(range.starts) === String(offset)
       if (!isTruncated && range.starts.some((start) => start > 0)) this.#unrecorded.add(topic)
       return this.#report()
     }
-    const read = { kind: 'read', topic, topicId: this.#topicIds.get(topic)!, partition, offset, source, range } as const
     await stores.facts.put(context.name, [read])
-    this.#entries.set(idOf(read), { read, dueAtMs: 0, failures: 0 })
+    this.#enter(read)
   }
 
   /** Starts the work that is due. Call this between batches. */
@@ -86,7 +97,10 @@ export class EndedReads {
       entry.dueAtMs = nowMs + CHECK_INTERVAL_MS
       entry.ends ??= (await context.history.bounds(entry.read.topic)).ends
       const positions = await stores.offsets.positionsOf(entry.read)
-      if (entry.ends.every((end, partition) => end <= (positions[partition] ?? 0))) ready.push(entry)
+      if (entry.ends.some((end, partition) => end > (positions[partition] ?? 0))) continue
+      // Some task has now seen the read's last record, if the topic still has it.
+      this.#takeOn(entry.read)
+      ready.push(entry)
     }
     if (ready.length > 0) this.#work = this.#applyAll(ready).finally(() => (this.#work = undefined))
   }
@@ -94,6 +108,19 @@ export class EndedReads {
   async close(): Promise<void> {
     this.#isClosed = true
     await this.#disconnect()
+  }
+
+  #enter(read: EndedRead): void {
+    this.#entries.set(idOf(read), { read, dueAtMs: 0, failures: 0 })
+    if (!read.isReminder) this.#takeOn(read)
+  }
+
+  #takenOn(read: EndedRead): EndedRead | undefined {
+    return this.#parts.turns.reads.get(tableOf(read))
+  }
+
+  #takeOn(read: EndedRead): void {
+    if (!covers(this.#takenOn(read), read)) this.#parts.turns.reads.set(tableOf(read), read)
   }
 
   async #applyAll(entries: readonly Entry[]): Promise<void> {
@@ -123,8 +150,8 @@ export class EndedReads {
     this.#parts.context.reportTable(labelOf(failure), { state: 'stopped', reason: failure.reason })
   }
 
-  async #keepFailure({ topic, partition, source }: EndedRead, reason: string): Promise<void> {
-    const failure = { kind: 'failure', topic, partition, source, reason } as const
+  async #keepFailure({ topic, partition, source, isReminder }: EndedRead, reason: string): Promise<void> {
+    const failure = { kind: 'failure', topic, partition, source, isReminder, reason } as const
     if (this.#failures.get(idOf(failure))?.reason === reason) return
     // The database may be the reason.
     await this.#connect()
@@ -154,14 +181,27 @@ export class EndedReads {
 
   async #apply(entry: Entry, onTable: (name: string) => void): Promise<void> {
     const { context, settings, turns, stores } = this.#parts
-    const { name: connector, history } = context
+    const { name: connector } = context
+    const step = (): void => context.report({ removalSteps: ++this.#steps })
+    const history: TopicHistory = {
+      bounds: (topic) => context.history.bounds(topic),
+      async *read(topic, span) {
+        for await (const batch of context.history.read(topic, span)) {
+          step()
+          yield batch
+        }
+      }
+    }
     const { read } = entry
     const database = await this.#connect()
     const facts = new Facts(database)
     const pending = await facts.about(connector, ['read'])
     if (!pending.some((other) => JSON.stringify(other) === JSON.stringify(read))) return this.#drop(entry)
+    if (read.isReminder && this.#takenOn(read) !== read)
+      return facts.remove(connector, [read]).then(() => this.#drop(entry))
     const offsets = stores!.offsets.on(database)
-    const ports = { positions: () => offsets.positionsOf(read), fence: () => offsets.fence(read), onTable }
+    const fence = () => offsets.fence(read).finally(step)
+    const ports = { positions: () => offsets.positionsOf(read), fence, onTable }
     entry.outcome = await applyToTables(
       { database, settings, read, turns, history, facts, connector, ...ports },
       entry.outcome
@@ -189,7 +229,10 @@ export class EndedReads {
       ...unrecorded
     ]
     const more = notes.length > NOTES_SHOWN ? [`${notes.length - NOTES_SHOWN} more tables are affected.`] : []
-    this.#parts.context.report({ staleRows: [...notes.slice(0, NOTES_SHOWN), ...more].join(' ') || null })
+    this.#parts.context.report({
+      staleRows: [...notes.slice(0, NOTES_SHOWN), ...more].join(' ') || null,
+      removalSteps: null
+    })
   }
 
   async #disconnect(): Promise<void> {
@@ -201,6 +244,14 @@ export class EndedReads {
 
 /** The runtime reports the topic itself, whose records are still written. */
 const labelOf = ({ source }: Pick<EndedRead, 'source'>): string => `${source} (removal of rows)`
+
+const tableOf = ({ topicId, source }: EndedRead): string => `${topicId} ${source}`
+
+/** A complete read also removes the rows that an earlier one lacks. */
+const covers = (other: EndedRead | undefined, { range }: EndedRead): boolean =>
+  other?.range.isComplete === true &&
+  other.range.topicId === range.topicId &&
+  range.starts.every((start, partition) => start <= (other.range.starts[partition] ?? 0))
 
 const precedes = (other: EndedRead, { topic, topicId, source, range }: EndedRead): boolean =>
   other.topic === topic &&

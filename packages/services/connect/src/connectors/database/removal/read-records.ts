@@ -1,5 +1,5 @@
 import { RecordError } from '@gregor/data'
-import type { SinkRecord, TopicHistory } from '../../../kit/index.ts'
+import { readOfStaleKey, type SinkRecord, type TopicHistory } from '../../../kit/index.ts'
 import type { Evolving } from '../evolution/follow-columns.ts'
 import type { EndedRead } from '../facts.ts'
 import { type Change, ChangeReader } from '../rows/changes.ts'
@@ -55,7 +55,8 @@ export class TopicCursor {
     return this.#markedCount > 1 && !this.#hasMarkedChange
   }
 
-  async *until(offsets: readonly number[]): AsyncGenerator<Change[]> {
+  /** With `isStale`, it yields only the source's deletes of the keys that its reads lack. */
+  async *until(offsets: readonly number[], isStale = false): AsyncGenerator<Change[]> {
     const { history, read, table } = this.#removal
     const starts = offsets.map((_, partition) => this.#next[partition] ?? 0)
     const ends = offsets.map((offset, partition) => Math.max(offset, starts[partition]!))
@@ -65,7 +66,12 @@ export class TopicCursor {
       starts,
       ends
     })) {
-      const changes = records.flatMap((record) => this.#changesOf(record))
+      const chosen = !isStale
+        ? records
+        : records
+            .filter(({ headers }) => readOfStaleKey(headers)?.source === read.source)
+            .map((record) => ({ ...record, headers: [] }))
+      const changes = chosen.flatMap((record) => this.#changesOf(record))
       this.badCount += badCount
       this.#markedCount += markedCount
       this.#hasMarkedChange ||= changes.some((change) => change.read !== undefined)

@@ -90,6 +90,9 @@ export class Sweep {
       if (changes.some((change) => isWrite(change) && !this.#isOfKey(change))) isTraced = false
       await keys.apply(changes.filter((change) => this.#isOfKey(change) && isOwn(change)))
     }
+    // Compaction replaces the earlier records of a key with the source's delete.
+    for await (const deletes of new TopicCursor(this.#removal).until(await this.#topicEnds(), true))
+      await keys.apply(deletes.filter((one) => this.#isOfKey(one)).map((one) => ({ ...one, action: 'write' })))
     await keys.analyze()
     return isTraced
   }

@@ -189,7 +189,7 @@ export class Removal {
   #recordsOf(group: KeyGroup, events: Map<Mention, Uint8Array | null>, mentions: Mentions, ledger: Ledger) {
     const records: PlacedRecord[] = []
     const add = (stale: Mention, content: Content) => records.push(this.#placed(stale, content))
-    const deletion = { headers: [staleKeyHeader], timestamp: this.#timestamp }
+    const deletion = { headers: [staleKeyHeader(this.source, this.read)], timestamp: this.#timestamp }
     for (const stale of group.stale) {
       const owner = mentions.ownership.settled(stale.owner!)
       if (owner === 'unknown') this.#unknownCount++
@@ -226,6 +226,6 @@ export class Removal {
     this.#ports.onAnnounced()
     const { topicId, starts } = this.read
     const marks = headersOfRead({ source: this.source, isFirst: true, range: { topicId, starts, isComplete: true } })
-    return [{ ...first, headers: [staleKeyHeader, ...marks] }, ...rest]
+    return [{ ...first, headers: [...(first.headers ?? []), ...marks] }, ...rest]
   }
 }
