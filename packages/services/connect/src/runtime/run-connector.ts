@@ -106,7 +106,7 @@ async function runTask(
     codec: {
       key: openConverter(config, 'key', call, plugin.printsJson),
       value: openConverter(config, 'value', call, plugin.printsJson),
-      transform: openTransforms(config)
+      transform: openTransforms(config, plugin.copiesTables ? undefined : status.report)
     },
     badRecords: new BadRecords({ ...context, kafka, mask })
   }

@@ -26,3 +26,9 @@ export const replaceNullKey = {
   default: 'false',
   doc: 'Whether a null is replaced with the default value of the field.'
 } as const
+
+export const similarFieldsKey = {
+  name: 'similar.fields',
+  type: 'LIST',
+  doc: 'Fields that may pass, although their names resemble that of a hidden field which the record lacks.'
+} as const

@@ -17,7 +17,7 @@ import {
 } from '@gregor/data'
 import { javaFloatText } from '../values/java-text.ts'
 import { columnOf, isChangeEvent, isColumn, onRows } from './change-events.ts'
-import { replaceNullKey } from './definition.ts'
+import { replaceNullKey, similarFieldsKey } from './definition.ts'
 import type { PartTransform } from './key-or-value.ts'
 import { changeField } from './nested-fields.ts'
 import { onFields, withDefaults } from './structs.ts'
@@ -65,6 +65,7 @@ export const maskField: PartTransform = {
       type: 'STRING',
       doc: 'The replacement value for strings and numbers. The default is zero or an empty string.'
     },
+    similarFieldsKey,
     replaceNullKey
   ],
   namedFields: (config) => ({ fields: config.list('fields') }),

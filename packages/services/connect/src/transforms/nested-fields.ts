@@ -1,4 +1,13 @@
-import { fieldIndexes, fieldOf, isList, isMap, RecordError, type TypedValue, type Value } from '@gregor/data'
+import {
+  fieldIndexes,
+  fieldOf,
+  isList,
+  isMap,
+  RecordError,
+  type Schema,
+  type TypedValue,
+  type Value
+} from '@gregor/data'
 
 /**
  * Applies `change` to the field with this name. If there is no such field, the name is a path such as `user.email`, or
@@ -22,16 +31,17 @@ function withField({ schema, value }: TypedValue, name: string, field: Value): V
   return schema?.type === 'struct' && isList(value) ? value.with(fieldIndexes(schema).get(name)!, field) : value
 }
 
+export function childSchemaOf(schema: Schema | null, at: Value): Schema | null {
+  if (schema?.type === 'struct') return schema.fields[at as number]!.schema
+  return schema?.type === 'array' ? schema.items : schema?.type === 'map' ? schema.values : null
+}
+
 function changeChildren({ schema, value }: TypedValue, change: (child: TypedValue) => Value | undefined) {
   if (!isMap(value) && !isList(value)) return undefined
-  const shared = schema?.type === 'array' ? schema.items : schema?.type === 'map' ? schema.values : null
   let result: Map<Value, Value> | undefined
   for (const [at, child] of value.entries()) {
     if (typeof child !== 'object' || child === null) continue
-    const changed = change({
-      schema: schema?.type === 'struct' ? schema.fields[at as number]!.schema : shared,
-      value: child
-    })
+    const changed = change({ schema: childSchemaOf(schema, at), value: child })
     if (changed !== undefined) (result ??= new Map<Value, Value>(value.entries())).set(at, changed)
   }
   return result && isList(value) ? [...result.values()] : result

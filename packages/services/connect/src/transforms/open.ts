@@ -1,6 +1,8 @@
 import { RecordError } from '@gregor/data'
-import type { Config, ConnectRecord } from '../kit/index.ts'
+import type { Config, ConnectRecord, TaskContext } from '../kit/index.ts'
 import { membersOf, predicateFamily, transformFamily } from './catalog.ts'
+import { similarFieldsKey } from './definition.ts'
+import { NamedFields, partsOf } from './mistyped-fields.ts'
 
 /** Opens each transform of a validated config. */
 export function openSteps({ given }: Config) {
@@ -19,9 +21,50 @@ export function openSteps({ given }: Config) {
 export const hidesValues = ({ given }: Config): boolean =>
   membersOf(transformFamily, given).some(({ definition, config }) => definition?.hidesValues?.(config))
 
-/** Returns the transform chain for a validated config. The chain returns null if a transform drops the record. */
-export function openTransforms(config: Config): <Record extends ConnectRecord>(record: Record) => Record | null {
-  const steps = openSteps(config)
+type Step = ReturnType<typeof openSteps>[number]
+
+const namedBy = ({ definition, config }: Step) => definition!.namedFields?.(config) ?? {}
+
+function hiddenBy(step: Step): string[] {
+  const { fields = [], exclude = [] } = namedBy(step)
+  return [...fields, ...exclude]
+}
+
+/** Makes each step check the names in its config before it changes a record. */
+function checkingNames(steps: readonly Step[], report: TaskContext['report']): Step[] {
+  const covered = steps.flatMap(hiddenBy).flatMap(partsOf)
+  const watched: NamedFields[] = []
+  const show = (): void =>
+    report({ unmatchedFields: watched.flatMap(({ unmatched }) => [...unmatched]).join(', ') || null })
+  const checking = steps.map((step): Step => {
+    const all = Object.values(namedBy(step)).flat()
+    if (all.length === 0) return step
+    const harmless = new Set([...covered, ...step.config.list(similarFieldsKey.name)])
+    const names = new NamedFields(all, hiddenBy(step), harmless, show)
+    const isKey = step.definition!.className.endsWith('$Key')
+    watched.push(names)
+    return {
+      ...step,
+      transform(record) {
+        const { keySchema, key, valueSchema, value } = record
+        names.check(isKey ? { schema: keySchema, value: key } : { schema: valueSchema, value })
+        return step.transform(record)
+      }
+    }
+  })
+  if (watched.length > 0) show()
+  return checking
+}
+
+/**
+ * Returns the transform chain for a validated config. The chain returns null if a transform drops the record. Pass
+ * `report` unless the fields that the config names have been checked in advance.
+ */
+export function openTransforms(
+  config: Config,
+  report?: TaskContext['report']
+): <Record extends ConnectRecord>(record: Record) => Record | null {
+  const steps = report ? checkingNames(openSteps(config), report) : openSteps(config)
   return <Record extends ConnectRecord>(record: Record) => {
     let current: ConnectRecord | null = record
     for (const { alias, transform, isSelected } of steps) {

@@ -1,7 +1,7 @@
 import { fieldOf, RecordError, type TypedValue, type Value } from '@gregor/data'
 import type { Config } from '../kit/index.ts'
 import { columnOf, isChangeEvent, isColumn, onRows } from './change-events.ts'
-import { replaceNullKey } from './definition.ts'
+import { replaceNullKey, similarFieldsKey } from './definition.ts'
 import type { PartTransform } from './key-or-value.ts'
 import { changeField } from './nested-fields.ts'
 import { onFields, structOf, valueAt } from './structs.ts'
@@ -26,6 +26,7 @@ export const replaceField: PartTransform = {
     { name: 'exclude', type: 'LIST', doc: 'The fields to remove. This takes precedence over `include`.' },
     { name: 'include', type: 'LIST', doc: 'If this is set, all other fields are removed.' },
     { name: 'renames', type: 'LIST', doc: 'Pairs of an old and a new name, such as `id:order_id`.' },
+    similarFieldsKey,
     replaceNullKey
   ],
   check: (config) =>

@@ -1,4 +1,4 @@
-import { expect, test } from '@jest/globals'
+import { describe, expect, test } from '@jest/globals'
 import { parseBytes, type Schema } from '@gregor/data'
 import type { ConnectRecord } from '../../src/kit/index.ts'
 import { openTransforms } from '../../src/transforms/open.ts'
@@ -71,4 +71,45 @@ test('finds the names that no table has', () => {
   expect(unusedFields(configOf(mask('email,Email,source.table')), [typed])).toEqual([
     { key: 'transforms.t.fields', message: expect.stringContaining('No table has Email in') }
   ])
+})
+
+describe('where the fields are not known in advance', () => {
+  function open(transform: Given) {
+    const status: Record<string, unknown> = {}
+    const chain = openTransforms(configOf(transform), (details) => void Object.assign(status, details))
+    const pass = (record: string | ConnectRecord): string => {
+      const { valueSchema, value } = chain(typeof record === 'string' ? untyped(record) : record)!
+      return plainJson(valueSchema, value)
+    }
+    return { status, pass }
+  }
+
+  test.each<[Given, string | ConnectRecord, string]>([
+    [mask('Email'), typed, 'no field Email, but it has email'],
+    [mask('after.emial'), events[1]!, 'no field after.emial, but it has email'],
+    [mask('card_number'), '{"a":[{"cardNumber":"1"}]}', 'but it has cardNumber'],
+    [mask('usr.email'), '{"user":{"email":"a"}}', 'but it has user'],
+    [mask('user.email'), '{"user_email":"a"}', 'but it has user_email'],
+    [replace({ exclude: 'pasword' }), '{"passwort":"a"}', 'but it has passwort'],
+    [{ type: 'MaskField$Key', fields: 'ID' }, typed, 'but it has id']
+  ])('%j refuses a record with the field that was meant', (transform, record, message) => {
+    expect(() => open(transform).pass(record)).toThrow(message)
+  })
+
+  test.each<[Given, string]>([
+    [replace({ exclude: 'ssn,ip,address2' }), '{"sku":1,"id":2,"address1":3}'],
+    [replace({ exclude: 'user_ip', 'similar.fields': 'user_id' }), '{"user_id":1}'],
+    [mask('user.email'), '{"user":null,"email":"a"}']
+  ])('%j passes a record that only lacks the field', (transform, json) => {
+    expect(open(transform).pass(json)).toBe(json)
+  })
+
+  test('the status shows a name until it matches, and then only another case of it is refused', () => {
+    const { status, pass } = open(replace({ exclude: 'email,mail,phone' }))
+    expect(status).toEqual({ unmatchedFields: 'email, mail, phone' })
+    expect([pass('{"email":"a"}'), status]).toEqual(['{}', { unmatchedFields: 'mail, phone' }])
+    expect([pass('{"mail":"a","phone":1}'), status]).toEqual(['{}', { unmatchedFields: null }])
+    expect(pass('{"emails":2}')).toBe('{"emails":2}')
+    expect(() => pass('{"E-Mail":"a"}')).toThrow('but it has E-Mail')
+  })
 })
