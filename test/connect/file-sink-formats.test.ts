@@ -46,6 +46,30 @@ const json = (...lines: string[]): Content[] =>
 const mapValues = <From, To>(object: Record<string, From>, change: (value: From) => To) =>
   Object.fromEntries(Object.entries(object).map(([name, value]) => [name, change(value)]))
 
+test.each<[string, Content]>([
+  ['with a schema', { valueSchema: struct({ body: of('string') }), value: [null] }],
+  ['without a schema', json('{"body":null}')[0]!]
+])('every format shows which values of a record %s are unavailable or newer', async (_, plain) => {
+  const marked = (name: string): Content => ({
+    ...plain,
+    headers: [{ key: `__gregor.${name}`, value: Buffer.from('["body"]') }]
+  })
+  const contents = [plain, marked('unavailable'), marked('newer'), plain]
+  const { parquet, avro } = await readBoth(contents)
+  const expected = {
+    body: [null, null, null, null],
+    __gregor_unavailable: [null, "['body']", null, null],
+    __gregor_newer: [null, null, "['body']", null]
+  }
+  expect([parquet.columns, avro.columns]).toEqual([expected, expected])
+  expect(readFileSync(await write({ format: 'json' }, contents), 'utf8')).toBe(
+    '{"body":null}\n{"body":null,"__gregor_unavailable":["body"]}\n{"body":null,"__gregor_newer":["body"]}\n{"body":null}\n'
+  )
+  expect(readFileSync(await write({ format: 'csv' }, contents.slice(0, 2)), 'utf8')).toBe(
+    'body,__gregor_unavailable\r\n,\r\n,"[""body""]"\r\n'
+  )
+})
+
 const variable = struct({ scale: of('int32'), value: of('bytes') }, { name: 'io.debezium.data.VariableScaleDecimal' })
 const point = struct(
   { x: of('int32', { optional: false }), tags: of('array', { items: of('string') }) },

@@ -9,8 +9,17 @@ export const UNAVAILABLE_HEADER = '__gregor.unavailable'
 /** The columns whose values were read from the table so long after the change that a later change may have set them. */
 export const NEWER_HEADER = '__gregor.newer'
 
-export function unavailableColumns({ headers }: ConnectRecord): readonly unknown[] | undefined {
-  const value = headers?.find(({ key }) => key === UNAVAILABLE_HEADER)?.value
+export const unavailableColumns = (record: ConnectRecord) => columnsIn(record, UNAVAILABLE_HEADER)
+
+/** Returns each of these headers that a record has, for a sink that must show them although it drops headers. */
+export const markedColumns = (record: ConnectRecord): (readonly [header: string, columns: string[]])[] =>
+  [UNAVAILABLE_HEADER, NEWER_HEADER].flatMap((header) => {
+    const columns = columnsIn(record, header)
+    return columns === undefined ? [] : [[header, columns.map(String)] as const]
+  })
+
+function columnsIn({ headers }: ConnectRecord, header: string): readonly unknown[] | undefined {
+  const value = headers?.find(({ key }) => key === header)?.value
   const names = value ? tryParseJson(bufferOf(value).toString()) : undefined
   return Array.isArray(names) ? names : undefined
 }

@@ -1,5 +1,4 @@
 import { entryOf } from '@gregor/base'
-import { perSchema, type Schema } from '@gregor/data'
 import { type FileFormat, type FormatSettings, openFormat, type Row } from '../../formats/write/index.ts'
 import type { SinkRecord } from '../../kit/index.ts'
 import type { Layout } from './layout.ts'
@@ -137,21 +136,4 @@ export class PlannedSet implements FileSet {
     this.sizeBytes += file.add(row)
     return file
   }
-}
-
-const tombstoneSchema = perSchema((key): Schema => ({
-  type: 'struct',
-  optional: false,
-  name: 'Tombstone',
-  fields: [
-    { name: 'key', schema: { ...key, optional: true } },
-    { name: 'offset', schema: { type: 'int64', optional: false } }
-  ]
-}))
-
-/** A tombstone is written as its key and offset. */
-export function rowOf({ keySchema, key, valueSchema, value, origin }: SinkRecord): Row {
-  if (value !== null) return { schema: valueSchema, value }
-  if (keySchema !== null) return { schema: tombstoneSchema(keySchema), value: [key, origin.offset] }
-  return { schema: null, value: new Map(Object.entries({ key, offset: origin.offset })) }
 }

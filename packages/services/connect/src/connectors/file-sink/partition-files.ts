@@ -1,9 +1,10 @@
 import type { Clock } from '@gregor/base'
 import type { KafkaOffset, SinkRecord } from '../../kit/index.ts'
-import { type FileSetParts, GrowingSet, PlannedSet, type PreparedRecord, rowOf } from './file-set.ts'
+import { type FileSetParts, GrowingSet, PlannedSet, type PreparedRecord } from './file-set.ts'
 import { untilScheduled } from './local-time.ts'
 import type { OpenFile } from './open-file.ts'
 import type { ClosedSet } from './publish.ts'
+import { rowOf } from './rows.ts'
 
 export interface PartitionIdentity extends Pick<ClosedSet, 'key' | 'owner'>, Omit<KafkaOffset, 'offset'> {}
 
@@ -36,11 +37,17 @@ export class PartitionFiles {
   prepare(record: SinkRecord, nowMs: number): PreparedRecord {
     if (this.open instanceof PlannedSet && record.origin.offset < this.open.plan.end) {
       // The plan has already chosen the file.
-      return { record, row: this.open.format.prepare(rowOf(record)), timeMs: NaN, directory: '' }
+      return {
+        record,
+        row: this.open.format.prepare(rowOf(record, this.open.formatSettings)),
+        timeMs: NaN,
+        directory: ''
+      }
     }
-    const { layout, format } = this.#parts
+    const { layout, format, settings } = this.#parts
     const timeMs = layout.timeOf(record, nowMs)
-    return { record, row: format.prepare(rowOf(record)), timeMs, directory: layout.directoryOf(record, timeMs) }
+    const row = format.prepare(rowOf(record, settings.format))
+    return { record, row, timeMs, directory: layout.directoryOf(record, timeMs) }
   }
 
   /** Returns the file to which the record was added. */

@@ -3,9 +3,10 @@ import { entryOf } from '@gregor/base'
 import type { Delivery } from '@gregor/client'
 import { jsonPrinter, type Schema, type Value } from '@gregor/data'
 import type { Config, SinkRecord } from '../../kit/index.ts'
+import { markedColumns } from '../../values/large-value-headers.ts'
 
 /** Many servers reject a request whose headers exceed 8 KiB, and would also reject every retry. */
-const KEY_HEADER_CHARACTERS_MAX = 2048
+const HEADER_CHARACTERS_MAX = 2048
 
 /** A small Avro record can expand to more JSON than fits in memory. It is then a bad record. */
 const limitedJsonOf = jsonPrinter({ lengthMax: 256 << 20 })
@@ -41,7 +42,11 @@ export function requestOf(record: SinkRecord, id: string): WebhookRequest {
     'kafka-topic': percentEncoded(Buffer.from(record.topic))
   }
   const key = record.key === null ? undefined : percentEncoded(contentOf(record.keySchema, record.key).bytes)
-  if (key !== undefined && key.length <= KEY_HEADER_CHARACTERS_MAX) headers['kafka-key'] = key
+  if (key !== undefined && key.length <= HEADER_CHARACTERS_MAX) headers['kafka-key'] = key
+  for (const [header, columns] of markedColumns(record)) {
+    const names = columns.map((name) => percentEncoded(Buffer.from(name))).join(',')
+    headers[header.replace('__gregor.', 'gregor-')] = names.length <= HEADER_CHARACTERS_MAX ? names : '*'
+  }
   return { headers, body }
 }
 

@@ -2,8 +2,8 @@ import type { Delivery } from '@gregor/client'
 import { expect, test } from '@jest/globals'
 import { Webhook } from 'standardwebhooks'
 import { webhookPlugins } from '../../../src/connectors/webhook/plugins.ts'
-import { signer, webhookIds } from '../../../src/connectors/webhook/request.ts'
-import { Config } from '../../../src/kit/index.ts'
+import { requestOf, signer, webhookIds } from '../../../src/connectors/webhook/request.ts'
+import { Config, type SinkRecord } from '../../../src/kit/index.ts'
 
 test('a webhook-id is the same for each delivery of a record, and differs for any other record at its offset', () => {
   const record = { topic: 'shop.orders', topicId: 'first', partition: 1, offset: 7, timestamp: 1000 } as Delivery
@@ -23,4 +23,17 @@ test('during a rotation, a receiver can verify a request with either secret', ()
   const { headers } = sign({ headers: { 'webhook-id': 'id' }, body: Buffer.from('7') }, Date.now())
   expect([current, previous].map((secret) => new Webhook(secret).verify('7', headers))).toEqual([7, 7])
   expect(() => new Webhook(other).verify('7', headers)).toThrow('No matching signature')
+})
+
+test('a request names the columns whose values are unavailable or newer', () => {
+  const headersOf = (marks: Record<string, string[]>) => {
+    const headers = Object.entries(marks).map(([key, names]) => ({ key, value: Buffer.from(JSON.stringify(names)) }))
+    const record = { topic: 'a', keySchema: null, key: null, valueSchema: null, value: 1, headers }
+    return requestOf(record as unknown as SinkRecord, 'id').headers
+  }
+  expect(headersOf({ '__gregor.unavailable': ['body', 'é,'], '__gregor.newer': ['x'.repeat(3000)] })).toMatchObject({
+    'gregor-unavailable': 'body,%C3%A9%2C',
+    'gregor-newer': '*'
+  })
+  expect(Object.keys(headersOf({ other: ['a'] })).join()).not.toContain('gregor')
 })
