@@ -1,14 +1,16 @@
 import {
   appendFileSync,
-  existsSync,
+  closeSync,
   mkdtempSync,
+  openSync,
   readdirSync,
   readFileSync,
   renameSync,
   rmSync,
   symlinkSync,
   utimesSync,
-  writeFileSync
+  writeFileSync,
+  writeSync
 } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
@@ -40,6 +42,7 @@ class Connector {
   readonly letters: string[] = []
   readonly offsets = new Map<unknown, SourceOffset>()
   details: Record<string, unknown> = {}
+  daysLater = 0
   readonly #config: Record<string, string>
 
   constructor(given: Record<string, string> = {}, server = servers.local) {
@@ -68,7 +71,7 @@ class Connector {
     this.details = context.details
     let [listed, batches] = [0, 0]
     const pause = async (): Promise<void> => (++listed < listings ? afterListing?.(listed) : context.stop())
-    const clock = { ...context.clock, monotonicMs: () => listed * 60_000 }
+    const clock = { wallMs: () => Date.now() + this.daysLater * 86_400_000, monotonicMs: () => listed * 60_000 }
     for await (const { records, offsets, onCommitted } of fileSource.read({ ...context, pause, clock }, [
       ...this.offsets.values()
     ])) {
@@ -113,7 +116,9 @@ describe.each(names)('over %s', (name) => {
       ['processed'],
       ['a.csv']
     ])
-    expect(connector.offsets.size).toBe(0)
+    connector.daysLater = 1
+    await connector.run()
+    expect([connector.offsets.size, readdirSync(connector.path('processed'))]).toEqual([0, ['a.csv']])
   })
 
   test('if a file is replaced during a read, the task reports the loss instead of continuing in the new file', async () => {
@@ -145,6 +150,8 @@ test.each(['move', 'delete', 'leave'])(
           tolerates: true,
           onBatch: (count) => (count === batch ? point : undefined)
         })
+        await connector.run({ tolerates: true })
+        connector.daysLater = 1
         await connector.run({ tolerates: true })
         expect(connector.values).toEqual(numbers(4))
         expect(connector.letters).toEqual([
@@ -189,7 +196,7 @@ test('files are read even if the server clock is wrong, and a header-only file c
 })
 
 test('hidden, temporary and non-matching files are ignored, and symbolic links are reported', async () => {
-  const connector = new Connector({ 'file.pattern': '.*json.*', 'after.read': 'delete' })
+  const connector = new Connector({ 'file.pattern': '.*json.*', 'after.read': 'delete', 'file.quiet.ms': '0' })
   const others = ['.a.json', 'a.json.TMP', 'a.json.filepart', 'a.txt']
   for (const name of [...others, 'b.json']) connector.write(name, JSON.stringify(name))
   symlinkSync(connector.path('a.txt'), connector.path('link.json'))
@@ -204,6 +211,7 @@ test('a file that the server refuses to delete is not read again', async () => {
     const connector = new Connector({ 'after.read': 'delete' }, server)
     connector.write('a', '1\n')
     await connector.run({ listings: 4 })
+    connector.daysLater = 1
     await connector.run()
     expect([connector.values, connector.details['cleanUpError']]).toEqual([['1'], expect.stringContaining('550')])
   } finally {
@@ -343,6 +351,60 @@ describe('an upload that pauses', () => {
     await connector.run({ tolerates: true })
     expect([connector.values, connector.letters.length]).toEqual([['1', '25', '2500', '3'], 1])
   })
+
+  test.each(['move', 'delete'])(
+    'in a cell is noticed with after.read=%s, after a kill at any commit, many other files and a long stop',
+    async (mode) => {
+      for (let batch = 1, hasFinished = false; !hasFinished; batch++) {
+        const connector = new Connector({ format: 'csv', 'after.read': mode })
+        const file = openSync(connector.path('a'), 'w')
+        writeSync(file, 'amount\n25')
+        hasFinished = await connector.run({ onBatch: (count) => (count === batch ? 'before' : undefined) })
+        for (const name of numbers(60)) connector.write(name, 'amount\n')
+        await connector.run()
+        writeSync(file, '00\n')
+        closeSync(file)
+        connector.daysLater = 7
+        await expect(connector.run()).rejects.toThrow('Line 2 became longer')
+        await connector.run({ tolerates: true })
+        expect(connector.values).toEqual(['{"amount":"25"}', '{"amount":"2500"}'])
+      }
+    }
+  )
+
+  test('is noticed among more moved files than one poll looks at', async () => {
+    const connector = new Connector()
+    for (const name of numbers(120, 100)) connector.write(name, '1\n')
+    await connector.run()
+    appendFileSync(connector.path('processed/219'), '2\n')
+    await connector.run({ listings: 5 })
+    expect(connector.values.slice(120)).toEqual(['2'])
+  })
+
+  test.each(['move', 'delete'])('and starts again as a new file is noticed with after.read=%s', async (mode) => {
+    const connector = new Connector({ 'after.read': mode })
+    connector.write('a', '1\n25')
+    await connector.run()
+    connector.write('a', '1\n2500\n')
+    await expect(connector.run()).rejects.toThrow('Line 2 became longer')
+    connector.daysLater = 1
+    await expect(connector.run()).rejects.toThrow('Line 2 became longer')
+    await connector.run({ tolerates: true })
+    expect(connector.values).toEqual(['1', '25', '2500'])
+  })
+
+  test.each([
+    ['csv', 'n\n1\n25', [false, true]],
+    ['csv', 'n\n1\n25\n', [false, false]],
+    ['jsonl', '1\n25', [false, true]],
+    ['jsonl', '1\n{}', [false, false]]
+  ])('cannot be ruled out in the %s file %j for the records that say so', async (format, content, expected) => {
+    const connector = new Connector({ format })
+    connector.write('a', content)
+    await connector.run()
+    const marks = connector.records.map(({ headers }) => headers!.some(({ key }) => key === 'file.line.unterminated'))
+    expect(marks).toEqual(expected)
+  })
 })
 
 test('if a file disappears before it is fully read, the task stops until the file is back', async () => {
@@ -376,5 +438,7 @@ test('reads a large number of files oldest first, and leaves no stored offsets b
     utimesSync(connector.path(value), 1000, 1000 + Number(value))
   }
   await connector.run()
-  expect([connector.values, connector.offsets.size, existsSync(connector.path('0'))]).toEqual([values, 0, false])
+  connector.daysLater = 1
+  await connector.run({ listings: 1 })
+  expect([connector.values, connector.offsets.size, readdirSync(connector.directory)]).toEqual([values, 0, []])
 })

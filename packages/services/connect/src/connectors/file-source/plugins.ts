@@ -51,7 +51,7 @@ const keys: readonly ConfigKey[] = [
       type: 'STRING',
       default: 'move',
       choices: ['move', 'delete', 'leave'],
-      doc: 'What happens to a file after its records are committed and `file.quiet.ms` has passed.'
+      doc: 'What happens to a file after its records are committed and `file.quiet.ms` has passed. Unless that is 0, `delete` first hides a CSV, JSON lines or Avro file for a day, in case its upload continues.'
     },
     {
       name: 'move.directory',

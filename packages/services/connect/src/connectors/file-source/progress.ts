@@ -15,6 +15,8 @@ export interface Progress extends FileVersion, Position {
   readonly fileChecksum?: number
   /** 1 if this version has stayed the same for `file.quiet.ms`, so that a restarted task need not wait again. */
   readonly quiet?: number
+  /** Only in the offset of a file that has been moved. */
+  readonly movedMs?: number
 }
 
 export const isSameVersion = (a: FileVersion | undefined, b: FileVersion): boolean =>

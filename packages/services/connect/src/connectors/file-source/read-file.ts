@@ -166,6 +166,7 @@ function recordMaker(config: Config, file: string): (row: GoodRow) => ConnectRec
       return { line, next, problem, bytes: Buffer.from(plainJson(schema, value)) }
     }
     const headers = [nameHeader, lineHeader(line)]
+    if (next.mayBeCut === 1) headers.push({ key: 'file.line.unterminated', value: Buffer.from('true') })
     return { topic, keySchema: key.schema, key: key.value, valueSchema: schema, value, headers }
   }
 }

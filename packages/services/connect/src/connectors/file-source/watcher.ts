@@ -1,7 +1,7 @@
 import { asError, compilePattern, type Pattern } from '@gregor/base'
 import { DataLossError, type SourceBatch, type SourceOffset } from '../../kit/index.ts'
 import type { FileEntry } from '../../transports/index.ts'
-import { MovedFiles } from './moved-files.ts'
+import { awaitsDeletion, isExpired, isMoved, type MovedFile, MovedFiles } from './moved-files.ts'
 import { isSameVersion, offsetOf, type Progress, progressOf } from './progress.ts'
 import { QuietFiles, quietMsOf } from './quiet-files.ts'
 import { type Reading, readFile, wholeFile } from './read-file.ts'
@@ -28,7 +28,9 @@ export class Watcher {
   /** The latest yielded position of each file. Files are removed only after all of these have been committed. */
   readonly #progress: Map<string, Progress>
   readonly #listed: QuietFiles
-  readonly #moved = new MovedFiles()
+  readonly #moved: MovedFiles
+  /** False if an upload cannot continue: the user has said so, or a footer has ended the file. */
+  readonly #watchesMoved: boolean
   #missingSinceMs = new Map<string, number>()
   #cleanUpError: string | null = null
 
@@ -38,18 +40,21 @@ export class Watcher {
     this.#listed = new QuietFiles(clock, quietMsOf(config))
     this.#afterRead = config.string('after.read')
     this.#matches = compilePattern(config.string('file.pattern')) as Pattern
-    this.#progress = new Map(offsets.filter(({ offset }) => offset !== null).map(progressOf))
+    const stored = offsets.filter(({ offset }) => offset !== null)
+    this.#progress = new Map(stored.filter((offset) => !isMoved(offset)).map(progressOf))
+    this.#moved = new MovedFiles(reading.transport, stored.filter(isMoved))
+    this.#watchesMoved = quietMsOf(config) > 0 && config.string('format') !== 'parquet'
   }
 
   async *batches(): AsyncGenerator<SourceBatch> {
     const { context, transport } = this.#reading
     while (!context.stopping.aborted) {
-      yield* this.#takeBack()
+      this.#cleanUpError = null
+      yield* this.#watchMoved()
       const isWanted = (name: string): boolean => !unfinishedName.test(name) && this.#matches(name)
       const { files, skipped } = await transport.list((name) => this.#progress.has(name) || isWanted(name))
       this.#listed.list(files)
       const wanted = files.filter(({ name }) => isWanted(name))
-      this.#cleanUpError = null
       yield* this.#forgetMissing(new Set(skipped))
       yield* this.#cleanUp(wanted)
       this.#report(wanted, skipped)
@@ -103,6 +108,11 @@ export class Watcher {
     const { name } = file
     const mayGrow = !this.#isQuiet(file)
     if (mayGrow && this.#listed.isCut(name)) return false
+    const cut = this.#progress.has(name) ? undefined : await this.#moved.completedBy(file)
+    if (cut !== undefined) {
+      yield* this.#commit([this.#set(name, cut.progress), this.#moved.forget(cut)])
+      if (awaitsDeletion(cut)) await this.#reading.transport.remove(cut.path)
+    }
     for await (const step of readFile(this.#reading, file, this.#progress.get(name), mayGrow)) {
       if (step === 'cut') {
         this.#listed.noteCut(name)
@@ -114,16 +124,34 @@ export class Watcher {
   }
 
   /** Returns a file to the directory if its upload has continued after it was moved. */
-  async *#takeBack(): AsyncGenerator<SourceBatch> {
+  async *#watchMoved(): AsyncGenerator<SourceBatch> {
     const { context, transport } = this.#reading
-    for await (const { name, path, progress } of this.#moved.grown(transport, context.clock.monotonicMs())) {
-      const isFree = !this.#progress.has(name) && (await transport.stat(name)) === undefined
-      const target = isFree ? name : this.#numbered(name)
-      // Without its position, the file would be read from its start.
-      yield* this.#commit([this.#set(target, progress)])
-      if (!context.stopping.aborted && !(await transport.rename(path, target)))
-        yield { records: [], offsets: [this.#set(target, undefined)] }
+    const nowMs = context.clock.wallMs()
+    const offsets: SourceOffset[] = []
+    for (const moved of this.#moved.takeDue(nowMs)) {
+      if (context.stopping.aborted) break
+      const { name, path, progress } = moved
+      const state = await this.#moved.stateOf(moved)
+      if (state === 'grown') {
+        if (this.#progress.has(name) || (await transport.stat(name)) !== undefined) {
+          this.#cleanUpError = `${path} has grown since it was read. Its rest is read once there is no other ${name}.`
+          continue
+        }
+        // Without its position, the file would be read from its start.
+        yield* this.#commit([this.#set(name, progress)])
+        if (context.stopping.aborted) break
+        const isBack = await transport.rename(path, name)
+        yield { records: [], offsets: [isBack ? this.#moved.forget(moved) : this.#set(name, undefined)] }
+      } else if (state === 'gone' || isExpired(moved, nowMs)) {
+        try {
+          if (state === 'same' && awaitsDeletion(moved)) await transport.remove(path)
+          offsets.push(this.#moved.forget(moved))
+        } catch (error) {
+          this.#noteUnremoved(path, error)
+        }
+      }
     }
+    if (offsets.length > 0) yield { records: [], offsets }
   }
 
   /** Waits until these offsets and all earlier batches are committed, or the task stops. */
@@ -147,25 +175,47 @@ export class Watcher {
   async *#cleanUp(files: readonly FileEntry[]): AsyncGenerator<SourceBatch> {
     const { context, transport } = this.#reading
     const offsets: SourceOffset[] = []
+    const onError = async (file: FileEntry, error: unknown): Promise<void> => {
+      this.#noteUnremoved(file.name, error)
+      // Fail fast if the server is down. Otherwise, each remaining file would wait for the timeout.
+      await transport.stat(file.name)
+      offsets.push(...(await this.#noteContent(file)))
+    }
+    const leaving = new Map<FileEntry, MovedFile | undefined>()
     for (const file of files.filter((other) => this.#stateOf(other) === 'done')) {
       if (context.stopping.aborted) break
-      if (this.#afterRead === 'leave' || !this.#isQuiet(file)) {
-        offsets.push(...(await this.#noteContent(file)))
-        continue
-      }
+      if (this.#afterRead === 'leave' || !this.#isQuiet(file)) offsets.push(...(await this.#noteContent(file)))
+      else
+        await this.#moveOf(file).then(
+          (move) => leaving.set(file, move),
+          (error: unknown) => onError(file, error)
+        )
+    }
+    // A task that fails right after a move must not leave the file unwatched.
+    if (this.#watchesMoved && leaving.size > 0)
+      yield* this.#commit(Array.from(leaving.values(), (move) => this.#moved.add(move!)))
+    for (const [file, move] of leaving) {
+      if (context.stopping.aborted) break
+      const { name } = file
       try {
-        if (!isSameVersion(await transport.stat(file.name), file)) continue
-        await (this.#afterRead === 'delete' ? transport.remove(file.name) : this.#move(file))
-        this.#listed.remove(file.name)
-        offsets.push(this.#set(file.name, undefined))
+        if (isSameVersion(await transport.stat(name), file)) {
+          if (move === undefined) await transport.remove(name)
+          else if (!(await transport.rename(name, move.path))) throw new Error(`${move.path} exists.`)
+          this.#listed.remove(name)
+          offsets.push(this.#set(name, undefined))
+        }
       } catch (error) {
-        this.#cleanUpError = `${file.name} was read, but cannot be removed: ${asError(error).message}`
-        // Fail fast if the server is down. Otherwise, each remaining file would wait for the timeout.
-        await transport.stat(file.name)
-        offsets.push(...(await this.#noteContent(file)))
+        await onError(file, error)
       }
+      // A move may have succeeded even though its answer was lost.
+      if (this.#watchesMoved && this.#listed.has(name) && (await transport.stat(name)) !== undefined)
+        offsets.push(this.#moved.forget(move!))
     }
     if (offsets.length > 0) yield { records: [], offsets }
+  }
+
+  #noteUnremoved(path: string, error: unknown): void {
+    this.#cleanUpError = `${path} was read, but cannot be removed: ${asError(error).message}`
   }
 
   /**
@@ -186,25 +236,15 @@ export class Watcher {
     }
   }
 
-  /** Moves a file to `move.directory`. If its name is taken there, a timestamp is added to the name. */
-  async #move({ name }: FileEntry): Promise<void> {
+  /** Returns undefined if the file can be deleted at once. If its name is taken, a timestamp is added to the name. */
+  async #moveOf({ name }: FileEntry): Promise<MovedFile | undefined> {
     const { context, transport } = this.#reading
+    const movedMs = Math.floor(context.clock.wallMs())
+    const to = (path: string): MovedFile => ({ name, path, progress: this.#progress.get(name)!, movedMs })
+    if (this.#afterRead === 'delete') return this.#watchesMoved ? to(`.${name}.${movedMs}.read`) : undefined
     const directory = context.config.string('move.directory')
-    const paths = [name, this.#numbered(name)].map((target) => `${directory}/${target}`)
-    for (const path of paths) {
-      if (await transport.rename(name, path))
-        return this.#moved.add({
-          name,
-          path,
-          progress: this.#progress.get(name)!,
-          movedMs: context.clock.monotonicMs()
-        })
-    }
-    throw new Error(`${paths[1]} exists.`)
-  }
-
-  #numbered(name: string): string {
-    return name.replace(/(?:\.[^.]*)?$/, (end) => `.${Math.floor(this.#reading.context.clock.wallMs())}${end}`)
+    const isTaken = (await transport.stat(`${directory}/${name}`)) !== undefined
+    return to(`${directory}/${isTaken ? name.replace(/(?:\.[^.]*)?$/, (end) => `.${movedMs}${end}`) : name}`)
   }
 
   async *#forgetMissing(skipped: ReadonlySet<string>): AsyncGenerator<SourceBatch> {

@@ -12,7 +12,7 @@ import {
 import type { TextOptions } from '@gregor/data/text'
 import { stringType } from './csv-types.ts'
 import { CutFile, type FileReader, fileStart, UnreadableFile } from './reader.ts'
-import { endsWithLineFeed, explained, linesFrom, textReader } from './text.ts'
+import { endsWithLineFeed, explained, linesFrom, textReader, withCutEnd } from './text.ts'
 
 export function csvReader(options: CsvOptions & TextOptions, types: ReadonlyMap<string, Schema>): FileReader {
   const declared: StructSchema = {
@@ -41,11 +41,14 @@ export function csvReader(options: CsvOptions & TextOptions, types: ReadonlyMap<
       lines: linesFrom(file, fileStart, options),
       resumed: from.byte === 0 ? undefined : { from, lines: linesFrom(file, from, options) }
     }
-    for await (const rows of readCsv(input, options, { schema: declared, converterOf }))
-      yield rows.map((row) =>
+    for await (const rows of readCsv(input, options, { schema: declared, converterOf })) {
+      const read = rows.map((row) =>
         'item' in row
           ? { line: row.line, next: row.next, schema, value: row.item }
           : { ...row, problem: explained(row.problem) }
       )
+      const isCut = !file.mayGrow && read.at(-1)?.next.byte === file.size && !(await endsWithLineFeed(file, options))
+      yield isCut ? withCutEnd(read) : read
+    }
   })
 }

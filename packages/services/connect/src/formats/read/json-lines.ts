@@ -1,16 +1,19 @@
 import { isJsonArray, isJsonObject, JsonNumber, parseJson } from '@gregor/data'
 import type { Line, TextOptions } from '@gregor/data/text'
 import { CutFile, type FileReader, type FileRow, UnreadableFile } from './reader.ts'
-import { explained, linesFrom, textReader } from './text.ts'
+import { explained, linesFrom, textReader, withCutEnd } from './text.ts'
 
 /** Each line that is not blank is one value without a schema. */
 export const jsonLinesReader = (options: TextOptions): FileReader =>
   textReader(async function* (file, from) {
     for await (const lines of linesFrom(file, from, options)) {
       const filled = lines.filter(({ text, problem }) => problem !== undefined || text.trim() !== '')
-      const isCut = file.mayGrow === true && filled.length > 0 && mayBeCut(filled.at(-1)!)
-      yield (isCut ? filled.slice(0, -1) : filled).map(rowOf)
-      if (isCut) throw new CutFile('its last line has no line break')
+      if (filled.length === 0 || !mayBeCut(filled.at(-1)!)) yield filled.map(rowOf)
+      else if (!file.mayGrow) yield withCutEnd(filled.map(rowOf))
+      else {
+        yield filled.slice(0, -1).map(rowOf)
+        throw new CutFile('its last line has no line break')
+      }
     }
   })
 

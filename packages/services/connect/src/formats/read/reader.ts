@@ -16,6 +16,8 @@ export interface Position {
   readonly line: number
   /** Text only: the CRC-32 of the bytes before `byte`. */
   readonly checksum?: number
+  /** Text only: 1 if the row before `byte` ends the file, and more bytes could have changed it. */
+  readonly mayBeCut?: number
   /** Avro only: how many rows of the block have been read. */
   readonly blockRows?: number
   /** Avro only: the end of that block, and the CRC-32 of the bytes before that end. */

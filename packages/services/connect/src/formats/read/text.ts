@@ -8,7 +8,7 @@ import {
   UnreadableText
 } from '@gregor/data/text'
 import { bytesOf } from './byte-stream.ts'
-import { CutFile, type FileReader, type InputFile, type Position, UnreadableFile } from './reader.ts'
+import { CutFile, type FileReader, type FileRow, type InputFile, type Position, UnreadableFile } from './reader.ts'
 
 export async function* linesFrom(file: InputFile, from: Position, options: TextOptions): AsyncGenerator<Line[]> {
   const head = from.byte === 0 ? undefined : await bytesOf(file.read(0, Math.min(HEAD_BYTES, file.size)))
@@ -22,6 +22,11 @@ export async function endsWithLineFeed(file: InputFile, { encoding }: TextOption
   const length = lineFeed.length / 2
   const tail = await bytesOf(file.read(Math.max(0, file.size - length), file.size))
   return file.size % length === 0 && tail.toString('hex') === lineFeed
+}
+
+export function withCutEnd(rows: readonly FileRow[]): FileRow[] {
+  const last = rows.at(-1)!
+  return [...rows.slice(0, -1), { ...last, next: { ...last.next, mayBeCut: 1 } }]
 }
 
 const utf16LineFeeds: Readonly<Record<string, string>> = { 'utf-16le': '0a00', 'utf-16be': '000a' }
