@@ -99,6 +99,13 @@ export class Registry {
     return name === 'latest' ? search(await this.store.current(), true) : this.store.find(search)
   }
 
+  /** Returns a subject's versions, including the soft-deleted ones, or none if the caller may not read them. */
+  async history(caller: Caller, subject: string): Promise<ResolvedSchema[]> {
+    const state = await this.store.current()
+    const named = unaliased(state, qualified(subject))
+    return mayRead(caller, named) ? state.versionsOf(named).map((version) => this.#resolved(version)) : []
+  }
+
   async register(
     caller: Caller,
     subject: string,

@@ -68,6 +68,10 @@ export function registryHandlers(
       if (!readRulesOf(schema).transformPayload) return ok(schema.source)
       return err(`it was encrypted or transformed by a rule of schema ${schema.id}`)
     },
+    async 'connect.versions'({ subject, schemaType }) {
+      const versions = await registryOf(node).history(caller, subject)
+      return versions.filter((version) => version.schemaType === schemaType).map(({ source }) => source.text)
+    },
     async 'connect.schemaId'({ subject, normalize, mayRegister, ...schema }) {
       const registry = registryOf(node)
       const failure = `Cannot ${mayRegister ? 'register' : 'find'} the schema under the subject ${subject}`

@@ -318,13 +318,40 @@ describe('Protobuf', () => {
     expect(read).toBe('{"before":null,"after":{"id":7,"status":null,"total":-12.50}}')
   })
 
-  test.each([
-    ['protobuf', '{"day":"2024-01-02"}'],
-    [PROTOBUF, '{"day":19724}']
-  ])('a Debezium date written by %s is read back as %s', async (name, expected) => {
+  test.each(['protobuf', PROTOBUF])('a Debezium date written by %s is read back as a date', async (name) => {
     const day: Schema = { type: 'int32', optional: true, name: 'io.debezium.time.Date' }
     const schema = { ...envelope, fields: [{ name: 'day', schema: day }] }
-    expect((await roundTrip(name, schema, [19_724])).json).toBe(expected)
+    expect((await roundTrip(name, schema, [19_724])).json).toBe('{"day":"2024-01-02"}')
+  })
+
+  test.each(['protobuf', PROTOBUF])('%s keeps the number of a field, and gives it to no other', async (name) => {
+    const registry = new FakeRegistry()
+    const typeOf = (type: string) =>
+      ({
+        optional: true,
+        ...(type.includes('Time') ? { type: 'int64', name: `io.debezium.time.${type}` } : { type })
+      }) as Schema
+    /** Returns the row's numbers, and the record as a consumer with the classes of the first version reads it. */
+    async function write(columns: Record<string, string>, after: Value[]) {
+      const own = {
+        ...row,
+        fields: Object.entries(columns).map(([key, type]) => ({ name: key, schema: typeOf(type) }))
+      }
+      const schema = { ...envelope, fields: envelope.fields.map((field) => ({ ...field, schema: own })) }
+      const converter = converterOf(name, {}, registry)
+      const bytes = (await converter.encode('orders', schema, [null, after]))!
+      const old = await converter.decode('orders', framePayload(1, readPayload('PROTOBUF', bytes)!), [])
+      const numbers = registry.schemas.at(-1)!.text.match(/\b\w = \d+/g)!
+      return [numbers.join(), (old.value as Value[])[1]]
+    }
+    await write({ a: 'int32', b: 'string', c: 'string', t: 'Timestamp' }, [1, 'b', 'c', 4])
+    expect(await write({ a: 'int64', c: 'string' }, [1, 'c'])).toEqual(['a = 1,c = 3', [1, null, 'c', null]])
+    expect(await write({ d: 'string', c: 'float64', t: 'MicroTimestamp' }, ['d', 0.5, 4000])).toEqual([
+      'd = 5,c = 6,t = 7',
+      [null, null, null, null]
+    ])
+    await write({ a: 'int32', b: 'string', c: 'string', t: 'Timestamp' }, [1, 'b', 'c', 4])
+    expect(registry.schemas.at(-1)).toEqual(registry.schemas[0])
   })
 
   test('writes a primitive in a wrapper message', async () => {

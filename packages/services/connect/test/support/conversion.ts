@@ -31,6 +31,7 @@ export class FakeRegistry {
   readonly subjects: string[] = []
   callCount = 0
   isDown = false
+  readonly #versions = new Map<string, string[]>()
 
   add(type: SchemaType, text: string): number {
     const source = { type, text, references: [] }
@@ -44,8 +45,11 @@ export class FakeRegistry {
     if (this.isDown) throw new Error('The registry is unavailable.')
     if (method === 'connect.schema') return ok(this.schemas[(input as { tag: { id: number } }).tag.id - 1] ?? null)
     const { subject, schemaType, schema } = input as Registration
+    if (method === 'connect.versions') return this.#versions.get(subject) ?? []
     this.subjects.push(subject)
-    return this.add(schemaType, schema)
+    const id = this.add(schemaType, schema)
+    this.#versions.set(subject, [...(this.#versions.get(subject) ?? []), this.schemas[id - 1]!.text])
+    return id
   }
 }
 

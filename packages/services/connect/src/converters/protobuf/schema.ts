@@ -1,5 +1,6 @@
 import { type Field, logicalTypes, PRECISION, RecordError, type Schema } from '@gregor/data'
 import { PROTOBUF_PARAMETER } from '@gregor/schemas'
+import type { FieldNumbers } from '@gregor/schemas/engine'
 import type { FormatOptions } from '../registry/format.ts'
 import { validFieldNames, validName } from '../registry/names.ts'
 
@@ -24,6 +25,9 @@ const logicalMessages = new Map<string | undefined, readonly [type: string, file
 
 export const isMessage = (schema: Schema): boolean => schema.type === 'struct' || logicalMessages.has(schema.name)
 
+export const numberAt = (numbers: FieldNumbers, index: number): FieldNumbers[number] =>
+  numbers[index] ?? { number: index + 1, inner: [] }
+
 export const entryFields = ({ keys, values }: { keys: Schema; values: Schema }): Field[] => [
   { name: 'key', schema: keys },
   { name: 'value', schema: values }
@@ -39,7 +43,7 @@ export function messageSchemaOf(schema: Schema): Extract<Schema, { type: 'struct
   return { type: 'struct', optional: false, name, fields: [{ name: 'value', schema: { type, optional: false } }] }
 }
 
-/** Prints the schema that Confluent's ProtobufConverter registers. Fields are numbered by their position. */
+/** Prints the schema that Confluent's ProtobufConverter registers. A field without a number has its position. */
 export class ProtoPrinter {
   readonly #options: FormatOptions
   readonly #imports = new Set<string>()
@@ -49,9 +53,12 @@ export class ProtoPrinter {
     this.#options = options
   }
 
-  file({ name, fields }: Extract<Schema, { type: 'struct' }>): { text: string; recordName: string } {
+  file(
+    { name, fields }: Extract<Schema, { type: 'struct' }>,
+    numbers: FieldNumbers = []
+  ): { text: string; recordName: string } {
     const parts = this.#nameParts(name)
-    const message = `message ${parts.at(-1)} ${this.#body(fields)}`
+    const message = `message ${parts.at(-1)} ${this.#body(fields, numbers)}`
     const lines = [
       'syntax = "proto3";',
       ...(parts.length > 1 ? [`package ${parts.slice(0, -1).join('.')};`] : []),
@@ -64,11 +71,11 @@ export class ProtoPrinter {
     return (name || `ConnectDefault${++this.#unnamedCount}`).split('.').map((part) => validName(part, this.#options))
   }
 
-  #body(fields: readonly Field[]): string {
+  #body(fields: readonly Field[], numbers: FieldNumbers): string {
     const names = validFieldNames(fields, this.#options)
     const nested = new Map<string, string>()
-    const define = (wanted: string, members: readonly Field[]): string => {
-      const body = this.#body(members)
+    const define = (wanted: string, members: readonly Field[], inner: FieldNumbers): string => {
+      const body = this.#body(members, inner)
       let name = wanted
       while (names.includes(name) || (nested.get(name) ?? body) !== body) name = name.replace(/(Entry)?$/, 'Message$1')
       nested.set(name, body)
@@ -80,7 +87,9 @@ export class ProtoPrinter {
         throw new RecordError(`Protobuf cannot represent field ${names[index]}, which is an array of arrays or maps.`)
       const isOptional = schema.optional && this.#options.marksOptional
       const label = schema.type === 'array' || schema.type === 'map' ? 'repeated ' : isOptional ? 'optional ' : ''
-      return `${label}${this.#typeOf(item, define)} ${names[index]} = ${index + 1}${this.#metaOf(item)};`
+      const { number, inner } = numberAt(numbers, index)
+      const type = this.#typeOf(item, (name, members) => define(name, members, inner))
+      return `${label}${type} ${names[index]} = ${number}${this.#metaOf(item)};`
     })
     return ['{', ...lines, ...Array.from(nested, ([name, body]) => `message ${name} ${body}`), '}'].join('\n')
   }
@@ -98,11 +107,10 @@ export class ProtoPrinter {
 
   #metaOf({ type, name, parameters }: Schema): string {
     // Confluent's converter drops the names of Debezium's types, so a sink would mistake a date for an integer.
-    const typeName = this.#options.isNative && name?.startsWith('io.debezium.') ? name : undefined
+    // `params` is a map of strings, in which other readers look up only the keys that they know.
+    const typeName = name?.startsWith('io.debezium.') ? name : undefined
     // Confluent's converter also drops schema parameters, such as the scale of a decimal string.
-    const own = Object.entries((this.#options.isNative && parameters) || {}).map(
-      ([key, value]) => [PROTOBUF_PARAMETER + key, value] as const
-    )
+    const own = Object.entries(parameters ?? {}).map(([key, value]) => [PROTOBUF_PARAMETER + key, value] as const)
     const params: Record<string, string | undefined> =
       name === logicalTypes.decimal
         ? { precision: parameters?.[PRECISION], scale: parameters?.['scale'] ?? '0' }

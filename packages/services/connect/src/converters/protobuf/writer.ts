@@ -12,9 +12,9 @@ import {
   wrongType
 } from '@gregor/data'
 import { PROTOBUF_NULL_OFFSET } from '@gregor/schemas'
-import { protoWriter, type ProtoWriter } from '@gregor/schemas/engine'
+import { type FieldNumbers, protoWriter, type ProtoWriter, stableNumbers } from '@gregor/schemas/engine'
 import type { FormatOptions, FormatWriter } from '../registry/format.ts'
-import { entryFields, isMessage, messageSchemaOf, ProtoPrinter } from './schema.ts'
+import { entryFields, isMessage, messageSchemaOf, numberAt, ProtoPrinter } from './schema.ts'
 
 type Write = (output: ProtoWriter, value: Value) => unknown
 
@@ -22,11 +22,15 @@ const [VARINT, FIXED64, LENGTH, FIXED32] = [0, 1, 2, 5]
 const part = (type: 'int32' | 'int64' | 'bytes'): Field => ({ name: 'value', schema: { type, optional: false } })
 const int32 = part('int32')
 
-export function protobufWriter(schema: Schema, options: FormatOptions): FormatWriter {
+export function protobufWriter(schema: Schema, options: FormatOptions, numbers: FieldNumbers = []): FormatWriter {
   const message = messageSchemaOf(schema)
-  const write = fieldsWriter(message.fields, options)
+  const write = fieldsWriter(message.fields, numbers, options)
+  const file = new ProtoPrinter(options).file(message, numbers)
+  const following = (versions: readonly string[]) => protobufWriter(schema, options, stableNumbers(file.text, versions))
   return {
-    ...new ProtoPrinter(options).file(message),
+    ...file,
+    // The number in a wrapper message is Google's.
+    ...(message === schema && { following }),
     write(value) {
       const output = protoWriter()
       write(output, message === schema ? value : [value])
@@ -35,8 +39,8 @@ export function protobufWriter(schema: Schema, options: FormatOptions): FormatWr
   }
 }
 
-function fieldsWriter(fields: readonly Field[], options: FormatOptions): Write {
-  const writers = fields.map(({ schema }, index) => fieldWriter(schema, index + 1, options))
+function fieldsWriter(fields: readonly Field[], numbers: FieldNumbers, options: FormatOptions): Write {
+  const writers = fields.map(({ schema }, index) => fieldWriter(schema, numberAt(numbers, index), options))
   return (output, row) => {
     let index = 0
     try {
@@ -47,8 +51,8 @@ function fieldsWriter(fields: readonly Field[], options: FormatOptions): Write {
   }
 }
 
-function fieldWriter(schema: Schema, number: number, options: FormatOptions): Write {
-  const write = presentWriter(schema, number, options)
+function fieldWriter(schema: Schema, { number, inner }: FieldNumbers[number], options: FormatOptions): Write {
+  const write = presentWriter(schema, number, inner, options)
   const isValid = fits[schema.type]
   const hasPresence = isMessage(schema) || (schema.optional && options.marksOptional)
   const marksNull = options.marksOptional && (schema.type === 'array' || schema.type === 'map')
@@ -68,9 +72,9 @@ const isZero = (value: Value): boolean =>
   value === false ||
   (value instanceof Uint8Array && value.length === 0)
 
-function presentWriter(schema: Schema, number: number, options: FormatOptions): Write {
+function presentWriter(schema: Schema, number: number, inner: FieldNumbers, options: FormatOptions): Write {
   const item = schema.type === 'array' ? schema.items : schema
-  const [wireType, write] = valueWriter(item, options)
+  const [wireType, write] = valueWriter(item, inner, options)
   const tagged: Write = (output, value) => write(output.uint32(number * 8 + wireType), value)
   if (schema.type === 'map')
     return (output, map) => {
@@ -91,9 +95,13 @@ function presentWriter(schema: Schema, number: number, options: FormatOptions): 
   }
 }
 
-function valueWriter(schema: Schema, options: FormatOptions): readonly [wireType: number, write: Write] {
+function valueWriter(
+  schema: Schema,
+  inner: FieldNumbers,
+  options: FormatOptions
+): readonly [wireType: number, write: Write] {
   const message = (fields: readonly Field[], partsOf = (value: Value) => value) => {
-    const write = fieldsWriter(fields, options)
+    const write = fieldsWriter(fields, inner, options)
     const delimited: Write = (output, value) => {
       write(output.fork(), partsOf(value))
       output.ldelim()

@@ -18,6 +18,8 @@ export interface Registration {
 export interface RegistryCalls {
   /** Returns null if there is no such schema, or an error if records with this schema cannot be decoded. */
   'connect.schema': (input: { tag: SchemaTag; topic: string }) => Promise<Result<SchemaSource | null, string>>
+  /** Returns the texts of a subject's versions of this type, oldest first, or nothing if the owner may not read them. */
+  'connect.versions': (input: Pick<Registration, 'subject' | 'schemaType'>) => Promise<string[]>
   /** Returns the reason if the registry refuses this schema or subject. */
   'connect.schemaId': (input: Registration) => Promise<number | string>
 }

@@ -14,7 +14,7 @@ export interface EncoderOptions extends FormatOptions {
 
 interface Registered {
   readonly writer: FormatWriter
-  readonly idOfTopic: Map<string, number>
+  readonly id: number
 }
 
 function subjectOf(topic: string, recordName: string | undefined, { strategy, part }: EncoderOptions): string {
@@ -25,30 +25,26 @@ function subjectOf(topic: string, recordName: string | undefined, { strategy, pa
 }
 
 export function registryEncoder(schemaType: SchemaType, options: EncoderOptions, call: Call): Converter['encode'] {
-  const registered = new WeakMap<Schema, Registered>()
+  const registered = new WeakMap<Schema, Map<string, Registered>>()
   async function register(topic: string, schema: Schema): Promise<void> {
     // Only connectors that use the registry load its libraries.
     const { writers } = await import('./formats.ts')
-    const entry = registered.get(schema) ?? {
-      writer: writers[schemaType](schema, options),
-      idOfTopic: new Map()
-    }
-    registered.set(schema, entry)
+    const draft = writers[schemaType](schema, options)
     const { normalize, mayRegister } = options
-    const subject = subjectOf(topic, entry.writer.recordName, options)
-    const registration = { subject, schemaType, schema: entry.writer.text, normalize, mayRegister }
+    const subject = subjectOf(topic, draft.recordName, options)
+    const writer = draft.following?.(await ask(call, 'connect.versions', { subject, schemaType })) ?? draft
+    const registration = { subject, schemaType, schema: writer.text, normalize, mayRegister }
     const id = await ask(call, 'connect.schemaId', registration)
     if (typeof id === 'string') throw new TableError(id)
-    entry.idOfTopic.set(topic, id)
+    registered.set(schema, (registered.get(schema) ?? new Map<string, Registered>()).set(topic, { writer, id }))
   }
   const encode: Converter['encode'] = (topic, schema, value) => {
     if (value === null) return null
     if (schema === null)
       throw new RecordError(`The ${options.part} has no schema that could be registered. Set the converter to json.`)
-    const entry = registered.get(schema)
-    const id = entry?.idOfTopic.get(topic)
-    if (id === undefined) return register(topic, schema).then(() => encode(topic, schema, value))
-    return framePayload(id, entry!.writer.write(value))
+    const entry = registered.get(schema)?.get(topic)
+    if (entry === undefined) return register(topic, schema).then(() => encode(topic, schema, value))
+    return framePayload(entry.id, entry.writer.write(value))
   }
   return encode
 }

@@ -21,6 +21,8 @@ export interface FormatWriter {
   readonly text: string
   readonly recordName: string | undefined
   readonly write: (value: Value) => Payload
+  /** Set if the schema depends on the subject's earlier versions, which are passed with the oldest first. */
+  readonly following?: (versions: readonly string[]) => FormatWriter
 }
 
 export type FormatReader = (payload: Payload) => TypedValue
