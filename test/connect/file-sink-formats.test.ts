@@ -293,10 +293,10 @@ describe('Parquet and Avro', () => {
     })
     expect(avro.columns).toEqual({
       value,
-      a_b_2: second('1.0'),
+      a_X002E_b: second('1.0'),
       a_b: second('2.0'),
       _: second('3.0'),
-      _1_: second('4.0')
+      _X0031__X00FC_: second('4.0')
     })
   })
 

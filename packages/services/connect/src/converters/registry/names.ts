@@ -15,11 +15,14 @@ export function validName(name: string, { scrubsNames }: FormatOptions): string 
   // Confluent's converters URL-encode the name first, as for a form field.
   const encoded = scrubsNames ? new URLSearchParams({ n: name }).toString().slice(2) : undefined
   const scrubbed = encoded?.replace(/^(?=\d)/, 'x').replaceAll(/\W/g, '_')
-  return (scrubbed ?? name).replaceAll(
+  return escapedName(scrubbed ?? name)
+}
+
+export const escapedName = (name: string): string =>
+  name.replaceAll(
     NEEDS_ESCAPE,
     (character) => `_X${character.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}_`
   )
-}
 
 export function validFieldNames(fields: readonly Pick<Field, 'name'>[], options: FormatOptions): string[] {
   const originals = new Map<string, string>()

@@ -1,7 +1,9 @@
 import { createHash } from 'node:crypto'
 import { crc32, deflateRawSync } from 'node:zlib'
+import { isGroup, type Schema } from '@gregor/data'
 import { avroTypeOf, AvroWriter } from '@gregor/schemas'
 import { snappyCompress } from 'hyparquet-writer/src/snappy.js'
+import { escapedName } from '../../converters/registry/names.ts'
 import { storageOf } from './columns.ts'
 import type { Compression, FileFormat } from './format.ts'
 import { tableOf, typedRow } from './table.ts'
@@ -21,12 +23,22 @@ const codecs: Readonly<Record<Compression, { name: string; compress: (block: Uin
   }
 }
 
+/** A column's name must not depend on the other columns, or it could mean different ones in two files. */
+function withValidNames(schema: Schema): Schema {
+  if (schema.type === 'array') return { ...schema, items: withValidNames(schema.items) }
+  if (schema.type === 'map')
+    return { ...schema, keys: withValidNames(schema.keys), values: withValidNames(schema.values) }
+  if (!isGroup(schema)) return schema
+  const fields = schema.fields.map((field) => ({ name: escapedName(field.name), schema: withValidNames(field.schema) }))
+  return { ...schema, fields }
+}
+
 /** Writes an object container file, as the Avro specification defines it. */
 export const avroFormat = (compression: Compression): FileFormat => ({
   prepare: typedRow,
   async *encode(rows) {
     const { schema, chunks } = await tableOf(rows)
-    const { json, write } = avroTypeOf({ ...schema, optional: false }, storageOf)
+    const { json, write } = avroTypeOf(withValidNames({ ...schema, optional: false }), storageOf)
     const codec = codecs[compression]
     const schemaText = JSON.stringify(json)
     // The sync marker is usually random. Deriving it from the schema gives an identical file when the same rows are
