@@ -22,6 +22,7 @@ import type { SinkSettings } from './settings.ts'
 const SETS_PER_COMMIT = 16
 /** Each open file takes about 2 KB of memory. */
 const OPEN_FILES_MAX = 10_000
+const NAMES_SHOWN = 20
 
 const keyOf = ({ topic, partition }: Pick<KafkaOffset, 'topic' | 'partition'>): string => `files:${topic}:${partition}`
 
@@ -44,6 +45,7 @@ export class FileWriter implements SinkWriter {
     const { id, state, clock } = this.#context
     const groupOffsets = new Map(committed.map((it) => [keyOf(it), it]))
     const positions: KafkaOffset[] = []
+    const doubtful: string[] = []
     try {
       for (const { topic, partition, topicId } of partitions) {
         const [key, owner] = [keyOf({ topic, partition }), `${id}:${topicId}`]
@@ -62,11 +64,17 @@ export class FileWriter implements SinkWriter {
         if ((ofGroup?.offset ?? -1) >= (plan?.end ?? next)) continue
         const missing = plan && (await missingFiles(await this.#connect(), plan))
         if (plan && missing?.size) files.open = new PlannedSet(next, plan, missing, this.#parts.spool)
+        doubtful.push(...Array.from(missing ?? [], ({ path }) => path))
         positions.push({ topic, partition, offset: files.open?.first ?? plan?.end ?? next })
       }
     } finally {
       await this.#disconnect()
     }
+    // A file that was never written looks the same as one that was written and moved away.
+    if (doubtful.length > 0)
+      this.#context.report({
+        possiblyRepeatedFiles: `${doubtful.slice(0, NAMES_SHOWN).join(', ')}${doubtful.length > NAMES_SHOWN ? ` and ${doubtful.length - NAMES_SHOWN} more` : ''}`
+      })
     return positions
   }
 

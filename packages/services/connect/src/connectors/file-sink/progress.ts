@@ -12,6 +12,8 @@ export interface PlannedFile {
    * compaction.
    */
   readonly checksums: readonly string[]
+  /** Set once the file is known to have been in the target, from which somebody may have taken it since. */
+  readonly wasWritten?: true
 }
 
 /**

@@ -49,23 +49,34 @@ export async function publish(
   state: SinkContext['state'],
   connect: () => Promise<Target>
 ): Promise<string[]> {
-  const plans = new Map<string, string>()
+  const plans = new Map<ClosedSet, Plan>()
   const { tag } = spool
   const uploads: Upload[] = []
   const work: Work = { state, sharesColumns: !settings.separatesSchemas, uploads, leadFiles: new Map() }
-  for (const { key, owner, set, end } of closed) {
-    plans.set(key, printProgress({ owner, next: set.first, plan: { ...(await encode(set, work)), end, tag } }))
+  for (const one of closed) plans.set(one, { ...(await encode(one.set, work)), end: one.end, tag })
+  const written = new Set<PlannedFile>()
+  const commitPlans = (): Promise<void> => {
+    const entries = Array.from(plans, ([{ key, owner, set }, plan]) => {
+      const files = plan.files.map((file) => (written.has(file) ? { ...file, wasWritten: true as const } : file))
+      return [key, printProgress({ owner, next: set.first, plan: { ...plan, files } })] as const
+    })
+    return state.put(new Map(entries))
   }
   // Connect before committing the plans. A committed plan cannot be changed, so it would miss any config changes that
   // are made while the target is down.
   const target = await connect()
-  await state.put(plans)
+  await commitPlans()
   await writeLeadFiles(work, target, spool)
   await eachAtOnce(target, uploads, async ({ file, encoded }) => {
     // Checking for the file first also prevents overwriting unrelated files in a store that ignores If-None-Match.
-    if ((await isWritten(target, file)) || (await target.create(file.path, encoded, tag))) return
-    if (!(await isWritten(target, file)))
+    const isThere = (await isWritten(target, file)) || (await target.create(file.path, encoded, tag))
+    if (!isThere && !(await isWritten(target, file)))
       throw new Error(`The file ${file.path} was removed while it was being written.`)
+    written.add(file)
+  }).catch(async (error: unknown) => {
+    // Making room on a full target often means moving these very files away. The first error is the one to report.
+    if (written.size > 0) await commitPlans().catch(() => {})
+    throw error
   })
   await state.put(new Map(closed.map(({ key, owner, end }) => [key, printProgress({ owner, next: end })])))
   for (const { set } of closed) for (const file of set.files.values()) await file.remove()
@@ -119,7 +130,7 @@ export async function missingFiles(target: Target, plan: Plan): Promise<Set<Plan
   const missing = new Set<PlannedFile>()
   await eachAtOnce(target, plan.files, async (file) => {
     await target.discard?.(file.path, plan.tag)
-    if (!(await isWritten(target, file))) missing.add(file)
+    if (!file.wasWritten && !(await isWritten(target, file))) missing.add(file)
   })
   return missing
 }

@@ -138,6 +138,33 @@ test('a successor task does not reread the records of a plan if all of the plann
   expect((await world.start({})).position).toBe(2)
 })
 
+describe('a file that is moved away after a failure', () => {
+  const first = 'orders/orders+0+0000000000.json'
+
+  test('is not written again if the task could note it', async () => {
+    const world = new World()
+    const onStep = () => {
+      if (world.files.size === 1 && world.temporary.delete('orders/orders+1+0000000000.jsontask1'))
+        throw new Error('full')
+    }
+    const config = { 'file.max.records': '2' }
+    const records = [...recordsOf(0, 2), ...recordsOf(0, 2, 1)]
+    await expect((await world.start(config, { onStep, partitions: 2 })).write(records)).rejects.toThrow('full')
+    expect(world.files.delete(first)).toBe(true)
+    const { position, write } = await world.start(config, { partitions: 2 })
+    await write(records.slice(position))
+    expect(world.numbers).toEqual({ 'orders/orders+1+0000000000.json': [0, 1] })
+  })
+
+  test('is named in the status if the task was killed, and comes again with the same content', async () => {
+    const world = new World()
+    await run(world, { 'file.max.records': '2' }, dyingAt(3)).catch(() => {})
+    expect(world.files.delete(first)).toBe(true)
+    await run(world, {})
+    expect([world.details['possiblyRepeatedFiles'], world.numbers[first]]).toEqual([first, [0, 1]])
+  })
+})
+
 test("resumes from the group's committed offset if it is ahead of the saved state", async () => {
   const world = new World()
   await (await world.start({ 'file.max.records': '2' })).write(recordsOf(0, 2))
