@@ -43,6 +43,7 @@ export function requestOf(record: SinkRecord, id: string): WebhookRequest {
   }
   const key = record.key === null ? undefined : percentEncoded(contentOf(record.keySchema, record.key).bytes)
   if (key !== undefined && key.length <= HEADER_CHARACTERS_MAX) headers['kafka-key'] = key
+  else if (key !== undefined) headers['kafka-key-omitted'] = 'true'
   for (const [header, columns] of markedColumns(record)) {
     const names = columns.map((name) => percentEncoded(Buffer.from(name))).join(',')
     headers[header.replace('__gregor.', 'gregor-')] = names.length <= HEADER_CHARACTERS_MAX ? names : '*'

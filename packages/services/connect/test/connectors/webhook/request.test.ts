@@ -37,3 +37,9 @@ test('a request names the columns whose values are unavailable or newer', () => 
   })
   expect(Object.keys(headersOf({ other: ['a'] })).join()).not.toContain('gregor')
 })
+
+test('a request says so if its key is too long for a header', () => {
+  const record = { topic: 'a', keySchema: null, key: 'k'.repeat(2049), valueSchema: null, value: null } as SinkRecord
+  const { headers } = requestOf(record, 'id')
+  expect([headers['kafka-key'], headers['kafka-key-omitted']]).toEqual([undefined, 'true'])
+})
