@@ -1,4 +1,4 @@
-import { readdirSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { until } from '../sql/support/patience.ts'
@@ -48,4 +48,26 @@ test('a broker reads CSV over SFTP, stops at a bad row, and resumes at that row 
     { key: '03', value: { id: '03', amount: 2 } }
   ])
   expect(await connect.untilRecords('bad', 1)).toMatchObject([{ value: '02;n/a\r\n' }])
+})
+
+test('a mistyped mask stops the task before the value is written, and the status shows a name that never matches', async () => {
+  const connect = new ConnectClient(cluster)
+  const directory = mkdtempSync(join(server.directory, 'users-'))
+  const config = (fields: string) => ({
+    ...server.config,
+    'connector.class': 'file-source',
+    directory,
+    topic: 'users',
+    format: 'csv',
+    'poll.interval.ms': '50',
+    transforms: 'hide',
+    'transforms.hide.type': 'MaskField$Value',
+    'transforms.hide.fields': fields
+  })
+  writeFileSync(join(directory, 'a.csv'), 'id,Email\n1,ada@example.com\n')
+  await connect.create('users', config('email'))
+  await connect.until('users', (status) => JSON.stringify(status).includes('no field email, but it has Email'))
+  await connect.ok('PUT /connectors/users/config', config('Email,phone'))
+  await connect.until('users', (status) => JSON.stringify(status).includes('"unmatchedFields":"phone"'))
+  expect(await connect.untilRecords('users', 1)).toMatchObject([{ value: { id: '1', Email: '' } }])
 })

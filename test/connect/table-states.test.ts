@@ -276,6 +276,12 @@ describe('a Postgres source', () => {
     await query(`ALTER TABLE ${schema}.t ADD created date NOT NULL DEFAULT now(), DROP old, ALTER n TYPE text;
       ALTER TABLE ${schema}.t RENAME "größe" TO "order date"; UPDATE ${schema}.t SET id = id`)
     await untilEqual(schema, 't', 'id, created, n, "order date", "1 a", "1_a", tags')
+    if (converter === 'protobuf') {
+      const subjects = (await http(`${urlOf(cluster)}/subjects`)).json as string[]
+      const subject = subjects.find((name) => name.endsWith('protobuf.t-value'))!
+      const { text } = await http(`${urlOf(cluster)}/subjects/${subject}/versions/latest`)
+      expect(text).toMatch(/ n = 8\b[^]* tags = 7\b[^]* created = 10\b/)
+    }
     await remove(schema)
   })
 })
