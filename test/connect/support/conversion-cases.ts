@@ -182,6 +182,7 @@ function changeCase(): Case {
       type: 'io.debezium.transforms.ExtractNewRecordState',
       'add.fields': references(),
       'add.headers': references(),
+      'replace.null.with.default': 'true',
       ...data.pick<Given>([
         {},
         { 'route.by.field': 'region' },
