@@ -96,14 +96,15 @@ test('events wait while a hidden column has another name', async () => {
   await untilTable('streaming')
 })
 
-test('a connector that is created again writes the events that its slot has kept', async () => {
+test('a connector without offsets writes the events that its slot has kept', async () => {
   await start('again', () => row(1))
-  await untilTable('streaming')
-  await connect.ok(`DELETE /connectors/${name}`)
+  await expectEvents(1)
+  await connect.ok(`PUT /connectors/${name}/stop`)
   const inactive = "SELECT FROM pg_replication_slots WHERE slot_name = 'gregor_again' AND NOT active"
   await until('the slot is free', async () => (await server.query(inactive)).length > 0)
+  await connect.ok(`DELETE /connectors/${name}/offsets`)
   await publish(2)
-  await connect.create(name, config)
+  await connect.ok(`PUT /connectors/${name}/resume`)
   await expectEvents(1, 2)
   await untilTable('streaming')
 })
