@@ -93,10 +93,12 @@ test('finds equal copies while rows are written, and compares every column and e
       await postgres.query(`UPDATE src.orders SET total = total + 1 WHERE id IN (1000, ${1001 + (n % 1000)});
         INSERT INTO src.events VALUES (${100 + n}, 'new'); DELETE FROM src.events WHERE kind = ${90 + n} AND note = 'new'`)
   })()
+  // The counters wait for the source, whose backlog would grow without limit on a busy machine.
   const counting = (async () => {
     const session = await postgres.open()
     for (; !stop.signal.aborted; await wait(3))
-      await session.query("UPDATE src.orders SET total = total + 0.01 WHERE shop = 'a' AND id IN (3, 9)")
+      await session.query(`UPDATE src.orders SET total = total + 0.01 WHERE shop = 'a' AND id IN (3, 9)
+        AND (SELECT pg_current_wal_lsn() - confirmed_flush_lsn < 300000 FROM pg_replication_slots)`)
     await session.close()
   })()
   const { isEqual, tables } = await verify('source').finally(() => stop.abort())
