@@ -579,6 +579,30 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
       expect([later.storedOffset, (await rowsOf('fenced')).join(' ')]).toEqual([1, 'a b'])
     })
 
+    test('neither writes nor idles on after its offsets have gone back', async () => {
+      const task = await open('restored', automatic)
+      await task.write(plain({ id: 'a' }), plain({ id: 'b' }))
+      await query("UPDATE gregor_connect_offsets SET next_offset = 1 WHERE connector = 'restored'")
+      expect(await failureOf(task.write(plain({ id: 'c' })))).toEqual(badTarget(/restored database/))
+      const successor = await open('restored', automatic)
+      expect(successor.storedOffset).toBe(1)
+      await query("UPDATE gregor_connect_offsets SET next_offset = 0 WHERE connector = 'restored'")
+      expect(await failureOf(successor.idle())).toEqual(badTarget(/restored database/))
+    })
+
+    test('resumes where it began if a backup has no offset, unless it is another database', async () => {
+      const state = new Map<string, string>()
+      const task = await open('young', automatic, { state })
+      await task.write()
+      await task.write(plain({ id: 'a' }))
+      await query("DELETE FROM gregor_connect_offsets WHERE connector = 'young'")
+      const offsetOf = async (given: Given) =>
+        (await open('young', given, { state, committed: { offset: 1 } })).storedOffset
+      const cutter = await startCommitCutter(databases[engine].url)
+      expect([await offsetOf({}), await offsetOf({ 'connection.url': cutter.url })]).toEqual([0, undefined])
+      await cutter.close()
+    })
+
     test('takes over from a predecessor that is frozen in a transaction', async () => {
       const cutter = await startCommitCutter(databases[engine].url)
       const earlier = await open('stuck', { ...automatic, 'connection.url': cutter.url })

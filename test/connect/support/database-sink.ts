@@ -52,7 +52,7 @@ export async function openTask(
   database: TestDatabase,
   topic: string,
   given: Given,
-  options: { id?: string; task?: number; topicId?: string; committed?: Omit<GroupOffset, 'topic' | 'partition'> } = {}
+  options: ContextOptions & { topicId?: string; committed?: Omit<GroupOffset, 'topic' | 'partition'> } = {}
 ) {
   const { topicId = 'first', committed, ...identity } = options
   const { sink, context } = await load(database, given, { id: topic.slice(0, 60), name: topic, ...identity })

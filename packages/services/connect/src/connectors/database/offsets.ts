@@ -15,7 +15,7 @@ const DEFINITION = `(
   PRIMARY KEY (connector, topic_id, partition_id))`
 
 const PERMISSIONS = ['SELECT', 'INSERT', 'UPDATE'] as const
-const TAKEN_OVER = `Another task has taken over a partition, or its row in ${offsetsTable.table} was deleted.`
+const TAKEN_OVER = `Another task has taken over a partition, or its row in ${offsetsTable.table} has changed, as in a restored database. The connector resumes at the offsets in that table.`
 
 /** Without stored offsets, records are written again after a failure. Only a write by key can be repeated safely. */
 export const wouldBeDoubled = (rows: string): string =>
@@ -27,12 +27,16 @@ export const canStoreOffsets = (database: Database): Promise<boolean> =>
 
 interface Claim {
   readonly topicId: string
+  readonly partition: number
   readonly epoch: string
+  /** What the row has, as far as this task knows. */
+  offset: string | null
 }
 
 /**
  * Stores the next offset of each partition in the target database. A task increments the epoch of its partitions when
- * it starts, and can commit only while that epoch is unchanged. A recreated topic has a new id, so it gets new rows.
+ * it starts, and can commit only while that epoch and its last offset are unchanged. A recreated topic has a new id, so it
+ * gets new rows.
  */
 export class StoredOffsets {
   readonly #database: Database
@@ -116,7 +120,7 @@ export class StoredOffsets {
     const inGroup = new Map(committed.map((one) => [`${one.topic} ${one.partition}`, one]))
     return partitions.flatMap(({ topic, topicId, partition }) => {
       const [, , epoch, offset, storedId] = stored.get(`${topicId} ${partition}`)!
-      this.#claims.set(`${topic} ${partition}`, { topicId, epoch: epoch! })
+      this.#claims.set(`${topic} ${partition}`, { topicId, partition, epoch: epoch!, offset: offset ?? null })
       const ofGroup = inGroup.get(`${topic} ${partition}`)
       // If the group has no offset, the offset has either expired or been reset. A reset also changes the connector's
       // id.
@@ -132,8 +136,9 @@ export class StoredOffsets {
     if (ends.length === 0) return
     const database = this.#database
     const conditions = ends.map(({ topic, partition }) => {
-      const { topicId, epoch } = this.#claims.get(`${topic} ${partition}`)!
-      return `(topic_id = ${database.literal(topicId)} AND partition_id = ${partition} AND epoch = ${BigInt(epoch)})`
+      const { topicId, epoch, offset } = this.#claims.get(`${topic} ${partition}`)!
+      const last = offset === null ? 'IS NULL' : `= ${BigInt(offset)}`
+      return `(topic_id = ${database.literal(topicId)} AND partition_id = ${partition} AND epoch = ${BigInt(epoch)} AND next_offset ${last})`
     })
     const { id, name } = this.#connector
     const cases = ends.map(({ offset }, index) => `WHEN ${conditions[index]} THEN ${offset}`)
@@ -142,5 +147,20 @@ export class StoredOffsets {
        WHERE connector = ${database.literal(name)} AND (${conditions.join(' OR ')})`
     )
     if (count !== ends.length) throw new Error(TAKEN_OVER)
+  }
+
+  /** Call this when the transaction of `advance` has been committed. */
+  confirm(ends: readonly KafkaOffset[]): void {
+    for (const { topic, partition, offset } of ends) this.#claims.get(`${topic} ${partition}`)!.offset = String(offset)
+  }
+
+  /** Fails if the offset of any partition of this task has changed. A quiet topic has no write that would notice. */
+  async check(): Promise<void> {
+    const { rows } = await this.#database.query(
+      `SELECT topic_id, partition_id, next_offset FROM ${offsetsTable.table} WHERE connector = ${this.#database.literal(this.#connector.name)}`
+    )
+    const stored = new Set(rows.map(String))
+    for (const { topicId, partition, offset } of this.#claims.values())
+      if (!stored.has(String([topicId, partition, offset]))) throw new Error(TAKEN_OVER)
   }
 }

@@ -13,6 +13,7 @@ import {
 import type { Settings } from './config/settings.ts'
 import type { Database } from './database.ts'
 import { Facts } from './facts.ts'
+import { FirstOffsets } from './first-offsets.ts'
 import { StoredOffsets, wouldBeDoubled } from './offsets.ts'
 import { EndedReads, type EndedReadsParts } from './removal/ended-reads.ts'
 import { type Change, ChangeReader } from './rows/changes.ts'
@@ -21,8 +22,8 @@ import { noCounts, runStep } from './steps.ts'
 import { Tables } from './tables.ts'
 import { Turns } from './turns.ts'
 
-/** An idle task checks its connection this often, so that its status shows when the database is down. */
-const PING_INTERVAL_MS = 5000
+/** A task checks this often whether the database is down or has been restored, also if it has nothing to write. */
+const CHECK_INTERVAL_MS = 5000
 
 /** Writes each batch and its offsets in one transaction. */
 export class DatabaseWriter implements SinkWriter {
@@ -30,6 +31,7 @@ export class DatabaseWriter implements SinkWriter {
   readonly #settings: Settings
   readonly #database: Database
   readonly #offsets: StoredOffsets | undefined
+  readonly #firsts: FirstOffsets
   readonly #reader: ChangeReader
   readonly #tables: Tables
   readonly #order: StepOrder
@@ -38,7 +40,7 @@ export class DatabaseWriter implements SinkWriter {
   readonly #topicIds = new Map<string, string>()
   readonly #checkedTopics = new Set<string>()
   #counts = noCounts()
-  #usedAt = 0
+  #checkedAtMs = -Infinity
   #version: number
   #waiting = ''
 
@@ -48,6 +50,7 @@ export class DatabaseWriter implements SinkWriter {
     this.#settings = settings
     this.#database = database
     this.#offsets = offsets
+    this.#firsts = new FirstOffsets(context.state, settings.url)
     this.#reader = new ChangeReader(settings)
     this.#tables = new Tables({
       database,
@@ -90,7 +93,7 @@ export class DatabaseWriter implements SinkWriter {
     this.#checkedTopics.clear()
     const stored = await this.#turns.together(async () => (await this.#offsets?.claim(partitions, committed)) ?? [])
     await this.#reads.assign(partitions)
-    return stored
+    return this.#offsets === undefined ? [] : this.#firsts.complete(partitions, committed, stored)
   }
 
   endRead(last: KafkaOffset, source: string, range: ReadRange): Promise<void> {
@@ -102,14 +105,11 @@ export class DatabaseWriter implements SinkWriter {
   }
 
   async write(batch: SinkBatch): Promise<readonly KafkaOffset[]> {
-    const now = this.#context.clock.monotonicMs()
+    await this.#checkTarget()
     await this.#reads.check()
     if (batch.records.length > 0 || batch.ends.length > 0) {
       await this.#turns.together(() => this.#write(batch))
-      this.#usedAt = now
-    } else if (now - this.#usedAt >= PING_INTERVAL_MS) {
-      this.#usedAt = now
-      await this.#database.query('SELECT 1')
+      await this.#firsts.note(batch.ends)
     }
     await this.#reportWaiting()
     return batch.ends
@@ -117,6 +117,19 @@ export class DatabaseWriter implements SinkWriter {
 
   async close(): Promise<void> {
     await Promise.all([this.#database.close(), this.#reads.close()])
+  }
+
+  async #checkTarget(): Promise<void> {
+    const nowMs = this.#context.clock.monotonicMs()
+    if (nowMs - this.#checkedAtMs < CHECK_INTERVAL_MS) return
+    this.#checkedAtMs = nowMs
+    try {
+      await (this.#offsets?.check() ?? this.#database.query('SELECT 1'))
+    } catch (error) {
+      if (!(error instanceof TableError)) throw error
+      // The sink's own table concerns all topics. If it is missing, the next task creates it.
+      if (!error.isBrief) throw new Error(error.message, { cause: error })
+    }
   }
 
   async #write({ records, ends }: SinkBatch): Promise<void> {
@@ -145,6 +158,7 @@ export class DatabaseWriter implements SinkWriter {
       if (error instanceof RecordError || error instanceof TableError) await database.query('ROLLBACK')
       throw error
     }
+    this.#offsets?.confirm(ends)
     this.#counts = counts
     this.#context.report(Object.fromEntries(Object.entries(counts).filter(([, count]) => count > 0)))
   }
