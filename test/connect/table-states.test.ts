@@ -132,6 +132,17 @@ describe.each(['postgres', 'mariadb'] as const)('a sink for %s', (engine) => {
     await connect.ok(`DELETE /connectors/${name}`)
   })
 
+  test('stops only the topic whose table name is too long', async () => {
+    const long = 'n'.repeat(65)
+    const name = await start('names', { [long]: 1, brief: 1 }, automatic)
+    await send(long, 1)
+    const { tasks } = await untilStopped(name, topicOf(long))
+    expect(tasks[0]!.trace).toMatch(/longer than .*RegexRouter/)
+    await send('brief', 'a')
+    await untilRows('SELECT id FROM brief', ['a'])
+    await connect.ok(`DELETE /connectors/${name}`)
+  })
+
   test('writes rows that depend on each other in any order', async () => {
     await define(`CREATE TABLE parents (id int PRIMARY KEY);
       CREATE TABLE children (id int PRIMARY KEY, parent int, FOREIGN KEY (parent) REFERENCES parents (id));

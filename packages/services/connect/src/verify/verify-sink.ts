@@ -8,6 +8,7 @@ import { planTables, type PublishedTable } from '../connectors/postgres/plan.ts'
 import { goneText } from '../connectors/postgres/reads/gone-tables.ts'
 import { fullName } from '../connectors/postgres/settings.ts'
 import type { TableShape } from '../connectors/postgres/table-shape.ts'
+import { TableError } from '../kit/index.ts'
 import { type CatchUpPorts, catchUp } from './catch-up.ts'
 import { compare, type Comparison, type Outcome } from './compare.ts'
 import { comparisonOf } from './comparison.ts'
@@ -140,7 +141,7 @@ async function copiesOf(source: OpenSource, { config, settings }: OpenSink): Pro
         traced: typeof table === 'string' ? table : { table, route }
       })
     } catch (error) {
-      if (!(error instanceof RecordError)) throw error
+      if (!(error instanceof RecordError || error instanceof TableError)) throw error
       const traced = typeof table === 'string' ? table : `Its rows cannot be traced to a table. ${error.message}`
       copies.push({ source, name, target: null, traced })
     }

@@ -93,10 +93,10 @@ const SIZE_CHECKS = /^(?:index_form_tuple|_bt_check_third_page|RelationGetBuffer
 
 /**
  * The SQLSTATEs that concern one table: class 42 (names, types and permissions), 0A000 and 55000 (what a view or a table
- * does not support), 2BP01 (dependent objects), 3F000 (its schema), 54001 (recursive triggers), 54011 (too many columns)
- * and 57014 (`statement_timeout`).
+ * does not support), 2BP01 (dependent objects), 3F000 (its schema), 54001 (recursive triggers), 54011 (too many columns),
+ * 57014 (`statement_timeout`) and 22P05 (a name that the database's encoding cannot hold).
  */
-const TABLE_CODES = /^(?:42|0A000|55000|2BP01|3F000|54001|54011|57014)/
+const TABLE_CODES = /^(?:42|0A000|55000|2BP01|3F000|54001|54011|57014|22P05)/
 /** Postgres 18 reports a violated RESTRICT as 23001. */
 const FOREIGN_KEY_CODES = /^(?:23503|23001)/
 

@@ -1,4 +1,4 @@
-import { RecordError } from '@gregor/data'
+import { TableError } from '../../../kit/index.ts'
 import type { Engine } from '../config/jdbc-url.ts'
 import type { Settings } from '../config/settings.ts'
 import type { TableName } from '../database.ts'
@@ -37,8 +37,9 @@ export function tableNameOf(settings: Settings, topic: string, source?: Readonly
       ? 'has too many dots'
       : parts.map((part) => nameProblem(part, url.engine)).find((found) => found !== undefined)
   if (problem !== undefined) {
-    const message = `The table name ${JSON.stringify(parts.join('.'))} ${problem}. Change the table name format, or rename the topic with a RegexRouter.`
-    throw source === undefined ? new Error(message) : new RecordError(message)
+    throw new TableError(
+      `The table name ${JSON.stringify(parts.join('.'))} ${problem}. Rename the topic with a RegexRouter in this connector, or change the table name format.`
+    )
   }
   return { schema: parts.at(-2), table: parts.at(-1)! }
 }
