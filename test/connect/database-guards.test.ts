@@ -89,6 +89,43 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
     expect([await contentOf('owners'), await contentOf('pets')]).toEqual(['1', '7,1'])
   })
 
+  describe('a copy in the middle of a topic', () => {
+    const ofKafkaConnect = { committed: { offset: 7, isExternal: true } }
+    test.each<[string, string | undefined, object, number | undefined, boolean]>([
+      ['unborn', undefined, {}, 5, true],
+      ['vacant', '', {}, 5, true],
+      ['prefilled', '(1)', {}, undefined, false],
+      ['moved', '', ofKafkaConnect, undefined, false],
+      ['dataless', undefined, { hasOldRows: false }, 5, false],
+      ['foreign', undefined, { sourceTables: async () => [] }, undefined, false]
+    ])('goes back and asks for a snapshot only if it must: %s', async (kind, rows, options, offset, isStopped) => {
+      const topic = `${kind}_copy`
+      if (rows !== undefined) await define(`CREATE TABLE ${topic} (id int PRIMARY KEY)`)
+      if (rows) await database.query(`INSERT INTO ${topic} VALUES ${rows}`)
+      const fields = { name: 'shop', db: 'shop', schema: 'public', table: kind }
+      const table = { connector: 'shop', topic, routedTopic: topic, source: topic, fields, hasOldRows: true, ...options }
+      const task = await openTask(database, topic, { ...upserts, ...automatic }, {
+        committed: { offset: 7 },
+        history: { bounds: async () => ({ topicId: 'first', starts: [5], ends: [9] }), async *read() {} },
+        sourceTables: async () => [table],
+        ...options
+      })
+      await task.close()
+      expect([task.storedOffset, task.stopCount() > 0]).toEqual([offset, isStopped])
+    })
+
+    test('asks for a snapshot if the topic was deleted, with whatever it had not written', async () => {
+      const [topic, given] = ['orphan', { ...upserts, ...automatic }]
+      await (await open(topic, given)).write(event('c', 1, {}))
+      const fields = { name: 'shop', db: 'shop', schema: 'public', table: topic }
+      const task = await open(topic, given, {
+        topicId: 'second',
+        sourceTables: async () => [{ connector: 'shop', topic, routedTopic: topic, source: topic, fields, hasOldRows: true }]
+      })
+      expect(task.stopCount()).toBe(1)
+    })
+  })
+
   test('within one table, it cascades only to rows that go too', async () => {
     await define(
       'CREATE TABLE tree (id int PRIMARY KEY, up int, FOREIGN KEY (up) REFERENCES tree (id) ON DELETE CASCADE)'

@@ -255,6 +255,40 @@ describe('a Postgres source', () => {
     await remove('picky')
   })
 
+  test('fills a copy that is dropped or redirected, and shows one that the topic cannot fill', async () => {
+    const create = (table: string) =>
+      `CREATE TABLE late.${table} (id int PRIMARY KEY, n int); INSERT INTO late.${table} VALUES (1, 0), (2, 0)`
+    await mirror('late', `${create('kept')}; ${create('expired')}`)
+    const untilCopied = async () => {
+      for (const table of ['kept', 'expired']) await untilEqual('late', table, '*')
+    }
+    const untilIncomplete = (table: string) =>
+      connect.until('late-copy', ({ tasks }) => tasks[0]?.trace?.includes(`The table ${table} is incomplete`) === true)
+    await untilCopied()
+    await query('DROP TABLE late_kept; UPDATE late.kept SET n = 1 WHERE id = 1')
+    await untilCopied()
+
+    expect(await gregor('topics trim db-late.late.expired --before latest')).toMatchObject({ code: 0 })
+    await connect.ok('PATCH /connectors/late-copy/config', { 'table.name.format': 'moved_${source.table}' })
+    const { tasks } = await untilIncomplete('moved_expired')
+    expect(tasks[0]!.trace).toContain('`gregor connectors snapshot late late.expired`')
+    await eventually(async () => expect(await query('SELECT count(*) FROM moved_kept')).toEqual([['2']]))
+    await connect.ok('POST /connectors/late-copy/restart')
+    await untilStopped('late-copy', 'db-late.late.expired (missing rows)')
+    expect(await gregor('connectors snapshot late late.expired')).toMatchObject({ code: 0 })
+    await untilStopped('late-copy')
+    expect(await query('SELECT count(*) FROM moved_expired')).toEqual([['2']])
+
+    await query('UPDATE late.kept SET n = 2')
+    await eventually(async () => expect(await query('SELECT sum(n) FROM moved_kept')).toEqual([['4']]))
+    await connect.ok('PATCH /connectors/late-copy/config', { 'table.name.format': 'late_${source.table}' })
+    await untilIncomplete('late_kept')
+    expect(await gregor('connectors snapshot late')).toMatchObject({ code: 0 })
+    await untilCopied()
+    await untilStopped('late-copy')
+    await remove('late')
+  })
+
   test('keeps the rows that cascading foreign keys in the target would remove', async () => {
     const tables = (prefix: string) => `CREATE TABLE ${prefix}a (id int PRIMARY KEY);
       CREATE TABLE ${prefix}b (id int PRIMARY KEY, a int REFERENCES ${prefix}a ON DELETE CASCADE ON UPDATE CASCADE);

@@ -12,7 +12,7 @@ import {
 } from '../../../packages/services/connect/src/kit/index.ts'
 import { openGuard } from '../../../packages/services/connect/src/safety/io/guard.ts'
 
-export interface ContextOptions extends Partial<Pick<SinkContext, 'name' | 'id' | 'task' | 'taskCount' | 'history'>> {
+export interface ContextOptions extends Partial<Pick<SinkContext, 'name' | 'id' | 'task' | 'taskCount' | 'history' | 'sourceTables'>> {
   /** `connect.file.roots`. Defaults to the system's temporary directory. */
   readonly roots?: readonly string[]
   /** Pass the same map to a task and its successor. */
@@ -62,6 +62,7 @@ export function testContext(
     task: 0,
     taskCount: 1,
     history: { bounds: noTopics, read: noTopics },
+    sourceTables: async () => [],
     ...identity,
     config: new Config(new Map(Object.entries(given)), plugin.keys),
     guard: openGuard({

@@ -64,6 +64,7 @@ export async function openTask(
   let next = stored?.offset ?? 0
   return {
     details: context.details,
+    stopCount: () => context.tables.size,
     storedOffset: stored?.offset,
     async write(...inputs: readonly Input[]): Promise<void> {
       const empty = { topic, keySchema: null, key: null, valueSchema: null, value: null }

@@ -6,6 +6,7 @@ import type { ChildSettings } from '../runtime/calls.ts'
 import { readStoredState } from '../runtime/stored-offsets.ts'
 import { childSettings, resolveOn } from './child-settings.ts'
 import { openProbe } from './measure.ts'
+import { tablesInTopics } from './source-tables.ts'
 
 export const connectorJobKind: JobKind = {
   entry: entryFile(import.meta.url, '../io/connector-process'),
@@ -14,7 +15,8 @@ export const connectorJobKind: JobKind = {
   handlers: (run) => ({
     ...registryHandlers(run.node, run.owner, pluginOf(run.job.connector!.class)?.copiesTables === true),
     ...runtimeHandlers(run.node, run.owner, run.job),
-    'connect.settings': () => settingsOf(run)
+    'connect.settings': () => settingsOf(run),
+    'connect.sourceTables': (topics: readonly string[]) => tablesInTopics(run, topics)
   }),
   openProbe,
   async savedTables(node, job) {

@@ -4,7 +4,7 @@ import { CONNECTOR_JOB_KIND, type ConnectorJob } from '../config/index.ts'
 
 export type Connector = StoredJob<ConnectorJob> & { readonly connector: NonNullable<StoredJob['connector']> }
 
-const isConnector = (job: StoredJob | undefined): job is Connector => job?.kind === CONNECTOR_JOB_KIND
+export const isConnector = (job: StoredJob | undefined): job is Connector => job?.kind === CONNECTOR_JOB_KIND
 
 /** Returns the connectors that the caller may see, sorted by name. */
 export async function allConnectors({ node, caller }: HttpRequest): Promise<Connector[]> {

@@ -201,8 +201,24 @@ export interface TopicHistory {
   }>
 }
 
+/** A table that a Postgres source of this cluster captures. */
+export interface SourceTable {
+  readonly connector: string
+  /** The topic that the table's records are in, and its name after the sink's transforms. */
+  readonly topic: string
+  readonly routedTopic: string
+  /** Identifies the table in the headers of a read. */
+  readonly source: string
+  /** As in the `source` field of its change events. */
+  readonly fields: Readonly<Record<'name' | 'db' | 'schema' | 'table', string>>
+  /** False if the source was told to skip the rows that the table had at first. */
+  readonly hasOldRows: boolean
+}
+
 export interface SinkContext extends TaskContext {
   readonly history: TopicHistory
+  /** Returns the tables whose rows are in these topics, and pass the sink's transforms. */
+  readonly sourceTables: (topics: readonly string[]) => Promise<SourceTable[]>
   /** Durable entries that all tasks of the connector share. `put` fails if a successor of this task has started. */
   readonly state: {
     get(key: string): string | undefined

@@ -1,4 +1,4 @@
-import type { SourceOffset } from '../kit/index.ts'
+import type { SourceOffset, SourceTable } from '../kit/index.ts'
 import type { SafetySettings } from '../safety/settings.ts'
 
 /** The result of the call `connect.settings`, which a connector's process makes when it starts. */
@@ -40,6 +40,9 @@ export interface TopicLimits {
   /** Why the topic accepts no records from the connector. */
   readonly refusal?: string | undefined
 }
+
+/** The call `connect.sourceTables` takes a list of topics, and returns a list of these. */
+export type CapturedTable = Omit<SourceTable, 'routedTopic'>
 
 /** The input of the call `connect.schemaProblem`. `head` has the first bytes of a key or a value, in hexadecimal. */
 export interface SchemaQuestion {

@@ -40,6 +40,13 @@ export type TableFact =
       readonly type: string
     }
   | { readonly kind: 'key'; readonly topic: string; readonly names: readonly string[] }
+  /**
+   * A sink has decided where the copy of a source table begins. If `gap` is set, the copy lacks rows until a read has
+   * arrived that begins at these offsets or later.
+   */
+  | { readonly kind: 'fill'; readonly topic: string; readonly source: string; readonly hadTable?: boolean; readonly gap?: Omit<ReadRange, 'isComplete'> }
+  /** The table was missing, or the connector that is named in `leftBy` has written the topic to another table. */
+  | { readonly kind: 'away'; readonly topic: string; readonly leftBy?: string }
   /** The topic's records are skipped. They are written from the topic when the current read has ended. */
   | { readonly kind: 'deferred'; readonly topic: string }
   /** The table has no row that this source wrote before this read only. */
@@ -86,7 +93,7 @@ export type FactOf<Kind extends Fact['kind']> = Extract<Fact, { kind: Kind }>
 export function idOf(fact: Fact): string {
   if (fact.kind === 'read' || fact.kind === 'failure')
     return digestOf([fact.topic, fact.partition, fact.source, fact.isReminder])
-  return digestOf(fact.kind === 'swept' ? [fact.topic, fact.source] : fact)
+  return digestOf(fact.kind === 'swept' || fact.kind === 'fill' ? [fact.topic, fact.source] : fact)
 }
 
 /**
@@ -112,6 +119,13 @@ export class Facts {
       `SELECT fact FROM ${factsTable.table} WHERE subject = ${this.#database.literal(subject)} AND kind IN (${list}) ORDER BY kind, id`
     )
     return rows.map(([text]) => JSON.parse(text!) as FactOf<Kind>)
+  }
+
+  /** Returns whether a sink has decided for any table where the copy of this source table begins. */
+  async hasFill(topic: string, source: string): Promise<boolean> {
+    const id = this.#database.literal(idOf({ kind: 'fill', topic, source }))
+    const sql = `SELECT 1 FROM ${factsTable.table} WHERE kind = 'fill' AND id = ${id}`
+    return (await this.#database.query(sql)).rows.length > 0
   }
 
   async put(subject: string, facts: readonly Fact[]): Promise<void> {

@@ -4,6 +4,7 @@ import type { Settings } from './config/settings.ts'
 import { type Database, type Table, tableText } from './database.ts'
 import type { Evolving } from './evolution/follow-columns.ts'
 import type { Facts, Feed } from './facts.ts'
+import type { Fills } from './fill/fills.ts'
 import { type Change, startsOver } from './rows/changes.ts'
 import { hasRows, type TableMemory } from './table-memory.ts'
 
@@ -11,6 +12,7 @@ export interface FeedParts {
   readonly database: Database
   readonly settings: Settings
   readonly facts: Facts | undefined
+  readonly fills: Fills | undefined
   readonly connector: string
   readonly topicIds: ReadonlyMap<string, string>
 }

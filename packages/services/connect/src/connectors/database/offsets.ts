@@ -77,6 +77,27 @@ export class StoredOffsets {
     return Array.from({ length: Math.max(-1, ...offsets.keys()) + 1 }, (_, partition) => offsets.get(partition) ?? 0)
   }
 
+  /** Returns how far any connector has written each partition of a topic to this database. */
+  async furthestOf(topicId: string): Promise<Map<number, number>> {
+    const { rows } = await this.#database.query(
+      `SELECT partition_id, max(next_offset) FROM ${offsetsTable.table}
+       WHERE topic_id = ${this.#database.literal(topicId)} GROUP BY partition_id`
+    )
+    return new Map(rows.map(([partition, offset]) => [Number(partition), Number(offset)]))
+  }
+
+  /** Sets the offsets of all partitions of a topic. A task that has claimed one of them notices that, and restarts. */
+  async rewind(topic: string, topicId: string, offsets: readonly number[]): Promise<void> {
+    const database = this.#database
+    const [name, id, ...texts] = [this.#connector.name, this.#connector.id, topicId, topic].map((text) => database.literal(text))
+    for (const [partition, offset] of offsets.entries())
+      await database.query(
+        `INSERT INTO ${offsetsTable.table} (connector, topic_id, topic, partition_id, epoch, next_offset, connector_id)
+         VALUES (${name}, ${texts.join(', ')}, ${partition}, 0, ${offset}, ${id})
+         ${database.onConflict('connector, topic_id, partition_id')} next_offset = ${offset}, connector_id = ${id}`
+      )
+  }
+
   /** Fails if the connector has written records of an earlier topic with this name. */
   async refuseRecreated(topic: string, topicId: string): Promise<void> {
     const text = (value: string): string => this.#database.literal(value)

@@ -1,7 +1,7 @@
 import type { Database, TableName } from './database.ts'
 import { type FactOf, type Facts, factsTable, type Feed, idOf, type TableFact } from './facts.ts'
 
-const KINDS = ['writer', 'began', 'earlier', 'column', 'key', 'deferred', 'swept'] as const
+const KINDS = ['writer', 'began', 'earlier', 'column', 'key', 'deferred', 'swept', 'fill', 'away'] as const
 
 /** The facts about one table, as they were when they were loaded, and those added through this object. */
 export class TableMemory {
@@ -35,6 +35,11 @@ export class TableMemory {
     return this.#store !== undefined
   }
 
+  /** The topics for which a sink has seen the table exist. */
+  get topics(): Set<string> {
+    return new Set([...this.all('writer'), ...this.all('fill').filter(({ hadTable }) => hadTable)].map(({ topic }) => topic))
+  }
+
   all<Kind extends TableFact['kind']>(kind: Kind, topic?: string): FactOf<Kind>[] {
     const isMatch = (fact: TableFact): boolean =>
       fact.kind === kind && (topic === undefined || ('topic' in fact && fact.topic === topic))
@@ -50,6 +55,11 @@ export class TableMemory {
   async remove(facts: readonly TableFact[]): Promise<void> {
     await this.#store?.remove(this.subject, facts)
     for (const fact of facts) this.#facts.delete(idOf(fact))
+  }
+
+  /** For a table that has lost its rows. */
+  clear(): Promise<void> {
+    return this.remove([...this.#facts.values()])
   }
 
   /** Returns whether the topic's source marks its reads. Such a source reads a table again when its columns change. */

@@ -111,10 +111,15 @@ export class Tables {
 
   /** Returns undefined if the table does not exist and need not. */
   async #open(changes: readonly Change[]): Promise<Target | undefined> {
-    const { database, settings, facts } = this.#parts
+    const { database, settings, facts, fills } = this.#parts
     const name = changes[0]!.table
     const memory = await TableMemory.load(database, facts, name)
     let table = await database.describe(name)
+    for (const topic of memory.topics) {
+      const wasMissing = memory.all('away', topic).some(({ leftBy }) => leftBy === undefined)
+      const isNews = table === undefined ? !wasMissing || settings.canCreate : wasMissing
+      if (isNews && this.#parts.topicIds.has(topic)) await fills?.review(topic)
+    }
     if (table === undefined) {
       if (!settings.canCreate && !changes.every(({ action, read }) => action === 'truncate' && read !== undefined))
         throw new TableError(missingTableMessage(name, settings))

@@ -13,6 +13,7 @@ import {
 import type { Settings } from './config/settings.ts'
 import type { Database } from './database.ts'
 import { Facts } from './facts.ts'
+import { Fills } from './fill/fills.ts'
 import { FirstOffsets } from './first-offsets.ts'
 import { StoredOffsets, wouldBeDoubled } from './offsets.ts'
 import { EndedReads, type EndedReadsParts } from './removal/ended-reads.ts'
@@ -32,6 +33,7 @@ export class DatabaseWriter implements SinkWriter {
   readonly #database: Database
   readonly #offsets: StoredOffsets | undefined
   readonly #firsts: FirstOffsets
+  readonly #fills: Fills | undefined
   readonly #reader: ChangeReader
   readonly #tables: Tables
   readonly #order: StepOrder
@@ -51,18 +53,20 @@ export class DatabaseWriter implements SinkWriter {
     this.#database = database
     this.#offsets = offsets
     this.#firsts = new FirstOffsets(context.state, settings.url)
+    this.#fills = stores && new Fills({ context, settings, database, ...stores })
     this.#reader = new ChangeReader(settings)
     this.#tables = new Tables({
       database,
       settings,
       facts: stores?.facts,
+      fills: this.#fills,
       connector: context.name,
       topicIds: this.#topicIds
     })
     this.#order = new StepOrder(database)
     this.#turns = turns
     this.#version = turns.version
-    this.#reads = new EndedReads(parts)
+    this.#reads = new EndedReads({ ...parts, onWritten: (read) => this.#fills?.complete(read) })
   }
 
   /** `connect` opens another connection, on which rows are removed. */
@@ -91,7 +95,10 @@ export class DatabaseWriter implements SinkWriter {
   ): Promise<readonly KafkaOffset[]> {
     for (const { topic, topicId } of partitions) this.#topicIds.set(topic, topicId)
     this.#checkedTopics.clear()
-    const stored = await this.#turns.together(async () => (await this.#offsets?.claim(partitions, committed)) ?? [])
+    const stored = await this.#turns.together(async () => {
+      await this.#fills?.assign(partitions, committed)
+      return (await this.#offsets?.claim(partitions, committed)) ?? []
+    })
     await this.#reads.assign(partitions)
     return this.#offsets === undefined ? [] : this.#firsts.complete(partitions, committed, stored)
   }
@@ -125,6 +132,7 @@ export class DatabaseWriter implements SinkWriter {
     this.#checkedAtMs = nowMs
     try {
       await (this.#offsets?.check() ?? this.#database.query('SELECT 1'))
+      await this.#fills?.check()
     } catch (error) {
       if (!(error instanceof TableError)) throw error
       // The sink's own table concerns all topics. If it is missing, the next task creates it.
@@ -145,6 +153,7 @@ export class DatabaseWriter implements SinkWriter {
     if (this.#offsets === undefined && changes.some(({ shape }) => shape.isKeyless))
       throw new TableError(`${wouldBeDoubled('The rows of a table without a key')} Then restart the connector.`)
     if (this.#settings.keyMode === 'kafka' && this.#settings.insertMode !== 'insert') await this.#checkTopics(records)
+    if (records.length > 0) await this.#fills?.prepare(ends)
     await this.#refresh()
     const steps = await this.#tables.plan(changes)
     await database.query('BEGIN')

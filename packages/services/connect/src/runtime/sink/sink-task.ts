@@ -13,7 +13,8 @@ import {
   type SinkRecord,
   type SinkWriter
 } from '../../kit/index.ts'
-import type { TopicLimits } from '../calls.ts'
+import { topicRouter } from '../../transforms/routed-topic.ts'
+import type { CapturedTable, TopicLimits } from '../calls.ts'
 import { sinkStateRecord, topicRecord } from '../stored-offsets.ts'
 import type { TaskParts } from '../task-parts.ts'
 import { type Activity, Backlog } from './backlog.ts'
@@ -240,6 +241,14 @@ export class SinkTask {
     return {
       ...context,
       history: topicHistory(kafka, codec),
+      sourceTables: async (topics) => {
+        const route = topicRouter(context.config)
+        const tables = (await kafka.call('connect.sourceTables', topics)) as CapturedTable[]
+        return tables.flatMap((table) => {
+          const routedTopic = route(table.topic)
+          return routedTopic === undefined ? [] : { ...table, routedTopic }
+        })
+      },
       reject: (record, error) => ('origin' in record ? this.#reject(record, error) : Promise.reject(error)),
       state: {
         get: (key) => stored.sinkState.get(key),

@@ -34,6 +34,8 @@ export interface EndedReadsParts {
   /** Both are missing if the user cannot use the sink's own tables. */
   readonly stores: { readonly facts: Facts; readonly offsets: StoredOffsets } | undefined
   readonly connect: () => Promise<Database>
+  /** Called between batches, when all partitions have caught up with a read. */
+  readonly onWritten?: (read: EndedRead) => Promise<void> | undefined
 }
 
 /** Applies the reads that end in a task's partitions, in the background, once all partitions have caught up with them. */
@@ -102,6 +104,7 @@ export class EndedReads {
       this.#takeOn(entry.read)
       ready.push(entry)
     }
+    for (const { read } of ready) await this.#parts.onWritten?.(read)
     if (ready.length > 0) this.#work = this.#applyAll(ready).finally(() => (this.#work = undefined))
   }
 
