@@ -83,10 +83,28 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
     await mirror.settle()
     owners.read([{ id: 1 }])
     await mirror.settle(() => mirror.stopReasons.length > 0)
-    expect([mirror.stopReasons, await contentOf('pets')]).toEqual([[expect.stringContaining('would cascade')], '7,2'])
+    expect([mirror.stopReasons, await contentOf('pets')]).toEqual([[expect.stringMatching(/would cascade.*cycle.*in one transaction/)], '7,2'])
     pets.send('u', null, { id: 7, owner: 1 })
     await (await mirror.restart()).settle()
     expect([await contentOf('owners'), await contentOf('pets')]).toEqual(['1', '7,1'])
+  })
+
+  test('names the leftover row that a new row collides with, and does not give the new row up', async () => {
+    await define('CREATE TABLE users (id int PRIMARY KEY, email int UNIQUE)')
+    const users = new TableTopic('users', 2, { id: int, email: int })
+    users.read([{ id: 1, email: 7 }])
+    const mirror = kept(await new Mirror(database, [users]).restart())
+    await mirror.settle()
+    users.truncate()
+    await mirror.advance(users, 0)
+    users.send('c', null, { id: 2, email: 7 })
+    await expect(mirror.settle()).rejects.toMatchObject({
+      isAwaited: true,
+      message: expect.stringContaining('delete that row from the copy')
+    })
+    await database.query('DELETE FROM users WHERE email = 7')
+    await mirror.settle()
+    expect(await contentOf('users')).toBe('2,7')
   })
 
   describe('a copy in the middle of a topic', () => {
@@ -124,6 +142,17 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
       })
       expect(task.stopCount()).toBe(1)
     })
+  })
+
+  test('gives the statement that widens a column for a longer text', async () => {
+    await define('CREATE TABLE codes (id int PRIMARY KEY, fits varchar(5), code varchar(5))')
+    const codes = new TableTopic('codes', 1, { id: int, fits: typed('string'), code: typed('string') })
+    codes.read([{ id: 1, fits: 'short', code: 'longer text' }])
+    const mirror = kept(await new Mirror(database, [codes]).restart())
+    const error = await mirror.settle().then(undefined, (failure: Error) => failure)
+    await database.query(/run: (.*)/.exec(error!.message)![1]!)
+    await mirror.settle()
+    expect(await contentOf('codes')).toBe('1,short,longer text')
   })
 
   test('within one table, it cascades only to rows that go too', async () => {

@@ -20,5 +20,8 @@ export class TableError extends Error {
   }
 }
 
-/** A record breaks a foreign key, so it may only have come before another record, such as that of its parent row. */
-export class OrderError extends RecordError {}
+/** A record breaks a constraint, but it may only have come before another record, such as that of its parent row. */
+export class OrderError extends RecordError {
+  /** Set if the record is known to be right, so that it never becomes a dead letter. */
+  isAwaited = false
+}

@@ -30,7 +30,8 @@ export function throwForRows(error: MysqlError, table: TableName): never {
   if (foreignKeyErrors.has(error.errno!)) throw new OrderError(error.message, { cause: error })
   if (error.errno === SUBQUERY_ROWS)
     throw new RecordError(
-      "Another row has the same value in a unique index, or a key that the column's collation cannot tell from this one. If keys differ only in case, accents or trailing spaces, give the column the collation utf8mb4_0900_bin (utf8mb4_nopad_bin in MariaDB)."
+      "Another row has the same value in a unique index, or a key that the column's collation cannot tell from this one. If keys differ only in case, accents or trailing spaces, give the column the collation utf8mb4_0900_bin (utf8mb4_nopad_bin in MariaDB).",
+      { cause: error }
     )
   if (ROW_STATES.test(error.sqlState ?? '') || rowErrors.has(error.errno!))
     throw new RecordError(error.message, { cause: error })

@@ -16,6 +16,7 @@ import { Facts } from './facts.ts'
 import { Fills } from './fill/fills.ts'
 import { FirstOffsets } from './first-offsets.ts'
 import { StoredOffsets, wouldBeDoubled } from './offsets.ts'
+import { withRemedy } from './remedies.ts'
 import { EndedReads, type EndedReadsParts } from './removal/ended-reads.ts'
 import { type Change, ChangeReader } from './rows/changes.ts'
 import { StepOrder } from './step-order.ts'
@@ -32,6 +33,7 @@ export class DatabaseWriter implements SinkWriter {
   readonly #settings: Settings
   readonly #database: Database
   readonly #offsets: StoredOffsets | undefined
+  readonly #facts: Facts | undefined
   readonly #firsts: FirstOffsets
   readonly #fills: Fills | undefined
   readonly #reader: ChangeReader
@@ -52,6 +54,7 @@ export class DatabaseWriter implements SinkWriter {
     this.#settings = settings
     this.#database = database
     this.#offsets = offsets
+    this.#facts = stores?.facts
     this.#firsts = new FirstOffsets(context.state, settings.url)
     this.#fills = stores && new Fills({ context, settings, database, ...stores })
     this.#reader = new ChangeReader(settings)
@@ -165,7 +168,8 @@ export class DatabaseWriter implements SinkWriter {
       this.#tables.forget()
       // After any other error, the task closes the connection, which ends the transaction.
       if (error instanceof RecordError || error instanceof TableError) await database.query('ROLLBACK')
-      throw error
+      if (!(error instanceof RecordError)) throw error
+      throw await withRemedy(error, { database, facts: this.#facts, connector: this.#context.name, changes, steps })
     }
     this.#offsets?.confirm(ends)
     this.#counts = counts

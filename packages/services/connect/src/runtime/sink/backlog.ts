@@ -67,7 +67,7 @@ export class Backlog {
     const graceMs = GRACE_MS + (this.#ports.tolerates ? PATIENCE_MS : 0)
     const early = Array.from(this.#waiting.values(), ({ records, error, advancedAtMs }) => {
       const { topic, partition, offset } = records[0]!.origin
-      const reason = `The record at offset ${offset} of topic ${topic}, partition ${partition} is waiting for a change to another row: ${error.message.replace(/\.$/, '')}. If that change will not arrive, correct the row in the target or drop the foreign key.`
+      const reason = `The record at offset ${offset} of topic ${topic}, partition ${partition} is waiting for a change to another row: ${error.message.replace(/\.$/, '')}. If that change will not arrive, correct the row in the target or drop the constraint.`
       return { topic, reason, stoppedAtMs: advancedAtMs + graceMs }
     })
     return [...this.#ports.holds.obstacles, ...early]
@@ -176,7 +176,7 @@ export class Backlog {
     const timeOf = ({ records }: Part): number => records[0]!.timestamp ?? 0
     // While a source is reading its tables one by one, the other row can take any time to arrive.
     const [oldest] = [...this.#waiting.values()]
-      .filter(({ records }) => readOfHeaders(records[0]!.headers) === undefined)
+      .filter(({ records, error }) => !error.isAwaited && readOfHeaders(records[0]!.headers) === undefined)
       .sort((a, b) => timeOf(a) - timeOf(b))
     if (!tolerates || oldest === undefined) return false
     if (this.#nowMs() - Math.max(oldest.arrivedAtMs, activity.busyAtMs) < PATIENCE_MS) return false

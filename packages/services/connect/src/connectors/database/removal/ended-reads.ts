@@ -17,6 +17,8 @@ import { applyToTables, noteOf, type Outcome } from './read-tables.ts'
 const CHECK_INTERVAL_MS = 200
 const RETRY_MS = { first: 1000, max: 30_000 }
 const NOTES_SHOWN = 5
+const REFERRED =
+  " The removal waits until the referring rows are gone. They stay if the source does not delete them, or if the tables' foreign keys form a cycle. Then delete the outdated rows of these tables yourself in one transaction, or drop the foreign key."
 
 interface Entry {
   readonly read: EndedRead
@@ -262,6 +264,12 @@ const precedes = (other: EndedRead, { topic, topicId, source, range }: EndedRead
   (other.topicId !== topicId || other.offset < (range.starts[other.partition] ?? 0))
 
 function reasonOf(table: string, error: unknown): string {
-  const advice = error instanceof DataLossError ? ' Read the table again with `gregor connectors snapshot`.' : ''
-  return `The source's last snapshot or truncate cannot be applied to ${table}: ${asError(error).message}${advice}`
+  const { message } = asError(error)
+  const advice =
+    error instanceof DataLossError
+      ? ' Read the table again with `gregor connectors snapshot`.'
+      : message.includes('foreign key')
+        ? REFERRED
+        : ''
+  return `The source's last snapshot or truncate cannot be applied to ${table}: ${advice === '' ? message : message.replace(/\.?$/, '.')}${advice}`
 }
