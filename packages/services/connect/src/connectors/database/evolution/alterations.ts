@@ -21,7 +21,8 @@ export function failedStatement(need: string, sql: string, error: unknown): unkn
   const isRefusal = error instanceof TableError ? !error.isBrief : /^2[23]|^01|^HY/.test(stateOf(error))
   if (!isRefusal) return error
   const { message } = asError(error instanceof TableError ? (error.cause ?? error) : error)
-  return new TableError(`${need}, but that fails (${message.replace(/\.$/, '')}). Run: ${sql}`, { cause: error })
+  const run = message.includes('key was too long') ? "Shorten the key's columns in this statement, and run" : 'Run'
+  return new TableError(`${need}, but that fails (${message.replace(/\.$/, '')}). ${run}: ${sql}`, { cause: error })
 }
 
 function stateOf(error: unknown): string {
