@@ -83,7 +83,10 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
     await mirror.settle()
     owners.read([{ id: 1 }])
     await mirror.settle(() => mirror.stopReasons.length > 0)
-    expect([mirror.stopReasons, await contentOf('pets')]).toEqual([[expect.stringMatching(/would cascade.*cycle.*in one transaction/)], '7,2'])
+    expect([mirror.stopReasons, await contentOf('pets')]).toEqual([
+      [expect.stringMatching(/would cascade.*cycle.*in one transaction/)],
+      '7,2'
+    ])
     pets.send('u', null, { id: 7, owner: 1 })
     await (await mirror.restart()).settle()
     expect([await contentOf('owners'), await contentOf('pets')]).toEqual(['1', '7,1'])
@@ -121,13 +124,26 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
       if (rows !== undefined) await define(`CREATE TABLE ${topic} (id int PRIMARY KEY)`)
       if (rows) await database.query(`INSERT INTO ${topic} VALUES ${rows}`)
       const fields = { name: 'shop', db: 'shop', schema: 'public', table: kind }
-      const table = { connector: 'shop', topic, routedTopic: topic, source: topic, fields, hasOldRows: true, ...options }
-      const task = await openTask(database, topic, { ...upserts, ...automatic }, {
-        committed: { offset: 7 },
-        history: { bounds: async () => ({ topicId: 'first', starts: [5], ends: [9] }), async *read() {} },
-        sourceTables: async () => [table],
+      const table = {
+        connector: 'shop',
+        topic,
+        routedTopic: topic,
+        source: topic,
+        fields,
+        hasOldRows: true,
         ...options
-      })
+      }
+      const task = await openTask(
+        database,
+        topic,
+        { ...upserts, ...automatic },
+        {
+          committed: { offset: 7 },
+          history: { bounds: async () => ({ topicId: 'first', starts: [5], ends: [9] }), async *read() {} },
+          sourceTables: async () => [table],
+          ...options
+        }
+      )
       await task.close()
       expect([task.storedOffset, task.stopCount() > 0]).toEqual([offset, isStopped])
     })
@@ -138,7 +154,9 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
       const fields = { name: 'shop', db: 'shop', schema: 'public', table: topic }
       const task = await open(topic, given, {
         topicId: 'second',
-        sourceTables: async () => [{ connector: 'shop', topic, routedTopic: topic, source: topic, fields, hasOldRows: true }]
+        sourceTables: async () => [
+          { connector: 'shop', topic, routedTopic: topic, source: topic, fields, hasOldRows: true }
+        ]
       })
       expect(task.stopCount()).toBe(1)
     })

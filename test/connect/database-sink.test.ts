@@ -611,7 +611,7 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
       await held
       await (await open('stuck')).write(plain({ id: 'a' }))
       expect([(await failure).kind, await rowsOf('stuck')]).toEqual(['target', [['a']]])
-      expect((await failureOf(earlier.idle())).kind).toBe('target')
+      expect((await failureOf(earlier.write(plain({ id: 'b' })))).kind).toBe('target')
       await cutter.close()
     })
 
@@ -761,6 +761,14 @@ describe('only MariaDB', () => {
     for (const key of ['e', 'b', 'B '])
       expect(await failureOf(task.write(event('c', key, {})))).toEqual(badRecord(/collation cannot tell/))
     expect(await rowsOf('collated')).toEqual([['B'], ['é']])
+  })
+
+  test('stops only the table whose name or key the server cannot store', async () => {
+    const named = await open('wide', { ...automatic, 'table.name.format': '語'.repeat(64) })
+    await expect(named.write(plain({ id: 1 }))).rejects.toMatchObject({ name: 'TableError' })
+    const key = { a: 'a', b: 'b', c: 'c', d: 'd' }
+    const keyed = await open('four_texts', { ...automatic, ...upserts })
+    expect(await failureOf(keyed.write(plain(key, key)))).toEqual(badTarget(/Shorten the key's columns/))
   })
 
   test('treats a key that the column cannot hold as a bad record', async () => {

@@ -12,7 +12,9 @@ import {
 } from '../../../packages/services/connect/src/kit/index.ts'
 import { openGuard } from '../../../packages/services/connect/src/safety/io/guard.ts'
 
-export interface ContextOptions extends Partial<Pick<SinkContext, 'name' | 'id' | 'task' | 'taskCount' | 'history' | 'sourceTables'>> {
+export interface ContextOptions extends Partial<
+  Pick<SinkContext, 'name' | 'id' | 'task' | 'taskCount' | 'history' | 'sourceTables'>
+> {
   /** `connect.file.roots`. Defaults to the system's temporary directory. */
   readonly roots?: readonly string[]
   /** Pass the same map to a task and its successor. */

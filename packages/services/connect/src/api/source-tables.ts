@@ -23,7 +23,8 @@ export async function tablesInTopics({ node, owner }: JobRun, topics: readonly s
     for (const { schema, name, topic: source } of fingerprintsOf(entriesOf(config, offsets)).values()) {
       const topic = route(source)
       const fields = { name: prefix, db: config.string('database.dbname'), schema, table: name }
-      if (topic !== undefined && wanted.has(topic)) tables.push({ connector: job.name, topic, source, fields, hasOldRows })
+      if (topic !== undefined && wanted.has(topic))
+        tables.push({ connector: job.name, topic, source, fields, hasOldRows })
     }
   }
   return tables

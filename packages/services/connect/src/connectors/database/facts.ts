@@ -44,7 +44,13 @@ export type TableFact =
    * A sink has decided where the copy of a source table begins. If `gap` is set, the copy lacks rows until a read has
    * arrived that begins at these offsets or later.
    */
-  | { readonly kind: 'fill'; readonly topic: string; readonly source: string; readonly hadTable?: boolean; readonly gap?: Omit<ReadRange, 'isComplete'> }
+  | {
+      readonly kind: 'fill'
+      readonly topic: string
+      readonly source: string
+      readonly hadTable?: boolean
+      readonly gap?: Omit<ReadRange, 'isComplete'>
+    }
   /** The table was missing, or the connector that is named in `leftBy` has written the topic to another table. */
   | { readonly kind: 'away'; readonly topic: string; readonly leftBy?: string }
   /** The topic's records are skipped. They are written from the topic when the current read has ended. */

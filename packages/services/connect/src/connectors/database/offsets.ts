@@ -89,7 +89,9 @@ export class StoredOffsets {
   /** Sets the offsets of all partitions of a topic. A task that has claimed one of them notices that, and restarts. */
   async rewind(topic: string, topicId: string, offsets: readonly number[]): Promise<void> {
     const database = this.#database
-    const [name, id, ...texts] = [this.#connector.name, this.#connector.id, topicId, topic].map((text) => database.literal(text))
+    const [name, id, ...texts] = [this.#connector.name, this.#connector.id, topicId, topic].map((text) =>
+      database.literal(text)
+    )
     for (const [partition, offset] of offsets.entries())
       await database.query(
         `INSERT INTO ${offsetsTable.table} (connector, topic_id, topic, partition_id, epoch, next_offset, connector_id)

@@ -32,12 +32,16 @@ export async function withRemedy(error: RecordError, refused: Refused): Promise<
 async function withWidening(error: RecordError, database: Database, { table, rows }: RowSet): Promise<RecordError> {
   const alterations = await Alterations.of(database, table.name)
   for (const [at, { name }] of table.columns.entries()) {
-    const limit = /^(?:character varying|character|varchar|char)\((\d+)\)$/.exec(alterations.columns.get(name)?.type ?? '')
+    const limit = /^(?:character varying|character|varchar|char)\((\d+)\)$/.exec(
+      alterations.columns.get(name)?.type ?? ''
+    )
     const length = Array.from(rows[0]![at] ?? '').length
     if (limit === null || length <= Number(limit[1])) continue
     const type = database.engine === 'postgres' || length > WIDE_LENGTH ? 'text' : `varchar(${WIDE_LENGTH})`
     const sql = alterations.retype(name, type === 'text' && database.engine === 'mysql' ? 'longtext' : type)
-    return new RecordError(`${error.message.replace(/\. To store it.*/s, '')}. To store it, run: ${sql}`, { cause: error })
+    return new RecordError(`${error.message.replace(/\. To store it.*/s, '')}. To store it, run: ${sql}`, {
+      cause: error
+    })
   }
   return error
 }
@@ -51,5 +55,7 @@ async function asCollision(error: RecordError, { facts, connector, changes }: Re
   const isFirstRead = read !== undefined && reads.length > 0 && !isAwaited
   if (isFirstRead || known.every(({ source }) => source === '')) return error
   const advice = 'If the source no longer has the row that holds this value, delete that row from the copy'
-  return Object.assign(new OrderError(`${error.message.replace(/\.$/, '')}. ${advice}`, { cause: error }), { isAwaited })
+  return Object.assign(new OrderError(`${error.message.replace(/\.$/, '')}. ${advice}`, { cause: error }), {
+    isAwaited
+  })
 }

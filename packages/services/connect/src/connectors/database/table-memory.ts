@@ -37,7 +37,9 @@ export class TableMemory {
 
   /** The topics for which a sink has seen the table exist. */
   get topics(): Set<string> {
-    return new Set([...this.all('writer'), ...this.all('fill').filter(({ hadTable }) => hadTable)].map(({ topic }) => topic))
+    return new Set(
+      [...this.all('writer'), ...this.all('fill').filter(({ hadTable }) => hadTable)].map(({ topic }) => topic)
+    )
   }
 
   all<Kind extends TableFact['kind']>(kind: Kind, topic?: string): FactOf<Kind>[] {

@@ -58,7 +58,9 @@ export async function beginCopy(parts: FillParts, copy: Copy): Promise<{ memory:
   const hasPassed = (await offsets.positionsOf({ topicId })).some((offset) => offset > 0)
   const isChosen =
     committed.some(({ isExternal, partition, offset }) => isExternal && (exists || offset > starts[partition]!)) ||
-    (committed.length === 0 && !hasPassed && context.config.optional('consumer.override.auto.offset.reset') === 'latest')
+    (committed.length === 0 &&
+      !hasPassed &&
+      context.config.optional('consumer.override.auto.offset.reset') === 'latest')
   const gapFrom = (from: readonly number[]): FactOf<'fill'> =>
     copy.hasOldRows && from.some((offset) => offset > 0) ? { ...fill, gap: { topicId, starts: from } } : fill
   if (isKnown) {
