@@ -19,8 +19,8 @@ interface Target {
   table: Table
   memory: TableMemory
   mappings: WeakMap<Shape, Mapping>
-  /** The shapes that the table has been fitted to. */
-  readonly fitted: WeakMap<Shape, Fit>
+  /** The shapes that the table has been fitted to, each with the number of facts about columns at that time. */
+  readonly fitted: WeakMap<Shape, Fit & { readonly factCount: number }>
   readonly feeds: WeakSet<Feed>
   /** Loaded for the first delete. */
   references?: readonly Reference[]
@@ -102,7 +102,10 @@ export class Tables {
       await this.#describe(target)
     }
     for (const shape of shapes) await this.#fit(target, shape)
+    const factCount = target.memory.all('column').length
     for (const change of rows) {
+      // After a migration was undone, an earlier shape returns, and must clear the columns that came in between.
+      if (target.fitted.get(change.shape)!.factCount < factCount) await this.#fitColumns(target, change.shape)
       const fit = target.fitted.get(change.shape)!
       if (fit.required.size > 0 && isWrite(change)) await followNulls(this.#evolving(target), change, fit)
     }
@@ -142,14 +145,19 @@ export class Tables {
   }
 
   async #fit(target: Target, shape: Shape): Promise<void> {
+    await this.#fitColumns(target, shape)
+    const key = await followKey(this.#evolving(target), shape)
+    if (key === 'altered') await this.#describe(target)
+    if (key === 'deferred') await target.memory.add([{ kind: 'deferred', topic: shape.topic }])
+  }
+
+  async #fitColumns(target: Target, shape: Shape): Promise<void> {
     // A delete has only the key's fields, so it says nothing about the other columns.
     const isRow = shape.isRow && isCopy(shape, target.memory)
     const columns = isRow ? await followColumns(this.#evolving(target), shape) : undefined
     if (columns?.isAltered) await this.#describe(target)
-    const key = await followKey(this.#evolving(target), shape)
-    if (key === 'altered') await this.#describe(target)
-    if (key === 'deferred') await target.memory.add([{ kind: 'deferred', topic: shape.topic }])
-    target.fitted.set(shape, columns ?? { cleared: [], required: new Map() })
+    const factCount = target.memory.all('column').length
+    target.fitted.set(shape, { cleared: [], required: new Map(), ...columns, factCount })
     target.mappings.delete(shape)
   }
 
