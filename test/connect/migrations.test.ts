@@ -11,8 +11,16 @@ import { killBroker, startTestCluster, type TestCluster } from '../support/broke
 import { seededRandom } from '../support/seeded-random.ts'
 import { ConnectClient } from './support/connect.ts'
 import { liveKeys } from './support/live-keys.ts'
-import { drawWrite, firstSchema, pick, printedRows, type Random, tablesOf } from './support/migrations/application.ts'
-import { migrations } from './support/migrations/migrations.ts'
+import {
+  drawWrite,
+  firstSchema,
+  pick,
+  printedRows,
+  type Random,
+  type Table,
+  tablesOf
+} from './support/migrations/application.ts'
+import { migrations, undoneMigrations } from './support/migrations/migrations.ts'
 import { describeWithPostgres18 } from './support/optional-servers.ts'
 import { startTestPostgres, type TestPostgres, untilReplayed, untilSlotSynced } from './support/postgres.ts'
 
@@ -72,10 +80,10 @@ async function start(seed: number, version: 18 | undefined): Promise<void> {
   })
 }
 
-async function migrate(): Promise<void> {
+async function migrate(among = migrations): Promise<void> {
   const tables = await tablesOf(primary)
   for (;;) {
-    const [name, migration] = pick(random, Object.entries(migrations))
+    const [name, migration] = pick(random, Object.entries(among))
     const fresh = pick(random, [`n${++serial}`, `"Größe ${serial}"`])
     const transactions = migration({ random, table: pick(random, tables), other: pick(random, tables), fresh })
     if (transactions === undefined) continue
@@ -118,8 +126,9 @@ const faults: Readonly<Record<string, (version: 18 | undefined) => Promise<unkno
     await until('the jobs are loaded', async () => (await connect.send('GET /connectors/sink/status')).status === 200)
   },
   'crash the source database': () => primary.kill().then(() => primary.start()),
-  'migrate while the source is stopped': () => whileStopped('source', () => migrate().then(migrate)),
-  'migrate while the sink is stopped': () => whileStopped('sink', () => migrate().then(() => wait(4000).then(migrate))),
+  'migrate while the source is stopped': () => whileStopped('source', () => migrate().then(() => migrate())),
+  'migrate while the sink is stopped': () =>
+    whileStopped('sink', () => migrate().then(() => wait(4000).then(() => migrate()))),
   'read a table again, twice': async () => {
     const tables = [`public.${pick(random, await tablesOf(primary)).name.replaceAll('"', '')}`]
     for (let time = 0; time < 2; time++) await connect.send('POST /connectors/source/snapshot', { tables })
@@ -167,6 +176,13 @@ async function write(own: Random, stop: AbortSignal): Promise<string[]> {
 
 const topicOf = (table: string): string => `shop.public.${table.replaceAll('"', '').replaceAll(/[^\w.-]/g, '_')}`
 
+/** Returns the columns that only the copy has, and that still have values. */
+async function filledLeftovers({ name, columns }: Table): Promise<unknown[]> {
+  const sql = `SELECT DISTINCT quote_ident(key) AS name FROM ${name} t, json_each_text(to_json(t)) WHERE value IS NOT NULL`
+  const filled = await target.query(sql).catch(() => [])
+  return filled.filter((one) => !columns.some((column) => column.name === one['name']))
+}
+
 /** Returns what is still wrong. Follows the advice of a source that reports a loss. */
 async function faultsOfCopy(mark: number): Promise<unknown[]> {
   const statuses = await Promise.all(['source', 'sink'].map(async (name) => (await connect.status(name)).gregor))
@@ -189,6 +205,8 @@ async function faultsOfCopy(mark: number): Promise<unknown[]> {
       const keys = await liveKeys(cluster, topicOf(table.name))
       if (keys !== own.length) found.push({ table: table.name, rows: own.length, keys, source: statuses[0]!.details })
     }
+    const filled = await filledLeftovers(table)
+    if (filled.length > 0) found.push({ table: table.name, filled })
     const copied = await printedRows(target, table).catch((failure: Error) => [failure.message])
     if (String(own) === String(copied)) continue
     const only = (rows: string[], others: Set<string>) => rows.filter((row) => !others.has(row)).slice(0, 3)
@@ -225,7 +243,7 @@ async function drawAndCheck(seed: number, version?: 18): Promise<void> {
     const writing = isQuiet ? [] : write(writes, stop.signal)
     try {
       for (let events = 1 + random.int(4); events > 0; events--) {
-        const [name, fault] = random.int(3) === 0 ? pick(random, Object.entries(faults)) : [undefined, migrate]
+        const [name, fault] = random.int(3) === 0 ? pick(random, Object.entries(faults)) : [undefined, () => migrate()]
         if (name) history.push(name)
         await fault(version)
         await wait(pick(random, [0, 300, 2500]))
@@ -240,6 +258,20 @@ async function drawAndCheck(seed: number, version?: 18): Promise<void> {
 }
 
 test('keeps a copy equal to its source through migrations and faults', () => drawAndCheck(firstSeed), rounds * TEST_MS)
+
+test(
+  'keeps a copy equal through each migration that is undone',
+  async () => {
+    await start(firstSeed, undefined)
+    await expectEqualCopy()
+    for (const [name, migration] of Object.entries(undoneMigrations)) {
+      await migrate({ [name]: migration })
+      expect(history.at(-1)).not.toContain('failed')
+      await expectEqualCopy()
+    }
+  },
+  3 * TEST_MS
+)
 
 describeWithPostgres18('PostgreSQL 18', () => {
   test('keeps a copy equal to its source', () => drawAndCheck(firstSeed + 1, 18), rounds * TEST_MS)

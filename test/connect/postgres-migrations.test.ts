@@ -63,6 +63,20 @@ const migrations: Record<string, readonly [before: string, ...transactions: stri
     'INSERT INTO t VALUES (1, 30)',
     'ALTER TABLE t ADD x serial PRIMARY KEY'
   ],
+  'a column that is added twice': [
+    plain,
+    'ALTER TABLE t ADD x int; UPDATE t SET x = 1; ALTER TABLE t DROP x, ADD x int'
+  ],
+  'a key that is changed back': [
+    plain,
+    `ALTER TABLE t DROP CONSTRAINT t_pkey, ADD PRIMARY KEY (id, n); INSERT INTO t VALUES (1, 77);
+     DELETE FROM t WHERE n = 77; ALTER TABLE t DROP CONSTRAINT t_pkey, ADD PRIMARY KEY (id)`
+  ],
+  'a key that is missing for a while': [
+    `${plain}; ALTER TABLE t REPLICA IDENTITY FULL`,
+    `ALTER TABLE t DROP CONSTRAINT t_pkey; INSERT INTO t VALUES (1, 77);
+     DELETE FROM t WHERE n = 77; ALTER TABLE t ADD PRIMARY KEY (id)`
+  ],
   'a swap': [
     `${plain}; CREATE TABLE u (LIKE t INCLUDING ALL); INSERT INTO u VALUES (3)`,
     'ALTER TABLE t RENAME TO v; ALTER TABLE u RENAME TO t; ALTER TABLE v RENAME TO u'
@@ -93,6 +107,10 @@ const migrations: Record<string, readonly [before: string, ...transactions: stri
   'a partition that comes and goes': [
     parted,
     `CREATE TABLE p3 PARTITION OF t ${third}; INSERT INTO t VALUES (21); DROP TABLE p3`
+  ],
+  'a table that is a partition for a while': [
+    `${parted}; CREATE TABLE u (LIKE t INCLUDING ALL); INSERT INTO u VALUES (21, 21)`,
+    `ALTER TABLE t ATTACH PARTITION u ${third}; UPDATE t SET n = 5; ALTER TABLE t DETACH PARTITION u`
   ],
   'a partition that is unlogged for a while': [
     parted,
@@ -204,6 +222,7 @@ function suite(version: 18 | undefined): void {
     await settle(run)
     await eventually(async () => {
       for (const { schema } of schemas) await expectEqual(run, `"${schema}".t`, `shop.${schema}.t`)
+      await expectEqual(run, 'a_table_that_is_a_partition_for_a_while.u')
       const others = [...run.context.tables].filter(([, table]) => table.state !== 'streaming')
       expect(others.map(([name, table]) => [name, table.state])).toEqual([['a_renamed_table.u', 'gone']])
     })
@@ -225,6 +244,31 @@ function suite(version: 18 | undefined): void {
     await settle(next)
     const operations = [run, next].flatMap((one) => ['t', 'u'].map((name) => operationsOf(one, `shop.public.${name}`)))
     expect(operations).toEqual(['rrctc', 'rrctc', '', ''])
+  })
+
+  test('nothing is read again for maintenance', async () => {
+    const run =
+      await streaming(`${parted}; CREATE TABLE u (id varchar(5) PRIMARY KEY, n int); INSERT INTO u VALUES ('a');
+      CREATE TABLE v (id int NOT NULL, n int); CREATE UNIQUE INDEX v_id ON v (id);
+      ALTER TABLE v REPLICA IDENTITY USING INDEX v_id; INSERT INTO v VALUES (1)`)
+    await sql('ALTER TABLE u ALTER id TYPE varchar(9)')
+    await settle(run)
+    for (const table of ['t', 'u', 'v']) {
+      const statements = `ANALYZE $; VACUUM FREEZE; CREATE INDEX ON $ (n); GRANT SELECT, UPDATE (n) ON $ TO PUBLIC;
+        ALTER TABLE $ ALTER n SET DEFAULT 1, ALTER n SET STATISTICS 50; COMMENT ON TABLE $ IS 'a'; UPDATE $ SET n = 2`
+      for (const statement of statements.replaceAll('$', table).split(';')) await sql(statement)
+    }
+    for (const table of ['p1', 'CONCURRENTLY p2', 'CONCURRENTLY u', 'v']) await sql(`REINDEX TABLE ${table}`)
+    // This transaction makes the rebuilding last as a large table would.
+    const reader = await postgres.connect(database)
+    await reader.query('BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1')
+    const rebuilt = sql('REINDEX INDEX CONCURRENTLY v_id')
+    const ready = "SELECT FROM pg_index WHERE indrelid = 'v'::regclass AND indisready AND NOT indisvalid"
+    await until('the new index is built', async () => (await sql(ready)).length > 0)
+    await settle(run)
+    await Promise.all([reader.end(), rebuilt])
+    await settle(run)
+    expect(['t', 'u', 'v'].map((name) => operationsOf(run, `shop.public.${name}`))).toEqual(['rruu', 'ru', 'ru'])
   })
 
   test("under Debezium's name, the copy follows TRUNCATE and an unlogged time", async () => {

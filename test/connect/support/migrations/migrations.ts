@@ -47,6 +47,62 @@ const ofWhole =
   (subject) =>
     subject.table.partitions.length === 0 ? migrate(subject) : undefined
 
+const dropKey = (table: string): string =>
+  `DO $$BEGIN EXECUTE format('ALTER TABLE ${table} DROP CONSTRAINT %I',
+     (SELECT conname FROM pg_constraint WHERE conrelid = '${table}'::regclass AND contype = 'p')); END$$`
+
+const writtenOf = ({ columns }: Table): string =>
+  columns.flatMap((column) => (column.isGenerated ? [] : column.name)).join(', ')
+
+/** Each is undone in its own transaction, so that no check of the catalog can see it. */
+export const undoneMigrations: Readonly<Record<string, Migration>> = {
+  'add a column, fill it and drop it': add('ALTER TABLE $T ADD $C int; UPDATE $T SET $C = 1; ALTER TABLE $T DROP $C'),
+  'Rails: redo a migration': add('ALTER TABLE $T ADD $C int; UPDATE $T SET $C = 1; ALTER TABLE $T DROP $C, ADD $C int'),
+  'rename a column and rename it back': ofColumn(isPlain, (table, column, { fresh }) => [
+    `ALTER TABLE ${table} RENAME ${column} TO ${fresh}; UPDATE ${table} SET ${fresh} = ${fresh};
+     ALTER TABLE ${table} RENAME ${fresh} TO ${column}`
+  ]),
+  'drop the key, remove a duplicate and add the key again': ofWhole(({ table }) => {
+    const { name } = table
+    const key = table.columns.flatMap((column) => (column.isKey ? column.name : [])).join(', ')
+    const duplicate = `DO $$DECLARE place tid; BEGIN
+      INSERT INTO ${name} (${writtenOf(table)}) SELECT ${writtenOf(table)} FROM ${name} LIMIT 1 RETURNING ctid INTO place;
+      DELETE FROM ${name} WHERE ctid = place; END$$`
+    return key === ''
+      ? undefined
+      : [
+          `ALTER TABLE ${name} REPLICA IDENTITY FULL; ${dropKey(name)}; ${duplicate};
+           ALTER TABLE ${name} ADD PRIMARY KEY (${key}), REPLICA IDENTITY DEFAULT`
+        ]
+  }),
+  'change the key and change it back': ({ table: { name, columns }, fresh }) => {
+    const key = columns.flatMap((column) => (column.isKey ? column.name : [])).join(', ')
+    return key === ''
+      ? undefined
+      : [
+          `ALTER TABLE ${name} ADD ${fresh} int NOT NULL DEFAULT 0; ${dropKey(name)};
+           ALTER TABLE ${name} ADD PRIMARY KEY (${key}, ${fresh}); UPDATE ${name} SET ${fresh} = 1;
+           ALTER TABLE ${name} DROP ${fresh}; ALTER TABLE ${name} ADD PRIMARY KEY (${key})`
+        ]
+  },
+  'attach a table, write to it and detach it': ({ table, fresh }) => {
+    const { name, columns, partitions } = table
+    const start = -KEYS
+    const moved = columns.flatMap((column) =>
+      column.isGenerated ? [] : column.isKey ? `${start} + ${column.name} % ${KEYS}` : column.name
+    )
+    return partitions.length === 0
+      ? undefined
+      : [
+          `CREATE TABLE ${fresh} (LIKE ${name} INCLUDING ALL)`,
+          'SELECT pg_sleep(3)',
+          `ALTER TABLE ${name} ATTACH PARTITION ${fresh} FOR VALUES FROM (${start}) TO (0);
+           INSERT INTO ${name} (${writtenOf(table)}) SELECT ${moved.join(', ')} FROM ${name} ON CONFLICT DO NOTHING;
+           ALTER TABLE ${name} DETACH PARTITION ${fresh}`
+        ]
+  }
+}
+
 export const migrations: Readonly<Record<string, Migration>> = {
   'add a nullable column': add('ALTER TABLE $T ADD COLUMN $C jsonb'),
   'Django: add a column with a default': add(
@@ -97,8 +153,7 @@ export const migrations: Readonly<Record<string, Migration>> = {
     ({ isKey }) => isKey,
     (table, key, { fresh }) => [
       `ALTER TABLE ${table} ADD ${fresh} int NOT NULL DEFAULT 0;
-       DO $$BEGIN EXECUTE format('ALTER TABLE ${table} DROP CONSTRAINT %I, ADD PRIMARY KEY (${key}, ${fresh})',
-         (SELECT conname FROM pg_constraint WHERE conrelid = '${table}'::regclass AND contype = 'p')); END$$`
+       ${dropKey(table)}; ALTER TABLE ${table} ADD PRIMARY KEY (${key}, ${fresh})`
     ]
   ),
   'create a table': ({ fresh }) => [
@@ -112,8 +167,8 @@ export const migrations: Readonly<Record<string, Migration>> = {
           `ALTER TABLE ${table.name} RENAME TO ${fresh}; ALTER TABLE ${other.name} RENAME TO ${table.name};
            ALTER TABLE ${fresh} RENAME TO ${other.name}`
         ],
-  'replace a table with a filled copy': ofWhole(({ table: { name, columns }, fresh }) => {
-    const list = columns.flatMap((column) => (column.isGenerated ? [] : column.name)).join(', ')
+  'replace a table with a filled copy': ofWhole(({ table, fresh }) => {
+    const [{ name, columns }, list] = [table, writtenOf(table)]
     const identity = columns.some(({ isKey }) => isKey) ? 'DEFAULT' : 'FULL'
     return [
       `CREATE TABLE ${fresh} (LIKE ${name} INCLUDING ALL EXCLUDING DEFAULTS); ALTER TABLE ${fresh} REPLICA IDENTITY ${identity};
@@ -122,8 +177,8 @@ export const migrations: Readonly<Record<string, Migration>> = {
     ]
   }),
   truncate: add('TRUNCATE $T'),
-  'truncate and load': ofWhole(({ table: { name, columns } }) => {
-    const list = columns.flatMap((column) => (column.isGenerated ? [] : column.name)).join(', ')
+  'truncate and load': ofWhole(({ table }) => {
+    const [{ name }, list] = [table, writtenOf(table)]
     return [
       `CREATE TEMP TABLE kept AS SELECT ${list} FROM ${name} OFFSET 5; TRUNCATE ${name}; INSERT INTO ${name} (${list}) TABLE kept`
     ]
@@ -147,5 +202,6 @@ export const migrations: Readonly<Record<string, Migration>> = {
     `DELETE FROM ${name} WHERE ctid = (SELECT ctid FROM ${name} LIMIT 1)`,
     `ALTER TABLE ${name} SET LOGGED`
   ]),
-  'VACUUM FULL': add('VACUUM FULL $T')
+  'VACUUM FULL': add('VACUUM FULL $T'),
+  ...undoneMigrations
 }

@@ -124,7 +124,7 @@ export class Capture {
     const reader = await this.#openReader(parts, (oid) => follower.tables.get(oid), inbox.wake, { renewStream })
     const changes = new ChangeReader(
       this.#context,
-      { catalog: new Catalog(database), monitor, schedule, reader, topics },
+      { catalog: new Catalog(database), monitor, schedule, reader, topics, follower },
       start
     )
     const confirm = ({ lsn, history }: Position) => {

@@ -4,6 +4,7 @@ import type { TaskContext } from '../../kit/index.ts'
 import { isOutbox } from '../../transforms/effects.ts'
 import type { Catalog } from './catalog.ts'
 import { type Instant, instantOf, type Provenance } from './envelope.ts'
+import type { Follower } from './follow/follower.ts'
 import type { Topics } from './follow/topics.ts'
 import { type History, historyAfter, withConfirmed } from './history.ts'
 import type { CompletedChange } from './large-values/gaps.ts'
@@ -24,6 +25,7 @@ export interface ChangePorts {
   readonly schedule: Schedule
   readonly reader: TableReader
   readonly topics: Topics
+  readonly follower: Pick<Follower, 'noteKey'>
 }
 
 /** Converts replication messages to records, and tracks the position that has been reached. */
@@ -101,13 +103,14 @@ export class ChangeReader {
   }
 
   async #describe(relation: Relation): Promise<void> {
-    const { catalog, monitor, schedule, topics } = this.#ports
+    const { catalog, monitor, schedule, topics, follower } = this.#ports
     const { oid } = relation
     this.#tables.delete(oid)
     if (!tableFilterOf(this.#context.config)(relation)) return schedule.skip(oid)
     const txId = this.#transaction?.txId ?? null
     if (txId !== null) await catalog.awaitVisibility(new Set([txId]), this.#context.pause)
     const shape = await catalog.describeRelation(relation, topics.of(relation))
+    await follower.noteKey(oid, shape.key)
     const table = { oid, isOutbox: isOutbox(this.#context.config, shape.topic) }
     try {
       this.#tables.set(oid, { ...table, format: monitor.formatOf(shape) })

@@ -7,10 +7,15 @@ import type { Table } from './table-list.ts'
 
 const [TEXT_OID, VARCHAR_OID] = [25, 1043]
 
-/** What decides a table's rows, besides the changes in the stream. */
+/**
+ * What decides a table's rows, besides the changes in the stream. Each part is identified by a number that PostgreSQL
+ * never gives again, so a part that is removed and put back differs too. Only names can return, and the stream shows
+ * those with each change.
+ */
 export interface Contents {
   readonly membership: string
   readonly key: readonly string[]
+  readonly keyGuards: readonly number[]
   /** The highest column number and the newest enum label. Both only grow, so later ones are additions. */
   readonly lastColumn: number
   readonly lastLabel: number
@@ -47,13 +52,14 @@ function digestOf(columns: readonly LayoutColumn[], lastColumn: number, lastLabe
   return createHash('sha256').update(JSON.stringify(described)).digest('hex').slice(0, 16)
 }
 
-export function contentsOf({ oid, layout: { columns, key }, tree, membership }: PublishedTable): Contents {
-  const lastColumn = columns.at(-1)?.number ?? 0
+export function contentsOf({ oid, layout, lastColumn, tree, membership }: PublishedTable): Contents {
+  const { columns, key, keyGuards } = layout
   const lastLabel = columns.reduce((last, { typeParts }) => Math.max(last, typeParts.at(-1)?.oid ?? 0), 0)
   const parts = tree.map((part) => [part.oid, part.oid === oid ? [part.file] : [part.file, part.parentVersion]])
   return {
     membership: membership ?? '',
     key,
+    keyGuards,
     lastColumn,
     lastLabel,
     columns: digestOf(columns, lastColumn, lastLabel),
@@ -89,6 +95,10 @@ export function differenceOf(
   if (before.schema !== table.schema || before.name !== table.name) return rows('It was renamed.')
   if (old.membership !== now.membership) return rows('Its entry in the publication, or the publication, has changed.')
   if (JSON.stringify(old.key) !== JSON.stringify(now.key)) return rows('Its key has changed.')
+  if (now.key.length > 0 && !now.keyGuards.some((oid) => old.keyGuards.includes(oid)))
+    return rows('Its key was dropped and added again.')
+  if (columns.filter(({ number }) => number > old.lastColumn).length < now.lastColumn - old.lastColumn)
+    return rows('A column was added and dropped again.')
   if (old.columns !== digestOf(columns, old.lastColumn, old.lastLabel))
     return rows('A column was dropped, renamed or given another type, or its type has changed.')
   const added = columns.filter(({ number, isCaptured }) => isCaptured && number > old.lastColumn)

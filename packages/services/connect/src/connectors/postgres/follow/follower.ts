@@ -40,8 +40,8 @@ export class Follower {
   readonly #keyMoves = new Map<number, KeyMoves>()
   /** The tables whose changes are from a time between two keys, or when a hidden column had another name. */
   readonly #withheld = new Set<number>()
-  /** The partitioned table that the previous message described. The next one describes the partition of the change. */
-  #parent: number | undefined
+  /** The previous message, if it was a description. */
+  #described: Relation | undefined
   #txId = 0
   #hasNews = false
 
@@ -71,7 +71,9 @@ export class Follower {
       return new Catalog(database).awaitVisibility(new Set([firstTxId, ...txIds]), this.#context.pause)
     }
     const refresh = () => isVisible().then(() => watcher.refresh(database))
-    if (messages.some((message) => this.#isSurprising(message))) await refresh()
+    const isSurprising = (message: Message, at: number) =>
+      this.#isSurprising(message, at === 0 ? this.#described : messages[at - 1])
+    if (messages.some(isSurprising)) await refresh()
     await this.#settle(lsn)
     const inspected: Message[] = []
     for (const message of messages) {
@@ -88,11 +90,33 @@ export class Follower {
     return this.#generated.complete(inspected, this.#tables, isVisible)
   }
 
-  #isSurprising(message: Message): boolean {
+  /**
+   * Takes the key that a table's next records get. If that is not the known one, it may be gone again before the next
+   * check, and only this call tells of it.
+   */
+  async noteKey(oid: number, key: readonly string[]): Promise<void> {
+    const { database, watcher, reads } = this.#parts
+    if (JSON.stringify(this.#tables.get(oid)?.layout.key ?? key) === JSON.stringify(key)) return
+    await watcher.refresh(database)
+    reads.request(oid, 'Its key has changed.')
+  }
+
+  #isSurprising(message: Message, previous: Message | undefined): boolean {
+    if ('after' in message) return this.#strayPartition(message, previous) !== undefined
     if (message.tag !== 'relation')
       return message.tag === 'TRUNCATE' && message.oids.some((oid) => this.#tables.has(oid))
     const table = this.#tables.get(message.oid)
     return table ? likenessOf(message, table) === 'different' : !this.#existing.has(message.oid)
+  }
+
+  /**
+   * The first change that a partition publishes under its parent's name comes right after the partition's description.
+   * Returns that description if the partition is not known to belong to that parent.
+   */
+  #strayPartition({ oid }: RowChange, previous: Message | undefined): Relation | undefined {
+    if (previous?.tag !== 'relation' || previous.oid === oid) return undefined
+    const isKnown = this.#tables.get(oid)?.tree.some((part) => part.oid === previous.oid)
+    return (isKnown ?? !this.#tables.has(previous.oid)) ? undefined : previous
   }
 
   async #settle(lsn: number): Promise<void> {
@@ -127,10 +151,10 @@ export class Follower {
   }
 
   #inspect(message: Message): Message | undefined {
-    const parent = this.#parent
-    this.#parent = undefined
-    if ('after' in message) return this.#inspectChange(message)
-    if (message.tag === 'relation') this.#inspectRelation(message, parent)
+    const previous = this.#described
+    if (message.tag !== 'keepalive') this.#described = message.tag === 'relation' ? message : undefined
+    if ('after' in message) return this.#inspectChange(message, this.#strayPartition(message, previous))
+    if (message.tag === 'relation') this.#inspectRelation(message)
     if (message.tag === 'begin') {
       this.#txId = message.txId
       if (this.#keyMoves.size > 0) this.#keyMoves.clear()
@@ -143,15 +167,11 @@ export class Follower {
     return message
   }
 
-  #inspectRelation(relation: Relation, parentOid: number | undefined): void {
+  #inspectRelation(relation: Relation): void {
     const { reads } = this.#parts
     const { oid, schema, name, columns } = relation
     const table = this.#tables.get(oid)
-    const parent = parentOid === undefined ? undefined : this.#tables.get(parentOid)
     this.#relations.set(oid, { relation, labels: new Labels(relation) })
-    if (parent && !table && !parent.tree.some((part) => part.oid === oid))
-      reads.request(parent.oid, `The partition ${name} was detached or dropped.`)
-    if (table?.isPartitioned) this.#parent = oid
     const likeness = table && likenessOf(relation, table)
     if (table && likeness === 'same') this.#tracker.noteDescribed(table)
     if (likeness === 'different') reads.request(oid, 'It had another name or other columns for a while.')
@@ -166,8 +186,13 @@ export class Follower {
   }
 
   /** The read that the new key or name causes brings the row of a change that is withheld. */
-  #inspectChange(change: RowChange): RowChange | undefined {
+  #inspectChange(change: RowChange, stray: Relation | undefined): RowChange | undefined {
     const { oid } = change
+    if (stray) {
+      this.#parts.reads.request(oid, `The partition ${stray.name} was detached or dropped.`)
+      this.#parts.reads.request(stray.oid, 'It was a partition for a while.')
+      this.#parts.reads.noteGap(stray.oid)
+    }
     const table = this.#tables.get(oid)
     if (!table) return change
     const { layout } = table

@@ -34,6 +34,8 @@ export interface Layout {
   readonly columns: readonly LayoutColumn[]
   readonly key: readonly string[]
   readonly isKeyDeferrable: boolean
+  /** The OIDs of what keeps the key unique. As long as one of them remains, no two rows can have had the same key. */
+  readonly keyGuards: readonly number[]
 }
 
 type ColumnRow = Omit<LayoutColumn, 'typeParts' | 'isCaptured'> & { readonly oid: number }
@@ -66,7 +68,23 @@ const partsOf = (database: Database, types: readonly number[]): Promise<TypePart
     types
   )
 
-/** Reads the columns and keys of many tables with three queries, and without locks. */
+/**
+ * A rebuilt index keeps its OID, its file or its constraint. One without a constraint keeps none of them if it is rebuilt
+ * concurrently, but then its successor exists beside it for a while.
+ */
+const guardsOf = (database: Database, oids: readonly number[]) =>
+  select<{ oid: number; columns: number[]; guards: number[] }>(
+    database,
+    `SELECT indrelid::int8 AS oid, (indkey::int2[])[0:indnkeyatts - 1] AS columns,
+       array_remove(ARRAY[indexrelid, relfilenode, coalesce(k.oid, 0)]::int8[], 0::int8) AS guards
+     FROM pg_index JOIN pg_class c ON c.oid = indexrelid
+       LEFT JOIN pg_constraint k ON conrelid = indrelid AND conindid = indexrelid AND contype IN ('p', 'u')
+     WHERE indrelid = ANY ($1::oid[]) AND indisunique AND indisready AND indpred IS NULL AND indexprs IS NULL
+     ORDER BY indexrelid`,
+    oids
+  )
+
+/** Reads the columns and keys of many tables with four queries, and without locks. */
 export async function readLayouts(
   database: Database,
   config: Config,
@@ -77,6 +95,7 @@ export async function readLayouts(
   const types = [...new Set(rows.map(({ typeOid }) => typeOid).filter((oid) => oid >= FIRST_USER_OID))]
   const parts = groupBy(types.length > 0 ? await partsOf(database, types) : [], ({ type }) => type)
   const indexes = groupBy(await uniqueIndexesOf(database, oids), ({ oid }) => oid)
+  const uniques = groupBy(await guardsOf(database, oids), ({ oid }) => oid)
   const columns = groupBy(rows, ({ oid }) => oid)
   const hasColumn = filterOf(config, 'column')
   return new Map(
@@ -90,7 +109,11 @@ export async function readLayouts(
           (table.columnList?.includes(column.number) ?? true) &&
           (key.includes(column.name) || hasColumn(`${fullName(table)}.${column.name}`))
       }))
-      return [table.oid, { columns: described, key, isKeyDeferrable: isDeferrable }]
+      const inKey = new Set(described.filter(({ name }) => key.includes(name)).map(({ number }) => number))
+      const keyGuards = (uniques.get(table.oid) ?? []).flatMap((index) =>
+        index.columns.every((number) => inKey.has(number)) ? index.guards : []
+      )
+      return [table.oid, { columns: described, key, isKeyDeferrable: isDeferrable, keyGuards }]
     })
   )
 }

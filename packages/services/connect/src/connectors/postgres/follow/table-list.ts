@@ -19,6 +19,8 @@ export interface Table extends TableName {
   readonly file: number
   /** The transaction that last changed the table's entry, if no rows have been counted since it got its file. */
   readonly emptiedBy: number | null
+  /** The highest number that a column has ever had. The number of a dropped column is not given again. */
+  readonly lastColumn: number
   /** The columns that were added with a default, which old rows have without having been written. */
   readonly filledColumns: readonly string[]
   readonly isLogged: boolean
@@ -44,7 +46,7 @@ export const listTables = (database: Database): Promise<Table[]> =>
     `SELECT c.oid::int8, nspname AS schema, relname AS name, n.oid::int8 AS "schemaOid", relkind = 'p' AS "isPartitioned",
        (SELECT min(xmin::text) FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = c.oid AND objsubid = 0
          AND refclassid = 'pg_namespace'::regclass) AS "schemaVersion",
-       inhparent::int8 AS parent, i.xmin::text AS "parentVersion", relfilenode::int8 AS file,
+       inhparent::int8 AS parent, i.xmin::text AS "parentVersion", relfilenode::int8 AS file, relnatts AS "lastColumn",
        relispartition AND (SELECT count(*) > 0 FROM pg_attribute own JOIN pg_attribute system USING (attrelid)
          WHERE attrelid = c.oid AND system.attnum = -1 AND own.attinhcount > 0
            AND own.xmin = system.xmin AND own.cmin = system.cmin) AS "wasCreatedAsPartition",

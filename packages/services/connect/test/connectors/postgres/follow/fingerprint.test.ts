@@ -38,8 +38,8 @@ const part = (oid: number, more: Partial<Table> = {}) =>
   }) as Table
 
 function tableOf(columns = [id, n], own: Partial<Table> = {}, partitions: Table[] = [], key = ['id']): PublishedTable {
-  const table = part(1, { schema: 'public', name: 't', parent: null, ...own })
-  const layout = { columns, key, isKeyDeferrable: false }
+  const table = part(1, { schema: 'public', name: 't', parent: null, lastColumn: columns.at(-1)!.number, ...own })
+  const layout = { columns, key, isKeyDeferrable: false, keyGuards: [5, 6] }
   return {
     ...table,
     topic: 't',
@@ -51,6 +51,7 @@ function tableOf(columns = [id, n], own: Partial<Table> = {}, partitions: Table[
   }
 }
 const parent = (...partitions: Table[]) => tableOf([id, n], { isPartitioned: true, file: 0 }, partitions)
+const guardedBy = (...keyGuards: number[]) => ({ ...tableOf(), layout: { ...tableOf().layout, keyGuards } })
 const withColumn = (more: Partial<LayoutColumn>) => tableOf([id, column(2, 'n', more)])
 const labeled = (...versions: string[]) => ({
   typeParts: versions.map((version, index) => ({ type: 9, oid: 10 + index, version, label: version }))
@@ -66,6 +67,10 @@ describe('a table', () => {
     ['is renamed', tableOf([id, n], { name: 'u' }), 'rows'],
     ['is published anew', { ...tableOf(), membership: 'other' }, 'rows'],
     ['has another key', tableOf([id, n], {}, [], ['n']), 'rows'],
+    ['has the same key anew', guardedBy(7, 8), 'rows'],
+    ['has a rebuilt index', guardedBy(6, 7), undefined],
+    ['had another column for a while', tableOf([id, n], { lastColumn: 3 }), 'rows'],
+    ['gains a column for the second time', tableOf([id, n, column(4, 'm')]), 'rows'],
     ['has another file', tableOf([id, n], { file: 5 }), 'file'],
     ['loses a column', tableOf([id]), 'rows'],
     ['has a renamed column', withColumn({ name: 'm' }), 'rows'],
