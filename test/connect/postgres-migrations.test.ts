@@ -271,6 +271,17 @@ function suite(version: 18 | undefined): void {
     expect(['t', 'u', 'v'].map((name) => operationsOf(run, `shop.public.${name}`))).toEqual(['rruu', 'ru', 'ru'])
   })
 
+  test('a table is read again when an operation is no longer skipped', async () => {
+    const first = await streaming(plain, { 'skipped.operations': 'd' })
+    const second = start({ 'skipped.operations': 'd,u' }, { offsets: await first.stop() })
+    await sql('DELETE FROM t WHERE id = 1; UPDATE t SET n = 0')
+    await settle(second)
+    expect(operationsOf(second, 'shop.public.t')).toBe('')
+    const run = start({ 'skipped.operations': 'u' }, { offsets: await second.stop() })
+    run.records.push(...first.records)
+    await eventually(() => expectEqual(run, 'public.t'))
+  })
+
   test("under Debezium's name, the copy follows TRUNCATE and an unlogged time", async () => {
     const run = await streaming(`${plain}; CREATE TABLE u (id int PRIMARY KEY)`, { 'connector.class': debeziumClass })
     await sql('TRUNCATE t; INSERT INTO t VALUES (3)')

@@ -27,6 +27,10 @@ export function slotClaimOf(config: Config): { key: string; what: string } | und
 export const hostsOf = (config: Config): HostPort[] =>
   parseHosts(config.string('database.hostname'), config.number('database.port')) ?? []
 
+/** Returns the operations that the user has chosen to skip. A read makes up for the TRUNCATE that Debezium's default skips. */
+export const ignoredOperationsOf = (config: Config): string[] =>
+  config.given.has('skipped.operations') ? config.list('skipped.operations').filter((one) => one !== 'none') : []
+
 export const hasDebeziumSchemas = (config: Config): boolean => config.string('schema.style') === 'debezium'
 
 /** As in Debezium, a pattern must match the whole name, case is ignored, and `\,` is a comma within a pattern. */

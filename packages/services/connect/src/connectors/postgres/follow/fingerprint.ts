@@ -31,6 +31,8 @@ export interface Fingerprint extends TableName {
   readonly publication?: { readonly name: string; readonly oid: number } | undefined
   /** The names of the masked and excluded columns, by number. */
   readonly hidden?: Readonly<Record<number, string>> | undefined
+  /** The operations that the config has left out of the table's topic. */
+  readonly skipped?: readonly string[] | undefined
   readonly contents: Contents
 }
 

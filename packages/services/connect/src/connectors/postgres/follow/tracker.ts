@@ -1,7 +1,7 @@
 import type { Config } from '../../../kit/index.ts'
 import type { PublishedTable, TablePlan } from '../plan.ts'
 import type { TableReads } from '../reads/table-reads.ts'
-import { fullName, namesTable, tableFilterOf, type TableName } from '../settings.ts'
+import { fullName, ignoredOperationsOf, namesTable, tableFilterOf, type TableName } from '../settings.ts'
 import { afterTruncate, attachedSince, contentsOf, differenceOf, type Fingerprint } from './fingerprint.ts'
 import { exposureOf, hiddenColumnsOf } from './hidden-columns.ts'
 import { omissionOf } from './obstacles.ts'
@@ -109,12 +109,17 @@ export class Tracker {
       if (!this.#follow(table, empty, isSettled)) continue
       const { schema, name, topic } = table
       const hidden = hiddenColumnsOf(this.#config, table)
-      this.#fingerprints.set(table.oid, { schema, name, topic, hidden, contents: contentsOf(table) })
+      const known = this.#fingerprints.get(table.oid)
+      this.#fingerprints.set(table.oid, { ...known, schema, name, topic, hidden, contents: contentsOf(table) })
     }
     const publication = plan.publication && { name: plan.publication.name, oid: plan.publication.oid }
+    const skipped = ignoredOperationsOf(this.#config)
     for (const [oid, known] of this.#fingerprints) {
-      this.#fingerprints.set(oid, { ...known, publication })
-      this.#reads.setFingerprint(oid, JSON.stringify({ ...known, publication }))
+      if (known.skipped?.some((operation) => !skipped.includes(operation)))
+        this.#reads.request(oid, 'An operation was removed from skipped.operations.')
+      const fingerprint = { ...known, publication, skipped }
+      this.#fingerprints.set(oid, fingerprint)
+      this.#reads.setFingerprint(oid, JSON.stringify(fingerprint))
     }
   }
 
