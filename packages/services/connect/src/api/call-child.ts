@@ -34,10 +34,11 @@ interface Results {
 export async function callChild<Method extends keyof Results>(
   request: HttpRequest,
   method: Method,
-  resolved: ResolvedConfig
+  resolved: ResolvedConfig,
+  previous?: ResolvedConfig['config']
 ): Promise<Results[Method]> {
   const { node, signal } = request
-  const call: ValidationCall = { name: resolved.config['name']!, ...(await childSettings(request, resolved)) }
+  const call: ValidationCall = { name: resolved.config['name']!, previous, ...(await childSettings(request, resolved)) }
   const pool = node.part(processes)
   try {
     return (await pool.run({ signal }, (child) => child.call(method, call))) as Results[Method]

@@ -1,7 +1,7 @@
 import type { ConnectorConfig } from '@gregor/admin/connect'
 import type { BrokerId } from '@gregor/base'
 import type { HttpRequest } from '@gregor/http'
-import { checkConfig, configOf, maskText } from '../config/index.ts'
+import { checkConfig, configOf, maskText, pluginOf } from '../config/index.ts'
 import { restoreSecrets } from '../config/masks.ts'
 import type { Problem } from '../kit/index.ts'
 import { callChild } from './call-child.ts'
@@ -41,7 +41,29 @@ export async function validate(
   if (broker !== request.node.nodeId && !request.isForwarded) {
     return { forwarded: await request.forward(broker, { timeoutMs: FORWARD_TIMEOUT_MS }) }
   }
-  return { ...checked, problems: [...problems, ...(await callChild(request, 'validate', resolved))] }
+  return { ...checked, problems: [...problems, ...(await checkExternally(request, resolved, previous))] }
+}
+
+function claimOf(values: ResolvedConfig['config']) {
+  const { plugin, config } = configOf(values)
+  return plugin.exclusive?.(config)
+}
+
+/** Only a connector's config leads to what it has in the external system, so a new config must not lose track of that. */
+async function checkExternally(
+  request: HttpRequest,
+  resolved: ResolvedConfig,
+  previous?: Connector
+): Promise<Problem[]> {
+  const left = previous && pluginOf(previous.connector.class)?.leavesBehind
+  const old = left === undefined ? undefined : await resolveOn(request.node, previous!.config.config)
+  const claim = old && claimOf(old.config)
+  if (!old || !claim || claim.what === claimOf(resolved.config)?.what) return callChild(request, 'validate', resolved)
+  if (configOf(resolved.config).plugin.leavesBehind !== left) {
+    const message = `Another connector.class would leave behind ${left}. Delete the connector, and create it again.`
+    return [{ key: 'connector.class', message }]
+  }
+  return callChild(request, 'validate', { ...resolved, secrets: [...resolved.secrets, ...old.secrets] }, old.config)
 }
 
 /**
@@ -49,10 +71,6 @@ export async function validate(
  * the conflict, because a paused or failed connector holds no lock there.
  */
 async function conflictOf(request: HttpRequest, resolved: ResolvedConfig): Promise<Problem | undefined> {
-  const claimOf = (values: ResolvedConfig['config']) => {
-    const { plugin, config } = configOf(values)
-    return plugin.exclusive?.(config)
-  }
   const claim = claimOf(resolved.config)
   if (claim === undefined) return undefined
   for (const { name, config } of await allConnectors(request)) {

@@ -127,8 +127,11 @@ export type RejectedRecord =
   | { readonly place: string; readonly bytes: Uint8Array; readonly headers?: readonly Header[] }
 
 interface Program {
-  /** Connects to the external system and checks permissions and settings. It changes nothing. */
-  validate(context: ConnectorContext): Promise<Problem[]>
+  /**
+   * Connects to the external system and checks permissions and settings. It changes nothing. `previous` is the config
+   * that would be replaced, if that has another `exclusive` resource.
+   */
+  validate(context: ConnectorContext, previous?: Config): Promise<Problem[]>
   /**
    * Removes the resources that `leavesBehind` describes. Called only while no task is running. It is idempotent, and
    * returns a sentence that describes what it did.

@@ -13,6 +13,7 @@ export interface ChildSettings {
 /** The input of the `validate` call to the validation process. The call returns a list of problems. */
 export interface ValidationCall extends ChildSettings {
   readonly name: string
+  readonly previous?: ChildSettings['config'] | undefined
 }
 
 /** The input of the `verify` call to the validation process. */

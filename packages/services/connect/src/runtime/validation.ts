@@ -16,9 +16,10 @@ export interface ValidationPorts extends Pick<ClientContext, 'clock' | 'pause'> 
 export async function validate(call: ValidationCall, ports: ValidationPorts): Promise<Problem[]> {
   const { plugin } = configOf(call.config)
   const key = plugin.keys.find(({ name, isAddress }) => isAddress && name in call.config)?.name ?? 'connector.class'
-  const problems = await withTimeout(call, ports, async (context) => (await plugin.load()).validate(context)).catch(
-    (error: unknown) => [{ key, message: asError(error).message }]
-  )
+  const previous = call.previous && configOf(call.previous).config
+  const problems = await withTimeout(call, ports, async (context) =>
+    (await plugin.load()).validate(context, previous)
+  ).catch((error: unknown) => [{ key, message: asError(error).message }])
   return problems.map((problem) => ({ ...problem, message: maskText(problem.message, call.secrets) }))
 }
 

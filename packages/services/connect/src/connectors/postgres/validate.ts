@@ -6,7 +6,7 @@ import { openSession } from './io/session.ts'
 import { planTables, type TablePlan, unpublishable } from './plan.ts'
 import { abridged } from './publication.ts'
 import { recordProblems } from './record-problems.ts'
-import { fullName, namesTable, slotNameOf, unmatchedPatterns } from './settings.ts'
+import { fullName, namesTable, publicationNameOf, slotClaimOf, slotNameOf, unmatchedPatterns } from './settings.ts'
 import { failoverProblems, holderText, incompatibleSlot, readSlot } from './slot.ts'
 import { TableFormat } from './table-format.ts'
 
@@ -25,7 +25,7 @@ function connectionProblem(what: string, error: unknown): Problem {
   return { key: keyOfSqlState[code] ?? 'database.hostname', message: `Cannot ${what}: ${message}` }
 }
 
-export async function validate(context: ConnectorContext): Promise<Problem[]> {
+export async function validate(context: ConnectorContext, previous?: Config): Promise<Problem[]> {
   const { config } = context
   let database
   try {
@@ -40,6 +40,7 @@ export async function validate(context: ConnectorContext): Promise<Problem[]> {
     const plan = await planTables(database, config)
     return [
       ...plan.problems,
+      ...(previous ? await abandonmentProblems(context, database, previous) : []),
       ...(config.string('snapshot.mode') === 'initial_only' ? [] : await replicationProblems(context, database, plan)),
       ...tableProblems(config, plan),
       ...(await columnProblems(config, database, plan))
@@ -47,6 +48,27 @@ export async function validate(context: ConnectorContext): Promise<Problem[]> {
   } finally {
     database.close()
   }
+}
+
+/** A slot that nobody reads makes PostgreSQL retain its WAL until the disk is full. */
+async function abandonmentProblems(
+  { name, config }: ConnectorContext,
+  database: Database,
+  previous: Config
+): Promise<Problem[]> {
+  const [slot, slotName] = [await readSlot(database, previous), slotNameOf(previous)]
+  const harm = 'PostgreSQL would retain its write-ahead log for that slot until the disk is full.'
+  if (!slot) {
+    const message = `The connector no longer uses the ${slotClaimOf(previous)!.what}. If it is still there, drop it. ${harm}`
+    return [warning('slot.name', message)]
+  }
+  const isStreaming = slotClaimOf(config) !== undefined
+  const isForeign = slot.pid !== null && !slot.holder?.endsWith(` ${name}`)
+  if ((isStreaming && slotName === slotNameOf(config)) || slot.isLost || isForeign) return []
+  const keep = `To go on with it, set slot.name=${slotName} and publication.name=${publicationNameOf(previous)}. `
+  const drop = `To drop it, run \`gregor connectors delete ${name} --drop-slot\`, and create the connector again.`
+  const message = `This config would abandon the replication slot ${slotName}. ${harm} ${isStreaming ? keep : ''}${drop}`
+  return [{ key: isStreaming ? 'slot.name' : 'snapshot.mode', message }]
 }
 
 async function replicationProblems(
